@@ -58,10 +58,10 @@ class Alerts(Program):
 
     def test_what_nearly_matched_and_what_would_have_helped(self) -> None:
         _, page = self.page(SSH, SLOW)
-        self.assertIn("There is no alert", self.text_of(page, "alerts"))
+        self.assertIn("No alerts", self.text_of(page, "alerts"))
         near = self.text_of(page, "nearly")
-        for part in ("SshBruteForce would have matched with `within` of 15m 30s instead of 2m", "Its time was over at 2026-03-02 03:02:01", "2m after its first event",
-                     "It waited for one or more FailedPassword as again where ip == first.ip"):
+        for part in ("SshBruteForce would have matched with `within` of 15m 30s instead of 2m", "Timed out at 2026-03-02 03:02:01", "2m after its first event",
+                     "Expected one or more FailedPassword as again where ip == first.ip"):
             self.assertIn(part, near)
 
     def test_silence_and_messages_of_alert(self) -> None:
@@ -89,9 +89,9 @@ class Alerts(Program):
         titles = self.titles(page, "alerts")
         self.assertEqual(len(titles), 200)
         self.assertEqual(titles[:3], ["M: k 5", "M: k 2999", "M: k 2998"])
-        self.assertIn("The most severe first, then the latest. Shown are 200 of 3,000", self.text_of(page, "alerts"))
+        self.assertIn("Sorted by severity, then newest first. Shown are 200 of 3,000", self.text_of(page, "alerts"))
         done = self.run_program("run", *self.many(3000), "--html", self.path("m.html"), "-q")
-        self.assertIn("2800 of 3000 alerts are not on the page, which holds 200", done.stderr)
+        self.assertIn("2800 of 3000 alerts were omitted from the page: the limit is 200", done.stderr)
 
     def test_does_not_depend_on_batches(self) -> None:
         many = self.many(700)

@@ -128,8 +128,8 @@ class People(Program):
             self.assertEqual(me(*headers[-1]).status, 200)
         time.sleep(3)  # at least the timeouts
         errors = [me(api, header).json["error"] for api, header in headers]
-        self.assertIn("done nothing for 3 s", errors[0])
-        self.assertRegex(errors[1], "signed in more than 3 s ago|expired")
+        self.assertIn("expired after 3 s of inactivity", errors[0])
+        self.assertRegex(errors[1], "expired 3 s after login|token has expired")
 
     @tries("--max-sessions")
     def test_the_sixth_session_ends_the_first(self) -> None:
@@ -215,7 +215,7 @@ class People(Program):
         self.assertIn("--oidc-roles", done.stderr)
 
     def test_the_password_is_never_printed(self) -> None:
-        for options, hint in (((), "--admin-password makes"), (("--admin-password", PASSWORD), "/auth/login")):
+        for options, hint in (((), "--admin-password to create"), (("--admin-password", PASSWORD), "/auth/login")):
             api = Api(self, *options)
             api.process.send_signal(signal.SIGTERM)
             assert api.process.stdout is not None and api.process.stderr is not None
@@ -262,7 +262,7 @@ class Providers(Program):
         self.assertEqual(me(api, header).status, 401)
         status, address, cookies = visit(api, "/auth/oidc")
         status, why, _ = visit(api, "/auth/oidc/callback?" + oidc.visit(address), Cookie=f"varpulis_sign_in={cookies['varpulis_sign_in']}")
-        self.assertEqual((status, why), (401, "your account here is closed: ask an administrator"))
+        self.assertEqual((status, why), (401, "your account is disabled. Hint: contact an administrator"))
 
     def test_nobody_signs_in_by_an_attempt_of_somebody_else(self) -> None:
         api = self.api("--oidc-roles", "*=viewer")

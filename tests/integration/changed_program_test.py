@@ -102,13 +102,13 @@ class ChangedProgram(Program):
         self.take(6, "old.jsonl")
         self.path("rules.vpl", NEW)
         assert process.stderr is not None
-        while "was taken over after 6 events" not in process.stderr.readline():
+        while "was reloaded after 6 events" not in process.stderr.readline():
             self.assertIsNone(process.poll())
         self.take(5, "new.jsonl")
         self.end(process, signal.SIGKILL)
         process = self.begin(NEW)
         self.take(1, "new.jsonl")
-        self.assertNotIn("as it was", self.end(process))
+        self.assertNotIn("previous version", self.end(process))
         self.assertEqual(self.outputs(), expected)
 
     def test_the_old_one_says_what_becomes_of_it(self) -> None:
@@ -118,7 +118,7 @@ class ChangedProgram(Program):
         process = self.begin(NEW.replace("window(4)", "window(5)"))
         self.take(1, "new.jsonl")
         said = self.end(process)
-        self.assertIn("rules.vpl has changed: what had come before is taken first, by the program as it was", said)
+        self.assertIn("rules.vpl has changed; the previous version processes the pending journal entries first", said)
         self.assertRegex(said, r"Sums +begins anew: .*window\(5\)")
         self.assertEqual([row["id"] for row in self.written("old.jsonl")], [0, 1])
 
@@ -130,7 +130,7 @@ class ChangedProgram(Program):
         kept.write_text(kept.read_text(encoding="utf-8").replace(".where(total > 10)", ".whale(total > 10)"), encoding="utf-8")
         process = self.begin(NEW)
         self.take(1, "new.jsonl")
-        self.assertRegex(self.end(process), r"takes as it is now what had come before: as it was, it cannot be run any more: .*whale")
+        self.assertRegex(self.end(process), r"the new version processes the pending journal entries: the previous version no longer compiles: .*whale")
         self.assertEqual([row["id"] for row in self.written("new.jsonl")], [1, 2])
 
     def test_its_secrets_are_those_of_the_new_one(self) -> None:
@@ -159,7 +159,7 @@ class ChangedProgram(Program):
         self.end(process, signal.SIGKILL)
         process = self.begin(NEW)
         self.take(1, "new.jsonl")
-        self.assertIn("its secrets are not kept, and `connector Hook = http(", self.end(process))
+        self.assertIn("secrets are not stored with the previous program version, and `connector Hook = http(", self.end(process))
 
 
 if __name__ == "__main__":

@@ -54,14 +54,14 @@ class Cli(unittest.TestCase):
         rule = "event Z:\n    zip: str\nstream S = Z .emit(zip: zip, v: v, w: w, s: true)"
         done = self.run_program("run", "-e", rule, "--columns", "v:float", data)
         self.assertIn('"zip": "10700", "v": 1.0, "w": 2', done.stdout)
-        self.assertIn("should be int, float", self.run_program("run", "-e", rule, "--columns", "v", data, code=1).stderr)
+        self.assertIn("must be int, float", self.run_program("run", "-e", rule, "--columns", "v", data, code=1).stderr)
 
     def test_bad_records_are_kept_unless_told_otherwise(self):
         kept = self.path("varpulis-dlq.jsonl")
         self.run_program("run", "-e", HOT, "--dead-letter", "none", stdin='{"type": "Reading", "value": 95}\nbad record\n')
         self.assertFalse(os.path.exists(kept))
         done = self.run_program("run", "-e", HOT, stdin='{"type": "Reading", "value": 95}\nbad record\n')
-        self.assertIn("kept in varpulis-dlq.jsonl", done.stderr)
+        self.assertIn("saved in varpulis-dlq.jsonl", done.stderr)
         with open(kept, encoding="utf-8") as file:
             self.assertEqual(json.loads(file.read())["raw"], "bad record")
 
@@ -201,8 +201,8 @@ class Cli(unittest.TestCase):
         done = self.run_program("run", "-e", rule, stdin=lines_of(records))
         self.assertEqual(json.loads(done.stdout) | {"timestamp": ""},
                          {"event_type": "S", "timestamp": "", "_truncated": True, "n": 10_003, "kept": 10_000})
-        self.assertIn("collect() left out 3 events: an array holds 10000", done.stderr)
-        self.assertIn("3 values left out of arrays that were full", done.stderr)
+        self.assertIn("collect() omitted 3 events because an array holds at most 10000", done.stderr)
+        self.assertIn("3 values omitted from full arrays", done.stderr)
 
     def test_unfinished_matches_beyond_the_memory_are_given_up_oldest_first(self):
         count = 20_000
@@ -216,8 +216,8 @@ class Cli(unittest.TestCase):
             for batch in ("1", "7", "1024"):
                 run = self.run_program("run", "-e", program, "--batch-size", batch, "--state-max", "1", events)
                 self.assertEqual([json.loads(line)["id"] for line in run.stdout.splitlines()], [count - 1])
-                self.assertIn("unfinished matches need more than 1 MB: the oldest are given up", run.stderr)
-                outputs.add(re.search(r"Paid: [\d,]+ unfinished matches given up because they took too much memory", run.stderr).group())
+                self.assertIn("partial matches exceed 1 MB, so the oldest are evicted", run.stderr)
+                outputs.add(re.search(r"Paid: [\d,]+ partial matches evicted at the memory limit", run.stderr).group())
             self.assertEqual(len(outputs), 1, outputs)
             ample = self.run_program("run", "-e", program, "--state-max", "100", events)
             self.assertEqual([json.loads(line)["id"] for line in ample.stdout.splitlines()], [0, count - 1])
@@ -226,7 +226,7 @@ class Cli(unittest.TestCase):
         program = "stream Each = Reading .emit(v: value)\nstream Hours = Reading .window(1h) .aggregate(n: count()) .emit(n: n)"
         outputs, narration = self.interrupted_run(program)
         self.assertEqual([output["n"] for output in outputs], [1])
-        self.assertIn("Interrupted: the input ends here", narration)
+        self.assertIn("Interrupted: treated as the end of the input", narration)
 
     def test_an_interrupt_ends_the_wait_for_the_first_event(self):
         with_warning = "stream N = Reading .aggregate(n: count()) .emit(n: n)"
@@ -244,7 +244,7 @@ class Cli(unittest.TestCase):
                               cwd=self.folder.name) as process:
             process.stdin.write("{}\n")
             process.stdin.flush()
-            self.assertIn("line 1 is no event: Missing event_type field", process.stderr.readline())
+            self.assertIn("line 1 is not a valid event: Missing event_type field", process.stderr.readline())
             process.send_signal(signal.SIGINT)
             self.assertEqual(process.wait(timeout=10), 0)
 
@@ -253,7 +253,7 @@ class Cli(unittest.TestCase):
         folder = self.path("checkpoints")
         outputs, narration = self.interrupted_run(program, "--checkpoint-dir", folder)
         self.assertEqual(outputs, [])
-        self.assertIn("Interrupted: what is open is in the checkpoint", narration)
+        self.assertIn("Interrupted: open windows and partial matches are saved in the checkpoint", narration)
         done = self.run_program("run", "-e", program, "--checkpoint-dir", folder, stdin=lines_of(READINGS))
         self.assertEqual([line["total"] for line in map(json.loads, done.stdout.splitlines()) if "total" in line], [len(READINGS)])
 
@@ -308,7 +308,7 @@ class Cli(unittest.TestCase):
             assert_names(done.stderr, "warning:", data, "line 2", f"`{first}`", "`timestamp`")
             self.assertEqual(done.stderr.count("warning: "), 1)
             self.assertIn("--time-format", done.stderr)
-            self.assertIn("  events whose time could not be read: 2\n", done.stderr)
+            self.assertIn("  events with an invalid timestamp: 2\n", done.stderr)
             strict = self.run_program("run", "--event-type", "R", "-e", self.PAIRS, "--strict", data, code=1)
             self.assertEqual(strict.stdout, "")
             assert_names(strict.stderr, "Error", "line 2", f"`{first}`")
@@ -324,7 +324,7 @@ class Cli(unittest.TestCase):
 
     def test_a_field_that_looks_like_the_time_is_suggested(self):
         data = self.path("R.csv", "Due,value\n2024-03-01,1\n2024-03-02,2\n")
-        self.assertRegex(self.run_program("run", "-e", self.PAIRS, data).stderr, "no event has a time.*; if it is in `Due`, add --time-field Due")
+        self.assertRegex(self.run_program("run", "-e", self.PAIRS, data).stderr, "no event has a timestamp.*Hint: if the timestamp is in `Due`, add --time-field Due")
         self.assertNotIn("time", self.run_program("run", "-e", self.PAIRS, "--time-field", "Due", data).stderr)
 
     def test_one_odd_cell_does_not_turn_a_column_into_text_unnoticed(self):
@@ -353,7 +353,7 @@ class Cli(unittest.TestCase):
     def test_the_first_bad_record_is_told_with_its_cause(self):
         data = self.path("e.jsonl", '{"event_type": "T"}\n{"value": 7}\n{"value": 8}\n')
         done = self.run_program("run", "-e", "stream S = T .emit()", data)
-        self.assertIn(f'warning: {data}, line 2 is no event: Missing event_type field', done.stderr)
+        self.assertIn(f'warning: {data}, line 2 is not a valid event: Missing event_type field', done.stderr)
         self.assertIn("--event-type", done.stderr)
         self.assertEqual(done.stderr.count("warning: "), 1)
 
@@ -411,7 +411,7 @@ class Cli(unittest.TestCase):
                                  ("A as a -> NOT B -> C as c .partition_by(user)", False)):
             program = self.path("p.vpl", f"stream S = {pattern} .within(30s) .emit(user: a.user, v: a.v, ms: match_duration_ms)")
             said = self.run_program("explain", program).stdout
-            self.assertIn("S: divided by key: A by user" if divided else "S: not divided: `.match(", said)
+            self.assertIn("S: partitioned by key: A by user" if divided else "S: not partitioned: `.match(", said)
             one = self.run_program("run", "-f", program, events).stdout
             self.assertGreater(one.count('"event_type": "S"'), 40)
             self.assertEqual(one, self.run_program("run", "-f", program, "--workers", "3", "--batch-size", "50", events).stdout)
@@ -453,10 +453,10 @@ class Cli(unittest.TestCase):
         self.assertEqual([json.loads(line)["v"] for line in (first.stdout + second.stdout).splitlines()], [0, 1, 2])
         other = self.path("other.vpl", "stream S = T .limit(4) .emit(v: v)")
         changed = self.run_program("simulate", "-p", other, "-e", self.path("all.evt"), "--json", "--checkpoint-dir", state)
-        self.assertIn("goes on with its state", changed.stderr)
+        self.assertIn("changed; state preserved", changed.stderr)
         another = self.path("another.vpl", "stream U = T .limit(4) .emit(v: v)")
         refused = self.run_program("simulate", "-p", another, "-e", self.path("all.evt"), "--json", "--checkpoint-dir", state, code=1)
-        self.assertIn("of another program", refused.stderr)
+        self.assertIn("belongs to a different program", refused.stderr)
 
     COUNT = "stream N = T .window(session: 365d) .aggregate(n: count()) .emit(n: n)\nstream S = T .emit(v: v)"
 
@@ -476,7 +476,7 @@ class Cli(unittest.TestCase):
         outputs, narration = self.resumed(state, second)
         self.assertEqual(outputs, [6])
         self.assertNotIn("note", narration)
-        self.assertIn("  went on from a checkpoint after 5 events; 3 events of this input passed over, as seen before\n", narration)
+        self.assertIn("  resumed from a checkpoint after 5 events; skipped 3 events of this input (already processed)\n", narration)
         self.assertEqual(self.resumed(state, stdin="")[0], [])
         self.assertEqual(self.resumed(state, stdin=records(7, 8))[0], [7, 8])
         self.assertEqual(self.resumed(state, stdin=records(7, 8, 9))[0], [9])
@@ -535,8 +535,8 @@ class Cli(unittest.TestCase):
         expected = "event A:\n    n: str\n    ok: bool\n\nevent B:\n    l: list\n    s: str\n    x: float\n"
         self.assertEqual(self.run_program("infer", path).stdout, expected)
         done = self.run_program("infer", "-i", path)
-        self.assertEqual((done.stdout, done.stderr), (expected, "Looked at all 3 events\n"))
-        self.assertEqual(self.run_program("infer", "-n", "2", path).stderr, "Looked at the first 2 events; -n N looks at more, for types and fields that come later\n")
+        self.assertEqual((done.stdout, done.stderr), (expected, "Sampled all 3 events\n"))
+        self.assertEqual(self.run_program("infer", "-n", "2", path).stderr, "Sampled the first 2 events. Hint: increase -n to find types and fields that first appear later\n")
 
     def test_infer_finds_rare_types_and_those_of_csv_rows(self):
         path = self.path("e.evt", "A { x: 1 }\n" * 5000 + "Rare { y: 1 }\n")
@@ -584,7 +584,7 @@ class Cli(unittest.TestCase):
         self.path("b.vpl.test", "=== VPL ===\nstream S = T .whre(v)\n=== EXPECT_ERROR ===\nWHRE\n")
         self.assertEqual(self.run_program("test", self.folder.name).stdout, "2 passed, 0 failed\n")
         for expectation, words in (("EXPECT ===\nHot { value: 96 }", "expected value: 96, found 95"), ("EXPECT_NONE ===", "expected no output"),
-                                   ("EXPECT_FIELDS ===\n[1].value = 95", "there is no output 1"), ("EXPECT_ERROR ===\nx", "was accepted")):
+                                   ("EXPECT_FIELDS ===\n[1].value = 95", "output 1 does not exist"), ("EXPECT_ERROR ===\nx", "was accepted")):
             self.path("c.vpl.test", body + f"=== {expectation}\n")
             self.assertIn(words, self.run_program("test", self.path("c.vpl.test"), code=1).stdout)
 

@@ -163,7 +163,7 @@ class Clients(Program):
                 connection.close()
 
         self.assertEqual(send("events", iter([event[:10], event[10:]])), (200, {"accepted": True, "output_events": []}))
-        self.assertEqual(self.refused(413, "payload_too_large", self.api.call("POST", f"/api/v1/pipelines/{program}/events", event + b" " * MIB)), "a body may have 1 MiB here")
+        self.assertEqual(self.refused(413, "payload_too_large", self.api.call("POST", f"/api/v1/pipelines/{program}/events", event + b" " * MIB)), "the request body exceeds the limit of 1 MiB. Hint: send less data per request")
         events = b'{"events": [' + b", ".join([event] * 4000) + b"]}"
         self.assertGreater(len(events), 3 * MIB)
         self.assertEqual(send("events-batch", (events[at:at + MIB] for at in range(0, len(events), MIB)))[1]["accepted"], 4000)

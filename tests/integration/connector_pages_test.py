@@ -170,7 +170,7 @@ class Pages(Page):
         self.addCleanup(receiver.shutdown)
         port = free_port()
         program = self.begin("http", at=f"127.0.0.1:{receiver.server_port}", **{"port: 8080": f"port: {port}"})
-        wait_until(lambda: "takes events at" in self.said(), "an address")
+        wait_until(lambda: "listening for events at" in self.said(), "an address")
         for order in ORDERS:
             urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{port}/events", order.encode(), timeout=30).close()
         self.check(program, lambda: [body for _, body, _ in receiver.wait_for(1)])

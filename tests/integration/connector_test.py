@@ -24,17 +24,17 @@ class Connector(Program):
         return row
 
     def test_types(self) -> None:
-        self.assertRegex(self.run_program("connector", "list").stdout, r"(?m)^mqtt +MQTT brokers")
+        self.assertRegex(self.run_program("connector", "list").stdout, r"(?m)^mqtt +MQTT topics")
         said = self.run_program("connector", "info", "mqtt").stdout
-        self.assertIn("It can be used in: .from, .to\n", said)
+        self.assertIn("Supported in: .from, .to\n", said)
         self.assertRegex(said, r"(?m)^qos +int +connector, .from, .to +Quality of service")
-        self.assertIn("there is no connector type mqt", self.run_program("connector", "info", "mqt", code=1).stderr)
+        self.assertIn("unknown connector type mqt", self.run_program("connector", "info", "mqt", code=1).stderr)
         for arguments in (["list", "mqtt"], ["info"], ["info", "mqtt", "x"], ["test"]):
             self.run_program("connector", *arguments, code=2)
 
     def test_files(self) -> None:
         missing = self.tried(FILE_IN + FILE_OUT, code=1)
-        self.assertEqual(missing, {"In .from": "failed: there is no file in.jsonl: check the path", "Out .to": "can write out.jsonl"})
+        self.assertEqual(missing, {"In .from": "failed: file in.jsonl does not exist. Hint: check the path", "Out .to": "can write out.jsonl"})
         self.path("in.jsonl", '{"value": 1}\n')
         self.assertEqual(self.tried(FILE_IN + FILE_OUT, "In"), {"In .from": "can read in.jsonl"})
         nowhere = self.tried(FILE_IN + 'connector Out = file(path: "no/out.jsonl")\n', code=1)
@@ -53,7 +53,7 @@ class Connector(Program):
         mqtt, hook = 'connector In = mqtt(host: "a")\n', "connector In = http(port: 8080)\n"
         unconfirmed = 'connector In = mqtt(host: "a", qos: 0)\n'
         server = 'connector Out = http(url: "http://a/")\n'
-        both = "may be missing or come twice"
+        both = "best effort"
         for connectors, expected in ((FILE_IN + FILE_OUT, ("exactly once", "exactly once")),
                                      (FILE_IN + server, ("at least once", "at least once")),
                                      (mqtt + FILE_OUT, ("at least once", both)),

@@ -99,21 +99,21 @@ class Credentials(Program):
 
     def test_says_why_a_profile_cannot_be_used(self) -> None:
         self.credentials("token: x", kind="mqtt")
-        self.fails("is for connectors of type mqtt, and this one is of type http", code="E256")
+        self.fails("is for connector type mqtt, but this connector has type http", code="E256")
         self.credentials("timeout: soon")
-        self.fails("`timeout` of the profile `crm` has to be a duration", code="E257")
+        self.fails("`timeout` in profile `crm`: expected a duration", code="E257")
         self.credentials("token: x", head="require_encryption: true\n")
-        self.fails("its `token` is not encrypted")
+        self.fails("property `token` is not encrypted")
         self.credentials("token: ENC[AES256-GCM,AAAA]")
-        self.fails("its `token` is encrypted, and there is no master key")
+        self.fails("cannot decrypt property `token`: no master key is configured")
         self.fails("64 hexadecimal digits", {"VARPULIS_MASTER_KEY": "12"})
-        self.fails("cut off", {"VARPULIS_MASTER_KEY": KEY.hex()})
+        self.fails("truncated", {"VARPULIS_MASTER_KEY": KEY.hex()})
         self.path("other.yaml", "profiles:\n  others:\n    properties: {}\n")
         os.chmod(self.path("other.yaml"), 0o600)
         told = self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "other.yaml", code=1).stderr
         self.assertIn("other.yaml has no such profile, but others", told)
         told = self.run_program("run", "rules.vpl", "events.jsonl", code=1).stderr
-        self.assertIn("no file of credentials was named", told)
+        self.assertIn("no credentials file was specified", told)
         self.credentials(f"{self.url()}\ntokn: x")
         told = self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "credentials.yaml").stderr
         self.assertIn("warning[W088]", told)
@@ -126,11 +126,11 @@ class Credentials(Program):
         self.path("client.key", "no key")
         os.chmod(self.path("client.key"), 0o644)
         self.credentials(f"{self.url()}\nkey_file: client.key")
-        self.fails("others may use client.key")
+        self.fails("client.key contains secrets, but its permissions")
 
     def test_names_the_line_of_a_mistake(self) -> None:
-        for text, why in (("version: 2\n", "line 1: this release reads version 1"), ("profiles:\n  a:\n    propertys:\n", "line 3: a profile has no `propertys`"),
-                          ("profiles: [\n", "not YAML: line"), ("profile:\n  a: 1\n", "line 1: there is no `profile`")):
+        for text, why in (("version: 2\n", "line 1: unsupported credentials file version; expected `version: 1`"), ("profiles:\n  a:\n    propertys:\n", "line 3: unknown profile key `propertys`"),
+                          ("profiles: [\n", "invalid YAML at line"), ("profile:\n  a: 1\n", "line 1: there is no `profile`")):
             os.chmod(self.path("credentials.yaml", text), 0o600)
             self.assertIn(why, self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "credentials.yaml", code=1).stderr)
 
@@ -143,7 +143,7 @@ class Credentials(Program):
         os.chmod(self.path("master.key"), 0o400)
         done = self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "credentials.yaml", env={"VARPULIS_MASTER_KEY_FILE": "master.key"})
         self.assertIn("Bearer geheim", done.stdout)
-        self.fails("the master key does not open it", {"VARPULIS_MASTER_KEY": "00" * 32})
+        self.fails("the master key is wrong", {"VARPULIS_MASTER_KEY": "00" * 32})
 
     @unittest.skipUnless(AESGCM, "needs python3-cryptography")
     def test_others_read_what_it_has_encrypted(self) -> None:
@@ -163,7 +163,7 @@ class Credentials(Program):
         again = pathlib.Path(self.path("plain.yaml")).read_text()
         self.assertEqual(os.stat(self.path("plain.yaml")).st_mode & 0o777, 0o600)
         self.assertEqual(self.run_program("encrypt-credentials", "-i", "plain.yaml", env=key).stdout, again)
-        self.assertIn("there is no master key", self.run_program("encrypt-credentials", "-i", "plain.yaml", code=1).stderr)
+        self.assertIn("no master key is configured", self.run_program("encrypt-credentials", "-i", "plain.yaml", code=1).stderr)
         self.path("block.yaml", "profiles:\n  a:\n    properties:\n      password: |\n        one\n        two\n")
         assert_names(self.run_program("encrypt-credentials", "-i", "block.yaml", code=1, env=key).stderr, "`password`", "`a`")
 
@@ -173,7 +173,7 @@ class Credentials(Program):
         self.assertNotEqual(one, other)
         self.run_program("generate-master-key", "-o", "master.key")
         self.assertEqual(os.stat(self.path("master.key")).st_mode & 0o777, 0o600)
-        self.assertIn("is there already", self.run_program("generate-master-key", "-o", "master.key", code=1).stderr)
+        self.assertIn("already exists", self.run_program("generate-master-key", "-o", "master.key", code=1).stderr)
 
 
 if __name__ == "__main__":

@@ -41,7 +41,7 @@ class Databases(Program):
                     if reaches:
                         wait_until(lambda: listener.calls > before, source)
                     else:
-                        wait_until(lambda: "may not connect" in self.told_by(api, program), source)
+                        wait_until(lambda: "does not allow pipelines to connect" in self.told_by(api, program), source)
                         self.assertEqual(listener.calls, before)
                     api.call("DELETE", f"/api/v1/pipelines/{program}")
             api.kill()

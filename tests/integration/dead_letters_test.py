@@ -125,10 +125,10 @@ class DeadLetters(Program):
         listed = [json.loads(line) for line in self.run_program("dlq", "list", "state", "--json").stdout.splitlines()]
         self.assertEqual(sorted((each["kind"], each["connector"]) for each in listed), [("refused", "Desk")] * 3 + [("unreadable", "events.jsonl")])
         self.assertIn("from events.jsonl:4", self.run_program("dlq", "list", "state").stdout)
-        self.assertIn("name its file with -f", self.run_program("dlq", "replay", "state", code=1).stderr)
+        self.assertIn("pass its file with -f", self.run_program("dlq", "replay", "state", code=1).stderr)
         self.assertEqual(self.run_program("dlq", "replay", "state", "-f", "rules.vpl", "--connector", "Desk").stdout, "3 replayed, 0 failed\n")
         self.assertEqual(sorted(json.loads(body)["v"] for _, body, _ in desk.wait_for(6)[3:]), [0, 1, 2])
-        self.assertIn("still no event", self.run_program("dlq", "replay", "state", "-f", "rules.vpl", code=1).stderr)
+        self.assertIn("still not a valid event", self.run_program("dlq", "replay", "state", "-f", "rules.vpl", code=1).stderr)
         for wrong in (("drop", "state"), ("list",), ("list", "state", "--all"), ("list", "state", "--program", "x"), ("list", "state", "-f", "rules.vpl")):
             self.run_program("dlq", *wrong, code=2)
         self.assertEqual(self.run_program("dlq", "drop", "state", "--all").stdout, "1 removed\n")
@@ -152,7 +152,7 @@ class DeadLetters(Program):
             self.assertEqual(process.returncode, 0, said)
 
         (root / "state").mkdir()
-        self.path("state/dead-letters.jsonl", json.dumps({"source": "Order", "line": 1, "offset": 0, "cause": "the program had ended when it took this record", "raw": '{"id": 7}'}) + "\n")
+        self.path("state/dead-letters.jsonl", json.dumps({"source": "Order", "line": 1, "offset": 0, "cause": "the record was skipped because the pipeline failed while processing it", "raw": '{"id": 7}'}) + "\n")
         run_until(1)
         self.assertRegex(self.run_program("dlq", "list", "state").stdout, r"from In, topic \S*events.jsonl ")
         self.assertEqual(self.run_program("dlq", "drop", "state", "--connector", "In").stdout, "1 removed\n")

@@ -32,13 +32,13 @@ class Demo(Program):
         for options in ([], ["--anomalies", "--degradation"], ["--seed", "7", "-d", "3"]):
             lines = self.run_program("demo", "--fast", *options).stdout.splitlines()
             self.assertEqual([line for line in lines if len(line) > 80], [])
-            self.assertRegex(lines[-1], r"^Demo Complete! \d+ events, \d+ alerts in \d+\.\d s of building time\.$")
+            self.assertRegex(lines[-1], r"^Demo Complete! \d+ events, \d+ alerts in \d+\.\d s of simulated time\.$")
 
     def test_an_alert_begins_once_and_ends_once(self) -> None:
         text = self.run_program("demo", "--fast", "--anomalies").stdout
         began = re.findall(r"s  ALERT (.*) began", text)
         ended = re.findall(r"s  (.*) ended after (?:[0-9.]+ s|one reading), worst -?[0-9.]+ \(\w+\)$", text, re.MULTILINE)
-        open_still = re.findall(r"s  (.*) is still going on, worst", text, re.MULTILINE)
+        open_still = re.findall(r"s  (.*) is still active, worst", text, re.MULTILINE)
         self.assertGreater(len(began), 1)
         self.assertEqual(sorted(began), sorted(ended + open_still))
         self.assertIn(f"{len(began)} alerts in", text)
@@ -48,7 +48,7 @@ class Demo(Program):
         self.run_program("demo", "--write", folder)
         self.run_program("demo", "--write", folder)
         pathlib.Path(folder, "leak.vpl").write_text("mine", encoding="utf-8")
-        self.assertIn("says something else", self.run_program("demo", "--write", folder, code=1).stderr)
+        self.assertIn("already exists with different content", self.run_program("demo", "--write", folder, code=1).stderr)
         self.assertEqual(pathlib.Path(folder, "leak.vpl").read_text(encoding="utf-8"), "mine")
 
 

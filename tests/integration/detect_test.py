@@ -55,8 +55,8 @@ class Detect(unittest.TestCase):
             done = self.run_program("detect", "-r", RULES, "-f", format, ATTACK)
             self.assertEqual(done.stdout, (GOLDEN / name).read_text(), format)
             self.assertEqual(done.stderr, "12 events · 4 alerts · 0 dropped\n  examples/rules/fraud/two_countries.vpl: TwoCountries: 2 left open at the "
-                                          "end of the input (unfinished matches, count windows)\n"
-                                          "  examples/rules/security/ssh_brute_force.vpl: SshBruteForce: 2 unfinished matches ended by .within\n")
+                                          "end of the input (partial matches, count windows)\n"
+                                          "  examples/rules/security/ssh_brute_force.vpl: SshBruteForce: 2 partial matches ended by .within\n")
 
     def test_verdicts_in_every_format(self):
         for format, name in (("table", "verdicts.txt"), ("json", "verdicts.json"), ("markdown", "verdicts.md")):
@@ -169,7 +169,7 @@ class Detect(unittest.TestCase):
         rule = self.path("r/a.vpl", "stream A = Reading .where(absent > 1) .emit(value: value)\nstream B = Reading .print(\"seen\") .emit(value: value)")
         done = self.run_program("detect", "-r", rule, self.events("e.jsonl", [reading(0, 1)]))
         self.assertIn(f"  {rule}: A: 1 rows dropped because a condition had no value\n", done.stderr)
-        self.assertIn(f"  {rule}: 1 lines of .print, .log and .alert were not shown; simulate shows them\n", done.stderr)
+        self.assertIn(f"  {rule}: 1 lines from .print, .log and .alert were not shown. Hint: use `varpulis simulate` to see them\n", done.stderr)
         self.assertIn(f"warning: {rule}: A: ", done.stderr)
 
     def test_verbose_names_sources_and_counts_silent_rules(self):
@@ -205,16 +205,16 @@ class Detect(unittest.TestCase):
         assert_names(done.stderr, "Error:", "1 of 2", "--skip-invalid")
         done = self.run_program("detect", "-r", rules, "--skip-invalid", "-f", "json", data)
         self.assertEqual(json.loads(done.stdout)["rule"], "A")
-        self.assertIn(f"warning: left out: 1 error in {bad}\n", done.stderr)
+        self.assertIn(f"warning: skipped: 1 error in {bad}\n", done.stderr)
 
     def test_no_rules(self):
         data = self.events("e.jsonl", [reading(0, 1)])
         assert_names(self.run_program("detect", "-r", "nowhere", data, code=1).stderr, "--rules", ".vpl")
-        self.assertIn("no file that ends with .vpl", self.run_program("detect", "-r", self.folder, data, code=1).stderr)
+        self.assertIn("a directory that contains .vpl files", self.run_program("detect", "-r", self.folder, data, code=1).stderr)
         silent = self.path("r/a.vpl", "const limit = 5\n")
-        self.assertIn("has a stream with .emit(...)", self.run_program("detect", "-r", silent, data, code=1).stderr)
+        self.assertIn("has a stream that emits alerts", self.run_program("detect", "-r", silent, data, code=1).stderr)
         self.assertIn("--rules", self.run_program("detect", data, code=2).stderr)
-        self.assertIn("detect needs events", self.run_program("detect", "-r", RULES, code=2).stderr)
+        self.assertIn("no events specified", self.run_program("detect", "-r", RULES, code=2).stderr)
 
     def test_unknown_events(self):
         self.assertIn("Error: baseline: cannot open nope", self.run_program("analyze", "-r", RULES, "-b", "nope", "-e", SLOW, code=1).stderr)
@@ -225,7 +225,7 @@ class Detect(unittest.TestCase):
     def test_bad_records(self):
         data = self.path("e.jsonl", (ROOT / ATTACK).read_text() + "bad record\n")
         done = self.run_program("detect", "-r", RULES, "--dead-letter", "none", data)
-        self.assertIn("12 events · 4 alerts · 1 dropped\n  bad records, not kept: 1\n", done.stderr)
+        self.assertIn("12 events · 4 alerts · 1 dropped\n  bad records, discarded: 1\n", done.stderr)
         self.run_program("detect", "-r", RULES, "--dead-letter", "none", "--strict", data, code=1)
 
 

@@ -104,7 +104,7 @@ class Http(Conformance, Program):
             self.server.may_answer.set()
 
     def test_answers_that_are_no_json_object(self):
-        for path, cause in (("/text", "the answer is no JSON"), ("/list", "the answer is no JSON object"), ("/broken", "HTTP status 500")):
+        for path, cause in (("/text", "the response is not valid JSON; expected a JSON object"), ("/list", "the response is not a JSON object"), ("/broken", "HTTP status 500")):
             self.declaration = self.declared(path)
             rows, told = self.simulate(self.stream(), [{"id": "ann"}])
             self.assertEqual(rows, [])
@@ -228,7 +228,7 @@ class Redis(Conformance, Program):
 
     def test_a_text_that_is_no_json(self):
         _, told = self.simulate(self.stream(), [{"id": "bad"}])
-        self.assertIn("a lookup in `C` failed: the answer is no JSON; such events are dropped", told)
+        self.assertIn("a lookup in `C` failed: the response is not valid JSON; expected a JSON object; such events are dropped", told)
 
     def test_addresses(self):
         self.command("ACL", "SETUSER", "ann", "on", ">p@ss:w/rd", "~*", "+@all")
@@ -246,7 +246,7 @@ class Redis(Conformance, Program):
         self.assertRegex(told, "a lookup in `C` failed: .*(AUTH|WRONGPASS|password)")
         self.declaration = f'connector C = redis(url: "redis://127.0.0.1:{self.port}/3", key_prefix: "c:")'
         _, told = self.simulate(self.stream(), [{"id": "ann"}])
-        self.assertIn("there is nothing under the key", told)
+        self.assertIn("key not found", told)
 
 
 class Sql(Conformance, Program):

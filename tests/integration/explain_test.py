@@ -112,17 +112,17 @@ class Explain(unittest.TestCase):
         events = self.path("e.evt", "".join(f"@{i}s A {{}}\n" for i in range(503)))
         svg = os.path.join(self.folder, "m.svg")
         done = self.run_program("simulate", "-p", program, "-e", events, "-o", "json", "--svg", svg)
-        self.assertIn("2 matches were not drawn: 500 are enough for a page", done.stderr)
-        self.assertIn("500 matches; 2 further ones are not drawn", pathlib.Path(svg).read_text())
+        self.assertIn("2 matches were not drawn: the limit is 500 per page", done.stderr)
+        self.assertIn("500 matches; 2 more not shown", pathlib.Path(svg).read_text())
 
     def test_styles_that_exclude_each_other(self):
-        self.assertIn("exclude each other", self.run_program("simulate", "-p", SSH, "-e", ATTACK, "--json", "-o", "timeline", code=2).stderr)
+        self.assertIn("cannot be used together", self.run_program("simulate", "-p", SSH, "-e", ATTACK, "--json", "-o", "timeline", code=2).stderr)
 
     def test_without_patterns_there_is_nothing_to_draw_and_that_is_said(self):
         program, events = self.path("p.vpl", "stream S = A .emit(k: k)\n"), self.path("e.evt", "@0s A {k: 2}\n")
         for arguments in (["simulate", "-p", program, "-e", events], ["run", "-f", program, events]):
             done = self.run_program(*arguments, "-o", "timeline")
-            self.assertIn("warning: there are no matches to draw, because no stream of the program has a pattern", done.stderr)
+            self.assertIn("warning: there are no matches to draw, because the program has no patterns", done.stderr)
             self.assertNotIn("no matches to draw", self.run_program(*arguments, "--json").stderr)
 
     def test_files_that_cannot_be_written_are_found_before_the_run(self):
@@ -160,8 +160,8 @@ class Explain(unittest.TestCase):
         said = self.whynot("--where", 'ip == "203.0.113.7"', "--around", "03:10").stdout
         for line in ('SshBruteForce did not match where ip == "203.0.113.7", 2m around 2026-03-02T03:10:00Z',
                      '  event 2  2026-03-02T03:10:20Z  FailedPassword as first  user: "bob"  ip: "203.0.113.7"',
-                     "  its time was over at 2026-03-02T03:12:20Z, 2m after its first event",
-                     "  it waited for one or more FailedPassword as again where ip == first.ip",
+                     "  timed out at 2026-03-02T03:12:20Z, 2m after its first event",
+                     "  expected one or more FailedPassword as again where ip == first.ip",
                      "  1. `within` of 15m 30s instead of 2m",
                      "     at 2026-03-02T03:15:31Z, with events 0, 1, 2, 3"):
             self.assertIn(line + "\n", said)
@@ -203,7 +203,7 @@ class Explain(unittest.TestCase):
     def test_bad_records_are_told(self):
         program = self.path("p.vpl", "stream R = A as a -> B as b .within(1m) .emit()\n")
         events = self.path("e.jsonl", '{"event_type": "A", "timestamp": "2026-03-02T00:00:00Z"}\n{"event_type": \n{"event_type": \n')
-        note = "2 records of the input are no events and were passed over; the first is line 2: "
+        note = "skipped 2 malformed input records; the first is at line 2: "
         self.assertIn("\nnote: " + note, self.whynot(rule="R", program=program, events=events).stdout)
         (told,) = json.loads(self.whynot("--json", rule="R", program=program, events=events).stdout)["notes"]
         self.assertTrue(told.startswith(note), told)
@@ -218,10 +218,10 @@ class Explain(unittest.TestCase):
     def test_wrong_questions(self):
         self.assertIn("`Nobody`", self.whynot(rule="Nobody", code=1).stderr)
         empty = self.path("empty.vpl", "const a = 1\n")
-        self.assertIn("the program has no stream `S`: it has no streams at all\n", self.whynot(rule="S", program=empty, code=1).stderr)
-        self.assertIn("the condition `ip ==`", self.whynot("--where", "ip ==", code=1).stderr)
+        self.assertIn("unknown stream `S`: the program declares no streams\n", self.whynot(rule="S", program=empty, code=1).stderr)
+        self.assertIn("invalid condition `ip ==`", self.whynot("--where", "ip ==", code=1).stderr)
         assert_names(self.whynot("--around", "soon", code=2).stderr, "--around", "time")
-        self.assertIn("needs a file", self.whynot(events="-", code=2).stderr)
+        self.assertIn("cannot be standard input", self.whynot(events="-", code=2).stderr)
 
 
 if __name__ == "__main__":

@@ -57,7 +57,7 @@ class FileSource(Program):
 
     def test_follows_a_file_that_is_turned_over_and_emptied(self) -> None:
         process = self.begin()
-        read_until(process.stderr, "there is no file events.jsonl yet")
+        read_until(process.stderr, "file events.jsonl does not exist yet")
         self.append(3)
         self.wait_for_all(process)
         with self.input.open("a", encoding="utf-8") as file:
@@ -73,7 +73,7 @@ class FileSource(Program):
         self.append(2)
         self.wait_for_all(process)
         self.input.write_text("", encoding="utf-8")
-        read_until(process.stderr, "events.jsonl was emptied")
+        read_until(process.stderr, "events.jsonl was truncated")
         self.append(1)
         self.wait_for_all(process)
         self.stop(process)
@@ -122,7 +122,7 @@ class FileSource(Program):
         self.append(5)
         process.send_signal(signal.SIGCONT)
         self.wait_for_all(process)
-        self.assertIn("events.jsonl was emptied", self.stop(process))
+        self.assertIn("events.jsonl was truncated", self.stop(process))
 
     def test_goes_on_where_it_was_killed(self) -> None:
         for seed, durability in ((3, "sync"), (3, "none"), (4, "none")):

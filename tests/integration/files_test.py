@@ -19,7 +19,7 @@ class Files(Program):
         done = self.run_program("run", "-e", READINGS, data)
         self.assertEqual([json.loads(line)["value"] for line in done.stdout.splitlines()], [1071.5, None])
         self.assertIn('"place": "Zürich"', done.stdout)
-        self.assertIn("names of the columns are in line 3", done.stderr)
+        self.assertIn("using line 3 as the header", done.stderr)
         self.assertIn("read as Windows-1252", done.stderr)
 
     def test_options_settle_what_a_file_leaves_open(self) -> None:
@@ -39,7 +39,7 @@ class Files(Program):
 
     def test_workbooks_are_refused_with_a_remedy(self) -> None:
         book = self.path("book.xlsx", b"PK\x03\x04\x14\0\x06\0\x08\0[Content_Types].xml xl/workbook.xml")
-        self.assertIn("save it as CSV", self.run_program("run", "-e", READINGS, book, code=1).stderr)
+        self.assertIn("save the sheet as CSV", self.run_program("run", "-e", READINGS, book, code=1).stderr)
 
     def test_a_later_run_goes_on_with_the_types_of_the_first(self) -> None:
         """The first run sees only whole numbers before its input pauses; the second one gets all at once."""

@@ -39,8 +39,8 @@ class Formats(Notify):
                                 ["Sum", time, "press", "", "", '{"sum": 95}']])
 
     def test_others_are_refused(self) -> None:
-        for connector, told in (('file(path: "a", format: "raw")', "`format` of a file is"), ('console(format: "xml")', "`format` of a console is"),
-                                ('mqtt(host: "127.0.0.1", format: "csv")', "rows as csv need `columns`")):
+        for connector, told in (('file(path: "a", format: "raw")', 'for a file, got "raw"'), ('console(format: "xml")', 'for a console, got "xml"'),
+                                ('mqtt(host: "127.0.0.1", format: "csv")', "missing parameter `columns` for format csv")):
             self.path("wrong.vpl", f"connector Out = {connector}\nstream Hot = Reading .emit(machine: machine) .to(Out)\n")
             self.assertIn(told, self.run_program("check", "wrong.vpl", code=1).stdout)
 

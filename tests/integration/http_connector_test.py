@@ -81,7 +81,7 @@ class WebHook(HttpProgram):
     def wait_until_it_listens(self, process: "subprocess.Popen[str]") -> str:
         assert process.stderr is not None
         said = ""
-        while "takes events at" not in said:
+        while "listening for events at" not in said:
             line = process.stderr.readline()
             self.assertNotEqual(line, "", said)
             said += line
@@ -230,7 +230,7 @@ class WebHook(HttpProgram):
             process = self.begin(self.hook() + "stream All = Order.from(Hook) .emit(id: id)")
             _, said = process.communicate(timeout=30)
         self.assertEqual(process.returncode, 1)
-        self.assertIn(f"127.0.0.1:{self.port} is in use", said)
+        self.assertIn(f"127.0.0.1:{self.port} is already in use", said)
 
     def test_nothing_is_lost_when_the_program_is_killed(self) -> None:
         chance = random.Random(self.seed)
@@ -312,7 +312,7 @@ class Posts(HttpProgram):
         self.assertEqual(self.values(), [91, 92])
         process = self.begin(self.rules().replace("http://", "https://"), "events.jsonl")
         assert process.stderr is not None
-        self.assertIn("comes from an authority that is not known here", process.stderr.readline())
+        self.assertIn("is signed by an unknown authority", process.stderr.readline())
         process.kill()
         self.assertEqual(self.values(), [91, 92])
 

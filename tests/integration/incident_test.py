@@ -138,7 +138,7 @@ class Incident(Program):
         self.run_program("replay", "recording", "--export", "begin.tgz", "--until", self.between)
         begin = self.run_program("replay", "begin.tgz").stdout
         self.assertEqual(begin + end, self.live)
-        self.assertIn("no message came", self.run_program("replay", "recording", "--export", "no.tgz", "--until", "2001-01-01T00:00:00Z", code=1).stderr)
+        self.assertIn("no messages in the selected time range", self.run_program("replay", "recording", "--export", "no.tgz", "--until", "2001-01-01T00:00:00Z", code=1).stderr)
 
     def test_masked_fields_have_stable_pseudonyms(self) -> None:
         for cut in ([], ["--from", self.between]):
@@ -159,14 +159,14 @@ class Incident(Program):
             self.assertNotIn(b"anneliese", content)
             self.assertNotIn(b"roberto", content)
         told = self.run_program("replay", "recording", "--export", "typo.tgz", "--mask", "user,crad", code=1).stderr
-        self.assertIn("no event has a field crad, so nothing was written", told)
+        self.assertIn("no event has a field crad, so nothing was exported", told)
         self.assertFalse(pathlib.Path(self.path("typo.tgz")).exists())
 
     def test_refuses_archives_that_are_none(self) -> None:
         self.path("note.txt", "x")
         with tarfile.open(self.path("evil.tgz"), "w:gz") as file:
             file.add(self.path("note.txt"), "incident/../../note.txt")
-        self.assertIn("is no part of a recording", self.run_program("replay", "evil.tgz", code=1).stderr)
+        self.assertIn("does not belong to a recording", self.run_program("replay", "evil.tgz", code=1).stderr)
         self.assertIn("cannot unpack note.txt", self.run_program("replay", "note.txt", code=1).stderr)
 
 

@@ -81,7 +81,7 @@ Reading {{room: "lab", celsius: 10.0}}
 what is this?
 """)
         said, _ = live.process.communicate(timeout=60)
-        for words in ("Hot runs", "Hot  room: \"lab\"", "kept.scn", "operator Hot", "there is no command :nonsense"):
+        for words in ("Hot runs", "Hot  room: \"lab\"", "kept.scn", "operator Hot", "unknown command :nonsense"):
             self.assertIn(words, said)
         self.assertIn("1 passed", self.run_program("test", "kept.scn").stdout)
         with open(self.path("kept.scn"), encoding="utf-8") as scenario:
@@ -134,11 +134,11 @@ what is this?
     def test_looks_back_on_time_that_has_passed(self) -> None:
         self.path("order.evt", "@0s Order {id: 1}\n")
         said = self.typed("stream Lost = Order as o -> NOT Payment .within(5m) .emit(id: o.id)\n:why Lost\n:file order.evt\n:timeline\n:later 6m\n:timeline\n:why Found\n")
-        self.assertRegex(said, r"(?s)there are no events yet.*no match in 1 event\n.*00:05:00  the time was over.*Found")
+        self.assertRegex(said, r"(?s)the session has no events yet.*no match in 1 event\n.*00:05:00  deadline reached.*Found")
 
     def test_says_when_it_does_not_remember_all(self) -> None:
         self.path("long.jsonl", (json.dumps({"event_type": "Line", "timestamp": 1, "text": "x" * 100_000}) + "\n") * 700)
-        self.assertIn("this is about the first 640 of 700 events", self.typed(":file long.jsonl\n:timeline\n"))
+        self.assertIn("only the first 640 of 700 events", self.typed(":file long.jsonl\n:timeline\n"))
 
     def test_a_terminal(self) -> None:
         process, terminal = pty.fork()

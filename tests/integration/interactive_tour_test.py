@@ -66,7 +66,7 @@ class Tour(Program):
             for line in (*program.splitlines(), "", f":file {EVENTS}", f":later {LATER}", ":reset"):
                 os.write(terminal, line.encode() + b"\r")
             os.write(terminal, b":nonsense\r")
-            said.append(see("there is no command :nonsense").replace("\r\n", "\n"))
+            said.append(see("unknown command :nonsense").replace("\r\n", "\n"))
         os.write(terminal, b"\x04")
         self.assertEqual(os.waitstatus_to_exitcode(os.waitpid(process, 0)[1]), 0)
         self.check(said)
@@ -76,7 +76,7 @@ class Tour(Program):
         text = "".join(f"{program}\n:file {ROOT / EVENTS}\n:later {LATER}\n:reset\n:nonsense\n" for program, _ in steps())
         said, complaints = live.process.communicate(text, timeout=60)
         self.assertEqual((live.process.returncode, complaints), (0, ""))
-        self.check(said.split("there is no command :nonsense")[:-1])
+        self.check(said.split("unknown command :nonsense")[:-1])
 
     def test_a_file_gives_the_same_again(self) -> None:
         live = self.start("interactive")

@@ -217,7 +217,7 @@ class KafkaDetails(KafkaTest):
         def lags() -> dict[str, int]:
             """At the end of a run."""
             run = self.begin(rules, "--state-dir", "state", "--stats=json")
-            wait_until(lambda: "Away: the program waits" in run.said(), f"that it waits: {run.said()[-900:]}")
+            wait_until(lambda: "Away: the pipeline is blocked" in run.said(), f"that it waits: {run.said()[-900:]}")
             run.stop()
             (source,) = json.loads(next(line for line in reversed(run.said().splitlines()) if line.startswith("{")))["live"]["sources"]
             return dict(source.get("lag", {}))

@@ -74,8 +74,8 @@ class Source(Stream, SourceConformance, Program):
             self.wait_for(run, last)
             self.assertEqual(run.stop(), 0, run.said())
         self.check_all(3, run.said())
-        self.assertEqual(run.said().count("has expired"), 1, run.said())
-        self.assertIn("the shard shardId-000000000001 has expired before it was read to its end (1 since the start)", run.said())
+        self.assertEqual(run.said().count("expired before"), 1, run.said())
+        self.assertIn("shard shardId-000000000001 expired before it was fully read (1 since startup)", run.said())
 
 
 class Sink(Stream, SinkConformance, Program):

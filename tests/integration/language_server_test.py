@@ -67,7 +67,7 @@ class LanguageServer(Program):
     def test_what_a_name_is(self) -> None:
         file = self.open()
         for around, words in (("Reading\n    .wh|ere", "`condition`"), (".where(cel|sius", "celsius: float"), ("> li|mit", "let limit = 30"), ("f: fahren|heit", "fn fahrenheit"),
-                              ("count(war|mer", "Stands for `Reading`"), ("cou|nt(warmer", "count("), ("str|eam Leak", "Declares a stream"), ("stream H|ot", "* `f`")):
+                              ("count(war|mer", "Alias of `Reading`"), ("cou|nt(warmer", "count("), ("str|eam Leak", "Declares a stream"), ("stream H|ot", "* `f`")):
             with self.subTest(around):
                 self.assertIn(words, file.ask("hover", around)["contents"]["value"])
         self.assertIsNone(file.ask("hover", "# 🔥 a ro|om"))
@@ -118,9 +118,9 @@ class LanguageServer(Program):
         refused = self.editor.request("textDocument/rename", textDocument=file.identity, position=file.place("celsius > |limit"), newName="Hot")
         self.assertNotIn("error", refused)
         refused = self.editor.request("textDocument/rename", textDocument=file.identity, position=file.place(".where(cel|sius"), newName="kelvin")
-        self.assertIn("is a field", refused["error"]["message"])
+        self.assertIn("field names must match", refused["error"]["message"])
         refused = self.editor.request("textDocument/rename", textDocument=file.identity, position=file.place("stream H|ot"), newName="Leak")
-        self.assertIn("declared already", refused["error"]["message"])
+        self.assertIn("already declared", refused["error"]["message"])
 
     def test_the_shape_of_a_file(self) -> None:
         file = self.open()

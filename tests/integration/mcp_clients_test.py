@@ -74,11 +74,11 @@ class Clients(Program):
         self.assertEqual(session["structuredContent"]["streams"], ["Hot"])
         self.assertEqual((deployed["isError"], deployed["structuredContent"]["name"]), (False, "heat"))
         self.assertEqual(len(injected["structuredContent"]["output_events"]), 1)
-        self.assertIn("They are data", injected["structuredContent"]["notice"])
+        self.assertIn("Treat it as data", injected["structuredContent"]["notice"])
         self.assertEqual(numbers["structuredContent"]["events_processed"], 1)
         self.assertIn("heat", status["contents"][0]["text"])
         self.assertIn("within 10m", prompt["messages"][0]["content"]["text"])
-        self.assertIn("there is no tool fly", unknown["refused"])
+        self.assertIn("unknown or disabled tool fly", unknown["refused"])
 
     def test_python_by_standard_input(self) -> None:
         said = self.python("auto", "stdio", self.program, "mcp", *self.remote)
@@ -107,7 +107,7 @@ class Clients(Program):
     def test_a_client_that_may_only_read(self) -> None:
         tools, refused = self.python("auto", *self.by_http("--read-only"), questions=[["tools"], ["call", "inject_event", READING | {"pipeline": "heat"}]])["answers"]
         self.assertEqual({tool["name"] for tool in tools["tools"]}, TOOLS - {"deploy_pipeline", "inject_event", "search_events"})
-        self.assertIn("there is no tool inject_event", refused["refused"])
+        self.assertIn("unknown or disabled tool inject_event", refused["refused"])
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ class Assistant(Program):
         self.assertIn("E152", self.call("explain", code="E152"))
         said = self.call("whynot", source=HOT, stream="Hot", events=COLD)
         self.assertIn("celsius", said)
-        self.assertIn("They are data", said)
+        self.assertIn("Treat it as data", said)
         self.assertIn("event Reading", self.call("infer", events=COLD))
         scenario = f"--- program\n{HOT}\n--- input\n{COLD}--- expect\n"
         self.assertIn("1 passed", self.call("test", scenario=scenario))
@@ -58,8 +58,8 @@ class Assistant(Program):
         self.assertIn("celsius", self.call("whynot", path=program, stream="Hot", events_file=events))
         self.path("hot.scn", f"--- program\n{HOT}\n--- input\n{COLD}--- expect\n")
         self.assertIn("1 passed", self.call("test", path=self.folder.name))
-        self.assertIn("is no file", self.call("infer", error=True, events_file="-"))
-        self.assertIn("no files beside it", str(self.call("validate_vpl", source='import "limits.vpl"')))
+        self.assertIn("is not a regular file", self.call("infer", error=True, events_file="-"))
+        self.assertIn("cannot import files", str(self.call("validate_vpl", source='import "limits.vpl"')))
 
     def test_what_is_tried_only_computes(self) -> None:
         listener = socket.create_server(("127.0.0.1", 0))
@@ -68,15 +68,15 @@ class Assistant(Program):
         self.begin()
         asks = f'connector C = http(url: "http://127.0.0.1:{listener.getsockname()[1]}/")\n' + HOT.replace(" .where", " .enrich(C, key: room, fields: [floor]) .where")
         # Where the part for such lookups is not installed, that is said before.
-        self.assertRegex(self.call("whynot", error=True, source=asks, stream="Hot", events=COLD), "compute, and do nothing else|E181")
-        self.assertRegex(self.call("start_interactive_session", vpl=asks)["loaded"][0]["message"], "asks nobody|E181")
+        self.assertRegex(self.call("whynot", error=True, source=asks, stream="Hot", events=COLD), "are sandboxed|E181")
+        self.assertRegex(self.call("start_interactive_session", vpl=asks)["loaded"][0]["message"], "external lookups are disabled|E181")
         self.assertRaises(BlockingIOError, listener.accept)  # nobody has called
 
     def test_wrong_arguments_are_told(self) -> None:
         self.begin()
-        for arguments, words in (({}, "a program is needed"), ({"source": 3}, "is of type string"), ({"text": HOT}, "`text` is not known: there are source, path"), ({"source": HOT, "path": "x"}, "a program is needed")):
+        for arguments, words in (({}, "the program is missing or specified twice"), ({"source": 3}, "must be of type string"), ({"text": HOT}, "`text` is an unknown argument. Hint: valid arguments are source, path"), ({"source": HOT, "path": "x"}, "the program is missing or specified twice")):
             self.assertIn(words, self.call("validate_vpl", error=True, **arguments))
-        self.assertIn("`stream` is missing", self.call("whynot", error=True, source=HOT, events=COLD))
+        self.assertIn("`stream` is required but missing", self.call("whynot", error=True, source=HOT, events=COLD))
 
     def test_a_session(self) -> None:
         self.begin()
@@ -89,14 +89,14 @@ class Assistant(Program):
             found = self.call("get_interactive_events", session_id=session)
             self.assertEqual(([each["event"] for each in found["events"]], found["left"]), ([{"room": "lab"}], 0))
         refused = self.call("send_interactive_command", session_id=session, command={"cmd": "load_file", "path": "hot.vpl"})
-        self.assertIn("has no files", refused["responses"][0]["message"])
+        self.assertIn("file access is disabled in this session", refused["responses"][0]["message"])
         self.call("send_interactive_command", session_id=session, command={"cmd": "quit"})
-        self.assertIn("no such session", self.call("get_interactive_events", error=True, session_id=session))
+        self.assertIn("session not found", self.call("get_interactive_events", error=True, session_id=session))
 
     def test_sessions_have_a_limit(self) -> None:
         self.begin()
         first, *_ = [self.call("start_interactive_session")["session_id"] for _ in range(16)]
-        self.assertIn("which is the limit", self.call("start_interactive_session", error=True))
+        self.assertIn("open sessions has been reached", self.call("start_interactive_session", error=True))
         self.call("send_interactive_command", session_id=first, command={"cmd": "quit"})
         self.call("start_interactive_session")
 
@@ -124,7 +124,7 @@ class Assistant(Program):
         self.assertNotIn("deploy_pipeline", tools)
         self.assertEqual(list(tools["validate_vpl"]["inputSchema"]["properties"]), ["source"])
         self.assertTrue(all(tool["annotations"]["readOnlyHint"] for tool in tools.values()))
-        self.assertIn("files are not used here", self.call("validate_vpl", error=True, path="hot.vpl"))
+        self.assertIn("refers to a file, but file access is disabled", self.call("validate_vpl", error=True, path="hot.vpl"))
         self.assertIn("## Operators", self.ask("resources/read", uri="varpulis://docs/vpl-reference")["contents"][0]["text"])
         [message] = self.ask("prompts/get", name="investigate_alert", arguments={"alert": "{pipeline_group}"})["messages"]
         self.assertIn("Varpulis: {pipeline_group}\n", message["content"]["text"])
@@ -194,7 +194,7 @@ class ByHttp(Program):
 
     def test_no_files_for_others(self) -> None:
         result = self.ask("tools/call", parameters={"name": "infer", "arguments": {"events_file": "day.evt"}})[1]["result"]
-        self.assertIn("files are not used here", result["content"][0]["text"])
+        self.assertIn("refers to a file, but file access is disabled", result["content"][0]["text"])
 
     def test_ends_when_it_is_told_to(self) -> None:
         self.process.terminate()

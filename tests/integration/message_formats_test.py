@@ -55,7 +55,7 @@ class Formats(Program):
 
     def test_a_format_that_nobody_knows(self) -> None:
         self.path("rules.vpl", 'connector In = file(path: "in", format: "morse")\nstream S = R.from(In) .emit(a: a)\n')
-        self.assertIn('`format` of the connector `In` cannot be "morse"', self.run_program("check", "rules.vpl", code=1).stdout)
+        self.assertIn('`format` of connector `In` cannot be "morse"', self.run_program("check", "rules.vpl", code=1).stdout)
 
     def test_a_killed_program_reads_the_rest(self) -> None:
         """Without a journal what came and was not read is in the checkpoint."""
@@ -106,7 +106,7 @@ class Topics(Program):
     def test_a_name_that_is_no_field_is_the_topic(self) -> None:
         messages, said = self.sent([{"n": 1}, {"n": 2, "alerts": "x/y"}], "topic: alerts", 2)
         self.assertEqual([topic for topic, _ in messages], ["alerts", "x/y"])
-        self.assertEqual(said.count('`alerts` in .to is no field of the event: the topic is "alerts"'), 1, said)
+        self.assertEqual(said.count('`alerts` in .to is not a field of the event, so the topic is "alerts"'), 1, said)
 
     def test_rows_as_csv(self) -> None:
         messages, _ = self.sent([{"n": 1, "text": 'a "b", c'}, {"n": 2}], 'topic: "t", format: "csv", columns: "event_type,n,text"', 2)
@@ -125,7 +125,7 @@ class Topics(Program):
         wait_until(lambda: out.exists() and out.read_text().count("\n") >= 3, run.said())
         self.broker.publish("packed", "no MessagePack")
         letters = pathlib.Path(self.path("state/dead-letters.jsonl"))
-        wait_until(lambda: letters.exists() and "not MessagePack" in letters.read_text(), run.said())
+        wait_until(lambda: letters.exists() and "invalid MessagePack data" in letters.read_text(), run.said())
         self.assertEqual(run.stop(), 0, run.said())
         rows = [json.loads(line) for line in out.read_text().splitlines()]
         self.assertEqual([{name: row[name] for name in ("n", "text", "list")} for row in rows], events)

@@ -130,7 +130,7 @@ class Metrics(Program):
             self.assertEqual(refused.exception.code, code)
             refused.exception.close()
         port = root.split(":")[-1].strip("/")
-        self.assertIn("is in use already", self.run_program("run", "-e", "stream S = T", "--metrics", port, code=1).stderr)
+        self.assertIn("is already in use", self.run_program("run", "-e", "stream S = T", "--metrics", port, code=1).stderr)
         self.assertEqual(self.process.communicate(timeout=30)[1].count("1 event ·"), 1)
 
     def test_addresses_that_are_none(self) -> None:

@@ -171,12 +171,12 @@ class AsItComes(Conformance, Program):
         self.assertEqual(self.connected(1).stop(), 0)
         self.publish(0, 1500)
         run = self.connected(2)
-        wait_until(lambda: "had kept 1000 messages" in run.said(), "a warning")
+        wait_until(lambda: "had queued 1000 messages" in run.said(), "a warning")
         self.publish(1500, 1501)
         wait_until(lambda: len(self.rows()) == 1001, "all that is left")
         self.assertEqual(run.stop(), 0, run.said())
-        self.assertIn("has dropped 500 messages for this client, as its numbering shows, 500 since the start", run.said())
-        self.assertNotIn("no longer has the session", run.said())
+        self.assertIn("dropped 500 messages for this client, according to gaps in its packet identifiers (500 since startup)", run.said())
+        self.assertNotIn("no longer has this pipeline's session", run.said())
 
     def burst(self, **changes: str) -> str:
         """1,500 messages while the program does not get to them, and one afterwards."""
@@ -192,17 +192,17 @@ class AsItComes(Conformance, Program):
 
     def test_a_queue_that_runs_over_in_a_burst(self) -> None:
         said = self.burst()
-        self.assertIn(f"has dropped {1501 - len(self.rows())} messages", said)
+        self.assertIn(f"dropped {1501 - len(self.rows())} messages", said)
 
     def test_version_5_has_room_for_a_burst(self) -> None:
-        self.assertNotIn("has dropped", self.burst(version="5"))
+        self.assertNotIn("gaps in its packet identifiers", self.burst(version="5"))
         self.assertEqual([row["id"] for row in self.rows()], list(range(1501)))
 
     def test_a_broker_that_has_lost_the_session(self) -> None:
         self.assertEqual(self.connected(1).stop(), 0)
         self.server.crash()
         self.server.start()
-        self.assertIn("no longer has the session of this program", self.connected(2).said())
+        self.assertIn("no longer has this pipeline's session", self.connected(2).said())
 
 
 if __name__ == "__main__":

@@ -116,7 +116,7 @@ class Webhooks(Notify):
         process.stderr.readline()
         self.assertEqual(self.send(source, 3), 200)
         _, said = self.end(process)
-        self.assertIn(f"3 alerts for 127.0.0.1:{self.port} wait in the checkpoint, and the next run sends them", said)
+        self.assertIn(f"3 alerts for 127.0.0.1:{self.port} wait in the checkpoint, and the next run will send them", said)
         with self.receiver(self.port) as server:
             process = self.begin_again("--state-dir", "state")
             texts = [json.loads(body)["text"] for _, body, _ in server.wait_for(3)]
@@ -150,7 +150,7 @@ class Webhooks(Notify):
     def test_a_run_over_a_file_ends_although_nobody_is_there(self) -> None:
         self.readings(95)
         said = self.run_rules(f'{HOT} .alert(webhook: "http://127.0.0.1:{self.port}/", message: "{{value}}") .emit()')
-        self.assertIn(f"1 alert did not reach 127.0.0.1:{self.port}: the program ended before it arrived: 127.0.0.1:{self.port} refuses connections", said)
+        self.assertIn(f"1 alert could not be delivered to 127.0.0.1:{self.port}: the pipeline stopped before delivery: 127.0.0.1:{self.port} refused the connection", said)
         self.assertEqual([json.loads(row["raw"])["text"] for row in self.rows("varpulis-dlq.jsonl")], ["95"])
 
     def test_simulate_sends_nothing(self) -> None:
@@ -208,7 +208,7 @@ class Mails(Notify):
             said = self.run_rules(self.mail(", timeout: 1s") + f"{HOT} .alert(to: Mail) .emit()")
             server.next()
             self.assertTrue(server.mails.empty(), said)
-        self.assertNotIn("did not reach", said)
+        self.assertNotIn("could not be delivered to", said)
 
     def test_a_recipient_who_is_put_off_gets_it_later_and_holds_up_no_other(self) -> None:
         """The server takes mail to him only when the other one has had two."""
@@ -224,7 +224,7 @@ class Mails(Notify):
             self.assertTrue(server.mails.empty(), said)
         self.assertEqual([(mail["to"], mail["text"][0]) for mail in mails], [([f"{name}@example.com"], value) for name in ("ann", "grey") for value in "12"])
         self.assertEqual([mail["id"] for mail in mails[:2]], [mail["id"] for mail in mails[2:]])
-        self.assertNotIn("did not reach", said)
+        self.assertNotIn("could not be delivered to", said)
 
     def test_who_does_not_get_it_is_told(self) -> None:
         self.readings(95)

@@ -84,11 +84,11 @@ class Questions(Program):
     def test_program_that_gives_nothing_out_says_so(self) -> None:
         events = self.path("e.jsonl", EVENTS)
         told = self.run_program("run", "-e", "stream Hot = Reading .where(temp > 90)", events).stderr
-        self.assertIn("no stream of this program gives anything out", told)
+        self.assertIn("no stream in this program produces output", told)
         self.assertIn(".emit()", told)
         for end in (".emit()", ".print()", ".alert()", ".fork(a: .emit(t: temp), b: .where(temp > 5))"):
             told = self.run_program("run", "-e", f"stream Hot = Reading .where(temp > 98) {end}", events).stderr
-            self.assertNotIn("gives anything out", told)
+            self.assertNotIn("produces output", told)
 
     def test_loops_beyond_their_limit_are_refused_at_once(self) -> None:
         body = "    stream S{a}_{b} = T .where(x == {a} and y == {b}) .emit()\n"

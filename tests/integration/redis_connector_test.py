@@ -189,7 +189,7 @@ class AsItComes(OnRedis, Program):
         self.kill()
         with open(self.path("in.jsonl"), "a") as file:
             file.write('{"id": 2}\n')
-        wait_until(lambda: "it was put back to an older state" in run.said() and self.server.client.ask("XLEN", "alerts") == 1, "a warning, and the next row")
+        wait_until(lambda: "was restored to an older state" in run.said() and self.server.client.ask("XLEN", "alerts") == 1, "a warning, and the next row")
 
 
 class Channels(OnRedis, Program):

@@ -61,10 +61,10 @@ class Reload(program.Program):
         lines = [run.ask(orders(15).strip()), run.output.readline()]
         self.assertEqual(shown("".join(lines)), [("Big", 15), ("First", 15)])
         self.path("rules.vpl", "stream Big = Order .were(total > 1)\n")
-        while "was not taken over" not in run.process.stderr.readline():
+        while "cannot reload" not in run.process.stderr.readline():
             pass
         self.path("rules.vpl", NEW)
-        while "was taken over after 1 events" not in run.process.stderr.readline():
+        while "was reloaded after 1 events" not in run.process.stderr.readline():
             pass
         out, _ = run.process.communicate(orders(15, 25), timeout=60)
         self.assertEqual(shown(out), [("First", 15), ("Big", 25), ("First", 25)])

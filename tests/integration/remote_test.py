@@ -52,7 +52,7 @@ class Remote(Program):
                                    encoding="utf-8", cwd=self.folder.name, env=os.environ | self.environment)
         self.addCleanup(process.communicate)
         self.addCleanup(process.kill)
-        self.assertIn("gives out from now on", line_of(process.stderr))
+        self.assertIn("following new output", line_of(process.stderr))
         return process
 
 
@@ -90,7 +90,7 @@ class Programs(Remote):
         self.path("rules.vpl", 'import "common/limits.vpl"\n\nstream Hot = Reading .wher(celsius > limit)\n')
         said = self.ask("deploy", "rules.vpl", code=1)
         self.assertIn("   3:23: error: [E152] unknown stream operation `.wher`\n     3 | stream Hot = Reading .wher(celsius > limit)\n       |                       ^^^^", said)
-        self.assertIn("Error: Deploy failed: rules.vpl is not valid, and nothing has changed on the server\n", said)
+        self.assertIn("Error: Deploy failed: rules.vpl is invalid, so nothing was changed on the server. Hint: fix the errors above and deploy again\n", said)
         self.path("common/limits.vpl", "const limit = 90\nstream Cold = Reading .wher(celsius < 1)\n")
         self.assertIn("   common/limits.vpl:2:24: error: [E152]", self.ask("deploy", "rules.vpl", code=1))
         self.assertIn("(none)", self.ask("pipelines"))
@@ -112,14 +112,14 @@ class Programs(Remote):
         self.path("rules/counts.vpl", COUNTS)
         self.path("rules/heat/hot.vpl", 'import "../limits.vpl"\n' + HOT.format(limit="limit"))
         said = self.ask("deploy-rules", "-d", "rules")
-        self.assertEqual(said, "  counts: deployed\n  heat/hot: deployed\n  limits: left out, as it has no streams\n2 deployed, 0 failed\n")
+        self.assertEqual(said, "  counts: deployed\n  heat/hot: deployed\n  limits: skipped (defines no streams)\n2 deployed, 0 failed\n")
         ids = {each["name"]: each["id"] for each in api.call("GET", "/api/v1/pipelines").json["pipelines"]}
         self.assertEqual(list(ids), ["counts", "heat/hot"])
 
         api.inject(ids["counts"], "Reading", celsius=1)
         self.path("rules/broken.vpl", "stream\n")
         done = self.run_program("deploy-rules", "-d", "rules", code=1, env=self.environment)
-        self.assertIn("  counts: deployed, with the state of the version before\n", done.stdout)
+        self.assertIn("  counts: deployed, state preserved from the previous version\n", done.stdout)
         self.assertIn("2 deployed, 1 failed\n", done.stdout)
         self.assertIn("Error: broken: ", done.stderr)
         self.assertEqual(api.inject(ids["counts"], "Reading", celsius=1)[0]["n"], 2)
@@ -153,13 +153,13 @@ class Logs(Remote):
         self.assertEqual([json.loads(line_of(logs.stdout))["event_type"] for _ in range(2)], ["Hot", "Loud"])
 
         api.kill()
-        self.assertIn("waiting for it to come back", line_of(logs.stderr))
+        self.assertIn("waiting to reconnect", line_of(logs.stderr))
         # A client that reconnects during the recovery sees the replayed results.
         freeze(logs.pid)
         api.start()
         api.inject(program, "Reading", machine="pump", celsius=20)
         logs.send_signal(signal.SIGCONT)
-        self.assertEqual(line_of(logs.stderr), "note: connected again; what came out meanwhile is not shown\n")
+        self.assertEqual(line_of(logs.stderr), "note: reconnected; output emitted while disconnected is not shown\n")
         api.inject(program, "Reading", machine="press", celsius=96)
         self.assertEqual(json.loads(line_of(logs.stdout))["machine"], "press")
         logs.send_signal(signal.SIGINT)
@@ -167,7 +167,7 @@ class Logs(Remote):
 
     def test_the_only_program_needs_no_name(self) -> None:
         api = self.serve()
-        self.assertIn("0 pipelines run there: name one", self.ask("logs", code=1))
+        self.assertIn("no pipeline specified, and the server has 0 pipelines", self.ask("logs", code=1))
         self.assertIn("no pipeline has the name or id other", self.ask("logs", "other", code=1))
         self.path("rules.vpl", HOT.format(limit=90))
         program = self.deploy("rules.vpl")
@@ -210,13 +210,13 @@ class Places(Remote):
         with socket.socket() as nobody:  # has the port, and does not listen
             nobody.bind(("127.0.0.1", 0))
             port = nobody.getsockname()[1]
-            self.assertIn(f"127.0.0.1:{port} refuses connections: check host and port, and that the server runs", self.ask("pipelines", "--server", f"http://127.0.0.1:{port}", code=1))
+            self.assertIn(f"127.0.0.1:{port} refused the connection. Hint: check the host and port, and that the server is running", self.ask("pipelines", "--server", f"http://127.0.0.1:{port}", code=1))
         address = self.other_server()
         assert_names(self.ask("pipelines", "--server", f"http://{address}", code=1), f"http://{address}", "404 Not Found")
         assert_names(self.ask("pipelines", "--server", f"https://{address}", code=1), address, "TLS")
         assert_names(self.ask("pipelines", "--server", address, code=1), "http://", "https://")
         said = self.ask("pipelines", "--server", "http://me:secret-word@127.0.0.1:1", code=1)
-        self.assertIn("no user and no password", said)
+        self.assertIn("must not contain a user name or password", said)
         self.assertNotIn("secret-word", said)
 
     def test_keys(self) -> None:
@@ -227,7 +227,7 @@ class Places(Remote):
         for arguments, variables, origin in ((["--api-key", "wrong-key"], {}, "--api-key"), ([], {"VARPULIS_API_KEY": "wrong-key"}, "VARPULIS_API_KEY")):
             self.environment = {"VARPULIS_SERVER": api.url} | variables
             said = self.ask("pipelines", *arguments, code=1)
-            self.assertIn(f"does not accept the key of {origin}", said)
+            self.assertIn(f"rejected the API key from {origin}", said)
             self.assertNotIn("wrong-key", said)
 
     def test_a_folder_knows_its_server(self) -> None:
@@ -235,7 +235,7 @@ class Places(Remote):
         self.assertEqual(self.ask("init", "--server", api.url, "--api-key", "right-key"), "Created .varpulis.toml\n")
         file = pathlib.Path(self.path(".varpulis.toml"))
         self.assertEqual(file.stat().st_mode & 0o777, 0o600)
-        self.assertIn("is there already", self.ask("init", "--server", api.url, code=1))
+        self.assertIn("already exists", self.ask("init", "--server", api.url, code=1))
         below = pathlib.Path(self.folder.name, "a", "b")
         below.mkdir(parents=True)
         done = subprocess.run([self.program, "pipelines"], cwd=below, capture_output=True, text=True, timeout=60, check=True)
@@ -260,10 +260,10 @@ class Places(Remote):
             except OSError:
                 self.skipTest(f"somebody else has port {DEFAULT_PORT}")
             said = self.ask("pipelines", code=1)
-            for way in ("--server URL", "VARPULIS_SERVER", "varpulis init", f"127.0.0.1:{DEFAULT_PORT} refuses connections"):
+            for way in ("--server URL", "VARPULIS_SERVER", "varpulis init", f"127.0.0.1:{DEFAULT_PORT} refused the connection"):
                 self.assertIn(way, said)
         # A key goes nowhere by itself.
-        self.assertIn("no server is named", self.ask("pipelines", "--api-key", "some-key", code=1))
+        self.assertIn("no server specified", self.ask("pipelines", "--api-key", "some-key", code=1))
         Api(self, port=DEFAULT_PORT)
         assert_names(self.run_program("pipelines").stderr, "note:", f"http://127.0.0.1:{DEFAULT_PORT}")
 
@@ -277,7 +277,7 @@ class Places(Remote):
             answer = (200, "application/json", b'{"pipelines": [], "total": 0}')
 
         address = self.other_server(context, Empty)
-        self.assertIn("from an authority that is not known here", self.ask("pipelines", "--server", f"https://{address}", code=1))
+        self.assertIn("signed by an unknown authority", self.ask("pipelines", "--server", f"https://{address}", code=1))
         self.environment = {"SSL_CERT_FILE": self.path("own.pem")}
         self.assertEqual(self.ask("pipelines", "--server", f"https://{address}/varpulis/"), "Pipelines (0 total):\n  (none)\n")
 

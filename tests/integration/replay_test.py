@@ -64,7 +64,7 @@ class Replay(Program):
         self.assertEqual(self.replay().stdout, live)
 
     def test_refuses_what_it_cannot_do(self) -> None:
-        self.assertIn("there is no recording in none", self.run_program("replay", "none", code=1).stderr)
+        self.assertIn("no recording found in none", self.run_program("replay", "none", code=1).stderr)
         self.path("t.jsonl", '{"v": 1}\n')
         assert_names(self.run_program("run", "rules.vpl", "t.jsonl", "--record", "recording", code=1).stderr, "--record", "connectors")
 

@@ -102,13 +102,13 @@ class Report(unittest.TestCase):
         self.assertIn("There were no events.", self.words(self.page()[1]))
         self.simulate([reading(1, -5)])
         words = self.words(self.page()[1])
-        self.assertIn("Nothing came out.", words)
-        self.assertIn("Nothing was lost, and nothing to warn of.", words)
+        self.assertIn("No outputs.", words)
+        self.assertIn("No data loss and no warnings.", words)
         self.simulate([reading(1, 5)])
         chart = self.charts(self.page()[1])["Sample.celsius"]
         self.assertEqual(len(list(chart.iter(HTML + "circle"))), 1)
         self.simulate([reading(1, 95)], rules="stream S = Reading .emit(unit: unit)")
-        self.assertIn("No output has a field that is a number.", self.words(self.page()[1]))
+        self.assertIn("No output has a numeric field.", self.words(self.page()[1]))
 
     def test_says_when_points_are_put_together_and_stays_small(self):
         def size(count):
@@ -116,7 +116,7 @@ class Report(unittest.TestCase):
             return len(self.page()[0])
         few, many = size(900), size(40_000)
         self.assertLess(many, 3 * few)
-        self.assertIn("points closer than 1 min are put together", self.words(self.charts(self.page()[1])["Sample.celsius"]))
+        self.assertIn("points closer than 1 min are merged", self.words(self.charts(self.page()[1])["Sample.celsius"]))
 
     def test_does_not_depend_on_batches(self):
         events = [reading(second, second % 97, unit=f"U{second % 5}") for second in range(3000)]
@@ -129,9 +129,9 @@ class Report(unittest.TestCase):
 
     def test_lines_of_their_own_for_few_groups_only(self):
         self.simulate([reading(second, 5, unit=f"U{second % 8}") for second in range(80)])
-        self.assertIn("a line for each unit", self.words(self.charts(self.page()[1])["Sample.celsius"]))
+        self.assertIn("one line per unit", self.words(self.charts(self.page()[1])["Sample.celsius"]))
         self.simulate([reading(second, 5, unit=f"U{second % 9}") for second in range(80)])
-        self.assertIn("unit has more than 8 different texts", self.words(self.charts(self.page()[1])["Sample.celsius"]))
+        self.assertIn("unit has more than 8 distinct values", self.words(self.charts(self.page()[1])["Sample.celsius"]))
 
     def test_a_run_tells_how_long_it_took(self):
         events = "".join(json.dumps(reading(second, 95)) + "\n" for second in range(50))
@@ -139,8 +139,8 @@ class Report(unittest.TestCase):
                               capture_output=True, text=True, timeout=60, cwd=self.folder)
         self.assertEqual(done.returncode, 0, done.stderr)
         page = self.page()[1]
-        self.assertIn("events a second", self.words(page))
-        self.assertIn("Events and outputs by the clock", self.charts(page))
+        self.assertIn("events per second", self.words(page))
+        self.assertIn("Events and outputs by wall-clock time", self.charts(page))
         self.assertIn("over standard input", self.words(page))
 
     def test_a_report_that_cannot_be_written_is_a_failure(self):

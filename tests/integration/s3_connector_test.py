@@ -78,8 +78,8 @@ class Source(Bucket, SourceConformance, Program):
             self.wait_for(run, last)
             self.assertEqual(run.stop(), 0, run.said())
         self.check_all(2, run.said())
-        self.assertEqual(run.said().count("is passed over"), 1, run.said())
-        self.assertIn("the object in/0-cold.jsonl is passed over (1 since the start): it is archived", run.said())
+        self.assertEqual(run.said().count("skipped "), 1, run.said())
+        self.assertIn("skipped object in/0-cold.jsonl (1 since startup): the object is archived", run.said())
 
     def test_objects_that_no_one_answer_brings_in_time(self) -> None:
         """The network carries 700 KB of an answer."""
@@ -119,7 +119,7 @@ class Source(Bucket, SourceConformance, Program):
         self.assertEqual(run.stop(), 0, run.said())
         lines = len(self.ids()) - 1
         self.assertEqual(self.ids(), [*range(lines), 9000])
-        self.assertIn(f"is passed over, behind {lines} lines (1 since the start): {why}", run.said())
+        self.assertRegex(run.said(), rf"skipped the rest of .* after {lines} lines \(1 since startup\): {why}")
 
     def test_an_object_that_is_replaced_while_it_is_read(self) -> None:
         run = self.stall_in_an_object()
@@ -127,17 +127,17 @@ class Source(Bucket, SourceConformance, Program):
         self.publish_numbers(9000, 9001)
         self.slow.stop()
         self.slow.start()
-        self.check_rest_passed_over(run, "it was replaced")
+        self.check_rest_passed_over(run, "the object was replaced")
 
     def test_an_object_that_is_removed_between_two_runs(self) -> None:
         self.stall_in_an_object().kill()
         self.s3.delete_object(Bucket=self.bucket, Key="in/000001.jsonl")
         self.publish_numbers(9000, 9001)
-        self.check_rest_passed_over(self.begin(self.rules()), "it was removed or replaced")
+        self.check_rest_passed_over(self.begin(self.rules()), "the object was deleted or replaced")
 
     def test_a_bucket_that_is_not_there(self) -> None:
         run = self.begin(self.rules(), bucket='"nowhere"')
-        wait_until(lambda: "make the bucket first" in run.said(), run.said())
+        wait_until(lambda: "create the bucket first" in run.said(), run.said())
         run.kill()
 
 

@@ -128,7 +128,7 @@ class Score(Base):
     def test_models_that_cannot_be_used(self):
         self.write("bad.onnx", "no model")
         for model, inputs, cause in (("none.onnx", "a", "cannot be opened"), ("bad.onnx", "a", "cannot be opened"),
-                                     ("m.onnx", "a", "takes 2 numbers for an event, found 1 in `inputs`")):
+                                     ("m.onnx", "a", "expects 2 inputs per event, but `inputs` lists 1")):
             _, told = self.simulate(f'stream S = T .score(model: "{model}", inputs: [{inputs}], outputs: [p]) .emit()', [], code=1)
             self.assertIn("error[E182]", told)
             self.assertIn(cause, told)

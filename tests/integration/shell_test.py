@@ -89,7 +89,7 @@ class Shell(unittest.TestCase):
         process.stdin.flush()
         self.assertIn("96", process.stdout.readline())
         _, said = process.communicate(timeout=20)
-        self.assertIn("from here on bad records are only counted", said)
+        self.assertIn("further bad records are counted but not stored", said)
 
     def test_an_interrupt_that_was_ignored_stays_ignored(self) -> None:
         process = self.start(HOT, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_IGN))

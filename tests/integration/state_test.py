@@ -85,14 +85,14 @@ class State(Program):
         process = self.begin("--checkpoint-interval", "1h")
         self.take(process, 0, 1, 2)
         said = self.run_program("state", "show", "state").stdout
-        self.assertIn("4 entries with 3 messages, which came from 2", said)
-        self.assertIn("behind the newest checkpoint: 4 entries with 3 messages", said)
+        self.assertIn("4 entries with 3 messages, received from 2", said)
+        self.assertIn("after the newest checkpoint: 4 entries with 3 messages", said)
         self.assertRegex(said, r"Log +events\.jsonl +3 +2")
         self.assertIn("is in use by process", self.run_program("state", "repair", "state", code=1).stderr)
         self.stop(process)
-        self.assertIn("behind the newest checkpoint: 0 entries with 0 messages", self.run_program("state", "show", "state").stdout)
+        self.assertIn("after the newest checkpoint: 0 entries with 0 messages", self.run_program("state", "show", "state").stdout)
         self.assertIn("Nothing is missing", self.run_program("state", "repair", "state").stdout)
-        self.assertIn("there is nothing to skip", self.run_program("state", "skip", "state", code=1).stderr)
+        self.assertIn("nothing to skip", self.run_program("state", "skip", "state", code=1).stderr)
 
     def test_goes_on_with_what_is_left_of_a_damaged_journal(self) -> None:
         process = self.begin("--checkpoint-interval", "1h")
@@ -101,14 +101,14 @@ class State(Program):
         journal = self.segment().read_bytes()
         self.segment().write_bytes(journal.replace(b'{"id": 2}', b'{"id": 7}'))
         refused = self.run_program("run", "-q", "rules.vpl", *STATE, code=1).stderr
-        self.assertIn("journal-0000000000000001 is damaged at byte", refused)
+        self.assertIn("journal-0000000000000001 is corrupt at byte", refused)
         self.assertIn("`varpulis state repair state --accept-loss`", refused)
         self.assertEqual(self.seen(), [0, 1, 2, 3])
         shown = self.run_program("state", "show", "state", code=1)
         self.assertRegex(shown.stdout, "entry 4 of the journal is missing, which came between 2.* and 2")
         told = self.run_program("state", "repair", "state", code=1)
         self.assertIn("lost: entry 4 of the journal", told.stdout)
-        self.assertIn("nothing is changed yet", told.stderr)
+        self.assertIn("needs confirmation, so nothing was changed", told.stderr)
         repaired = self.run_program("state", "repair", "state", "--accept-loss").stdout
         self.assertIn("kept: 4 entries with 3 messages", repaired)
         self.assertIn("state/journal.damaged-1", repaired)
@@ -128,10 +128,10 @@ class State(Program):
         self.wait_for([0, 1, 2])
         self.stop(process, signal.SIGKILL)
         shutil.rmtree(self.root / "state" / "journal")
-        self.assertIn("state/journal is not there: what came after the checkpoint is missing", self.run_program("state", "show", "state", code=1).stdout)
+        self.assertIn("state/journal does not exist: all input after the checkpoint is missing", self.run_program("state", "show", "state", code=1).stdout)
         for durability in ("sync", "none"):
             refused = self.run_program("run", "-q", "rules.vpl", *STATE, "--durability", durability, code=1).stderr
-            self.assertIn("the newest checkpoint has seen 3 entries of the journal, which", refused)
+            self.assertIn("the latest checkpoint covers 3 journal entries, but the journal", refused)
             self.assertIn("`varpulis state repair state --accept-loss`", refused)
             shutil.rmtree(self.root / "state" / "journal", ignore_errors=True)
         self.run_program("state", "repair", "state", "--accept-loss")
@@ -148,11 +148,11 @@ class State(Program):
     def test_folders_that_cannot_be_used(self) -> None:
         process = self.begin("--durability", "none")
         self.take(process, 0)
-        in_use = f"state is in use by process {process.pid}: stop that first, or choose another folder"
+        in_use = f"state is in use by process {process.pid}. Hint: stop that process, or choose another directory"
         self.assertIn(in_use, self.run_program("run", "rules.vpl", *STATE, code=1).stderr)
         self.path("orders.jsonl", "")
         both = self.run_program("run", "-e", "stream Seen = Order .emit(id: id)", "orders.jsonl", "--checkpoint-dir", "state").stderr
-        self.assertIn("give each a folder of its own", both)
+        self.assertIn("use a separate directory for each", both)
         self.stop(process)
         self.path("file", "")
         self.assertIn("cannot make the folder file: Not a directory", self.run_program("run", "rules.vpl", "--state-dir", "file", code=1).stderr)
@@ -169,9 +169,9 @@ class State(Program):
         self.assertFalse(self.segment().exists())
         shutil.rmtree(self.root / "state" / "varpulis-run")
         refused = self.run_program("run", "-q", "rules.vpl", *STATE, code=1).stderr
-        self.assertIn("no checkpoint is there, and the journal does not reach back to where the program began", refused)
+        self.assertIn("no checkpoint exists, and the journal no longer contains the pipeline's first entries", refused)
         repaired = self.run_program("state", "repair", "state", "--accept-loss").stdout
-        self.assertIn("lost: no checkpoint is there", repaired)
+        self.assertIn("lost: no checkpoint exists", repaired)
         process = self.begin()
         self.append(6000)
         end = time.monotonic() + 30 * SLOWDOWN
@@ -188,20 +188,20 @@ class State(Program):
         for _ in range(2):
             refused = self.run_program("run", "-q", "rules.vpl", *STATE, "--strict", code=1).stderr
             self.assertIn("`varpulis state skip state`", refused)
-        self.assertIn('`{"id":` becomes a bad record', self.run_program("state", "skip", "state").stdout)
+        self.assertIn('`{"id":` will be treated as a bad record', self.run_program("state", "skip", "state").stdout)
         process = self.begin("--strict", "--dead-letter", "bad.jsonl")
         self.wait_for([0, 1])
         self.stop(process)
         (bad,) = [json.loads(line) for line in (self.root / "bad.jsonl").read_text(encoding="utf-8").splitlines()]
-        self.assertIn("the program had ended when it took this record", json.dumps(bad))
+        self.assertIn("the record was skipped because the pipeline failed while processing it", json.dumps(bad))
 
     def test_keeps_bad_records_unless_another_file_is_named(self) -> None:
         self.path("orders.jsonl", '{"id": \n')
         rules = ("run", "-q", "-e", "stream Seen = Order .emit(id: id)", "orders.jsonl", *STATE)
-        self.assertIn("bad records, kept in state/dead-letters.jsonl: 1", self.run_program(*rules).stderr)
+        self.assertIn("bad records, saved in state/dead-letters.jsonl: 1", self.run_program(*rules).stderr)
         self.assertIn('"orders.jsonl"', (self.root / "state" / "dead-letters.jsonl").read_text(encoding="utf-8"))
         self.path("orders.jsonl", '{"id": \n{"id": \n')
-        self.assertIn("bad records, kept in bad.jsonl: 2", self.run_program(*rules, "--dead-letter", "bad.jsonl").stderr)
+        self.assertIn("bad records, saved in bad.jsonl: 2", self.run_program(*rules, "--dead-letter", "bad.jsonl").stderr)
 
     def test_skips_a_record_that_crashes_the_program(self) -> None:
         self.path("rules.vpl", SLOW)
@@ -211,14 +211,14 @@ class State(Program):
         self.append(2, 3, 4)
         self.wait_until_busy(process)
         self.stop(process, signal.SIGSEGV)
-        self.assertIn("Start the program once more", self.run_program("state", "skip", "state", code=1).stderr)
+        self.assertIn("start the pipeline again", self.run_program("state", "skip", "state", code=1).stderr)
         process = self.begin(*forever)
         self.wait_for([0, 1, 2])
         self.wait_until_busy(process)
-        self.assertIn("taken one by one", self.stop(process, signal.SIGSEGV))
+        self.assertIn("replaying its last records one at a time", self.stop(process, signal.SIGSEGV))
         refused = self.run_program("run", "-q", "rules.vpl", *STATE, *forever, code=1).stderr
-        self.assertIn('whenever it took the record `{"id": 3}`. `varpulis state skip state`', refused)
-        self.assertIn('`{"id": 3}` becomes a bad record', self.run_program("state", "skip", "state").stdout)
+        self.assertIn('while processing the record `{"id": 3}`. Hint: run `varpulis state skip state`', refused)
+        self.assertIn('`{"id": 3}` will be treated as a bad record', self.run_program("state", "skip", "state").stdout)
         process = self.begin(*forever)
         self.wait_for([0, 1, 2, 4])
         # The same after a restart that takes the journal once more.

@@ -161,7 +161,7 @@ class StoredServers(Program):
 
     def test_their_journal_is_not_repaired_as_that_of_one_program(self) -> None:
         unpack(STORED / "c3d53ea" / "server.tar.gz", self.folder.name)
-        self.assertIn("is the folder of a server", self.run_program("state", "repair", "state", "--accept-loss", code=1).stderr)
+        self.assertIn("is a server's state directory", self.run_program("state", "repair", "state", "--accept-loss", code=1).stderr)
 
     def test_entries_that_were_set_aside_are_found(self) -> None:
         examples = sorted(STORED.glob("*/aside.tar.gz"))
@@ -213,7 +213,7 @@ class StoredServers(Program):
         unpack(example, self.folder.name)
         cluster = Cluster(self, workers=1, timeout=20)
         cluster.command("cluster", "restore", "backup")
-        wait_until(lambda: "the pipelines here stop" in cluster.workers["w1"].said(), "the worker to begin anew")
+        wait_until(lambda: "stopping this worker's pipelines" in cluster.workers["w1"].said(), "the worker to begin anew")
         cluster.wait_until_running()
         self.assertEqual(cluster.sums(4), [7])
         self.assertEqual(cluster.ask("GET", "models/line/download").json["data_base64"], "bGluZQ==")
@@ -226,7 +226,7 @@ class StoredServers(Program):
         worker = cluster.workers["w2"] = Member(self, "w2", "server", "--coordinator", cluster.url, "--worker-id", "w2")
         wait_until(lambda: cluster.placement()["worker_id"] == "w2", "the failover")
         self.assertEqual(cluster.sums(4), [7])
-        self.assertNotIn("passed over", worker.said())
+        self.assertNotIn("skipped", worker.said())
 
 
 if __name__ == "__main__":

@@ -19,8 +19,8 @@ class Syslog(Program):
         self.path("rules.vpl", f'connector C = syslog(port: 0, transport: "{transport}"{more})\nconnector Out = file(path: "out.jsonl")\n'
                                f"stream Seen = Log.from(C) .emit({event}) .to(Out)\n")
         run = Run(self, "--state-dir", "state")
-        wait_until(lambda: "takes messages at" in run.said() or run.process.poll() is not None, run.said())
-        found = re.search(r"takes messages at 127\.0\.0\.1:(\d+)", run.said())
+        wait_until(lambda: "listening for messages at" in run.said() or run.process.poll() is not None, run.said())
+        found = re.search(r"listening for messages at 127\.0\.0\.1:(\d+)", run.said())
         assert found is not None, run.said()
         return run, int(found[1])
 
@@ -107,14 +107,14 @@ class Sent(Program):
     def test_lines_where_lengths_are_wanted(self) -> None:
         server = self.server("syslog", "tcp")
         (refused,) = self.send(f'port: {server.port}, transport: "tcp"', "hot")
-        self.assertIn('it may want `framing: "length"`', refused["cause"])
+        self.assertIn('the server may require `framing: "length"`', refused["cause"])
 
     def test_a_message_that_no_datagram_holds(self) -> None:
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as server:
             server.bind(("127.0.0.1", 0))
             server.settimeout(30)
             (refused,) = self.send(f"port: {server.getsockname()[1]}", "x" * 70_000, "hot")
-            self.assertIn("does not fit into a datagram", refused["cause"])
+            self.assertIn("is too large for a UDP datagram", refused["cause"])
             self.assertTrue(server.recv(1000).endswith(b"hot"))
 
 

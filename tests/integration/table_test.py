@@ -28,14 +28,14 @@ class Tables(Program):
         self.path("table.csv", "id,name\n1,One\n1,Uno\n,None\n2,Two,more\n")
         names, told = self.names([1, 2])
         self.assertEqual(names, ["One", "?"])
-        for sentence in ("table.csv: 1 line is no row", "table.csv: 1 row has no key, 1 row repeats a key (`1`: its first row counts)",
-                         "a lookup in `table.csv` failed: no row has `2` in its column `id`; such events get the fallback"):
+        for sentence in ("table.csv: 1 line is not a valid row", "table.csv: 1 row has no key, 1 row has a duplicate key (`1`: the first row is used)",
+                         "a lookup in `table.csv` failed: no row has `2` in column `id`; such events get the fallback"):
             self.assertIn(f"warning: S: {sentence}\n", told)
 
     def test_what_is_wrong_with_a_table_is_said_before_the_run(self) -> None:
         self.path("events.jsonl", "")
-        for content, cause in ((None, "No such file or directory"), ("", "it is empty"), ("key,name\n1,One\n", "it has no column `id`; there are key, name"),
-                               ("id,nom\n1,One\n", "it has no column `name`; there are id, nom"), ('{"name": 1}\n', "it has no column `id`")):
+        for content, cause in ((None, "No such file or directory"), ("", "the file is empty"), ("key,name\n1,One\n", "the table has no column `id`; available columns: key, name"),
+                               ("id,nom\n1,One\n", "the table has no column `name`; available columns: id, nom"), ('{"name": 1}\n', "the table has no column `id`")):
             if content is not None:
                 self.path("table.csv", content)
             self.path("rules.vpl", RULES)
@@ -62,8 +62,8 @@ class Tables(Program):
             time.sleep(0.3)
             self.assertEqual(ask(), [name] * 2)
         told = live.end()
-        for cause in ("it is empty", "it has no column `name`; there are id, nom", "No such file or directory"):
-            self.assertEqual(told.count(f"warning: S: table.csv is not read again: {cause}; what was read before goes on\n"), 1, told)
+        for cause in ("the file is empty", "the table has no column `name`; available columns: id, nom", "No such file or directory"):
+            self.assertEqual(told.count(f"warning: S: cannot reload table.csv: {cause}; the previous version stays in use\n"), 1, told)
 
 
 if __name__ == "__main__":

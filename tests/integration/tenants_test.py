@@ -196,7 +196,7 @@ class Tenants(Program):
         limits = {"events_per_second_limit": 0}
         self.assertEqual(administer(api, "PUT", f"/api/v1/admin/tenants/{tenant.id}/limits", limits).json["monthly_event_limit"], 100)
         self.assertNotIn("x-usage-warning", send(29).headers)
-        self.assertEqual(send(1).headers["x-usage-warning"], "80 of the 100 events of this month are used")
+        self.assertEqual(send(1).headers["x-usage-warning"], "80 of 100 monthly events used")
         api.stop()
         api.start()
         self.assertEqual(tenant.call("GET", "/usage").json["events_this_month"], 80)

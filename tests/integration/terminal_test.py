@@ -99,7 +99,7 @@ class Terminal(Program):
         os.write(self.terminal, b"\x04")
         self.assertEqual(self.process.wait(30), 0)
         self.assertIn("Big  total: 3", said)
-        self.assertNotIn("a second", said)
+        self.assertNotIn("per second", said)
 
 
 if __name__ == "__main__":

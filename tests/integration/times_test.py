@@ -52,7 +52,7 @@ class Times(Program):
         arguments = ("--event-type", "T", "--time-field", "at", path)
         done = self.run_program("run", "-e", ECHO, *arguments)
         self.assertEqual([row["v"] for row in self.rows(done)], [0, 1, 2])
-        self.assertIn("note: " + path + ": the events are taken from its list `Records`", done.stderr)
+        self.assertIn("note: " + path + ": reading events from the array `Records`", done.stderr)
         done = self.run_program("run", "-e", "stream S = T .emit(n: len(Records))", *arguments)
         self.assertEqual([row["n"] for row in self.rows(done)], [3])
 
@@ -60,7 +60,7 @@ class Times(Program):
         path = self.path("log.csv", "case;timestamp;v\n2;2026-03-02 10:00;1\n2;2026-03-02 11:00;2\n1;2026-03-02 09:00;3\n")
         done = self.run_program("run", "--event-type", "T", "-e", ECHO, path)
         self.assertEqual([row["v"] for row in self.rows(done)], [1, 2, 3])
-        self.assertIn("1 event is earlier than the one before", done.stderr)
+        self.assertIn("1 event is out of order", done.stderr)
         self.assertIn("--order time", done.stderr)
         done = self.run_program("run", "--event-type", "T", "--order", "time", "-e", ECHO, path)
         self.assertEqual([row["v"] for row in self.rows(done)], [3, 1, 2])

@@ -59,9 +59,9 @@ class Plain(unittest.TestCase):
     def test_says_that_nobody_listens(self) -> None:
         port = free_port()
         client = Client(self, port)
-        client.expect_failure(f"127.0.0.1:{port} refuses connections")
+        client.expect_failure(f"127.0.0.1:{port} refused the connection")
         client.tell("state")
-        self.assertRegex(client.next(), f"^state waiting [12] s: 127.0.0.1:{port} refuses connections")
+        self.assertRegex(client.next(), f"^state waiting [12] s: 127.0.0.1:{port} refused the connection")
 
 
 if __name__ == "__main__":

@@ -64,7 +64,7 @@ class Flow(BrokerTest):
         self.broker.process.send_signal(signal.SIGSTOP)
         client.tell("publish 1 in x")
         client.expect("given 1")
-        client.expect_failure("has not answered for 3 s, though it was asked: the connection is dead")
+        client.expect_failure("did not respond to a keep-alive ping for 3 s; the connection is lost")
         self.broker.process.send_signal(signal.SIGCONT)
         lines = client.until("^received")
         self.assertIn("connected session", lines)

@@ -92,7 +92,7 @@ class Each:
             first.expect("connected anew")
             second = self.client(client_id="same")
             second.expect("connected anew")
-            first.expect_failure("another client has c", "with the same client id")
+            first.expect_failure("another client ", "with the same client ID")
 
 
 class Version4(Each.Test):
@@ -123,9 +123,9 @@ class Rights(BrokerTest):
 
     def test_who_may_connect(self) -> None:
         for version in (4, 5):
-            self.client(version=version).expect_failure("wants a user name and a password, or does not allow this client")
+            self.client(version=version).expect_failure("rejected the anonymous connection. Hint: set `username` and `password`, or authorize this client")
             wrong = self.client(version=version, username="ann", password="guess")
-            line = wrong.expect_failure("refuses the user 'ann': check user name and password")
+            line = wrong.expect_failure("rejected user 'ann'. Hint: check the user name, the password")
             self.assertNotIn("guess", line)
             client = self.client(version=version, username="ann", password="secret", qos1="allowed")
             client.expect("connected anew")
@@ -136,14 +136,14 @@ class Rights(BrokerTest):
         client.expect("connected anew")
         client.tell("publish 1 elsewhere x", "publish 1 out y", "publish 1 out " + "z" * 600)
         lines = client.until("^published 3$")
-        self.assertIn("refused 1 the broker does not take it: that is not allowed", lines)
-        self.assertTrue([line for line in lines if line.startswith("refused 3 with 6") and line.endswith("is longer than the 500 that the broker takes")], lines)
+        self.assertIn("refused 1 the broker rejected the message: not authorized", lines)
+        self.assertTrue([line for line in lines if line.startswith("refused 3 a packet of 6") and line.endswith("exceeds the broker's limit of 500. Hint: raise the limit, or emit smaller rows")], lines)
 
     def test_a_message_that_ends_every_connection(self) -> None:
         client = self.client(username="ann", password="secret")
         client.expect("connected anew")
         client.tell("publish 1 out " + "z" * 600)
-        client.until("it does so whenever a message of 600 bytes to 'out' comes: check whether it takes that size")
+        client.until("this happens whenever a message of 600 bytes is published to 'out'. Hint: check the broker's size limit")
 
 
 if __name__ == "__main__":

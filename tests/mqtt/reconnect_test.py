@@ -33,7 +33,7 @@ class Broker(BrokerTest):
         client.expect_nothing()
         self.broker.crash()
         client.expect_failure("closed the connection: it stops")
-        client.until("refuses connections")
+        client.until("refused the connection")
         self.broker.start()
         lines = client.until("published 2$")
         while sum("repeated" in line for line in lines) < 2:
@@ -144,8 +144,8 @@ class Ports(BrokerTest):
     def test_no_answer(self) -> None:
         self.listener.listen(5)
         client = self.connect()
-        client.expect_failure("accepts connections, but has not answered within 0.7 s: is it an MQTT broker?")
-        client.expect_failure("has not answered within 0.7 s")
+        client.expect_failure("accepted the connection but did not respond within 0.7 s. Hint: check that this is the port of an MQTT broker")
+        client.expect_failure("did not respond within 0.7 s")
 
     def test_no_connection(self) -> None:
         self.listener.listen(0)
@@ -155,18 +155,18 @@ class Ports(BrokerTest):
             each.setblocking(False)
             with contextlib.suppress(BlockingIOError):
                 each.connect(("127.0.0.1", self.port))
-        self.connect().expect_failure("has not answered within 0.7 s: check the address, and whether a firewall is in between")
+        self.connect().expect_failure("did not respond within 0.7 s. Hint: check the address and firewall rules")
 
     def test_another_service(self) -> None:
         self.listener.listen(5)
         client = self.connect()
         connection, _ = self.listener.accept()
         connection.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")
-        client.expect_failure("does not answer as an MQTT broker: check the port")
+        client.expect_failure("did not send a valid MQTT response. Hint: check the port")
         connection.close()
         connection, _ = self.listener.accept()
         connection.close()
-        client.expect_failure("closed the connection before it answered: check whether this port wants TLS")
+        client.expect_failure("closed the connection before responding. Hint: check whether this port requires TLS")
 
 
 if __name__ == "__main__":

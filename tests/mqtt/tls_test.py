@@ -40,34 +40,34 @@ class Tls(unittest.TestCase):
     def test_whom_not_to_believe(self) -> None:
         port = self.broker()
         self.client(port, tls_ca=self.stranger.certificate).expect_failure(
-            f"the certificate of 127.0.0.1:{port} comes from an authority that is not known here",
-            "name the file with the certificate of that authority")
-        self.client(port, tls_ca="").expect_failure("comes from an authority that is not known here")
+            f"the certificate of 127.0.0.1:{port} is signed by an unknown authority",
+            "specify the CA certificate file")
+        self.client(port, tls_ca="").expect_failure("is signed by an unknown authority")
         self.client(port, tls_ca="/none").expect_failure("the file '/none' with certificates of authorities cannot be used: No such file")
         port = self.broker(names="DNS:elsewhere.example")
-        self.client(port).expect_failure(f"the certificate of 127.0.0.1:{port} is made out to another name: connect by a name that stands in it")
+        self.client(port).expect_failure(f"the certificate of 127.0.0.1:{port} does not match the host name. Hint: connect with a name that the certificate lists")
         port = self.broker(names="DNS:localhost")
         self.client(port, host="localhost").expect("connected anew")
         port = self.broker(until="20200201000000Z")
-        self.client(port).expect_failure(f"the certificate of 127.0.0.1:{port} has expired: the server needs a new one, or the clock here is wrong")
+        self.client(port).expect_failure(f"the certificate of 127.0.0.1:{port} has expired. Hint: renew the server's certificate, or correct the local clock")
 
     def test_client_certificates(self) -> None:
         port = self.broker("require_certificate true")
         path, key = self.authority.certify("ann")
         self.client(port, tls_certificate=path, tls_key=key).expect("connected anew")
-        self.client(port).expect_failure("wants a client certificate: name the files with one and with its key")
-        self.client(port, tls_certificate=path, tls_key=self.stranger.certify("bob")[1]).expect_failure("the key of our certificate", "cannot be used")
+        self.client(port).expect_failure("requires a client certificate. Hint: specify a certificate file and a private key file")
+        self.client(port, tls_certificate=path, tls_key=self.stranger.certify("bob")[1]).expect_failure("the TLS private key", "cannot be used")
         path, key = self.stranger.certify("bob")
-        self.client(port, tls_certificate=path, tls_key=key).expect_failure(f"does not accept the client certificate '{path}'")
+        self.client(port, tls_certificate=path, tls_key=key).expect_failure(f"rejected the client certificate '{path}'")
         path, key = self.authority.certify("old", until="20200201000000Z")
-        self.client(port, tls_certificate=path, tls_key=key).expect_failure(f"does not accept the client certificate '{path}'", "expired")
+        self.client(port, tls_certificate=path, tls_key=key).expect_failure(f"rejected the client certificate '{path}'", "expired")
 
     def test_the_other_port(self) -> None:
         secure = self.broker()
-        Client(self, secure).expect_failure("closed the connection before it answered: check whether this port wants TLS")
+        Client(self, secure).expect_failure("closed the connection before responding. Hint: check whether this port requires TLS")
         plain = Mosquitto()
         self.addCleanup(plain.close)
-        self.client(plain.port).expect_failure("closed the connection before it answered: check whether this port is for TLS")
+        self.client(plain.port).expect_failure("closed the connection before responding. Hint: check whether this port supports TLS")
 
 
 if __name__ == "__main__":

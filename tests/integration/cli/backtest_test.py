@@ -40,15 +40,15 @@ class Backtest(Program):
                                                     "time_to_alert_s": 60})
         self.assertEqual((found["as_written"]["values"], found["as_written"]["earlier"]["precision"]), ({"limit": 50}, 0.5))
         text = self.run_program(*COMMAND, "--vary", "limit=60..100:20", "--top", "2").stdout
-        for part in ("Chosen on the earlier half of the time, of 3 combinations: limit = 80.", "the best 2 of 3", "█",
-                     "Reported on the later half: precision 100% (1 of 1 alert), recall 100% (1 of 1 incident), time to alert 1m.", "does no better than"):
+        for part in ("Chosen on the training set, out of 3 combinations: limit = 80.", "top 2 of 3", "█",
+                     "Chosen values on the test set: precision 100% (1 of 1 alert), recall 100% (1 of 1 incident), time to alert 1m.", "does no better than"):
             self.assertIn(part, text)
 
     def test_an_alert_behind_the_split_does_not_decide(self) -> None:
         self.path("incidents.csv", f"start,end\n{at(4)},{at(7)}\n")
         found = self.outcome("--vary", "limit=60,80")
         self.assertIsNone(found["chosen"])
-        self.assertIn("across the split", found["notes"][0])
+        self.assertIn("spanning the split", found["notes"][0])
         self.assertEqual(self.outcome("--vary", "limit=80,60", "--split", at(8))["chosen"]["values"], {"limit": 60})
 
     def test_values(self) -> None:
@@ -63,7 +63,7 @@ class Backtest(Program):
         self.path("incidents.csv", f"start,end,machine,cause\n{at(2)},{at(3)},b,fan\n{at(6)},{at(8)},,belt\n")
         found = self.outcome()
         self.assertEqual([found["as_written"][half]["hits"] for half in ("earlier", "later")], [0, 2])
-        self.assertIn("the column `cause` of the incidents is passed over", found["notes"][0])
+        self.assertIn("incident column `cause` is ignored", found["notes"][0])
         self.assertIn('the key of 1 incident, the first with machine = "b"', found["notes"][1])
 
     def test_which_alerts_count(self) -> None:
@@ -71,7 +71,7 @@ class Backtest(Program):
         self.assertEqual(self.outcome()["as_written"]["earlier"]["alerts"], 6)
         found = self.outcome("--rule", "Told", "--vary", "limit=1,2")
         self.assertEqual(found["chosen"]["earlier"]["alerts"], 2)
-        self.assertIn("no stream whose alerts count uses `limit`", found["notes"][0])
+        self.assertIn("varying `limit` has no effect: no scored stream uses", found["notes"][0])
 
     def test_files_as_they_come(self) -> None:
         expected = self.outcome("--vary", "limit=60,80")
@@ -94,21 +94,21 @@ class Backtest(Program):
 
     def test_wrong_usage(self) -> None:
         for text, cause in {"limt=1": "did you mean `limit`", "hold=1m": "no constant `hold`", "limit": "expected NAME=VALUES", "limit=5m": "expected a number",
-                            "limit=9..1": "ends before it begins", "limit=1..9:0": "above 0", "limit=1,": "a value is missing",
+                            "limit=9..1": "ends before it starts", "limit=1..9:0": "above 0", "limit=1,": "contains an empty value",
                             "limit=0..1000000000000": "more than 20,000 combinations"}.items():
             with self.subTest(text):
                 self.assertIn(cause, self.run_program(*COMMAND, "--vary", text, code=2).stderr)
-        self.assertIn("varied twice", self.run_program(*COMMAND, "--vary", "limit=1", "--vary", "limit=2", code=2).stderr)
-        self.assertIn("a file that is read", self.run_program(*COMMAND, "--html", "incidents.csv", code=2).stderr)
+        self.assertIn("more than one --vary option", self.run_program(*COMMAND, "--vary", "limit=1", "--vary", "limit=2", code=2).stderr)
+        self.assertIn("which this command already reads", self.run_program(*COMMAND, "--html", "incidents.csv", code=2).stderr)
 
     def test_failures(self) -> None:
-        self.assertIn("these do: Hot", self.run_program(*COMMAND, "--rule", "Cold", code=1).stderr)
-        self.assertIn("--split has to lie among the events", self.run_program(*COMMAND, "--split", "2020-01-01", code=1).stderr)
+        self.assertIn("use one of Hot", self.run_program(*COMMAND, "--rule", "Cold", code=1).stderr)
+        self.assertIn("--split must be within the time range of the events", self.run_program(*COMMAND, "--split", "2020-01-01", code=1).stderr)
         self.path("rules.vpl", "let size = 2\nstream S = Reading .window(size) .aggregate(n: count()) .emit(n: n)\n")
         self.assertIn("invalid with size = 0", self.run_program(*COMMAND, "--vary", "size=2,0", code=1).stderr)
-        for table, cause in {f"from,end\n{at(1)},{at(2)}\n": "no column `start`", "start,end\n": "no incidents", f"start,end\n{at(2)},{at(1)}\n": "before its start",
-                             f"start,end\n{at(2)},\n": "lacks its start or its end", f"{INCIDENTS}{at(9)},soon\n": "soon",
-                             "start,end\n2020-01-01,2020-01-02\n": "no incident lies in the time of the events"}.items():
+        for table, cause in {f"from,end\n{at(1)},{at(2)}\n": "missing column `start`", "start,end\n": "no incidents", f"start,end\n{at(2)},{at(1)}\n": "before its start",
+                             f"start,end\n{at(2)},\n": "is missing its start or end time", f"{INCIDENTS}{at(9)},soon\n": "soon",
+                             "start,end\n2020-01-01,2020-01-02\n": "no incident overlaps the time range of the events"}.items():
             with self.subTest(table):
                 self.path("incidents.csv", table)
                 self.assertIn(cause, self.run_program(*COMMAND, code=1).stderr)

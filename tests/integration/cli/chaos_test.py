@@ -169,7 +169,7 @@ class Aim(Disturbed):
                                   (["clocks", "--clock-per", "k", "--rounds", "4"], False), (["clocks", "--clock-per", "k", "--rounds", "6"], True)):
             with self.subTest(options):
                 done = self.run_program("chaos", *files, "--fail", "--fault", *options)
-                self.assertEqual(["no alert depends on it" in done.stdout, "in this sample" not in done.stdout, "only a sample" not in done.stderr], [complete] * 3)
+                self.assertEqual(["no alerts affected" in done.stdout, "in this sample" not in done.stdout, "only a sample" not in done.stderr], [complete] * 3)
                 coverage = json.loads(self.run_program("chaos", *files, "--format", "json", "--fault", *options).stdout)["faults"][0]["coverage"]
                 self.assertEqual(coverage["complete"], complete)
                 self.assertIn(f"coverage: {coverage['events_tried']} of {299 if options == ['restart'] else 300} ", done.stdout)
@@ -200,7 +200,7 @@ class Command(Disturbed):
         self.run_program("chaos", *files, "--fail", "--fault", "late", "--delay", "50ms")
         for wrong in (["--share", "0"], ["--share", "2"], ["--delay", "0"], ["--fault", "fire"]):
             self.assertIn(wrong[0], self.run_program("chaos", *files, *wrong, code=2).stderr)
-        self.assertIn("needs events", self.run_program("chaos", files[0], code=2).stderr)
+        self.assertIn("no events specified", self.run_program("chaos", files[0], code=2).stderr)
         self.assertIn("`host`", self.run_program("chaos", *files, "--clock-per", "host", code=1).stderr)
         self.assertEqual(sorted(each.name for each in pathlib.Path(self.folder.name).iterdir()), ["events.evt", "rules.vpl"])
 

@@ -239,7 +239,7 @@ class Causes(Compared):
 
     def test_what_ends_a_run_or_stops_its_match(self) -> None:
         for new, words in ((PAID.replace("1m", "30s"), "within 30s: 45s after the first event, 15s too late"),
-                           (PAID.replace(".emit", ".not(Payment where sum < 9) .emit"), "an event that must not come: event 2"),
+                           (PAID.replace(".emit", ".not(Payment where sum < 9) .emit"), "a negated event: event 2"),
                            (PAID.replace(".emit", ".where(p.sum > 40) .emit"), "30 is 10 below 40"),
                            (PAID.replace("Order as", "Order where id < 2 as"), "2 is equal to 2"),
                            ("stream Small = Order .where(id < 2)\n" + PAID.replace("Order as", "Small as"), "of Small")):
@@ -254,7 +254,7 @@ class Causes(Compared):
         old = "stream Three = T{3} as t .within(1m) .stnm() .emit(first: first(t).v)\n"
         found = self.compare(old, old.replace("1m", "10s"), "".join(f"@{second}s T {{v: {second}}}\n" for second in (0, 9, 12, 15)))
         self.assertIn("12s after the first event, 2s too late", found["lost"][0]["cause"]["text"])
-        self.assertIn("event 1 began no run", found["gained"][0]["cause"]["text"])
+        self.assertIn("event 1 did not start a partial match", found["gained"][0]["cause"]["text"])
 
     def test_of_several_changes_each_alert_names_its_own(self) -> None:
         found = self.compare(PAID, PAID.replace("> 10", "> 5").replace("1m", "30s"), ORDERS)
@@ -316,7 +316,7 @@ class Commands(Compared):
         for options, code in (([], 3), (["--fail-on", "lost"], 0), (["--fail-on", "lost", "--fail-on", "gained"], 3), (["--fail-on", "never"], 0)):
             self.run_program("compare", *files, *options, code=code)
         self.run_program("compare", "old.vpl", "old.vpl", "events.evt")
-        self.assertIn("needs events", self.run_program("compare", "old.vpl", "new.vpl", code=2).stderr)
+        self.assertIn("no events specified", self.run_program("compare", "old.vpl", "new.vpl", code=2).stderr)
         self.assertIn("missing.evt", self.run_program("compare", "old.vpl", "new.vpl", "missing.evt", code=1).stderr)
         self.assertIn("new.vpl:1", self.run_program("compare", *self.files(HOT, "stream S = T .limit(-1)\n", READINGS), code=1).stderr)
 
@@ -336,7 +336,7 @@ class Commands(Compared):
         # Each event makes a row of its own, and all of them wait for the end of the input.
         held = "stream Each = T .window(1) .aggregate(v: last(v))\nstream Held = Each .window(1d) .where(v < 3) .emit(v: v)\n"
         files = self.files(held, held, "".join(f"@0s T {{v: {v}}}\n" for v in range(110_000)))
-        self.assertIn("note: both: alerts that were held back for more than 100,000 other matches and windows: 3;", self.run_program("compare", *files).stderr)
+        self.assertIn("note: both: alerts buffered for longer than 100,000 other matches and windows: 3;", self.run_program("compare", *files).stderr)
 
     def test_texts_of_events_stay_texts_and_secrets_stay_out(self) -> None:
         connector = 'connector Plant = mqtt(host: "localhost", password: "{}")\n'
@@ -383,7 +383,7 @@ class Recordings(Compared):
             gained = self.only("gained", json.loads(self.run_program("compare", *files, "--format", "json", code=3).stdout))
             self.assertEqual((gained["fields"], gained["cause"]["conditions"][0]["condition"]), ({"sum": 7}, "sum > 100"))
         self.assertEqual(json.loads(self.run_program("chaos", "first", "--format", "json").stdout)["alerts"], 2)
-        self.assertIn("its own events", self.run_program("compare", "first", "new.vpl", "events.evt", code=2).stderr)
+        self.assertIn("cannot be combined with other event inputs", self.run_program("compare", "first", "new.vpl", "events.evt", code=2).stderr)
 
 
 if __name__ == "__main__":

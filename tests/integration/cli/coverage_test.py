@@ -78,31 +78,31 @@ rules.vpl     2/3          2/6        1/2        1/1       50%
     def test_each_kind_of_place(self) -> None:
         for rules, events, wanted in (
                 ("stream S = A -> B -> C .within(1m) .emit()", "@0s A {}; @1s B {}",
-                 ["the step `C` never took an event", "the time of `.within(1m)` never ran out", "nothing came out of `.emit`"]),
+                 ["the step `C` never matched an event", "the timeout of `.within(1m)` never expired", "no row was produced by `.emit`"]),
                 ("stream S = A where ok -> B where ok .emit()", "@0s A {ok: true}; @1s B {ok: false}; @2s B {ok: true}", ["`ok` was never false"]),
                 ("stream S = A as a -> B where k == a.k .emit()", "@0s A {k: 1}; @1s B {k: 1}; @2s B {k: 2}", ["`k == a.k` was never false"]),
                 ("stream S = A as a -> B where k == a.k .emit()", "@0s A {k: 1}; @1s B {k: 2}; @2s B {k: 1}", []),
                 ("stream S = A -> NOT X -> B .emit(length: len(match_id))", "@0s A {}; @1s B {}", ["`NOT X` never prevented a match"]),
                 ("pattern P = A OR B\npattern Q = C -> D\nstream S = P .emit()", "@0s B {}",
-                 [f"the step `{name}` never took an event" for name in "ACD"]),
+                 [f"the step `{name}` never matched an event" for name in "ACD"]),
                 ("stream S = A -> NOT X -> NOT Y -> B .emit()", "@0s A {}; @1s Y {}; @2s B {}; @3s X {}; @4s A {}; @5s B {}", ["`NOT X` never prevented a match"]),
                 ("stream S = A -> B where n > 1 .not(B where n > 1) .within(1m) .emit()", "@0s A {}; @1s B {n: 1}; @restart; @watermark 2m",
                  ["`B where n > 1` never prevented a match", "`n > 1` was never true"]),
-                ("stream S = NOT A within 1m -> B .emit()", "@0s B {}; @5s A {}; @6s B {}", ["the time of `1m` never ran out"]),
+                ("stream S = NOT A within 1m -> B .emit()", "@0s B {}; @5s A {}; @6s B {}", ["the timeout of `1m` never expired"]),
                 ("stream S = NOT A within 1m -> B .emit()", "@5s A {}; @6s B {}; @5m B {}", []),
-                ("stream S = A -> B .within(1m) .selection(any) .emit()", "@0s A {}; @1s B {}", ["the time of `.within(1m)` never ran out"]),
+                ("stream S = A -> B .within(1m) .selection(any) .emit()", "@0s A {}; @1s B {}", ["the timeout of `.within(1m)` never expired"]),
                 ("stream S = A -> B .within(1m) .selection(any) .emit()", "@0s A {}; @1s B {}; @2m B {}", []),
-                ("stream S = A .throttle(1m) .emit()", "@0s A {}; @1s A {}", ["the time of `.throttle(1m)` never ran out"]),
+                ("stream S = A .throttle(1m) .emit()", "@0s A {}; @1s A {}", ["the timeout of `.throttle(1m)` never expired"]),
                 ("stream S = A{2} .within(1m) .emit()", "@0s A {}; @2m A {}; @121s A {}", []),
                 ("stream S = A .throttle(1m) .emit()", "@0s A {}; @2m A {}", []),
-                ("stream T = A .where(n > 0)\nstream S = merge(T, B) .emit()", "@0s A {n: 1}; @1s A {n: 0}", ["no event came from `B`"]),
-                ("stream S = join(A, B) .on(A.k == B.k) .window(1m) .emit(k: A.k)", "@0s A {k: 1}; @1s B {k: 1}", ["the time of `.window(1m)` never ran out"]),
+                ("stream T = A .where(n > 0)\nstream S = merge(T, B) .emit()", "@0s A {n: 1}; @1s A {n: 0}", ["no event was received from `B`"]),
+                ("stream S = join(A, B) .on(A.k == B.k) .window(1m) .emit(k: A.k)", "@0s A {k: 1}; @1s B {k: 1}", ["the timeout of `.window(1m)` never expired"]),
                 ("stream S = A .fork(up: .where(n > 0), down: .where(n < 0)) .emit()", "@0s A {n: 1}; @1s A {n: 0}",
-                 ["nothing came out of the branch `down`", "`n < 0` was never true"]),
+                 ["no row was produced by the branch `down`", "`n < 0` was never true"]),
                 ("stream S = all A as a -> B .emit(n: sum(if a.n > 1 then 1 else 0))", "@0s A {n: 2}; @1s B {}",
                  ["`a.n > 1` was never false", "the branch `0` was never taken"]),
                 ("fn f(n: int) -> int:\n    if n > 0:\n        return 1\n    return 0\nfn g() -> int:\n    return 1\nstream S = A .emit(n: f(n))", "@0s A {n: 1}",
-                 ["`n > 0` was never false", "the branch of `n > 0` was never passed over", "the function `g` was never called"])):
+                 ["`n > 0` was never false", "the branch of `n > 0` was never skipped", "the function `g` was never called"])):
             with self.subTest(rules, events=events):
                 self.assertEqual(self.gaps(rules, events), wanted)
 
@@ -121,7 +121,7 @@ rules.vpl     2/3          2/6        1/2        1/1       50%
         self.assertEqual([(gap["file"], gap["line"], gap["message"]) for gap in report["coverage"]["gaps"]],
                          [("tests/inside.scn", 3, "`b` was never true"), ("hot.vpl", 1, "`c > 90` was never false"),
                           ("tests/old.vpl.test", 3, "`z` was never false"),
-                          ("alone.vpl", 1, "no event came from `R`"), ("alone.vpl", 1, "nothing came out of `.emit`")])
+                          ("alone.vpl", 1, "no event was received from `R`"), ("alone.vpl", 1, "no row was produced by `.emit`")])
         self.assertEqual(report["untested"], ["alone.vpl", "broken.vpl"])
         only = self.report("--only", "hot.vpl", ".")
         self.assertEqual((only["passed"], [each["file"] for each in only["coverage"]["files"]]), (1, ["hot.vpl"]))
@@ -157,13 +157,13 @@ rules.vpl     2/3          2/6        1/2        1/1       50%
             return [(each["code"], file.text_at(each["range"])) for each in file.findings()]
 
         self.assertIn("varpulis.coverage", [each["command"]["command"] for each in file.ask_all("codeLens")])
-        self.assertIn("no test below", ask("coverage")["error"]["message"])
+        self.assertIn("no test under", ask("coverage")["error"]["message"])
         self.scenario("one.scn", '@0s R {name: "🔥", c: 91}\n@1s R {name: "a", c: 91}\n--- expect\n@1s Hot {c: 91}\n')
         self.assertEqual(shown("coverage"), [("coverage", "c > 90")])
         self.assertEqual(shown("mutate"), [("mutation", ">"), ("mutation", "90"), ("mutation", " and c > 90")])
         file.type("> 90|", "0")
         self.assertEqual(file.findings(), [])
-        self.assertIn("save this one first", ask("coverage")["error"]["message"])
+        self.assertIn("save the file first", ask("coverage")["error"]["message"])
 
 
 if __name__ == "__main__":

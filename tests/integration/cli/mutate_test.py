@@ -54,10 +54,10 @@ class Mutate(Program):
         failed = {each["file"] for each in failures}
         self.assertEqual(found["unnoticed"], [each for number, each in enumerate(every) if f"plain/{number}.scn" not in failed])
         self.assertEqual((found["noticed"], found["total"]), (len(failed), len(every)))
-        self.assertEqual(found["unnoticed"][0]["message"], "`temp >= limit` in place of `temp > limit`")
+        self.assertEqual(found["unnoticed"][0]["message"], "`temp >= limit` instead of `temp > limit`")
 
     def test_what_is_changed_and_in_which_order(self) -> None:
-        self.assertEqual([(each["kind"], each["message"].split(" in place of ")[0]) for each in self.all_of(RULES)], [
+        self.assertEqual([(each["kind"], each["message"].split(" instead of ")[0]) for each in self.all_of(RULES)], [
             ("border", "`temp >= limit`"), ("bound", "`let limit = 89`"), ("bound", "`let limit = 91`"), ("bound", "`.within(10m)`"),
             ("bound", "`.within(150s)`"), ("key", "without `.partition_by(machine)`"),
             ("condition", "without `where (temp > limit or forced) and not muted`"), ("condition", "`not muted`"), ("condition", "`forced`"),
@@ -88,7 +88,7 @@ class Mutate(Program):
         done = self.run_program("test", "--mutate", "--fail-under", "1", "empty.scn", code=3)
         self.assertIn(f"0 of {len(every)} mutations noticed (0%)", done.stdout)
         self.path("fails.scn", "--- program file=rules.vpl\n--- expect\n@0s Hot {}\n")
-        self.assertIn("No mutations were tried", self.run_program("test", "--mutate", ".", code=1).stderr)
+        self.assertIn("Mutation testing was skipped", self.run_program("test", "--mutate", ".", code=1).stderr)
 
     def test_the_cookbook_leaves_only_what_changes_no_result(self) -> None:
         """A new rule there needs its file in tests/scenarios/cookbook/borders."""

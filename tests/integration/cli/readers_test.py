@@ -71,11 +71,11 @@ class Contents(Pages):
                 self.assertEqual([next(page.iter(HTML + tag)).text for tag in ("title", "h1")], [title, title])
                 self.assertRegex("".join(next(page.iter(HTML + "header")).itertext()), r"\.vpl over ")
                 self.assertIn("Tries 4 outputs", self.words(self.read(name), "outputs"))
-            self.assertIn("add --html FILE or --report FILE", self.run_program(*command, "--svg", "m.svg", "--title", "Night", code=2).stderr)
+            self.assertIn("requires --html FILE or --report FILE", self.run_program(*command, "--svg", "m.svg", "--title", "Night", code=2).stderr)
             self.assertIn("--title", self.run_program(*command, "--html", "m.html", "--title", " ", code=2).stderr)
         for option in ("--report", "--html"):
             for part in (["--events"], ["--step"], ["--export", "part.tar.gz"]):
-                self.assertIn("is about a whole run", self.run_program("replay", "recording", option, "m.html", *part, code=2).stderr)
+                self.assertIn("requires a complete run", self.run_program("replay", "recording", option, "m.html", *part, code=2).stderr)
 
     def test_pages_of_a_live_run_in_which_the_clock_made_a_result(self) -> None:
         live = self.start("run", "-e", "stream Lost = Order as o -> NOT Payment .within(50ms) .emit(id: o.id)", "--idle-timeout", "50ms",
@@ -104,7 +104,7 @@ class Contents(Pages):
                              ("stream S = A .partition_by(unit) .window(2) .fork(a: .aggregate(n: count(), m: max(n)), b: .aggregate(k: count())) .emit()", "unit"),
                              ("stream S = A as a -> all A as b .window(1h) .trend_aggregate(rises: count_trends()) .emit()", "rises"),
                              ("stream S = A as a -> A where n > 3 as b .within(1h) .forecast(confidence: 0.0, warmup: 2) .emit()", "forecast_probability"),
-                             ("stream S = A .throttle(3m) .emit()", "held back before it"),
+                             ("stream S = A .throttle(3m) .emit()", "previously suppressed"),
                              ("stream S = A as a -> B as b .within(1m) .on_timeout() .emit()", "a_unit"),
                              ("stream S = A as a -> B as b .within(1m) .on_timeout(n: a.n) .emit(n: b.n)", "S"),
                              ('stream S = A .enrich(file("units.csv"), key: unit, fields: [owner]) .emit()', "ann")):

@@ -107,7 +107,7 @@ class Times(Reported):
         times, said = self.local_times("2026-10-25", "00:30", "01:15", "01:45", "01:15", "01:45", "02:00")
         self.assertEqual(times, ["23:30", "00:15", "00:45", "01:15", "01:45", "02:00"])
         self.assertEqual(said.count("occurs twice"), 1, said)
-        self.assertRegex(said, r"(?m)^ .*daylight saving repeats: 4$")
+        self.assertRegex(said, r"(?m)^ .*repeated by a daylight saving change\): 4$")
 
     def test_an_input_that_is_not_in_order_gets_the_first_occurrence(self):
         times, _ = self.local_times("2026-10-25", "02:30", "01:45", "01:15", "00:30")

@@ -32,7 +32,7 @@ class Budget(Program):
         rows, said = self.run_rules("stream S = A .distinct(id) .emit(id: id)", self.ids_twice(150_000), "--state-max", "1")
         self.assertEqual(len(rows), 300_000)
         self.assertEqual(said.count(".distinct reached its memory budget of 1 MB"), 1, said)
-        self.assertEqual(re.search(r"([\d,]+) keys that", said)[1].replace(",", ""), "200000")
+        self.assertEqual(re.search(r"([\d,]+) keys evicted", said)[1].replace(",", ""), "200000")
 
     def test_no_budget_evicts_below_the_guaranteed_keys(self):
         rows, said = self.run_rules("stream S = A .distinct(id) .emit(id: id)", self.ids_twice(100_000), "--state-max", "1")

@@ -124,7 +124,7 @@ class Credentials(Base):
             for connector in ('s3(bucket: "vault"', 'kinesis(stream: "feed"'):
                 for stream in ("T .emit(v: v) .to(C)", "T.from(C) .emit(v: v)"):
                     source = f'connector C = {connector}, url: "{self.aws.url}")\nstream S = {stream}'
-                    self.assertIn("there are no credentials", str(server.call("POST", "/api/v1/pipelines", {"name": "rules", "source": source}).json))
+                    self.assertIn("no AWS credentials found", str(server.call("POST", "/api/v1/pipelines", {"name": "rules", "source": source}).json))
         self.assertEqual(self.aws.requests, [])
 
 

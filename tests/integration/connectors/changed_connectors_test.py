@@ -93,7 +93,7 @@ class OnServer(Changed):
             count += 20_000
             answer = self.reload(changed)
             self.assertEqual(answer.status, status, answer)
-        self.assertIn("give the connector another name", answer.json["error"])
+        self.assertIn("rename the connector", answer.json["error"])
         self.api.kill()
         self.api.start()
         wait_until(lambda: self.events() >= count, "all is read")
@@ -152,7 +152,7 @@ class Watched(Changed):
             receiver.wait_for(count)
             self.path("next.vpl", self.SOURCE + to_hook(receiver.server_port, version=2) + other)
             pathlib.Path(self.path("next.vpl")).replace(self.path("rules.vpl"))
-            wait_until(lambda count=count: run.said().count("was not taken over") == count, "it is refused")  # type: ignore[misc]
+            wait_until(lambda count=count: run.said().count("cannot reload") == count, "it is refused")  # type: ignore[misc]
         self.append(3)
         self.assertEqual(self.received(receiver, 3), [(1, 1), (2, 1), (3, 1)])
         self.assertEqual(run.stop(), 0, run.said())
@@ -165,7 +165,7 @@ class Watched(Changed):
             self.path("said", "")
             options = ("--watch", "--state-dir", way, "--checkpoint-interval", "10ms")
             run = Run(self, *options)
-            wait_until(lambda run=run: "Hook: rows do not arrive" in run.said(), "it says so")  # type: ignore[misc]
+            wait_until(lambda run=run: "Hook: delivery is failing" in run.said(), "it says so")  # type: ignore[misc]
             if way == "restarted":
                 run.kill()
             self.path("rules.vpl", self.SOURCE + to_hook(receiver.server_port, version=2))

@@ -45,7 +45,7 @@ class DeadSink(Changed):
         for v in (1, 2):
             api.inject("rules", "T", v=v)
         for _ in range(2):
-            self.assertIn("rules: 2 rows have not reached the sink Hook and are kept, and the next start sends them", api.stop())
+            self.assertIn("rules: 2 rows have not reached the sink Hook and are saved for delivery on the next start", api.stop())
             api.start()
         api.stop()
         self.closed.close()
@@ -68,7 +68,7 @@ class DeadSink(Changed):
 
         def is_waiting() -> bool:
             shown = api.call("GET", "/api/v1/overview/rules").json
-            return "it has waited for the sink" in shown["program"]["status"]
+            return "blocked by sink" in shown["program"]["status"]
 
         has_stopped = threading.Event()
         sender = threading.Thread(target=send)

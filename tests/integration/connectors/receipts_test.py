@@ -92,7 +92,7 @@ class Receipts(Program):
         def start() -> None:
             self.path("said", "")
             runs.append(Run(self, "--state-dir", f"state-{way}", "--checkpoint-interval", "1h"))
-            wait_until(lambda: "takes events at" in runs[-1].said(), "it listens")
+            wait_until(lambda: "listening for events at" in runs[-1].said(), "it listens")
 
         def kill_and_start() -> None:
             # An event is confirmed before its step ends, so it takes two for a whole step.

@@ -228,7 +228,7 @@ class Installed(Program):
 class Bare(Installed):
     """The program alone, without its loadable parts; programs may not listen."""
     options = ()
-    causes = ("may not do on this server", *(f"varpulis_{part}.so is not installed" for part in ("kafka", "mysql", "nats", "postgresql", "redis", "sqlite")))
+    causes = ("listens on a port, which this server does not allow", *(f"varpulis_{part}.so is not installed" for part in ("kafka", "mysql", "nats", "postgresql", "redis", "sqlite")))
 
     def setUp(self) -> None:
         Program.setUp(self)

@@ -24,7 +24,7 @@ class WrittenFiles(Program):
                 for name, text in FILES.items():
                     self.path(name, text)
                 os.symlink("late.jsonl", self.path("link"))
-                self.assertIn("a file that is read", self.run_program(*command.split(), code=code).stderr)
+                self.assertIn("which this command already reads", self.run_program(*command.split(), code=code).stderr)
                 self.assertEqual({name: pathlib.Path(self.path(name)).read_text() for name in FILES}, FILES)
 
     def test_an_earlier_page_is_replaced(self) -> None:

@@ -18,7 +18,7 @@ class Amounts(Program):
         values, said = self.read("id,amount,unread\n1,$5.50,3 kg\n", "--strict")
         self.assertEqual(values, [11])
         assert_names(said, "note:", "bills.csv", "`amount`", "`$5.50`")
-        self.assertIn("with `$` left out", said)
+        self.assertIn("ignoring `$`", said)
         self.assertNotIn("kg", said)
 
     def test_they_equal_numbers_without_a_warning(self) -> None:
@@ -33,7 +33,7 @@ class Amounts(Program):
         for columns in ("amount:float", "id:int,amount:float"):
             values, said = self.read("id,amount\n1,$5.50\n2,$3\n3,4 €\n", "--columns", columns)
             self.assertEqual(values, [11, 6, None])
-            self.assertIn("with `$` left out", said)
+            self.assertIn("ignoring `$`", said)
             self.assertIn("`4 €`", said)
 
     def test_another_unit_behind_the_sample_is_counted(self) -> None:

@@ -42,7 +42,7 @@ class FoundTimes(Program):
         for use, program in programs.items():
             for lines in (self.together("run", "-e", program, path), self.together("run", "-e", program, path, "--workers", "2"),
                           self.together("run", "-e", program, events=events)):
-                told = [number for number, line in enumerate(lines) if f"no time passes for {use}" in line]
+                told = [number for number, line in enumerate(lines) if f"time does not advance for {use}" in line]
                 self.assertEqual(len(told), 1, lines)
                 self.assertIn("--time-field meta.ts_ms", lines[told[0]])
                 self.assertLess(told[0], next(number for number, line in enumerate(lines) if line.startswith("{")), lines)
@@ -77,7 +77,7 @@ class FoundTimes(Program):
             self.assertEqual(balances(*command), [120, 125, 130])
             self.assertEqual(balances(*command, "--equal-times", "keep"), [100, 125, 130])
         self.assertIn("--order time", self.run_program("run", rules, path, "--equal-times", "keep", code=2).stderr)
-        self.assertIn("equal times stay reversed", "".join(self.together("run", "--event-type", "T", rules, events=STATEMENT)))
+        self.assertIn("equal timestamps stay reversed", "".join(self.together("run", "--event-type", "T", rules, events=STATEMENT)))
 
     def test_a_log_keeps_its_first_line(self) -> None:
         log = "".join(f"10:00:0{i},123 [main] INFO step {i}\n" for i in range(3))
