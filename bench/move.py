@@ -87,7 +87,7 @@ def measure(program: str, folder: pathlib.Path, megabytes: int, moves: int) -> N
             found.append(longest_wait(ports[0], command(ports[0], "move", "rules", "--to", f"http://127.0.0.1:{ports[1]}")))
             ports.reverse()
         waits = [wait for wait, _, _ in found]
-        held = [int(re.findall(r"waited for (\d+) ms", said)[0]) for _, _, said in found]
+        held = [int(re.findall(r"input paused for (\d+) ms", said)[0]) for _, _, said in found]
         print(f"  {moves} moves: {statistics.median(took for _, took, _ in found):.1f} s each; the longest wait {max(waits):.0f} ms, "
               f"in the median move {statistics.median(waits):.0f} ms; events were held for {min(held)} to {max(held)} ms")
 

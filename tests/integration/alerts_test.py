@@ -89,7 +89,7 @@ class Alerts(Program):
         titles = self.titles(page, "alerts")
         self.assertEqual(len(titles), 200)
         self.assertEqual(titles[:3], ["M: k 5", "M: k 2999", "M: k 2998"])
-        self.assertIn("Sorted by severity, then newest first. Shown are 200 of 3,000", self.text_of(page, "alerts"))
+        self.assertIn("Sorted by severity, then newest first. Showing 200 of 3,000", self.text_of(page, "alerts"))
         done = self.run_program("run", *self.many(3000), "--html", self.path("m.html"), "-q")
         self.assertIn("2800 of 3000 alerts were omitted from the page: the limit is 200", done.stderr)
 

@@ -119,7 +119,7 @@ class ChangedProgram(Program):
         self.take(1, "new.jsonl")
         said = self.end(process)
         self.assertIn("rules.vpl has changed; the previous version processes the pending journal entries first", said)
-        self.assertRegex(said, r"Sums +begins anew: .*window\(5\)")
+        self.assertRegex(said, r"Sums +state reset: .*window\(5\)")
         self.assertEqual([row["id"] for row in self.written("old.jsonl")], [0, 1])
 
     def test_one_that_cannot_run_any_more_leaves_it_to_the_new_one(self) -> None:

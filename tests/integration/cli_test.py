@@ -331,7 +331,7 @@ class Cli(unittest.TestCase):
         data = self.path("R.csv", "a,b\n5,x\nbroken,y\n5,1\n")
         rule = "stream S = R .where(a == 5) .emit(a: a)"
         done = self.run_program("run", "-e", rule, data)
-        self.assertIn(f"warning: {data}, line 3: because of `broken` the column `a` holds texts", done.stderr)
+        self.assertIn(f"warning: {data}, line 3: the value `broken` makes `a` a string column", done.stderr)
         self.assertNotIn("`b`", done.stderr)
         self.run_program("run", "-e", rule, "--strict", data, code=1)
         typed = self.run_program("run", "-e", rule, "--columns", "a:float", data)

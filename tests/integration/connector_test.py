@@ -62,7 +62,7 @@ class Connector(Program):
                                      (FILE_IN + "connector Out = console()\n", (both, both))):
             self.assertEqual(self.promised(connectors), expected, connectors)
         self.assertIn("have the same `Idempotency-Key`", self.run_program("explain", self.path("rules.vpl", FILE_IN + server + STREAM)).stdout)
-        self.assertNotIn("killed", self.run_program("explain", self.path("rules.vpl", "stream S = Reading .emit(value: value)\n")).stdout)
+        self.assertNotIn("after a crash", self.run_program("explain", self.path("rules.vpl", "stream S = Reading .emit(value: value)\n")).stdout)
 
 
 if __name__ == "__main__":

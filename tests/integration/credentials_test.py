@@ -111,7 +111,7 @@ class Credentials(Program):
         self.path("other.yaml", "profiles:\n  others:\n    properties: {}\n")
         os.chmod(self.path("other.yaml"), 0o600)
         told = self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "other.yaml", code=1).stderr
-        self.assertIn("other.yaml has no such profile, but others", told)
+        self.assertIn("profile not found in other.yaml (available profiles: others)", told)
         told = self.run_program("run", "rules.vpl", "events.jsonl", code=1).stderr
         self.assertIn("no credentials file was specified", told)
         self.credentials(f"{self.url()}\ntokn: x")
@@ -130,7 +130,7 @@ class Credentials(Program):
 
     def test_names_the_line_of_a_mistake(self) -> None:
         for text, why in (("version: 2\n", "line 1: unsupported credentials file version; expected `version: 1`"), ("profiles:\n  a:\n    propertys:\n", "line 3: unknown profile key `propertys`"),
-                          ("profiles: [\n", "invalid YAML at line"), ("profile:\n  a: 1\n", "line 1: there is no `profile`")):
+                          ("profiles: [\n", "invalid YAML at line"), ("profile:\n  a: 1\n", "line 1: unknown key `profile`")):
             os.chmod(self.path("credentials.yaml", text), 0o600)
             self.assertIn(why, self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "credentials.yaml", code=1).stderr)
 

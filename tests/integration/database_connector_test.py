@@ -111,7 +111,7 @@ class Sink(InDatabase, SinkConformance):
         rules = 'stream S = T .emit(id: id, `a "b"`: id) .to(C, table: "made")'
         self.database.table("made", "id BIGINT")
         said = self.put(rules, [{"id": 1}], "--dead-letter", "bad.jsonl")
-        self.assertIn("has no column for the field `a \"b\"`: ALTER TABLE ", said)
+        self.assertIn("has no column for the field `a \"b\"`. Hint: run ALTER TABLE ", said)
         self.assertEqual(len(self.rows("bad.jsonl")), 1)
         self.database.table("made", "id BIGINT, _more JSON")
         self.put(rules, [{"id": 2}])
@@ -121,15 +121,15 @@ class Sink(InDatabase, SinkConformance):
     def test_tables_are_made_only_where_they_may_be(self) -> None:
         self.append(0, 1)
         run = self.begin(self.sink_rules().replace('"alerts"', '"made", create: false'))
-        wait_until(lambda: "`create: false` forbids to make it: CREATE TABLE" in run.said(), f"a statement in {run.said()}")
+        wait_until(lambda: "`create: false` is set. Hint: run CREATE TABLE" in run.said(), f"a statement in {run.said()}")
         run.kill()
 
     def test_a_key_without_an_index(self) -> None:
         self.database.table("made", "id BIGINT, name TEXT, share DOUBLE PRECISION")
         self.append(0, 1)
         run = self.begin(self.sink_rules().replace('"alerts"', '"made", key: "id"'))
-        wait_until(lambda: "`key` needs a unique index: CREATE UNIQUE INDEX " in run.said(), f"a statement in {run.said()}")
-        self.database.run(run.said().split("unique index: ")[1].split(";")[0] + ";")
+        wait_until(lambda: "the `key` columns have no unique index. Hint: run CREATE UNIQUE INDEX " in run.said(), f"a statement in {run.said()}")
+        self.database.run(run.said().split("unique index. Hint: run ")[1].split(";")[0] + ";")
         wait_until(lambda: bool(self.database.rows("made", ["id"], "id")), run.said())
         self.assertEqual(run.stop(), 0, run.said())
 
@@ -213,7 +213,7 @@ class MariaSink(Sink, Program):
         said = self.put('stream S = T .emit(id: id, name: name) .to(C, table: "made")', events, "--dead-letter", "bad.jsonl")
         self.assertEqual([row["id"] for row in self.database.rows("made", ["id"], "id")], [i for i in range(40) if i != 7], said)
         (refused,) = self.rows("bad.jsonl")
-        self.assertIn("raise its `max_allowed_packet`", refused["cause"])
+        self.assertIn("raise `max_allowed_packet`", refused["cause"])
 
 
 class FileSource(Source, Program):

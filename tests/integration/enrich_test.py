@@ -307,7 +307,7 @@ class Sql(Conformance, Program):
         self.path("rules.vpl", f"{self.declaration}\nstream Known = Login .enrich(C, key: id, fields: [name, tier])\n"
                                "stream Twice = Known as a -> Known where id == a.id as b .within(1m) .emit(id: a.id)\n")
         told = self.run_program("whynot", "rules.vpl", "--rule", "Twice", "--events", "events.jsonl").stdout
-        self.assertIn("  1 event stayed at `enrich(C, key: id, fields: [name, tier])` of Known\n", told)
+        self.assertIn("  1 event stopped at `enrich(C, key: id, fields: [name, tier])` of Known\n", told)
         self.assertRegex(told, 'event 0  2026-03-02T00:00:00Z  Known as a .*id: "ann"  name: "Ann"  tier: "gold"')
         self.assertIn("1. `within` of 2m instead of 1m\n     at 2026-03-02T00:02:00Z, with events 0, 2\n", told)
 

@@ -81,7 +81,7 @@ Reading {{room: "lab", celsius: 10.0}}
 what is this?
 """)
         said, _ = live.process.communicate(timeout=60)
-        for words in ("Hot runs", "Hot  room: \"lab\"", "kept.scn", "operator Hot", "unknown command :nonsense"):
+        for words in ("Hot is running", "Hot  room: \"lab\"", "kept.scn", "operator Hot", "unknown command :nonsense"):
             self.assertIn(words, said)
         self.assertIn("1 passed", self.run_program("test", "kept.scn").stdout)
         with open(self.path("kept.scn"), encoding="utf-8") as scenario:
@@ -160,7 +160,7 @@ what is this?
         os.write(terminal, b"stream S = T .emi\t(x: x)\r")  # completed
         see("... ")
         os.write(terminal, b"\r")
-        see("S runs")
+        see("S is running")
         os.write(terminal, "T {x: \"ä\"}x\x7f\r".encode())
         see("S  x: \"ä\"")
         os.write(terminal, b"\x1b[A\r")  # the same again

@@ -162,7 +162,7 @@ class KafkaDetails(KafkaTest):
         self.client.publish(self.topic, (json.dumps({"id": i}) for i in range(5)))
         wait_until(lambda: len(self.rows()) == 5, f"5 rows: {run.said()}")
         self.client.delete_topic(self.topic)
-        wait_until(lambda: f"there is no topic {self.topic}" in run.said(), f"no topic: {run.said()}")
+        wait_until(lambda: f"unknown topic {self.topic}" in run.said(), f"no topic: {run.said()}")
         self.client.make_topic(self.topic)
         self.client.publish(self.topic, (json.dumps({"id": i}) for i in range(5, 8)))
         wait_until(lambda: len(self.rows()) >= 8 or run.process.poll() is not None, f"8 rows: {run.said()}")
@@ -183,7 +183,7 @@ class KafkaDetails(KafkaTest):
         self.client.forget(self.topic)
         self.wait_for_place(2)
         self.assertEqual(run.stop(), 0, run.said())
-        self.assertIn("has no place in 1 partition with earlier messages, which are passed over", run.said())
+        self.assertIn("has no committed offset for 1 partition with existing messages, which are skipped", run.said())
         self.client.publish(self.topic, ['{"id": 2}'])
         self.begin_without_state()
         wait_until(lambda: [row["id"] for row in self.rows()] == [2], "what came in between")
@@ -192,10 +192,10 @@ class KafkaDetails(KafkaTest):
         self.client.publish(self.topic, ['{"id": 0}', '{"id": 1}'])
         member = self.client.join(self.topic, self.topic)
         run = self.begin_without_state(auto_offset_reset='"earliest"')
-        wait_until(lambda: len(self.rows()) == 2 and "is not told how far the program has read" in run.said(), "a refusal")
+        wait_until(lambda: len(self.rows()) == 2 and "did not accept the offset commit" in run.said(), "a refusal")
         member.close()
         self.wait_for_place(2)
-        self.assertIn("other consumers are in this group", run.said())
+        self.assertIn("other consumers use this group", run.said())
 
     def lag(self, run: Run) -> dict[str, int]:
         """As Prometheus would read it."""
@@ -242,7 +242,7 @@ class KafkaDetails(KafkaTest):
         self.client.publish(self.topic, (json.dumps({"id": i}) for i in range(3, 10)))
         self.client.delete_before(self.topic, 8)
         said = self.ended(self.begin(rules, auto_offset_reset='"earliest"'))
-        self.assertIn("begins at offset 8 now, and the program goes on from 3: 5 messages in between were deleted", said)
+        self.assertIn("now starts at offset 8, but the pipeline must resume at 3: 5 messages in between were deleted", said)
         run = self.begin(rules, accept_loss="true")
         wait_until(lambda: len(self.rows()) == 5, f"5 rows: {run.said()}")
         self.assertEqual(run.stop(), 0, run.said())
@@ -283,7 +283,7 @@ class KafkaDetails(KafkaTest):
             return first.process.poll() is not None or second.process.poll() is not None
 
         wait_until(has_ended, "an end")
-        self.assertIn("another process has taken this program up", first.said())
+        self.assertIn("another process took over this pipeline", first.said())
         count = next(ids) - 1
         self.assertEqual([row["id"] for row in rows_of(self.read(self.topic, count))], list(range(1, count + 1)))
 
@@ -294,12 +294,12 @@ class KafkaDetails(KafkaTest):
                        "password": '"geheim"', "sasl_mechanism": f'"{mechanism}"'}
             self.path("rules.vpl", self.declaration(**changes) + "\nstream S = Order.from(C) .emit(id: id)\n")
             command = [self.program, "connector", "test", "rules.vpl"]
-            known = "connected to|librdkafka .* cannot sign in by SCRAM at Kafka 4.0" if mechanism.startswith("SCRAM") else "connected to"
+            known = "connected to|librdkafka .* cannot authenticate to Kafka 4.0 or later with SCRAM" if mechanism.startswith("SCRAM") else "connected to"
             self.assertRegex(subprocess.run(command, cwd=self.folder.name, capture_output=True, text=True, timeout=60, check=False).stdout, known)
 
     def test_settings_that_cannot_be(self) -> None:
-        for changes, said in (({"fetch_min_bytez": "1"}, "no option `fetch.min.bytez`"), ({"username": '"ann"'}, "the user name is for nothing"), ({"enable_auto_commit": "true"}, "not for programs to decide"),
-                              ({"compression_type": '"zip"'}, "`compression_type` cannot have this value"), ({"auto_offset_reset": '"first"'}, "has to be latest or earliest")):
+        for changes, said in (({"fetch_min_bytez": "1"}, "no option `fetch.min.bytez`"), ({"username": '"ann"'}, "a user name is set but has no effect"), ({"enable_auto_commit": "true"}, "cannot be overridden"),
+                              ({"compression_type": '"zip"'}, "`compression_type` has an invalid value"), ({"auto_offset_reset": '"first"'}, "must be latest or earliest")):
             with self.subTest(changes=changes):
                 self.assertIn(said, self.ended(self.begin("stream S = Order.from(C) .emit(id: id)", **changes)))
 

@@ -97,7 +97,7 @@ class ShortStream(OnNats, Program):
             run.process.send_signal(signal.SIGCONT)
         wait_until(lambda: self.rows()[-1]["id"] == 2999, "the last row")
         self.assertEqual(run.stop(), 0, run.said())
-        self.assertIn("the limits of the stream SHORT removed what came between", run.said())
+        self.assertIn("the retention limits of stream SHORT removed the messages between", run.said())
 
 
 class DurableConsumer(Stream):
@@ -115,7 +115,7 @@ class DurableConsumer(Stream):
         self.wait_for(run, 199)
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(200, run.said())
-        self.assertIn("with 409 Exceeded MaxRequestBatch of 5; the program asks again", run.said())
+        self.assertIn("with 409 Exceeded MaxRequestBatch of 5; retrying", run.said())
 
     def test_a_consumer_that_cannot_be_asked(self) -> None:
         self.server.set_consumer("ORDERS", "rules", deliver_subject="pushed")
@@ -125,7 +125,7 @@ class DurableConsumer(Stream):
     def test_a_work_queue_needs_one(self) -> None:
         self.server.add_stream("JOBS", "jobs", retention="workqueue")
         run = self.begin('stream Seen = Job.from(C, stream: "JOBS") .emit(id: id)')
-        wait_until(lambda: "name a consumer by `durable`" in run.said(), "a refusal")
+        wait_until(lambda: "set `durable` to a consumer name" in run.said(), "a refusal")
 
 
 class StreamOfRows(OnNats, SinkConformance, Program):
@@ -211,7 +211,7 @@ class SignIn(Conformance, Program):
     def test_a_stream_that_is_not_there(self) -> None:
         server = Nats()
         self.addCleanup(server.close)
-        self.assertIn("no stream ORDERS", self.tried(server, ', stream: "ORDERS"', code=1))
+        self.assertIn("stream ORDERS is not accessible", self.tried(server, ', stream: "ORDERS"', code=1))
         server.add_stream("ORDERS", "orders")
         self.assertIn("ORDERS has 0 messages", self.tried(server, ', stream: "ORDERS"'))
 

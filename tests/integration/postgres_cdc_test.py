@@ -110,7 +110,7 @@ class Changes(SourceConformance, Program):
         wait_until(lambda: self.database.run(f"SELECT active FROM pg_replication_slots WHERE slot_name = '{self.name}';").split() == ["f"], "the slot is free")
         self.database.run(f"SELECT pg_drop_replication_slot('{self.name}');")
         remedy = f"SELECT pg_create_logical_replication_slot('{self.name}', 'pgoutput')"
-        self.said_by(self.rules(), f"the replication slot {self.name} is gone, and with it the changes since the program has read it. To go on without them: {remedy}")
+        self.said_by(self.rules(), f"replication slot {self.name} no longer exists, so its unread changes are lost. Hint: to resume without them, run {remedy}")
         self.database.run(remedy + ";")
         run = self.begin(self.rules())
         wait_until(lambda: run.said().count("connected to") == 2, run.said())
@@ -122,7 +122,7 @@ class Changes(SourceConformance, Program):
         run = self.begin(self.rules())
         self.wait_until_reading(run)
         self.options = ("--state-dir", "other")
-        self.said_by(self.rules(), "each program needs a `slot_name` of its own")
+        self.said_by(self.rules(), "give each pipeline a unique `slot_name`")
         run.kill()
 
     def test_tables_that_cannot_be_published(self) -> None:
@@ -130,7 +130,7 @@ class Changes(SourceConformance, Program):
         self.said_by('stream S = T.from(C, table: "keyless") .emit(id: id)', 'First: ALTER TABLE "keyless" REPLICA IDENTITY FULL')
         self.database.run("UPDATE keyless SET id = 1;")
         self.said_by('stream S = T.from(C, table: "nowhere") .emit(id: id)', "the database has no table nowhere")
-        self.said_by("stream S = T.from(C) .emit(id: id)", "`T.from(C)` needs the `table` whose changes become these events")
+        self.said_by("stream S = T.from(C) .emit(id: id)", "`T.from(C)` is missing the parameter `table`")
         self.database.run(f"CREATE PUBLICATION {self.name} FOR TABLE orders;")
         self.said_by('stream S = T.from(C, table: "keyless") .emit(id: id)', f'ALTER PUBLICATION "{self.name}" ADD TABLE "keyless"')
 
@@ -168,7 +168,7 @@ class Changes(SourceConformance, Program):
         self.database.run(f"CREATE PUBLICATION {self.name} FOR TABLE orders;")
         said = self.read_partitions()
         self.assertEqual(self.ids(), [0, 1, 4])
-        self.assertRegex(said, "of lower (is|are) passed over, 2 since the start: the table was dropped or detached")
+        self.assertRegex(said, "to lower (was|were) skipped, 2 since startup: the table was dropped or detached")
 
     def test_a_partition_beside_its_table(self) -> None:
         self.partition_orders()
@@ -183,7 +183,7 @@ class Changes(SourceConformance, Program):
     def test_a_partition_that_is_published_as_its_table(self) -> None:
         self.partition_orders()
         self.database.run(f"CREATE PUBLICATION {self.name} FOR TABLE orders WITH (publish_via_partition_root = true);")
-        self.said_by('stream S = T.from(C, table: "lowest") .emit(id: id)', "has the changes of lowest under the name of orders")
+        self.said_by('stream S = T.from(C, table: "lowest") .emit(id: id)', "publishes the changes to lowest under the name of orders")
 
     def test_a_table_that_inherits(self) -> None:
         self.database.run("CREATE TABLE heir () INHERITS (orders);")
@@ -200,9 +200,9 @@ class Changes(SourceConformance, Program):
     def test_a_server_that_keeps_no_changes(self) -> None:
         server = PostgreSql()
         self.addCleanup(server.close)
-        self.said_by(self.rules(), "set `wal_level = logical` in its postgresql.conf, and start it again", port=str(server.port))
+        self.said_by(self.rules(), "set `wal_level = logical` in postgresql.conf and restart PostgreSQL", port=str(server.port))
         self.path("rules.vpl", f"{self.declaration()}\n{self.rules()}\n")
-        self.assertRegex(self.run_program("connector", "test", "rules.vpl", "C").stdout, "C .from: connected to 127.0.0.1:.*, which tells of changes")
+        self.assertRegex(self.run_program("connector", "test", "rules.vpl", "C").stdout, "C .from: connected to 127.0.0.1:.*; logical replication is enabled")
 
 
 if __name__ == "__main__":

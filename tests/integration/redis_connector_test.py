@@ -68,13 +68,13 @@ class StreamGroup(Stream):
         wait_until(lambda: len(self.ids()) >= 299 and self.pending() == 0, "all entries")
         self.assertEqual(run.stop(), 0, run.said())
         self.assertEqual(sorted(self.ids()), list(range(1, 300)))
-        self.assertIn("1 entries of orders were deleted before they were taken", run.said())
-        self.assertIn("that a member of the group rules got and did not confirm", run.said())
+        self.assertIn("1 entries of orders were deleted before they were consumed", run.said())
+        self.assertIn("that a consumer in group rules received but did not acknowledge", run.said())
 
     def test_a_user_who_may_not_claim(self) -> None:
         self.server.client.ask("ACL", "SETUSER", "rules", "-xautoclaim")
         run = self.begin(self.rules(), username='"rules"', password='"right-secret"')
-        wait_until(lambda: "entries that other members have left in orders stay there" in run.said(), "a warning")
+        wait_until(lambda: "cannot claim the pending entries of other consumers in orders" in run.said(), "a warning")
         self.publish_numbers(0, 3)
         self.wait_for(run, 2)
         self.assertEqual(run.stop(), 0, run.said())
@@ -153,7 +153,7 @@ class AsItComes(OnRedis, Program):
         self.add(2, 3)
         run = self.read("", 3)
         self.kill()
-        wait_until(lambda: "the stream orders ends at 1-1, and was read up to 3-1" in run.said(), "a warning")
+        wait_until(lambda: "the stream orders ends at 1-1, but was already read up to 3-1" in run.said(), "a warning")
         self.add(2)
         wait_until(lambda: [row["id"] for row in self.rows()] == [1, 2, 3, 2], "the next entry")
 
@@ -161,7 +161,7 @@ class AsItComes(OnRedis, Program):
         self.add(1)
         run = self.read(', group: "rules"', 1)
         self.kill()
-        wait_until(lambda: "the group rules of orders was gone" in run.said(), "a warning")
+        wait_until(lambda: "consumer group rules of orders was missing" in run.said(), "a warning")
 
     def test_a_stream_that_is_trimmed_while_the_program_is_away(self) -> None:
         self.add(1)
@@ -170,7 +170,7 @@ class AsItComes(OnRedis, Program):
         self.server.client.ask("XTRIM", "orders", "MAXLEN", "1")
         run = self.read("", 2)
         self.assertEqual(run.stop(), 0)
-        self.assertIn("was trimmed beyond 1-1, up to which it was read: entries from there to 3-1", run.said())
+        self.assertIn("was trimmed beyond 1-1, the last entry read: any entries from there to 3-1", run.said())
 
     def test_a_stream_that_is_trimmed_while_its_group_gets_nowhere(self) -> None:
         self.add(1)

@@ -103,7 +103,7 @@ class Score(Base):
         self.assertEqual(rows, events[:3] + [{"a": 1, "b": 1, "p": 3.5}] + events[4:])
         self.assertIn("S: 4 rows that .score passed without scores\n", told)
         self.assertIn('warning: S: events pass without the scores of "m.onnx": field `b` is missing\n', told)
-        self.assertIn('warning: S: events pass without the scores of "m.onnx": field `a` is no number\n', told)
+        self.assertIn('warning: S: events pass without the scores of "m.onnx": field `a` is not a number\n', told)
 
     def test_batches_make_no_difference(self):
         self.write("three.onnx", linear_model([[1.0, 10.0], [2.0, 20.0]], [0.5, -0.5], rows=3))
@@ -127,7 +127,7 @@ class Score(Base):
 
     def test_models_that_cannot_be_used(self):
         self.write("bad.onnx", "no model")
-        for model, inputs, cause in (("none.onnx", "a", "cannot be opened"), ("bad.onnx", "a", "cannot be opened"),
+        for model, inputs, cause in (("none.onnx", "a", "cannot open the model"), ("bad.onnx", "a", "cannot open the model"),
                                      ("m.onnx", "a", "expects 2 inputs per event, but `inputs` lists 1")):
             _, told = self.simulate(f'stream S = T .score(model: "{model}", inputs: [{inputs}], outputs: [p]) .emit()', [], code=1)
             self.assertIn("error[E182]", told)

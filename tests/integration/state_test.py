@@ -105,12 +105,12 @@ class State(Program):
         self.assertIn("`varpulis state repair state --accept-loss`", refused)
         self.assertEqual(self.seen(), [0, 1, 2, 3])
         shown = self.run_program("state", "show", "state", code=1)
-        self.assertRegex(shown.stdout, "entry 4 of the journal is missing, which came between 2.* and 2")
+        self.assertRegex(shown.stdout, "entry 4 of the journal is missing [(]received between 2.* and 2")
         told = self.run_program("state", "repair", "state", code=1)
         self.assertIn("lost: entry 4 of the journal", told.stdout)
         self.assertIn("needs confirmation, so nothing was changed", told.stderr)
         repaired = self.run_program("state", "repair", "state", "--accept-loss").stdout
-        self.assertIn("kept: 4 entries with 3 messages", repaired)
+        self.assertIn("retained: 4 entries with 3 messages", repaired)
         self.assertIn("state/journal.damaged-1", repaired)
         process = self.begin()
         # Rows that were written stay; those of the entries that are left come once more.
@@ -155,7 +155,7 @@ class State(Program):
         self.assertIn("use a separate directory for each", both)
         self.stop(process)
         self.path("file", "")
-        self.assertIn("cannot make the folder file: Not a directory", self.run_program("run", "rules.vpl", "--state-dir", "file", code=1).stderr)
+        self.assertIn("cannot create directory file: Not a directory", self.run_program("run", "rules.vpl", "--state-dir", "file", code=1).stderr)
 
     def test_tells_that_the_checkpoints_were_deleted(self) -> None:
         process = self.begin("--checkpoint-interval", "10ms")

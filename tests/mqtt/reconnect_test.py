@@ -32,7 +32,7 @@ class Broker(BrokerTest):
         client.expect("given 1", "given 2")
         client.expect_nothing()
         self.broker.crash()
-        client.expect_failure("closed the connection: it stops")
+        client.expect_failure("closed the connection: the broker is shutting down")
         client.until("refused the connection")
         self.broker.start()
         lines = client.until("published 2$")

@@ -43,7 +43,7 @@ class Tls(unittest.TestCase):
             f"the certificate of 127.0.0.1:{port} is signed by an unknown authority",
             "specify the CA certificate file")
         self.client(port, tls_ca="").expect_failure("is signed by an unknown authority")
-        self.client(port, tls_ca="/none").expect_failure("the file '/none' with certificates of authorities cannot be used: No such file")
+        self.client(port, tls_ca="/none").expect_failure("cannot load '/none' as the CA certificates: No such file")
         port = self.broker(names="DNS:elsewhere.example")
         self.client(port).expect_failure(f"the certificate of 127.0.0.1:{port} does not match the host name. Hint: connect with a name that the certificate lists")
         port = self.broker(names="DNS:localhost")
@@ -56,7 +56,7 @@ class Tls(unittest.TestCase):
         path, key = self.authority.certify("ann")
         self.client(port, tls_certificate=path, tls_key=key).expect("connected anew")
         self.client(port).expect_failure("requires a client certificate. Hint: specify a certificate file and a private key file")
-        self.client(port, tls_certificate=path, tls_key=self.stranger.certify("bob")[1]).expect_failure("the TLS private key", "cannot be used")
+        self.client(port, tls_certificate=path, tls_key=self.stranger.certify("bob")[1]).expect_failure("the TLS private key", "cannot load")
         path, key = self.stranger.certify("bob")
         self.client(port, tls_certificate=path, tls_key=key).expect_failure(f"rejected the client certificate '{path}'")
         path, key = self.authority.certify("old", until="20200201000000Z")

@@ -69,7 +69,7 @@ class Certificates(unittest.TestCase):
         first = ssl.PEM_cert_to_DER_cert(file.read_text())
         file.write_text("nothing")
         server.tell("renew")
-        self.assertIn("cannot be used", server.next())
+        self.assertIn("cannot load", server.next())
         self.own.certify("server")
         second = ssl.PEM_cert_to_DER_cert(file.read_text())
         server.tell("renew")

@@ -70,7 +70,7 @@ class Sockets(unittest.TestCase):
         client = self.connect(server)
         number = server.request()
         server.tell(f"close {number} 1001 the server stops", f"message {number} late")
-        self.assertEqual(self.end(client), (1001, "the server is shutting down"))
+        self.assertEqual(self.end(client), (1001, "the server stops"))
         client.close()
         self.assertNotIn("gone", "".join(server.ask("busy")))
 

@@ -94,7 +94,7 @@ class Backtest(Program):
 
     def test_wrong_usage(self) -> None:
         for text, cause in {"limt=1": "did you mean `limit`", "hold=1m": "no constant `hold`", "limit": "expected NAME=VALUES", "limit=5m": "expected a number",
-                            "limit=9..1": "ends before it starts", "limit=1..9:0": "above 0", "limit=1,": "contains an empty value",
+                            "limit=9..1": "ends before it starts", "limit=1..9:0": "step is zero or negative", "limit=1,": "contains an empty value",
                             "limit=0..1000000000000": "more than 20,000 combinations"}.items():
             with self.subTest(text):
                 self.assertIn(cause, self.run_program(*COMMAND, "--vary", text, code=2).stderr)

@@ -169,7 +169,7 @@ class Aim(Disturbed):
                                   (["clocks", "--clock-per", "k", "--rounds", "4"], False), (["clocks", "--clock-per", "k", "--rounds", "6"], True)):
             with self.subTest(options):
                 done = self.run_program("chaos", *files, "--fail", "--fault", *options)
-                self.assertEqual(["no alerts affected" in done.stdout, "in this sample" not in done.stdout, "only a sample" not in done.stderr], [complete] * 3)
+                self.assertEqual(["no alerts affected\n" in done.stdout, "in this sample" not in done.stdout, "only a sample" not in done.stderr], [complete] * 3)
                 coverage = json.loads(self.run_program("chaos", *files, "--format", "json", "--fault", *options).stdout)["faults"][0]["coverage"]
                 self.assertEqual(coverage["complete"], complete)
                 self.assertIn(f"coverage: {coverage['events_tried']} of {299 if options == ['restart'] else 300} ", done.stdout)

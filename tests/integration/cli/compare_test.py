@@ -61,7 +61,7 @@ class Alerts(Compared):
     def test_layout_comments_and_the_order_of_fields_are_no_change(self) -> None:
         new = "# hot\nstream Hot = Reading\n    .where((celsius > 90))  # as ever\n    .emit(celsius: celsius, machine: machine)\n"
         done = self.run_program("compare", *self.files(HOT, new, READINGS))
-        self.assertIn("0 gained, 0 lost, 0 changed, 2 the same", done.stdout)
+        self.assertIn("0 gained, 0 lost, 0 changed, 2 unchanged", done.stdout)
         self.assertNotIn(".where", done.stdout)
 
     def test_events_of_one_time_are_not_taken_for_each_other(self) -> None:
@@ -198,7 +198,7 @@ class Effects(Compared):
         for shown in (text, page):
             self.assertIn('press is hot  → Bus (topic "hot")', shown)
             self.assertIn('lost only the alert and the delivery to Bus (topic "hot")', shown)
-        self.assertIn("0 gained, 2 lost, 0 changed, 2 the same", text)
+        self.assertIn("0 gained, 2 lost, 0 changed, 2 unchanged", text)
 
     def test_a_changed_profile_is_reported_as_not_compared(self) -> None:
         old = self.hot(after='.to(Bus, topic: "hot")').replace('password: "old-secret"', 'profile: "east"')
@@ -325,7 +325,7 @@ class Commands(Compared):
         done = subprocess.run([self.program, "compare", "old.vpl", "new.vpl", "-"], input=READINGS + "@9s Reading {\n", cwd=self.folder.name,
                               capture_output=True, encoding="utf-8", timeout=60, check=False)
         self.assertIn("88 is 2 below 90", done.stdout)
-        self.assertEqual((done.returncode, done.stderr.count("passed over: 1")), (3, 1), done.stderr)
+        self.assertEqual((done.returncode, done.stderr.count("records skipped: 1")), (3, 1), done.stderr)
 
     def test_what_is_not_listed_is_counted(self) -> None:
         done = self.run_program("compare", *self.files(HOT, HOT.replace("90", "0"), READINGS), "--limit", "1", "--html", "page.html", code=3)
@@ -358,7 +358,7 @@ class Commands(Compared):
         self.only("gained", found)
         self.run_program("plan", "old.vpl", "new.vpl", "old.vpl", code=2)
         for option in (["--ignore", "celsius"], ["--limit", "3"], ["--order", "time"]):
-            self.assertIn(f"{option[0]} needs events", self.run_program("plan", *files[:2], *option, code=2).stderr)
+            self.assertIn(f"{option[0]} requires events", self.run_program("plan", *files[:2], *option, code=2).stderr)
 
 
 class Recordings(Compared):

@@ -86,7 +86,7 @@ class Mutate(Program):
         self.assertNotEqual(first, other)
         self.assertEqual((len(other), other), (7, [each for each in every if each in other]))
         done = self.run_program("test", "--mutate", "--fail-under", "1", "empty.scn", code=3)
-        self.assertIn(f"0 of {len(every)} mutations noticed (0%)", done.stdout)
+        self.assertIn(f"0 of {len(every)} mutations killed (0%)", done.stdout)
         self.path("fails.scn", "--- program file=rules.vpl\n--- expect\n@0s Hot {}\n")
         self.assertIn("Mutation testing was skipped", self.run_program("test", "--mutate", ".", code=1).stderr)
 

@@ -155,7 +155,7 @@ class Zones(Pages):
         shown = self.open("alerts.html", "America/New_York")
         for part in ("2026-10-24 17:00:00 to 2026-10-25 01:00:00", "Times are in your time zone, America/New_York (UTC-4).",
                      "2026-10-24 21:30:00.250 Guessed: ann has tried since 2026-10-24 20:30:00.", "until2026-10-24 22:30:00.250",
-                     "20:30:00 1h 21:30:00.250", "21:30:00.250 +1h Login as done", "Its time was over at 2026-10-24 19:00:00, 2h after", "2026-10-25 01:00:00 3"):
+                     "20:30:00 1h 21:30:00.250", "21:30:00.250 +1h Login as done", "Timed out at 2026-10-24 19:00:00, 2h after", "2026-10-25 01:00:00 3"):
             self.assertIn(part, shown)
         self.assertIn(f"line{LINE}", shown)
         self.assertNotRegex(shown.replace(LINE, ""), r"\dT\d|\dZ")

@@ -127,7 +127,7 @@ class OnServer(Changed):
                 self.api.inject("rules", "T", v=v)
             self.assertEqual(self.received(receiver, 2), [(2, 2), (3, 2)])
             wait_until(lambda: bool(self.api.call("GET", f"{PROGRAMS}/rules/dlq").json["entries"]), "the row is given up")
-            self.assertIn("Hook: 1 row is given up", " ".join(self.api.call("GET", "/api/v1/overview/rules").json["notes"]))
+            self.assertIn("Hook: 1 row was not delivered and will not be retried", " ".join(self.api.call("GET", "/api/v1/overview/rules").json["notes"]))
             self.assertEqual(self.api.call("POST", f"{PROGRAMS}/rules/dlq/replay", {}).json["replayed"], 1)
             self.assertEqual(self.received(receiver, 3), [(2, 2), (3, 2), (1, 1)])
             self.api.stop()
@@ -171,7 +171,7 @@ class Watched(Changed):
             self.path("rules.vpl", self.SOURCE + to_hook(receiver.server_port, version=2))
             if way == "restarted":
                 run = Run(self, *options)
-            wait_until(lambda run=run: "Hook: 1 row is given up" in run.said(), "the row is given up")  # type: ignore[misc]
+            wait_until(lambda run=run: "Hook: 1 row was not delivered and will not be retried" in run.said(), "the row is given up")  # type: ignore[misc]
             self.append(2)
             self.assertEqual(self.received(receiver, 1), [(2, 2)])
             self.assertEqual(run.stop(), 0, run.said())

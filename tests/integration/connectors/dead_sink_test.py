@@ -80,7 +80,7 @@ class DeadSink(Changed):
         said = api.stop()
         sender.join()
         self.assertEqual(set(statuses), {200})
-        self.assertIn(f"{5 * len(statuses)} rows have not reached the sink Hook and are kept", said)
+        self.assertIn(f"{5 * len(statuses)} rows have not reached the sink Hook and are saved", said)
 
     def test_without_a_state_its_rows_are_lost_and_that_is_said(self) -> None:
         api = Api(self, "--drain-timeout", "1h")

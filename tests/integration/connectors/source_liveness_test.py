@@ -58,7 +58,7 @@ class Pipeline:
     def states(self) -> dict[str, str]:
         """Each includes the time of its last change, which reveals even a brief one."""
         self.process.send_signal(signal.SIGUSR1)
-        text = read_until(self.process.stderr, " taken, ")
+        text = read_until(self.process.stderr, " consumed, ")
         self.log += "".join(re.findall(r"(?m)^\S.*\n", text))
         return dict(re.findall(r"(?m)^  (\w+) .* (open|\w+ since \S+)$", text))
 

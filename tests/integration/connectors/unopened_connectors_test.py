@@ -86,7 +86,7 @@ class Egress(Program):
 class Installed(Program):
     """All loadable parts are there, and programs may listen."""
     options: tuple[str, ...] = ("--allow-listen",)
-    causes: tuple[str, ...] = ("in use", "is no port")  # of which each refuses some text
+    causes: tuple[str, ...] = ("in use", "to 65535, got 70000")  # of which each refuses some text
 
     def setUp(self) -> None:
         super().setUp()
