@@ -45,7 +45,7 @@ class DeadSink(Changed):
         for v in (1, 2):
             api.inject("rules", "T", v=v)
         for _ in range(2):
-            self.assertIn("rules: 2 rows have not reached the sink Hook and are kept, and the next start sends them", api.stop())
+            self.assertIn("rules: 2 rows have not reached the sink Hook and are saved for delivery on the next start", api.stop())
             api.start()
         api.stop()
         self.closed.close()
@@ -68,7 +68,7 @@ class DeadSink(Changed):
 
         def is_waiting() -> bool:
             shown = api.call("GET", "/api/v1/overview/rules").json
-            return "it has waited for the sink" in shown["program"]["status"]
+            return "blocked by sink" in shown["program"]["status"]
 
         has_stopped = threading.Event()
         sender = threading.Thread(target=send)
@@ -80,7 +80,7 @@ class DeadSink(Changed):
         said = api.stop()
         sender.join()
         self.assertEqual(set(statuses), {200})
-        self.assertIn(f"{5 * len(statuses)} rows have not reached the sink Hook and are kept", said)
+        self.assertIn(f"{5 * len(statuses)} rows have not reached the sink Hook and are saved", said)
 
     def test_without_a_state_its_rows_are_lost_and_that_is_said(self) -> None:
         api = Api(self, "--drain-timeout", "1h")
