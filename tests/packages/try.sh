@@ -24,7 +24,7 @@ files >/tmp/before
 apt-get install -y ./varpulis_*.deb >/tmp/install.log 2>&1 || { cat /tmp/install.log; exit 1; }
 grep -E 'newly installed|additional disk space' /tmp/install.log
 try varpulis /usr/share/doc/varpulis/examples
-varpulis-lsp --help | grep -q 'Language Server Protocol'
+varpulis-lsp --help | grep -q 'language server (LSP)'
 grep -q 'Contained in the console: vue ' /usr/share/doc/varpulis/copyright
 grep -q '^\.TH' /usr/share/man/man1/varpulis.1
 for file in bash-completion/completions/varpulis zsh/vendor-completions/_varpulis fish/vendor_completions.d/varpulis.fish; do
