@@ -36,7 +36,7 @@ class Demo(Program):
 
     def test_an_alert_begins_once_and_ends_once(self) -> None:
         text = self.run_program("demo", "--fast", "--anomalies").stdout
-        began = re.findall(r"s  ALERT (.*) began", text)
+        began = re.findall(r"s  ALERT (.*) started", text)
         ended = re.findall(r"s  (.*) ended after (?:[0-9.]+ s|one reading), worst -?[0-9.]+ \(\w+\)$", text, re.MULTILINE)
         open_still = re.findall(r"s  (.*) is still active, worst", text, re.MULTILINE)
         self.assertGreater(len(began), 1)

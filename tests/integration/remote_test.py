@@ -71,7 +71,7 @@ class Programs(Remote):
         api.inject(program, "Reading", celsius=1)
 
         self.path("rules.vpl", COUNTS + HOT.format(limit=90))
-        self.assertIn("State:  kept", self.ask("deploy", "rules.vpl"))
+        self.assertIn("State:  preserved", self.ask("deploy", "rules.vpl"))
         self.assertEqual([row["event_type"] for row in api.inject(program, "Reading", celsius=95)], ["Counts", "Hot"])
 
         other = self.deploy("rules.vpl", "--new")

@@ -135,7 +135,7 @@ rules.vpl     2/3          2/6        1/2        1/1       50%
         report = self.report(".", code=1)
         self.assertEqual((report["failed"], report["coverage"]["reached"]), (1, 6))
         for options in (["--sample", "3"], ["--mutate", "--seed", "3"], ["--fail-under", "3"], ["--only", "rules.vpl"]):
-            self.assertIn(" needs --", self.run_program("test", *options, ".", code=2).stderr)
+            self.assertIn(" cannot be used without --", self.run_program("test", *options, ".", code=2).stderr)
         self.assertIn("none.vpl", self.run_program("test", "--coverage", "--only", "none.vpl", ".", code=1).stderr)
 
     def test_measuring_changes_no_result(self) -> None:
