@@ -184,10 +184,12 @@ class MariaDbTest(Database, Program):
         for url in (f"mysql://ann:p@ss/w?rd:1@127.0.0.1:{self.server.port}/shop",
                     f"mariadb://ann:p%40ss%2Fw%3Frd%3A1@localhost/shop?socket={self.server.home.name}/socket"):
             self.assertEqual(self.answer(query, url), [1])
-        for parameter, cause in (("ssl-mode=REQUIRED", "`ssl-mode` requires TLS, but the database server does not offer it"), ("timeout=5", "`timeout=5` in `url` is not supported")):
+        for parameter, cause in (("ssl-mode=REQUIRED", "`ssl-mode` requires TLS, but the database server does not offer it"),
+                                 ("timeout=5", "`timeout` in `url` is not supported"), ("password=zq-secret", "`password` in `url` is not supported")):
             self.declaration = f'connector C = database(url: "{self.address(self.server.port)}?{parameter}", query: "{query}")'
             _, told = self.simulate(self.stream(), [{"id": "ann"}])
             self.assertRegex(told, f"a lookup in `C` failed: .*{cause}")
+            self.assertNotIn("zq-secret", told)
 
 
 if __name__ == "__main__":

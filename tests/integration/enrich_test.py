@@ -236,9 +236,11 @@ class Redis(Conformance, Program):
             self.declaration = f'connector C = redis(url: "redis://{credentials}127.0.0.1:{self.port}{where}", key_prefix: "c:")'
             rows, told = self.simulate(self.stream(), [{"id": "ann"}])
             self.assertEqual([row["name"] for row in rows], ["Ann"], told)
-        self.declaration = f'connector C = redis(url: "redis://127.0.0.1:{self.port}/0?timeout=5")'
-        _, told = self.simulate(self.stream(), [{"id": "ann"}])
-        assert_names(told, "`C`", "`timeout=5`", "`url`", "db=NUMBER")
+        for name, value in (("timeout", "5"), ("password", "zq-secret")):
+            self.declaration = f'connector C = redis(url: "redis://127.0.0.1:{self.port}/0?{name}={value}")'
+            _, told = self.simulate(self.stream(), [{"id": "ann"}])
+            assert_names(told, "`C`", f"`{name}`", "`url`", "db=NUMBER")
+            self.assertNotIn("zq-secret", told)
 
     def test_passwords_and_databases(self):
         self.declaration = f'connector C = redis(url: "redis://127.0.0.1:{self.port}/3", password: "wrong")'
