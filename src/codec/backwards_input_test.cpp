@@ -36,7 +36,7 @@ TEST(BackwardsInput, is_turned_round_with_its_equal_times) {
   // Two accounts, each newest first.
   EXPECT_THAT(sorted_numbers(of_days({3, 2, 1, 1, 3, 2, 1})), ElementsAre(6, 3, 2, 5, 1, 4, 0));
   EXPECT_THAT(testing::found_in(*open_ordered_reader(of_days({2, 1, 1})).value()).said,
-              HasSubstr("--equal-times keep"));
+              HasSubstr("--tie-order keep"));
 }
 
 TEST(BackwardsInput, is_not_one_that_is_merely_out_of_order_or_a_script) {
@@ -91,8 +91,8 @@ TEST(BackwardsInput, that_is_taken_as_it_comes_has_a_warning) {
     options.decode.time_use = "`.watermark` of S";
     return testing::found_in(options).said;
   };
-  EXPECT_THAT(said({2, 1, 1}), HasSubstr("equal times stay reversed"));
-  EXPECT_THAT(said({1, 3, 2, 2, 4}), Not(HasSubstr("backwards")));
+  EXPECT_THAT(said({2, 1, 1}), HasSubstr("equal timestamps stay reversed"));
+  EXPECT_THAT(said({1, 3, 2, 2, 4}), Not(HasSubstr("reverse")));
 }
 
 }  // namespace

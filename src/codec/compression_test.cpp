@@ -74,7 +74,7 @@ TEST(Compression, takes_gzip_data_filled_up_with_zeros) {
     EXPECT_EQ(read_all(gzip(text) + std::string(zeros, '\0'), 100), text) << zeros;
     EXPECT_EQ(read_all(gzip(text) + std::string(zeros, '\0') + gzip("more"), 100), text + "more") << zeros;
   }
-  EXPECT_EQ(read_all(gzip(text) + "garbage", 100), "damaged gzip data");
+  EXPECT_EQ(read_all(gzip(text) + "garbage", 100), "corrupt gzip data. Hint: replace the file with an intact copy");
 }
 
 }  // namespace

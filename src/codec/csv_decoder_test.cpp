@@ -63,10 +63,10 @@ TEST(CsvDecoder, tells_why_a_column_of_numbers_is_text) {
   EXPECT_EQ(read_events(*reader, 10).size(), 3U);
   const std::vector<Finding> findings = reader->findings();
   ASSERT_EQ(findings.size(), 2U);
-  EXPECT_TRUE(findings[0].text.starts_with("<text>, line 3: because of `about 6` the column `a` holds texts"))
+  EXPECT_TRUE(findings[0].text.starts_with("<text>, line 3: the value `about 6` makes `a` a string column"))
       << findings[0].text;
   EXPECT_NE(findings[0].text.find("--columns a:float"), std::string::npos);
-  EXPECT_TRUE(findings[1].text.starts_with("<text>, line 4: because of `maybe` the column `c` holds texts"))
+  EXPECT_TRUE(findings[1].text.starts_with("<text>, line 4: the value `maybe` makes `c` a string column"))
       << findings[1].text;
   // NullSink reads it.
   data::Projection projection;
@@ -87,10 +87,10 @@ TEST(CsvDecoder, tells_of_times_that_cannot_be_read) {
   for (const Times& entry :
        {Times{"timestamp,v\n01/03/24 08:00,1\n2024-02-30,2\n,3\n", "", 3,
               "<text>, line 2: the time `01/03/24 08:00` in `timestamp`"},
-        Times{"timestamp,v\n2024-01-01,1\n", "when", 1, "<text>, line 2: there is no field `when`"},
-        Times{"timestamp,when\n2024-01-01,\n", "when", 1, "<text>, line 2: the time in `when` is empty"},
+        Times{"timestamp,v\n2024-01-01,1\n", "when", 1, "<text>, line 2: missing field `when`"},
+        Times{"timestamp,when\n2024-01-01,\n", "when", 1, "<text>, line 2: the timestamp in `when` is empty"},
         Times{"Due,v\n01/03/2024,1\n", "", 0,
-              "<text>: no event has a time, so all are taken for events of 1970-01-01; if it is in `Due`"},
+              "<text>: no event has a timestamp, so all are dated 1970-01-01; if the timestamp is in `Due`"},
         Times{"UtcTime,timestamp\n?,2024-01-01\n", "", 0, ""}, Times{"v\n1\n", "", 0, ""}}) {
     ReaderOptions options = csv_options(entry.text);
     options.decode.time_field = entry.time_field;
@@ -115,7 +115,7 @@ TEST(CsvDecoder, takes_types_from_the_column_event_type) {
   BadRecordLog log;
   options.bad_records = &log;
   EXPECT_EQ(read_events(options), Lines{R"(A @0 {"a": Int(1)})"});
-  EXPECT_EQ(log.lines, Lines{"3:17 the column event_type is empty, and there is no --event-type | 2,"});
+  EXPECT_EQ(log.lines, Lines{"3:17 the event_type column is empty and --event-type is not set | 2,"});
 }
 
 TEST(CsvDecoder, follows_given_types) {
@@ -156,9 +156,9 @@ TEST(CsvDecoder, reports_bad_records_with_their_lines) {
             (Lines{R"(T @0 {"a": Int(1), "b": Str("x\ny")})", R"(T @0 {"a": Int(4), "b": Str("5")})",
                    R"(T @0 {"a": Int(7), "b": Str("8")})"}));
   EXPECT_EQ(log.lines,
-            (Lines{"5:16 the record has 1 cells, the header 2 | 1", "6:18 the record has 3 cells, the header 2 | 1,2,3",
-                   "7:24 text behind a closing quote | \"p\"q,2", "8:31 not valid UTF-8 | \xff,1",
-                   "10:39 a quote is not closed | 6,\"open"}));
+            (Lines{"5:16 the record has 1 cells, but the header has 2 | 1", "6:18 the record has 3 cells, but the header has 2 | 1,2,3",
+                   "7:24 unexpected text after a closing quote | \"p\"q,2", "8:31 not valid UTF-8 | \xff,1",
+                   "10:39 missing closing quote | 6,\"open"}));
 }
 
 TEST(CsvDecoder, refuses_what_it_cannot_read_at_all) {
@@ -177,14 +177,14 @@ TEST(CsvDecoder, refuses_what_it_cannot_read_at_all) {
   std::string no_type;
   EXPECT_TRUE(read_events(**open_reader(options), 10, &no_type).empty());
   EXPECT_EQ(no_type,
-            "<text>: CSV from a source without a name needs an event type (--event-type), or a column event_type");
+            "<text>: cannot infer the event type of CSV input without a file name. Hint: specify --event-type, or add an event_type column");
   options = csv_options("a\n1\n");
   options.csv.column_types = {{"b", "int"}};
   auto reader = open_reader(options);
   ASSERT_TRUE(reader.ok());
   std::string error;
   EXPECT_TRUE(read_events(**reader, 10, &error).empty());
-  EXPECT_EQ(error, "<text>: the CSV has no column `b`");
+  EXPECT_EQ(error, "<text>: the CSV has no column `b`. Hint: check the name against the header line");
 }
 
 TEST(CsvDecoder, takes_the_event_type_from_the_name_of_the_file) {

@@ -64,7 +64,7 @@ TEST(CsvHeader, given_names_imply_no_header_unless_there_clearly_is_one) {
     options.text = text;
     const testing::Outcome outcome = outcome_of(options);
     EXPECT_EQ(outcome.events, Lines{R"(T @0 {"name": Str("ada"), "town": Int(7)})"});
-    EXPECT_TRUE(outcome.says("whose names --column-names replaces"));
+    EXPECT_TRUE(outcome.says("--column-names replaces the names in the CSV header"));
   }
 }
 
@@ -122,7 +122,7 @@ TEST(UnstructuredText, is_a_log_of_lines) {
     const testing::Outcome outcome = outcome_of(input_named("a.txt", text));
     ASSERT_EQ(outcome.events.size(), 3U) << text;
     EXPECT_TRUE(outcome.events.front().starts_with(R"(T @0 {"line": )"));
-    EXPECT_TRUE(outcome.says("note: a.txt: it has no consistent separator"));
+    EXPECT_TRUE(outcome.says("note: a.txt: the input has no consistent separator"));
   }
 }
 

@@ -88,7 +88,7 @@ TEST(CsvSpreadsheet, says_where_it_cannot_tell_what_a_comma_is) {
   EXPECT_EQ(values(options), (Lines{"Float(1.234)", "Float(5.678)"}));
   const Lines findings = read(options).findings;
   ASSERT_EQ(findings.size(), 1U);
-  EXPECT_TRUE(findings[0].starts_with("<text>, line 2: `1,234` in the column `v` may be 1234 or 1.234, and is taken for 1.234"))
+  EXPECT_TRUE(findings[0].starts_with("<text>, line 2: `1,234` in column `v` could mean 1234 or 1.234; assuming 1.234"))
       << findings[0];
   EXPECT_NE(findings[0].find("--decimal comma or --decimal point"), std::string::npos);
   options.csv.decimal = DecimalMark::point;
@@ -144,7 +144,7 @@ TEST(CsvSpreadsheet, passes_over_what_stands_above_the_table) {
     ASSERT_EQ(found.findings.size(), is_told ? 1U : 0U) << above.text;
     if (is_told) {
       EXPECT_TRUE(found.findings[0].starts_with(
-          fmt::format("<text>: the names of the columns are in line {};", above.header_line)))
+          fmt::format("<text>: using line {} as the header and", above.header_line)))
           << found.findings[0];
     }
   }
@@ -154,7 +154,7 @@ TEST(CsvSpreadsheet, passes_over_a_header_over_the_header) {
   const Read of = read(csv_options("Place,,Values\nw,x,v\na,b,1\na,b,2\n"));
   EXPECT_EQ(of.events.size(), 2U);
   ASSERT_EQ(of.findings.size(), 1U);
-  EXPECT_NE(of.findings[0].find("names of the columns are in line 2"), std::string::npos) << of.findings[0];
+  EXPECT_NE(of.findings[0].find("using line 2 as the header"), std::string::npos) << of.findings[0];
   EXPECT_EQ(values(csv_options("Place,,Values\nw,x,v\na,b,1\na,b,2\n")), (Lines{"Int(1)", "Int(2)"}));
   EXPECT_EQ(values(csv_options("Place,Values\ntime,v\n2026-03-02T09:00:00Z,1\n2026-03-02T09:01:00Z,2\n")), (Lines{"Int(1)", "Int(2)"}));
   // Without values below, the first line may as well be the header.
@@ -166,7 +166,7 @@ TEST(CsvSpreadsheet, takes_units_for_no_event) {
   EXPECT_EQ(values(csv_options(with_units)), (Lines{"Float(1.5)", "Float(2.5)"}));
   const Read of = read(csv_options(with_units));
   ASSERT_EQ(of.findings.size(), 1U);
-  EXPECT_NE(of.findings[0].find("line 2 has the units of the columns"), std::string::npos) << of.findings[0];
+  EXPECT_NE(of.findings[0].find("skipping line 2, which contains column units"), std::string::npos) << of.findings[0];
   // A reading that is not known is an event, and so is a row with a word where the others have words.
   EXPECT_EQ(read(csv_options("v,u\nNA,NA\n1,2\n3,4\n")).events.size(), 3U);
   EXPECT_EQ(read(csv_options("w,v\na,\nb,2\nc,3\n")).events.size(), 3U);
@@ -199,7 +199,7 @@ TEST(CsvSpreadsheet, reads_annotated_tables_of_databases) {
   EXPECT_TRUE(twice.bad.empty());
   const Read other = read(csv_options(influx + "\n#group,false\n,other,names,_value,host\n,,0,1,2\n"));
   EXPECT_EQ(other.events.size(), 2U);
-  EXPECT_EQ(other.error, "<text>, line 9: a table with other columns begins here; put it into a file of its own");
+  EXPECT_EQ(other.error, "<text>, line 9: a second table with different columns starts here. Hint: move it to a separate file");
 }
 
 TEST(CsvSpreadsheet, reads_logs_of_zeek) {
@@ -233,7 +233,7 @@ TEST(CsvSpreadsheet, takes_a_record_for_bad_that_has_a_word_for_its_time) {
     if (is_declared) options.csv.column_types = {{"timestamp", "str"}, {"v", "int"}};
     const Read found = read(options);
     EXPECT_EQ(found.events.size(), 1U);
-    EXPECT_EQ(found.bad, Lines{"3:25 `Total` is no time, as `timestamp` has in other rows | Total,1"});
+    EXPECT_EQ(found.bad, Lines{"3:25 invalid timestamp `Total` in column `timestamp` | Total,1"});
   }
   // Where the times cannot be read, all events stay.
   EXPECT_EQ(read(csv_options("timestamp,v\nmorning,1\nevening,1\n")).events.size(), 2U);
@@ -244,7 +244,7 @@ TEST(CsvSpreadsheet, reads_windows_1252_and_says_so) {
   EXPECT_EQ(found.events, (Lines{R"(T @0 {"place": Str("plain"), "v": Int(1)})",
                                  "T @0 {\"place\": Str(\"Z\u00fcrich \u20ac\"), \"v\": Int(2)}"}));
   ASSERT_EQ(found.findings.size(), 1U);
-  EXPECT_TRUE(found.findings[0].starts_with("<text>, line 3: `Z\u00fcrich` is not UTF-8 and read as Windows-1252"))
+  EXPECT_TRUE(found.findings[0].starts_with("<text>, line 3: `Z\u00fcrich` is not valid UTF-8 and is read as Windows-1252"))
       << found.findings[0];
   // Programs that write to one file may not agree.
   EXPECT_EQ(read(csv_options("place,v\nZ\xfcrich \u00fc,2\n")).events,
@@ -264,7 +264,7 @@ TEST(CsvSpreadsheet, takes_the_encoding_from_the_user) {
   options.encoding = "utf-8";
   EXPECT_EQ(read(options).bad, Lines{"2:4 not valid UTF-8 | \xfc,1"});
   options.encoding = "klingon";
-  EXPECT_TRUE(read(options).error.starts_with("this system knows no encoding `klingon`")) << read(options).error;
+  EXPECT_TRUE(read(options).error.starts_with("unknown encoding `klingon`")) << read(options).error;
 }
 
 TEST(CsvSpreadsheet, takes_texts_out_of_formulas) {
@@ -279,15 +279,15 @@ TEST(CsvSpreadsheet, says_when_there_are_no_names) {
     const Lines findings = read(options).findings;
     return findings.empty() ? std::string() : findings[0];
   };
-  EXPECT_TRUE(finding("T-01,1.5\nT-02,2.5\n").starts_with("<text>, line 1: `1.5` stands where the names")) << finding("T-01,1.5\nT-02,2.5\n");
+  EXPECT_TRUE(finding("T-01,1.5\nT-02,2.5\n").starts_with("<text>, line 1: `1.5` looks like data but is used as a column name")) << finding("T-01,1.5\nT-02,2.5\n");
   EXPECT_TRUE(finding("2026-03-02T09:00:00Z,5\n2026-03-02T09:01:00Z,5\n").starts_with("<text>, line 1: `2026-03-02T09:00:00Z` stands"));
-  EXPECT_TRUE(finding("\"a,b\"\n\"1,2\"\n").starts_with("<text>, line 1: the CSV has one column, `a,b`"));
+  EXPECT_TRUE(finding("\"a,b\"\n\"1,2\"\n").starts_with("<text>, line 1: the CSV has only one column, `a,b`"));
   EXPECT_EQ(finding("country,2024,2025\nDE,1,2\n"), "");
 }
 
 TEST(CsvSpreadsheet, says_what_to_do_with_files_that_are_no_texts) {
   EXPECT_EQ(read(csv_options(std::string("PK\x03\x04\x14\0\0\0\0\0[Content_Types].xml ... xl/workbook.xml", 50))).error,
-            "this is an Excel workbook, not a text: save it as CSV there and take that file while reading <text>");
+            "Excel workbooks are not supported while reading <text>. Hint: save the sheet as CSV");
 }
 
 TEST(CsvSpreadsheet, judges_by_what_is_there_when_the_input_pauses) {

@@ -43,7 +43,7 @@ TEST(JsonDocument, tells_where_bad_elements_are) {
   EXPECT_EQ(log.lines, (Lines{"3:23 not a JSON object | 7", "3:26 invalid JSON: expected a value | {\n\"a\": }",
                               "5:36 invalid JSON: control character in a string, or no closing quote | "
                               "{\"event_type\": \"T\", \"a\": \"x},",
-                              "7:86 the array of events is not closed | "}));
+                              "7:86 the event array is missing its closing ']' | "}));
 }
 
 TEST(JsonDocument, is_told_by_its_beginning) {

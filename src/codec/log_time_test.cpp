@@ -58,7 +58,7 @@ TEST(LogTime, of_a_line_without_one_is_that_of_the_line_before) {
   EXPECT_THAT(found.times, ElementsAre("2026-07-01T10:00:00Z", "2026-07-01T10:00:00Z", "2026-07-01T10:00:00Z",
                                        "2026-07-01T10:00:00Z", "2026-07-01T11:00:00Z", "2026-07-01T12:00:00Z"));
   EXPECT_EQ(found.counts.times_unread, 3U);
-  EXPECT_THAT(found.said, HasSubstr("line 1 has no time"));
+  EXPECT_THAT(found.said, HasSubstr("line 1 has no timestamp"));
 }
 
 TEST(LogTime, ends_where_most_lines_say) {
@@ -74,7 +74,7 @@ TEST(LogTime, without_a_date_counts_days_from_1970) {
       of_log("23:59:59.5 [main] a\n23:59:58 [other] b\n00:00:01 [main] c\n17:00:00 [main] d\n08:00:00 [main] e\n");
   EXPECT_THAT(found.times, ElementsAre("1970-01-01T23:59:59.500Z", "1970-01-01T23:59:58Z", "1970-01-02T00:00:01Z",
                                        "1970-01-02T17:00:00Z", "1970-01-03T08:00:00Z"));
-  EXPECT_THAT(found.said, HasSubstr("it has no date"));
+  EXPECT_THAT(found.said, HasSubstr("the timestamp has no date"));
 }
 
 TEST(LogTime, may_be_a_day_or_leave_the_order_of_day_and_month_to_later_lines) {
@@ -99,7 +99,7 @@ TEST(LogTime, in_a_format_of_the_user_makes_a_log_of_a_file) {
 
 TEST(LogTime, in_a_zone_whose_name_several_have_asks_for_the_zone) {
   ReaderOptions options = file_options("app.log", "2026-07-01 15:30:00 IST up\n");
-  EXPECT_THAT(found_in(options).said, HasSubstr("several time zones are called `IST`"));
+  EXPECT_THAT(found_in(options).said, HasSubstr("time zone abbreviation `IST` is ambiguous"));
   options.times = {{.event = {}, .field = {}, .format = {}, .zone = "+05:30"}};
   EXPECT_THAT(found_in(options).times, ElementsAre("2026-07-01T10:00:00Z"));
 }

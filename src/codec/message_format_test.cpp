@@ -33,8 +33,8 @@ TEST(MessageFormat, tables_begin_with_names_or_have_them_elsewhere) {
   EXPECT_EQ(read("csv", {.columns = "a,b"}, "a,b\n1,\"x,y\"\n,\"2\""), expected) << "the names again";
   EXPECT_EQ(read("csv", {.columns = "a\tb"}, "1\t"), Lines{R"(@ "a": 1, "b": null)"});
   EXPECT_EQ(read("csv", {}, "a,b"),
-            Lines{"bad: only a line of column names; where messages have none, name them in `columns`: a,b"});
-  EXPECT_EQ(read("csv", {.columns = "a,b"}, "1,\"x"), Lines{"bad: a quoted cell has no end: 1,\"x"});
+            Lines{"bad: the message contains only a header line; set `columns` if messages have no header: a,b"});
+  EXPECT_EQ(read("csv", {.columns = "a,b"}, "1,\"x"), Lines{"bad: missing closing quote: 1,\"x"});
 }
 
 TEST(MessageFormat, a_cell_is_what_it_looks_like_unless_its_field_is_declared) {
@@ -52,7 +52,7 @@ TEST(MessageFormat, tables_name_type_and_time) {
 
 TEST(MessageFormat, logs_have_an_event_a_line) {
   EXPECT_EQ(read("logfmt", {}, "a=1 b=\"x y\"\nnothing\n"),
-            (Lines{R"(@ "a": 1, "b": "x y")", "bad: not a line of the format logfmt: nothing"}));
+            (Lines{R"(@ "a": 1, "b": "x y")", "bad: the line does not match format logfmt: nothing"}));
   EXPECT_EQ(read("lines", {}, "2026-03-02T09:00:00Z up"),
             Lines{R"(@2026-03-02T09:00:00Z "line": "2026-03-02T09:00:00Z up")"});
   EXPECT_EQ(read("lines", {}, "\xff"), Lines{"bad: not valid UTF-8: \xff"});

@@ -96,11 +96,11 @@ TEST(TextDecoder, times_events_by_offsets) {
       {"BATCH x", "bad: Invalid BATCH time"},
       {"BATCH -1", "bad: Invalid BATCH time"},
       {"BATCH5 T {}", "bad: Invalid event format"},
-      {"@5T {}", "bad: invalid offset"},
-      {"@ T {}", "bad: invalid offset"},
-      {"@-5 T {}", "bad: invalid offset"},
-      {"@1. T {}", "bad: invalid offset"},
-      {"@99999999999999d T {}", "bad: invalid offset"},
+      {"@5T {}", "bad: invalid offset; expected a time offset such as @5s before the event"},
+      {"@ T {}", "bad: invalid offset; expected a time offset such as @5s before the event"},
+      {"@-5 T {}", "bad: invalid offset; expected a time offset such as @5s before the event"},
+      {"@1. T {}", "bad: invalid offset; expected a time offset such as @5s before the event"},
+      {"@99999999999999d T {}", "bad: invalid offset; expected a time offset such as @5s before the event"},
   };
   check(std::span(cases).first(14));
   check(std::span(cases).subspan(15));
@@ -135,14 +135,14 @@ TEST(TextDecoder, reads_json_lines_in_every_form) {
       {R"({"EventID": 4625, "Channel": "Security", "type": "x", "a": "b"})", R"(WinEvent4625 @0 {"a": Str("b")})"},
       {R"({"EventID": "4625", "type": "T"})", "T @0 {}"},
       {R"({"type": "T", "event_type": 5, "a": 1})", R"(T @0 {"a": Int(1)})"},
-      {R"({"a": 1})", "bad: Missing event_type field; --event-type names the type of such objects"},
-      {R"({"event_type": 1})", "bad: Missing event_type field; --event-type names the type of such objects"},
-      {R"({})", "bad: Missing event_type field; --event-type names the type of such objects"},
-      {R"({"event_type": "T"} x)", "bad: invalid JSON: text behind the object"},
+      {R"({"a": 1})", "bad: Missing event_type field; use --event-type to set a default type"},
+      {R"({"event_type": 1})", "bad: Missing event_type field; use --event-type to set a default type"},
+      {R"({})", "bad: Missing event_type field; use --event-type to set a default type"},
+      {R"({"event_type": "T"} x)", "bad: invalid JSON: unexpected text after the object"},
       {R"({"event_type": "T",})", "bad: invalid JSON: expected a name in quotes"},
       {R"({"event_type": "T", "a": 01})", "bad: invalid JSON: malformed number"},
       {R"({"event_type": "T", "a": "x)", "bad: invalid JSON: control character in a string, or no closing quote"},
-      {R"({"event_type": "T", "a": "\ud800"})", "bad: invalid JSON: half a surrogate pair"},
+      {R"({"event_type": "T", "a": "\ud800"})", "bad: invalid JSON: unpaired surrogate in a \\u escape"},
       {R"({"event_type": "T", "a": [1, 2})", "bad: invalid JSON: expected ',' or ']'"},
       {R"({"event_type": "T", "a": nul})", "bad: invalid JSON: expected a value"},
       {R"({"event_type": "T", "a": "\u00e9\ud83d\ude00\/\b", "\u0062": -0.0})",
@@ -254,7 +254,7 @@ TEST(TextDecoder, stops_at_the_first_bad_record_when_strict) {
 std::vector<std::string> texts(const std::vector<Finding>& findings) {
   std::vector<std::string> texts;
   for (const Finding& finding : findings) {
-    const std::size_t end = std::min(finding.text.find(": without it"), finding.text.find(", so all"));
+    const std::size_t end = std::min(finding.text.find(": the event time defaults to"), finding.text.find(", so all"));
     texts.push_back(finding.text.substr(0, end));
   }
   return texts;
@@ -273,12 +273,12 @@ TEST(TextDecoder, tells_of_times_that_cannot_be_read_and_keeps_their_texts) {
        "",
        {R"(T @0 {"timestamp": Str("01/03/24 08:00"), "a": Int(1)})"},
        1,
-       {"<text>, line 1: the time `01/03/24 08:00` in `timestamp` cannot be read"}},
+       {"<text>, line 1: cannot parse timestamp `01/03/24 08:00` in `timestamp`"}},
       {"{\"type\": \"T\", \"@timestamp\": \"\"}\n{\"type\": \"T\", \"timestamp\": null}",
        "",
        {R"(T @0 {"@timestamp": Str("")})", R"(T @0 {"timestamp": Null})"},
        2,
-       {"<text>, line 1: the time in `@timestamp` is empty"}},
+       {"<text>, line 1: the timestamp in `@timestamp` is empty"}},
       {R"({"event_type": "T", "UtcTime": "soon", "timestamp": 7})",
        "",
        {R"(T @7000000 {"UtcTime": Str("soon")})"},
@@ -288,17 +288,17 @@ TEST(TextDecoder, tells_of_times_that_cannot_be_read_and_keeps_their_texts) {
        "when",
        {"T @7000000 {}"},
        1,
-       {"<text>, line 1: there is no field `when`, which --time-field names"}},
+       {"<text>, line 1: missing field `when`, which --time-field specifies"}},
       {"T { when: 'later' }\n@5 T { }",
        "when",
        {R"(T @0 {"when": Str("later")})", "T @5000000 {}"},
        1,
-       {"<text>, line 1: the time `later` in `when` cannot be read"}},
+       {"<text>, line 1: cannot parse timestamp `later` in `when`"}},
       {R"({"event_type": "T", "data": {"id": 7, "ts": "2024-01-01 00:00:00"}})",
        "",
        {R"(T @1704067200000000000 {"id": Int(7), "ts": Str("2024-01-01 00:00:00")})"},
        0,
-       {"<text>: the time of the events is taken from `ts`, as --time-field ts has it. --time-field names another field, or none"}},
+       {"<text>: reading event time from `ts` (equivalent to --time-field ts). Use --time-field to select another field, or none"}},
       {"T { a: 1, Date: 01.03.2024 }\n@5 T { }",
        "",
        {R"(T @0 {"a": Int(1), "Date": Str("01.03.2024")})", "T @5000000 {}"},

@@ -38,7 +38,7 @@ TEST(TimeField, is_the_one_whose_texts_are_moments_in_order) {
                                  "2026-07-01 HH:00:00 WET"}) {
     const FoundIn found = of_table("code;Zeitpunkt\n" + three_hours(std::string("7;") + time));
     EXPECT_THAT(found.times, ten_eleven_twelve) << time;
-    EXPECT_THAT(found.said, HasSubstr("taken from `Zeitpunkt`, as --time-field Zeitpunkt has it"));
+    EXPECT_THAT(found.said, HasSubstr("reading event time from `Zeitpunkt` (equivalent to --time-field Zeitpunkt)"));
   }
 }
 
@@ -89,7 +89,7 @@ TEST(TimeField, of_several_is_the_best_ordered_then_the_first_and_the_others_are
     table += fmt::format("2026-08-{:02},2026-07-01 10:{:02},2026-07-01 11:{:02}\n", 1 + i % 10, i, i);
   const FoundIn found = of_table(table);
   EXPECT_EQ(found.times[0], "2026-07-01T10:00:00Z");
-  EXPECT_THAT(found.said, HasSubstr("times are also in `Due`, `Closed`"));
+  EXPECT_THAT(found.said, HasSubstr("other timestamp fields: `Due`, `Closed`"));
 }
 
 TEST(TimeField, with_a_usual_name_needs_no_order_and_may_be_a_number) {
@@ -133,7 +133,7 @@ TEST(TimeField, is_a_date_with_the_time_of_day_beside_it) {
 TEST(TimeField, is_the_date_alone_where_durations_stand_beside_it) {
   const FoundIn found =
       of_table("Tag;Dauer\n01.07.2026;03:10\n01.07.2026;01:00\n02.07.2026;04:00\n02.07.2026;00:20\n03.07.2026;02:00\n");
-  EXPECT_THAT(found.said, HasSubstr("--time-field Tag has it"));
+  EXPECT_THAT(found.said, HasSubstr("(equivalent to --time-field Tag)"));
 }
 
 TEST(TimeField, may_be_another_one_for_each_type) {
@@ -141,7 +141,7 @@ TEST(TimeField, may_be_another_one_for_each_type) {
                                          three_hours(R"({"type": "Payment", "paid": "2026-07-02THH:00:00Z"})")));
   EXPECT_EQ(found.times[2], "2026-07-01T12:00:00Z");
   EXPECT_EQ(found.times[3], "2026-07-02T10:00:00Z");
-  EXPECT_THAT(found.said, HasSubstr("that of `Payment` from `paid`"));
+  EXPECT_THAT(found.said, HasSubstr("and for `Payment` from `paid`"));
 }
 
 TEST(TimeField, goes_on_after_a_restart_whatever_comes_later) {
@@ -161,7 +161,7 @@ TEST(TimeField, goes_on_after_a_restart_whatever_comes_later) {
 
 TEST(TimeHints, name_the_whole_path_and_the_list) {
   EXPECT_THAT(found_in(json_of(R"({"payload": {"ts_ms": 1782900000000}})")).said,
-              HasSubstr("if it is in `payload.ts_ms`, add --time-field payload.ts_ms"));
+              HasSubstr("if the timestamp is in `payload.ts_ms`, add --time-field payload.ts_ms"));
   const std::string feed = R"({"head": {"version": 2}, "feed": [{"stops": [{"bus": {"timestamp": 1782900000}}]}]})";
   EXPECT_THAT(found_in(json_of(feed)).said, HasSubstr("add --records feed[].stops[] --time-field bus.timestamp"));
   ReaderOptions inside = json_of(feed);
@@ -177,7 +177,7 @@ TEST(TimeHints, come_first_where_the_program_asks_for_time) {
     ReaderOptions options = file_options("T.csv", table);
     options.decode.time_use = "`.within` of S";
     const auto reader = open_reader(options).value();
-    EXPECT_THAT(found_in(*reader).said, HasSubstr(" time passes for `.within` of S")) << table;
+    EXPECT_THAT(found_in(*reader).said, HasSubstr(" does not advance for `.within` of S")) << table;
     EXPECT_EQ(std::ranges::count_if(reader->findings(), &Finding::comes_first), 1) << table;
   }
   ReaderOptions mixed = json_of("{\"timestamp\": \"2026-07-01\"}\n{\"v\": 1}\n");

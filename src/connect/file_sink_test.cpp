@@ -70,10 +70,10 @@ TEST_F(FileSinks, take_back_what_came_behind_a_place) {
 TEST_F(FileSinks, leave_a_file_alone_that_is_another_one) {
   const std::string place = place_after_a_row();
   std::filesystem::remove(path());
-  EXPECT_NE(refusal(place).find(fmt::format("it had {} bytes then and has 0 now; put back the file", row.size())), std::string::npos);
+  EXPECT_NE(refusal(place).find(fmt::format("the file shrank from {} to 0 bytes; restore the original file", row.size())), std::string::npos);
   EXPECT_FALSE(open()->still_has(place));
   append(std::string(row.size(), 'x') + "\n");
-  EXPECT_NE(refusal(place).find("it is another file now"), std::string::npos);
+  EXPECT_NE(refusal(place).find("the file was replaced"), std::string::npos);
   EXPECT_FALSE(open()->still_has(place));
 }
 
@@ -81,7 +81,7 @@ TEST_F(FileSinks, never_remove_lines_of_others) {
   const std::string place = place_after_a_row();
   append(row);
   append("a remark\n");
-  EXPECT_NE(refusal(place).find("there is a line that this program did not write, `a remark`; move it elsewhere"), std::string::npos);
+  EXPECT_NE(refusal(place).find("the file contains a line that this pipeline did not write, `a remark`; move that line to another file"), std::string::npos);
 }
 
 TEST_F(FileSinks, never_remove_rows_while_others_write_to_the_file) {
@@ -89,7 +89,7 @@ TEST_F(FileSinks, never_remove_rows_while_others_write_to_the_file) {
   EXPECT_EQ(refusal(place), "");
   const std::unique_ptr<catalog::Sink> other = open();
   write(*other, row);
-  EXPECT_NE(refusal(place).find("others write to it, too"), std::string::npos);
+  EXPECT_NE(refusal(place).find("the file has other writers"), std::string::npos);
 }
 
 TEST_F(FileSinks, remember_that_others_wrote_to_the_file) {
@@ -102,7 +102,7 @@ TEST_F(FileSinks, remember_that_others_wrote_to_the_file) {
   }
   EXPECT_EQ(refusal(place), "");
   append(row);
-  EXPECT_NE(refusal(place).find("others write to it, too"), std::string::npos);
+  EXPECT_NE(refusal(place).find("the file has other writers"), std::string::npos);
 }
 
 TEST_F(FileSinks, of_one_file_have_one_target) {
@@ -147,7 +147,7 @@ TEST_F(FileSinks, put_the_file_aside_and_bring_it_back) {
   for (int i = 0; i < 3; ++i) write(*sink, row);
   append("a note\n");
   sink.reset();
-  EXPECT_NE(open_file_sink(rotated, {}).value()->go_back(place).error().message().find("there is a line that this program did not write, `a note`"), std::string::npos);
+  EXPECT_NE(open_file_sink(rotated, {}).value()->go_back(place).error().message().find("the file contains a line that this pipeline did not write, `a note`"), std::string::npos);
 }
 
 /// The same with `format: "csv"`.
@@ -213,7 +213,7 @@ TEST_F(Tables, leave_other_files_and_rows_alone) {
   EXPECT_NE(table().value()->go_back(place).error().message().find("`total`"), std::string::npos);
   std::filesystem::remove(path());
   append(row);
-  EXPECT_NE(table().error().message().find("it is no table of this program"), std::string::npos);
+  EXPECT_NE(table().error().message().find("the existing file is not a CSV output of this pipeline"), std::string::npos);
 }
 
 TEST_F(Tables, begin_each_part_with_a_header) {

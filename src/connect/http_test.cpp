@@ -30,7 +30,7 @@ TEST(WebHook, is_for_this_machine_unless_a_key_is_asked_for) {
     EXPECT_EQ(refusal_of({{"bind", text(address)}, {"api_key", text("word")}}), "");
     EXPECT_EQ(refusal_of({{"bind", text(address)}, {"username", text("a")}, {"password", text("b")}}), "");
   }
-  EXPECT_NE(refusal_of({{"bind", text("example.com")}}).find("no address to listen on"), std::string::npos);
+  EXPECT_NE(refusal_of({{"bind", text("example.com")}}).find("invalid listen address"), std::string::npos);
 }
 
 TEST(HttpEvents, are_objects_one_after_the_other_or_in_lists) {
@@ -42,11 +42,11 @@ TEST(HttpEvents, are_objects_one_after_the_other_or_in_lists) {
   EXPECT_EQ(events("\xEF\xBB\xBF {\"a\":\n1}\r\n{}\n"), "{\"a\": 1}|{}");
   EXPECT_EQ(events("[{\"a\": \"]\"}, {}]\n[]\n{\"b\": [2]}"), "{\"a\": \"]\"}|{}|{\"b\": [2]}");
   EXPECT_EQ(events("1\n\n two\n", true), "1| two");
-  EXPECT_EQ(events("[{}, 2]"), "event 2: it is no JSON object");
-  EXPECT_EQ(events("[{} {}]"), "event 2: expected `,` or `]` before it");
-  EXPECT_EQ(events("[{},"), "event 2: it is no JSON object");
-  EXPECT_EQ(events(std::string("{}\0{}", 5)), "event 2: it is no JSON object");
-  EXPECT_EQ(events("1"), "the body is no JSON object and no list of them");
+  EXPECT_EQ(events("[{}, 2]"), "event 2: not a JSON object");
+  EXPECT_EQ(events("[{} {}]"), "event 2: expected `,` or `]` before this event");
+  EXPECT_EQ(events("[{},"), "event 2: not a JSON object");
+  EXPECT_EQ(events(std::string("{}\0{}", 5)), "event 2: not a JSON object");
+  EXPECT_EQ(events("1"), "the request body is not a JSON object or an array of objects. Hint: send each event as a JSON object");
 }
 
 TEST(TakenRequests, outlive_the_run_and_are_as_many_as_there_are_places) {

@@ -107,10 +107,10 @@ TEST_F(LookupPoolTest, failures_have_a_cause) {
   LookupPool pool(client, settings, 2);
   const std::vector<LookupAnswer> answers =
       pool.request(std::vector{Value::text("missing"), Value::text("failed"), Value::text("slow"), Value::text("list")}, minute);
-  EXPECT_EQ(answers[0].cause, "there is nothing under the key");
+  EXPECT_EQ(answers[0].cause, "key not found");
   EXPECT_EQ(answers[1].cause, "because");
   EXPECT_EQ(answers[2].outcome, LookupAnswer::Outcome::timed_out);
-  EXPECT_EQ(answers[3].cause, "the answer is no JSON object");
+  EXPECT_EQ(answers[3].cause, "the response is not a JSON object");
   for (const LookupAnswer& each : answers) EXPECT_NE(each.outcome, LookupAnswer::Outcome::found);
 }
 
@@ -147,8 +147,8 @@ TEST_F(LookupPoolTest, a_client_that_hangs_is_given_up_and_replaced) {
     EXPECT_EQ(text_of(answers[1], "key"), "a");
     // Not without end.
     const std::vector<LookupAnswer> more = pool.request(std::vector<Value>(6, Value::text("hang")), 1'000'000);
-    EXPECT_EQ(more[0].cause, "no answer in time");
-    EXPECT_EQ(more[5].cause, "too many requests hang");
+    EXPECT_EQ(more[0].cause, "timed out waiting for a response");
+    EXPECT_EQ(more[5].cause, "too many lookup requests are stalled; check the lookup service");
   }
   wait_for_the_last();
 }
@@ -159,7 +159,7 @@ TEST_F(LookupPoolTest, threads_that_come_back_serve_again) {
     for (int outages = 0; outages < 2; ++outages) {
       {
         const Outage outage;
-        EXPECT_EQ(pool.request(std::vector<Value>(5, Value::text("hang")), 1'000'000)[4].cause, "too many requests hang");
+        EXPECT_EQ(pool.request(std::vector<Value>(5, Value::text("hang")), 1'000'000)[4].cause, "too many lookup requests are stalled; check the lookup service");
       }
       EXPECT_EQ(text_of(pool.request(std::vector{Value::text("a")}, minute)[0], "key"), "a");
     }

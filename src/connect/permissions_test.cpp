@@ -129,8 +129,8 @@ TEST_F(Types, send_no_rows_to_addresses_that_are_not_allowed) {
     const std::string_view record = own == records.end() ? std::string_view("{}\n") : own->second;
     ASSERT_TRUE((*sink)->write({.lines = record, .count = 1}).ok());
     (*sink)->hurry();
-    for (int i = 0; i < 1'000 && (*sink)->state().find("may not connect") == std::string::npos; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    EXPECT_NE((*sink)->state().find("may not connect"), std::string::npos) << (*sink)->state();
+    for (int i = 0; i < 1'000 && (*sink)->state().find("does not allow pipelines to connect") == std::string::npos; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    EXPECT_NE((*sink)->state().find("does not allow pipelines to connect"), std::string::npos) << (*sink)->state();
   }
   EXPECT_FALSE(listener_.was_called());
 }
@@ -147,7 +147,7 @@ TEST_F(Types, take_no_events_from_addresses_that_are_not_allowed) {
     ASSERT_TRUE((*source)->start({}, port).ok());
     ASSERT_EQ(port.first.wait_for(std::chrono::seconds(20)), std::future_status::ready);
     const std::string said = port.first.get();
-    EXPECT_NE(said.find("may not connect"), std::string::npos) << said;
+    EXPECT_NE(said.find("does not allow pipelines to connect"), std::string::npos) << said;
   }
   EXPECT_FALSE(listener_.was_called());
 }

@@ -39,20 +39,20 @@ TEST(Imports, are_relative_to_the_importing_file_and_read_once) {
 
 TEST(Imports, name_the_cycle) {
   const std::map<std::string, std::string> files = {{"rules/a.vpl", "import \"main.vpl\"\n"}};
-  EXPECT_EQ(findings("import \"a.vpl\"\n", files), Findings{"E190 rules/a.vpl:1:8 import of 'main.vpl' closes a cycle"});
+  EXPECT_EQ(findings("import \"a.vpl\"\n", files), Findings{"E190 rules/a.vpl:1:8 circular import of 'main.vpl'"});
 }
 
 TEST(Imports, stop_at_the_depth_limit) {
   std::map<std::string, std::string> files;
   for (int i = 1; i <= 12; ++i) files[fmt::format("rules/{}.vpl", i)] = fmt::format("import \"{}.vpl\"\n", i + 1);
-  EXPECT_EQ(findings("import \"1.vpl\"\n", files), Findings{"E191 rules/10.vpl:1:8 imports are nested deeper than 10"});
+  EXPECT_EQ(findings("import \"1.vpl\"\n", files), Findings{"E191 rules/10.vpl:1:8 imports are nested more than 10 levels deep"});
 }
 
 TEST(Imports, tell_what_cannot_be_read) {
   EXPECT_EQ(findings("import \"none.vpl\"\n", {}),
             Findings{"E192 rules/main.vpl:1:8 cannot import 'none.vpl': No such file or directory"});
   EXPECT_EQ(findings("import \"none.vpl\"\n", {}, false),
-            Findings{"E192 rules/main.vpl:1:8 cannot import 'none.vpl': this program has no folder to read from"});
+            Findings{"E192 rules/main.vpl:1:8 cannot import 'none.vpl': this program has no directory to import from"});
 }
 
 TEST(Imports, report_mistakes_at_their_place_in_the_imported_file) {

@@ -175,10 +175,10 @@ TEST_F(Expressions, explain_the_innermost_culprit) {
   EXPECT_EQ(reason(binary(BinaryOperator::subtract, field("i"), field("s")), rows), "cannot subtract string from int");
   EXPECT_EQ(reason(binary(BinaryOperator::less, field("n"), field("i")), rows), "cannot order null and int");
   EXPECT_EQ(reason(binary(BinaryOperator::logical_and, field("n"), literal(boolean(true))), rows),
-            "`and` takes bools, found null");
-  EXPECT_EQ(reason(unary(UnaryOperator::logical_not, field("i")), rows), "`not` takes bools, found int");
-  EXPECT_EQ(reason(index(array({field("i")}), number(4)), rows), "index 4 is outside of 1 elements");
-  EXPECT_EQ(reason(member(field("i"), "k"), rows), "`.k` takes a map, found int");
+            "`and` requires booleans, found null");
+  EXPECT_EQ(reason(unary(UnaryOperator::logical_not, field("i")), rows), "`not` requires booleans, found int");
+  EXPECT_EQ(reason(index(array({field("i")}), number(4)), rows), "index 4 is out of range for 1 elements");
+  EXPECT_EQ(reason(member(field("i"), "k"), rows), "`.k` requires a map, found int");
   EXPECT_EQ(reason(binary(BinaryOperator::shift_left, field("i"), number(64)), rows),
             "shift by less than 0 or more than 63 bits");
   EXPECT_EQ(reason(conditional(field("n"), number(1), plus(field("n"), number(1))), rows), "cannot add null and int");

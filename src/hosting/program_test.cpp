@@ -224,7 +224,7 @@ TEST(Program, refuses_more_than_it_can_keep) {
       ++answered;
     });
   }
-  EXPECT_EQ(refusal, "counts has not kept up with what it got: try again later");
+  EXPECT_EQ(refusal, "the input queue of pipeline counts is full. Hint: retry with backoff, or send events more slowly");
   EXPECT_EQ(answered, 1);
   may_go_on.set_value();
   std::string later;
@@ -308,7 +308,7 @@ TEST(Program, may_end_before_the_store_has_answered) {
           [&](const auto& changes) { why = changes.error().message(); });
   const std::function<void(Result<void>)> answer = asked.get_future().get();
   host->end("a");
-  EXPECT_EQ(why, "counts has ended");
+  EXPECT_EQ(why, "pipeline counts has shut down");
   answer({});
 }
 
@@ -339,7 +339,7 @@ TEST(Program, stops_where_its_state_grows_beyond_what_it_may_use) {
   std::string last;
   for (int i = 0; i < 100'000 && last.empty(); ++i) last = outcome(*program, {event});
   EXPECT_EQ(last, stopped.get_future().get());
-  EXPECT_NE(last.find("most of it is that of All"), std::string::npos) << last;
+  EXPECT_NE(last.find("the largest consumer is All"), std::string::npos) << last;
   EXPECT_EQ(outcome(*program, {event}), last);
 }
 
@@ -388,7 +388,7 @@ TEST(Program, ends_goes_on_and_is_removed) {
     EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})"}).find(R"("n": 3, "sum": 3)") != std::string::npos, life == 3);
     host->end("a");
     EXPECT_EQ(host->find("a"), nullptr);
-    EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})"}), "counts has ended");
+    EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})"}), "pipeline counts has shut down");
   }
   EXPECT_TRUE(std::filesystem::exists(folder / "state/programs/a"));
   EXPECT_TRUE(host->remove("a", 1));

@@ -29,20 +29,20 @@ TEST(IdToken, IsAcceptedWhenItIsForThisAttempt) {
 }
 
 TEST(IdToken, SaysWhatIsWrong) {
-  EXPECT_EQ(refusal("login.example", "login.example.com"), "the token is from `https://login.example.com.com`, and not from `https://login.example.com`");
-  EXPECT_EQ(refusal(R"("varpulis")", R"("other")"), "the token is for another program: its `aud` is not our client id");
-  EXPECT_EQ(refusal(R"("varpulis")", R"(["other", "varpulis"])"), "the token was made for another program: its `azp` is not our client id");
-  EXPECT_EQ(refusal(R"("varpulis")", R"("varpulis", "azp": "other")"), "the token was made for another program: its `azp` is not our client id");
-  EXPECT_EQ(refusal("n1", "n2"), "the token belongs to another attempt to sign in: its `nonce` is not ours");
-  EXPECT_EQ(refusal("1800000300", "1800000010"), "the token has expired: sign in again");
-  EXPECT_EQ(refusal(R"("ada")", R"("")"), "the token's `sub` has to have 1 to 255 bytes");
+  EXPECT_EQ(refusal("login.example", "login.example.com"), "the token was issued by `https://login.example.com.com`, expected `https://login.example.com`. Hint: check --oidc-issuer");
+  EXPECT_EQ(refusal(R"("varpulis")", R"("other")"), "the token is for another application: `aud` does not contain this server's client id. Hint: check --oidc-client-id");
+  EXPECT_EQ(refusal(R"("varpulis")", R"(["other", "varpulis"])"), "the token was issued to another application: `azp` is not this server's client id. Hint: check --oidc-client-id");
+  EXPECT_EQ(refusal(R"("varpulis")", R"("varpulis", "azp": "other")"), "the token was issued to another application: `azp` is not this server's client id. Hint: check --oidc-client-id");
+  EXPECT_EQ(refusal("n1", "n2"), "the token's `nonce` does not match this login attempt. Hint: log in again");
+  EXPECT_EQ(refusal("1800000300", "1800000010"), "the token has expired. Hint: log in again");
+  EXPECT_EQ(refusal(R"("ada")", R"("")"), "the token's `sub` must be 1 to 255 bytes long, got 0. Hint: check the identity provider's subject claim");
 }
 
 TEST(IdToken, NeedsAllClaims) {
   for (const std::string_view name : {"iss", "aud", "sub", "nonce"}) {
-    EXPECT_EQ(refusal(fmt::format(R"("{}")", name), R"("x")"), fmt::format("the provider's token cannot be accepted: its `{}` is missing", name));
+    EXPECT_EQ(refusal(fmt::format(R"("{}")", name), R"("x")"), fmt::format("invalid ID token: field `{}` is required but missing. Hint: check the claims that the identity provider issues", name));
   }
-  EXPECT_EQ(refusal(R"("exp")", R"("x")"), "the token does not say when it counts: its `exp` is missing");
+  EXPECT_EQ(refusal(R"("exp")", R"("x")"), "the token has an invalid validity period: field `exp` is required but missing. Hint: log in again");
 }
 
 }  // namespace

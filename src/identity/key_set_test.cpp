@@ -38,46 +38,46 @@ TEST(KeySet, RefusesWhatWasChanged) {
   for (const std::string_view token : {rsa_token, curve_token}) {
     std::string changed(token);
     changed[changed.size() / 2] = changed[changed.size() / 2] == 'B' ? 'C' : 'B';
-    EXPECT_EQ(refusal(keys(token == rsa_token ? rsa_key() : curve_key()), changed), "the token was not signed by the provider, or was changed");
+    EXPECT_EQ(refusal(keys(token == rsa_token ? rsa_key() : curve_key()), changed), "invalid token signature: the token was modified or was not issued by the identity provider. Hint: log in again");
   }
-  EXPECT_EQ(refusal(keys(curve_key()), curve_token.substr(0, curve_token.size() - 2)), "the token was not signed by the provider, or was changed");
+  EXPECT_EQ(refusal(keys(curve_key()), curve_token.substr(0, curve_token.size() - 2)), "invalid token signature: the token was modified or was not issued by the identity provider. Hint: log in again");
 }
 
 TEST(KeySet, FixesTheAlgorithm) {
-  EXPECT_EQ(refusal(keys(curve_key()), rsa_token), "the token says that it was signed by RS256, and its key is for ES256");
+  EXPECT_EQ(refusal(keys(curve_key()), rsa_token), "the token declares algorithm RS256, but its key is for ES256. Hint: check the identity provider's signing settings");
   // Signed by HS256 with the public key as the secret.
-  EXPECT_EQ(refusal(keys(rsa_key()), "eyJhbGciOiJIUzI1NiJ9.e30.AAAA"), "the token says that it was signed by HS256, and its key is for RS256");
+  EXPECT_EQ(refusal(keys(rsa_key()), "eyJhbGciOiJIUzI1NiJ9.e30.AAAA"), "the token declares algorithm HS256, but its key is for RS256. Hint: check the identity provider's signing settings");
   EXPECT_EQ(refusal(keys(rsa_key()), "eyJhbGciOiJub25lIn0.e30."), "the token is not signed");
 }
 
 TEST(KeySet, FindsTheKeyByItsName) {
   const KeySet both = keys(rsa_key(R"(, "kid": "a")") + "," + curve_key(R"(, "kid": "b")"));
-  EXPECT_EQ(refusal(both, rsa_token), "the token does not name its key, and the provider has several");
+  EXPECT_EQ(refusal(both, rsa_token), "the token has no key id (`kid`), and the identity provider has several keys. Hint: configure the provider to send `kid`");
   const Result<UntrustedJson> unknown = both.payload_of("eyJhbGciOiJFUzI1NiIsImtpZCI6ImsifQ.e30.AAAA");
   EXPECT_EQ(unknown.error().code(), ErrorCode::not_found);
-  EXPECT_EQ(unknown.error().message(), "the provider has no key `k`, with which the token was signed");
+  EXPECT_EQ(unknown.error().message(), "the identity provider does not publish the token's signing key `k`. Hint: log in again, or check the provider's key set (JWKS)");
 }
 
 TEST(KeySet, SaysWhyAKeyCannotBeUsed) {
-  const std::string start = "the token's key `k` cannot be used: ";
+  const std::string start = "cannot use the token's signing key `k`: ";
   const std::string name = R"(, "kid": "k")";
-  EXPECT_EQ(refusal_of_key(curve_key(name + R"(, "use": "enc")")), start + "it is not for signatures");
-  EXPECT_EQ(refusal_of_key(rsa_key(name + R"(, "alg": "PS256")")), start + "it is for PS256, and Varpulis checks RS256 and ES256");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "oct", "k": "AAAA", "kid": "k"})"), start + "it is of the kind `oct`, and Varpulis checks RSA and EC");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-384", "kid": "k"})"), start + "it is of the curve P-384, and Varpulis checks P-256");
-  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "EC", "crv": "P-256", "x": "{0}", "y": "{0}", "kid": "k"}})", x)), start + "its point is not on the curve");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-256", "x": "AAAA", "y": "AAAA", "kid": "k"})"), start + "its point does not have two times 32 bytes");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "AQAB", "e": "AQAB", "kid": "k"})"), start + "it has 17 bits, and fewer than 2048 are not safe");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "A+AB", "e": "AQAB", "kid": "k"})"), start + "its `n` is not written in base64url");
-  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{}", "e": "AQ", "kid": "k"}})", modulus)), start + "its exponent is none");
-  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{0}", "e": "{0}", "kid": "k"}})", modulus)), start + "it is longer than any in use");
+  EXPECT_EQ(refusal_of_key(curve_key(name + R"(, "use": "enc")")), start + "the key's `use` is not `sig`");
+  EXPECT_EQ(refusal_of_key(rsa_key(name + R"(, "alg": "PS256")")), start + "unsupported algorithm PS256, expected RS256 for RSA or ES256 for EC");
+  EXPECT_EQ(refusal_of_key(R"({"kty": "oct", "k": "AAAA", "kid": "k"})"), start + "unsupported key type `oct`, expected RSA or EC");
+  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-384", "kid": "k"})"), start + "unsupported curve P-384, expected P-256");
+  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "EC", "crv": "P-256", "x": "{0}", "y": "{0}", "kid": "k"}})", x)), start + "the point is not on the curve");
+  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-256", "x": "AAAA", "y": "AAAA", "kid": "k"})"), start + "the coordinates `x` and `y` are not 32 bytes each");
+  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "AQAB", "e": "AQAB", "kid": "k"})"), start + "the RSA key has 17 bits, but at least 2048 are required");
+  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "A+AB", "e": "AQAB", "kid": "k"})"), start + "`n` is not valid base64url");
+  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{}", "e": "AQ", "kid": "k"}})", modulus)), start + "invalid RSA exponent");
+  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{0}", "e": "{0}", "kid": "k"}})", modulus)), start + "the RSA modulus or exponent is too large");
 }
 
 TEST(KeySet, IsBounded) {
   std::string many = curve_key();
   for (int i = 0; i < 100; ++i) many += "," + curve_key();
-  EXPECT_EQ(KeySet::parse(fmt::format(R"({{"keys": [{}]}})", many)).error().message(), "it has 101 keys, more than 100");
-  EXPECT_EQ(KeySet::parse("{}").error().message(), "its `keys` is missing");
+  EXPECT_EQ(KeySet::parse(fmt::format(R"({{"keys": [{}]}})", many)).error().message(), "the key set has 101 keys, but the limit is 100");
+  EXPECT_EQ(KeySet::parse("{}").error().message(), "field `keys` is required but missing");
 }
 
 }  // namespace

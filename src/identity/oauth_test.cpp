@@ -22,11 +22,11 @@ TEST(OAuth, ReadsWithWhatTheBrowserComesBack) {
 }
 
 TEST(OAuth, RefusesOtherCallbacks) {
-  EXPECT_EQ(refusal("code=a&state=s&code=b"), "the provider's answer names a field twice");
-  EXPECT_EQ(refusal("code=a"), "the provider's answer lacks the `state` of an attempt to sign in: begin at this server");
-  EXPECT_EQ(refusal(""), "the provider's answer lacks the `state` of an attempt to sign in: begin at this server");
-  EXPECT_EQ(refusal("state=s"), "the provider's answer has no `code`");
-  EXPECT_EQ(refusal("state=s&code=" + std::string(9000, 'a')), "the provider's answer is too long");
+  EXPECT_EQ(refusal("code=a&state=s&code=b"), "the login callback has a duplicate parameter. Hint: log in again");
+  EXPECT_EQ(refusal("code=a"), "the login callback has no `state` parameter. Hint: start from this server's login page");
+  EXPECT_EQ(refusal(""), "the login callback has no `state` parameter. Hint: start from this server's login page");
+  EXPECT_EQ(refusal("state=s"), "the login callback has no `code` parameter. Hint: log in again");
+  EXPECT_EQ(refusal("state=s&code=" + std::string(9000, 'a')), "the query string of the login callback is too long. Hint: log in again");
 }
 
 TEST(OAuth, SendsTheSecretWhereTheProviderWantsIt) {
@@ -43,19 +43,19 @@ TEST(OAuth, SendsTheSecretWhereTheProviderWantsIt) {
 
 TEST(OAuth, SaysWhatAProviderDidNotGive) {
   const auto refusal = [](int status, std::string body) { return object_in(WebRequests::Answer{.status = status, .body = std::move(body)}, "a token").error().message(); };
-  EXPECT_EQ(refusal(400, R"({"error": "invalid_grant"})"), "the provider did not give a token: invalid_grant");
+  EXPECT_EQ(refusal(400, R"({"error": "invalid_grant"})"), "cannot fetch a token from the identity provider: invalid_grant");
   EXPECT_EQ(refusal(200, R"({"error": "bad_verification_code", "error_description": "The code is incorrect or expired."})"),
-            "the provider did not give a token: bad_verification_code (The code is incorrect or expired.)");
-  EXPECT_EQ(refusal(302, ""), "the provider did not give a token: it answered with status 302");
-  EXPECT_EQ(refusal(200, "<html>"), "the provider did not give a token: its answer cannot be read: it is not JSON");
+            "cannot fetch a token from the identity provider: bad_verification_code (The code is incorrect or expired.)");
+  EXPECT_EQ(refusal(302, ""), "cannot fetch a token from the identity provider: HTTP status 302");
+  EXPECT_EQ(refusal(200, "<html>"), "cannot fetch a token from the identity provider: invalid response: not valid JSON");
 }
 
 TEST(ProtectedUrl, DoesNotSendSecretsInTheClear) {
   for (const std::string_view url : {"https://login.example.com/a", "http://127.0.0.1:8080/a", "http://localhost/a", "http://[::1]:8080/a"}) EXPECT_TRUE(protected_url(url)) << url;
-  EXPECT_EQ(protected_url("http://login.example.com/a").error().message(), "`http://login.example.com/a` would be asked in the clear: it has to begin with https://");
+  EXPECT_EQ(protected_url("http://login.example.com/a").error().message(), "`http://login.example.com/a` is not encrypted. Hint: use an https:// URL");
   EXPECT_FALSE(protected_url("http://127.0.0.1.example.com/"));
   EXPECT_FALSE(protected_url("http://localhost@login.example.com/"));
-  EXPECT_EQ(protected_url("https://ada@login.example.com/").error().message(), "the address of login.example.com has a user name in it: leave it out");
+  EXPECT_EQ(protected_url("https://ada@login.example.com/").error().message(), "the URL for login.example.com contains a username. Hint: remove the credentials from the URL");
 }
 
 }  // namespace

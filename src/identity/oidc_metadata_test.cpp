@@ -23,10 +23,10 @@ TEST(OidcMetadata, SaysHowToAsk) {
 
 TEST(OidcMetadata, SaysWhatIsWrong) {
   EXPECT_EQ(read("https://a.example", "https://a.example/").error().message(),
-            "it calls itself `https://a.example/`, and the settings call it `https://a.example`: write it as it does");
-  EXPECT_EQ(read("jwks_uri", "keys").error().message(), "its `jwks_uri` is missing");
-  EXPECT_EQ(read("https://b.example", "http://b.example").error().message(), "`http://b.example/token` would be asked in the clear: it has to begin with https://");
-  EXPECT_EQ(read("https://b.example", "http://127.0.0.1:6379").error().message(), "its `token_endpoint` does not begin with https://");
+            "the provider reports issuer `https://a.example/`, but `https://a.example` is configured. Hint: set --oidc-issuer to exactly the reported value");
+  EXPECT_EQ(read("jwks_uri", "keys").error().message(), "field `jwks_uri` is required but missing");
+  EXPECT_EQ(read("https://b.example", "http://b.example").error().message(), "`http://b.example/token` is not encrypted. Hint: use an https:// URL");
+  EXPECT_EQ(read("https://b.example", "http://127.0.0.1:6379").error().message(), "`token_endpoint` is not an https:// URL. Hint: configure the provider to publish HTTPS endpoints");
 }
 
 }  // namespace

@@ -28,15 +28,15 @@ TEST(Sessions, EndWhenTheyAreNotUsed) {
   const std::string id = begun(sessions, "ada");
   EXPECT_EQ(refusal(sessions, id, now + minutes(29)), "");
   EXPECT_EQ(refusal(sessions, id, now + minutes(58)), "");
-  EXPECT_EQ(refusal(sessions, id, now + minutes(88)), "you have done nothing for 30 min: sign in again");
-  EXPECT_EQ(refusal(sessions, id, now + minutes(88)), "this session has ended: sign in again");
+  EXPECT_EQ(refusal(sessions, id, now + minutes(88)), "the session expired after 30 min of inactivity. Hint: log in again");
+  EXPECT_EQ(refusal(sessions, id, now + minutes(88)), "this session has ended. Hint: log in again");
 }
 
 TEST(Sessions, EndAfterADayHoweverMuchTheyAreUsed) {
   Sessions sessions;
   const std::string id = begun(sessions, "ada");
   for (seconds passed{0}; passed < hours(24); passed += minutes(20)) ASSERT_EQ(refusal(sessions, id, now + passed), "");
-  EXPECT_EQ(refusal(sessions, id, now + hours(24)), "you signed in more than 24 h ago: sign in again");
+  EXPECT_EQ(refusal(sessions, id, now + hours(24)), "the session expired 24 h after login. Hint: log in again");
 }
 
 TEST(Sessions, TheOldestMakesRoomAndIsTold) {
@@ -49,7 +49,7 @@ TEST(Sessions, TheOldestMakesRoomAndIsTold) {
   const Sessions::Begun sixth = sessions.begin("ada", "local", now + seconds(4), counted).value();
   ASSERT_EQ(sixth.ended.size(), 1U);
   EXPECT_EQ(sixth.ended.front().id, first);
-  EXPECT_EQ(refusal(sessions, first, now + seconds(5)), "this session has ended: sign in again");
+  EXPECT_EQ(refusal(sessions, first, now + seconds(5)), "this session has ended. Hint: log in again");
   EXPECT_EQ(refusal(sessions, second, now + seconds(5)), "");
   EXPECT_EQ(refusal(sessions, other, now + seconds(5)), "");
   EXPECT_EQ(sessions.of_user("ada", now + seconds(5)).size(), 5U);
@@ -75,7 +75,7 @@ TEST(Sessions, AreBoundedInAll) {
   begun(sessions, "ada");
   begun(sessions, "ada");
   begun(sessions, "bob", now + minutes(10));
-  EXPECT_EQ(sessions.begin("eve", "local", now, counted).error().message(), "3 sessions are open, as many as there may be: try again later");
+  EXPECT_EQ(sessions.begin("eve", "local", now, counted).error().message(), "the server has reached its limit of 3 open sessions. Hint: retry later");
   EXPECT_EQ(sessions.begin("ada", "local", now, counted)->ended.size(), 1U);  // her own makes room
   EXPECT_TRUE(sessions.begin("eve", "local", now + minutes(30), counted));     // those that have expired do too
 }
@@ -90,7 +90,7 @@ TEST(Sessions, OutliveTheProgram) {
   EXPECT_EQ(text.find(gone), std::string::npos);
   EXPECT_EQ(Sessions::read(before.text(now), now).value().text(now), text);
   EXPECT_EQ(refusal(after, one, now + minutes(29)), "");
-  EXPECT_EQ(refusal(after, one, now + minutes(59)), "you have done nothing for 30 min: sign in again");
+  EXPECT_EQ(refusal(after, one, now + minutes(59)), "the session expired after 30 min of inactivity. Hint: log in again");
 }
 
 TEST(Sessions, SaysWhichSavedLineIsWrong) {
@@ -98,9 +98,9 @@ TEST(Sessions, SaysWhichSavedLineIsWrong) {
   begun(sessions, "ada");
   const std::string text = sessions.text(now);
   EXPECT_EQ(Sessions::read("", now).error().code(), ErrorCode::version_mismatch);
-  EXPECT_EQ(Sessions::read(text + "{", now).error().message(), "line 3 of the saved sessions cannot be read: it is not JSON");
-  EXPECT_EQ(Sessions::read(text + text.substr(text.find('\n') + 1), now).error().message(), "line 3 of the saved sessions has the id of an earlier one");
-  EXPECT_EQ(Sessions::read(text, now, {.all_max = 0}).error().message(), "there are more than 0 saved sessions");
+  EXPECT_EQ(Sessions::read(text + "{", now).error().message(), "line 3 of the saved sessions is corrupt: not valid JSON");
+  EXPECT_EQ(Sessions::read(text + text.substr(text.find('\n') + 1), now).error().message(), "line 3 of the saved sessions has a duplicate session id");
+  EXPECT_EQ(Sessions::read(text, now, {.all_max = 0}).error().message(), "the number of saved sessions exceeds the limit of 0");
 }
 
 TEST(Sessions, DecideHowLongATokenCounts) {

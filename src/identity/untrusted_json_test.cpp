@@ -10,14 +10,14 @@ std::string refusal(std::string_view text) {
 
 TEST(UntrustedJson, ReadsOnlyWhatAllReadersUnderstandAlike) {
   EXPECT_EQ(refusal(R"({"a": 1, "b": {"a": 2}, "c": [{"a": 3}, {"a": 4}]})"), "");
-  EXPECT_EQ(refusal(R"({"a": 1, "b": 2, "a": 1})"), "its `a` is there twice");
-  EXPECT_EQ(refusal(R"({"a": 1, "b": {"c": 2, "c": 3}})"), "its `c` is there twice");
-  EXPECT_EQ(refusal(R"({"a": 1} {})"), "it is not JSON");
-  EXPECT_EQ(refusal("{\"a\": \"\xff\"}"), "it is not JSON");
-  EXPECT_EQ(refusal(R"({"a": 1e999})"), "it is not JSON");
-  EXPECT_EQ(refusal("[1]"), "it is not a JSON object");
+  EXPECT_EQ(refusal(R"({"a": 1, "b": 2, "a": 1})"), "field `a` appears twice");
+  EXPECT_EQ(refusal(R"({"a": 1, "b": {"c": 2, "c": 3}})"), "field `c` appears twice");
+  EXPECT_EQ(refusal(R"({"a": 1} {})"), "not valid JSON");
+  EXPECT_EQ(refusal("{\"a\": \"\xff\"}"), "not valid JSON");
+  EXPECT_EQ(refusal(R"({"a": 1e999})"), "not valid JSON");
+  EXPECT_EQ(refusal("[1]"), "not a JSON object");
   EXPECT_EQ(refusal(R"({"a": )" + std::string(100'000, '[') + std::string(100'000, ']') + "}"),
-            "it is nested more than 16 deep");
+            "the JSON is nested more than 16 levels deep");
 }
 
 TEST(UntrustedJson, NamesTheMemberThatIsWrong) {
@@ -26,13 +26,13 @@ TEST(UntrustedJson, NamesTheMemberThatIsWrong) {
           R"({"text": "x", "line": "x\ny", "number": 12.5, "late": 1e300, "many": ["a", "b"], "odd": ["a", 1], "null": null, "yes": true, "word": "true"})")
           .value();
   EXPECT_EQ(object.text("text").value(), "x");
-  EXPECT_EQ(object.text("none").error().message(), "its `none` is missing");
-  EXPECT_EQ(object.text("null").error().message(), "its `null` is missing");
-  EXPECT_EQ(object.text("number").error().message(), "its `number` has to be a text, found number");
-  EXPECT_EQ(object.text("line").error().message(), "its `line` holds a control character");
+  EXPECT_EQ(object.text("none").error().message(), "field `none` is required but missing");
+  EXPECT_EQ(object.text("null").error().message(), "field `null` is required but missing");
+  EXPECT_EQ(object.text("number").error().message(), "field `number` must be a string, got number");
+  EXPECT_EQ(object.text("line").error().message(), "field `line` contains a control character");
   EXPECT_EQ(object.date("number").value().time_since_epoch().count(), 12);
-  EXPECT_EQ(object.date("late").error().message(), "its `late` has to be a date in seconds since 1970");
-  EXPECT_EQ(object.whole_number("number").error().message(), "its `number` has to be a whole number");
+  EXPECT_EQ(object.date("late").error().message(), "field `late` is not a valid Unix timestamp in seconds");
+  EXPECT_EQ(object.whole_number("number").error().message(), "field `number` is not a 64-bit integer");
   EXPECT_EQ(object.texts("text").value(), std::vector<std::string>{"x"});
   EXPECT_EQ(object.texts("many").value(), (std::vector<std::string>{"a", "b"}));
   EXPECT_FALSE(object.texts("odd"));

@@ -101,7 +101,7 @@ TEST_F(JournalTest, gives_back_what_was_appended) {
   EXPECT_EQ(entries(*journal, 7, 4), "");
   EXPECT_EQ(entries(*journal, 8, 1), "1: ");
   EXPECT_EQ(entries(*journal, 9, 1), "");
-  EXPECT_EQ(entries(*journal, 7, 5), fmt::format("the journal in {} has entries of program 7 up to number 3, and number 5 is asked for", folder_));
+  EXPECT_EQ(entries(*journal, 7, 5), fmt::format("the journal in {} has entries of pipeline 7 only up to 3, but entry 5 was requested", folder_));
 }
 
 TEST_F(JournalTest, cuts_a_torn_end_and_tells_it) {
@@ -137,13 +137,13 @@ TEST_F(JournalTest, refuses_what_was_damaged_after_a_sync) {
   }
   const std::string path = files().front();
   overwrite(path, static_cast<std::streamoff>(first + sizeof(RecordHeader)), "F");
-  EXPECT_TRUE(refusal().starts_with(fmt::format("{} is damaged at byte {}: ", path, first))) << refusal();
+  EXPECT_TRUE(refusal().starts_with(fmt::format("{} is corrupt at byte {}: ", path, first))) << refusal();
   overwrite(path, static_cast<std::streamoff>(first + sizeof(RecordHeader)), "f");
   EXPECT_EQ(refusal(), "");
   overwrite(path, 16, "x");
-  EXPECT_EQ(refusal(), path + " is damaged at its beginning");
+  EXPECT_EQ(refusal(), path + " has a corrupt header");
   overwrite(path, 8, "\x7f");
-  EXPECT_EQ(refusal(), path + " was written by a newer release: go on with that one");
+  EXPECT_EQ(refusal(), path + " was written by a newer release. Hint: use that release to resume");
 }
 
 TEST_F(JournalTest, keeps_the_version_of_an_earlier_release_until_something_is_added) {
@@ -160,7 +160,7 @@ TEST_F(JournalTest, keeps_the_version_of_an_earlier_release_until_something_is_a
 
 TEST_F(JournalTest, belongs_to_one_process) {
   const auto journal = open();
-  EXPECT_EQ(refusal(), fmt::format("{} is in use by process {}: stop that first, or choose another folder", folder_, ::getpid()));
+  EXPECT_EQ(refusal(), fmt::format("{} is in use by process {}. Hint: stop that process, or choose another directory", folder_, ::getpid()));
 }
 
 TEST_F(JournalTest, waits_for_the_lock_of_a_process_that_is_gone) {
@@ -207,7 +207,7 @@ TEST_F(JournalTest, gives_room_back_and_keeps_the_numbers) {
   }
   const auto journal = open(small());
   EXPECT_EQ(journal->next_number(5), 2U);
-  EXPECT_EQ(entries(*journal, 5, 1), fmt::format("the journal in {} no longer has entry 1 of program 5", folder_));
+  EXPECT_EQ(entries(*journal, 5, 1), fmt::format("the journal in {} no longer contains entry 1 of pipeline 5", folder_));
   EXPECT_EQ(append(*journal, 5, "second")->number, 2U);
   EXPECT_EQ(entries(*journal, 5, 2), "2:second ");
   ASSERT_TRUE(journal->release(5, 100).ok());

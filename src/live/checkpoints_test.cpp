@@ -61,7 +61,7 @@ TEST(Checkpoints, passes_over_damaged_ones_and_names_them) {
   EXPECT_EQ(kept_in(**checkpoints.latest(damaged)), "good");
   EXPECT_EQ(damaged, std::vector<std::string>{path});
   ASSERT_TRUE(os::write_file(path, "varpulis checkpoint 6\nrest").ok());
-  EXPECT_NE(checkpoints.latest(damaged).error().message().find("of a later release"), std::string::npos);
+  EXPECT_NE(checkpoints.latest(damaged).error().message().find("written by a newer release"), std::string::npos);
 }
 
 }  // namespace

@@ -299,7 +299,7 @@ TEST_F(Lives, do_not_go_on_in_a_standby_that_lacks_answers) {
   ASSERT_TRUE(instance->step());
   const Result<bool> followed = standby->follow(instance->engine().next_position());
   ASSERT_FALSE(followed.ok());
-  EXPECT_THAT(followed.error().message(), ::testing::HasSubstr("lacks answers"));
+  EXPECT_THAT(followed.error().message(), ::testing::HasSubstr("is missing lookup results"));
 }
 
 TEST_F(Lives, wait_for_no_sink_that_is_down) {
@@ -378,15 +378,15 @@ TEST_F(Lives, tell_some_late_events_each_minute_and_count_the_others) {
   give({at(50), at(38), at(45), at(30), at(20), at(10), at(0)});
   settle();
   EXPECT_THAT(std::exchange(notes, {}),
-              ElementsAre("S: T {v: 38} of 2020-01-01T00:00:38Z is late, 2s behind the watermark",
-                          "S: T {v: 30} of 2020-01-01T00:00:30Z is late, 10s behind the watermark",
-                          "S: T {v: 20} of 2020-01-01T00:00:20Z is late, 20s behind the watermark; the next ones are "
-                          "only counted for now"));
+              ElementsAre("S: T {v: 38} at 2020-01-01T00:00:38Z is late, 2s behind the watermark",
+                          "S: T {v: 30} at 2020-01-01T00:00:30Z is late, 10s behind the watermark",
+                          "S: T {v: 20} at 2020-01-01T00:00:20Z is late, 20s behind the watermark; further late events are only "
+                          "counted for now"));
   clock.pass(ns_per_minute);
   settle();
   give({at(1)});
   settle();
-  EXPECT_THAT(notes, ElementsAre(::testing::EndsWith("; 2 more were late since the last such note")));
+  EXPECT_THAT(notes, ElementsAre(::testing::EndsWith("; 2 more were late since the previous report")));
 }
 
 }  // namespace

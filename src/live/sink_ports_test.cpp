@@ -105,7 +105,7 @@ TEST(SinkPort, passes_over_what_is_refused_and_counts_it) {
   SinkPort port("Bus", std::make_unique<Scripted>(std::vector{refusal, refusal}, got), 0, clock);
   port.add({}, 0, 6);
   EXPECT_EQ(got, "0 2 4 5 ");
-  EXPECT_EQ(port.losses(), std::vector<std::string>{"2 rows were refused by the connector Bus: too long"});
+  EXPECT_EQ(port.losses(), std::vector<std::string>{"2 rows were rejected by connector Bus: too long"});
 }
 
 TEST(SinkPort, waits_until_everything_is_durable) {
@@ -137,7 +137,7 @@ TEST(SinkPort, does_not_wait_for_ever_when_the_program_is_to_stop) {
   std::string got;
   SinkPort port("Bus", std::make_unique<Scripted>(std::vector<SinkAnswer>(100, {.outcome = Outcome::try_again, .taken = 0, .cause = "no route"}), got), 1000, clock);
   port.add({}, 0, 1);
-  EXPECT_EQ(port.deliver().error().message(), "the connector Bus was not ready when the program was stopped: no route");
+  EXPECT_EQ(port.deliver().error().message(), "connector Bus was not ready when the pipeline was stopped: no route");
 }
 
 }  // namespace

@@ -87,15 +87,15 @@ TEST(Packet, RefusesWhatBreaksTheProtocol) {
     return packet.ok() ? "" : packet.error().message();
   };
   EXPECT_EQ(fault("\x30\4\0\1a\0"s), "");
-  EXPECT_EQ(fault("\x30\2\0\1"s), "PUBLISH ends too early");
-  EXPECT_EQ(fault("\x36\6\0\1a\0\1\0"s), "PUBLISH has the QoS 3");
-  EXPECT_EQ(fault("\x32\6\0\1a\0\0\0"s), "PUBLISH has the packet identifier 0");
+  EXPECT_EQ(fault("\x30\2\0\1"s), "PUBLISH is truncated");
+  EXPECT_EQ(fault("\x36\6\0\1a\0\1\0"s), "PUBLISH has the invalid QoS 3");
+  EXPECT_EQ(fault("\x32\6\0\1a\0\0\0"s), "PUBLISH has the invalid packet identifier 0");
   EXPECT_EQ(fault("\x30\4\0\1#\0"s), "PUBLISH has a topic with a wildcard");
-  EXPECT_EQ(fault("\x30\4\0\1\xff\0"s), "PUBLISH has a text that is not UTF-8");
+  EXPECT_EQ(fault("\x30\4\0\1\xff\0"s), "PUBLISH has a string that is not valid UTF-8");
   EXPECT_EQ(fault("\x30\x06\0\1a\2\x7f\0"s), "PUBLISH has an unknown property");
-  EXPECT_EQ(fault("\x30\x07\0\1a\3\x21\0\1"s), "PUBLISH has a property that does not belong there");
-  EXPECT_EQ(fault("\x30\x08\0\1a\4\1\1\1\1"s), "PUBLISH has a property twice");
-  EXPECT_EQ(fault("\x30\x05\0\1a\2\1"s), "PUBLISH ends too early");
+  EXPECT_EQ(fault("\x30\x07\0\1a\3\x21\0\1"s), "PUBLISH has a property that is not allowed in this packet type");
+  EXPECT_EQ(fault("\x30\x08\0\1a\4\1\1\1\1"s), "PUBLISH has a duplicate property");
+  EXPECT_EQ(fault("\x30\x05\0\1a\2\1"s), "PUBLISH is truncated");
   EXPECT_FALSE(first_frame("\0\0"s).ok());
   EXPECT_FALSE(first_frame("\x41\2\0\1"s).ok());  // flags of PUBACK
 }

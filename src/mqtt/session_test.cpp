@@ -388,16 +388,16 @@ std::string answer_to(const Connack& connack, ClientOptions options) {
 
 TEST(Session, SaysWhyABrokerRefuses) {
   ClientOptions four = options(4);
-  EXPECT_EQ(answer_to({.reason = 1}, four), "broker:1883 does not speak MQTT 3.1.1: choose the other version");
-  EXPECT_EQ(answer_to({.reason = 2}, four), "broker:1883 does not accept the client id 'test': choose another one");
-  EXPECT_EQ(answer_to({.reason = 3}, four), "broker:1883 refuses the connection: it is not available");
+  EXPECT_EQ(answer_to({.reason = 1}, four), "broker:1883 does not support MQTT 3.1.1. Hint: change `version` (3 or 5)");
+  EXPECT_EQ(answer_to({.reason = 2}, four), "broker:1883 rejected client ID 'test'. Hint: set another `client_id`");
+  EXPECT_EQ(answer_to({.reason = 3}, four), "broker:1883 rejected the connection: server unavailable");
   four.username = "ann";
   EXPECT_EQ(answer_to({.reason = 5}, four),
-            "broker:1883 refuses the user 'ann': check user name and password, and whether this user may connect");
+            "broker:1883 rejected user 'ann'. Hint: check the user name, the password and the user's permission to connect");
   std::string words;
   add_property(words, PropertyId::reason, "back at noon"sv);
   EXPECT_EQ(answer_to({.reason = 0x88, .properties = Properties(words)}, options(5)),
-            "broker:1883 refuses the connection: it is not available (back at noon)");
+            "broker:1883 rejected the connection: server unavailable (back at noon)");
 }
 
 TEST(Session, SaysWhichSubscriptionIsRefused) {
@@ -411,9 +411,8 @@ TEST(Session, SaysWhichSubscriptionIsRefused) {
     const Result<std::size_t> taken = client.session.receive(bytes);
     ASSERT_FALSE(taken.ok());
     EXPECT_EQ(taken.error().message(), version >= 5
-                                           ? "broker:1883 refuses the subscription to 'in': that is not allowed"
-                                           : "broker:1883 refuses the subscription to 'in': check whether this user "
-                                             "may read it");
+                                           ? "broker:1883 rejected the subscription to 'in': not authorized"
+                                           : "broker:1883 rejected the subscription to 'in': check this user's permission to read the topic");
   }
 }
 
@@ -424,9 +423,9 @@ TEST(Session, SaysThatSomethingElseAnswers) {
     const Result<std::size_t> taken = client.session.receive(bytes);
     return taken.ok() ? "" : taken.error().message();
   };
-  EXPECT_EQ(answer("HTTP/1.1 400 Bad Request\r\n"), "broker:1883 does not answer as an MQTT broker: check the port");
+  EXPECT_EQ(answer("HTTP/1.1 400 Bad Request\r\n"), "broker:1883 did not send a valid MQTT response. Hint: check the port");
   EXPECT_EQ(answer("\x15\3\3\0\2\2\x46"sv),
-            "broker:1883 speaks TLS on this port: connect with TLS, or to another port");
+            "broker:1883 requires TLS on this port. Hint: set `tls: true`, or use another port");
 }
 
 TEST(Session, KeepsToWhatTheBrokerTakes) {
@@ -454,10 +453,10 @@ TEST(Session, KeepsToWhatTheBrokerTakes) {
   write(expected, Publish{.topic = "out", .payload = "4", .qos = 1, .id = 2}, 5);
   EXPECT_EQ(out, expected);
   EXPECT_EQ(client.told, (std::vector<std::string>{
-                             "broker:1883 keeps messages for this client for 60 s only once the connection is lost",
-                             "refused 1: the broker does not take QoS 2: publish with 1",
-                             "refused 2: the broker does not retain messages",
-                             "refused 3: with 110 bytes it is longer than the 100 that the broker takes"}));
+                             "broker:1883 retains messages for this client for only 60 s after a disconnect. Hint: raise the broker's session expiry limit to survive longer outages",
+                             "refused 1: the broker does not support QoS 2. Hint: set `qos: 1`",
+                             "refused 2: the broker does not support retained messages. Hint: remove `retain`",
+                             "refused 3: a packet of 110 bytes exceeds the broker's limit of 100. Hint: raise the limit, or emit smaller rows"}));
 }
 
 TEST(Session, TakesInNothingBeyondTheLimit) {
@@ -526,7 +525,7 @@ TEST(Session, FindsOutThatAConnectionIsDead) {
   EXPECT_EQ(out.substr(0, 2), "\xc0\0"s);
   ASSERT_FALSE(alive.ok());
   EXPECT_EQ(alive.error().message(),
-            "broker:1883 has not answered for 3 s, though it was asked: the connection is dead");
+            "broker:1883 did not respond to a keep-alive ping for 3 s; the connection is lost");
 }
 
 TEST(Session, SuspectsAPublicationThatEndsEveryConnection) {
@@ -543,8 +542,8 @@ TEST(Session, SuspectsAPublicationThatEndsEveryConnection) {
   }
   EXPECT_EQ(
       client.session.suspicion(),
-      "it does so whenever a message of 1 bytes to 'out' comes: check whether it takes that size, and whether this "
-      "user may publish there");
+      "this happens whenever a message of 1 bytes is published to 'out'. Hint: check the broker's size limit "
+      "and this user's permission to publish to the topic");
   client.settle();
   EXPECT_EQ(client.session.suspicion(), "");
 }

@@ -48,9 +48,9 @@ TEST(Egress, is_asked_before_a_connection_is_made) {
   address.egress = allowing({"127.0.0.1"});
   EXPECT_EQ(Attempt::to(address), "opened");
   address.egress = allowing({});
-  EXPECT_TRUE(Attempt::to(address).starts_with("127.0.0.1 is a loopback address, and programs may not connect to it here"));
+  EXPECT_TRUE(Attempt::to(address).starts_with("127.0.0.1 is a loopback address, and this server does not allow pipelines to connect to it"));
   address.host = "localhost";
-  EXPECT_TRUE(Attempt::to(address).starts_with("localhost is at ")) << Attempt::to(address);
+  EXPECT_TRUE(Attempt::to(address).starts_with("localhost resolves to ")) << Attempt::to(address);
 }
 
 TEST(Egress, is_asked_before_datagrams_leave) {

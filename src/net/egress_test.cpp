@@ -20,12 +20,12 @@ TEST(Egress, knows_what_is_not_public) {
                              "64:ff9b:1::a00:1", "::ffff:10.1.2.3", "::ffff:a01:203", "64:ff9b::10.1.2.3", "::ffff:0:10.1.2.3", "2002:a01:203::1"}},
       {"a loopback address", {"127.0.0.1", "127.255.0.1", "::1", "::ffff:127.0.0.1", "64:ff9b::7f00:1"}},
       {"a link-local address", {"169.254.0.1", "fe80::1", "febf::1", "fe80::1%eth0"}},
-      {"the metadata service of a cloud", {"169.254.169.254", "::ffff:169.254.169.254", "64:ff9b::a9fe:a9fe", "fd00:ec2::254", "100.100.100.200", "192.0.0.192", "168.63.129.16"}},
+      {"a cloud metadata address", {"169.254.169.254", "::ffff:169.254.169.254", "64:ff9b::a9fe:a9fe", "fd00:ec2::254", "100.100.100.200", "192.0.0.192", "168.63.129.16"}},
       {"a multicast address", {"224.0.0.1", "239.255.255.255", "ff02::1"}},
       {"an unspecified address", {"0.0.0.0", "0.1.2.3", "::", "::ffff:0.0.0.0"}},
       {"a reserved address", {"240.0.0.1", "255.255.255.255", "192.0.0.1", "192.0.2.1", "198.18.0.1", "198.51.100.1", "203.0.113.1", "2001::1", "2001:db8::1", "3fff::1",
                               "100::1", "::10.1.2.3", "4000::1"}},
-      {"no address", {"", "localhost", "10.0.0", "010.0.0.1", "0x7f000001", "2130706433", "1.2.3.4.5", ":::"}}};
+      {"not a valid IP address", {"", "localhost", "10.0.0", "010.0.0.1", "0x7f000001", "2130706433", "1.2.3.4.5", ":::"}}};
   for (const Case& each : cases) {
     for (const std::string_view address : each.addresses) EXPECT_EQ(egress.refuses(address), each.what) << address;
   }
@@ -44,8 +44,8 @@ TEST(Egress, can_be_allowed_network_by_network) {
 
 TEST(Egress, says_how_to_allow_it) {
   EXPECT_EQ(Egress().refusal("db.test", "::ffff:10.0.0.1"),
-            "db.test is at 10.0.0.1, which is a private address, and programs may not connect to it here: who runs the server can add 10.0.0.1/32 to the "
-            "networks that are allowed");
+            "db.test resolves to 10.0.0.1, which is a private address, and this server does not allow pipelines to "
+            "connect to it. Hint: an administrator can allow it with --allow-network 10.0.0.1/32");
   EXPECT_TRUE(Egress().refusal("::1", "::1").starts_with("::1 is a loopback address, and"));
 }
 

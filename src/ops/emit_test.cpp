@@ -29,7 +29,7 @@ TEST(Emit, names_fall_back_to_their_text_in_lookup_mode_only) {
   const std::vector<Event> events = {event({{"v", number(1)}}), event({{"kind", number(7)}})};
   const Recorded lookup = run(bind_call("emit", {bare("k", "kind"), literal("z", text("v"))}), events);
   EXPECT_EQ(lookup.passed, (Lines{R"(S@0.0 {"k": Str("kind"), "z": Str("v")})", R"(S@1.0 {"k": Int(7), "z": Str("v")})"}));
-  EXPECT_EQ(lookup.counters, (std::map<std::string, std::uint64_t>{{"names that are no field and came out as text", 1}}));
+  EXPECT_EQ(lookup.counters, (std::map<std::string, std::uint64_t>{{"unknown field names emitted as strings", 1}}));
   EXPECT_EQ(lookup.warnings.size(), 1U);
 
   const Recorded computed = run(bind_call("emit", {bare("k", "kind"), argument("n", constant(Value::null(), "null"))}), events);
@@ -91,7 +91,7 @@ TEST(Map, replaces_fields_and_drops_what_is_no_map) {
                               {event({{"fields", Value::map(map({{"b", number(1)}, {"a", number(2)}}))}}), event({{"fields", number(3)}}),
                                event({{"fields", Value::map(map({{"a", text("x")}, {"b", Value::null()}}))}})});
   EXPECT_EQ(record.passed, (Lines{R"(T@0.0 {"b": Int(1), "a": Int(2)})", R"(T@2.0 {"a": Str("x"), "b": Null})"}));
-  EXPECT_EQ(record.counters.at("rows dropped because .map gave no map"), 1U);
+  EXPECT_EQ(record.counters.at("rows dropped because .map did not return a map"), 1U);
   EXPECT_EQ(record.failed, Lines{"1.0"});
 }
 

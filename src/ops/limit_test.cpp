@@ -87,7 +87,7 @@ TEST(Distinct, forgets_the_key_not_seen_for_longest) {
   const auto spec = bind_call("distinct", {argument("key", field("v")), literal("max_keys", number(100'000))});
   const Recorded record = run_batches(*spec, events, 10'000, true);
   EXPECT_EQ(record.passed.size(), 100'002U);  // 1 had been forgotten
-  EXPECT_EQ(record.counters.at("keys that .distinct forgot"), 2U);
+  EXPECT_EQ(record.counters.at("keys evicted by .distinct or .throttle"), 2U);
   EXPECT_EQ(record.warnings.size(), 1U);
   EXPECT_EQ(run_batches(*spec, events, 30'000, false), record);
 }

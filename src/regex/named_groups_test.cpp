@@ -37,8 +37,8 @@ TEST(NamedGroups, that_took_no_part_have_no_data) {
 }
 
 TEST(NamedGroups, say_why_a_pattern_cannot_be_used) {
-  EXPECT_TRUE(NamedGroups("(").error().starts_with("the pattern is not a regular expression: "));
-  EXPECT_TRUE(NamedGroups("(a)").error().starts_with("the pattern names no group"));
+  EXPECT_TRUE(NamedGroups("(").error().starts_with("invalid regular expression: "));
+  EXPECT_TRUE(NamedGroups("(a)").error().starts_with("the regular expression has no named group"));
 }
 
 }  // namespace

@@ -73,7 +73,7 @@ TEST(Timeline, a_deadline_that_made_the_match_is_the_end_of_the_axis) {
   const std::string text = timeline_text(absent, {.columns = 60});
   EXPECT_NE(text.find("2m of 2m, 1 event\n"), std::string::npos);
   EXPECT_NE(text.find("◇\n"), std::string::npos);
-  EXPECT_NE(text.find("  03:02:00  the time was over\n"), std::string::npos);
+  EXPECT_NE(text.find("  03:02:00  deadline reached\n"), std::string::npos);
 }
 
 TEST(Timeline, leaves_out_the_middle_of_many_events) {
@@ -89,7 +89,7 @@ TEST(Drawing, is_well_formed_and_loads_nothing) {
   const MatchDrawings drawings{.title = "rules & more.vpl", .matches = {match()}, .left_out = 3};
   const std::string text = matches_svg(drawings);
   EXPECT_NE(text.find("rules &amp; more.vpl"), std::string::npos);
-  EXPECT_NE(text.find("1 match; 3 further ones are not drawn"), std::string::npos);
+  EXPECT_NE(text.find("1 match; 3 more not shown"), std::string::npos);
   EXPECT_EQ(text.find("<bob>"), std::string::npos);
   EXPECT_NE(text.find("&lt;bob&gt;"), std::string::npos);
   for (const std::string_view outside : {"href", "src=", "url(", "@import"}) EXPECT_EQ(text.find(outside), std::string::npos) << outside;

@@ -27,7 +27,7 @@ TEST(OutputLine, reads_what_it_writes) {
 TEST(OutputLine, errors_name_the_line) {
   const auto wrong = parse_output_lines("# fine\n@0s  T {a: 1}\n@0s  T {a: red}\n", 10);
   ASSERT_FALSE(wrong.ok());
-  EXPECT_EQ(wrong.error().message(), "line 12: expected a value (texts need double quotes), found 'red}'");
+  EXPECT_EQ(wrong.error().message(), "line 12: expected a value (strings require double quotes), found 'red}'");
   EXPECT_FALSE(parse_output_line("T {a: 1}").ok());
   EXPECT_FALSE(parse_output_line("@0s  {a: 1}").ok());
   EXPECT_FALSE(parse_output_line("@0s  T {a: 1} more").ok());
@@ -48,7 +48,7 @@ TEST(Compare, names_missing_and_surplus_fields_times_and_order) {
   EXPECT_NE(text.find("time: expected @0s, found @1s"), std::string::npos);
   EXPECT_NE(text.find("a: expected 1 (int), but the field is missing"), std::string::npos);
   EXPECT_NE(text.find("c: not expected, found 3 (int)"), std::string::npos);
-  EXPECT_NE(compared("@0s T {a: 1, b: 2}", "@0s T {b: 2, a: 1}").find("the fields are in another order"),
+  EXPECT_NE(compared("@0s T {a: 1, b: 2}", "@0s T {b: 2, a: 1}").find("the fields are in a different order"),
             std::string::npos);
 }
 

@@ -57,15 +57,15 @@ TEST(Literal, as_output_is_what_json_can_say) {
 }
 
 TEST(Literal, says_what_it_expected) {
-  EXPECT_EQ(round_trip("red"), "expected a value (texts need double quotes), found 'red'");
+  EXPECT_EQ(round_trip("red"), "expected a value (strings require double quotes), found 'red'");
   EXPECT_EQ(round_trip("[1 2]"), "expected ',' or ']', found '2]'");
   EXPECT_EQ(round_trip("{a 1}"), "expected ':' after a field name, found '1}'");
-  EXPECT_EQ(round_trip("{a: 1, a: 2}"), "the field 'a' stands twice");
+  EXPECT_EQ(round_trip("{a: 1, a: 2}"), "duplicate field 'a'");
   EXPECT_EQ(round_trip("\"open"), "expected a closing quote, found '\"open'");
   EXPECT_EQ(round_trip("5parsecs"), "expected a time with one of the units d, h, m, s, ms, us, ns, found '5parsecs'");
 }
 
-TEST(Literal, bounds_nesting) { EXPECT_EQ(round_trip(std::string(1000, '[')), "values nest deeper than 64"); }
+TEST(Literal, bounds_nesting) { EXPECT_EQ(round_trip(std::string(1000, '[')), "values are nested more than 64 levels deep"); }
 
 TEST(Offset, is_short_and_exact) {
   const auto text = [](std::int64_t ns) {

@@ -35,10 +35,10 @@ TEST(VplTestFile, reads_all_sections) {
 
 TEST(VplTestFile, names_the_line_of_every_mistake) {
   EXPECT_EQ(error_of("=== INPUT ===\n"), "a.vpl.test:1: the section '=== VPL ===' is missing");
-  EXPECT_EQ(error_of("=== VPL ===\n"), "a.vpl.test:1: nothing is expected: add a section EXPECT");
+  EXPECT_EQ(error_of("=== VPL ===\n"), "a.vpl.test:1: the test has no expectation. Hint: add an EXPECT section");
   EXPECT_EQ(error_of("=== VPL ===\n=== EXPEKT ===\n"), "a.vpl.test:2: unknown section 'EXPEKT'");
   EXPECT_EQ(error_of("=== VPL ===\n=== EXPECT_COUNT ===\nmany\n"),
-            "a.vpl.test:2: EXPECT_COUNT needs a number, found 'many'");
+            "a.vpl.test:2: EXPECT_COUNT must be an integer, found 'many'");
   EXPECT_EQ(error_of("=== VPL ===\n=== EXPECT ===\nS v: 1\n"),
             "a.vpl.test:3: expected an event like 'Type { field: 1 }', found 'S v: 1'");
   EXPECT_EQ(error_of("=== VPL ===\n=== EXPECT_FIELDS ===\nv = 1\n"),

@@ -42,9 +42,9 @@ TEST(bind, fields_are_known_through_chains_of_streams) {
   const std::string head = "event T:\n    a: int\n    b: str\nstream One = T .emit(x: a, y: b)\n";
   EXPECT_EQ(analyze_text(head + "stream Two = One .where(x > 1 and y == \"q\") .emit()").summary(), "");
   EXPECT_EQ(analyze_text(head + "stream Two = One .where(a > 1) .emit()").summary(),
-            "W035 5:25 no field, alias or variable is called `a` here\n");
+            "W035 5:25 unknown field, alias or variable `a`\n");
   EXPECT_EQ(analyze_text(head + "stream Two = One .where(y > 1) .emit()").summary(),
-            "W104 5:25 a string and an int have no order\n");
+            "W104 5:25 cannot compare a string with an int using `<`, `<=`, `>` or `>=`\n");
 }
 
 TEST(bind, merge_items_keep_their_filters) {
@@ -77,7 +77,7 @@ TEST(bind, variables_are_evaluated_in_order) {
 
 TEST(bind, initialisers_see_earlier_variables_only) {
   EXPECT_EQ(analyze_text("let a = b\nlet b = 1\nstream S = T .emit()").summary(),
-            "E155 1:9 `b` is no variable that is declared before this place\n");
+            "E155 1:9 variable `b` is not declared before this use\n");
 }
 
 TEST(bind, assignment_to_a_constant_is_an_error_that_says_immutable) {
@@ -90,7 +90,7 @@ TEST(bind, aggregates_of_one_item_are_numbered_over_all_items) {
   const Analyzed program = analyze_text(
       "stream S = T .aggregate(n: count(), spread: max(x) - min(x), twice: n * 2, kinds: count(distinct(k))) .emit(n: "
       "n)");
-  EXPECT_EQ(program.summary(), "W001 1:15 without `.window` each event is aggregated on its own\n");
+  EXPECT_EQ(program.summary(), "W001 1:15 `.aggregate` has no `.window`, so each event is aggregated separately\n");
   EXPECT_EQ(program.bound.streams.at(0).operators.size(), 2U);
 }
 
@@ -175,7 +175,7 @@ TEST(bind, sinks_join_the_parameters_of_declaration_and_call) {
 
 TEST(bind, what_cannot_run_yet_is_a_warning_of_check_and_an_error_of_run) {
   const std::string text = "connector Bus = pulsar(url: \"pulsar://broker\")\nstream S = T.from(Bus, topic: \"a\") .emit()";
-  EXPECT_EQ(analyze_text(text).summary(), "E150 2:19 connectors of type pulsar cannot be opened by this version of the engine\n");
+  EXPECT_EQ(analyze_text(text).summary(), "E150 2:19 connector type pulsar is not supported by this version of the engine\n");
   EXPECT_FALSE(analyze_text(text).diagnostics.has_errors());
   EXPECT_TRUE(analyze_text(text, Purpose::run).diagnostics.has_errors());
 }
@@ -223,7 +223,7 @@ TEST(bind, a_route_is_left_out_for_the_reader_that_would_close_a_loop_only) {
 TEST(bind, contexts_take_a_list_of_cores) {
   EXPECT_EQ(analyze_text("context edge (cores: [0, 1])\nstream S = T .context(edge) .emit()").summary(), "");
   EXPECT_EQ(analyze_text("context edge (core: [0])\nstream S = T .emit()").summary(),
-            "E080 1:15 a context has the parameter `cores` and no other\n");
+            "E080 1:15 unknown context parameter: only `cores` is supported\n");
 }
 
 TEST(bind, long_chains_of_streams_and_deep_expressions_are_no_trouble) {

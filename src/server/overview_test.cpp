@@ -87,11 +87,11 @@ TEST(Overview, sums_programs_up_in_a_sentence) {
   const JudgedProgram stopped{.name = "old", .judgement = {.health = Health::stopped, .status = {}, .cause = {}}};
   const auto text = [](const std::vector<JudgedProgram>& programs) { return summary(programs); };
   EXPECT_EQ(text({}), "No pipeline is deployed yet");
-  EXPECT_EQ(text({fine}), "The pipeline keeps up");
-  EXPECT_EQ(text({fine, fine, fine}), "All 3 pipelines keep up");
-  EXPECT_EQ(text({late, late}), "2 pipelines late: sink `alerts` is slow");
+  EXPECT_EQ(text({fine}), "The pipeline is healthy");
+  EXPECT_EQ(text({fine, fine, fine}), "All 3 pipelines are healthy");
+  EXPECT_EQ(text({late, late}), "2 pipelines lagging: sink `alerts` is slow");
   EXPECT_EQ(text({fine, late, failed, stopped}),
-            "1 pipeline stopped with an error: `broken`; 1 late: sink `alerts` is slow; 1 keeps up; 1 stopped");
+            "1 pipeline stopped with an error: `broken`; 1 lagging: sink `alerts` is slow; 1 healthy; 1 stopped");
   EXPECT_EQ(text({failed, failed, failed, failed, failed}),
             "5 pipelines stopped with an error: `broken`, `broken`, `broken` and 2 more");
 }

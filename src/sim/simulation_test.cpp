@@ -47,7 +47,7 @@ TEST(Simulation, passes_over_a_damaged_checkpoint) {
   story.until_it_runs_on(story.second);
   const Outcome outcome = story.cluster.finish();
   EXPECT_THAT(outcome.violations, IsEmpty());
-  EXPECT_THAT(outcome.trace, HasSubstr("has passed over the damaged checkpoint"));
+  EXPECT_THAT(outcome.trace, HasSubstr("skipped corrupt checkpoint"));
 }
 
 TEST(Simulation, fences_a_machine_that_was_forgotten_while_it_slept) {

@@ -99,7 +99,7 @@ TEST(AuditLog, says_when_old_entries_go) {
   EXPECT_EQ(left.back(), "99");
   const Result<AuditPage> page = (*log)->read({.action = "audit_trim"}, 1);
   ASSERT_EQ(page->entries.size(), 1U);
-  EXPECT_EQ(page->entries[0].detail, "the 1 oldest files were removed: all together have at most 8000 bytes");
+  EXPECT_EQ(page->entries[0].detail, "removed the 1 oldest files to keep the audit log within 8000 bytes");
 }
 
 TEST(AuditLog, tells_of_lines_that_are_none) {

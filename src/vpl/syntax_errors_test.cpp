@@ -66,7 +66,7 @@ stream B = U)",
      R"(2:15 E119 expected a new line and an indented block after `:`, found `return`
 3:5 E117 expected `elif`, found `elseif`
 5:5 E117 expected `elif`, found `else if`
-7:7 E122 expected a statement, found `else` without an `if` of the same indentation before it
+7:7 E122 `else` has no matching `if` at the same indentation
 9:7 E124 expected `:=` in an assignment, found `=`
 10:7 E124 expected `:=` in an assignment, found `+=`
 11:11 E123 expected the end of the line after the statement, found `b`)"},
@@ -90,7 +90,7 @@ return 5)",
 1:28 E100 expected `where` and a condition, found `[`)"},
     {R"(.where(x))", R"(1:1 E116 expected a declaration, found `.`)"},
     {R"(stream A = T .where(x > 5)) .emit(a: 1))",
-     R"(1:27 E115 expected a statement, found `)` without an opening bracket)"},
+     R"(1:27 E115 unexpected `)` without a matching opening bracket)"},
     {R"(stream A = T .where((x > 5) .emit(a: 1)
 stream B = U)",
      R"(1:28 E114 expected `)` before `.emit`)"},
@@ -109,8 +109,8 @@ stream C = A)",
 let b = größe°
 let c = @2024-13-01
 let d = 0x1F + 1_000 + 1e5)",
-     R"(1:10 E107 expected a token, found `;`
-2:9 E107 expected a name of letters, digits and _, found `größe°`
+     R"(1:10 E107 unexpected character `;`
+2:9 E107 invalid character in name `größe°`: expected ASCII letters, digits or _
 3:9 E105 expected a timestamp, found `@2024-13-01`
 4:9 E103 expected a number or a duration, found `0x1F`
 4:16 E103 expected a number or a duration, found `1_000`
@@ -133,7 +133,7 @@ stream B = T where x > 1 AND y < 2 OR NOT z -> U)",
     {R"(stream A = join(A as a, B as b) .on(a.x == b.y))",
      R"(1:19 E100 expected `,` or `)`, found `as`
 1:27 E100 expected `,` or `)`, found `as`)"},
-    {R"(stream X = T .wher(x) .emit(a: $b))", R"(1:32 E107 expected a token, found `$`)"},
+    {R"(stream X = T .wher(x) .emit(a: $b))", R"(1:32 E107 unexpected character `$`)"},
     {R"(stream A = T.where(x > 5
     .emit(a: 1)
     .window(5s)
@@ -150,8 +150,8 @@ strem
       let b = 2
    let c = 3
     b)",
-     R"(3:7 E121 expected an indentation of 4 as in the lines before, or 0 to end the block, found 6
-4:4 E121 expected an indentation of 4 as in the lines before, or 0 to end the block, found 3)"},
+     R"(3:7 E121 expected an indentation of 4 to continue the block, or 0 to end it, found 6
+4:4 E121 expected an indentation of 4 to continue the block, or 0 to end it, found 3)"},
     {R"(stream A = T .emit("a": 5, b = 3))",
      R"(1:23 E100 expected `,` or `)`, found `:`
 1:30 E125 expected `:` or `==`, found `=`)"},
@@ -161,21 +161,21 @@ const 5)",
      R"(1:12 E124 expected `=` in a declaration, found `:=`
 2:6 E100 expected `=`, found `const`)"},
     {R"(a == b ? c : d)", R"(1:1 E116 expected a declaration, found `a`)"},
-    {R"(stream)", R"(1:7 E100 expected a name after `stream`, found the end of the text)"},
+    {R"(stream)", R"(1:7 E100 expected a name after `stream`, found the end of the input)"},
     {R"(stream A =
 event B:
     x: int)",
-     R"(1:11 E100 expected the source: an event type or stream, found `event`)"},
+     R"(1:11 E100 expected a source (an event type or stream), found `event`)"},
     {R"(import foo
 import "x" as)",
-     R"(1:8 E100 expected the path of a file, a string, after `import`, found `foo`
-2:14 E100 expected a name after `as`, found the end of the text)"},
+     R"(1:8 E100 expected a quoted file path after `import`, found `foo`
+2:14 E100 expected a name after `as`, found the end of the input)"},
     {R"(stream S = A .where(x === 3 and y <> 4 and a ++ b))",
      R"(1:23 E124 expected `==`, found `===`
 1:35 E124 expected `!=`, found `<>`
 1:47 E100 expected an expression, found `+`)"},
     {R"(stream S = A as a -> B as b where a.x == b.x where c)",
-     R"(1:46 E128 expected one `where` for a step, found a second one)"},
+     R"(1:46 E128 duplicate `where` clause on this step)"},
     {R"(match x { a => b })", R"(1:1 E116 expected a declaration, found `match`)"},
     {R"(config x { a 5, b: }
 stream S = A)",
@@ -183,7 +183,7 @@ stream S = A)",
 1:20 E100 expected an expression, found `}`)"},
     {R"(connector C = mqtt { host: "a" }
 connector D mqtt(a: 1))",
-     R"(1:20 E100 expected `(` and the parameters of the connector, found `{`
+     R"(1:20 E100 expected `(` and the connector parameters, found `{`
 2:13 E100 expected `=`, found `mqtt`)"},
     {R"(fn f(a: int -> int:
     a

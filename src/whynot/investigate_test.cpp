@@ -84,7 +84,7 @@ TEST(WhyNot, too_few_events_of_a_counted_step) {
                             "@0s A {u: 1}\n@1s A {u: 1}\n@2s A {u: 2}\n@3s A {u: 1}\n@4s A {u: 1}\n@5s B {u: 1}\n", "u == 1");
   EXPECT_EQ(answer.runs.front().reached, "4 A as a");
   EXPECT_EQ(answer.runs.front().waited_for, std::vector<std::string>{"1 more A"});
-  EXPECT_EQ(first_change(answer), "4 A instead of 5: 1 more A would have done");
+  EXPECT_EQ(first_change(answer), "4 A instead of 5: 1 more A needed");
 }
 
 TEST(WhyNot, a_condition_on_the_count_behind_the_pattern) {
@@ -94,7 +94,7 @@ TEST(WhyNot, a_condition_on_the_count_behind_the_pattern) {
   EXPECT_EQ(answer.matches.front().id.size(), 32U);
   ASSERT_TRUE(answer.matches.front().stop);
   EXPECT_EQ(answer.matches.front().stop->reasons.front().found, "1 is 1 below 2");
-  EXPECT_EQ(first_change(answer), "if `count(more) >= 2` had held: 1 is 1 below 2; 1 more A would have done");
+  EXPECT_EQ(first_change(answer), "if `count(more) >= 2` had held: 1 is 1 below 2; 1 more A needed");
 }
 
 TEST(WhyNot, an_event_that_must_not_come) {
@@ -272,7 +272,7 @@ TEST(WhyNot, changes_that_would_give_very_many_matches) {
   EXPECT_EQ(first_change(one), fmt::format("if `n > a.n + 50000` had held: {} is {} below {}", last, needed - last, needed));
   const Answer all = ask("stream R = all A as a -> B where n > 50000 as b .partition_by(u) .within(5m) .selection(any) .emit()\n", events);
   EXPECT_EQ(first_change(all), "if `n > 50000` had held: 300 is 49700 below 50000");
-  EXPECT_NE(render_text(all).find("note: of changes that give more than 10000 matches, only the first ones were looked at\n"), std::string::npos);
+  EXPECT_NE(render_text(all).find("note: for changes that produce more than 10000 matches, only the first matches were examined\n"), std::string::npos);
 }
 
 TEST(WhyNot, runs_with_very_many_subsets) {
@@ -281,7 +281,7 @@ TEST(WhyNot, runs_with_very_many_subsets) {
   const Answer answer = ask("stream R = all A as a -> B as b .partition_by(u) .within(5m) .subsets() .where(b.n > 50000) .emit()\n", events);
   EXPECT_FALSE(answer.has_come_out());
   EXPECT_EQ(first_change(answer), "if `b.n > 50000` had held: 300 is 49700 below 50000");
-  EXPECT_NE(render_text(answer).find("note: of the subsets of a run the first 333 were looked at, and others may have come out"), std::string::npos);
+  EXPECT_NE(render_text(answer).find("note: only the first 333 subsets of a partial match were examined; others may have been emitted"), std::string::npos);
 }
 
 TEST(WhyNot, a_late_one_of_many_subsets) {
@@ -296,7 +296,7 @@ TEST(WhyNot, a_rule_that_gives_very_many_matches) {
   EXPECT_TRUE(answer.has_come_out());
   EXPECT_EQ(answer.matches_seen, 20'100U);
   EXPECT_TRUE(answer.changes.empty());
-  EXPECT_NE(render_text(answer).find("note: behind the first 20100 matches the input was not looked at: narrow the question with --where or --around\n"), std::string::npos);
+  EXPECT_NE(render_text(answer).find("note: the input after the first 20100 matches was not examined. Hint: narrow the search with --where or --around\n"), std::string::npos);
   // Those that nothing can bring back are counted.
   const Answer stopped = ask("stream R = A as a -> B as b .within(5m) .selection(any) .where(a.u > 1) .emit()\n", events);
   EXPECT_FALSE(stopped.has_come_out());
@@ -318,9 +318,9 @@ TEST(WhyNot, a_bound_too_short_for_an_absence) {
 
 TEST(WhyNot, names_that_no_event_has) {
   const std::string program = "stream R = Login as a -> Logot as b .within(1m) .emit()\n", events = "@0s Login {user: 1}\n@1s Logout {user: 1}\n";
-  EXPECT_EQ(ask(program, events).unknown_names, std::vector<std::string>{"no event of the input is of the type `Logot`; did you mean `Logout`?"});
+  EXPECT_EQ(ask(program, events).unknown_names, std::vector<std::string>{"no input event has the type `Logot`; did you mean `Logout`?"});
   const std::string text = render_text(ask(program, events, "usr == 1"));
-  EXPECT_NE(text.find("No event of the input fits.\n  no event of the input has a field `usr`; did you mean `user`?\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("No input event matches the query.\n  no input event has a field `usr`; did you mean `user`?\n"), std::string::npos) << text;
   // What must not come may stay away.
   EXPECT_TRUE(ask("stream R = Login as a -> NOT Nothing -> Logout as b .within(1m) .emit()\n", events).unknown_names.empty());
 }
@@ -341,9 +341,9 @@ TEST(WhyNot, it_did_match) {
 
 TEST(WhyNot, nothing_fits_and_nothing_is_missing) {
   const Answer nothing = ask("stream R = A as a -> B as b .within(1m) .emit()\n", "@0s A {u: 1}\n", "u == 9");
-  EXPECT_NE(render_text(nothing).find("No event of the input fits."), std::string::npos);
+  EXPECT_NE(render_text(nothing).find("No input event matches the query."), std::string::npos);
   const Answer lacking = ask("stream R = A as a -> B as b .within(1m) .emit()\n", "@0s A {u: 1}\n@99s A {u: 2}\n", "u == 1");
-  EXPECT_NE(render_text(lacking).find("Run 1 lacked B as b, until 1970-01-01T00:01:00Z."), std::string::npos);
+  EXPECT_NE(render_text(lacking).find("Partial match 1 lacked B as b, until 1970-01-01T00:01:00Z."), std::string::npos);
 }
 
 TEST(WhyNot, only_the_window_counts) {
@@ -360,7 +360,7 @@ TEST(WhyNot, wrong_questions_are_errors) {
   EXPECT_FALSE(ask_for(program, "@0s A {}\n", {.rule = "Q", .where = {}}).ok());
   const Result<Answer> cut = ask_for(program, "@0s A {}\n", {.rule = "R", .where = "v =="});
   ASSERT_FALSE(cut.ok());
-  EXPECT_TRUE(cut.error().message().starts_with("the condition `v ==`:"));
+  EXPECT_TRUE(cut.error().message().starts_with("invalid condition `v ==`:"));
   EXPECT_FALSE(ask_for(program, "@0s A {}\n", {.rule = "R", .where = "nothing(v)"}).ok());
 }
 

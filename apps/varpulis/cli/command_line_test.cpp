@@ -64,7 +64,7 @@ TEST(CommandLine, takes_an_option_alone_or_with_a_value_behind_an_equals_sign) {
   EXPECT_EQ(parse({"run", "-e", "x", "--stats"})->text("stats"), "text");
   EXPECT_EQ(parse({"run", "-e", "x", "--stats=json"})->text("stats"), "json");
   EXPECT_EQ(parse({"run", "-e", "x", "--stats", "json"})->positionals, std::vector<std::string>{"json"});
-  EXPECT_EQ(error_of({"run", "-e", "x", "--stats=xml"}), "--stats is one of text, json, found 'xml'");
+  EXPECT_EQ(error_of({"run", "-e", "x", "--stats=xml"}), "--stats must be one of text, json, got 'xml'");
 }
 
 TEST(CommandLine, gives_defaults_and_finds_aliases) {
@@ -80,23 +80,23 @@ TEST(CommandLine, refuses_what_it_does_not_know_and_suggests) {
   EXPECT_EQ(error_of({"gen", "--rat", "3"}), "unknown option '--rat', did you mean '--rate'?");
   EXPECT_EQ(error_of({"gen", "-z"}), "unknown option '-z'");
   EXPECT_EQ(error_of({"versoin"}), "unknown command 'versoin', did you mean 'version'?");
-  EXPECT_EQ(error_of({}), "a command is missing");
-  EXPECT_EQ(error_of({"version", "now"}), "version does not take the argument 'now'");
+  EXPECT_EQ(error_of({}), "no command specified");
+  EXPECT_EQ(error_of({"version", "now"}), "unexpected argument for version: 'now'");
 }
 
 TEST(CommandLine, checks_values_by_their_kind) {
-  EXPECT_EQ(error_of({"gen", "--rate", "many"}), "--rate needs a whole number from 1 to 1000000000, found 'many'");
-  EXPECT_EQ(error_of({"gen", "--rate", "0"}), "--rate needs a whole number from 1 to 1000000000, found '0'");
-  EXPECT_EQ(error_of({"gen", "--anomaly-rate", "2"}), "--anomaly-rate needs a number from 0 to 1, found '2'");
-  EXPECT_EQ(error_of({"gen", "--anomaly-rate", "nan"}), "--anomaly-rate needs a number from 0 to 1, found 'nan'");
+  EXPECT_EQ(error_of({"gen", "--rate", "many"}), "--rate must be an integer from 1 to 1000000000, got 'many'");
+  EXPECT_EQ(error_of({"gen", "--rate", "0"}), "--rate must be an integer from 1 to 1000000000, got '0'");
+  EXPECT_EQ(error_of({"gen", "--anomaly-rate", "2"}), "--anomaly-rate must be a number from 0 to 1, got '2'");
+  EXPECT_EQ(error_of({"gen", "--anomaly-rate", "nan"}), "--anomaly-rate must be a number from 0 to 1, got 'nan'");
   EXPECT_EQ(error_of({"gen", "--duration", "1 week"}),
-            "--duration needs a duration like 90s, 5m or 2h, found '1 week'");
-  EXPECT_EQ(error_of({"gen", "--format", "xml"}), "--format is one of jsonl, json, evt, found 'xml'");
-  EXPECT_EQ(error_of({"gen", "--paced=yes"}), "--paced takes no value, found 'yes'");
-  EXPECT_EQ(error_of({"gen", "--rate"}), "--rate needs a value: --rate N");
-  EXPECT_EQ(error_of({"gen", "--rate", "1", "-r", "2"}), "-r was given twice");
-  EXPECT_EQ(error_of({"completions"}), "completions needs SHELL");
-  EXPECT_EQ(error_of({"completions", "tcsh"}), "SHELL is one of bash, zsh, fish, pwsh, found 'tcsh'");
+            "--duration must be a duration such as 90s, 5m or 2h, got '1 week'");
+  EXPECT_EQ(error_of({"gen", "--format", "xml"}), "--format must be one of jsonl, json, evt, got 'xml'");
+  EXPECT_EQ(error_of({"gen", "--paced=yes"}), "--paced does not accept a value, got 'yes'");
+  EXPECT_EQ(error_of({"gen", "--rate"}), "missing value for --rate. Usage: --rate N");
+  EXPECT_EQ(error_of({"gen", "--rate", "1", "-r", "2"}), "-r was specified more than once");
+  EXPECT_EQ(error_of({"completions"}), "completions requires the argument SHELL");
+  EXPECT_EQ(error_of({"completions", "tcsh"}), "SHELL must be one of bash, zsh, fish, pwsh, got 'tcsh'");
 }
 
 TEST(CommandLine, every_option_is_described_and_every_default_is_valid) {
@@ -132,7 +132,7 @@ TEST(CommandLine, wrong_usage_exits_with_2_and_help_with_0) {
   TestingSession wrong;
   EXPECT_EQ(wrong.run({"gen", "--format", "xml"}), exit_usage);
   EXPECT_EQ(wrong.error.text(),
-            "Error: --format is one of jsonl, json, evt, found 'xml'\nTry 'varpulis gen --help'.\n");
+            "Error: --format must be one of jsonl, json, evt, got 'xml'\nTry 'varpulis gen --help'.\n");
   EXPECT_EQ(wrong.out.text(), "");
   TestingSession help;
   EXPECT_EQ(help.run({"gen", "--rate", "5", "--help"}), exit_fine);

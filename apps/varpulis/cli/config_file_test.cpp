@@ -47,12 +47,12 @@ TEST(ConfigFile, refuses_what_it_does_not_know) {
             "unknown field 'processing.wrokers', did you mean 'processing.workers'?");
   EXPECT_EQ(error_of("x: 1\n", ConfigFormat::yaml), "unknown field 'x'");
   EXPECT_EQ(error_of("[processing]\nworkers = \"many\"\n", ConfigFormat::toml),
-            "processing.workers needs a whole number of 0 or more, found 'many'");
+            "processing.workers must be a non-negative integer, got 'many'");
   EXPECT_EQ(error_of("logging:\n  timestamps: perhaps\n", ConfigFormat::yaml),
-            "logging.timestamps needs true or false, found 'perhaps'");
-  EXPECT_EQ(error_of("weather:\n  rain: true\n", ConfigFormat::yaml), "unknown section 'weather'");
-  EXPECT_TRUE(error_of("a: [", ConfigFormat::yaml).starts_with("not YAML: line "));
-  EXPECT_TRUE(error_of("a = ", ConfigFormat::toml).starts_with("not TOML: line "));
+            "logging.timestamps must be true or false, got 'perhaps'");
+  EXPECT_EQ(error_of("weather:\n  rain: true\n", ConfigFormat::yaml), "unknown section 'weather'. Hint: `varpulis config-gen` prints an example configuration");
+  EXPECT_TRUE(error_of("a: [", ConfigFormat::yaml).starts_with("invalid YAML at line "));
+  EXPECT_TRUE(error_of("a = ", ConfigFormat::toml).starts_with("invalid TOML at line "));
   EXPECT_EQ(error_of("", ConfigFormat::yaml), "");
 }
 

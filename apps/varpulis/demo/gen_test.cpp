@@ -15,7 +15,7 @@ TEST(Gen, spaces_events_by_the_rate_and_counts) {
             "price: 41.0, volume: 101 }\n"
             "@500ms StockTick { symbol: \"MSFT\", price: 42.0, volume: 102 }\n@750ms StockTick { symbol: \"AAPL\", "
             "price: 43.0, volume: 103 }\n");
-  EXPECT_EQ(test.error.text(), "Generating 4 events at 4 a second ...\nGenerated 4 events, 0 of them anomalies.\n");
+  EXPECT_EQ(test.error.text(), "Generating 4 events at 4 per second ...\nGenerated 4 events, 0 of them anomalies.\n");
 }
 
 TEST(Gen, refuses_two_sources_of_events) {

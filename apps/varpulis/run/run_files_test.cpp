@@ -36,15 +36,16 @@ TEST(RunSummary, says_what_was_lost) {
   summary.dead_letter_file = "dead.jsonl";
   summary.losses = {"S: 3 rows dropped because a condition had no value"};
   EXPECT_EQ(summary_text(summary),
-            "1,000,000 events · 1 output · 3.1 s · 1,200 dropped\n  bad records, kept in dead.jsonl: 1,200\n  texts "
-            "longer than the limit, cut: 2\n"
+            "1,000,000 events · 1 output · 3.1 s · 1,200 dropped\n"
+            "  bad records, saved in dead.jsonl: 1,200\n"
+            "  strings truncated to the length limit: 2\n"
             "  S: 3 rows dropped because a condition had no value\n");
 }
 
 TEST(Progress, shows_a_bar_where_the_share_is_known) {
-  EXPECT_EQ(progress_text(1'234'567, 2, std::nullopt), "1,234,567 events, 617,283 a second");
-  EXPECT_EQ(progress_text(10, 1, 0.5), "[###############               ] 50 %  10 events, 10 a second");
-  EXPECT_EQ(progress_text(10, 1, 1.0), "[##############################] 100 %  10 events, 10 a second");
+  EXPECT_EQ(progress_text(1'234'567, 2, std::nullopt), "1,234,567 events, 617,283 per second");
+  EXPECT_EQ(progress_text(10, 1, 0.5), "[###############               ] 50 %  10 events, 10 per second");
+  EXPECT_EQ(progress_text(10, 1, 1.0), "[##############################] 100 %  10 events, 10 per second");
 }
 
 TEST(Listing, numbers_for_people) {

@@ -22,14 +22,14 @@ TEST(QuotaFile, says_where_it_is_wrong_and_what_to_write) {
     return tiers ? std::string("none") : tiers.error().message();
   };
   EXPECT_EQ(error("tiers:\n  free:\n    max_pipeline: 7\n"),
-            "line 3: there is no limit `max_pipeline`, did you mean `max_pipelines`: use max_pipelines, max_events_per_second, max_streams_per_pipeline, max_events_per_month");
+            "line 3: unknown limit `max_pipeline` (did you mean `max_pipelines`?); expected one of max_pipelines, max_events_per_second, max_streams_per_pipeline, max_events_per_month");
   for (const std::string value : {"many", "-1", "1.5", "", "[1]", "99999999999999999999"}) {
     EXPECT_EQ(error("tiers:\n  free:\n    max_pipelines: " + value), "line 3: `max_pipelines` needs a whole number such as 1000; 0 is no limit") << value;
   }
-  EXPECT_EQ(error("\nlevels:\n  free: {}\n"), "line 2: there is no section `levels`: write `tiers:`");
-  EXPECT_EQ(error("tiers:\n  free: 5\n"), "line 2: `free` needs limits below it, such as `max_pipelines: 10`");
-  EXPECT_TRUE(error("tiers: {").starts_with("line 1: this is no YAML: ")) << error("tiers: {");
-  EXPECT_EQ(error("- 1"), "line 1: expected `tiers:`, with the names of tiers below it");
+  EXPECT_EQ(error("\nlevels:\n  free: {}\n"), "line 2: unknown section `levels`; expected `tiers`");
+  EXPECT_EQ(error("tiers:\n  free: 5\n"), "line 2: tier `free` must be a mapping of limits, such as `max_pipelines: 10`");
+  EXPECT_TRUE(error("tiers: {").starts_with("line 1: invalid YAML: ")) << error("tiers: {");
+  EXPECT_EQ(error("- 1"), "line 1: the quota file must be a mapping with the key `tiers`");
 }
 
 }  // namespace

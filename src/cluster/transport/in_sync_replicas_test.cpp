@@ -27,7 +27,7 @@ TEST_F(InSync, AFollowerThatWasCurrentMayBeALittleBehind) {
 
 TEST_F(InSync, ASuccessorHasToCatchUpFirst) {
   EXPECT_EQ(look(follower_behind_by(0)), "");
-  EXPECT_THAT(look(follower_behind_by(1, "d")), testing::StartsWith("its server d is away or behind"));
+  EXPECT_THAT(look(follower_behind_by(1, "d")), testing::StartsWith("replica d is offline or lagging"));
   EXPECT_EQ(look(follower_behind_by(0, "d")), "");
 }
 
@@ -46,7 +46,7 @@ TEST_F(InSync, SoHasAFollowerThatWasLost) {
 }
 
 TEST_F(InSync, AFollowerThatIsNotListedIsMissed) {
-  EXPECT_THAT(InSyncReplicas().trouble({follower_behind_by(0)}, 3), testing::StartsWith("it has 2 of 3 replicas"));
+  EXPECT_THAT(InSyncReplicas().trouble({follower_behind_by(0)}, 3), testing::StartsWith("only 2 of 3 replicas exist"));
   EXPECT_EQ(InSyncReplicas().trouble({}, 1), "");
 }
 
