@@ -86,7 +86,7 @@ TEST(CsvDecoder, tells_of_times_that_cannot_be_read) {
   };
   for (const Times& entry :
        {Times{"timestamp,v\n01/03/24 08:00,1\n2024-02-30,2\n,3\n", "", 3,
-              "<text>, line 2: the time `01/03/24 08:00` in `timestamp`"},
+              "<text>, line 2: cannot parse timestamp `01/03/24 08:00` in `timestamp`"},
         Times{"timestamp,v\n2024-01-01,1\n", "when", 1, "<text>, line 2: missing field `when`"},
         Times{"timestamp,when\n2024-01-01,\n", "when", 1, "<text>, line 2: the timestamp in `when` is empty"},
         Times{"Due,v\n01/03/2024,1\n", "", 0,

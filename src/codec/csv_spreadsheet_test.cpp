@@ -280,7 +280,7 @@ TEST(CsvSpreadsheet, says_when_there_are_no_names) {
     return findings.empty() ? std::string() : findings[0];
   };
   EXPECT_TRUE(finding("T-01,1.5\nT-02,2.5\n").starts_with("<text>, line 1: `1.5` looks like data but is used as a column name")) << finding("T-01,1.5\nT-02,2.5\n");
-  EXPECT_TRUE(finding("2026-03-02T09:00:00Z,5\n2026-03-02T09:01:00Z,5\n").starts_with("<text>, line 1: `2026-03-02T09:00:00Z` stands"));
+  EXPECT_TRUE(finding("2026-03-02T09:00:00Z,5\n2026-03-02T09:01:00Z,5\n").starts_with("<text>, line 1: `2026-03-02T09:00:00Z` looks like data"));
   EXPECT_TRUE(finding("\"a,b\"\n\"1,2\"\n").starts_with("<text>, line 1: the CSV has only one column, `a,b`"));
   EXPECT_EQ(finding("country,2024,2025\nDE,1,2\n"), "");
 }

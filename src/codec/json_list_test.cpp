@@ -67,7 +67,7 @@ TEST(JsonList, what_is_no_record_is_reported) {
   EXPECT_EQ(read_events(options), (Events{two[0], two[1], R"(T @0 {"v": Int(3)})"}));
   ASSERT_EQ(log.lines.size(), 4U);
   EXPECT_EQ(log.lines[0], "2:18 not a JSON object | 5");
-  EXPECT_EQ(log.lines[1].substr(0, 30), "4:33 the document has no array `r` | {\"s\"");
+  EXPECT_EQ(log.lines[1].substr(0, 41), "4:33 the document has no array `r` | {\"s\"");
   EXPECT_EQ(log.lines[2], "5:42 not a JSON object | word");
   EXPECT_EQ(log.lines[3].substr(0, 5), "6:64 ");
 }

@@ -182,7 +182,7 @@ TEST(TimeHints, come_first_where_the_program_asks_for_time) {
   }
   ReaderOptions mixed = json_of("{\"timestamp\": \"2026-07-01\"}\n{\"v\": 1}\n");
   mixed.decode.time_use = "`.within` of S";
-  EXPECT_THAT(found_in(mixed).said, HasSubstr("some events have no time"));
+  EXPECT_THAT(found_in(mixed).said, HasSubstr("some events have no timestamp"));
   EXPECT_THAT(found_in(mixed).said, Not(HasSubstr("no event")));
 }
 

@@ -70,7 +70,7 @@ TEST_F(FileSinks, take_back_what_came_behind_a_place) {
 TEST_F(FileSinks, leave_a_file_alone_that_is_another_one) {
   const std::string place = place_after_a_row();
   std::filesystem::remove(path());
-  EXPECT_NE(refusal(place).find(fmt::format("the file shrank from {} to 0 bytes; restore the original file", row.size())), std::string::npos);
+  EXPECT_NE(refusal(place).find(fmt::format("the file shrank from {} to 0 bytes. Hint: restore the original file", row.size())), std::string::npos);
   EXPECT_FALSE(open()->still_has(place));
   append(std::string(row.size(), 'x') + "\n");
   EXPECT_NE(refusal(place).find("the file was replaced"), std::string::npos);
@@ -81,7 +81,7 @@ TEST_F(FileSinks, never_remove_lines_of_others) {
   const std::string place = place_after_a_row();
   append(row);
   append("a remark\n");
-  EXPECT_NE(refusal(place).find("the file contains a line that this pipeline did not write, `a remark`; move that line to another file"), std::string::npos);
+  EXPECT_NE(refusal(place).find("the file contains a line that this pipeline did not write, `a remark`. Hint: move that line to another file"), std::string::npos);
 }
 
 TEST_F(FileSinks, never_remove_rows_while_others_write_to_the_file) {

@@ -47,7 +47,7 @@ TEST(KeySet, FixesTheAlgorithm) {
   EXPECT_EQ(refusal(keys(curve_key()), rsa_token), "the token declares algorithm RS256, but its key is for ES256. Hint: check the identity provider's signing settings");
   // Signed by HS256 with the public key as the secret.
   EXPECT_EQ(refusal(keys(rsa_key()), "eyJhbGciOiJIUzI1NiJ9.e30.AAAA"), "the token declares algorithm HS256, but its key is for RS256. Hint: check the identity provider's signing settings");
-  EXPECT_EQ(refusal(keys(rsa_key()), "eyJhbGciOiJub25lIn0.e30."), "the token is not signed");
+  EXPECT_EQ(refusal(keys(rsa_key()), "eyJhbGciOiJub25lIn0.e30."), "the token is not signed. Hint: log in to get a signed token");
 }
 
 TEST(KeySet, FindsTheKeyByItsName) {
@@ -60,17 +60,18 @@ TEST(KeySet, FindsTheKeyByItsName) {
 
 TEST(KeySet, SaysWhyAKeyCannotBeUsed) {
   const std::string start = "cannot use the token's signing key `k`: ";
+  const std::string hint = ". Hint: configure a valid RS256 or ES256 key at the identity provider";
   const std::string name = R"(, "kid": "k")";
-  EXPECT_EQ(refusal_of_key(curve_key(name + R"(, "use": "enc")")), start + "the key's `use` is not `sig`");
-  EXPECT_EQ(refusal_of_key(rsa_key(name + R"(, "alg": "PS256")")), start + "unsupported algorithm PS256, expected RS256 for RSA or ES256 for EC");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "oct", "k": "AAAA", "kid": "k"})"), start + "unsupported key type `oct`, expected RSA or EC");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-384", "kid": "k"})"), start + "unsupported curve P-384, expected P-256");
-  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "EC", "crv": "P-256", "x": "{0}", "y": "{0}", "kid": "k"}})", x)), start + "the point is not on the curve");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-256", "x": "AAAA", "y": "AAAA", "kid": "k"})"), start + "the coordinates `x` and `y` are not 32 bytes each");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "AQAB", "e": "AQAB", "kid": "k"})"), start + "the RSA key has 17 bits, but at least 2048 are required");
-  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "A+AB", "e": "AQAB", "kid": "k"})"), start + "`n` is not valid base64url");
-  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{}", "e": "AQ", "kid": "k"}})", modulus)), start + "invalid RSA exponent");
-  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{0}", "e": "{0}", "kid": "k"}})", modulus)), start + "the RSA modulus or exponent is too large");
+  EXPECT_EQ(refusal_of_key(curve_key(name + R"(, "use": "enc")")), start + "the key's `use` is not `sig`" + hint);
+  EXPECT_EQ(refusal_of_key(rsa_key(name + R"(, "alg": "PS256")")), start + "unsupported algorithm PS256, expected RS256 for RSA or ES256 for EC" + hint);
+  EXPECT_EQ(refusal_of_key(R"({"kty": "oct", "k": "AAAA", "kid": "k"})"), start + "unsupported key type `oct`, expected RSA or EC" + hint);
+  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-384", "kid": "k"})"), start + "unsupported curve P-384, expected P-256" + hint);
+  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "EC", "crv": "P-256", "x": "{0}", "y": "{0}", "kid": "k"}})", x)), start + "the point is not on the curve" + hint);
+  EXPECT_EQ(refusal_of_key(R"({"kty": "EC", "crv": "P-256", "x": "AAAA", "y": "AAAA", "kid": "k"})"), start + "the coordinates `x` and `y` are not 32 bytes each" + hint);
+  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "AQAB", "e": "AQAB", "kid": "k"})"), start + "the RSA key has 17 bits, but at least 2048 are required" + hint);
+  EXPECT_EQ(refusal_of_key(R"({"kty": "RSA", "n": "A+AB", "e": "AQAB", "kid": "k"})"), start + "`n` is not valid base64url" + hint);
+  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{}", "e": "AQ", "kid": "k"}})", modulus)), start + "invalid RSA exponent" + hint);
+  EXPECT_EQ(refusal_of_key(fmt::format(R"({{"kty": "RSA", "n": "{0}", "e": "{0}", "kid": "k"}})", modulus)), start + "the RSA modulus or exponent is too large" + hint);
 }
 
 TEST(KeySet, IsBounded) {

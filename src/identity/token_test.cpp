@@ -58,8 +58,8 @@ TEST(Token, OfSomebodyElseIsRefused) {
   admin.role = "admin";
   const std::string payload = signer().sign(admin).substr(0, signer().sign(admin).rfind('.'));
   EXPECT_EQ(refusal(payload + token.substr(token.rfind('.'))), "invalid token signature: the token was modified or was not issued by this server. Hint: log in again");
-  EXPECT_EQ(refusal(with_header(R"({"alg": "none"})")), "the token is not signed");
-  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256"})", "")), "the token is not signed");
+  EXPECT_EQ(refusal(with_header(R"({"alg": "none"})")), "the token is not signed. Hint: log in to get a signed token");
+  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256"})", "")), "the token is not signed. Hint: log in to get a signed token");
   EXPECT_EQ(refusal(with_header(R"({"alg": "RS256"})")), "the token is signed with RS256, but this server uses HS256. Hint: use a token from /auth/login");
 }
 

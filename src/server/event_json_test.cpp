@@ -44,7 +44,7 @@ TEST(EventJson, says_what_is_wrong_with_a_body) {
 TEST(EventJson, rejects_single_events_of_a_batch) {
   EXPECT_EQ(many(R"({"events": [5, {"event_type": "T"}, {"event_type": 1}]})"),
             R"({"event_type": "T"}|event 1: Invalid request body: expected a JSON object)"
-            "\nevent 3: Invalid request body: `event_type` is a text");
+            "\nevent 3: Invalid request body: field `event_type` must be a string, got a number");
 }
 
 constexpr const char* usual_values[] = {
