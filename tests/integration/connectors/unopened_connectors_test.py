@@ -86,7 +86,7 @@ class Egress(Program):
 class Installed(Program):
     """All loadable parts are there, and programs may listen."""
     options: tuple[str, ...] = ("--allow-listen",)
-    causes: tuple[str, ...] = ("in use", "is no port")  # of which each refuses some text
+    causes: tuple[str, ...] = ("in use", "to 65535, got 70000")  # of which each refuses some text
 
     def setUp(self) -> None:
         super().setUp()
@@ -228,7 +228,7 @@ class Installed(Program):
 class Bare(Installed):
     """The program alone, without its loadable parts; programs may not listen."""
     options = ()
-    causes = ("may not do on this server", *(f"varpulis_{part}.so is not installed" for part in ("kafka", "mysql", "nats", "postgresql", "redis", "sqlite")))
+    causes = ("listens on a port, which this server does not allow", *(f"varpulis_{part}.so is not installed" for part in ("kafka", "mysql", "nats", "postgresql", "redis", "sqlite")))
 
     def setUp(self) -> None:
         Program.setUp(self)
