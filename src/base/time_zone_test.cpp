@@ -59,8 +59,10 @@ TEST(TimeZone, the_data_of_the_system) {
   EXPECT_EQ(local_text(zone, "2024-03-31T01:00:00Z"), "2024-03-31T03:00:00Z");
   EXPECT_EQ(local_text(zone, "2050-07-01T00:00:00Z"), "2050-07-01T02:00:00Z");
   EXPECT_EQ(local_text(**find_time_zone("America/Sao_Paulo"), "2018-11-04T03:00:00Z"), "2018-11-04T01:00:00Z");
-  EXPECT_EQ(find_time_zone("europe/copenhagen").error().message(), "unknown time zone `europe/copenhagen`, did you mean `Europe/Copenhagen`?");
-  EXPECT_EQ(find_time_zone("Copenhagen").error().message(), "unknown time zone `Copenhagen`, did you mean `Europe/Copenhagen`?");
+  EXPECT_EQ(find_time_zone("europe/copenhagen").error().message(),
+            "unknown time zone `europe/copenhagen`, did you mean `Europe/Copenhagen`?");
+  EXPECT_EQ(find_time_zone("Copenhagen").error().message(),
+            "unknown time zone `Copenhagen`, did you mean `Europe/Copenhagen`?");
 }
 
 TEST(TimeZone, no_name_leads_out_of_the_data) {

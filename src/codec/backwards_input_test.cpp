@@ -35,8 +35,7 @@ TEST(BackwardsInput, is_turned_round_with_its_equal_times) {
   EXPECT_THAT(sorted_numbers(of_days({2, 1, 1})), ElementsAre(2, 1, 0));
   // Two accounts, each newest first.
   EXPECT_THAT(sorted_numbers(of_days({3, 2, 1, 1, 3, 2, 1})), ElementsAre(6, 3, 2, 5, 1, 4, 0));
-  EXPECT_THAT(testing::found_in(*open_ordered_reader(of_days({2, 1, 1})).value()).said,
-              HasSubstr("--tie-order keep"));
+  EXPECT_THAT(testing::found_in(*open_ordered_reader(of_days({2, 1, 1})).value()).said, HasSubstr("--tie-order keep"));
 }
 
 TEST(BackwardsInput, is_not_one_that_is_merely_out_of_order_or_a_script) {

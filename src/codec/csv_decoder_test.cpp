@@ -155,10 +155,10 @@ TEST(CsvDecoder, reports_bad_records_with_their_lines) {
   EXPECT_EQ(read_events(options),
             (Lines{R"(T @0 {"a": Int(1), "b": Str("x\ny")})", R"(T @0 {"a": Int(4), "b": Str("5")})",
                    R"(T @0 {"a": Int(7), "b": Str("8")})"}));
-  EXPECT_EQ(log.lines,
-            (Lines{"5:16 the record has 1 cells, but the header has 2 | 1", "6:18 the record has 3 cells, but the header has 2 | 1,2,3",
-                   "7:24 unexpected text after a closing quote | \"p\"q,2", "8:31 not valid UTF-8 | \xff,1",
-                   "10:39 missing closing quote | 6,\"open"}));
+  EXPECT_EQ(log.lines, (Lines{"5:16 the record has 1 cells, but the header has 2 | 1",
+                              "6:18 the record has 3 cells, but the header has 2 | 1,2,3",
+                              "7:24 unexpected text after a closing quote | \"p\"q,2", "8:31 not valid UTF-8 | \xff,1",
+                              "10:39 missing closing quote | 6,\"open"}));
 }
 
 TEST(CsvDecoder, refuses_what_it_cannot_read_at_all) {
@@ -177,7 +177,8 @@ TEST(CsvDecoder, refuses_what_it_cannot_read_at_all) {
   std::string no_type;
   EXPECT_TRUE(read_events(**open_reader(options), 10, &no_type).empty());
   EXPECT_EQ(no_type,
-            "<text>: cannot infer the event type of CSV input without a file name. Hint: specify --event-type, or add an event_type column");
+            "<text>: cannot infer the event type of CSV input without a file name. Hint: specify --event-type, or add "
+            "an event_type column");
   options = csv_options("a\n1\n");
   options.csv.column_types = {{"b", "int"}};
   auto reader = open_reader(options);

@@ -143,8 +143,8 @@ TEST(CsvSpreadsheet, passes_over_what_stands_above_the_table) {
     const bool is_told = std::string_view(above.text).find_first_not_of('\n') != std::string_view::npos;
     ASSERT_EQ(found.findings.size(), is_told ? 1U : 0U) << above.text;
     if (is_told) {
-      EXPECT_TRUE(found.findings[0].starts_with(
-          fmt::format("<text>: using line {} as the header and", above.header_line)))
+      EXPECT_TRUE(
+          found.findings[0].starts_with(fmt::format("<text>: using line {} as the header and", above.header_line)))
           << found.findings[0];
     }
   }
@@ -199,7 +199,8 @@ TEST(CsvSpreadsheet, reads_annotated_tables_of_databases) {
   EXPECT_TRUE(twice.bad.empty());
   const Read other = read(csv_options(influx + "\n#group,false\n,other,names,_value,host\n,,0,1,2\n"));
   EXPECT_EQ(other.events.size(), 2U);
-  EXPECT_EQ(other.error, "<text>, line 9: a second table with different columns starts here. Hint: move it to a separate file");
+  EXPECT_EQ(other.error,
+            "<text>, line 9: a second table with different columns starts here. Hint: move it to a separate file");
 }
 
 TEST(CsvSpreadsheet, reads_logs_of_zeek) {
@@ -244,7 +245,8 @@ TEST(CsvSpreadsheet, reads_windows_1252_and_says_so) {
   EXPECT_EQ(found.events, (Lines{R"(T @0 {"place": Str("plain"), "v": Int(1)})",
                                  "T @0 {\"place\": Str(\"Z\u00fcrich \u20ac\"), \"v\": Int(2)}"}));
   ASSERT_EQ(found.findings.size(), 1U);
-  EXPECT_TRUE(found.findings[0].starts_with("<text>, line 3: `Z\u00fcrich` is not valid UTF-8 and is read as Windows-1252"))
+  EXPECT_TRUE(
+      found.findings[0].starts_with("<text>, line 3: `Z\u00fcrich` is not valid UTF-8 and is read as Windows-1252"))
       << found.findings[0];
   // Programs that write to one file may not agree.
   EXPECT_EQ(read(csv_options("place,v\nZ\xfcrich \u00fc,2\n")).events,
@@ -279,8 +281,11 @@ TEST(CsvSpreadsheet, says_when_there_are_no_names) {
     const Lines findings = read(options).findings;
     return findings.empty() ? std::string() : findings[0];
   };
-  EXPECT_TRUE(finding("T-01,1.5\nT-02,2.5\n").starts_with("<text>, line 1: `1.5` looks like data but is used as a column name")) << finding("T-01,1.5\nT-02,2.5\n");
-  EXPECT_TRUE(finding("2026-03-02T09:00:00Z,5\n2026-03-02T09:01:00Z,5\n").starts_with("<text>, line 1: `2026-03-02T09:00:00Z` looks like data"));
+  EXPECT_TRUE(
+      finding("T-01,1.5\nT-02,2.5\n").starts_with("<text>, line 1: `1.5` looks like data but is used as a column name"))
+      << finding("T-01,1.5\nT-02,2.5\n");
+  EXPECT_TRUE(finding("2026-03-02T09:00:00Z,5\n2026-03-02T09:01:00Z,5\n")
+                  .starts_with("<text>, line 1: `2026-03-02T09:00:00Z` looks like data"));
   EXPECT_TRUE(finding("\"a,b\"\n\"1,2\"\n").starts_with("<text>, line 1: the CSV has only one column, `a,b`"));
   EXPECT_EQ(finding("country,2024,2025\nDE,1,2\n"), "");
 }

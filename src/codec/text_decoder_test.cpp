@@ -298,7 +298,8 @@ TEST(TextDecoder, tells_of_times_that_cannot_be_read_and_keeps_their_texts) {
        "",
        {R"(T @1704067200000000000 {"id": Int(7), "ts": Str("2024-01-01 00:00:00")})"},
        0,
-       {"<text>: reading event time from `ts` (equivalent to --time-field ts). Use --time-field to select another field, or none"}},
+       {"<text>: reading event time from `ts` (equivalent to --time-field ts). Use --time-field to select another "
+        "field, or none"}},
       {"T { a: 1, Date: 01.03.2024 }\n@5 T { }",
        "",
        {R"(T @0 {"a": Int(1), "Date": Str("01.03.2024")})", "T @5000000 {}"},

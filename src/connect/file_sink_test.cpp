@@ -70,7 +70,9 @@ TEST_F(FileSinks, take_back_what_came_behind_a_place) {
 TEST_F(FileSinks, leave_a_file_alone_that_is_another_one) {
   const std::string place = place_after_a_row();
   std::filesystem::remove(path());
-  EXPECT_NE(refusal(place).find(fmt::format("the file shrank from {} to 0 bytes. Hint: restore the original file", row.size())), std::string::npos);
+  EXPECT_NE(refusal(place).find(
+                fmt::format("the file shrank from {} to 0 bytes. Hint: restore the original file", row.size())),
+            std::string::npos);
   EXPECT_FALSE(open()->still_has(place));
   append(std::string(row.size(), 'x') + "\n");
   EXPECT_NE(refusal(place).find("the file was replaced"), std::string::npos);
@@ -81,7 +83,9 @@ TEST_F(FileSinks, never_remove_lines_of_others) {
   const std::string place = place_after_a_row();
   append(row);
   append("a remark\n");
-  EXPECT_NE(refusal(place).find("the file contains a line that this pipeline did not write, `a remark`. Hint: move that line to another file"), std::string::npos);
+  EXPECT_NE(refusal(place).find("the file contains a line that this pipeline did not write, `a remark`. Hint: move "
+                                "that line to another file"),
+            std::string::npos);
 }
 
 TEST_F(FileSinks, never_remove_rows_while_others_write_to_the_file) {
@@ -147,7 +151,13 @@ TEST_F(FileSinks, put_the_file_aside_and_bring_it_back) {
   for (int i = 0; i < 3; ++i) write(*sink, row);
   append("a note\n");
   sink.reset();
-  EXPECT_NE(open_file_sink(rotated, {}).value()->go_back(place).error().message().find("the file contains a line that this pipeline did not write, `a note`"), std::string::npos);
+  EXPECT_NE(open_file_sink(rotated, {})
+                .value()
+                ->go_back(place)
+                .error()
+                .message()
+                .find("the file contains a line that this pipeline did not write, `a note`"),
+            std::string::npos);
 }
 
 /// The same with `format: "csv"`.
@@ -213,7 +223,8 @@ TEST_F(Tables, leave_other_files_and_rows_alone) {
   EXPECT_NE(table().value()->go_back(place).error().message().find("`total`"), std::string::npos);
   std::filesystem::remove(path());
   append(row);
-  EXPECT_NE(table().error().message().find("the existing file is not a CSV output of this pipeline"), std::string::npos);
+  EXPECT_NE(table().error().message().find("the existing file is not a CSV output of this pipeline"),
+            std::string::npos);
 }
 
 TEST_F(Tables, begin_each_part_with_a_header) {

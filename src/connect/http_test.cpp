@@ -46,7 +46,8 @@ TEST(HttpEvents, are_objects_one_after_the_other_or_in_lists) {
   EXPECT_EQ(events("[{} {}]"), "event 2: expected `,` or `]` before this event");
   EXPECT_EQ(events("[{},"), "event 2: not a JSON object");
   EXPECT_EQ(events(std::string("{}\0{}", 5)), "event 2: not a JSON object");
-  EXPECT_EQ(events("1"), "the request body is not a JSON object or an array of objects. Hint: send each event as a JSON object");
+  EXPECT_EQ(events("1"),
+            "the request body is not a JSON object or an array of objects. Hint: send each event as a JSON object");
 }
 
 TEST(TakenRequests, outlive_the_run_and_are_as_many_as_there_are_places) {

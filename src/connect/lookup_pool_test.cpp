@@ -159,7 +159,8 @@ TEST_F(LookupPoolTest, threads_that_come_back_serve_again) {
     for (int outages = 0; outages < 2; ++outages) {
       {
         const Outage outage;
-        EXPECT_EQ(pool.request(std::vector<Value>(5, Value::text("hang")), 1'000'000)[4].cause, "too many lookup requests are stalled; check the lookup service");
+        EXPECT_EQ(pool.request(std::vector<Value>(5, Value::text("hang")), 1'000'000)[4].cause,
+                  "too many lookup requests are stalled; check the lookup service");
       }
       EXPECT_EQ(text_of(pool.request(std::vector{Value::text("a")}, minute)[0], "key"), "a");
     }

@@ -129,7 +129,8 @@ TEST_F(Types, send_no_rows_to_addresses_that_are_not_allowed) {
     const std::string_view record = own == records.end() ? std::string_view("{}\n") : own->second;
     ASSERT_TRUE((*sink)->write({.lines = record, .count = 1}).ok());
     (*sink)->hurry();
-    for (int i = 0; i < 1'000 && (*sink)->state().find("does not allow pipelines to connect") == std::string::npos; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    for (int i = 0; i < 1'000 && (*sink)->state().find("does not allow pipelines to connect") == std::string::npos; ++i)
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
     EXPECT_NE((*sink)->state().find("does not allow pipelines to connect"), std::string::npos) << (*sink)->state();
   }
   EXPECT_FALSE(listener_.was_called());

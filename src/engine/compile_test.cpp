@@ -45,7 +45,8 @@ TEST(Imports, name_the_cycle) {
 TEST(Imports, stop_at_the_depth_limit) {
   std::map<std::string, std::string> files;
   for (int i = 1; i <= 12; ++i) files[fmt::format("rules/{}.vpl", i)] = fmt::format("import \"{}.vpl\"\n", i + 1);
-  EXPECT_EQ(findings("import \"1.vpl\"\n", files), Findings{"E191 rules/10.vpl:1:8 imports are nested more than 10 levels deep"});
+  EXPECT_EQ(findings("import \"1.vpl\"\n", files),
+            Findings{"E191 rules/10.vpl:1:8 imports are nested more than 10 levels deep"});
 }
 
 TEST(Imports, tell_what_cannot_be_read) {

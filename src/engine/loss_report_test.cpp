@@ -23,11 +23,14 @@ TEST(LossReport, more_results_than_can_be_counted_are_at_least_so_many) {
   };
   feed("A", 60);
   feed("B", 1);
-  EXPECT_EQ(loss_report(engine.statistics()).front(), "R: at least 9007199254740991 matches omitted above the limit per event");
+  EXPECT_EQ(loss_report(engine.statistics()).front(),
+            "R: at least 9007199254740991 matches omitted above the limit per event");
   feed("B", 2047);
-  EXPECT_EQ(loss_report(engine.statistics()).front(), "R: at least 18446744073709549568 matches omitted above the limit per event");
+  EXPECT_EQ(loss_report(engine.statistics()).front(),
+            "R: at least 18446744073709549568 matches omitted above the limit per event");
   feed("B", 2);
-  EXPECT_EQ(loss_report(engine.statistics()).front(), "R: at least 18446744073709551615 matches omitted above the limit per event");
+  EXPECT_EQ(loss_report(engine.statistics()).front(),
+            "R: at least 18446744073709551615 matches omitted above the limit per event");
 }
 
 }  // namespace

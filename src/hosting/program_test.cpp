@@ -224,7 +224,8 @@ TEST(Program, refuses_more_than_it_can_keep) {
       ++answered;
     });
   }
-  EXPECT_EQ(refusal, "the input queue of pipeline counts is full. Hint: retry with backoff, or send events more slowly");
+  EXPECT_EQ(refusal,
+            "the input queue of pipeline counts is full. Hint: retry with backoff, or send events more slowly");
   EXPECT_EQ(answered, 1);
   may_go_on.set_value();
   std::string later;

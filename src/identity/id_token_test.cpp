@@ -29,20 +29,33 @@ TEST(IdToken, IsAcceptedWhenItIsForThisAttempt) {
 }
 
 TEST(IdToken, SaysWhatIsWrong) {
-  EXPECT_EQ(refusal("login.example", "login.example.com"), "the token was issued by `https://login.example.com.com`, expected `https://login.example.com`. Hint: check --oidc-issuer");
-  EXPECT_EQ(refusal(R"("varpulis")", R"("other")"), "the token is for another application: `aud` does not contain this server's client id. Hint: check --oidc-client-id");
-  EXPECT_EQ(refusal(R"("varpulis")", R"(["other", "varpulis"])"), "the token was issued to another application: `azp` is not this server's client id. Hint: check --oidc-client-id");
-  EXPECT_EQ(refusal(R"("varpulis")", R"("varpulis", "azp": "other")"), "the token was issued to another application: `azp` is not this server's client id. Hint: check --oidc-client-id");
+  EXPECT_EQ(refusal("login.example", "login.example.com"),
+            "the token was issued by `https://login.example.com.com`, expected `https://login.example.com`. Hint: "
+            "check --oidc-issuer");
+  EXPECT_EQ(refusal(R"("varpulis")", R"("other")"),
+            "the token is for another application: `aud` does not contain this server's client id. Hint: check "
+            "--oidc-client-id");
+  EXPECT_EQ(refusal(R"("varpulis")", R"(["other", "varpulis"])"),
+            "the token was issued to another application: `azp` is not this server's client id. Hint: check "
+            "--oidc-client-id");
+  EXPECT_EQ(refusal(R"("varpulis")", R"("varpulis", "azp": "other")"),
+            "the token was issued to another application: `azp` is not this server's client id. Hint: check "
+            "--oidc-client-id");
   EXPECT_EQ(refusal("n1", "n2"), "the token's `nonce` does not match this login attempt. Hint: log in again");
   EXPECT_EQ(refusal("1800000300", "1800000010"), "the token has expired. Hint: log in again");
-  EXPECT_EQ(refusal(R"("ada")", R"("")"), "the token's `sub` must be 1 to 255 bytes long, got 0. Hint: check the identity provider's subject claim");
+  EXPECT_EQ(refusal(R"("ada")", R"("")"),
+            "the token's `sub` must be 1 to 255 bytes long, got 0. Hint: check the identity provider's subject claim");
 }
 
 TEST(IdToken, NeedsAllClaims) {
   for (const std::string_view name : {"iss", "aud", "sub", "nonce"}) {
-    EXPECT_EQ(refusal(fmt::format(R"("{}")", name), R"("x")"), fmt::format("invalid ID token: field `{}` is required but missing. Hint: check the claims that the identity provider issues", name));
+    EXPECT_EQ(refusal(fmt::format(R"("{}")", name), R"("x")"),
+              fmt::format("invalid ID token: field `{}` is required but missing. Hint: check the claims that the "
+                          "identity provider issues",
+                          name));
   }
-  EXPECT_EQ(refusal(R"("exp")", R"("x")"), "the token has an invalid validity period: field `exp` is required but missing. Hint: log in again");
+  EXPECT_EQ(refusal(R"("exp")", R"("x")"),
+            "the token has an invalid validity period: field `exp` is required but missing. Hint: log in again");
 }
 
 }  // namespace

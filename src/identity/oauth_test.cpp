@@ -23,10 +23,12 @@ TEST(OAuth, ReadsWithWhatTheBrowserComesBack) {
 
 TEST(OAuth, RefusesOtherCallbacks) {
   EXPECT_EQ(refusal("code=a&state=s&code=b"), "the login callback has a duplicate parameter. Hint: log in again");
-  EXPECT_EQ(refusal("code=a"), "the login callback has no `state` parameter. Hint: start from this server's login page");
+  EXPECT_EQ(refusal("code=a"),
+            "the login callback has no `state` parameter. Hint: start from this server's login page");
   EXPECT_EQ(refusal(""), "the login callback has no `state` parameter. Hint: start from this server's login page");
   EXPECT_EQ(refusal("state=s"), "the login callback has no `code` parameter. Hint: log in again");
-  EXPECT_EQ(refusal("state=s&code=" + std::string(9000, 'a')), "the query string of the login callback is too long. Hint: log in again");
+  EXPECT_EQ(refusal("state=s&code=" + std::string(9000, 'a')),
+            "the query string of the login callback is too long. Hint: log in again");
 }
 
 TEST(OAuth, SendsTheSecretWhereTheProviderWantsIt) {
@@ -43,19 +45,24 @@ TEST(OAuth, SendsTheSecretWhereTheProviderWantsIt) {
 
 TEST(OAuth, SaysWhatAProviderDidNotGive) {
   const auto refusal = [](int status, std::string body) { return object_in(WebRequests::Answer{.status = status, .body = std::move(body)}, "a token").error().message(); };
-  EXPECT_EQ(refusal(400, R"({"error": "invalid_grant"})"), "cannot fetch a token from the identity provider: invalid_grant");
-  EXPECT_EQ(refusal(200, R"({"error": "bad_verification_code", "error_description": "The code is incorrect or expired."})"),
-            "cannot fetch a token from the identity provider: bad_verification_code (The code is incorrect or expired.)");
+  EXPECT_EQ(refusal(400, R"({"error": "invalid_grant"})"),
+            "cannot fetch a token from the identity provider: invalid_grant");
+  EXPECT_EQ(
+      refusal(200, R"({"error": "bad_verification_code", "error_description": "The code is incorrect or expired."})"),
+      "cannot fetch a token from the identity provider: bad_verification_code (The code is incorrect or expired.)");
   EXPECT_EQ(refusal(302, ""), "cannot fetch a token from the identity provider: HTTP status 302");
-  EXPECT_EQ(refusal(200, "<html>"), "cannot fetch a token from the identity provider: invalid response: not valid JSON");
+  EXPECT_EQ(refusal(200, "<html>"),
+            "cannot fetch a token from the identity provider: invalid response: not valid JSON");
 }
 
 TEST(ProtectedUrl, DoesNotSendSecretsInTheClear) {
   for (const std::string_view url : {"https://login.example.com/a", "http://127.0.0.1:8080/a", "http://localhost/a", "http://[::1]:8080/a"}) EXPECT_TRUE(protected_url(url)) << url;
-  EXPECT_EQ(protected_url("http://login.example.com/a").error().message(), "`http://login.example.com/a` is not encrypted. Hint: use an https:// URL");
+  EXPECT_EQ(protected_url("http://login.example.com/a").error().message(),
+            "`http://login.example.com/a` is not encrypted. Hint: use an https:// URL");
   EXPECT_FALSE(protected_url("http://127.0.0.1.example.com/"));
   EXPECT_FALSE(protected_url("http://localhost@login.example.com/"));
-  EXPECT_EQ(protected_url("https://ada@login.example.com/").error().message(), "the URL for login.example.com contains a username. Hint: remove the credentials from the URL");
+  EXPECT_EQ(protected_url("https://ada@login.example.com/").error().message(),
+            "the URL for login.example.com contains a username. Hint: remove the credentials from the URL");
 }
 
 }  // namespace

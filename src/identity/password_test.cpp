@@ -30,10 +30,12 @@ TEST(Password, IsStoredWithASaltOfItsOwn) {
 }
 
 TEST(Password, HasALengthThatIsCountedInCharacters) {
-  EXPECT_EQ(stored_password("1234567", counted, cheap).error().message(), "the password is too short: use at least 8 characters");
+  EXPECT_EQ(stored_password("1234567", counted, cheap).error().message(),
+            "the password is too short: use at least 8 characters");
   EXPECT_FALSE(stored_password("äöüß", counted, cheap));
   EXPECT_TRUE(stored_password("äöüßäöüß", counted, cheap));
-  EXPECT_EQ(stored_password(std::string(1025, 'x'), counted, cheap).error().message(), "the password is too long: use at most 1024 bytes");
+  EXPECT_EQ(stored_password(std::string(1025, 'x'), counted, cheap).error().message(),
+            "the password is too long: use at most 1024 bytes");
   const std::string longest = stored_password(std::string(1024, 'x'), counted, cheap).value();
   EXPECT_TRUE(is_password(std::string(1024, 'x'), longest).value());
   EXPECT_FALSE(is_password(std::string(1025, 'x'), longest).value());

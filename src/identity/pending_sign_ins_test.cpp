@@ -25,7 +25,8 @@ TEST(PendingSignIns, AreOfOneBrowser) {
   PendingSignIns pending;
   const PendingSignIn one = pending.begin(now, counted), other = pending.begin(now, counted);
   EXPECT_EQ(pending.take(one.state, other.cookie, now).error().message(),
-            "this login attempt was started in another browser, or cookies are disabled. Hint: enable cookies and log in again in this browser");
+            "this login attempt was started in another browser, or cookies are disabled. Hint: enable cookies and log "
+            "in again in this browser");
   EXPECT_FALSE(pending.take(one.state, one.cookie, now));  // an attempt counts once
   EXPECT_TRUE(pending.take(other.state, other.cookie, now));
 }
@@ -34,7 +35,8 @@ TEST(PendingSignIns, ExpireAfterTenMinutes) {
   PendingSignIns pending;
   const PendingSignIn one = pending.begin(now, counted), other = pending.begin(now, counted);
   EXPECT_TRUE(pending.take(one.state, one.cookie, now + std::chrono::seconds(599)));
-  EXPECT_EQ(pending.take(other.state, other.cookie, now + std::chrono::seconds(600)).error().message(), "this login attempt expired after ten minutes. Hint: log in again");
+  EXPECT_EQ(pending.take(other.state, other.cookie, now + std::chrono::seconds(600)).error().message(),
+            "this login attempt expired after ten minutes. Hint: log in again");
 }
 
 TEST(PendingSignIns, AreBounded) {

@@ -28,7 +28,8 @@ TEST(Sessions, EndWhenTheyAreNotUsed) {
   const std::string id = begun(sessions, "ada");
   EXPECT_EQ(refusal(sessions, id, now + minutes(29)), "");
   EXPECT_EQ(refusal(sessions, id, now + minutes(58)), "");
-  EXPECT_EQ(refusal(sessions, id, now + minutes(88)), "the session expired after 30 min of inactivity. Hint: log in again");
+  EXPECT_EQ(refusal(sessions, id, now + minutes(88)),
+            "the session expired after 30 min of inactivity. Hint: log in again");
   EXPECT_EQ(refusal(sessions, id, now + minutes(88)), "this session has ended. Hint: log in again");
 }
 
@@ -75,7 +76,8 @@ TEST(Sessions, AreBoundedInAll) {
   begun(sessions, "ada");
   begun(sessions, "ada");
   begun(sessions, "bob", now + minutes(10));
-  EXPECT_EQ(sessions.begin("eve", "local", now, counted).error().message(), "the server has reached its limit of 3 open sessions. Hint: retry later");
+  EXPECT_EQ(sessions.begin("eve", "local", now, counted).error().message(),
+            "the server has reached its limit of 3 open sessions. Hint: retry later");
   EXPECT_EQ(sessions.begin("ada", "local", now, counted)->ended.size(), 1U);  // her own makes room
   EXPECT_TRUE(sessions.begin("eve", "local", now + minutes(30), counted));     // those that have expired do too
 }
@@ -90,7 +92,8 @@ TEST(Sessions, OutliveTheProgram) {
   EXPECT_EQ(text.find(gone), std::string::npos);
   EXPECT_EQ(Sessions::read(before.text(now), now).value().text(now), text);
   EXPECT_EQ(refusal(after, one, now + minutes(29)), "");
-  EXPECT_EQ(refusal(after, one, now + minutes(59)), "the session expired after 30 min of inactivity. Hint: log in again");
+  EXPECT_EQ(refusal(after, one, now + minutes(59)),
+            "the session expired after 30 min of inactivity. Hint: log in again");
 }
 
 TEST(Sessions, SaysWhichSavedLineIsWrong) {
@@ -98,9 +101,12 @@ TEST(Sessions, SaysWhichSavedLineIsWrong) {
   begun(sessions, "ada");
   const std::string text = sessions.text(now);
   EXPECT_EQ(Sessions::read("", now).error().code(), ErrorCode::version_mismatch);
-  EXPECT_EQ(Sessions::read(text + "{", now).error().message(), "line 3 of the saved sessions is corrupt: not valid JSON");
-  EXPECT_EQ(Sessions::read(text + text.substr(text.find('\n') + 1), now).error().message(), "line 3 of the saved sessions has a duplicate session id");
-  EXPECT_EQ(Sessions::read(text, now, {.all_max = 0}).error().message(), "the number of saved sessions exceeds the limit of 0");
+  EXPECT_EQ(Sessions::read(text + "{", now).error().message(),
+            "line 3 of the saved sessions is corrupt: not valid JSON");
+  EXPECT_EQ(Sessions::read(text + text.substr(text.find('\n') + 1), now).error().message(),
+            "line 3 of the saved sessions has a duplicate session id");
+  EXPECT_EQ(Sessions::read(text, now, {.all_max = 0}).error().message(),
+            "the number of saved sessions exceeds the limit of 0");
 }
 
 TEST(Sessions, DecideHowLongATokenCounts) {

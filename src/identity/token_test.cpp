@@ -47,43 +47,65 @@ TEST(Token, CountsUntilItExpires) {
   EXPECT_EQ(refusal(token, ada.expires - std::chrono::seconds(1)), "");
   EXPECT_EQ(refusal(token, ada.expires), "the token has expired. Hint: log in again");
   EXPECT_EQ(refusal(token, now - std::chrono::seconds(60)), "");  // the clock was set right meanwhile
-  EXPECT_EQ(refusal(token, now - std::chrono::seconds(61)), "the token's issue time is in the future. Hint: synchronize the clocks of the server and the issuer");
-  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000009, "nbf": 1800000061})")), "the token is not valid yet (`nbf`). Hint: synchronize the clocks of the server and the issuer");
+  EXPECT_EQ(refusal(token, now - std::chrono::seconds(61)),
+            "the token's issue time is in the future. Hint: synchronize the clocks of the server and the issuer");
+  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000009, "nbf": 1800000061})")),
+            "the token is not valid yet (`nbf`). Hint: synchronize the clocks of the server and the issuer");
 }
 
 TEST(Token, OfSomebodyElseIsRefused) {
   const std::string token = signer().sign(ada);
-  EXPECT_EQ(refusal(TokenSigner::with(std::string(32, 't'))->sign(ada)), "invalid token signature: the token was modified or was not issued by this server. Hint: log in again");
+  EXPECT_EQ(refusal(TokenSigner::with(std::string(32, 't'))->sign(ada)),
+            "invalid token signature: the token was modified or was not issued by this server. Hint: log in again");
   TokenClaims admin = ada;
   admin.role = "admin";
   const std::string payload = signer().sign(admin).substr(0, signer().sign(admin).rfind('.'));
-  EXPECT_EQ(refusal(payload + token.substr(token.rfind('.'))), "invalid token signature: the token was modified or was not issued by this server. Hint: log in again");
+  EXPECT_EQ(refusal(payload + token.substr(token.rfind('.'))),
+            "invalid token signature: the token was modified or was not issued by this server. Hint: log in again");
   EXPECT_EQ(refusal(with_header(R"({"alg": "none"})")), "the token is not signed. Hint: log in to get a signed token");
-  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256"})", "")), "the token is not signed. Hint: log in to get a signed token");
-  EXPECT_EQ(refusal(with_header(R"({"alg": "RS256"})")), "the token is signed with RS256, but this server uses HS256. Hint: use a token from /auth/login");
+  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256"})", "")),
+            "the token is not signed. Hint: log in to get a signed token");
+  EXPECT_EQ(refusal(with_header(R"({"alg": "RS256"})")),
+            "the token is signed with RS256, but this server uses HS256. Hint: use a token from /auth/login");
 }
 
 TEST(Token, HasToBeWellFormed) {
-  EXPECT_EQ(refusal("a.b"), "malformed token: expected three parts separated by dots. Hint: send the complete token, or log in again");
-  EXPECT_EQ(refusal("a.b.c.d"), "malformed token: expected three parts separated by dots. Hint: send the complete token, or log in again");
-  EXPECT_EQ(refusal(""), "malformed token: expected three parts separated by dots. Hint: send the complete token, or log in again");
-  EXPECT_EQ(refusal(signer().sign(ada) + "="), "malformed token: invalid base64url. Hint: send the token unchanged, or log in again");
-  EXPECT_EQ(refusal(std::string(token_bytes_max + 1, 'A')), "the token exceeds 32768 bytes. Hint: log in again; if an identity provider issued the token, reduce its claims");
+  EXPECT_EQ(refusal("a.b"),
+            "malformed token: expected three parts separated by dots. Hint: send the complete token, or log in again");
+  EXPECT_EQ(refusal("a.b.c.d"),
+            "malformed token: expected three parts separated by dots. Hint: send the complete token, or log in again");
+  EXPECT_EQ(refusal(""),
+            "malformed token: expected three parts separated by dots. Hint: send the complete token, or log in again");
+  EXPECT_EQ(refusal(signer().sign(ada) + "="),
+            "malformed token: invalid base64url. Hint: send the token unchanged, or log in again");
+  EXPECT_EQ(
+      refusal(std::string(token_bytes_max + 1, 'A')),
+      "the token exceeds 32768 bytes. Hint: log in again; if an identity provider issued the token, reduce its claims");
   EXPECT_EQ(refusal(with_header("{}")), "the token header has no `alg`. Hint: log in again");
-  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256", "alg": "none"})")), "invalid token header: field `alg` appears twice. Hint: log in again");
-  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256", "crit": ["exp"]})")), "the token header requires unsupported extensions (`crit`). Hint: configure the issuer not to use them");
-  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256", "typ": "at+jwt"})")), "wrong token type: `typ` is not JWT. Hint: use the token returned at login");
+  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256", "alg": "none"})")),
+            "invalid token header: field `alg` appears twice. Hint: log in again");
+  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256", "crit": ["exp"]})")),
+            "the token header requires unsupported extensions (`crit`). Hint: configure the issuer not to use them");
+  EXPECT_EQ(refusal(with_header(R"({"alg": "HS256", "typ": "at+jwt"})")),
+            "wrong token type: `typ` is not JWT. Hint: use the token returned at login");
 }
 
 TEST(Token, HasToHaveAllClaimsOnce) {
-  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000})")), "the token has an invalid validity period: field `exp` is required but missing. Hint: log in again");
-  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": "never"})")), "the token has an invalid validity period: field `exp` is not a valid Unix timestamp in seconds. Hint: log in again");
-  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000001, "exp": 1900000000})")), "invalid token payload: field `exp` appears twice. Hint: log in again");
-  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000009, "sub": "ada"})")), "the token is incompatible with this release: field `name` is required but missing. Hint: log in again");
+  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000})")),
+            "the token has an invalid validity period: field `exp` is required but missing. Hint: log in again");
+  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": "never"})")),
+            "the token has an invalid validity period: field `exp` is not a valid Unix timestamp in seconds. Hint: log "
+            "in again");
+  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000001, "exp": 1900000000})")),
+            "invalid token payload: field `exp` appears twice. Hint: log in again");
+  EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000009, "sub": "ada"})")),
+            "the token is incompatible with this release: field `name` is required but missing. Hint: log in again");
 }
 
 TEST(Token, NeedsASecretThatNobodyFinds) {
-  EXPECT_EQ(TokenSigner::with("secret").error().message(), "the token signing secret has 6 bytes, but at least 32 are required. Hint: generate one with `openssl rand -hex 32`");
+  EXPECT_EQ(TokenSigner::with("secret").error().message(),
+            "the token signing secret has 6 bytes, but at least 32 are required. Hint: generate one with `openssl rand "
+            "-hex 32`");
 }
 
 }  // namespace

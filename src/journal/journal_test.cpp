@@ -101,7 +101,9 @@ TEST_F(JournalTest, gives_back_what_was_appended) {
   EXPECT_EQ(entries(*journal, 7, 4), "");
   EXPECT_EQ(entries(*journal, 8, 1), "1: ");
   EXPECT_EQ(entries(*journal, 9, 1), "");
-  EXPECT_EQ(entries(*journal, 7, 5), fmt::format("the journal in {} has entries of pipeline 7 only up to 3, but entry 5 was requested", folder_));
+  EXPECT_EQ(
+      entries(*journal, 7, 5),
+      fmt::format("the journal in {} has entries of pipeline 7 only up to 3, but entry 5 was requested", folder_));
 }
 
 TEST_F(JournalTest, cuts_a_torn_end_and_tells_it) {
@@ -160,7 +162,8 @@ TEST_F(JournalTest, keeps_the_version_of_an_earlier_release_until_something_is_a
 
 TEST_F(JournalTest, belongs_to_one_process) {
   const auto journal = open();
-  EXPECT_EQ(refusal(), fmt::format("{} is in use by process {}. Hint: stop that process, or choose another directory", folder_, ::getpid()));
+  EXPECT_EQ(refusal(), fmt::format("{} is in use by process {}. Hint: stop that process, or choose another directory",
+                                   folder_, ::getpid()));
 }
 
 TEST_F(JournalTest, waits_for_the_lock_of_a_process_that_is_gone) {
@@ -207,7 +210,8 @@ TEST_F(JournalTest, gives_room_back_and_keeps_the_numbers) {
   }
   const auto journal = open(small());
   EXPECT_EQ(journal->next_number(5), 2U);
-  EXPECT_EQ(entries(*journal, 5, 1), fmt::format("the journal in {} no longer contains entry 1 of pipeline 5", folder_));
+  EXPECT_EQ(entries(*journal, 5, 1),
+            fmt::format("the journal in {} no longer contains entry 1 of pipeline 5", folder_));
   EXPECT_EQ(append(*journal, 5, "second")->number, 2U);
   EXPECT_EQ(entries(*journal, 5, 2), "2:second ");
   ASSERT_TRUE(journal->release(5, 100).ok());

@@ -84,7 +84,9 @@ TEST_F(AlertPorts, take_up_what_an_earlier_run_did_not_send) {
   before->add({}, 0, 2);
   const std::string unsent = before->unsent();
   before->give_up(true);
-  EXPECT_EQ(before->losses(), std::vector<std::string>{"2 alerts for Phone wait in the checkpoint, and the next run will send them: nobody is there"});
+  EXPECT_EQ(before->losses(),
+            std::vector<std::string>{
+                "2 alerts for Phone wait in the checkpoint, and the next run will send them: nobody is there"});
   side_.answers = true;
   const auto after = port();
   after->take_up(unsent);
@@ -114,7 +116,9 @@ TEST_F(AlertPorts, give_up_when_the_program_has_ended_and_nobody_comes) {
   EXPECT_LT(clock_.now(), AlertPort::patience + ns_per_s);
   EXPECT_EQ(told_, "Phone: 1 alert awaiting delivery while the pipeline continues: nobody is there");
   port->give_up(false);
-  EXPECT_EQ(port->losses(), std::vector<std::string>{"1 alert could not be delivered to Phone: the pipeline stopped before delivery: nobody is there"});
+  EXPECT_EQ(port->losses(),
+            std::vector<std::string>{
+                "1 alert could not be delivered to Phone: the pipeline stopped before delivery: nobody is there"});
 }
 
 }  // namespace

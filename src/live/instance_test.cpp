@@ -323,7 +323,7 @@ TEST_F(Lives, wait_for_no_sink_that_is_down) {
   EXPECT_TRUE(instance->save());
   EXPECT_EQ(clock.now(), before);
   EXPECT_THAT(instance->stop().value().kept,
-              ElementsAre(::testing::StartsWith("2 rows have not reached the sink O and are kept")));
+              ElementsAre(::testing::StartsWith("2 rows have not reached the sink O and are saved for delivery")));
   EXPECT_EQ(clock.now(), before);
   sides.is_down = false;
   start(second);
@@ -377,11 +377,13 @@ TEST_F(Lives, tell_some_late_events_each_minute_and_count_the_others) {
   };
   give({at(50), at(38), at(45), at(30), at(20), at(10), at(0)});
   settle();
-  EXPECT_THAT(std::exchange(notes, {}),
-              ElementsAre("S: T {v: 38} at 2020-01-01T00:00:38Z is late, 2s behind the watermark",
-                          "S: T {v: 30} at 2020-01-01T00:00:30Z is late, 10s behind the watermark",
-                          "S: T {v: 20} at 2020-01-01T00:00:20Z is late, 20s behind the watermark; further late events are only "
-                          "counted for now"));
+  EXPECT_THAT(
+      std::exchange(notes, {}),
+      ElementsAre(
+          "S: T {v: 38} at 2020-01-01T00:00:38Z is late, 2s behind the watermark",
+          "S: T {v: 30} at 2020-01-01T00:00:30Z is late, 10s behind the watermark",
+          "S: T {v: 20} at 2020-01-01T00:00:20Z is late, 20s behind the watermark; further late events are only "
+          "counted for now"));
   clock.pass(ns_per_minute);
   settle();
   give({at(1)});

@@ -390,7 +390,8 @@ TEST(Intake, waits_while_the_journal_has_no_room_and_says_so) {
   }
   EXPECT_EQ(taken, count);
   ASSERT_GE(news.size(), 2U);
-  EXPECT_EQ(news[0], "no disk space left for the journal in state; ingestion is paused. Hint: free disk space to resume");
+  EXPECT_EQ(news[0],
+            "no disk space left for the journal in state; ingestion is paused. Hint: free disk space to resume");
   EXPECT_EQ(news[1], "the journal has free space again");
 }
 

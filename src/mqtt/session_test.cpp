@@ -392,8 +392,9 @@ TEST(Session, SaysWhyABrokerRefuses) {
   EXPECT_EQ(answer_to({.reason = 2}, four), "broker:1883 rejected client ID 'test'. Hint: set another `client_id`");
   EXPECT_EQ(answer_to({.reason = 3}, four), "broker:1883 rejected the connection: server unavailable");
   four.username = "ann";
-  EXPECT_EQ(answer_to({.reason = 5}, four),
-            "broker:1883 rejected user 'ann'. Hint: check the user name, the password and the user's permission to connect");
+  EXPECT_EQ(
+      answer_to({.reason = 5}, four),
+      "broker:1883 rejected user 'ann'. Hint: check the user name, the password and the user's permission to connect");
   std::string words;
   add_property(words, PropertyId::reason, "back at noon"sv);
   EXPECT_EQ(answer_to({.reason = 0x88, .properties = Properties(words)}, options(5)),
@@ -410,9 +411,10 @@ TEST(Session, SaysWhichSubscriptionIsRefused) {
     write(bytes, PacketType::suback, Answers{.id = 60'001, .reasons = reasons}, version);
     const Result<std::size_t> taken = client.session.receive(bytes);
     ASSERT_FALSE(taken.ok());
-    EXPECT_EQ(taken.error().message(), version >= 5
-                                           ? "broker:1883 rejected the subscription to 'in': not authorized"
-                                           : "broker:1883 rejected the subscription to 'in': check this user's permission to read the topic");
+    EXPECT_EQ(taken.error().message(),
+              version >= 5
+                  ? "broker:1883 rejected the subscription to 'in': not authorized"
+                  : "broker:1883 rejected the subscription to 'in': check this user's permission to read the topic");
   }
 }
 
@@ -423,7 +425,8 @@ TEST(Session, SaysThatSomethingElseAnswers) {
     const Result<std::size_t> taken = client.session.receive(bytes);
     return taken.ok() ? "" : taken.error().message();
   };
-  EXPECT_EQ(answer("HTTP/1.1 400 Bad Request\r\n"), "broker:1883 did not send a valid MQTT response. Hint: check the port");
+  EXPECT_EQ(answer("HTTP/1.1 400 Bad Request\r\n"),
+            "broker:1883 did not send a valid MQTT response. Hint: check the port");
   EXPECT_EQ(answer("\x15\3\3\0\2\2\x46"sv),
             "broker:1883 requires TLS on this port. Hint: set `tls: true`, or use another port");
 }
@@ -452,11 +455,13 @@ TEST(Session, KeepsToWhatTheBrokerTakes) {
   write(expected, Publish{.topic = "out", .payload = "3", .qos = 1, .id = 1}, 5);
   write(expected, Publish{.topic = "out", .payload = "4", .qos = 1, .id = 2}, 5);
   EXPECT_EQ(out, expected);
-  EXPECT_EQ(client.told, (std::vector<std::string>{
-                             "broker:1883 retains messages for this client for only 60 s after a disconnect. Hint: raise the broker's session expiry limit to survive longer outages",
-                             "refused 1: the broker does not support QoS 2. Hint: set `qos: 1`",
-                             "refused 2: the broker does not support retained messages. Hint: remove `retain`",
-                             "refused 3: a packet of 110 bytes exceeds the broker's limit of 100. Hint: raise the limit, or emit smaller rows"}));
+  EXPECT_EQ(client.told,
+            (std::vector<std::string>{"broker:1883 retains messages for this client for only 60 s after a disconnect. "
+                                      "Hint: raise the broker's session expiry limit to survive longer outages",
+                                      "refused 1: the broker does not support QoS 2. Hint: set `qos: 1`",
+                                      "refused 2: the broker does not support retained messages. Hint: remove `retain`",
+                                      "refused 3: a packet of 110 bytes exceeds the broker's limit of 100. Hint: raise "
+                                      "the limit, or emit smaller rows"}));
 }
 
 TEST(Session, TakesInNothingBeyondTheLimit) {
@@ -540,10 +545,9 @@ TEST(Session, SuspectsAPublicationThatEndsEveryConnection) {
     client.move_down(4);  // CONNACK
     client.write();
   }
-  EXPECT_EQ(
-      client.session.suspicion(),
-      "this happens whenever a message of 1 bytes is published to 'out'. Hint: check the broker's size limit "
-      "and this user's permission to publish to the topic");
+  EXPECT_EQ(client.session.suspicion(),
+            "this happens whenever a message of 1 bytes is published to 'out'. Hint: check the broker's size limit "
+            "and this user's permission to publish to the topic");
   client.settle();
   EXPECT_EQ(client.session.suspicion(), "");
 }

@@ -48,7 +48,8 @@ TEST(Egress, is_asked_before_a_connection_is_made) {
   address.egress = allowing({"127.0.0.1"});
   EXPECT_EQ(Attempt::to(address), "opened");
   address.egress = allowing({});
-  EXPECT_TRUE(Attempt::to(address).starts_with("127.0.0.1 is a loopback address, and this server does not allow pipelines to connect to it"));
+  EXPECT_TRUE(Attempt::to(address).starts_with(
+      "127.0.0.1 is a loopback address, and this server does not allow pipelines to connect to it"));
   address.host = "localhost";
   EXPECT_TRUE(Attempt::to(address).starts_with("localhost resolves to ")) << Attempt::to(address);
 }

@@ -34,7 +34,8 @@ TEST(Log, writes_message_and_data) {
 }
 
 TEST(Log, warns_about_an_unknown_level) {
-  EXPECT_EQ(bind_errors("log", {literal("level", text("loud"))}), Lines{"W120: unknown level `loud` in .log; using info"});
+  EXPECT_EQ(bind_errors("log", {literal("level", text("loud"))}),
+            Lines{"W120: unknown level `loud` in .log; using info"});
 }
 
 TEST(Alert, fills_its_message) {
@@ -67,7 +68,8 @@ TEST(Tap, splits_its_counter_by_labels) {
 }
 
 TEST(Tap, refuses_a_share_outside_its_range) {
-  EXPECT_EQ(bind_errors("tap", {literal("sample", number(0))}), Lines{"E154: `sample` of .tap must be greater than 0 and at most 1, found 0"});
+  EXPECT_EQ(bind_errors("tap", {literal("sample", number(0))}),
+            Lines{"E154: `sample` of .tap must be greater than 0 and at most 1, found 0"});
 }
 
 TEST(To, writes_to_its_sink_and_passes_on) {
@@ -92,7 +94,10 @@ TEST(To, does_not_send_an_event_whose_topic_has_no_value) {
 
   const Recorded by_name = run(bind_call("to", {connector, bare("topic", "unit")}), readings());
   EXPECT_EQ(by_name.writes.size(), 3U);
-  EXPECT_EQ(by_name.warnings, Lines{"`unit` in .to is not a field of the event, so the topic is \"unit\". Hint: put a literal topic in quotes"});
+  EXPECT_EQ(
+      by_name.warnings,
+      Lines{
+          "`unit` in .to is not a field of the event, so the topic is \"unit\". Hint: put a literal topic in quotes"});
 }
 
 }  // namespace

@@ -65,7 +65,9 @@ TEST(Literal, says_what_it_expected) {
   EXPECT_EQ(round_trip("5parsecs"), "expected a time with one of the units d, h, m, s, ms, us, ns, found '5parsecs'");
 }
 
-TEST(Literal, bounds_nesting) { EXPECT_EQ(round_trip(std::string(1000, '[')), "values are nested more than 64 levels deep"); }
+TEST(Literal, bounds_nesting) {
+  EXPECT_EQ(round_trip(std::string(1000, '[')), "values are nested more than 64 levels deep");
+}
 
 TEST(Offset, is_short_and_exact) {
   const auto text = [](std::int64_t ns) {

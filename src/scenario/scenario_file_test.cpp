@@ -51,19 +51,22 @@ TEST(ScenarioFile, names_the_line_of_every_mistake) {
   EXPECT_EQ(error_of("# nothing\n"),
             "a.scn:1: the section 'program' is missing: write '--- program' and the program below it");
   EXPECT_EQ(error_of("--- program\n"), "a.scn:1: the scenario has no expectation. Hint: add an 'expect' section");
-  EXPECT_EQ(error_of("--- program\n--- input\n--- format\n"), "a.scn:2: the scenario has an 'input' section but no 'expect' section");
+  EXPECT_EQ(error_of("--- program\n--- input\n--- format\n"),
+            "a.scn:2: the scenario has an 'input' section but no 'expect' section");
 }
 
 TEST(ScenarioFile, failing_programs_have_a_name_that_says_so) {
   constexpr std::string_view refused = "--- program\n--- expect-error\n";
   EXPECT_EQ(error_of(refused, "x/fail_limit.scn"), "");
   EXPECT_EQ(error_of(refused, "fail_x/limit.scn"),
-            "fail_x/limit.scn:2: the file has an 'expect-error' section, but its name does not start with fail_. Hint: rename the file");
+            "fail_x/limit.scn:2: the file has an 'expect-error' section, but its name does not start with fail_. Hint: "
+            "rename the file");
+  EXPECT_EQ(error_of("--- program\n--- expect\n", "fail_limit.scn"),
+            "fail_limit.scn:1: the file name starts with fail_, but the 'expect-error' section is missing. Hint: add "
+            "the section or rename the file");
   EXPECT_EQ(
-      error_of("--- program\n--- expect\n", "fail_limit.scn"),
-      "fail_limit.scn:1: the file name starts with fail_, but the 'expect-error' section is missing. Hint: add the section or rename the file");
-  EXPECT_EQ(error_of("--- program\n--- expect-error\n--- expect\n", "fail_a.scn"),
-            "fail_a.scn:3: section 'expect' cannot be combined with 'expect-error', because a rejected program does not run");
+      error_of("--- program\n--- expect-error\n--- expect\n", "fail_a.scn"),
+      "fail_a.scn:3: section 'expect' cannot be combined with 'expect-error', because a rejected program does not run");
 }
 
 }  // namespace

@@ -175,7 +175,8 @@ TEST(bind, sinks_join_the_parameters_of_declaration_and_call) {
 
 TEST(bind, what_cannot_run_yet_is_a_warning_of_check_and_an_error_of_run) {
   const std::string text = "connector Bus = pulsar(url: \"pulsar://broker\")\nstream S = T.from(Bus, topic: \"a\") .emit()";
-  EXPECT_EQ(analyze_text(text).summary(), "E150 2:19 connector type pulsar is not supported by this version of the engine\n");
+  EXPECT_EQ(analyze_text(text).summary(),
+            "E150 2:19 connector type pulsar is not supported by this version of the engine\n");
   EXPECT_FALSE(analyze_text(text).diagnostics.has_errors());
   EXPECT_TRUE(analyze_text(text, Purpose::run).diagnostics.has_errors());
 }

@@ -59,7 +59,8 @@ TEST(Audit, counts_who_is_turned_away_again_and_again) {
   EXPECT_EQ(audit.read({.actor = "other"}, 1000, "").value().entries.size(), 1U);
   clock.pass(ns_per_minute);
   audit.add_denied({.actor = "noisy", .detail = "no", .key_id = "n"});
-  EXPECT_EQ(audit.read({.actor = "noisy"}, 1, "").value().entries.front().detail, "no; 5 earlier denials were not logged");
+  EXPECT_EQ(audit.read({.actor = "noisy"}, 1, "").value().entries.front().detail,
+            "no; 5 earlier denials were not logged");
   work.drain();
 }
 

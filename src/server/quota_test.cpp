@@ -33,14 +33,18 @@ TEST_F(QuotasTest, say_which_limit_it_was_and_when_to_come_again) {
   const Quotas::Answer fast = quotas_.take(tenant, 1);
   ASSERT_TRUE(fast.refusal);
   EXPECT_EQ(fast.refusal->code, "rate_limited");
-  EXPECT_EQ(fast.refusal->sentence, "rate limit exceeded: the tenant's quota is 10 events per second. Hint: send more slowly, or ask an administrator for a higher quota");
+  EXPECT_EQ(fast.refusal->sentence,
+            "rate limit exceeded: the tenant's quota is 10 events per second. Hint: send more slowly, or ask an "
+            "administrator for a higher quota");
   EXPECT_EQ(fast.refusal->retry_after_s, 5);
   clock_.pass(5 * ns_per_s);
   EXPECT_EQ(quotas_.take(tenant, 30).warning, "80 of 100 monthly events used");
   const Quotas::Answer used = quotas_.take(tenant, 21);
   ASSERT_TRUE(used.refusal);
   EXPECT_EQ(used.refusal->code, "usage_limit_exceeded");
-  EXPECT_EQ(used.refusal->sentence, "monthly limit exceeded: 80 of 100 events used, and the request has 21 more. Hint: ask an administrator for a higher quota");
+  EXPECT_EQ(used.refusal->sentence,
+            "monthly limit exceeded: 80 of 100 events used, and the request has 21 more. Hint: ask an administrator "
+            "for a higher quota");
   EXPECT_EQ(used.refusal->retry_after_s, 3600);
   EXPECT_EQ(quotas_.take("nobody", 1).refusal->code, "tenant_not_found");
 }

@@ -124,7 +124,8 @@ TEST_F(DirectoryTest, refuses_a_program_beyond_the_quota_and_says_so) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code(), ErrorCode::limit_exceeded);
   EXPECT_EQ(refused.error().message(),
-            "the tenant has 1 pipelines, and its quota allows 1. Hint: remove one, or ask an administrator for a higher quota");
+            "the tenant has 1 pipelines, and its quota allows 1. Hint: remove one, or ask an administrator for a "
+            "higher quota");
   apply(ChangeTenant{.id = plant, .quota = Quota{}});
   add_program(plant, "Cold");
 }

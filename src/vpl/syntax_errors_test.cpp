@@ -89,8 +89,7 @@ return 5)",
      R"(1:18 E129 expected a count of at least 5 after the comma, found 2
 1:28 E100 expected `where` and a condition, found `[`)"},
     {R"(.where(x))", R"(1:1 E116 expected a declaration, found `.`)"},
-    {R"(stream A = T .where(x > 5)) .emit(a: 1))",
-     R"(1:27 E115 unexpected `)` without a matching opening bracket)"},
+    {R"(stream A = T .where(x > 5)) .emit(a: 1))", R"(1:27 E115 unexpected `)` without a matching opening bracket)"},
     {R"(stream A = T .where((x > 5) .emit(a: 1)
 stream B = U)",
      R"(1:28 E114 expected `)` before `.emit`)"},
@@ -174,8 +173,7 @@ import "x" as)",
      R"(1:23 E124 expected `==`, found `===`
 1:35 E124 expected `!=`, found `<>`
 1:47 E100 expected an expression, found `+`)"},
-    {R"(stream S = A as a -> B as b where a.x == b.x where c)",
-     R"(1:46 E128 duplicate `where` clause on this step)"},
+    {R"(stream S = A as a -> B as b where a.x == b.x where c)", R"(1:46 E128 duplicate `where` clause on this step)"},
     {R"(match x { a => b })", R"(1:1 E116 expected a declaration, found `match`)"},
     {R"(config x { a 5, b: }
 stream S = A)",

@@ -272,7 +272,9 @@ TEST(WhyNot, changes_that_would_give_very_many_matches) {
   EXPECT_EQ(first_change(one), fmt::format("if `n > a.n + 50000` had held: {} is {} below {}", last, needed - last, needed));
   const Answer all = ask("stream R = all A as a -> B where n > 50000 as b .partition_by(u) .within(5m) .selection(any) .emit()\n", events);
   EXPECT_EQ(first_change(all), "if `n > 50000` had held: 300 is 49700 below 50000");
-  EXPECT_NE(render_text(all).find("note: for changes that produce more than 10000 matches, only the first matches were examined\n"), std::string::npos);
+  EXPECT_NE(render_text(all).find(
+                "note: for changes that produce more than 10000 matches, only the first matches were examined\n"),
+            std::string::npos);
 }
 
 TEST(WhyNot, runs_with_very_many_subsets) {
@@ -281,7 +283,9 @@ TEST(WhyNot, runs_with_very_many_subsets) {
   const Answer answer = ask("stream R = all A as a -> B as b .partition_by(u) .within(5m) .subsets() .where(b.n > 50000) .emit()\n", events);
   EXPECT_FALSE(answer.has_come_out());
   EXPECT_EQ(first_change(answer), "if `b.n > 50000` had held: 300 is 49700 below 50000");
-  EXPECT_NE(render_text(answer).find("note: only the first 333 subsets of a partial match were examined; others may have been emitted"), std::string::npos);
+  EXPECT_NE(render_text(answer).find(
+                "note: only the first 333 subsets of a partial match were examined; others may have been emitted"),
+            std::string::npos);
 }
 
 TEST(WhyNot, a_late_one_of_many_subsets) {
@@ -296,7 +300,9 @@ TEST(WhyNot, a_rule_that_gives_very_many_matches) {
   EXPECT_TRUE(answer.has_come_out());
   EXPECT_EQ(answer.matches_seen, 20'100U);
   EXPECT_TRUE(answer.changes.empty());
-  EXPECT_NE(render_text(answer).find("note: the input after the first 20100 matches was not examined. Hint: narrow the search with --where or --around\n"), std::string::npos);
+  EXPECT_NE(render_text(answer).find("note: the input after the first 20100 matches was not examined. Hint: narrow the "
+                                     "search with --where or --around\n"),
+            std::string::npos);
   // Those that nothing can bring back are counted.
   const Answer stopped = ask("stream R = A as a -> B as b .within(5m) .selection(any) .where(a.u > 1) .emit()\n", events);
   EXPECT_FALSE(stopped.has_come_out());
@@ -318,9 +324,12 @@ TEST(WhyNot, a_bound_too_short_for_an_absence) {
 
 TEST(WhyNot, names_that_no_event_has) {
   const std::string program = "stream R = Login as a -> Logot as b .within(1m) .emit()\n", events = "@0s Login {user: 1}\n@1s Logout {user: 1}\n";
-  EXPECT_EQ(ask(program, events).unknown_names, std::vector<std::string>{"no input event has the type `Logot`; did you mean `Logout`?"});
+  EXPECT_EQ(ask(program, events).unknown_names,
+            std::vector<std::string>{"no input event has the type `Logot`; did you mean `Logout`?"});
   const std::string text = render_text(ask(program, events, "usr == 1"));
-  EXPECT_NE(text.find("No input event matches the query.\n  no input event has a field `usr`; did you mean `user`?\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("No input event matches the query.\n  no input event has a field `usr`; did you mean `user`?\n"),
+            std::string::npos)
+      << text;
   // What must not come may stay away.
   EXPECT_TRUE(ask("stream R = Login as a -> NOT Nothing -> Logout as b .within(1m) .emit()\n", events).unknown_names.empty());
 }

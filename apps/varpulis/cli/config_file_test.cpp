@@ -50,7 +50,8 @@ TEST(ConfigFile, refuses_what_it_does_not_know) {
             "processing.workers must be a non-negative integer, got 'many'");
   EXPECT_EQ(error_of("logging:\n  timestamps: perhaps\n", ConfigFormat::yaml),
             "logging.timestamps must be true or false, got 'perhaps'");
-  EXPECT_EQ(error_of("weather:\n  rain: true\n", ConfigFormat::yaml), "unknown section 'weather'. Hint: `varpulis config-gen` prints an example configuration");
+  EXPECT_EQ(error_of("weather:\n  rain: true\n", ConfigFormat::yaml),
+            "unknown section 'weather'. Hint: `varpulis config-gen` prints an example configuration");
   EXPECT_TRUE(error_of("a: [", ConfigFormat::yaml).starts_with("invalid YAML at line "));
   EXPECT_TRUE(error_of("a = ", ConfigFormat::toml).starts_with("invalid TOML at line "));
   EXPECT_EQ(error_of("", ConfigFormat::yaml), "");

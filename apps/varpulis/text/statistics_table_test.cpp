@@ -26,7 +26,8 @@ TEST(StatisticsTable, tells_state_time_and_who_holds_it_back) {
                                 .held_back_by = "Reading"});
   EXPECT_EQ(
       statistics_table(statistics),
-      "  stream   rows in   rows out   outputs   keys   rows retained    state   stream time            time blocked by\n"
+      "  stream   rows in   rows out   outputs   keys   rows retained    state   stream time            time blocked "
+      "by\n"
       "  Größe          1          1         0\n"
       "  Mean           9          2         2      4               7   3.0 MB   1970-01-01T00:00:05Z   Reading\n");
 }
