@@ -237,7 +237,7 @@ TEST(Reload, refuses_the_state_of_another_program) {
   one.feed(std::vector<Event>{{.type = "A", .time = 0, .v = 1}}, 1);
   const auto loaded = other.engine().load(one.engine().save());
   ASSERT_FALSE(loaded.ok());
-  EXPECT_NE(loaded.error().message().find("another program"), std::string::npos);
+  EXPECT_NE(loaded.error().message().find("different program"), std::string::npos);
 }
 
 }  // namespace
