@@ -42,7 +42,11 @@ CPP_TOKEN = re.compile(r"""
     | R"(?P<delimiter>\w*)\((?P<raw>.*?)\)(?P=delimiter)"
     | (?P<literals>(?:"(?:\\.|[^"\\\n])*"\s*)+)
 """, re.DOTALL | re.VERBOSE)
-SCRIPT_TOKEN = re.compile(r"""//[^\n]*|/\*.*?\*/|(?P<quote>["'`])(?P<text>(?:\\.|[^\\])*?)(?P=quote)""", re.DOTALL)
+SCRIPT_TOKEN = re.compile(r"""
+      //[^\n]* | /\*.*?\*/
+    | [(=,][ ]?/(?![/*])(?:\\.|[^/\\\n])+/  # a regular expression, whose quotes need not be paired
+    | (?P<quote>["'`])(?P<text>(?:\\.|[^\\])*?)(?P=quote)
+""", re.DOTALL | re.VERBOSE)
 NOT_PROSE = re.compile(r"""
       ^[ ]*(?P<fence>`{3,}|~{3,})[^`\n]*\n.*?^[ ]*(?P=fence)       # fenced block
     | (?<!`)(?P<ticks>`+)(?!`)(?:(?!\n\n).)+?(?<!`)(?P=ticks)(?!`)  # code span

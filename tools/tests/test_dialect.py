@@ -42,3 +42,4 @@ class Dialect(TreeCase):
     def test_ignores_comments_names_and_tests_in_source(self) -> None:
         self.assertEqual(self.problems('// "mend it"\n/* "mend it" */ mend("/dlq/mend", "no", "room");', "src/a.cpp"), [])
         self.assertEqual(self.problems('"mend it"', "src/a_test.cpp"), [])
+        self.assertEqual(self.problems('f(/"/);\n// mend it\nf("a");', "console/src/a.ts"), [])
