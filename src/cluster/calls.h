@@ -14,6 +14,7 @@ struct TakeCall {
   std::string program;
   std::vector<hosting::ForwardedRequest> requests = {};
   std::string followed = {};  // the owner, where it has listeners: they must not miss the results of these events
+  std::optional<Endpoint> sender = {};  // the worker that has those listeners; none: the leader
 };
 struct CountLettersCall {
   static constexpr std::string_view name = "count-letters";
@@ -45,7 +46,22 @@ struct RelayedResults {
   hosting::Results results;
 };
 
-auto members(Wire /*wire*/, A<TakeCall> auto& of) { return std::tie(of.program, of.requests, of.followed); }
+/// Between workers: replaces the list of tenants whose results the subscriber receives, by ResultsCall.
+struct SubscribeCall {
+  static constexpr std::string_view name = "subscribe";
+  using Answer = Nothing;
+  Endpoint subscriber;
+  std::vector<std::string> owners;
+};
+struct ResultsCall {
+  static constexpr std::string_view name = "results";
+  using Answer = Nothing;
+  std::vector<RelayedResults> results;
+};
+
+auto members(Wire /*wire*/, A<SubscribeCall> auto& of) { return std::tie(of.subscriber, of.owners); }
+auto members(Wire /*wire*/, A<ResultsCall> auto& of) { return std::tie(of.results); }
+auto members(Wire /*wire*/, A<TakeCall> auto& of) { return std::tie(of.program, of.requests, of.followed, of.sender); }
 auto members(Wire /*wire*/, A<CountLettersCall> auto& of) { return std::tie(of.programs); }
 auto members(Wire /*wire*/, A<RestartCall> auto& of) { return std::tie(of.is_dry_run); }
 auto members(Wire /*wire*/, A<ProbeCall> auto& /*of*/) { return std::tie(); }

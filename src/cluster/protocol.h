@@ -119,18 +119,24 @@ struct Report {
   Secret token;
   std::uint64_t sequence = 0;
   std::vector<TaskReport> tasks = {};
-  std::map<std::string, std::uint64_t> events = {};  // that connectors have brought since the start, by tenant
+  std::map<std::string, std::uint64_t> events = {};  // metered here since the start, by tenant
   bool reaches_stream = false;
-  bool is_short = false;    // of disk or memory
-  bool is_leaving = false;  // it has closed its programs, and ends
-  bool lacks_disk = false;  // of the two
+  bool is_short = false;                    // of disk or memory
+  bool is_leaving = false;                  // it has closed its programs, and ends
+  bool lacks_disk = false;                  // of the two
+  bool serves_clients = false;              // earlier releases forward all requests to the leader
+  std::vector<std::string> throttled = {};  // tenants that have used up their share
+  /// After a failed heartbeat: the `events` of the last one that a leader acknowledged.
+  std::optional<std::map<std::string, std::uint64_t>> acknowledged_events = {};
 };
 
-/// What a tenant with a limit may take in from connectors on one machine.
+/// What a tenant with a limit may take in on one machine.
 struct Share {
   std::string tenant;
   std::uint64_t events_per_second = 0;  // 0: no limit
   std::string why_none = {};            // it may take nothing now
+  std::uint64_t month_events = 0;       // of the whole cluster
+  std::uint64_t reported_events = 0;    // the value of Report::events that month_events includes
 };
 
 /// The coordinator, as a worker reaches it. Errors: `not_found`, it does not know this process, which has to register.
@@ -176,8 +182,10 @@ auto members(Wire /*wire*/, A<TaskReport> auto& of) {
 }
 auto members(Wire /*wire*/, A<Report> auto& of) {
   return std::tie(of.token, of.sequence, of.tasks, of.events, of.reaches_stream, of.is_short, of.is_leaving,
-                  of.lacks_disk);
+                  of.lacks_disk, of.serves_clients, of.throttled, of.acknowledged_events);
 }
-auto members(Wire /*wire*/, A<Share> auto& of) { return std::tie(of.tenant, of.events_per_second, of.why_none); }
+auto members(Wire /*wire*/, A<Share> auto& of) {
+  return std::tie(of.tenant, of.events_per_second, of.why_none, of.month_events, of.reported_events);
+}
 
 }  // namespace varpulis::cluster

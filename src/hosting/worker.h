@@ -6,18 +6,17 @@
 #include <vector>
 
 #include "hosting/calls.h"
-#include "hosting/lend.h"
-#include "hosting/results.h"
+#include "hosting/gateway.h"
 
 namespace varpulis::hosting {
 
 /// What needs a program that runs has the errors `unavailable` where it does not, and `cancelled` where it is paused.
-class Worker : public Runner {
+class Worker : public Runner, public Gateway {
  public:
   // What the worker has reported. Cheap enough for each request.
 
   [[nodiscard]] virtual std::vector<Reported> report() const = 0;
-  [[nodiscard]] virtual Shortage shortage() const = 0;
+  [[nodiscard]] std::optional<Status> status(std::string_view id) const override = 0;
   [[nodiscard]] virtual WorkerNumbers own_numbers() const = 0;
   /// Whether programs have checkpoints and dead letters.
   [[nodiscard]] virtual bool keeps_state() const = 0;
@@ -31,16 +30,8 @@ class Worker : public Runner {
     dispatch(std::pair(std::move(request), std::move(done)));
   }
 
-  /// Events as JSON objects that name their type; the texts are needed only during the call. With the answer they are
-  /// safe, and all that they set off at once is out. Further errors: so much waits already. `lend` may be null.
-  virtual void take(std::string_view id, const std::vector<std::string_view>& events, const live::RequestKeys& keys,
-                    Done<Taken> done, const Lend& lend) = 0;
-
   // Any program, here or not yet.
 
-  /// What a program of `owner` gives out from now on, over pauses and new starts; an empty id: all of its programs.
-  [[nodiscard]] virtual ResultFeed::Subscription follow(std::string_view owner, std::string id,
-                                                        ResultFeed::Listener listener) = 0;
   /// How many dead letters each has, in their order; 0 where that is not known.
   virtual void count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) = 0;
 

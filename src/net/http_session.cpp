@@ -159,6 +159,7 @@ std::size_t HttpSession::read(std::string_view bytes) {
   all_.requests.emplace(request_, this);
   HttpRequest whole = request(*reader);
   whole.body = reader->take_body();
+  whole.seat = &seat_;
   all_.handler.handle(request_, std::move(whole));
   return used;
 }

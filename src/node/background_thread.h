@@ -20,6 +20,10 @@ class BackgroundThread {
     is_stopped_ = true;
     woken_->raise();
   }
+  void join() {
+    stop();
+    if (thread_.joinable()) thread_.join();
+  }
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
   /// For the thread itself: waits `time` ns. False if it has to stop.
   [[nodiscard]] bool pause(std::int64_t time) { return !is_stopped_ && !woken_->wait(time); }

@@ -116,6 +116,8 @@ tenancy::Rights rights_of(tenancy::User::Role role) {
   return {};
 }
 
+bool shows_session(const net::HttpRequest& request) { return shown_by(request).is_token(); }
+
 bool administers_server(const Services& services, const Call& call) {
   const tenancy::Caller& caller = call.caller;
   if (call.is_administrator || (!caller.key_id.empty() && caller.key_id == services.own_key)) return true;

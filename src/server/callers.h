@@ -19,6 +19,9 @@ namespace varpulis::server {
 /// For what only such a caller may do.
 void refuse_tenant_key(const Call& call);
 
+/// Whether the credential is a session token, which only the leader can verify.
+[[nodiscard]] bool shows_session(const net::HttpRequest& request);
+
 /// Fills in the caller as far as known, even if refused. No result: admitted. `administrator_key` is the server's own;
 /// empty: it has none. On the network thread.
 [[nodiscard]] std::optional<net::HttpAnswer> check_caller(const Services& services, const Secret& administrator_key,

@@ -50,6 +50,7 @@ class ConnectionShares {
   };
   /// `counts` outlives it.
   ConnectionShares(const Limits& limits, ConnectionCounts& counts) : limits_(limits), counts_(counts) {}
+  void set_limits(const Limits& limits) { limits_ = limits; }
 
   struct Client {
     std::string key = {}, tenant = {};  // empty: it has none
@@ -71,7 +72,7 @@ class ConnectionShares {
 
   [[nodiscard]] std::optional<net::HttpAnswer> refusal_of(const Client& client);
 
-  const Limits limits_;
+  Limits limits_;
   ConnectionCounts& counts_;
   Use all_;
   Uses keys_, tenants_, addresses_;

@@ -22,6 +22,7 @@ class Origins {
   [[nodiscard]] bool allows(std::string_view origin) const;
   /// Headers of an answer to such a page.
   [[nodiscard]] std::string headers(std::string_view origin) const;
+  [[nodiscard]] const std::vector<std::string>& allowed() const { return allowed_; }
 
  private:
   std::vector<std::string> allowed_;

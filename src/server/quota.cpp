@@ -29,11 +29,24 @@ void CurrentTiers::change(tenancy::Tiers tiers) {
   tiers_ = std::move(tiers);
 }
 
-Quotas::Quotas(tenancy::Directory& directory, Clock& clock, tenancy::Tiers given_tiers)
-    : tiers(std::move(given_tiers)), directory_(directory), clock_(clock), meter_(directory) {}
+Quotas::Quotas(tenancy::Directory& directory, Clock& clock, tenancy::Tiers given_tiers, QuotaLease* lease)
+    : tiers(std::move(given_tiers)), directory_(directory), clock_(clock), meter_(directory), lease_(lease) {}
+
+tenancy::Admission Quotas::admit(std::string_view family, std::uint64_t events) {
+  if (lease_ == nullptr) return meter_.take(family, events, moment());
+  const std::shared_ptr<const tenancy::Tenant> tenant = directory_.tenant(family);
+  if (!tenant) return {.answer = Admitted::no_tenant};
+  return lease_->take(*tenant, events, meter_.usage(family, clock_.date()));
+}
+
+std::uint64_t Quotas::events_of_month(std::string_view tenant) const {
+  const std::string_view family = tenancy::family_of(tenant);
+  const std::uint64_t events = meter_.usage(family, clock_.date());
+  return lease_ == nullptr ? events : lease_->usage(std::string(family), events);
+}
 
 Quotas::Answer Quotas::take(std::string_view tenant, std::uint64_t events) {
-  const tenancy::Admission admission = meter_.take(tenancy::family_of(tenant), events, moment());
+  const tenancy::Admission admission = admit(tenancy::family_of(tenant), events);
   if (admission.answer == Admitted::taken && !admission.is_near_limit) return {};
   const tenancy::Quota quota = quota_of(directory_, tenancy::family_of(tenant));
   const std::int64_t retry_after_s = std::clamp<std::int64_t>((admission.wait_ns + ns_per_s - 1) / ns_per_s, 1, longest_retry_s);

@@ -25,11 +25,20 @@ class CurrentTiers {
   tenancy::Tiers tiers_ VARPULIS_GUARDED_BY(mutex_);
 };
 
+/// Replaces the meter on a worker, which has only a share of each quota. `saved`: the month's usage in the directory.
+class QuotaLease {
+ public:
+  virtual ~QuotaLease() = default;
+  [[nodiscard]] virtual tenancy::Admission take(const tenancy::Tenant& tenant, std::uint64_t events,
+                                                std::uint64_t saved) = 0;
+  [[nodiscard]] virtual std::uint64_t usage(const std::string& tenant, std::uint64_t saved) const = 0;
+};
+
 /// An event counts once for each program that takes it, and for sub-tenants together with their tenant. Any thread.
 class Quotas {
  public:
-  /// Both outlive it.
-  Quotas(tenancy::Directory& directory, Clock& clock, tenancy::Tiers given_tiers = {});
+  /// `directory`, `clock` and `lease` outlive it.
+  Quotas(tenancy::Directory& directory, Clock& clock, tenancy::Tiers given_tiers = {}, QuotaLease* lease = nullptr);
 
   struct Refusal {
     std::string_view code;  // `rate_limited`, `usage_limit_exceeded`
@@ -47,18 +56,22 @@ class Quotas {
   /// Counts events of connectors, which can wait.
   [[nodiscard]] hosting::Allowance allow(const std::string& tenant, std::uint64_t events);
 
-  [[nodiscard]] std::uint64_t events_of_month(std::string_view tenant) const { return meter_.usage(tenancy::family_of(tenant), clock_.date()); }
+  [[nodiscard]] std::uint64_t events_of_month(std::string_view tenant) const;
+  /// As Meter::add_usage().
+  void add_usage(std::string_view family, std::uint64_t events) { meter_.add_usage(family, events, clock_.date()); }
   /// Saves what was counted. Now and then, and at the end.
   [[nodiscard]] Result<void> save() { return meter_.flush(); }
 
   CurrentTiers tiers;
 
  private:
+  [[nodiscard]] tenancy::Admission admit(std::string_view family, std::uint64_t events);
   [[nodiscard]] tenancy::Moment moment() const { return {.now = clock_.now(), .date = clock_.date()}; }
 
   tenancy::Directory& directory_;
   Clock& clock_;
   tenancy::Meter meter_;
+  QuotaLease* lease_;
 };
 
 }  // namespace varpulis::server

@@ -44,6 +44,7 @@ struct Route {
   Handler* handle;
   std::string_view action = {};  // what the audit log calls it; empty: it changes nothing that lasts
   bool makes_room = false;       // so it is taken although disk or memory are short
+  bool is_data_path = false;     // a cluster worker serves it without the leader
 };
 
 /// A last part that is called `{rest}` stands for all that follows, also for nothing.

@@ -56,6 +56,8 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/cluster/chat",
                                              "/api/v1/cluster/workers/{id}/heartbeat",
                                              "/api/v1/cluster/workers/{id}/workload",
+                                             "/api/v1/cluster/workers/{id}/snapshot",
+                                             "/api/v1/cluster/workers/{id}/socket",
                                              "/api/v1/cluster/workers/{id}/results",
                                              "/api/v1/cluster/workers/{id}/alerts",
                                              "/api/v1/cluster/workers/{id}/model",

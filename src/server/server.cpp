@@ -15,7 +15,6 @@
 #include "server/cluster/proxy.h"
 #include "server/cluster/transport_policy.h"
 #include "server/editors.h"
-#include "server/end_http.h"
 #include "server/request_text.h"
 #include "server/trials.h"
 
@@ -54,7 +53,7 @@ std::optional<net::HttpAnswer> check_room(const Services& services, const Route&
   const bool brings_work = route.method == "POST" && route.access != Route::Access::operators &&
                            (route.right == tenancy::Right::inject || route.right == tenancy::Right::deploy);
   if (!brings_work || route.makes_room) return std::nullopt;
-  const hosting::Shortage shortage = services.worker.shortage();
+  const hosting::Shortage shortage = services.gateway.shortage();
   if (shortage.disk) return refusal(503, "disk_full", shortage.disk->message(), "Retry-After: 5\r\n");
   if (shortage.memory) return refusal(503, "out_of_memory", shortage.memory->message(), "Retry-After: 1\r\n");
   return std::nullopt;
@@ -79,17 +78,68 @@ Server::Server(net::Loop& loop, Services& services, Options options)
 }
 
 void Server::change(Settings settings) {
-  loop_.post([this, settings = std::move(settings)] {
-    const auto is_same = [](const net::RateLimit::Options& one, const net::RateLimit::Options& other) { return one.per_second == other.per_second && one.burst == other.burst; };
-    const std::optional<net::RateLimit::Options>& before = options_.settings.rate;
-    if (before.has_value() != settings.rate.has_value() || (before && !is_same(*before, *settings.rate))) limits_.set(settings.rate);
-    options_.settings = settings;
-  });
+  loop_.post([this, settings = std::move(settings)] { apply(settings); });
+}
+
+void Server::apply(const Settings& settings) {
+  const auto is_same = [](const net::RateLimit::Options& one, const net::RateLimit::Options& other) {
+    return one.per_second == other.per_second && one.burst == other.burst;
+  };
+  const std::optional<net::RateLimit::Options>& before = options_.settings.rate;
+  if (before.has_value() != settings.rate.has_value() || (before && !is_same(*before, *settings.rate)))
+    limits_.set(settings.rate);
+  options_.settings = settings;
+  publish_policy();
+}
+
+void Server::start() {
+  loop_.post([this] { publish_policy(); });
+  http_->start();
+}
+
+void Server::publish_policy() const {
+  if (services_.cluster == nullptr || options_.has_probes_alone) return;
+  const Settings& settings = options_.settings;
+  services_.cluster->snapshots().set_policy({.anonymous_tenant = services_.anonymous_tenant,
+                                             .public_url = services_.public_url,
+                                             .is_for_this_machine = options_.is_for_this_machine,
+                                             .origins = settings.origins.allowed(),
+                                             .requests_per_second = settings.rate ? settings.rate->per_second : 0,
+                                             .request_burst = settings.rate ? settings.rate->burst : 0,
+                                             .sockets_max = settings.sockets_max,
+                                             .connections_max = options_.connections.all,
+                                             .connections_per_key = options_.connections.of_key,
+                                             .connections_per_address = options_.connections.of_address});
+}
+
+void Server::adopt(const cluster::ClientPolicy& policy) {
+  // Anonymous clients have no key whose revocation would end their streams.
+  if (std::exchange(services_.anonymous_tenant, policy.anonymous_tenant) != policy.anonymous_tenant)
+    end_streams("the authentication settings have changed; reconnect");
+  services_.public_url = policy.public_url;
+  options_.is_for_this_machine = policy.is_for_this_machine;
+  Settings settings{
+      .origins = Origins(policy.origins), .proxies = options_.settings.proxies, .sockets_max = policy.sockets_max};
+  if (policy.requests_per_second > 0)
+    settings.rate = net::RateLimit::Options{.per_second = policy.requests_per_second, .burst = policy.request_burst};
+  apply(settings);
+  services_.connections.most = std::min<std::size_t>(policy.connections_max, options_.connections.all);
+  shares_.set_limits({.all = services_.connections.most,
+                      .of_key = policy.connections_per_key,
+                      .of_address = policy.connections_per_address,
+                      .body_bytes = options_.connections.body_bytes});
+}
+
+std::unique_ptr<Server> Server::attach(net::Loop& loop, Services& services, net::HttpServer& http, Options options) {
+  std::unique_ptr<Server> server(new Server(loop, services, std::move(options)));
+  server->http_ = &http;
+  return server;
 }
 
 Result<std::unique_ptr<Server>> Server::open(net::Loop& loop, Services& services, Options options) {
   std::unique_ptr<Server> server(new Server(loop, services, std::move(options)));
-  VARPULIS_TRY(server->http_, net::HttpServer::open(loop, server->options_.http, *server));
+  VARPULIS_TRY(server->own_http_, net::HttpServer::open(loop, server->options_.http, *server));
+  server->http_ = server->own_http_.get();
   return server;
 }
 
@@ -104,7 +154,7 @@ Server::~Server() {
   }
   for (const std::uint64_t number : open) gone(number);
   if (services_.editors != nullptr) services_.editors->drain();
-  end_http(http_);
+  own_http_.reset();
 }
 
 std::optional<net::HttpAnswer> Server::authorize(const Route& route, const net::HttpRequest& request, Call& call) const {
@@ -440,6 +490,11 @@ void Server::end_outdated() {
   for (const auto& [number, stream] : streams_) {
     if (!is_valid(stream.caller)) end(number, 1008, "the API key or session is no longer valid");
   }
+}
+
+void Server::end_streams(std::string_view why) {
+  const MutexLock lock(mutex_);
+  for (const auto& [number, stream] : streams_) end(number, 1001, why);
 }
 
 bool Server::finish(std::chrono::milliseconds limit) {

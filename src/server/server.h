@@ -16,9 +16,13 @@
 #include "server/route.h"
 #include "server/services.h"
 
+namespace varpulis::cluster {
+struct ClientPolicy;
+}
+
 namespace varpulis::server {
 
-class Server final : net::HttpHandler, Client {
+class Server final : public net::HttpHandler, Client {
  public:
   /// What may change while it serves.
   struct Settings {
@@ -37,10 +41,13 @@ class Server final : net::HttpHandler, Client {
   };
   /// Takes the address. `loop` and `services` outlive the server.
   [[nodiscard]] static Result<std::unique_ptr<Server>> open(net::Loop& loop, Services& services, Options options);
+  /// Shares the port of a worker, whose handler passes requests to this one. `http` is destroyed first.
+  [[nodiscard]] static std::unique_ptr<Server> attach(net::Loop& loop, Services& services, net::HttpServer& http,
+                                                      Options options);
   ~Server();
 
   [[nodiscard]] std::uint16_t port() const { return http_->port(); }
-  void start() { http_->start(); }
+  void start();
   /// From the next request on. Any thread.
   void change(Settings settings);
   /// Reads the files of its certificate again. Any thread. Errors: one cannot be read; then what was stays.
@@ -49,6 +56,14 @@ class Server final : net::HttpHandler, Client {
   bool finish(std::chrono::milliseconds limit);
   /// Now and then: keys and trials end by themselves. Any thread.
   void end_outdated() override;
+  /// Ends all result streams and WebSockets. `why` is a literal. Any thread.
+  void end_streams(std::string_view why);
+
+  // On the network thread.
+  /// Applies the leader's settings on a worker.
+  void adopt(const cluster::ClientPolicy& policy);
+  /// Valid until the next call.
+  [[nodiscard]] const FoundRoute& find(const net::HttpRequest& request);
 
  private:
   /// An answer that goes on.
@@ -65,14 +80,14 @@ class Server final : net::HttpHandler, Client {
   Server(net::Loop& loop, Services& services, Options options);
 
   // On the network thread.
+  void apply(const Settings& settings);
+  void publish_policy() const;
   std::optional<net::HttpAnswer> check(const net::HttpRequest& request) override;
   [[nodiscard]] std::optional<net::HttpAnswer> refuse(const net::HttpRequest& request, const FoundRoute& found, const std::string& peer);
   /// An answer: the caller has its share of the connections.
   [[nodiscard]] std::optional<net::HttpAnswer> take_seat(const net::HttpRequest& request, const Route& route, const Call& call);
   void made_room(std::size_t connections) override { services_.connections.closed += connections; }
   [[nodiscard]] std::string client_of(const net::HttpRequest& request) const;
-  /// Valid until the next call.
-  [[nodiscard]] const FoundRoute& find(const net::HttpRequest& request);
   [[nodiscard]] std::size_t body_bytes_max(const net::HttpRequest& request) override;
   void refusing(const net::HttpRequest* request, std::string_view peer, net::HttpAnswer& answer) override;
   /// The log and metrics have it, and the answer the name of the request.
@@ -112,7 +127,8 @@ class Server final : net::HttpHandler, Client {
   } last_route_;
   Mutex mutex_;
   std::unordered_map<std::uint64_t, Stream> streams_ VARPULIS_GUARDED_BY(mutex_);
-  std::unique_ptr<net::HttpServer> http_;
+  std::unique_ptr<net::HttpServer> own_http_;  // null after attach()
+  net::HttpServer* http_ = nullptr;
 };
 
 }  // namespace varpulis::server

@@ -7,6 +7,7 @@
 #include "server/audit.h"
 #include "server/backups/backups.h"
 #include "server/backups/restores.h"
+#include "server/cluster/socket_relay.h"
 #include "server/cluster/state_replication.h"
 #include "server/component_health.h"
 #include "server/connection_shares.h"
@@ -38,9 +39,10 @@ class Services {
   /// All outlive this.
   Services(tenancy::Directory& given_directory, hosting::Worker& given_worker, const Compiler& compiler,
            const TenantFiles& tenant_files, Clock& given_clock, Quotas& given_quotas,
-           const tenancy::Chance& given_chance)
+           const tenancy::Chance& given_chance, hosting::Gateway* given_gateway = nullptr)
       : directory(given_directory),
         worker(given_worker),
+        gateway(given_gateway == nullptr ? given_worker : *given_gateway),
         clock(given_clock),
         quotas(given_quotas),
         chance(given_chance),
@@ -85,6 +87,7 @@ class Services {
 
   tenancy::Directory& directory;
   hosting::Worker& worker;
+  hosting::Gateway& gateway;  // `worker`, except on a cluster worker, where it also reaches the other workers
   Clock& clock;
   Quotas& quotas;
   const tenancy::Chance chance;
@@ -103,7 +106,7 @@ class Services {
   LiveOverviews live{*this};
   RequestReports reports;
   PeerNetwork peers{clock};
-  Detours detours{worker, peers, random_word(chance) + random_word(chance)};
+  Detours detours{gateway, peers, random_word(chance) + random_word(chance)};
   MoveParts move_parts;
   BackupParts backup_parts;
   Departures departures{move_parts};
@@ -123,6 +126,8 @@ class Services {
   alerts::AlertStore* alerts = nullptr;
   Cluster* cluster = nullptr;            // null: the server is no coordinator
   node::HistoryTerm* history = nullptr;  // null: it is not one of several coordinators
+  /// Set on a cluster worker. `done` gets the leader's reply.
+  std::function<void(const RelayedMessage& message, std::function<void(Result<std::string>)> done)> relay_message;
   Trials* trials = nullptr;
   Editors* editors = nullptr;
   bool has_playground = false;          // clients without a key may try programs

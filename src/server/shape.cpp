@@ -150,7 +150,7 @@ const std::vector<NamedShape>& named_shapes() {
   static const std::vector<NamedShape> shapes = {
       {"Cause", cause, "Why a pipeline or node is not healthy, as a stable code. Later releases may add codes."},
       {"Pipeline",
-       R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, survives?: "its machine" | "its process", waits_for?: text, stalled?: text, cause?: Cause})",
+       R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, ingest_url?: text, survives?: "its machine" | "its process", waits_for?: text, stalled?: text, cause?: Cause})",
        "A running program with a name and an id. `status` is running, paused, stopped, or `error: ` followed by the "
        "reason. A pipeline that runs "
        "for all tenants has the scope `global`. In a cluster, `waits_for` explains why the pipeline is not accepting "

@@ -13,7 +13,8 @@ namespace varpulis::tenancy {
 struct Directory::State {
   mutable std::shared_mutex guard;  // of `contents`; taken alone only for moments
   Contents contents;
-  std::optional<Writer> writer;
+  std::function<void(const Change&)> observer;
+  std::optional<Writer> writer;  // none in a replica
 
   template <typename Read>
   auto read(const Read& read) const {
@@ -36,9 +37,27 @@ Result<std::unique_ptr<Directory>> Directory::open(std::unique_ptr<Store> store)
   VARPULIS_TRY(state->contents, store->read());
   state->writer.emplace(std::move(store), state->contents, [own = state.get()](const std::vector<Change>& changes) {
     const std::unique_lock lock(own->guard);
-    for (const Change& change : changes) own->contents.take(change);
+    for (const Change& change : changes) {
+      own->contents.take(change);
+      if (own->observer) own->observer(change);
+    }
   });
   return std::unique_ptr<Directory>(new Directory(std::move(state)));
+}
+
+std::unique_ptr<Directory> Directory::open_replica() {
+  return std::unique_ptr<Directory>(new Directory(std::make_unique<State>()));
+}
+
+void Directory::observe(std::function<void(const Change& change)> observer) {
+  const std::unique_lock lock(state_->guard);
+  state_->observer = std::move(observer);
+}
+
+void Directory::update_replica(const std::function<void(Contents& contents)>& update) {
+  VARPULIS_ASSERT(!state_->writer);
+  const std::unique_lock lock(state_->guard);
+  update(state_->contents);
 }
 
 std::optional<Caller> Directory::caller_of(std::string_view key, std::int64_t now) const {
@@ -157,17 +176,18 @@ std::uint64_t Directory::events_of(std::string_view tenant, std::int64_t month) 
 }
 
 void Directory::apply(Command command, std::function<void(Result<void>)> done) {
+  if (!state_->writer) return done(Error(ErrorCode::internal, "a replica of the metadata store is read-only"));
   state_->writer->add(std::move(command), std::move(done));
 }
 
 Result<void> Directory::apply_and_wait(Command command) {
-  VARPULIS_ASSERT(!state_->writer->is_here());
+  VARPULIS_ASSERT(!state_->writer || !state_->writer->is_here());
   const auto answer = std::make_shared<std::promise<Result<void>>>();
   std::future<Result<void>> result = answer->get_future();
   apply(std::move(command), [answer](Result<void> done) { answer->set_value(std::move(done)); });
   return result.get();
 }
 
-std::uint64_t Directory::drain() { return state_->writer->drain(); }
+std::uint64_t Directory::drain() { return state_->writer ? state_->writer->drain() : 0; }
 
 }  // namespace varpulis::tenancy

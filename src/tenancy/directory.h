@@ -10,13 +10,13 @@
 #include <vector>
 
 #include "tenancy/command.h"
+#include "tenancy/contents.h"
 #include "tenancy/make_command.h"
 #include "tenancy/tiers.h"
 
 namespace varpulis::tenancy {
 
 class Store;
-struct Contents;
 
 /// Any thread may call everything. Readers never wait for the disk, and see a change only once it is written.
 class Directory {
@@ -26,6 +26,8 @@ class Directory {
   /// Errors: `unavailable` where another process has it, `version_mismatch` where a newer release has written it, `invalid_data` for damage.
   [[nodiscard]] static Result<std::unique_ptr<Directory>> open(const std::string& path);
   [[nodiscard]] static Result<std::unique_ptr<Directory>> open(std::unique_ptr<Store> store);
+  /// An empty copy of another node's directory. It rejects commands, and changes only through update_replica().
+  [[nodiscard]] static std::unique_ptr<Directory> open_replica();
   /// After all commands that wait.
   ~Directory();
   Directory(const Directory&) = delete;
@@ -76,6 +78,11 @@ class Directory {
   [[nodiscard]] Result<void> apply_and_wait(Command command);
   /// Waits until all commands are answered. Gives how many there have been.
   std::uint64_t drain();
+
+  /// Replaces the observer, which is called for each change while readers are locked out. Null removes it.
+  void observe(std::function<void(const Change& change)> observer);
+  /// Readers see all of the update or none of it.
+  void update_replica(const std::function<void(Contents& contents)>& update);
 
  private:
   struct State;

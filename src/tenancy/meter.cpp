@@ -136,6 +136,14 @@ Admission Meter::count(std::string_view tenant, std::uint64_t events, Moment at)
   return admission;
 }
 
+void Meter::add_usage(std::string_view tenant, std::uint64_t events, std::int64_t date) {
+  const State::AccountPointer account = state_->find_or_make(tenant);
+  const MutexLock lock(account->guard);
+  account->turn_to(date, tenant, state_->directory);
+  account->events += events;
+  if (events > 0) account->unsaved[account->month.number] += events;
+}
+
 std::uint64_t Meter::usage(std::string_view tenant, std::int64_t date) const {
   const State::AccountPointer account = state_->find(tenant);
   if (!account) return state_->directory.events_of(tenant, State::Month::of(date).number);

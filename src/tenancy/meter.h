@@ -39,6 +39,9 @@ class Meter {
   /// take no more of them; after `too_fast` that leaves a tenth of a second's worth to others.
   [[nodiscard]] Admission count(std::string_view tenant, std::uint64_t events, Moment at);
 
+  /// Counts events of an earlier period toward the month, but not toward the rate.
+  void add_usage(std::string_view tenant, std::uint64_t events, std::int64_t date);
+
   /// Events that a tenant has taken in this month, by UTC.
   [[nodiscard]] std::uint64_t usage(std::string_view tenant, std::int64_t date) const;
 

@@ -44,7 +44,8 @@ server::Cluster::Options cluster_options_of(const Invocation& invocation) {
           .chat = {.endpoint = invocation.text("llm-endpoint"),
                    .model = invocation.text("llm-model"),
                    .key = Secret(invocation.text("llm-api-key")),
-                   .provider = invocation.text("llm-provider")}};
+                   .provider = invocation.text("llm-provider")},
+          .snapshot_ttl = invocation.duration_ns("snapshot-ttl")};
 }
 
 }  // namespace
@@ -56,6 +57,11 @@ Result<void> check_coordinator_options(const Invocation& invocation) {
         "invalid --heartbeat-timeout ({}) or --heartbeat-interval ({}). Hint: use a positive interval and a timeout at "
         "least twice as long, so that one missed heartbeat does not trigger a failover",
         invocation.text("heartbeat-timeout"), invocation.text("heartbeat-interval")));
+  if (const std::int64_t ttl = invocation.duration_ns("snapshot-ttl");
+      invocation.gave("snapshot-ttl") && ttl != 0 && ttl / 4 < invocation.duration_ns("heartbeat-interval"))
+    return misused(fmt::format(
+        "--snapshot-ttl {} would expire between heartbeats. Hint: use at least four times --heartbeat-interval, or 0s",
+        invocation.text("snapshot-ttl")));
   VARPULIS_CHECK(check_storage_options(invocation));
   if (invocation.real("scaling-up-threshold") <= invocation.real("scaling-down-threshold") ||
       invocation.real("scaling-down-threshold") < 0)

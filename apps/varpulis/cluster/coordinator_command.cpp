@@ -67,6 +67,11 @@ std::vector<Option> placement_options() {
                           "Time without a heartbeat after which a worker's pipelines fail over to other workers")
               .or_default("15s")
               .or_variable("VARPULIS_HEARTBEAT_TIMEOUT"),
+          duration_option(
+              "snapshot-ttl",
+              "How long workers keep accepting events without a leader; 0s routes all events through the leader")
+              .or_default("10m")
+              .or_variable("VARPULIS_SNAPSHOT_TTL"),
           choice_option("placement", "STRATEGY", {"round-robin", "least-loaded", "spread"},
                         "Placement strategy for new pipelines: the next worker in turn, the worker with the fewest "
                         "pipelines per core, or the "

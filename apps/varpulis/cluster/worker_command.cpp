@@ -10,7 +10,7 @@
 namespace varpulis::app {
 namespace {
 
-/// A worker passes all that they are about on to its coordinator.
+/// A worker takes these settings from its coordinator, or forwards the requests that they affect.
 std::optional<std::string_view> option_of_coordinators(const Invocation& invocation) {
   for (const std::string_view name :
        {"playground", "workdir", "cors-origins", "quotas", "rate-limit", "rate-limit-burst", "max-websockets",

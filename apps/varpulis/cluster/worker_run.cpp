@@ -21,6 +21,7 @@ namespace {
 
 constexpr std::int64_t worker_look_interval = 200 * ns_per_ms, enrol_pause_first = 100 * ns_per_ms,
                        enrol_pause_max = 2 * ns_per_s;
+constexpr std::int64_t forwarding_drain_max = 2 * ns_per_s;
 
 /// One at least.
 std::vector<std::string> urls_of_coordinators(const Invocation& invocation) {
@@ -48,7 +49,7 @@ WorkerRun::WorkerRun(const Invocation& invocation, Session& session, std::string
 WorkerRun::~WorkerRun() {
   started_agent_ = nullptr;
   probes_.reset();
-  front_.reset();
+  if (front_) front_->stop();
   if (agent_) agent_->freeze();
   if (relay_) relay_->follow({});
   if (agent_) agent_->release();
@@ -58,6 +59,7 @@ WorkerRun::~WorkerRun() {
   threads_.join();
   // Programs call back into all that is declared behind them.
   if (worker_) static_cast<void>(worker_->close(0));
+  if (data_path_) data_path_->close();
 }
 
 std::optional<int> WorkerRun::go() {
@@ -185,6 +187,8 @@ Result<void> WorkerRun::open_fronts() {
   const bool calls_only = !invocation_.has("tls-cert") && !invocation_.has("tls-key");
   VARPULIS_TRY(const std::optional<net::Tls> tls, calls_only ? std::optional<net::Tls>() : tls_of(invocation_));
   VARPULIS_TRY(server::Front::Options options, front_options_of(invocation_, tls));
+  VARPULIS_TRY(const server::ConnectionShares::Limits connections, connection_limits_of(invocation_));
+  options.direct_connections_max = connections.all;
   VARPULIS_TRY(front_, server::WorkerFront::open(loop_, program_clock_, *worker_, options, {id_, token_}));
   follow_coordinators();
   front_->start();
@@ -192,6 +196,7 @@ Result<void> WorkerRun::open_fronts() {
   if (!probes) return {};
   options.address = *probes;
   options.has_probes_alone = true;
+  options.direct_connections_max = 0;
   VARPULIS_TRY(probes_, server::WorkerFront::open(loop_, program_clock_, *worker_, std::move(options), {id_, token_}));
   probes_->start();
   return {};
@@ -267,6 +272,8 @@ Result<void> WorkerRun::join() {
     report.is_short = shortage.disk || shortage.memory;
     report.lacks_disk = shortage.disk.has_value();
     report.events = allowances_.events();
+    report.throttled = allowances_.throttled(program_clock_.now());
+    report.serves_clients = true;
   };
   const bool may_begin_anew = welcome.cluster.starts_with(transient_cluster) && !invocation_.has("state-dir");
   started_agent_ = &agent_.emplace(
@@ -288,14 +295,43 @@ Result<void> WorkerRun::join() {
           .restored = [this] { is_restored_ = true; },
           .leader_watch = leader_watch_});
   const cluster::CallService& calls = calls_.emplace(cluster::CallService{
-      .worker = *worker_, .agent = *agent_, .relay = *relay_, .restart = [](const cluster::RestartCall& call) {
-        return node::request_restart(call.is_dry_run);
-      }});
-  for (server::WorkerFront* const front : {front_.get(), probes_.get()}) {
-    if (front != nullptr) front->serve(calls);
-  }
+      .worker = *worker_,
+      .agent = *agent_,
+      .relay = *relay_,
+      .restart = [](const cluster::RestartCall& call) { return node::request_restart(call.is_dry_run); },
+      .exchange = &exchange_.emplace(*worker_, threads_, link_, registration.endpoint)});
+  VARPULIS_CHECK(open_data_path(calls, registration.endpoint));
   agent_->start();
   tell(fmt::format("started: {} has registered as {}", registration.endpoint.url, id_), telemetry::LogLevel::info);
+  return {};
+}
+
+Result<void> WorkerRun::open_data_path(const cluster::CallService& calls, const cluster::Endpoint& own) {
+  VARPULIS_TRY(const server::Server::Settings settings, settings_of(invocation_));
+  VARPULIS_TRY(const server::ConnectionShares::Limits connections, connection_limits_of(invocation_));
+  const server::DataPath::Parts parts{.loop = loop_,
+                                      .http = front_->http(),
+                                      .clock = program_clock_,
+                                      .scheduler = threads_,
+                                      .uplink = uplink_,
+                                      .calls = calls,
+                                      .allowances = allowances_,
+                                      .compiler = *compiler_,
+                                      .files = files_,
+                                      .log = telemetry_->log()};
+  data_path_ =
+      std::make_unique<server::DataPath>(parts, server::DataPath::Options{.worker = id_,
+                                                                          .endpoint = own,
+                                                                          .term = ledger_->contents().term,
+                                                                          .proxies = settings.proxies,
+                                                                          .connections = connections,
+                                                                          .member_tls = member_tls_of(invocation_),
+                                                                          .chance = &fill_by_chance});
+  telemetry_->watch(data_path_->services());
+  data_path_->start();
+  for (server::WorkerFront* const front : {front_.get(), probes_.get()}) {
+    if (front != nullptr) front->serve(calls, *data_path_);
+  }
   return {};
 }
 
@@ -345,6 +381,9 @@ int WorkerRun::close() {
   for (const std::string& error : closed.errors) tell(error);
   for (const std::string& rows : closed.undelivered) tell(rows);
   agent_->leave();
+  // The requests that were queued here follow their pipelines to the new workers.
+  front_->stop();
+  data_path_->finish(forwarding_drain_max);
   if (!closed.is_done) {
     // Whatever is taken apart while they run would wait for them.
     tell(

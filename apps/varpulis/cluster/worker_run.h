@@ -10,6 +10,7 @@
 #include "hosting/local_worker.h"
 #include "library/run_clock.h"
 #include "node/nats/cluster_storage.h"
+#include "server/cluster/data_path.h"
 #include "server/cluster/worker_front.h"
 
 namespace varpulis::app {
@@ -39,6 +40,7 @@ class WorkerRun {
   [[nodiscard]] Result<void> join();
   [[nodiscard]] Result<void> open_storage(const cluster::Welcome& welcome);
   [[nodiscard]] Result<void> fetch_models(const cluster::Task& task);
+  [[nodiscard]] Result<void> open_data_path(const cluster::CallService& calls, const cluster::Endpoint& own);
   void greet();
   void look_after();
   [[nodiscard]] int close();
@@ -75,7 +77,9 @@ class WorkerRun {
   std::optional<cluster::ResultRelay> relay_;
   std::optional<cluster::Agent> agent_;
   std::atomic<cluster::Agent*> started_agent_ = nullptr;  // for the threads of programs
+  std::optional<cluster::ResultExchange> exchange_;
   std::optional<cluster::CallService> calls_;
+  std::unique_ptr<server::DataPath> data_path_;
   std::unique_ptr<server::WorkerFront> front_, probes_;
 };
 

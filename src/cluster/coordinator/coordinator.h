@@ -44,6 +44,8 @@ class Coordinator {
                                                                   std::shared_ptr<const Report> report);
   void await_workload(const std::string& machine, const std::string& known, Done<std::optional<Workload>> done);
 
+  [[nodiscard]] bool is_registered(const std::string& machine) const { return roster_.knows(machine); }
+
   /// Cost: the number of all programs.
   [[nodiscard]] View view() const;
   /// The same without placements.

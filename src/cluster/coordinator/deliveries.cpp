@@ -2,24 +2,30 @@
 
 namespace varpulis::cluster {
 
+Deliveries::Deliveries(Coordinator& coordinator, std::string run)
+    : Deliveries({.scheduler = coordinator.scheduler(),
+                  .link = coordinator.link(),
+                  .locate = [&coordinator](std::string_view program) { return coordinator.locate(program); },
+                  .heartbeat_timeout = [&coordinator] { return coordinator.options().policy.timeout; }},
+                 std::move(run)) {}
+
 void Deliveries::take(const std::string& program, hosting::ForwardedRequest request, std::string followed,
                       Done<hosting::Taken> done) {
   MutexLock lock(mutex_);
   Queue& queue = queues_[program];
   if (is_closed_ || queue.bytes >= waiting_bytes_max) {
-    const Error refusal =
-        is_closed_ ? Error(ErrorCode::unavailable,
-                           "the coordinator is shutting down; the events were not accepted. Hint: send them again")
-                   : Error(ErrorCode::limit_exceeded,
-                           "the event queue for the pipeline's worker is full. Hint: retry with backoff");
+    const Error refusal = is_closed_
+                              ? Error(ErrorCode::unavailable,
+                                      "this node is shutting down; the events were not accepted. Hint: send them again")
+                              : Error(ErrorCode::limit_exceeded,
+                                      "the event queue for the pipeline's worker is full. Hint: retry with backoff");
     lock.unlock();
     return done(refusal);
   }
   if (request.key.empty()) request.key = fmt::format("delivered {} {}", run_, ++numbers_);
   queue.bytes += request.size();
   queue.followed = std::move(followed);
-  queue.waiting.push_back(
-      {.request = std::move(request), .done = std::move(done), .since = coordinator_.scheduler().now()});
+  queue.waiting.push_back({.request = std::move(request), .done = std::move(done), .since = parts_.scheduler.now()});
   const bool may_go = queue.sent == 0 && !queue.refusal;
   lock.unlock();
   if (may_go) pass_on(program);
@@ -30,13 +36,18 @@ bool Deliveries::has_events(const std::string& program) {
   return queues_.contains(program);
 }
 
+bool Deliveries::is_empty() {
+  const MutexLock lock(mutex_);
+  return queues_.empty();
+}
+
 void Deliveries::pass_on(const std::string& program) {
   constexpr std::size_t call_bytes_max = std::size_t{512} << 10U;  // unless one request is larger
-  const std::optional<Located> located = coordinator_.locate(program);
+  const std::optional<Located> located = parts_.locate(program);
   if (!located || !located->machine || located->machine->is_lost() ||
       !located->placement.is_in(TaskReport::Phase::open))
     return;
-  TakeCall call{.program = program};
+  TakeCall call{.program = program, .sender = parts_.sender};
   MutexLock lock(mutex_);
   const auto found = queues_.find(program);
   if (found == queues_.end() || found->second.sent > 0 || found->second.waiting.empty()) return;
@@ -51,7 +62,7 @@ void Deliveries::pass_on(const std::string& program) {
   queue.path = located->machine->path.version;
   const std::uint64_t number = queue.call = ++numbers_;
   lock.unlock();
-  coordinator_.link().call(located->machine->endpoint, call, [this, program, number](Result<TakeCall::Answer> answer) {
+  parts_.link.call(located->machine->endpoint, call, [this, program, number](Result<TakeCall::Answer> answer) {
     take_answer(program, number, std::move(answer));
   });
 }
@@ -107,9 +118,9 @@ void Deliveries::look_after() {
     const MutexLock lock(mutex_);
     for (const auto& [program, queue] : queues_) programs.push_back(program);
   }
-  const std::int64_t oldest = coordinator_.scheduler().now() - coordinator_.options().policy.timeout - takeover_time;
+  const std::int64_t oldest = parts_.scheduler.now() - parts_.heartbeat_timeout() - takeover_time;
   for (const std::string& program : programs) {
-    const std::optional<Located> located = coordinator_.locate(program);
+    const std::optional<Located> located = parts_.locate(program);
     const hosting::Status status = located ? status_of(located->placement, located->owner())
                                            : hosting::Status{.state = hosting::Status::State::stopped,
                                                              .failure = {"error", "the pipeline was removed"}};
@@ -148,7 +159,7 @@ void Deliveries::close() {
     is_closed_ = true;
     for (auto& [program, queue] : std::exchange(queues_, {})) {
       for (; queue.sent > 0; --queue.sent) queue.waiting[queue.sent - 1].may_be_taken = true;
-      refuse(queue, INT64_MAX, Error(ErrorCode::unavailable, "the coordinator is shutting down"), answers);
+      refuse(queue, INT64_MAX, Error(ErrorCode::unavailable, "this node is shutting down"), answers);
     }
   }
   for (auto& [done, result] : answers) done(std::move(result));

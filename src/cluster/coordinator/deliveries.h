@@ -1,5 +1,5 @@
 #pragma once
-// The way of events from a coordinator to a program, wherever that runs now.
+// The way of events from a coordinator or a worker to a program, wherever that runs now.
 #include <deque>
 #include <map>
 
@@ -15,14 +15,24 @@ class Deliveries {
  public:
   static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;  // of one program
 
-  /// The coordinator outlives it, and it outlives the answers of the link.
-  /// `run`: a word that no other start of a coordinator has had.
-  Deliveries(Coordinator& coordinator, std::string run) : coordinator_(coordinator), run_(std::move(run)) {}
+  /// How the sender finds and reaches pipelines.
+  struct Parts {
+    Scheduler& scheduler;
+    Link& link;
+    std::function<std::optional<Located>(std::string_view program)> locate;
+    std::function<std::int64_t()> heartbeat_timeout;
+    std::optional<Endpoint> sender = {};  // as in TakeCall
+  };
+  /// The parts or the coordinator outlive it, and it outlives the answers of the link.
+  /// `run`: a word that no other start of a process has had.
+  Deliveries(Coordinator& coordinator, std::string run);
+  Deliveries(Parts parts, std::string run) : parts_(std::move(parts)), run_(std::move(run)) {}
 
   /// As hosting::Worker::take(). `followed`: as in TakeCall.
   void take(const std::string& program, hosting::ForwardedRequest request, std::string followed,
             Done<hosting::Taken> done);
   [[nodiscard]] bool has_events(const std::string& program);
+  [[nodiscard]] bool is_empty();
   /// After each round of the coordinator: sends again, and refuses what has waited too long.
   void look_after();
   /// Refuses all, from now on.
@@ -51,7 +61,7 @@ class Deliveries {
   /// Those that came before `moment`, unless they are on their way.
   static void refuse(Queue& queue, std::int64_t moment, const Error& cause, Answers& answers);
 
-  Coordinator& coordinator_;
+  const Parts parts_;
   const std::string run_;
   Mutex mutex_;
   std::map<std::string, Queue> queues_ VARPULIS_GUARDED_BY(mutex_);  // by program

@@ -31,10 +31,13 @@ Result<std::map<std::string, std::uint64_t>> Roster::hear(const std::string& mac
   heard.at = now;
   std::map<std::string, std::uint64_t> events;
   if (!report || (heard.report && report->sequence <= heard.report->sequence)) return events;
-  if (std::exchange(heard.has_counted, true)) events = report->events;
+  if (std::exchange(heard.has_counted, true) || report->acknowledged_events) events = report->events;
+  // A new leader counts what the worker has accepted since its predecessor last answered.
+  const auto* const counted = heard.report                  ? &heard.report->events
+                              : report->acknowledged_events ? &*report->acknowledged_events
+                                                            : nullptr;
   for (auto& [tenant, count] : events) {
-    if (heard.report && heard.report->events.contains(tenant))
-      count -= std::min(count, heard.report->events.at(tenant));
+    if (counted != nullptr && counted->contains(tenant)) count -= std::min(count, counted->at(tenant));
   }
   if (report->reaches_stream) heard.reached_stream_at = now;
   heard.tasks.clear();

@@ -16,7 +16,7 @@ class Roster {
   void enrol(const Registration& registration, std::int64_t now);
   void forget(const std::string& machine);
   [[nodiscard]] bool knows(const std::string& machine) const;
-  /// Gives the events of connectors that it has not told before, by tenant. `report` null: a script's sign of life.
+  /// Gives the metered events that it has not told before, by tenant. `report` null: a script's sign of life.
   /// Errors: `not_found`, this process has not registered.
   [[nodiscard]] Result<std::map<std::string, std::uint64_t>> hear(const std::string& machine,
                                                                   std::shared_ptr<const Report> report,

@@ -150,6 +150,10 @@ void HttpUplink::relay(const std::string& machine, std::string_view what, std::s
       [done = std::move(done)](const Result<std::string>& answer) { done(answer ? Result<void>() : answer.error()); });
 }
 
+void HttpUplink::request(const std::string& machine, std::string_view what, std::string bytes, Done<std::string> done) {
+  ask(path_of(machine, what), std::move(bytes), milliseconds(interval_ms_) + uplink_patience, std::move(done));
+}
+
 void HttpUplink::fetch_model(const std::string& machine, const std::string& tenant, const std::string& file,
                              Done<std::string> done) {
   ask(path_of(machine, "model"), wire_bytes(std::pair(tenant, file)), 6 * uplink_patience, std::move(done));

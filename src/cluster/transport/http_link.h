@@ -38,6 +38,8 @@ class HttpUplink final : public Uplink {
 
   /// `what` is `results` or `alerts`, and `bytes` a list of RelayedResults or hosting::Alerts in wire form.
   void relay(const std::string& machine, std::string_view what, std::string bytes, Done<void> done);
+  /// Posts to another route of this worker, which may hold the request for a heartbeat interval.
+  void request(const std::string& machine, std::string_view what, std::string bytes, Done<std::string> done);
   void fetch_model(const std::string& machine, const std::string& tenant, const std::string& file,
                    Done<std::string> done);
 

@@ -31,7 +31,11 @@ void Agent::freeze() {
   for (const std::shared_ptr<Holding>& holding : holdings()) holding->freeze();
 }
 
-void Agent::leave() { static_cast<void>(send({.token = options_.registration.endpoint.token, .is_leaving = true})); }
+void Agent::leave() {
+  Report last{.token = options_.registration.endpoint.token, .is_leaving = true};
+  if (options_.describe) options_.describe(last);
+  static_cast<void>(send(std::move(last)));
+}
 
 void Agent::release() {
   for (const std::shared_ptr<Holding>& holding : holdings()) holding->release();
@@ -120,6 +124,7 @@ void Agent::keep_reporting() {
   Scheduler& scheduler = parts_.scheduler;
   const std::int64_t interval = options_.welcome.report_interval, look_interval = std::min(interval, busy_interval);
   std::string last;  // what the coordinator has
+  std::map<std::string, std::uint64_t> acknowledged;
   for (std::int64_t due = 0;; changed_->wait(look_interval)) {
     Report now = report();
     // Programs that are being closed look as if they had failed.
@@ -127,15 +132,18 @@ void Agent::keep_reporting() {
     std::string bytes = wire_bytes(now);
     if (bytes == last && scheduler.now() + look_interval / 2 < due) continue;
     const std::int64_t begun = scheduler.now();
+    if (last.empty()) now.acknowledged_events = acknowledged;
     Result<std::vector<Share>> shares = send(now);
     if (!shares && shares.error().code() == ErrorCode::not_found) {
       const Result<void> enrolled = enrol_again();
       if (!enrolled && enrolled.error().code() == ErrorCode::already_exists && options_.refused) options_.refused();
-      shares = enrolled ? send(std::move(now)) : enrolled.error();
+      now.acknowledged_events = acknowledged;
+      shares = enrolled ? send(now) : enrolled.error();
     }
     note_trouble(shares ? std::string() : shares.error().message());
     last = shares ? std::move(bytes) : std::string();
     if (!shares) continue;
+    acknowledged = std::move(now.events);
     due = begun + (shares->empty() ? interval : look_interval);
     if (options_.take_shares) options_.take_shares(std::move(*shares));
   }

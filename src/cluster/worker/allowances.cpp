@@ -2,6 +2,13 @@
 
 namespace varpulis::cluster {
 
+void Allowances::Limit::refill(std::int64_t now) {
+  const auto rate = static_cast<double>(share.events_per_second);
+  const double earned = rate * (static_cast<double>(now - std::exchange(filled_at, now)) / 1e9);
+  room = std::min(room + earned, rate);
+  connector_debt -= earned;
+}
+
 void Allowances::set(const std::vector<Share>& shares, std::int64_t now) {
   const MutexLock lock(mutex_);
   std::map<std::string, Limit> before = std::exchange(limits_, {});
@@ -9,6 +16,7 @@ void Allowances::set(const std::vector<Share>& shares, std::int64_t now) {
     Limit& limit = limits_[share.tenant] =
         before.try_emplace(share.tenant, Limit{.share = {}, .filled_at = now}).first->second;
     limit.share = share;
+    limit.leased_at = now;
   }
 }
 
@@ -21,16 +29,69 @@ hosting::Allowance Allowances::allow(const std::string& tenant, std::uint64_t ev
   if (!limit.share.why_none.empty()) return {.wait_ns = ns_per_s, .why = limit.share.why_none};
   if (limit.share.events_per_second == 0) return {};
   const auto rate = static_cast<double>(limit.share.events_per_second);
-  const double seconds = static_cast<double>(now - std::exchange(limit.filled_at, now)) / 1e9;
-  limit.room = std::min(limit.room + rate * seconds, rate) - static_cast<double>(events);
+  limit.refill(now);
+  limit.room -= static_cast<double>(events);
+  if (events > 0) limit.connector_debt = -limit.room;
   hosting::Allowance allowance{.events_max = std::max<std::uint64_t>(limit.share.events_per_second / 10, 1)};
-  if (limit.room >= 0) return allowance;
+  if (limit.connector_debt <= 0) return allowance;
   // The share may grow meanwhile.
-  allowance.wait_ns = std::min(static_cast<std::int64_t>(-limit.room / rate * 1e9), ns_per_s);
+  allowance.wait_ns = std::min(static_cast<std::int64_t>(limit.connector_debt / rate * 1e9), ns_per_s);
   allowance.why =
       "connector input is throttled: the tenant has reached its events-per-second quota, which all nodes of the "
       "cluster share";
   return allowance;
+}
+
+tenancy::Admission Allowances::take(const std::string& tenant, std::uint64_t events, const Terms& terms,
+                                    std::int64_t now) {
+  using Answer = tenancy::Admission::Answer;
+  // A suspension must not last for a whole outage of the leader.
+  constexpr std::int64_t suspension_max = 2 * ns_per_s;
+  const std::uint64_t rate_max = terms.quota.events_per_second_max, month_max = terms.quota.events_per_month_max;
+  const MutexLock lock(mutex_);
+  std::uint64_t& counted = events_[tenant];
+  const auto [found, is_new] = limits_.try_emplace(tenant);
+  Limit& limit = found->second;
+  if (is_new)
+    limit = {.share = {.tenant = tenant, .month_events = terms.saved_usage, .reported_events = counted},
+             .filled_at = now};
+  const std::uint64_t used = limit.share.month_events + counted - limit.share.reported_events + events;
+  if (month_max != 0 && used > month_max) return {.answer = Answer::month_is_used_up, .wait_ns = ns_per_hour};
+  if (rate_max != 0) {
+    if (!limit.share.why_none.empty() && now - limit.leased_at < suspension_max)
+      return {.answer = Answer::too_fast, .wait_ns = ns_per_s};
+    if (limit.share.events_per_second == 0)
+      limit.share.events_per_second = std::max<std::uint64_t>(rate_max / std::max<std::size_t>(terms.workers, 1), 1);
+    const auto rate = static_cast<double>(limit.share.events_per_second);
+    // As on a single server, clients start with a full bucket.
+    if (!std::exchange(limit.has_clients, true)) limit.room += rate;
+    limit.refill(now);
+    // Busy connectors keep the bucket overdrawn by up to a tenth. The share grows, so the wait assumes the whole quota.
+    if (limit.room <= -rate / 10)
+      return {.answer = Answer::too_fast,
+              .wait_ns = static_cast<std::int64_t>(-limit.room / static_cast<double>(rate_max) * 1e9)};
+    limit.room -= static_cast<double>(events);
+  }
+  counted += events;
+  return {.is_near_limit = month_max != 0 && used >= month_max - month_max / 5};
+}
+
+std::uint64_t Allowances::usage(const std::string& tenant, std::uint64_t saved_usage) const {
+  const MutexLock lock(mutex_);
+  const auto limit = limits_.find(tenant);
+  const auto counted = events_.find(tenant);
+  if (limit == limits_.end() || counted == events_.end()) return saved_usage;
+  return limit->second.share.month_events + counted->second - limit->second.share.reported_events;
+}
+
+std::vector<std::string> Allowances::throttled(std::int64_t now) {
+  std::vector<std::string> tenants;
+  const MutexLock lock(mutex_);
+  for (auto& [tenant, limit] : limits_) {
+    limit.refill(now);
+    if (limit.room < 0) tenants.push_back(tenant);
+  }
+  return tenants;
 }
 
 std::map<std::string, std::uint64_t> Allowances::events() const {

@@ -38,5 +38,30 @@ TEST(Allowances, say_why_a_tenant_may_take_nothing_until_that_is_lifted) {
   EXPECT_EQ(allowances.allow("t", 0, 0).wait_ns, 0);
 }
 
+TEST(Allowances, admit_clients_at_an_equal_part_of_the_rate_until_they_have_a_share) {
+  Allowances allowances;
+  const Allowances::Terms terms{.quota = {.events_per_second_max = 400}, .workers = 4};
+  const auto admitted_in = [&](std::int64_t second) {
+    int admitted = 0;
+    for (std::int64_t ms = 1000 * second; ms < 1000 * (second + 1); ++ms)
+      admitted += allowances.take("t", 1, terms, ms * ns_per_ms).answer == tenancy::Admission::Answer::taken ? 1 : 0;
+    return admitted;
+  };
+  EXPECT_GE(admitted_in(0), 200);  // with the initial burst
+  EXPECT_NEAR(admitted_in(1), 100, 1);
+  EXPECT_EQ(allowances.throttled(2 * ns_per_s), std::vector<std::string>{"t"});
+  allowances.set({{.tenant = "t", .events_per_second = 300}}, 2 * ns_per_s);
+  EXPECT_GE(admitted_in(2), 300);
+  EXPECT_NEAR(admitted_in(3), 300, 1);
+}
+
+TEST(Allowances, end_a_suspension_that_no_leader_renews) {
+  Allowances allowances;
+  const Allowances::Terms terms{.quota = {.events_per_second_max = 100}};
+  allowances.set({{.tenant = "t", .events_per_second = 100, .why_none = "overdrawn"}}, 0);
+  EXPECT_EQ(allowances.take("t", 1, terms, ns_per_s).answer, tenancy::Admission::Answer::too_fast);
+  EXPECT_EQ(allowances.take("t", 1, terms, 2 * ns_per_s).answer, tenancy::Admission::Answer::taken);
+}
+
 }  // namespace
 }  // namespace varpulis::cluster

@@ -1,6 +1,7 @@
 #include "cluster/worker/call_service.h"
 
 #include "cluster/wire_numbers.h"
+#include "cluster/worker/result_exchange.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -20,7 +21,10 @@ void answer_call(const CallService& service, const TakeCall& call, const Done<Ta
   if (!service.agent.takes_events(call.program))
     return done(Error(ErrorCode::unavailable, "the pipeline is migrating to another worker"));
   if (call.requests.empty()) return done(TakeCall::Answer());
-  if (!call.followed.empty()) service.relay.follow_soon(call.followed);
+  if (!call.followed.empty()) {
+    if (call.sender && service.exchange != nullptr) service.exchange->subscribe_soon(*call.sender, call.followed);
+    else service.relay.follow_soon(call.followed);
+  }
   const auto answers = std::make_shared<TakeCall::Answer>(call.requests.size());
   const auto left = std::make_shared<std::atomic<std::size_t>>(answers->size());
   for (std::size_t i = 0; i < call.requests.size(); ++i) {
@@ -53,6 +57,14 @@ void answer_call(const CallService& service, const ProbeCall& /*call*/, const Do
 void answer_call(const CallService& service, ForwardCall call, const Done<ForwardCall::Answer>& done) {
   service.agent.link().send(call.target, call.call, std::move(call.bytes), done);
 }
+void answer_call(const CallService& service, const SubscribeCall& call, const Done<Nothing>& done) {
+  service.exchange->subscribe(call);
+  done(Nothing());
+}
+void answer_call(const CallService& service, ResultsCall call, const Done<Nothing>& done) {
+  service.exchange->receive(std::move(call));
+  done(Nothing());
+}
 void answer_call(const CallService& service, const RestartCall& call, const Done<RestartCall::Answer>& done) {
   const Result<void> asked = service.restart(call);
   done(asked ? Result<Nothing>(Nothing()) : asked.error());
@@ -75,6 +87,8 @@ bool CallService::serve(std::string_view name, std::string_view bytes,
       hosting::CallList<TakeCall, CountLettersCall, PullCall, PushCall, RenewRowNumbersCall, ProbeCall, ForwardCall>;
   return serve_one_of(ClusterCalls(), *this, name, bytes, reply) ||
          serve_one_of(hosting::Calls(), *this, name, bytes, reply) ||
+         (exchange != nullptr &&
+          serve_one_of(hosting::CallList<SubscribeCall, ResultsCall>(), *this, name, bytes, reply)) ||
          (restart && serve_one_of(hosting::CallList<RestartCall>(), *this, name, bytes, reply));
 }
 

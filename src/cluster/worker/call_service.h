@@ -4,6 +4,8 @@
 
 namespace varpulis::cluster {
 
+class ResultExchange;
+
 /// Answers the calls of hosting/calls.h, cluster/calls.h and move.h. All of it outlives the answers.
 struct CallService {
   hosting::Worker& worker;
@@ -11,6 +13,7 @@ struct CallService {
   ResultRelay& relay;
   /// Must not wait. Null: it has no such call.
   std::function<Result<void>(const RestartCall& call)> restart = nullptr;
+  ResultExchange* exchange = nullptr;  // null: results go only to the leader
 
   /// Does not wait. False: there is no such call, and `reply` is not called.
   [[nodiscard]] bool serve(std::string_view name, std::string_view bytes,

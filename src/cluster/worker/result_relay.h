@@ -1,5 +1,5 @@
 #pragma once
-// Results on their way from a worker to the listeners at its coordinator.
+// Results on their way from a worker to the listeners at its coordinator or at another worker.
 #include <map>
 
 #include "base/mutex.h"

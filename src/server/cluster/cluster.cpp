@@ -8,6 +8,7 @@ Cluster::Cluster(const Parts& parts, Options options)
     : parts_(parts),
       registry_(parts.directory),
       coordinator_(registry_, parts.scheduler, parts.link, std::move(options.coordinator)),
+      snapshots_(parts.directory, coordinator_, options.run, options.snapshot_ttl),
       workers_(coordinator_, {.compile = [this](const hosting::Assignment& program) { return compile(program); },
                               .check_connectors = std::move(options.check_connectors),
                               .run = std::move(options.run)}),
@@ -21,11 +22,13 @@ Cluster::Cluster(const Parts& parts, Options options)
 void Cluster::prepare_close() {
   ends_soon_ = true;
   coordinator_.workloads().close();
+  snapshots_.close();
 }
 
 void Cluster::close() {
   ends_soon_ = true;
   workers_.close();
+  snapshots_.close();
   coordinator_.stop();
 }
 

@@ -10,6 +10,7 @@
 #include "node/nats/journal_service.h"
 #include "server/cluster/chat.h"
 #include "server/cluster/scaling.h"
+#include "server/cluster/snapshot_publisher.h"
 #include "server/compiler.h"
 #include "tenancy/directory.h"
 
@@ -30,6 +31,7 @@ class Cluster {
     std::function<Result<void>(const std::string& id)> note_former_cluster = nullptr;
     /// Required for a coordinator without peers. Thread-safe.
     std::function<node::CoordinatorHealth()> health = nullptr;
+    std::int64_t snapshot_ttl = 0;  // as cluster::RoutingSnapshot::ttl
   };
   /// All outlive it. `outside` is for what is no machine of the cluster.
   struct Parts {
@@ -50,7 +52,11 @@ class Cluster {
   Cluster(const Parts& parts, Options options);
 
   void start() {
-    coordinator_.start([this] { workers_.look_after(); });
+    coordinator_.start([this] {
+      // First, so that a change is on its way to the workers before its request is answered.
+      snapshots_.publish(workers_.shortage().disk);
+      workers_.look_after();
+    });
   }
   /// Requests that wait for a workload or a drain are answered; those for programs go on.
   void prepare_close();
@@ -73,6 +79,7 @@ class Cluster {
   [[nodiscard]] cluster::Coordinator& coordinator() { return coordinator_; }
   [[nodiscard]] cluster::RemoteWorkers& workers() { return workers_; }
   [[nodiscard]] cluster::Shares& shares() { return shares_; }
+  [[nodiscard]] SnapshotPublisher& snapshots() { return snapshots_; }
   [[nodiscard]] const Scaling& scaling() const { return scaling_; }
   [[nodiscard]] Chat& chat() { return chat_; }
   /// For handlers that wait for workers or a language model, and so must not hold up the others.
@@ -117,6 +124,7 @@ class Cluster {
   const Parts parts_;
   Registry registry_;
   cluster::Coordinator coordinator_;
+  SnapshotPublisher snapshots_;
   cluster::RemoteWorkers workers_;
   cluster::Shares shares_;
   Scaling scaling_;

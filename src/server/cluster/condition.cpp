@@ -54,6 +54,17 @@ void add_placement(Cluster& cluster, std::string_view program, JsonObject& text)
   if (!status.waits_for.empty()) text.set("waits_for", status.waits_for.message);
 }
 
+void add_ingest_url(Cluster& cluster, std::string_view program, JsonObject& text) {
+  const std::optional<cluster::Located> located = cluster.coordinator().locate(program);
+  if (!located || !located->machine) return;
+  std::string address = located->machine->record->address;
+  if (address.ends_with('/')) address.pop_back();
+  // A worker with a cluster certificate registers an http:// address, and serves TLS on the same port.
+  const std::shared_ptr<net::MemberTls>& tls = cluster.parts().member_tls;
+  if (tls && tls->connects() && address.starts_with("http:")) address.insert(address.find(':'), "s");
+  text.set("ingest_url", fmt::format("{}/api/v1/pipelines/{}/events", address, program));
+}
+
 telemetry::ClusterNumbers measure_cluster(Cluster& cluster) {
   const cluster::Coordinator& coordinator = cluster.coordinator();
   const cluster::View view = coordinator.view();

@@ -16,6 +16,8 @@ struct WorkerCounts {
 [[nodiscard]] Condition add_cluster_health(Cluster& cluster, JsonObject& text, bool names_machines);
 /// Adds `worker_id`, `survives` and, if there is something, `waits_for`, where the program has a placement.
 void add_placement(Cluster& cluster, std::string_view program, JsonObject& text);
+/// Adds the URL at which the pipeline's worker accepts its events, if it has a worker.
+void add_ingest_url(Cluster& cluster, std::string_view program, JsonObject& text);
 [[nodiscard]] std::string_view survival_of(const tenancy::Placement& placement);
 [[nodiscard]] telemetry::ClusterNumbers measure_cluster(Cluster& cluster);
 

@@ -9,7 +9,7 @@ namespace varpulis::server {
 Result<void> Front::listen(std::size_t body_limit, std::string_view role, std::string_view target) {
   constexpr std::size_t connections_max = 1024;
   const net::HttpServer::Options http{.address = options_.address,
-                                      .connections_max = connections_max,
+                                      .connections_max = connections_max + options_.direct_connections_max,
                                       .makes_room = true,
                                       .body_bytes_max = body_limit};
   VARPULIS_TRY(http_, net::HttpServer::open(loop_, http, *this));

@@ -16,7 +16,8 @@ class Front : protected net::HttpHandler {
     std::string version;
     Secret key;  // of the cluster; empty: it has none
     std::vector<net::IpNetwork> proxies;
-    bool has_probes_alone = false;  // for any client
+    bool has_probes_alone = false;           // for any client
+    std::size_t direct_connections_max = 0;  // in addition to those for other nodes and forwarded requests
   };
   virtual ~Front() = default;
   [[nodiscard]] std::uint16_t port() const { return http_->port(); }

@@ -24,7 +24,8 @@ using GroupPtr = std::shared_ptr<const tenancy::Group>;
 using GroupHandler = void(Services& services, const CallPtr& call, const GroupPtr& group);
 
 // routes/worker_calls.cpp
-Handler admit_node, register_worker, hear_worker, give_workload, take_alerts, take_results, give_model;
+Handler admit_node, register_worker, hear_worker, give_workload, give_routing_snapshot, take_alerts, take_results,
+    give_model;
 
 // routes/workers.cpp
 Handler list_workers, show_worker, forget_worker, drain_worker, restart_worker, rescale;

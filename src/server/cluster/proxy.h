@@ -28,6 +28,8 @@ class Proxy {
   void lead_to(std::optional<net::Address> coordinator, Secret key);
   /// In HttpHandler::check(). An answer: as many are under way as there is room for.
   [[nodiscard]] std::optional<net::HttpAnswer> take_seat(const net::HttpRequest& request, std::uint64_t body_bytes_max);
+  /// In HttpHandler::handle(): whether take_seat() has admitted the request.
+  [[nodiscard]] bool has_seated(const net::HttpRequest& request) const { return request.seat->get() == load_.get(); }
   /// `client`: its address.
   void pass_on(std::uint64_t number, const net::HttpRequest& request, std::string_view client);
   // As in net::HttpHandler.

@@ -2,6 +2,8 @@
 
 #include "base/json_writer.h"
 #include "cluster/transport/http_link.h"
+#include "net/post_and_wait.h"
+#include "server/cluster/data_path.h"
 #include "server/cluster/transport_policy.h"
 #include "server/measurements.h"
 #include "server/origin.h"
@@ -25,8 +27,37 @@ Result<std::unique_ptr<WorkerFront>> WorkerFront::open(net::Loop& loop, Clock& c
 }
 
 WorkerFront::~WorkerFront() {
-  loop_.post([answering = answering_] { *answering = nullptr; });
+  stop();
   close();
+}
+
+void WorkerFront::stop() {
+  net::post_and_wait(loop_, [this] { *answering_ = nullptr; });
+}
+
+net::HttpHandler* WorkerFront::direct() const {
+  DataPath* const data_path = data_path_;
+  return data_path == nullptr || options_.has_probes_alone ? nullptr : &data_path->server();
+}
+
+void WorkerFront::refusing(const net::HttpRequest* request, std::string_view peer, net::HttpAnswer& answer) {
+  if (net::HttpHandler* const handler = direct()) handler->refusing(request, peer, answer);
+}
+
+// The proxy and the data path each ignore the requests of the other.
+void WorkerFront::drained(std::uint64_t number) {
+  Front::drained(number);
+  if (net::HttpHandler* const handler = direct()) handler->drained(number);
+}
+
+void WorkerFront::gone(std::uint64_t number) {
+  Front::gone(number);
+  if (net::HttpHandler* const handler = direct()) handler->gone(number);
+}
+
+void WorkerFront::message(std::uint64_t number, std::string_view text) {
+  Front::message(number, text);
+  if (direct() != nullptr && *answering_ != nullptr) direct()->message(number, text);
 }
 
 void WorkerFront::lead_to(net::Address coordinator) {
@@ -36,13 +67,17 @@ void WorkerFront::lead_to(net::Address coordinator) {
 void WorkerFront::prepare_close() {
   ends_soon_ = true;
   loop_.post([this] { proxy_->end_streams(); });
+  if (direct() != nullptr) data_path_.load()->server().end_streams("the worker is shutting down");
 }
 
 std::optional<net::HttpAnswer> WorkerFront::check(const net::HttpRequest& request) {
   if (std::optional<net::HttpAnswer> rejected = check_transport(request)) return rejected;
   if (is_own_probe(request)) return options_.has_probes_alone ? std::nullopt : check_probe(request, options_.key);
   if (options_.has_probes_alone) return refusal(404, "not_found", "there is no such path");
-  if (!is_call(request)) return proxy_->take_seat(request, Route::large_body);
+  if (!is_call(request)) {
+    const bool is_direct = direct() != nullptr && data_path_.load()->serves(request);
+    return is_direct ? direct()->check(request) : proxy_->take_seat(request, Route::large_body);
+  }
   if (!own_.token.matches(request.headers[cluster::token_header]))
     return refusal(
         401, "invalid_token",
@@ -53,7 +88,9 @@ std::optional<net::HttpAnswer> WorkerFront::check(const net::HttpRequest& reques
 }
 
 std::size_t WorkerFront::body_bytes_max(const net::HttpRequest& request) {
-  return is_call(request) ? SIZE_MAX : is_own_probe(request) ? 0 : Route::large_body;
+  if (is_call(request)) return SIZE_MAX;
+  if (is_own_probe(request)) return 0;
+  return proxy_->has_seated(request) ? Route::large_body : direct()->body_bytes_max(request);
 }
 
 void WorkerFront::handle(std::uint64_t number, net::HttpRequest&& request) {
@@ -63,6 +100,8 @@ void WorkerFront::handle(std::uint64_t number, net::HttpRequest&& request) {
     return http_->answer(
         number, refusal(503, "unavailable", "the worker is starting or shutting down. Hint: retry in a few seconds",
                         "Retry-After: 1\r\n"));
+  if (!is_call(request) && !proxy_->has_seated(request) && data_path_.load()->has_valid_snapshot())
+    return direct()->handle(number, std::move(request));
   if (!is_call(request))
     return proxy_->pass_on(number, request,
                            client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.proxies));
@@ -96,6 +135,7 @@ net::HttpAnswer WorkerFront::probe(const net::HttpRequest& request) const {
         .set("version", options_.version);
     return answer(200, text.set("uptime_seconds", (clock_.now() - started_at_) / ns_per_s)
                            .set("reaches_coordinator", is_heard)
+                           .set("direct_ingestion", calls != nullptr && data_path_.load()->has_valid_snapshot())
                            .set("pipelines", worker_.report().size()));
   }
   hosting::Cause reason;
@@ -112,6 +152,7 @@ net::HttpAnswer WorkerFront::metrics() const {
                                     .usage = os::process_usage(),
                                     .server = telemetry::ServerNumbers(),
                                     .clock_jumps = clock_.jumps()};
+  if (DataPath* const data_path = data_path_) process.server->requests = data_path->services().reports.counts();
   add_machine(process, worker_.own_numbers(), clock_.now());
   return metrics_answer(process);
 }

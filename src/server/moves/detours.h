@@ -22,7 +22,7 @@ class Detours {
   static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;  // of one pipeline
 
   /// Both outlive it. `run`: a word that no other start of a server has had.
-  Detours(hosting::Worker& worker, PeerNetwork& network, std::string run)
+  Detours(hosting::Gateway& worker, PeerNetwork& network, std::string run)
       : worker_(worker), network_(network), run_(std::move(run)) {}
   ~Detours();
   Detours(const Detours&) = delete;
@@ -72,7 +72,7 @@ class Detours {
                                   const std::shared_ptr<std::vector<Waiting>>& sent) VARPULIS_REQUIRES(mutex_);
   void finish(const std::string& id);
 
-  hosting::Worker& worker_;
+  hosting::Gateway& worker_;
   PeerNetwork& network_;
   const std::string run_;
   std::atomic<std::size_t> count_ = 0;    // of detours

@@ -136,7 +136,8 @@ constexpr Route program_table[] = {
                 "is deduplicated and marked `repeated`.",
      .takes = "Event",
      .gives = "{accepted: bool, repeated?: bool, output_events: [OutputEvent]}",
-     .handle = &take_event},
+     .handle = &take_event,
+     .is_data_path = true},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/events-batch",
      .right = Right::inject,
@@ -147,14 +148,16 @@ constexpr Route program_table[] = {
      .takes = "{events: [Event]}",
      .gives = "{accepted: int, rejected: int, errors: [text], output_events: [OutputEvent], repeated?: int, "
               "processing_time_us: int}",
-     .handle = &take_events},
+     .handle = &take_events,
+     .is_data_path = true},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/logs",
      .pace = Pace::quick,
      .summary = "Stream a pipeline's new outputs as Server-Sent Events: `{event_type, timestamp, data}`, and alerts as "
                 "`event: alert`.",
      .gives_type = "text/event-stream",
-     .handle = &follow_results},
+     .handle = &follow_results,
+     .is_data_path = true},
 
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/checkpoint",

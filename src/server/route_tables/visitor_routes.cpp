@@ -50,7 +50,8 @@ constexpr Route visitor_table[] = {
                 "cannot set headers, the API key "
                 "can also be passed in the subprotocol or the URL.",
      .status = 101,
-     .handle = &open_socket},
+     .handle = &open_socket,
+     .is_data_path = true},
     {.method = "GET",
      .path = "/api/v1/overview",
      .summary = "Get the status and metrics of the tenant's pipelines, unhealthy pipelines first.",

@@ -73,7 +73,7 @@ Result<live::RequestKeys> keys_of(const Call& call, EventList& list) {
 std::shared_ptr<const tenancy::Program> running_program(Services& services, const Call& call) {
   std::shared_ptr<const tenancy::Program> program = program_of(services, call);
   if (!program) return nullptr;
-  const std::optional<hosting::Status> status = services.worker.status(program->id);
+  const std::optional<hosting::Status> status = services.gateway.status(program->id);
   if (Programs::is_paused(*program, status)) return refuse_paused(call, *program), nullptr;
   if (status) return program;
   refuse_absent(call, *program);
@@ -135,7 +135,7 @@ void take_events(Services& services, const CallPtr& call) {
 void follow_results(Services& services, const CallPtr& call) {
   const auto program = program_of(services, *call);
   if (!program) return;
-  if (!program->is_stopped && !services.worker.status(program->id)) return refuse_absent(*call, *program);
+  if (!program->is_stopped && !services.gateway.status(program->id)) return refuse_absent(*call, *program);
   struct Follower {
     hosting::ResultFeed::Subscription subscription;
     std::atomic<std::uint64_t> skipped = 0;
@@ -143,7 +143,7 @@ void follow_results(Services& services, const CallPtr& call) {
   const auto follower = std::make_shared<Follower>();
   const net::HttpAnswer head{.status = 200, .body = ": connected\n\n", .headers = call->headers + "Cache-Control: no-store\r\n", .content_type = "text/event-stream"};
   call->client->begin(*call, head, [follower] { follower->subscription = {}; });
-  follower->subscription = services.worker.follow(
+  follower->subscription = services.gateway.follow(
       program->tenant, program->id, [call, weak = std::weak_ptr(follower)](const hosting::ResultsPtr& results) {
         const std::shared_ptr<Follower> own = weak.lock();
         if (!own || results->kind == hosting::Results::Kind::note) return;

@@ -113,7 +113,7 @@ Handler search_alerts, show_alert, show_audit;
 ProgramHandler show_recording, show_sample, list_checkpoints;
 
 // socket.cpp
-Handler open_socket;
+Handler open_socket, answer_relayed_message;
 
 // overview.cpp
 Handler show_overview, show_program_overview, show_page, go_to_page;

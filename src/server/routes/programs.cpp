@@ -25,7 +25,10 @@ JsonObject description(const Services& services, const Call& call, const tenancy
   if (status && !status->stall.empty()) text.set("stalled", status->stall.message);
   if (!Programs::is_paused(program, status))
     add_cause(text, status && status->is_active() ? status->cause() : Programs::failure_of(program, status));
-  if (services.cluster != nullptr) add_placement(*services.cluster, program.id, text);
+  if (services.cluster != nullptr) {
+    add_placement(*services.cluster, program.id, text);
+    add_ingest_url(*services.cluster, program.id, text);
+  }
   return text;
 }
 

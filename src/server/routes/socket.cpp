@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/json_writer.h"
+#include "cluster/wire.h"
 #include "os/resources.h"
 #include "server/body.h"
 #include "server/routes/handlers.h"
@@ -28,13 +29,20 @@ std::string joined(std::initializer_list<std::string_view> parts) {
 class Conversation final : public std::enable_shared_from_this<Conversation> {
  public:
   Conversation(Services& services, CallPtr call) : services_(services), call_(std::move(call)) {}
+  /// For one message that a worker has relayed. The reply becomes the response to `relay`.
+  Conversation(Services& services, CallPtr client, CallPtr relay, const RelayedMessage& relayed)
+      : services_(services),
+        call_(std::move(client)),
+        relay_(std::move(relay)),
+        answer_time_(relayed.answer_time),
+        answers_(relayed.answers) {}
 
   void begin() {
-    subscription_ = services_.worker.follow(call_->caller.tenant, {},
-                                            [weak = weak_from_this()](const hosting::ResultsPtr& results) {
-                                              if (const std::shared_ptr<Conversation> own = weak.lock())
-                                                own->show(*results);
-                                            });
+    subscription_ = services_.gateway.follow(call_->caller.tenant, {},
+                                             [weak = weak_from_this()](const hosting::ResultsPtr& results) {
+                                               if (const std::shared_ptr<Conversation> own = weak.lock())
+                                                 own->show(*results);
+                                             });
   }
   void end() { subscription_ = {}; }
 
@@ -43,6 +51,8 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     const Result<Body> body = Body::parse(text);
     const Result<std::string> type = body ? body->text("type") : Result<std::string>(body.error());
     if (!type) return fail(type.error().message());
+    if (services_.relay_message && (*type == "load_file" || *type == "get_streams" || *type == "get_metrics"))
+      return ask_leader(text);
     if (*type == "load_file") return load(*body);
     if (*type == "inject_event") return inject(socket_event_of(*body));
     if (*type == "get_streams") return say_streams();
@@ -55,7 +65,32 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   }
 
  private:
+  void ask_leader(std::string_view text) {
+    constexpr std::size_t relayed_max = 16;
+    if (relayed_.size() >= relayed_max)
+      return fail("too many messages are waiting for the leader. Hint: wait for their replies");
+    relayed_.emplace_back(text);
+    if (relayed_.size() == 1) relay_next();
+  }
+  void relay_next() {
+    const RelayedMessage next{.key_id = call_->caller.key_id,
+                              .peer = call_->peer,
+                              .request_id = call_->request_id,
+                              .text = relayed_.front(),
+                              .answer_time = answer_time_,
+                              .answers = answers_};
+    services_.relay_message(next, [weak = weak_from_this()](Result<std::string> reply) {
+      const std::shared_ptr<Conversation> own = weak.lock();
+      if (!own) return;
+      if (reply) own->say(std::move(*reply));
+      else own->fail(fmt::format("this message needs the leader: {}. Hint: retry later", reply.error().message()));
+      own->relayed_.pop_front();
+      if (!own->relayed_.empty()) own->relay_next();
+    });
+  }
+
   void say(std::string text) {
+    if (relay_) return relay_->answer_bytes(std::move(text));
     if (!call_->client->send(call_->number, std::move(text))) ++skipped_;
   }
   void say(const JsonObject& text) { say(text.text()); }
@@ -68,7 +103,7 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   [[nodiscard]] std::vector<Running> programs() const {
     std::vector<Running> running;
     for (const std::shared_ptr<const tenancy::Program>& program : services_.directory.programs(call_->caller.tenant)) {
-      std::optional<hosting::Status> status = services_.worker.status(program->id);
+      std::optional<hosting::Status> status = services_.gateway.status(program->id);
       if (!program->is_stopped && status && status->is_active())
         running.push_back({.program = program, .status = std::move(*status)});
     }
@@ -223,12 +258,30 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
 
   Services& services_;
   const CallPtr call_;
+  const CallPtr relay_;              // null: the client is connected to this process
+  std::deque<std::string> relayed_;  // for the leader, one at a time
   hosting::ResultFeed::Subscription subscription_;
   std::atomic<std::uint64_t> skipped_ = 0, alerts_ = 0;
   std::atomic<std::int64_t> answer_time_ = 0, answers_ = 0;  // how long events of this client took, in ns
 };
 
 }  // namespace
+
+void answer_relayed_message(Services& services, const CallPtr& call) {
+  const Result<RelayedMessage> relayed = cluster::wire_value<RelayedMessage>(call->body);
+  if (!relayed) return call->refuse(relayed.error());
+  const auto client = std::make_shared<Call>();
+  client->client = call->client;
+  client->peer = relayed->peer;
+  client->request_id = relayed->request_id;
+  if (const auto key = services.directory.key(relayed->key_id); key && key->revoked_at == 0)
+    client->caller = {.key_id = key->id, .tenant = key->tenant, .name = key->name, .rights = key->rights};
+  else if (relayed->key_id.empty())
+    client->caller = {.key_id = {}, .tenant = services.anonymous_tenant, .name = {}, .rights = tenancy::Rights::all()};
+  if (client->caller.tenant.empty())
+    return call->answer_bytes(message("error").set("message", "Invalid API key").text());
+  std::make_shared<Conversation>(services, client, call, *relayed)->hear(relayed->text);
+}
 
 void open_socket(Services& services, const CallPtr& call) {
   if (!call->is_upgrade)

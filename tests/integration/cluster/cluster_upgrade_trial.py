@@ -12,10 +12,13 @@ import re
 import subprocess
 import sys
 import time
+import urllib.request
 from typing import Any
 
 from adoption_test import Adopting
 from clusters import Cluster
+from connectors import wait_until
+from direct_ingestion import STEPS, await_route, is_direct, producers, served
 from durable_letters_test import Letters
 from machine_test import Host
 from port_blocks import is_free
@@ -130,6 +133,24 @@ class UpgradeTrial(Adopting):
 
 class MixedReleases(Letters):
     built_from = UpgradeTrial.built_from
+
+    def test_direct_ingestion_with_an_older_worker_or_leader(self) -> None:
+        newest, self.program = self.program, os.environ.get("VARPULIS_PLAINTEXT_RELEASE") or self.built_from(PLAINTEXT_RELEASE)
+        cluster = Cluster(self, workers=1, survives=False)
+        cluster.deploy(STEPS)
+        self.program = newest
+        old, new = cluster.owner(), cluster.add_worker()
+        sent: dict[str, int] = {}
+        with producers([cluster, old, new], sent):
+            self.assertFalse(is_direct(new))
+        cluster.restart()
+        cluster.wait_until_running()
+        await_route(new)
+        before = served(new) - sent[new.name]
+        with urllib.request.urlopen(f"{new.url}/api/v1/pipelines/rules/logs", timeout=new.patience) as results, producers([cluster, old, new], sent):
+            self.assertTrue(any(b"Steps" in line for line in results))
+        self.assertEqual(served(new) - before, sent[new.name])
+        wait_until(lambda: cluster.placement()["events_processed"] == sum(sent.values()), "each event to count once")
 
     def test_a_worker_without_journaled_dead_letters_takes_over(self) -> None:
         newest, older = self.program, self.built_from("11c6489b")

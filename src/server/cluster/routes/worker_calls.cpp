@@ -9,7 +9,7 @@
 namespace varpulis::server {
 namespace {
 
-/// Counts what connectors have brought, and divides the limits of the tenants that have programs on this machine.
+/// Counts the events that the worker has metered, and divides the limits of the tenants that use it.
 std::vector<cluster::Share> shares_for(Services& services, const std::string& machine, const cluster::Report& report,
                                        std::map<std::string, std::uint64_t> events) {
   services.directory.read([&](const tenancy::Contents& contents) {
@@ -22,17 +22,27 @@ std::vector<cluster::Share> shares_for(Services& services, const std::string& ma
   for (const auto& [id, count] : events) {
     const std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(id);
     if (!tenant) continue;
-    const hosting::Allowance allowance = services.quotas.allow(id, count);
+    // The events of a whole outage would exhaust the rate limit for as long again.
+    const bool is_backlog = report.acknowledged_events.has_value();
+    if (is_backlog) services.quotas.add_usage(id, count);
+    const hosting::Allowance allowance = services.quotas.allow(id, is_backlog ? 0 : count);
     const tenancy::Quota& quota = tenant->quota;
     if (quota.events_per_second_max == 0 && quota.events_per_month_max == 0) continue;
-    cluster::Share share{.tenant = id};
+    cluster::Share share{.tenant = id,
+                         .month_events = services.quotas.events_of_month(id),
+                         .reported_events = report.events.contains(id) ? report.events.at(id) : 0};
+    // A worker that has overdrawn its share reports no events, but needs a larger one.
+    const std::uint64_t demand = std::ranges::count(report.throttled, id) > 0 ? quota.events_per_second_max : count;
     if (quota.events_per_second_max != 0)
       share.events_per_second =
-          services.cluster->shares().renew(id, machine, count, quota.events_per_second_max, services.clock.now());
+          services.cluster->shares().renew(id, machine, demand, quota.events_per_second_max, services.clock.now());
     // A debt of more than one report means that clients have used the limit, too.
-    const bool is_month_used =
-        quota.events_per_month_max != 0 && services.quotas.events_of_month(id) >= quota.events_per_month_max;
+    const bool is_month_used = quota.events_per_month_max != 0 && share.month_events >= quota.events_per_month_max;
     if (is_month_used || allowance.wait_ns > ns_per_s) share.why_none = allowance.why;
+    // The overdraft of one worker also suspends those that have been idle.
+    if (const auto refusal = services.quotas.take(id, 0).refusal;
+        share.why_none.empty() && refusal && refusal->retry_after_s > 1)
+      share.why_none = refusal->sentence;
     shares.push_back(std::move(share));
   }
   return shares;
@@ -109,6 +119,17 @@ void give_workload(Services& services, const CallPtr& call) {
                                                      refuse_unknown_worker(*call, call->parameters.front());
                                                    else call->refuse(workload.error());
                                                  });
+}
+
+void give_routing_snapshot(Services& services, const CallPtr& call) {
+  const std::string& machine = call->parameters.front();
+  if (!services.cluster->coordinator().is_registered(machine)) return refuse_unknown_worker(*call, machine);
+  const auto known = cluster::wire_value<cluster::SnapshotVersion>(call->body);
+  if (!known) return call->refuse(known.error());
+  services.cluster->snapshots().await(*known, [call](Result<std::string> snapshot) {
+    if (snapshot) call->answer_bytes(std::move(*snapshot));
+    else call->refuse(snapshot.error());
+  });
 }
 
 void take_results(Services& services, const CallPtr& call) {
