@@ -104,7 +104,7 @@ class Http(Conformance, Program):
             self.server.may_answer.set()
 
     def test_answers_that_are_no_json_object(self):
-        for path, cause in (("/text", "the answer is no JSON"), ("/list", "the answer is no JSON object"), ("/broken", "HTTP status 500")):
+        for path, cause in (("/text", "the response is not valid JSON; expected a JSON object"), ("/list", "the response is not a JSON object"), ("/broken", "HTTP status 500")):
             self.declaration = self.declared(path)
             rows, told = self.simulate(self.stream(), [{"id": "ann"}])
             self.assertEqual(rows, [])
@@ -228,7 +228,7 @@ class Redis(Conformance, Program):
 
     def test_a_text_that_is_no_json(self):
         _, told = self.simulate(self.stream(), [{"id": "bad"}])
-        self.assertIn("a lookup in `C` failed: the answer is no JSON; such events are dropped", told)
+        self.assertIn("a lookup in `C` failed: the response is not valid JSON; expected a JSON object; such events are dropped", told)
 
     def test_addresses(self):
         self.command("ACL", "SETUSER", "ann", "on", ">p@ss:w/rd", "~*", "+@all")
@@ -246,7 +246,7 @@ class Redis(Conformance, Program):
         self.assertRegex(told, "a lookup in `C` failed: .*(AUTH|WRONGPASS|password)")
         self.declaration = f'connector C = redis(url: "redis://127.0.0.1:{self.port}/3", key_prefix: "c:")'
         _, told = self.simulate(self.stream(), [{"id": "ann"}])
-        self.assertIn("there is nothing under the key", told)
+        self.assertIn("key not found", told)
 
 
 class Sql(Conformance, Program):
@@ -307,7 +307,7 @@ class Sql(Conformance, Program):
         self.path("rules.vpl", f"{self.declaration}\nstream Known = Login .enrich(C, key: id, fields: [name, tier])\n"
                                "stream Twice = Known as a -> Known where id == a.id as b .within(1m) .emit(id: a.id)\n")
         told = self.run_program("whynot", "rules.vpl", "--rule", "Twice", "--events", "events.jsonl").stdout
-        self.assertIn("  1 event stayed at `enrich(C, key: id, fields: [name, tier])` of Known\n", told)
+        self.assertIn("  1 event stopped at `enrich(C, key: id, fields: [name, tier])` of Known\n", told)
         self.assertRegex(told, 'event 0  2026-03-02T00:00:00Z  Known as a .*id: "ann"  name: "Ann"  tier: "gold"')
         self.assertIn("1. `within` of 2m instead of 1m\n     at 2026-03-02T00:02:00Z, with events 0, 2\n", told)
 

@@ -33,7 +33,7 @@ class Formats(Program):
                          'format: "csv", columns: "time;a;b", decimal: "comma", time_field: "time", time_format: "%d/%m/%Y %H:%M", time_zone: "Europe/Copenhagen"', declared, records=3)
         self.assertEqual(rows, [{"timestamp": "2026-03-02T09:00:00Z", "a": "007", "b": 71.5}, {"timestamp": "2026-03-02T09:01:00Z", "a": "x;y", "b": None}])
         (bad,) = self.rows("state/dead-letters.jsonl")
-        self.assertEqual((bad["cause"], bad["raw"]), ("2 cells, and 3 columns", "Total;1"))
+        self.assertEqual((bad["cause"], bad["raw"]), ("the record has 2 cells, expected 3", "Total;1"))
 
     def test_a_dead_letter_among_parsed_records_holds_their_json(self) -> None:
         rows = self.read(b'a=1 b=2.0\na=true b="x y"\nts=2199-01-01T00:00:00Z a=3\na=4 b=5\n', 'format: "logfmt"')
@@ -55,7 +55,7 @@ class Formats(Program):
 
     def test_a_format_that_nobody_knows(self) -> None:
         self.path("rules.vpl", 'connector In = file(path: "in", format: "morse")\nstream S = R.from(In) .emit(a: a)\n')
-        self.assertIn('`format` of the connector `In` cannot be "morse"', self.run_program("check", "rules.vpl", code=1).stdout)
+        self.assertIn('`format` of connector `In` cannot be "morse"', self.run_program("check", "rules.vpl", code=1).stdout)
 
     def test_a_killed_program_reads_the_rest(self) -> None:
         """Without a journal what came and was not read is in the checkpoint."""
@@ -106,7 +106,7 @@ class Topics(Program):
     def test_a_name_that_is_no_field_is_the_topic(self) -> None:
         messages, said = self.sent([{"n": 1}, {"n": 2, "alerts": "x/y"}], "topic: alerts", 2)
         self.assertEqual([topic for topic, _ in messages], ["alerts", "x/y"])
-        self.assertEqual(said.count('`alerts` in .to is no field of the event: the topic is "alerts"'), 1, said)
+        self.assertEqual(said.count('`alerts` in .to is not a field of the event, so the topic is "alerts"'), 1, said)
 
     def test_rows_as_csv(self) -> None:
         messages, _ = self.sent([{"n": 1, "text": 'a "b", c'}, {"n": 2}], 'topic: "t", format: "csv", columns: "event_type,n,text"', 2)
@@ -125,7 +125,7 @@ class Topics(Program):
         wait_until(lambda: out.exists() and out.read_text().count("\n") >= 3, run.said())
         self.broker.publish("packed", "no MessagePack")
         letters = pathlib.Path(self.path("state/dead-letters.jsonl"))
-        wait_until(lambda: letters.exists() and "not MessagePack" in letters.read_text(), run.said())
+        wait_until(lambda: letters.exists() and "invalid MessagePack data" in letters.read_text(), run.said())
         self.assertEqual(run.stop(), 0, run.said())
         rows = [json.loads(line) for line in out.read_text().splitlines()]
         self.assertEqual([{name: row[name] for name in ("n", "text", "list")} for row in rows], events)
