@@ -24,8 +24,8 @@ struct HttpRequest {
   std::string_view peer = {};         // the address of the other side, without its port
   bool is_secure = false;             // it came by TLS
   std::string_view certificate = {};  // the common name in the client's certificate, which was verified; empty: none
-  /// In HttpHandler::check() alone. What the handler puts there lives until the answer has ended or the client has gone: by it the handler counts the
-  /// connections of a client.
+  /// Set by HttpHandler::check(), and visible to body_bytes_max() and handle(). It lives until the response has ended
+  /// or the client has gone, so that the handler can count the connections of a client.
   std::shared_ptr<void>* seat = nullptr;
   /// The cluster requires mutual TLS between its nodes, and this client has shown no member certificate.
   bool is_outsider = false;

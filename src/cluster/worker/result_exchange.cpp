@@ -62,7 +62,13 @@ void ResultExchange::send(Subscriber& to, const std::vector<RelayedResults>& res
 void ResultExchange::subscribe_at(const Endpoint& worker, const std::vector<std::string>& owners) {
   Publisher& publisher = publishers_[worker.url];
   if (publisher.token != worker.token) publisher = {.token = worker.token};
-  if (publisher.is_pending || publisher.owners == owners) return;
+  // A publisher drops an unreachable subscriber that is missing from its snapshot.
+  constexpr std::int64_t renewal_interval = 5 * ns_per_s;
+  const std::int64_t now = scheduler_.now();
+  const bool is_due =
+      publisher.owners != owners || (!owners.empty() && now - publisher.confirmed_at > renewal_interval);
+  if (publisher.is_pending || !is_due) return;
+  publisher.waits_since = publisher.waits_since.value_or(now);
   publisher.is_pending = true;
   link_.call(worker, SubscribeCall{.subscriber = own_, .owners = owners},
              [this, &publisher, token = worker.token, owners](const Result<Nothing>& subscribed) {
@@ -70,6 +76,9 @@ void ResultExchange::subscribe_at(const Endpoint& worker, const std::vector<std:
                if (publisher.token != token) return;
                publisher.is_pending = false;
                publisher.owners = subscribed ? std::optional(owners) : std::nullopt;
+               if (!subscribed) return;
+               publisher.confirmed_at = scheduler_.now();
+               publisher.waits_since.reset();
              });
 }
 
@@ -80,10 +89,15 @@ void ResultExchange::reconcile(const PeerWorkers& workers) {
     if (feed.results.has_listeners()) owners.push_back(owner);
     else feed.local.reset();
   }
+  std::int64_t longest = 0;
   for (const auto& [id, worker] : workers) {
-    if (!worker.is_silent && !worker.is_legacy && !worker.endpoint.url.empty() && worker.endpoint.url != own_.url)
-      subscribe_at(worker.endpoint, owners);
+    if (worker.endpoint.url.empty() || worker.endpoint.url == own_.url) continue;
+    std::optional<std::int64_t>& since = publishers_[worker.endpoint.url].waits_since;
+    if (worker.is_silent || worker.is_legacy) since.reset();
+    else subscribe_at(worker.endpoint, owners);
+    if (since) longest = std::max(longest, scheduler_.now() - *since);
   }
+  longest_wait_ = longest;
   for (auto& [url, subscriber] : subscribers_) {
     MutexLock inner(subscriber.mutex);
     const std::function<void()> retry = std::exchange(subscriber.retry, nullptr);

@@ -1,5 +1,7 @@
 #pragma once
 // Carries results between workers, so that a client of any worker can follow all pipelines of its tenant.
+#include <atomic>
+
 #include "cluster/link.h"
 #include "cluster/routing_snapshot.h"
 #include "cluster/worker/result_relay.h"
@@ -18,6 +20,8 @@ class ResultExchange {
                                                          hosting::ResultFeed::Listener listener);
   [[nodiscard]] bool has_listeners(const std::string& owner);
   void receive(ResultsCall call);
+  /// Ns for which a worker that is not silent has left a subscription unconfirmed.
+  [[nodiscard]] std::int64_t longest_wait() const { return longest_wait_; }
 
   // The side of the pipelines.
   void subscribe(const SubscribeCall& call);
@@ -37,6 +41,8 @@ class ResultExchange {
     Secret token;
     std::optional<std::vector<std::string>> owners = std::vector<std::string>();  // none: unknown
     bool is_pending = false;
+    std::int64_t confirmed_at = 0;
+    std::optional<std::int64_t> waits_since = {};
   };
   struct Subscriber {
     Mutex mutex;  // taken last, also by the threads of pipelines
@@ -54,6 +60,7 @@ class ResultExchange {
   Scheduler& scheduler_;
   Link& link_;
   const Endpoint own_;
+  std::atomic<std::int64_t> longest_wait_ = 0;
   // Entries are never erased, because callbacks refer to them.
   Mutex mutex_;
   std::map<std::string, Feed> feeds_ VARPULIS_GUARDED_BY(mutex_);              // by tenant

@@ -111,7 +111,10 @@ void DataPath::maintain() {
 
 bool DataPath::serves_streams() const {
   const auto is_legacy = [](const auto& each) { return each.second.is_legacy && !each.second.is_silent; };
-  return has_valid_snapshot() && std::ranges::none_of(table_.members()->workers, is_legacy);
+  const auto members = table_.members();
+  // The leader would have declared a dead worker silent by now, so it gets results that this worker does not.
+  const bool is_cut_off = reaches_leader_ && parts_.calls.exchange->longest_wait() > 2 * members->heartbeat_timeout;
+  return has_valid_snapshot() && !is_cut_off && std::ranges::none_of(members->workers, is_legacy);
 }
 
 bool DataPath::serves(const net::HttpRequest& request) {
@@ -119,12 +122,10 @@ bool DataPath::serves(const net::HttpRequest& request) {
   if (found.route == nullptr || !found.route->is_data_path || !has_valid_snapshot() || shows_session(request))
     return false;
   if (found.route->method == "GET" && !serves_streams()) return false;
-  // The snapshot may lack a key or a pipeline that was just created, so the leader decides on rejections if it can.
+  // The snapshot may lack a new key or pipeline, and producers drop their events after a 4xx. Only the leader rejects.
   Call call;
-  if (!check_caller(services_, {}, *found.route, request, call) &&
-      (found.parameters.empty() || is_routable(call.caller.tenant, net::without_escapes(found.parameters.front()))))
-    return true;
-  return !reaches_leader_ || !parts_.calls.agent.trouble().empty();
+  return !check_caller(services_, {}, *found.route, request, call) &&
+         (found.parameters.empty() || is_routable(call.caller.tenant, net::without_escapes(found.parameters.front())));
 }
 
 bool DataPath::is_routable(const std::string& tenant, const std::string& pipeline) const {

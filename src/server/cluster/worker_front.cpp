@@ -152,7 +152,12 @@ net::HttpAnswer WorkerFront::metrics() const {
                                     .usage = os::process_usage(),
                                     .server = telemetry::ServerNumbers(),
                                     .clock_jumps = clock_.jumps()};
-  if (DataPath* const data_path = data_path_) process.server->requests = data_path->services().reports.counts();
+  if (DataPath* const data_path = data_path_) {
+    const Services& services = data_path->services();
+    process.server->requests = services.reports.counts();
+    process.server->websocket_connections = services.sockets;
+    process.server->connections = services.connections.numbers();
+  }
   add_machine(process, worker_.own_numbers(), clock_.now());
   return metrics_answer(process);
 }

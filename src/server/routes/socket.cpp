@@ -47,6 +47,11 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   void end() { subscription_ = {}; }
 
   void hear(std::string_view text) {
+    // Only the leader can hold and forward the events of a pipeline that moves to another server.
+    if (services_.relay_message && (relays_all_ || has_leaving_pipeline())) {
+      relays_all_ = true;
+      return ask_leader(text);
+    }
     if (std::optional<SocketEvent> event = plain_socket_event(text)) return inject(std::move(*event));
     const Result<Body> body = Body::parse(text);
     const Result<std::string> type = body ? body->text("type") : Result<std::string>(body.error());
@@ -65,10 +70,15 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   }
 
  private:
+  [[nodiscard]] bool has_leaving_pipeline() const {
+    return std::ranges::any_of(services_.directory.moves(call_->caller.tenant),
+                               [](const auto& move) { return move->state == tenancy::Move::State::leaving; });
+  }
   void ask_leader(std::string_view text) {
-    constexpr std::size_t relayed_max = 16;
-    if (relayed_.size() >= relayed_max)
+    constexpr std::size_t relayed_bytes_max = std::size_t{16} << 20U;
+    if (relayed_bytes_ >= relayed_bytes_max)
       return fail("too many messages are waiting for the leader. Hint: wait for their replies");
+    relayed_bytes_ += sizeof(std::string) + text.size();
     relayed_.emplace_back(text);
     if (relayed_.size() == 1) relay_next();
   }
@@ -84,9 +94,16 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
       if (!own) return;
       if (reply) own->say(std::move(*reply));
       else own->fail(fmt::format("this message needs the leader: {}. Hint: retry later", reply.error().message()));
-      own->relayed_.pop_front();
-      if (!own->relayed_.empty()) own->relay_next();
+      own->finish_relay();
     });
+  }
+  void finish_relay() {
+    relayed_bytes_ -= sizeof(std::string) + relayed_.front().size();
+    relayed_.pop_front();
+    if (!relayed_.empty() && (!relays_all_ || has_leaving_pipeline())) return relay_next();
+    relays_all_ = false;
+    relayed_bytes_ = 0;
+    for (const std::string& text : std::exchange(relayed_, {})) hear(text);
   }
 
   void say(std::string text) {
@@ -260,6 +277,8 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   const CallPtr call_;
   const CallPtr relay_;              // null: the client is connected to this process
   std::deque<std::string> relayed_;  // for the leader, one at a time
+  std::size_t relayed_bytes_ = 0;
+  bool relays_all_ = false;  // relayed_ may contain events, which later ones must not overtake
   hosting::ResultFeed::Subscription subscription_;
   std::atomic<std::uint64_t> skipped_ = 0, alerts_ = 0;
   std::atomic<std::int64_t> answer_time_ = 0, answers_ = 0;  // how long events of this client took, in ns

@@ -7,6 +7,7 @@ import json
 import os
 import signal
 import ssl
+import threading
 import time
 import unittest
 import urllib.request
@@ -17,7 +18,7 @@ from connectors import wait_until
 from coordinators import Coordinators
 from direct_ingestion import ECHO, KEY, STEPS, await_route, is_direct, producers, send, served
 from frozen import freeze
-from machines import Machine
+from machines import Between, Machine
 from options import tries
 from program import Program, main
 from socket_api_test import Talk
@@ -84,9 +85,9 @@ class WithoutLeader(DataPath):
             self.assertEqual([row["v"] for row in each.inject(described["id"], "T", v=v)], [v])
             self.assertEqual([self.next_value(stream) for stream in streams], [v, v])
         self.assertEqual([send(each, 5, idempotency_key="once").json.get("repeated") for each in (owner, other)], [None, 5])
-        wait_until(lambda: send(other, x_api_key="wrong").status == 401, "a rejection by the worker")
-        self.assertEqual(send(other, x_api_key="").status, 401)
-        self.assertEqual(send(other, pipeline="missing").json["code"], "pipeline_not_found")
+        # Only the leader knows that a key or a pipeline does not exist.
+        self.assertEqual([send(other, x_api_key=key).status for key in ("wrong", "")], [503, 503])
+        self.assertEqual(send(other, pipeline="missing").status, 503)
         self.assertEqual(other.post("events", b"{").status, 400)
         self.assertEqual(other.call("GET", "/api/v1/pipelines").status, 503)
         cluster.start()
@@ -151,6 +152,36 @@ class Routing(DataPath):
         with producers([owner, other], {}):
             cluster.command("move", "rules", "--to", target.url, "--to-key", KEY)
 
+    @unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+    def test_websocket_events_go_to_the_leader_while_a_pipeline_leaves(self) -> None:
+        cluster, owner, _ = self.cluster()
+        talk = Talk(self, owner, f"?api_key={KEY}")
+        between, released = Between(self, Machine(self, "target")), threading.Event()
+        self.addCleanup(released.set)
+        between.before = lambda path: not path.endswith("/state") or (released.wait() and False)
+        self.assertEqual(cluster.post("move", {"to": between.url}).status, 202)
+
+        def is_relayed() -> bool:
+            before = served(cluster, "/socket")
+            for v in range(30):
+                talk.say("inject_event", event_type="T", data={"v": v})
+            self.assertEqual([talk.hear("output_event")["data"]["v"] for _each in range(30)], list(range(30)))
+            return served(cluster, "/socket") > before
+
+        wait_until(is_relayed, "the move to begin")
+        released.set()
+        wait_until(lambda: not is_relayed(), "the move to be aborted")
+
+    def test_streams_go_through_the_leader_while_a_worker_is_unreachable(self) -> None:
+        cluster = Cluster(self, key=KEY, workers=1, survives=False, timeout=2)
+        cluster.deploy(ECHO)
+        worker = cluster.owner()
+        cluster.add_worker_behind_relay().close()
+        await_route(worker)
+        self.assertEqual(self.follow(worker).read(), b"")
+        self.follow(worker)
+        self.assertEqual(served(cluster, "/logs"), 1)
+
     def test_workers_follow_the_lifecycle_of_a_pipeline(self) -> None:
         cluster, *workers = self.cluster()
         cluster.post("pause")
@@ -183,8 +214,7 @@ class Access(DataPath):
 
         self.assertEqual(statuses(), [401, 403, 404, 200])
         cluster.kill()
-        wait_until(lambda: not worker.call("GET", "/health").json["reaches_coordinator"], "the outage to be noticed")
-        self.assertEqual(statuses(), [401, 403, 404, 200])
+        self.assertEqual(statuses(), [503, 503, 503, 200])
 
     def test_closed_tenants_and_expired_keys(self) -> None:
         cluster, _, worker = self.cluster()
@@ -198,8 +228,8 @@ class Access(DataPath):
         self.assertEqual(administer(cluster, "DELETE", f"/api/v1/tenants/{deleted.id}").status, 200)
         self.assertEqual([stream.read() for stream in streams], [b"", b""])
         cluster.kill()
-        wait_until(lambda: send(worker, x_api_key=expiring).status == 401, "the key to expire")
-        self.assertEqual([send(worker, x_api_key=tenant.key).status for tenant in tenants], [401, 401, 200])
+        wait_until(lambda: send(worker, x_api_key=expiring).status == 503, "the key to expire")
+        self.assertEqual([send(worker, x_api_key=tenant.key).status for tenant in tenants], [503, 503, 200])
 
     def test_a_session_is_verified_by_the_leader(self) -> None:
         cluster, owner, _ = self.cluster("--admin-password", "a long enough password")
