@@ -19,6 +19,8 @@
 #include "catalog/lookup.h"
 #include "catalog/parameter.h"
 #include "catalog/pattern.h"
+#include "catalog/shard_notes.h"
+#include "catalog/state_scope.h"
 #include "catalog/type_condition.h"
 #include "data/batch.h"
 #include "state/snapshot.h"
@@ -64,19 +66,6 @@ struct Firing {
   std::uint32_t position = 0;   // in the epoch
   EventTime deadline;           // for the order key
   bool inferred = false;
-};
-
-/// What operators of a stage tell of an epoch where its rows are divided among shards by key, so that what the shards made can be put
-/// together as one shard would have made it.
-struct ShardNotes {
-  /// Where a list that a deadline or the end of input made stands among those that other keys made at the same position, for the same
-  /// deadline and in the same stage.
-  struct Turn {
-    EventTime due;           // when the window was due
-    std::int64_t first = 0;  // Deadline::first
-    friend auto operator<=>(const Turn&, const Turn&) = default;
-  };
-  std::vector<Turn> turns;  // by list; lists that a row made have none
 };
 
 struct OperatorContext {
@@ -171,23 +160,6 @@ struct PartitionKey {
   ExpressionPtr key;
   std::string field;  // the name where the key is a bare name; else empty
   bool is_counted = false;  // a window before this operator has counted the rows that lack the key
-};
-
-/// Which rows an operator has to see together because of what it keeps between them: what decides whether rows can be divided among shards.
-struct StateScope {
-  enum class Rows : std::uint8_t { none, of_one_key, all };
-  Rows rows = Rows::all;
-  ExpressionPtr key;         // of_one_key
-  bool keeps_lists = false;  // what it passes on stays in the list of the row that it came from
-
-  /// Each row, or each current list, for itself.
-  [[nodiscard]] static StateScope nothing() { return {.rows = Rows::none, .key = nullptr, .keeps_lists = true}; }
-};
-
-/// The field of an incoming event that comes out again.
-struct CarriedField {
-  std::string name;
-  std::string instead;  // the text that comes out where it is missing; empty: none does. Missing may also become null
 };
 
 /// How the rows that come out of an operator stem from those that go in (docs/reference/semantics.md#identity-of-events).
@@ -296,6 +268,8 @@ class OperatorSpec {
   [[nodiscard]] virtual StateScope state_scope() const { return {}; }
   /// The field of the incoming event whose value is that of `field` in what comes of it; none: it may be another value.
   [[nodiscard]] virtual std::optional<CarriedField> carried(std::string_view field) const;
+  /// With StateScope::reads_foreign_rows: those input rows of one shard that affect the state of the other shards.
+  [[nodiscard]] virtual data::Rows rows_for_other_shards(const data::Rows&) const { return {}; }
 
   /// Version of what Operator::save() writes. Raised with every change of it; load() goes on reading the older ones.
   [[nodiscard]] virtual std::uint32_t state_version() const { return 1; }

@@ -48,8 +48,7 @@ void Origins::add(std::string_view stage, std::size_t op, const data::Rows& out)
   // Operators that cannot be divided among shards do not say what comes through.
   const std::string partition = keys.empty() ? partition_in(spec) : std::string();
   if (const data::Column* const column = out.batch->find(partition)) keys.emplace_back(partition, column);
-  const bool lacks_key =
-      keys.empty() && (!partition.empty() || spec.state_scope().rows == catalog::StateScope::Rows::of_one_key);
+  const bool lacks_key = keys.empty() && (!partition.empty() || spec.state_scope().key != nullptr);
   for (std::size_t i = 0; i < out.size(); ++i) {
     MadeRow made{.stage = std::string(stage),
                  .op = op,

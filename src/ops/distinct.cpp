@@ -162,6 +162,16 @@ class DistinctSpec final : public OperatorSpec {
                    : std::string("all keys, up to the memory budget");
   }
   [[nodiscard]] std::size_t budget_shares() const override { return within_ == nullptr ? 1 : 0; }
+  [[nodiscard]] StateScope state_scope() const override {
+    if (keys_max_) return {.hint = "remove `max_keys`, which limits all keys together"};
+    if (!key_ && !per_) return {.hint = "name the key fields, or add `per:`"};
+    StateScope scope{.rows = StateScope::Rows::of_one_key,
+                     .keys = {per_, key_},
+                     .keeps_lists = true,
+                     .cross_key = within_ ? StateScope::CrossKey::expiry : StateScope::CrossKey::none};
+    std::erase(scope.keys, nullptr);
+    return scope;
+  }
 
  private:
   ExpressionPtr key_, per_, within_;

@@ -162,8 +162,8 @@ class LimitSpec final : public OperatorSpec {
   }
   [[nodiscard]] StateScope state_scope() const override {
     if (of_each_window_) return StateScope::nothing();
-    if (!per_) return {};
-    return {.rows = StateScope::Rows::of_one_key, .key = per_, .keeps_lists = true};
+    if (!per_) return {.hint = "limit each key separately with `.limit(n, per: key)`"};
+    return {.rows = StateScope::Rows::of_one_key, .key = per_, .keys = {per_}, .keeps_lists = true};
   }
 
  private:

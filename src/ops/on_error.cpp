@@ -64,7 +64,9 @@ class OnErrorSpec final : public OperatorSpec {
   void collect_fields(FieldUse& use) const override { call_->collect_fields(use); }
   [[nodiscard]] std::string state_key() const override { return "on_error"; }
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }
-  [[nodiscard]] StateScope state_scope() const override { return {.rows = StateScope::Rows::none, .key = nullptr, .keeps_lists = false}; }
+  [[nodiscard]] StateScope state_scope() const override {
+    return {.rows = StateScope::Rows::none, .keeps_lists = false};
+  }
   /// What its function emits has fields of its own.
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view) const override { return std::nullopt; }
 

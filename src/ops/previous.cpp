@@ -144,8 +144,9 @@ class PreviousSpec final : public OperatorSpec {
   }
   [[nodiscard]] ExpressionPtr grows_with() const override { return plan_->partition; }
   [[nodiscard]] StateScope state_scope() const override {
-    if (!plan_->partition) return {};
-    return {.rows = StateScope::Rows::of_one_key, .key = plan_->partition, .keeps_lists = true};
+    if (!plan_->partition) return {.hint = "add `.partition_by` before the operator"};
+    return {
+        .rows = StateScope::Rows::of_one_key, .key = plan_->partition, .keys = {plan_->partition}, .keeps_lists = true};
   }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
     std::optional<CarriedField> carried = last().carried(field);

@@ -38,7 +38,9 @@ class ProcessSpec final : public OperatorSpec {
   [[nodiscard]] std::string state_key() const override { return "process"; }
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }
   /// Each row of a list becomes a list.
-  [[nodiscard]] StateScope state_scope() const override { return {.rows = StateScope::Rows::none, .key = nullptr, .keeps_lists = false}; }
+  [[nodiscard]] StateScope state_scope() const override {
+    return {.rows = StateScope::Rows::none, .keeps_lists = false};
+  }
 
  private:
   ExpressionPtr call_;

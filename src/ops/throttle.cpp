@@ -156,8 +156,13 @@ class ThrottleSpec final : public OperatorSpec {
   }
   [[nodiscard]] std::size_t budget_shares() const override { return plan_->keys.empty() ? 0 : 1; }
   [[nodiscard]] StateScope state_scope() const override {
-    if (plan_->keys.empty()) return {};
-    return {.rows = StateScope::Rows::of_one_key, .key = plan_->keys.front(), .keeps_lists = true};
+    if (plan_->keys.empty()) return {.hint = "throttle each key separately with `per:`"};
+    return {.rows = StateScope::Rows::of_one_key,
+            .key = plan_->keys.front(),
+            .keys = plan_->keys,
+            .keeps_lists = true,
+            .cross_key = StateScope::CrossKey::expiry,
+            .was_sharded = true};
   }
 
  private:

@@ -11,7 +11,7 @@ std::string key_of(const Stage& stage) {
   for (std::size_t op = 0; op < stage.operators.size(); ++op) {
     const catalog::StateScope scope = stage.operators[op].spec->state_scope();
     if (scope.rows == catalog::StateScope::Rows::none) continue;
-    if (scope.rows != catalog::StateScope::Rows::of_one_key) return {};
+    if (!scope.key) return {};
     std::string field = catalog::field_named_by(*scope.key);
     while (op-- > 0 && !field.empty()) {
       const std::optional<catalog::CarriedField> before = stage.operators[op].spec->carried(field);

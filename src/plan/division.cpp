@@ -1,9 +1,11 @@
 #include "plan/division.h"
 
 #include <algorithm>
-#include <set>
-#include <tuple>
+#include <map>
 
+#include "catalog/key_fields.h"
+#include "plan/key_routing.h"
+#include "plan/shard_timing.h"
 #include "sema/codes.h"
 
 namespace varpulis::plan {
@@ -11,108 +13,151 @@ namespace {
 
 using catalog::StateScope;
 
-bool feeds(const Stage& producer, const Input& input) {
-  return producer.name == input.type || std::ranges::find(producer.routes, input.type) != producer.routes.end();
+/// Limits the search where many operators each allow several keys.
+constexpr std::size_t routings_max = 16;
+
+/// The keys by which the rows of an operator can be sharded, the preferred one first.
+std::vector<OperatorKey> usable_keys(const StateScope& scope) {
+  std::vector<OperatorKey> keys;
+  for (const catalog::ExpressionPtr& key : scope.keys) {
+    if (std::string field = catalog::field_named_by(*key); !field.empty())
+      keys.push_back({.fields = {std::move(field)}, .by_source = {}});
+    if (auto fields = catalog::fields_of_key(*key); fields.size() > 1)
+      keys.push_back({.fields = std::move(fields), .by_source = {}});
+    if (scope.needs_whole_key) continue;
+    for (const catalog::ExpressionPtr& part : key->elements()) {
+      if (std::string field = catalog::field_named_by(*part); !field.empty())
+        keys.push_back({.fields = {std::move(field)}, .by_source = {}});
+    }
+  }
+  for (const auto& by_source : scope.join_keys) keys.push_back({.fields = {}, .by_source = by_source});
+  return keys;
 }
 
 class Proof {
  public:
-  Proof(const Plan& plan, const Component& component) : plan_(plan), component_(component), timed_(plan.stages.size(), false) {}
+  explicit Proof(const Plan& plan) : plan_(plan) {}
 
-  Division run() {
-    if (component_.stepped) refuse("the deadlines of these streams depend on each other");
-    if (!component_.timers.empty())
-      refuse(
-          fmt::format("the timer of {} has no key", plan_.stages[plan_.timers[component_.timers.front()].stage].name));
-    for (const std::uint32_t rank : component_.stages) look_at(plan_.stages[rank]);
-    division_.possible = division_.obstacle.empty();
-    if (!division_.possible) division_.keys.clear();
+  Division run(std::span<const Component> components) {
+    Obstacle obstacle;
+    for (const Component& component : components) {
+      for (const std::uint32_t rank : component.stages) {
+        read_settings(plan_.stages[rank]);
+        if (!obstacle) obstacle = check_stage(component, plan_.stages[rank]);
+      }
+    }
+    division_.resumable = !obstacle;
+    division_.possible = !obstacle && !tolerated_;
+    division_.obstacle = obstacle.value_or(tolerated_.value_or(PartitionObstacle()));
+    if (division_.resumable) {
+      division_.keys = routings_.front().keys();
+      division_.as_missing = routings_.front().as_missing();
+    }
     return std::move(division_);
   }
 
  private:
-  void refuse(std::string why) {
-    if (division_.obstacle.empty()) division_.obstacle = std::move(why);
-  }
+  using Obstacle = std::optional<PartitionObstacle>;
 
-  void look_at(const Stage& stage) {
+  void read_settings(const Stage& stage) {
     if (const auto& says = stage.settings.concurrent) {
       division_.wanted = true;
       if (says->workers) division_.shards_max = std::min(*says->workers, division_.shards_max.value_or(*says->workers));
     }
-    if (!stage.settings.context.empty()) refuse(fmt::format("{} runs in context {}", stage.name, stage.settings.context));
-    if (stage.settings.event_time) refuse(fmt::format("{} uses `.watermark`", stage.name));
-    bool timed = brings_timed_rows(stage);
-    for (std::size_t op = 0; op < stage.operators.size(); ++op) {
-      const catalog::OperatorSpec& spec = *stage.operators[op].spec;
-      const StateScope scope = spec.state_scope();
-      if (timed && !scope.keeps_lists) refuse(fmt::format("{} follows a window", place(stage, op)));
-      timed = timed || spec.holds_rows() || (spec.needs_time() && !spec.pattern());
-      switch (scope.rows) {
-        case StateScope::Rows::all: refuse(fmt::format("{} needs all rows", place(stage, op))); break;
-        case StateScope::Rows::none: break;
-        case StateScope::Rows::of_one_key: divide_by(stage, op, *scope.key); break;
+  }
+
+  Obstacle check_stage(const Component& component, const Stage& stage) {
+    if (!component.timers.empty()) {
+      const std::string& name = plan_.stages[plan_.timers[component.timers.front()].stage].name;
+      return PartitionObstacle{.stream = name,
+                               .reason = fmt::format("the timer of {} has no key", name),
+                               .hint = "use a window with `.partition_by`, or move the timer to a separate program"};
+    }
+    if (!stage.settings.context.empty()) {
+      return PartitionObstacle{.stream = stage.name,
+                               .reason = fmt::format("{} runs in context {}", stage.name, stage.settings.context),
+                               .hint = "remove `.context`"};
+    }
+    std::vector<const ShardTiming*> producers;
+    for (const std::uint32_t rank : stage.upstream) {
+      const auto is_fed = [&](const Input& input) { return produces(plan_.stages[rank], input.type); };
+      if (std::ranges::any_of(stage.inputs, is_fed)) producers.push_back(&timings_[rank]);
+    }
+    Obstacle obstacle = timings_[stage.rank].enter(stage, producers);
+    for (std::size_t op = 0; op < stage.operators.size() && !obstacle; ++op)
+      obstacle = check_operator(component, stage, op);
+    return obstacle;
+  }
+
+  Obstacle check_operator(const Component& component, const Stage& stage, std::size_t op) {
+    const StateScope scope = stage.operators[op].spec->state_scope();
+    if (scope.rows == StateScope::Rows::all) {
+      return operator_obstacle(stage, op, "needs all rows",
+                               scope.hint.empty() ? "move the operator to a separate program" : scope.hint);
+    }
+    if (scope.rows == StateScope::Rows::of_one_key) {
+      if (Obstacle obstacle = add_key(stage, op, scope)) return obstacle;
+    }
+    if (Obstacle obstacle = check_cross_key(component, stage, op, scope)) {
+      if (!scope.was_sharded) return obstacle;
+      if (!tolerated_) tolerated_ = std::move(obstacle);
+    }
+    return timings_[stage.rank].pass(stage, op, scope);
+  }
+
+  Obstacle check_cross_key(const Component& component, const Stage& stage, std::size_t op, const StateScope& scope) {
+    const ShardTiming& timing = timings_[stage.rank];
+    const bool expires = scope.cross_key == StateScope::CrossKey::expiry;
+    if (scope.cross_key == StateScope::CrossKey::none || (expires && timing.is_in_time_order())) return std::nullopt;
+    // Shards exchange rows once per epoch, before the stage runs, and place them by position.
+    if (scope.reads_foreign_rows && op == 0 && !component.stepped && !timing.has_turns()) {
+      division_.exchanging.push_back(stage.rank);
+      return std::nullopt;
+    }
+    if (!expires)
+      return operator_obstacle(stage, op, "lets a negated event without the key cancel the matches of all keys",
+                               scope.hint);
+    return operator_obstacle(
+        stage, op, "expires state by the timestamps of all keys, which affects rows that are out of order",
+        "use `.watermark` without `.allowed_lateness`, in a stream that reads input events and has no "
+        "window or timeout before the operator, or move the operator to a separate program");
+  }
+
+  /// Keeps the routings that can be extended by some key of the operator.
+  Obstacle add_key(const Stage& stage, std::size_t op, const StateScope& scope) {
+    const std::vector<OperatorKey> keys = usable_keys(scope);
+    if (keys.empty()) {
+      return operator_obstacle(stage, op, fmt::format("has the computed key `{}`", scope.keys.front()->text()),
+                               "use a field of the input events as the key");
+    }
+    Obstacle first;
+    std::vector<KeyRouting> extended;
+    const auto extend = [&](KeyRouting routing, const OperatorKey& key) {
+      if (Obstacle obstacle = routing.add(plan_, stage, op, key)) {
+        if (!first) first = std::move(obstacle);
+      } else if (extended.size() < routings_max &&
+                 std::ranges::find(extended, routing.keys(), &KeyRouting::keys) == extended.end()) {
+        extended.push_back(std::move(routing));
       }
+    };
+    for (KeyRouting& routing : routings_) {
+      for (std::size_t k = 0; k + 1 < keys.size(); ++k) extend(routing, keys[k]);
+      extend(std::move(routing), keys.back());
     }
-    timed_[stage.rank] = timed;
-  }
-
-  /// Some stream before this one makes rows when a deadline is reached or the input ends.
-  bool brings_timed_rows(const Stage& stage) {
-    const auto count = std::ranges::count_if(stage.upstream, [&](std::uint32_t rank) {
-      return timed_[rank] && std::ranges::any_of(stage.inputs, [&](const Input& input) { return feeds(plan_.stages[rank], input); });
-    });
-    if (count > 1) refuse(fmt::format("{} reads several streams with windows", stage.name));
-    return count > 0;
-  }
-
-  void divide_by(const Stage& stage, std::size_t op, const catalog::BoundExpression& key) {
-    const std::string field = catalog::field_named_by(key);
-    if (field.empty()) refuse(fmt::format("the key `{}` of {} is computed", key.text(), place(stage, op)));
-    else follow(stage, op, field);
-  }
-
-  /// Follows `field`, which operator `op` of the stage reads, back to where its rows enter the program.
-  void follow(const Stage& stage, std::size_t op, std::string field) {
-    if (!followed_.emplace(stage.rank, op, field).second) return;
-    while (op-- > 0) {
-      const std::optional<catalog::CarriedField> before = stage.operators[op].spec->carried(field);
-      if (!before) return refuse(fmt::format("{} does not preserve `{}`", place(stage, op), field));
-      field = before->name;
-      if (before->instead.empty() || std::ranges::find(division_.as_missing, before->instead) != division_.as_missing.end()) continue;
-      division_.as_missing.push_back(before->instead);
-    }
-    if (plan_.globals.find(field) != nullptr) return refuse(fmt::format("`{}` may be a variable", field));
-    for (const Input& input : stage.inputs) {
-      for (const std::uint32_t rank : stage.upstream) {
-        const Stage& producer = plan_.stages[rank];
-        if (feeds(producer, input)) follow(producer, producer.operators.size(), field);
-      }
-      enter(input.type, field);
-    }
-  }
-
-  void enter(const std::string& type, const std::string& field) {
-    const auto known = std::ranges::find(division_.keys, type, &ShardKey::type);
-    if (known == division_.keys.end()) division_.keys.push_back({.type = type, .field = field});
-    else if (known->field != field)
-      refuse(fmt::format("{} would be partitioned by both `{}` and `{}`", type, known->field, field));
-  }
-
-  [[nodiscard]] static std::string place(const Stage& stage, std::size_t op) {
-    return fmt::format("`.{}` of {}", stage.operators[op].spec->describe(), stage.name);
+    routings_ = std::move(extended);
+    return routings_.empty() ? first : std::nullopt;
   }
 
   const Plan& plan_;
-  const Component& component_;
   Division division_;
-  std::vector<bool> timed_;        // by rank: rows that leave the stage may be made by a deadline
-  std::set<std::tuple<std::uint32_t, std::size_t, std::string>> followed_;
+  Obstacle tolerated_;  // applies to a fresh start, but not to a sharded checkpoint
+  std::vector<KeyRouting> routings_ = {KeyRouting()};
+  std::map<std::uint32_t, ShardTiming> timings_;  // by rank
 };
 
 }  // namespace
 
-Division division(const Plan& plan, const Component& component) { return Proof(plan, component).run(); }
+Division division(const Plan& plan, std::span<const Component> components) { return Proof(plan).run(components); }
 
 std::size_t workers_kept_busy(const Plan& plan) { return plan.components.size() / 8; }
 
@@ -120,12 +165,14 @@ std::string obstacle_to_division_by(const Plan& plan, std::string_view field) {
   std::string why;
   for (const Component& component : plan.components) {
     const Division& division = component.division;
-    if (division.possible && (division.keys.empty() || std::ranges::find(division.keys, field, &ShardKey::field) != division.keys.end())) return {};
+    if (division.possible &&
+        (division.keys.empty() || std::ranges::find(division.keys, field, &ShardKey::text) != division.keys.end()))
+      return {};
     if (!why.empty()) continue;
     const std::string& name = plan.stages[component.stages.front()].name;
     why = division.possible
-              ? fmt::format("rows of `{}` are partitioned by `{}`", name, division.keys.front().field)
-              : fmt::format("rows of `{}` are not partitioned across workers: {}", name, division.obstacle);
+              ? fmt::format("rows of `{}` are partitioned by `{}`", name, division.keys.front().text())
+              : fmt::format("rows of `{}` are not partitioned across workers: {}", name, division.obstacle.reason);
   }
   return why;
 }
@@ -137,11 +184,11 @@ void report_division(const Plan& plan, Diagnostics& diagnostics) {
       const auto& says = plan.stages[rank].settings.concurrent;
       if (!says) continue;
       const bool other_key = division.possible && !says->key.empty() && !division.keys.empty() &&
-                             std::ranges::find(division.keys, says->key, &ShardKey::field) == division.keys.end();
+                             std::ranges::find(division.keys, says->key, &ShardKey::text) == division.keys.end();
       if (division.possible && !other_key) continue;
       const std::string why =
-          other_key ? fmt::format("partitioned by `{}`, not by `{}`", division.keys.front().field, says->key)
-                    : fmt::format("not partitioned across workers: {}", division.obstacle);
+          other_key ? fmt::format("partitioned by `{}`, not by `{}`", division.keys.front().text(), says->key)
+                    : fmt::format("not partitioned across workers: {}", division.obstacle.reason);
       diagnostics
           .warning(std::string(sema::code::concurrent_without_effect), says->at,
                    fmt::format("rows of `{}` are {}", plan.stages[rank].name, why))

@@ -8,10 +8,9 @@ namespace varpulis::plan {
 ///
 /// Rows are divided where they enter the program. What an operator keeps for each key has to see all rows of that key, so the key is
 /// followed back through the operators and streams before it to a field of the incoming events; for each type of these it has to be one
-/// field, whatever operator it is followed from. Rows that a deadline makes, or the end of the input, are put in order by
-/// catalog::ShardNotes, which asks for at most one such operator on the way of a row, and for one stream at most that brings such rows into
-/// another.
-[[nodiscard]] Division division(const Plan& plan, const Component& component);
+/// field, whatever operator it is followed from. shard_timing.h checks deadlines and the order of results.
+/// Several components get one common division.
+[[nodiscard]] Division division(const Plan& plan, std::span<const Component> components);
 
 /// The largest number of workers that the groups of connected streams keep busy as they are, eight each: then the groups are divided among them and
 /// not the rows of each, where every stream would be visited once for each worker.

@@ -4,6 +4,7 @@
 #include "data/compare.h"
 #include "data/duration_text.h"
 #include "plan/division.h"
+#include "plan/partitioning.h"
 #include "plan/shown_operator.h"
 
 namespace varpulis::plan {
@@ -51,12 +52,8 @@ std::string names_of(const Plan& plan, const Component& component) {
 
 /// How the rows of connected streams are divided among threads.
 std::string division_text(const Plan& plan, const Division& division) {
-  if (!division.possible) return fmt::format("not partitioned: {}", division.obstacle);
-  std::string keys;
-  for (const ShardKey& key : division.keys) {
-    if (std::ranges::find(plan.stages, key.type, &Stage::name) != plan.stages.end()) continue;
-    keys += fmt::format("{}{} by {}", keys.empty() ? "" : ", ", key.type, key.field);
-  }
+  if (!division.possible) return fmt::format("not partitioned: {}", division.obstacle.reason);
+  const std::string keys = input_keys_text(plan, division.keys);
   const std::string most = division.shards_max ? fmt::format(", across at most {} workers", *division.shards_max) : "";
   return (keys.empty() ? "partitioned row by row" : "partitioned by key: " + keys) + most;
 }

@@ -241,7 +241,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
   plan->sinks = std::move(program.sinks);
   plan->lookups = std::move(program.lookups);
   plan->contexts = std::move(program.contexts);
-  for (Component& component : plan->components) component.division = division(*plan, component);
+  for (Component& component : plan->components) component.division = division(*plan, {&component, 1});
   return plan;
 }
 

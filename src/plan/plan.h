@@ -28,10 +28,22 @@ struct Timer {
   std::int64_t period = 0, delay = 0;         // ns
 };
 
-/// The field of a raw type by whose values its rows are divided.
+/// The key by which the rows of a raw type are sharded.
 struct ShardKey {
   std::string type;
-  std::string field;
+  std::vector<std::string> fields;  // several: a composite key
+
+  /// `a` or `[a, b]`. Stored in checkpoints.
+  [[nodiscard]] std::string text() const;
+  friend bool operator==(const ShardKey&, const ShardKey&) = default;
+};
+
+/// What prevents partitioning.
+struct PartitionObstacle {
+  std::string stream = {};
+  std::optional<SourceSpan> at = std::nullopt;  // of the operator; none: the cause is the stream's input or a setting
+  std::string reason = {};                      // a clause that names the operator and the stream
+  std::string hint = {};                        // how to rewrite the program
 };
 
 /// Whether the rows of a component can be divided among shards, and how.
@@ -39,7 +51,9 @@ struct Division {
   bool possible = false;
   std::vector<ShardKey> keys;                 // of types whose rows have to be together by key; those of other types may go anywhere
   std::vector<std::string> as_missing;        // texts that stand for a missing key somewhere: they go where missing keys go
-  std::string obstacle;                       // not possible: why, in words
+  PartitionObstacle obstacle;                 // if not possible
+  bool resumable = false;  // sharded state can be resumed: if possible, or because of catalog::StateScope::was_sharded
+  std::vector<std::uint32_t> exchanging;      // ranks of the stages that need catalog::ShardNotes::foreign_rows
   bool wanted = false;                        // some stream says `.concurrent`
   std::optional<std::uint32_t> shards_max;    // the smallest number of workers that one says
 };

@@ -53,10 +53,42 @@ DividedInput BatchScheduler::divide(const plan::Component& component, std::uint3
   input.raw = divide_rows(task.epoch, *state_.plan, component, shards);
   input.steps.resize(state_.stages.size());
   for (const std::uint32_t rank : component.stages) {
-    if (!state_.stages[rank].follows_time()) continue;
+    if (!component.stepped && !state_.stages[rank].follows_time()) continue;
+    if (component.stepped || state_.times[rank].under_watermark()) input.times.emplace(rank, state_.times[rank]);
     state_.times[rank].observe(task.arrivals, task.raw.events_of(state_.raw_types.timing(rank)), 0, task.epoch.positions, input.steps[rank]);
   }
+  for (const std::uint32_t rank : component.division.exchanging) input.exchanged[rank].resize(shards);
   return input;
+}
+
+Rows BatchScheduler::collect_shard_input(std::uint32_t rank, std::uint32_t shard, const DividedInput& divided,
+                                         EpochTask& task) {
+  RawRows::List raw;
+  for (const Rows& each : divided.raw[shard]) raw.push_back(&each);
+  StageRunner& runner = state_.stage(shard, rank);
+  ShardWork& work = task.shards[shard];
+  runner.next_list() = 0;
+  catalog::EvaluationContext evaluation = state_.evaluation(rank, task.epoch);
+  return runner.collect_input(raw, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines, &work.notes);
+}
+
+void BatchScheduler::publish_input(std::uint32_t rank, std::uint32_t shard, DividedInput& divided, EpochTask& task) {
+  ExchangedInput& own = divided.exchanged.at(rank)[shard];
+  own.rows = collect_shard_input(rank, shard, divided, task);
+  if (!own.rows.empty())
+    own.for_others = state_.plan->stages[rank].operators.front().spec->rows_for_other_shards(own.rows);
+}
+
+Rows BatchScheduler::shard_input(std::uint32_t rank, std::uint32_t shard, const DividedInput& divided,
+                                 EpochTask& task) {
+  const auto published = divided.exchanged.find(rank);
+  if (published == divided.exchanged.end()) return collect_shard_input(rank, shard, divided, task);
+  const ExchangedInput& own = published->second[shard];
+  for (const ExchangedInput& each : published->second) {
+    if (&each != &own && !each.for_others.empty())
+      task.shards[shard].notes[rank].foreign_rows.push_back(&each.for_others);
+  }
+  return own.rows;
 }
 
 /// Whether the epoch has nothing for a stage without raw rows: no other row, no time, and nothing left to do from the last one.
@@ -86,7 +118,7 @@ void BatchScheduler::run_stage(std::uint32_t rank, std::uint32_t shard, const Di
   const data::Epoch& epoch = task.epoch;
   StageRunner& runner = state_.stage(shard, rank);
   ShardWork& work = task.shards[shard];
-  runner.next_list() = 0;
+  if (divided == nullptr) runner.next_list() = 0;
   for (const auto& [stage, amount] : task.ticks_passed_over) {
     if (stage == rank) runner.count(catalog::Counter::ticks_passed_over, amount);
   }
@@ -105,15 +137,16 @@ void BatchScheduler::run_stage(std::uint32_t rank, std::uint32_t shard, const Di
       return;
     }
   }
-  if (divided != nullptr) {
-    for (const Rows& each : divided->raw[shard]) raw.push_back(&each);
-  }
-  Rows rows = runner.collect_input(raw, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines, divided == nullptr ? nullptr : &work.notes);
+  Rows rows = divided != nullptr
+                  ? shard_input(rank, shard, *divided, task)
+                  : runner.collect_input(raw, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines);
   std::vector<catalog::TimeStep> own_steps;
   catalog::TimeSteps steps;
   Rows late;
   if (divided != nullptr) {
     steps = divided->steps[rank];
+    if (const auto before = divided->times.find(rank); before != divided->times.end())
+      late = take_late(rows, steps, before->second.time(), before->second, evaluation);
   } else if (runner.follows_time()) {
     StageTime& time = state_.times[rank];
     const EventTime before = time.time();
@@ -121,7 +154,7 @@ void BatchScheduler::run_stage(std::uint32_t rank, std::uint32_t shard, const Di
     steps = own_steps;
     if (time.under_watermark()) late = take_late(rows, steps, before, time, evaluation);
   }
-  if (rows.empty() && late.empty() && !runner.needs_time()) {
+  if (rows.empty() && late.empty() && !runner.needs_time() && !call.has_foreign_rows()) {
     work.effects[rank] = runner.take_effects();  // of filters that let nothing pass
     return;
   }

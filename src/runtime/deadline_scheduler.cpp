@@ -26,17 +26,17 @@ void append(Rows& to, Rows from) {
 }
 
 /// The rows at positions [begin, end); `cursor` is the first row at `begin` or later and moves on.
-std::vector<Rows> rows_at(const data::Epoch& epoch, std::vector<std::size_t>& cursor, std::uint32_t end) {
+std::vector<Rows> rows_at(std::span<const Rows> types, std::vector<std::size_t>& cursor, std::uint32_t end) {
   std::vector<Rows> result;
-  for (std::size_t t = 0; t < epoch.types.size(); ++t) {
-    const Rows& rows = epoch.types[t];
+  for (std::size_t t = 0; t < types.size(); ++t) {
+    const Rows& rows = types[t];
     if (!rows.keys) continue;
     const std::size_t first = cursor[t];
     while (cursor[t] < rows.size() && rows.position(cursor[t]) < end) ++cursor[t];
     if (cursor[t] == first) continue;
     const Rows part = rows.slice(first, cursor[t] - first);
     // What operators keep by row of a batch would otherwise cost each event as much as its whole epoch.
-    result.push_back(part.size() * 4 < rows.size() ? data::compact(part) : part);
+    result.push_back(part.size() * 4 < rows.batch->rows ? data::compact(part) : part);
   }
   return result;
 }
@@ -66,9 +66,11 @@ bool DeadlineScheduler::Due::before(const Due& other) const {
   return key(*this) < key(other);
 }
 
-DeadlineScheduler::DeadlineScheduler(GraphState& state, const plan::Component& component)
+DeadlineScheduler::DeadlineScheduler(GraphState& state, const plan::Component& component, std::uint32_t shard)
     : state_(state),
       component_(component),
+      shard_(shard),
+      times_(state.stages.size()),
       held_before_(state.stages.size()),
       holding_(state.stages.size()),
       finished_(state.stages.size()),
@@ -76,6 +78,7 @@ DeadlineScheduler::DeadlineScheduler(GraphState& state, const plan::Component& c
       ticking_(state.plan->timers.size(), false) {
   for (const std::uint32_t rank : component.stages) {
     const plan::Stage& stage = state.plan->stages[rank];
+    times_[rank] = &state.times[rank];
     finished_[rank].assign(stage.operators.size(), false);
     for (std::uint32_t op = 0; op < stage.operators.size(); ++op) {
       if (stage.operators[op].spec->needs_time()) closing_.push_back({.rank = rank, .op = op});
@@ -88,21 +91,21 @@ DeadlineScheduler::DeadlineScheduler(GraphState& state, const plan::Component& c
 }
 
 std::optional<DeadlineScheduler::Holder> DeadlineScheduler::held_back_by(std::uint32_t rank) {
-  const StageTime& own = state_.times[rank];
+  const StageTime& own = time_of(rank);
   if (own.under_watermark()) return std::nullopt;
   std::optional<Holder> slowest;
   for (const Place held : held_before_[rank]) {
     if (finished_[held.rank][held.op]) continue;
-    const EventTime time = std::min(state_.times[held.rank].time(), operator_at(held).output_time_lower_bound());
+    const EventTime time = std::min(time_of(held.rank).time(), operator_at(held).output_time_lower_bound());
     if (time < (slowest ? slowest->time : own.time())) slowest = {.rank = held.rank, .time = time};
   }
   return slowest;
 }
 
 EventTime DeadlineScheduler::time_before(std::uint32_t rank) {
-  if (held_before_[rank].empty() || !state_.stages[rank].needs_time()) return state_.times[rank].time();
+  if (held_before_[rank].empty() || !runner_of(rank).needs_time()) return time_of(rank).time();
   const std::optional<Holder> holder = held_back_by(rank);
-  return holder ? holder->time : state_.times[rank].time();
+  return holder ? holder->time : time_of(rank).time();
 }
 
 EventTime DeadlineScheduler::time_at(Place place) {
@@ -115,12 +118,12 @@ EventTime DeadlineScheduler::time_at(Place place) {
 
 /// When time_at() reaches `to` if nothing comes any more, `clock` being now; none: not before something else has happened.
 std::optional<EventTime> DeadlineScheduler::earliest_clock(Place place, EventTime to, EventTime clock) {
-  const StageTime& own = state_.times[place.rank];
+  const StageTime& own = time_of(place.rank);
   std::optional<EventTime> reached = own.earliest_clock(to, clock);
   const auto lets_pass = [&](Place holder) { return operator_at(holder).output_time_lower_bound() >= to; };
   if (!own.under_watermark()) {
     for (const Place holder : held_before_[place.rank]) {
-      const std::optional<EventTime> before = state_.times[holder.rank].earliest_clock(to, clock);
+      const std::optional<EventTime> before = time_of(holder.rank).earliest_clock(to, clock);
       if (!reached || !before || !lets_pass(holder)) return std::nullopt;
       reached = std::max(*reached, *before);
     }
@@ -132,12 +135,12 @@ std::optional<EventTime> DeadlineScheduler::earliest_clock(Place place, EventTim
 void DeadlineScheduler::find_wake_up(WakeUp& wake_up) {
   for (const Place place : closing_) {
     const catalog::OperatorSpec& spec = *state_.plan->stages[place.rank].operators[place.op].spec;
-    const std::optional<EventTime> awaited = awaited_time(spec, operator_at(place), state_.times[place.rank].time());
+    const std::optional<EventTime> awaited = awaited_time(spec, operator_at(place), time_of(place.rank).time());
     if (awaited) wake_up.consider(earliest_clock(place, *awaited, wake_up.clock()));
   }
   // Whether a row that a stream before it makes is late hangs on how far the watermark ever was.
   for (const std::uint32_t rank : component_.stages) {
-    const StageTime& time = state_.times[rank];
+    const StageTime& time = time_of(rank);
     if (time.under_watermark() && !state_.plan->stages[rank].upstream.empty()) wake_up.consider(time.next_idle_name(wake_up.clock()));
   }
 }
@@ -153,7 +156,9 @@ std::optional<DeadlineScheduler::Due> DeadlineScheduler::next_due(std::optional<
     // Stream time may be far beyond a tick in a gap; what ends only after its time still takes the tick.
     if (!deadline || (limit && !deadline->reached(*limit, false))) continue;
     // What is held back makes time earlier, never later.
-    if (!deadline->reached(state_.times[place.rank].time(), end_of_input) || !deadline->reached(time_at(place), end_of_input)) continue;
+    if (!deadline->reached(time_of(place.rank).time(), end_of_input) ||
+        !deadline->reached(time_at(place), end_of_input))
+      continue;
     consider({.deadline = std::move(*deadline), .place = place, .timer = {}});
   }
   if (only || end_of_input) return best;
@@ -174,14 +179,14 @@ void DeadlineScheduler::run_deadlines(std::optional<std::uint32_t> only, std::op
 
 void DeadlineScheduler::fire(const Due& due, bool flow_on, bool end_of_input) {
   const std::uint32_t rank = due.place.rank;
-  StageTime& time = state_.times[rank];
+  StageTime& time = time_of(rank);
   const std::optional<EventTime> outer = deadline_;
   if (!deadline_) deadline_ = due.deadline.time;
   const catalog::Firing firing{.position = position_, .deadline = *deadline_, .inferred = time.inferred()};
   // Behind a row that is released, the watermark stands at that row.
   const EventTime watermark = due.deadline.release ? time.lower_watermark(due.deadline.time) : EventTime();
   catalog::EvaluationContext evaluation = state_.evaluation(rank, *epoch_);
-  Produced made = state_.stages[rank].fire(due.place.op, firing, call(evaluation, time_before(rank), end_of_input));
+  Produced made = runner_of(rank).fire(due.place.op, firing, call(rank, evaluation, time_before(rank), end_of_input));
   if (due.deadline.release) time.restore_watermark(watermark);
   if (flow_on) produced_.clear(component_.stages);
   add_produced(rank, std::move(made));
@@ -192,8 +197,8 @@ void DeadlineScheduler::fire(const Due& due, bool flow_on, bool end_of_input) {
 void DeadlineScheduler::tick(std::uint32_t timer, EventTime at) {
   const plan::Timer& from = state_.plan->timers[timer];
   const std::uint64_t passed_over = state_.timers.tick(timer, clock_);
-  if (passed_over > 0) state_.stages[from.stage].count(catalog::Counter::ticks_passed_over, passed_over);
-  for (const std::uint32_t rank : component_.stages) state_.times[rank].observe_tick(from.type, at, clock_);
+  if (passed_over > 0) runner_of(from.stage).count(catalog::Counter::ticks_passed_over, passed_over);
+  for (const std::uint32_t rank : component_.stages) time_of(rank).observe_tick(from.type, at, clock_);
   ticking_[timer] = true;
   run_deadlines({}, at, false);
   ticking_[timer] = false;
@@ -213,8 +218,8 @@ void DeadlineScheduler::flow_from(std::uint32_t rank, std::span<const Rows* cons
   for (const std::uint32_t each : component_.stages) {
     if (each < rank) continue;
     catalog::EvaluationContext evaluation = state_.evaluation(each, *epoch_);
-    StageRunner& runner = state_.stages[each];
-    receive(each, runner.collect_input(raw, state_.plan->stages, produced_, evaluation, MergeOrder::production),
+    StageRunner& runner = runner_of(each);
+    receive(each, runner.collect_input(raw, state_.plan->stages, produced_, evaluation, MergeOrder::production, notes_),
             end_of_input);
   }
 }
@@ -228,11 +233,11 @@ bool DeadlineScheduler::is_derived(std::uint32_t rank, std::string_view type) co
 
 void DeadlineScheduler::receive(std::uint32_t rank, Rows rows, bool end_of_input) {
   if (rows.empty()) return;
-  StageRunner& runner = state_.stages[rank];
-  StageTime& time = state_.times[rank];
+  StageRunner& runner = runner_of(rank);
+  StageTime& time = time_of(rank);
   catalog::EvaluationContext evaluation = state_.evaluation(rank, *epoch_);
   if (!time.under_watermark() && !end_of_input) {
-    add_produced(rank, runner.process(std::move(rows), call(evaluation, time_before(rank), false)));
+    add_produced(rank, runner.process(std::move(rows), call(rank, evaluation, time_before(rank), false)));
     return;
   }
   bool any_late = false;
@@ -254,9 +259,11 @@ void DeadlineScheduler::receive(std::uint32_t rank, Rows rows, bool end_of_input
       time.raise(row.time(0));
       run_deadlines(rank, {}, false);
     }
-    add_produced(rank, runner.process(row, call(evaluation, time_before(rank), end_of_input)));
+    StageCall of_row = call(rank, evaluation, time_before(rank), end_of_input);
+    of_row.wave = 1;  // the lists of all rows were numbered before the first row ran
+    add_produced(rank, runner.process(row, of_row));
   }
-  if (any_late) add_produced(rank, runner.process({}, call(evaluation, time.time(), end_of_input)));
+  if (any_late) add_produced(rank, runner.process({}, call(rank, evaluation, time.time(), end_of_input)));
 }
 
 void DeadlineScheduler::add_produced(std::uint32_t rank, Produced produced) {
@@ -266,8 +273,15 @@ void DeadlineScheduler::add_produced(std::uint32_t rank, Produced produced) {
   append(produced_.at(rank).late, std::move(produced.late));
 }
 
-StageCall DeadlineScheduler::call(catalog::EvaluationContext& evaluation, EventTime time, bool end_of_input) const {
-  return {.epoch = *epoch_, .evaluation = evaluation, .stage_observer = stage_observer_, .time = time, .end_of_input = end_of_input};
+StageCall DeadlineScheduler::call(std::uint32_t rank, catalog::EvaluationContext& evaluation, EventTime time,
+                                  bool end_of_input) const {
+  return {.epoch = *epoch_,
+          .evaluation = evaluation,
+          .stage_observer = stage_observer_,
+          .time = time,
+          .end_of_input = end_of_input,
+          .notes = notes_ == nullptr ? nullptr : &(*notes_)[rank],
+          .wave = 0};
 }
 
 /// The end of the stretch from `begin` in which no deadline can fall due after `begin` itself, so that its rows may flow together.
@@ -293,19 +307,36 @@ std::uint32_t DeadlineScheduler::stretch(const Arrivals& arrivals, std::uint32_t
   return end;
 }
 
-void DeadlineScheduler::run(EpochTask& task) {
-  const Arrivals& arrivals = task.arrivals;
-  const data::Epoch& epoch = task.epoch;
-  epoch_ = &epoch;
+void DeadlineScheduler::begin_epoch(EpochTask& task, const std::map<std::uint32_t, StageTime>* times) {
+  epoch_ = &task.epoch;
   stage_observer_ = task.stage_observer;
   // Lists are numbered throughout: rows of several flows may share a position.
-  for (const std::uint32_t rank : component_.stages) state_.stages[rank].next_list() = first_list;
+  for (const std::uint32_t rank : component_.stages) runner_of(rank).next_list() = first_list;
+  if (times == nullptr) return;
+  notes_ = &task.shards[shard_].notes;
+  for (const auto& [rank, time] : *times) times_[rank] = &own_times_.emplace(rank, time).first->second;
+}
+
+void DeadlineScheduler::end_epoch(EpochTask& task) {
+  for (const std::uint32_t rank : component_.stages) {
+    task.shards[shard_].effects[rank] = runner_of(rank).take_effects();
+    times_[rank] = &state_.times[rank];
+  }
+  own_times_.clear();
+  notes_ = nullptr;
+}
+
+void DeadlineScheduler::run(EpochTask& task, const DividedInput* divided) {
+  const Arrivals& arrivals = task.arrivals;
+  const data::Epoch& epoch = task.epoch;
+  begin_epoch(task, divided == nullptr ? nullptr : &divided->times);
   std::vector<std::size_t> cursor(epoch.types.size(), 0);
   std::vector<catalog::TimeStep> steps;
   std::vector<RawRows::List> timing;
   for (const std::uint32_t rank : component_.stages) timing.push_back(task.raw.events_of(state_.raw_types.timing(rank)));
   const auto observe = [&](std::uint32_t begin, std::uint32_t end) {
-    for (std::size_t i = 0; i < timing.size(); ++i) state_.times[component_.stages[i]].observe(arrivals, timing[i], begin, end, steps);
+    for (std::size_t i = 0; i < timing.size(); ++i)
+      time_of(component_.stages[i]).observe(arrivals, timing[i], begin, end, steps);
     steps.clear();
   };
   for (std::uint32_t p = 0; p < epoch.positions;) {
@@ -316,44 +347,70 @@ void DeadlineScheduler::run(EpochTask& task) {
     run_deadlines({}, {}, false);
     const std::uint32_t end = stretch(arrivals, p);
     if (end > p + 1) observe(p + 1, end);
-    const std::vector<Rows> raw = rows_at(epoch, cursor, end);
+    const std::vector<Rows> raw = rows_at(divided == nullptr ? epoch.types : divided->raw[shard_], cursor, end);
     if (!raw.empty()) flow(pointers(raw));
     p = end;
   }
-  for (const std::uint32_t rank : component_.stages) task.shards[0].effects[rank] = state_.stages[rank].take_effects();
+  end_epoch(task);
 }
 
-void DeadlineScheduler::finish(EpochTask& last) {
-  epoch_ = &last.epoch;
-  stage_observer_ = last.stage_observer;
-  position_ = 0;
-  clock_ = {last.epoch.clock.back()};
-  for (const std::uint32_t rank : component_.stages) {
-    state_.stages[rank].next_list() = first_list;
-    state_.times[rank].end_input(clock_);
+void DeadlineScheduler::finish(std::span<DeadlineScheduler> shards, EpochTask& last) {
+  GraphState& state = shards.front().state_;
+  const std::vector<std::uint32_t>& stages = shards.front().component_.stages;
+  const EventTime clock{last.epoch.clock.back()};
+  std::map<std::uint32_t, StageTime> times;
+  for (const std::uint32_t rank : stages) {
+    state.times[rank].end_input(clock);
+    times.emplace(rank, state.times[rank]);
   }
-  run_deadlines({}, {}, true);
-  produced_.clear(component_.stages);
-  for (const std::uint32_t rank : component_.stages) finish_stage(rank);
-  for (const std::uint32_t rank : component_.stages) last.shards[0].effects[rank] = state_.stages[rank].take_effects();
+  for (DeadlineScheduler& shard : shards) {
+    shard.begin_epoch(last, shards.size() > 1 ? &times : nullptr);
+    shard.position_ = 0;
+    shard.clock_ = clock;
+    shard.run_deadlines({}, {}, true);
+    shard.produced_.clear(stages);
+  }
+  for (const std::uint32_t rank : stages) finish_stage(shards, rank);
+  for (DeadlineScheduler& shard : shards) shard.end_epoch(last);
 }
 
-void DeadlineScheduler::finish_stage(std::uint32_t rank) {
-  StageRunner& runner = state_.stages[rank];
-  StageTime& time = state_.times[rank];
-  catalog::EvaluationContext evaluation = state_.evaluation(rank, *epoch_);
-  receive(rank, runner.collect_input({}, state_.plan->stages, produced_, evaluation, MergeOrder::production), true);
-  run_deadlines(rank, {}, true);
-  for (std::uint32_t op = 0; op < runner.operator_count(); ++op) {
-    // Rows held for reordering come first, as if the watermark had reached the last of them.
-    for (auto held = runner.operator_at(op).next_deadline(); held && held->release; held = runner.operator_at(op).next_deadline()) {
-      time.raise_watermark(held->time);
-      run_deadlines(rank, {}, true);
-    }
-    add_produced(rank, runner.finish_operator(op, call(evaluation, time.time(), true)));
-    finished_[rank][op] = true;
-    run_deadlines(rank, {}, true);
+void DeadlineScheduler::finish_stage(std::span<DeadlineScheduler> shards, std::uint32_t rank) {
+  GraphState& state = shards.front().state_;
+  for (DeadlineScheduler& shard : shards) {
+    catalog::EvaluationContext evaluation = state.evaluation(rank, *shard.epoch_);
+    Rows rows = shard.runner_of(rank).collect_input({}, state.plan->stages, shard.produced_, evaluation,
+                                                    MergeOrder::production, shard.notes_);
+    shard.receive(rank, std::move(rows), true);
+    shard.run_deadlines(rank, {}, true);
   }
+  for (std::uint32_t op = 0; op < state.stages[rank].operator_count(); ++op) {
+    for (DeadlineScheduler& shard : shards) shard.release_held_rows({.rank = rank, .op = op});
+    for (DeadlineScheduler& shard : shards) shard.finish_operator({.rank = rank, .op = op});
+  }
+}
+
+/// Rows held for reordering come first, as if the watermark had reached the last of them.
+void DeadlineScheduler::release_held_rows(Place place) {
+  for (auto held = operator_at(place).next_deadline(); held && held->release;
+       held = operator_at(place).next_deadline()) {
+    time_of(place.rank).raise_watermark(held->time);
+    state_.times[place.rank].raise_watermark(held->time);
+    run_deadlines(place.rank, {}, true);
+  }
+}
+
+void DeadlineScheduler::finish_operator(Place place) {
+  StageTime& time = time_of(place.rank);
+  if (time.under_watermark()) {  // another shard may have released a later row
+    time.raise_watermark(state_.times[place.rank].time());
+    run_deadlines(place.rank, {}, true);
+  }
+  catalog::EvaluationContext evaluation = state_.evaluation(place.rank, *epoch_);
+  StageCall of_batch = call(place.rank, evaluation, time.time(), true);
+  of_batch.wave.reset();
+  add_produced(place.rank, runner_of(place.rank).finish_operator(place.op, of_batch));
+  finished_[place.rank][place.op] = true;
+  run_deadlines(place.rank, {}, true);
 }
 
 }  // namespace varpulis::runtime

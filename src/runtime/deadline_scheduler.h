@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -15,11 +16,12 @@ namespace varpulis::runtime {
 class DeadlineScheduler {
  public:
   /// Both outlive this.
-  DeadlineScheduler(GraphState& state, const plan::Component& component);
+  DeadlineScheduler(GraphState& state, const plan::Component& component, std::uint32_t shard);
 
-  void run(EpochTask& task);
+  /// `divided`: null if the component has one shard.
+  void run(EpochTask& task, const DividedInput* divided);
   /// End of input; `last` holds an epoch of one position at which nothing arrives.
-  void finish(EpochTask& last);
+  static void finish(std::span<DeadlineScheduler> shards, EpochTask& last);
 
   /// Of the streams before a stage, the one because of whose rows, held or not come yet, its time is not as far as its own types are.
   struct Holder {
@@ -44,7 +46,12 @@ class DeadlineScheduler {
     [[nodiscard]] bool before(const Due& other) const;
   };
 
-  [[nodiscard]] catalog::Operator& operator_at(Place place) { return state_.stages[place.rank].operator_at(place.op); }
+  [[nodiscard]] StageRunner& runner_of(std::uint32_t rank) { return state_.stage(shard_, rank); }
+  [[nodiscard]] StageTime& time_of(std::uint32_t rank) { return *times_[rank]; }
+  [[nodiscard]] catalog::Operator& operator_at(Place place) { return runner_of(place.rank).operator_at(place.op); }
+  /// `times`: the stream times from which one of several shards starts; null if there is one shard.
+  void begin_epoch(EpochTask& task, const std::map<std::uint32_t, StageTime>* times);
+  void end_epoch(EpochTask& task);
   [[nodiscard]] EventTime time_at(Place place);
   [[nodiscard]] std::optional<EventTime> earliest_clock(Place place, EventTime to, EventTime clock);
   /// Stream time as the first operator of a stage sees it.
@@ -61,14 +68,19 @@ class DeadlineScheduler {
   void flow_from(std::uint32_t rank, std::span<const data::Rows* const> raw, bool end_of_input);
   void receive(std::uint32_t rank, data::Rows rows, bool end_of_input);
   void add_produced(std::uint32_t rank, Produced produced);
-  void finish_stage(std::uint32_t rank);
+  static void finish_stage(std::span<DeadlineScheduler> shards, std::uint32_t rank);
+  void release_held_rows(Place place);
+  void finish_operator(Place place);
 
   [[nodiscard]] std::uint32_t stretch(const Arrivals& arrivals, std::uint32_t begin);
-  [[nodiscard]] StageCall call(catalog::EvaluationContext& evaluation, EventTime time, bool end_of_input) const;
+  [[nodiscard]] StageCall call(std::uint32_t rank, catalog::EvaluationContext& evaluation, EventTime time,
+                               bool end_of_input) const;
   [[nodiscard]] bool is_derived(std::uint32_t rank, std::string_view type) const;
 
   GraphState& state_;
   const plan::Component& component_;
+  std::uint32_t shard_;
+  std::vector<StageTime*> times_;  // by rank: into own_times_ while one of several shards runs, else into state_
   std::vector<Place> closing_;                  // operators with deadlines
   std::vector<std::vector<Place>> held_before_; // by rank: operators of other stages whose rows limit its time
   std::vector<std::vector<std::uint32_t>> holding_;  // by rank: its own operators that hold rows
@@ -77,6 +89,8 @@ class DeadlineScheduler {
   // While an epoch runs:
   const data::Epoch* epoch_ = nullptr;
   StageObserver* stage_observer_ = nullptr;
+  std::map<std::uint32_t, StageTime> own_times_;
+  std::vector<catalog::ShardNotes>* notes_ = nullptr;  // by rank; null if there is one shard
   std::uint32_t position_ = 0;
   EventTime clock_;
   ProducedRows produced_;                       // of the current flow

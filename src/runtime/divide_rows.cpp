@@ -52,6 +52,25 @@ void by_key(const Rows& rows, const data::Column* key, const std::vector<std::st
   }
 }
 
+/// Hashes the array that operators make of a composite key, so that a shard owns whole classes of these keys too.
+void by_composite_key(const Rows& rows, const plan::ShardKey& key, const std::vector<std::string>& as_missing,
+                      std::uint32_t shards, Shards& to) {
+  std::vector<const data::Column*> columns(key.fields.size());
+  std::ranges::transform(key.fields, columns.begin(),
+                         [&](const std::string& field) { return rows.batch->find(field); });
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    data::Array parts;
+    parts.reserve(columns.size());
+    for (const data::Column* column : columns) {
+      data::Value part = column == nullptr ? data::Value() : column->value(rows.row(i));
+      const bool is_missing = part.is_missing() || (part.kind() == data::Kind::text &&
+                                                    std::ranges::find(as_missing, part.as_text()) != as_missing.end());
+      parts.push_back(is_missing ? data::Value::null() : std::move(part));
+    }
+    to[i] = shard_of(data::hash(data::Value::array(std::move(parts))), shards);
+  }
+}
+
 void by_position(const Rows& rows, std::uint32_t positions, std::uint32_t shards, Shards& to) {
   for (std::size_t i = 0; i < rows.size(); ++i) to[i] = static_cast<std::uint32_t>(std::uint64_t{rows.position(i)} * shards / positions);
 }
@@ -67,8 +86,9 @@ std::vector<std::vector<Rows>> divide_rows(const data::Epoch& epoch, const plan:
     if (!rows.keys || rows.empty() || !reads(plan, component, *rows.type)) continue;
     shard.resize(rows.size());
     const auto key = std::ranges::find(component.division.keys, *rows.type, &plan::ShardKey::type);
-    if (key != component.division.keys.end()) by_key(rows, rows.batch->find(key->field), component.division.as_missing, shards, shard);
-    else by_position(rows, epoch.positions, shards, shard);
+    if (key == component.division.keys.end()) by_position(rows, epoch.positions, shards, shard);
+    else if (key->fields.size() > 1) by_composite_key(rows, *key, component.division.as_missing, shards, shard);
+    else by_key(rows, rows.batch->find(key->fields.front()), component.division.as_missing, shards, shard);
     std::vector<std::size_t> counts(shards, 0);
     for (const std::uint32_t each : shard) ++counts[each];
     std::vector<data::Buffer<std::uint32_t>> selected(shards);

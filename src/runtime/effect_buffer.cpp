@@ -4,6 +4,15 @@
 #include <tuple>
 
 namespace varpulis::runtime {
+namespace {
+
+/// Compares turns without copying them, and by address alone in an unsharded run.
+struct TurnOrder {
+  const catalog::ShardNotes::Turn* turn;
+  friend bool operator<(TurnOrder a, TurnOrder b) { return a.turn != b.turn && *a.turn < *b.turn; }
+};
+
+}  // namespace
 
 void EffectBuffer::add_rows(EffectKind kind, std::uint32_t stage, std::uint32_t op, std::size_t sink, data::Rows rows) {
   if (rows.empty()) return;
@@ -46,8 +55,11 @@ void EffectBuffer::add_match(std::uint32_t stage, std::uint32_t op, const data::
   chunks_.back().lines.back().match = std::make_shared<const catalog::MatchRecord>(std::move(record));
 }
 
-void EffectBuffer::set_turns(const std::vector<catalog::ShardNotes::Turn>& turns) {
-  for (Chunk& chunk : chunks_) chunk.turns = &turns;
+void EffectBuffer::set_turns(std::uint32_t shard, const std::vector<catalog::ShardNotes::Turn>& turns) {
+  for (Chunk& chunk : chunks_) {
+    chunk.turns = &turns;
+    chunk.shard = shard;
+  }
 }
 
 EffectBuffer EffectBuffer::copy_for(std::uint32_t stage, const std::shared_ptr<const std::string>& type) const {
@@ -93,12 +105,13 @@ bool EffectBuffer::in_order(std::span<const Item> items) const {
 }
 
 bool EffectBuffer::before(Item a, Item b) const {
+  static const catalog::ShardNotes::Turn no_turn;
   const auto key = [this](Item item) {
     const Chunk& chunk = chunks_[item.chunk];
     const std::uint32_t list = chunk.has_rows() ? chunk.rows.list(item.index) : chunk.lines[item.index].list;
-    using Turn = catalog::ShardNotes::Turn;
-    const Turn turn = chunk.turns != nullptr && list < chunk.turns->size() ? (*chunk.turns)[list] : Turn{};
-    return std::make_tuple(deadline(item), stage(item), turn, list, chunk.op);
+    const bool has_turn = chunk.turns != nullptr && list < chunk.turns->size();
+    return std::make_tuple(deadline(item), stage(item), TurnOrder{has_turn ? &(*chunk.turns)[list] : &no_turn}, list,
+                           chunk.op);
   };
   return key(a) < key(b);  // equal keys: one operator's effects, kept in its order by a stable sort
 }

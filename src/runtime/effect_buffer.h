@@ -46,7 +46,7 @@ class EffectBuffer {
   void add_warning(const data::Rows& rows, std::size_t i, WarningTopic topic, std::string text);
   void add_match(std::uint32_t stage, std::uint32_t op, const data::Rows& rows, std::size_t i, catalog::MatchRecord record);
   /// What is in the buffer was made by one shard of several; `turns` outlives it.
-  void set_turns(const std::vector<catalog::ShardNotes::Turn>& turns);
+  void set_turns(std::uint32_t shard, const std::vector<catalog::ShardNotes::Turn>& turns);
 
   /// The same outputs as those of another stage, whose events are of type `type`.
   [[nodiscard]] EffectBuffer copy_for(std::uint32_t stage, const std::shared_ptr<const std::string>& type) const;
@@ -84,6 +84,7 @@ class EffectBuffer {
     std::vector<Raised> alerts = {};                     // alert: one for each line
     const std::vector<std::uint32_t>* stages = nullptr;  // by the rows' type
     const std::vector<catalog::ShardNotes::Turn>* turns = nullptr;  // by list; null: rows were not divided
+    std::uint32_t shard = 0;
     [[nodiscard]] bool has_rows() const { return kind == EffectKind::output || kind == EffectKind::write; }
     [[nodiscard]] std::size_t size() const { return has_rows() ? rows.size() : lines.size(); }
   };

@@ -15,7 +15,8 @@ namespace varpulis::runtime {
 /// The outputs of some stages, indexed by the row that they stem from.
 class EffectBuffer::EmittedRows {
  public:
-  using Key = std::tuple<std::uint32_t, std::uint32_t, std::int64_t, std::uint64_t>;  // stage, position, deadline, root
+  /// Stage, shard, position, deadline, root. Each shard numbers the roots of its results separately.
+  using Key = std::tuple<std::uint32_t, std::uint32_t, std::uint32_t, std::int64_t, std::uint64_t>;
 
   /// `chunks` outlives it.
   EmittedRows(const std::vector<Chunk>& chunks, const std::set<std::uint32_t>& stages) : chunks_(chunks) {
@@ -23,7 +24,8 @@ class EffectBuffer::EmittedRows {
       const Chunk& chunk = chunks[c];
       if (chunk.kind != EffectKind::output || chunk.stages != nullptr || !stages.contains(chunk.stage)) continue;
       for (std::size_t i = 0; i < chunk.rows.size(); ++i)
-        rows_.emplace_back(Key(chunk.stage, chunk.rows.position(i), chunk.rows.deadline(i), chunk.rows.root(i)), c, i);
+        rows_.emplace_back(
+            Key(chunk.stage, chunk.shard, chunk.rows.position(i), chunk.rows.deadline(i), chunk.rows.root(i)), c, i);
     }
     std::ranges::sort(rows_);
   }
@@ -71,7 +73,7 @@ void EffectBuffer::take_emitted_severities() {
     std::map<EmittedRows::Key, std::size_t> seen;
     for (std::size_t i = 0; i < chunk.alerts.size(); ++i) {
       catalog::AlertOrigin& origin = chunk.alerts[i].origin;
-      const EmittedRows::Key key(chunk.stage, origin.position, chunk.lines[i].deadline, origin.root);
+      const EmittedRows::Key key(chunk.stage, chunk.shard, origin.position, chunk.lines[i].deadline, origin.root);
       if (std::optional<std::string> field = emitted.later_severity(key, c, chunk.alerts[i].type, seen[key]++))
         origin.severity.field = std::move(*field);
     }

@@ -1,5 +1,6 @@
 #pragma once
 #include <list>
+#include <map>
 #include <memory>
 #include <span>
 #include <utility>
@@ -31,10 +32,19 @@ struct ShardWork {
   }
 };
 
+/// The input of a stage in one shard, collected before any shard runs the stage.
+struct ExchangedInput {
+  data::Rows rows;
+  data::Rows for_others;
+};
+
 /// What all shards of a divided component start from.
 struct DividedInput {
   std::vector<std::vector<data::Rows>> raw;                // by shard: its rows of the input
   std::vector<std::vector<catalog::TimeStep>> steps;       // by rank; of its stages that follow time
+  std::map<std::uint32_t, StageTime>
+      times;  // by rank: before the epoch; of stepped stages and those under `.watermark`
+  std::map<std::uint32_t, std::vector<ExchangedInput>> exchanged;  // by rank and shard; of plan::Division::exchanging
 };
 
 /// An epoch on its way through the stages.

@@ -14,7 +14,7 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
     for (const std::uint32_t rank : component.stages) component_of_[rank] = static_cast<std::uint32_t>(deadline_schedulers_.size());
     const bool steps = component.stepped || options.step_everything;
     needs_arrival_times_ = needs_arrival_times_ || steps;
-    deadline_schedulers_.push_back(steps ? std::make_unique<DeadlineScheduler>(state_, component) : nullptr);
+    deadline_schedulers_.emplace_back();
   }
   needs_arrival_times_ = needs_arrival_times_ || std::ranges::any_of(state_.times, &StageTime::under_watermark);
   for (std::uint32_t rank = 0; rank < state_.stages.size() && state_.plan->timers.empty(); ++rank) {
@@ -25,13 +25,15 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
 }
 
 std::uint32_t Graph::shards_wanted(std::size_t component) const {
-  if (deadline_schedulers_[component] || !state_.plan->components[component].division.possible) return 1;
+  if (state_.options.step_everything || !state_.plan->components[component].division.possible) return 1;
   const plan::Component& own = state_.plan->components[component];
-  // Which of the unfinished matches is the oldest, and how much memory all of them need, no shard can tell alone.
-  const auto has_pattern = [&](std::uint32_t rank) {
-    return std::ranges::any_of(state_.plan->stages[rank].operators, [](const catalog::BoundOperator& each) { return each.spec->pattern() != nullptr; });
+  // An explicit memory limit applies to all keys together, and no shard knows which state is the oldest.
+  const auto evicts = [&](std::uint32_t rank) {
+    return std::ranges::any_of(state_.plan->stages[rank].operators, [](const catalog::BoundOperator& each) {
+      return each.spec->pattern() != nullptr || each.spec->budget_shares() > 0;
+    });
   };
-  if (state_.options.state_max != UINT64_MAX && std::ranges::any_of(own.stages, has_pattern)) return 1;
+  if (state_.options.state_max != UINT64_MAX && std::ranges::any_of(own.stages, evicts)) return 1;
   const plan::Division& division = own.division;
   const std::size_t workers = division.wanted ? std::max(state_.options.workers, state_.options.cores) : state_.options.workers;
   // Many streams keep the threads busy as they are; divided, each would be visited once for every thread.
@@ -44,7 +46,8 @@ void Graph::arrange() {
   used_.clear();
   std::vector<std::uint32_t> whole;  // stages that take an epoch as a whole and with all its rows
   for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
-    if (state_.plan->fast_paths && !deadline_schedulers_[component_of_[rank]] && shards_[component_of_[rank]] == 1) whole.push_back(rank);
+    if (state_.plan->fast_paths && !is_stepped(component_of_[rank]) && shards_[component_of_[rank]] == 1)
+      whole.push_back(rank);
   }
   groups_ = make_stage_groups(state_, whole);
   shards_most_ = 1;
@@ -53,6 +56,11 @@ void Graph::arrange() {
   for (std::uint32_t shard = 1; shard < shards_most_; ++shard) {
     std::deque<StageRunner>& stages = state_.further.emplace_back();
     for (const plan::Stage& stage : state_.plan->stages) stages.emplace_back(stage);
+  }
+  for (std::size_t c = 0; c < shards_.size(); ++c) {
+    deadline_schedulers_[c].clear();
+    for (std::uint32_t shard = 0; is_stepped(c) && shard < shards_[c]; ++shard)
+      deadline_schedulers_[c].emplace_back(state_, state_.plan->components[c], shard);
   }
   std::vector<WorkerPlan> workers = plan_workers(*state_.plan, shards_, state_.options);
   if (workers.size() < 2) return;
@@ -65,8 +73,13 @@ std::span<const std::string> Graph::notes() const {
 }
 
 std::optional<DeadlineScheduler::Holder> Graph::held_back_by(std::uint32_t rank) {
-  DeadlineScheduler* const component = deadline_schedulers_[component_of_[rank]].get();
-  return component == nullptr ? std::nullopt : component->held_back_by(rank);
+  std::optional<DeadlineScheduler::Holder> slowest;
+  for (DeadlineScheduler& shard : deadline_schedulers_[component_of_[rank]]) {
+    const std::optional<DeadlineScheduler::Holder> holder = shard.held_back_by(rank);
+    if (holder && (!slowest || std::tie(holder->time, holder->rank) < std::tie(slowest->time, slowest->rank)))
+      slowest = holder;
+  }
+  return slowest;
 }
 
 StageRunner::Counts Graph::counts(std::uint32_t rank) const {
@@ -87,10 +100,13 @@ std::vector<catalog::StateUsage> Graph::usage(std::uint32_t rank) const {
 void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
   const std::uint32_t component = component_of_[stage.rank];
   if (task.is_done(stage.rank)) return;
-  if (!deadline_schedulers_[component]) {
-    batch_scheduler_.run_stage(stage.rank, stage.shard, shards_[component] > 1 ? &task.divided[component] : nullptr, task);
+  const DividedInput* const divided = shards_[component] > 1 ? &task.divided[component] : nullptr;
+  if (stage.publishes) {
+    batch_scheduler_.publish_input(stage.rank, stage.shard, task.divided[component], task);
+  } else if (deadline_schedulers_[component].empty()) {
+    batch_scheduler_.run_stage(stage.rank, stage.shard, divided, task);
   } else if (state_.plan->components[component].stages.front() == stage.rank) {
-    deadline_schedulers_[component]->run(task);
+    deadline_schedulers_[component][stage.shard].run(task, divided);
   }
 }
 
@@ -112,7 +128,7 @@ void Graph::prepare(EpochTask& task) {
   if (shards_most_ > 1) task.divided.resize(deadline_schedulers_.size());
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {
     const plan::Component& component = state_.plan->components[c];
-    if (!deadline_schedulers_[c] && !component.timers.empty()) batch_scheduler_.add_ticks(component, task);
+    if (deadline_schedulers_[c].empty() && !component.timers.empty()) batch_scheduler_.add_ticks(component, task);
     if (shards_[c] > 1) task.divided[c] = batch_scheduler_.divide(component, shards_[c], task);
   }
 }
@@ -120,11 +136,12 @@ void Graph::prepare(EpochTask& task) {
 void Graph::deliver(EpochTask& task, EffectSink& sink) {
   for (const std::unique_ptr<StageGroup>& group : groups_) group->complete(task);
   EffectBuffer all = std::move(task.together);
-  for (ShardWork& shard : task.shards) {
+  for (std::uint32_t number = 0; number < task.shards.size(); ++number) {
+    ShardWork& shard = task.shards[number];
     for (std::size_t rank = 0; rank < shard.effects.size(); ++rank) {
       EffectBuffer& effects = shard.effects[rank];
       if (effects.empty()) continue;
-      if (shards_[component_of_[rank]] > 1) effects.set_turns(shard.notes[rank].turns);
+      if (shards_[component_of_[rank]] > 1) effects.set_turns(number, shard.notes[rank].turns);
       all.append(std::move(effects));
     }
   }
@@ -145,7 +162,12 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
     EpochTask task(epoch, state_.raw_types, state_.stages.size(), shards_most_, needs_arrival_times_, stage_observer, std::move(used_));
     prepare(task);
     for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
-      for (std::uint32_t shard = 0; shard < shards_[component_of_[rank]]; ++shard) run_stage({.rank = rank, .shard = shard}, task);
+      const std::uint32_t shards = shards_[component_of_[rank]];
+      if (shards > 1 && task.divided[component_of_[rank]].exchanged.contains(rank)) {
+        for (std::uint32_t shard = 0; shard < shards; ++shard)
+          run_stage({.rank = rank, .shard = shard, .publishes = true}, task);
+      }
+      for (std::uint32_t shard = 0; shard < shards; ++shard) run_stage({.rank = rank, .shard = shard}, task);
     }
     deliver(task, sink);
     used_ = std::move(task.shards);
@@ -175,7 +197,7 @@ void Graph::finish(EffectSink& sink, StageObserver* stage_observer) {
   for (const std::unique_ptr<StageGroup>& group : groups_) group->finish(task);
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {
     if (task.is_done(state_.plan->components[c].stages.front())) continue;
-    if (deadline_schedulers_[c]) deadline_schedulers_[c]->finish(task);
+    if (is_stepped(c)) DeadlineScheduler::finish(deadline_schedulers_[c], task);
     else batch_scheduler_.finish(state_.plan->components[c], shards_[c], task);
   }
   deliver(task, sink);

@@ -67,6 +67,12 @@ class Graph {
   /// Divides the components among as many shards as `shards_` says and sets threads up.
   void arrange();
   [[nodiscard]] std::uint32_t shards_wanted(std::size_t component) const;
+  [[nodiscard]] bool is_stepped(std::size_t component) const {
+    return state_.plan->components[component].stepped || state_.options.step_everything;
+  }
+  [[nodiscard]] bool can_resume_shards(std::size_t component) const {
+    return !state_.options.step_everything && state_.plan->components[component].division.resumable;
+  }
   void run_stage(ShardOfStage stage, EpochTask& task);
   void prepare(EpochTask& task);
   void deliver(EpochTask& task, EffectSink& sink);
@@ -82,7 +88,7 @@ class Graph {
   GraphState state_;
   BatchScheduler batch_scheduler_;
   std::vector<std::unique_ptr<StageGroup>> groups_;
-  std::vector<std::unique_ptr<DeadlineScheduler>> deadline_schedulers_;  // by component; null where components are taken whole
+  std::vector<std::vector<DeadlineScheduler>> deadline_schedulers_;  // by component and shard; empty unless stepped
   std::vector<std::uint32_t> component_of_;           // by rank
   std::vector<std::uint32_t> shards_;                 // by component; 1: its rows are not divided
   std::uint32_t shards_most_ = 1;

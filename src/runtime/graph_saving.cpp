@@ -18,13 +18,41 @@ std::uint32_t first_class(std::uint32_t shard, std::uint32_t shards) { return (s
 /// By what the rows of a component are divided: a state of another division is of no use.
 std::string division_key(const plan::Division& division) {
   std::string text;
-  for (const plan::ShardKey& key : division.keys) text += fmt::format("{} by {}; ", key.type, key.field);
+  for (const plan::ShardKey& key : division.keys) text += fmt::format("{} by {}; ", key.type, key.text());
   return fmt::format("{}{}", text, fmt::join(division.as_missing, ", "));
 }
 
-bool is_divided_by(const state::Blob* stream, std::string_view key) {
+/// The key of one type in a division_key(); empty if it has none.
+std::string_view key_of_type(std::string_view division, const std::string& type) {
+  static constexpr std::string_view separator = "; ";
+  for (std::size_t end = division.find(separator); end != std::string_view::npos; end = division.find(separator)) {
+    if (division.starts_with(type + " by ")) return division.substr(0, end);
+    division.remove_prefix(end + separator.size());
+  }
+  return {};
+}
+
+/// Only the types that reach the stage count, so that adding or removing another stream preserves its state.
+bool is_divided_by(const state::SavedState& from, const plan::Stage& stage, std::string_view key) {
+  const state::Blob* const stream = from.find(stage.name, plan::stream_part);
   std::string stored;
-  return stream != nullptr && state::SnapshotReader(stream->bytes).get(stored).ok() && stored == key;
+  if (stream == nullptr || !state::SnapshotReader(stream->bytes).get(stored).ok()) return false;
+  return stored == key || std::ranges::all_of(stage.input_types, [&](const std::string& type) {
+           return key_of_type(stored, type) == key_of_type(key, type);
+         });
+}
+
+/// Whether the program has gained an operator that is sharded only to resume the checkpoints of earlier releases.
+bool adds_unshardable_operator(const plan::Plan& plan, const plan::Component& component,
+                               const plan::StateMatch& match) {
+  if (component.division.possible) return false;
+  for (const std::uint32_t rank : component.stages) {
+    for (std::size_t op = 0; op < match.operators[rank].size(); ++op) {
+      if (match.operators[rank][op].empty() && plan.stages[rank].operators[op].spec->state_scope().was_sharded)
+        return true;
+    }
+  }
+  return false;
 }
 
 std::size_t shards_of(const state::SavedState& from, std::string_view stream, std::string_view part) {
@@ -113,7 +141,7 @@ void Graph::take_shards(const state::SavedState& from, plan::StateMatch& match) 
   bool is_other = false;
   for (std::size_t c = 0; c < shards_.size(); ++c) {
     const plan::Component& component = state_.plan->components[c];
-    const bool divides = !deadline_schedulers_[c] && component.division.possible;
+    const bool divides = can_resume_shards(c) && !adds_unshardable_operator(*state_.plan, component, match);
     const std::string key = division_key(component.division);
     std::size_t shards = 0;
     for (const std::uint32_t rank : component.stages) {
@@ -121,7 +149,7 @@ void Graph::take_shards(const state::SavedState& from, plan::StateMatch& match) 
       for (std::string& part : match.operators[rank]) {
         if (part.empty()) continue;
         const std::size_t stored = shards_of(from, stage.name, part);
-        const bool fits = stored == 1 || (divides && stored <= shards_limit && is_divided_by(from.find(stage.name, plan::stream_part), key));
+        const bool fits = stored == 1 || (divides && stored <= shards_limit && is_divided_by(from, stage, key));
         if (stored > 0 && fits && (shards == 0 || shards == stored)) {
           shards = stored;
           continue;

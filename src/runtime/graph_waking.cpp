@@ -12,8 +12,8 @@ std::optional<EventTime> Graph::wakes_at() {
   std::vector<bool> passed_over(state_.stages.size(), false);
   for (const std::unique_ptr<StageGroup>& group : groups_) group->mark_silent(passed_over);
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {
-    if (deadline_schedulers_[c]) {
-      deadline_schedulers_[c]->find_wake_up(wake_up);
+    if (is_stepped(c)) {
+      for (DeadlineScheduler& shard : deadline_schedulers_[c]) shard.find_wake_up(wake_up);
       continue;
     }
     for (const std::uint32_t rank : state_.plan->components[c].stages) {

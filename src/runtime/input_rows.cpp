@@ -86,7 +86,10 @@ class Collector {
     start_lists(rows, next_list, turns, chunks_.size() > 1);
     if (turns) {
       notes->turns.resize(next_list);
-      for (std::size_t i = 0; i < turn_of.size(); ++i) notes->turns[rows.list(i)] = turn_of[i];
+      for (std::size_t i = 0; i < turn_of.size(); ++i) {
+        turn_of[i].wave = 0;
+        notes->turns[rows.list(i)] = std::move(turn_of[i]);
+      }
     }
     return rows;
   }

@@ -78,7 +78,7 @@ Result<void> Graph::load_release_0_1(state::SnapshotReader& from) {
   for (std::size_t c = 0; c < shards_.size(); ++c) {
     std::uint64_t shards = 0;
     VARPULIS_CHECK(from.get(shards));
-    const bool divides = !deadline_schedulers_[c] && state_.plan->components[c].division.possible;
+    const bool divides = can_resume_shards(c);
     if (shards == 0 || shards > (divides ? shards_limit : 1)) {
       return Error(ErrorCode::invalid_data,
                    fmt::format("the snapshot is corrupt: invalid shard count {}. Hint: restore a backup", shards));

@@ -202,6 +202,10 @@ Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, I
     const std::size_t rows_in = rows.size();
     const Rows traced = call.stage_observer != nullptr ? rows : Rows();
     catalog::OperatorContext operator_context = context(operator_effects_[op], call);
+    if (call.notes != nullptr) {
+      call.notes->origin = (std::uint64_t{stage_.rank} << 32U) + op + 1;
+      call.notes->wave = call.wave.value_or(op + 1);
+    }
     Collected collected;
     invoke(op, rows, operator_context, collected);
     rows = collected.take();
@@ -303,10 +307,12 @@ Produced StageRunner::advance(Rows rows, catalog::TimeSteps steps, const StageCa
   is_settled_ = rows.empty() && steps.empty();
   counts_.rows_in += rows.size();
   if (call.stage_observer != nullptr && !rows.empty()) call.stage_observer->stage_entered(stage_.name, rows);
-  return run(0, std::move(rows), call, [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-    if (current.empty() && !stage_.operators[op].spec->needs_time()) return;
-    operators_[op]->advance(steps, current, operator_context, out);
-  });
+  return run(0, std::move(rows), call,
+             [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
+               if (current.empty() && !stage_.operators[op].spec->needs_time() && (op > 0 || !call.has_foreign_rows()))
+                 return;
+               operators_[op]->advance(steps, current, operator_context, out);
+             });
 }
 
 Produced StageRunner::process_by_type(std::span<const catalog::RowsOfType> raw, const StageCall& call) {

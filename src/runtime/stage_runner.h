@@ -25,6 +25,10 @@ struct StageCall {
   bool end_of_input = false;
   catalog::ShardNotes* notes = nullptr;  // where rows are divided among shards
   bool is_read = true;  // as OperatorContext::is_read
+  /// ShardNotes::Turn::wave where rows pass all operators one deadline at a time. None: each operator takes a batch.
+  std::optional<std::uint32_t> wave = std::nullopt;
+
+  [[nodiscard]] bool has_foreign_rows() const { return notes != nullptr && !notes->foreign_rows.empty(); }
 };
 
 class StageRunner {

@@ -34,7 +34,9 @@ class WorkerPlanner {
   }
 
   std::vector<WorkerPlan> take() {
-    for (WorkerPlan& own : plans_) std::ranges::stable_sort(own.work, {}, &ShardOfStage::rank);
+    // A thread publishes for all its shards before it waits for any other thread.
+    const auto order = [](const ShardOfStage& stage) { return std::make_pair(stage.rank, !stage.publishes); };
+    for (WorkerPlan& own : plans_) std::ranges::stable_sort(own.work, {}, order);
     return std::move(plans_);
   }
 
@@ -42,7 +44,11 @@ class WorkerPlanner {
   void add_shards(const plan::Component& component, std::uint32_t shards) {
     for (std::uint32_t shard = 0; shard < shards; ++shard) {
       WorkerPlan& own = worker(shard % std::max(workers_max(), options_.cores));
-      for (const std::uint32_t rank : component.stages) own.work.push_back({.rank = rank, .shard = shard});
+      for (const std::uint32_t rank : component.stages) {
+        const bool exchanges = std::ranges::binary_search(component.division.exchanging, rank);
+        if (exchanges) own.work.push_back({.rank = rank, .shard = shard, .publishes = true});
+        own.work.push_back({.rank = rank, .shard = shard, .awaited_shards = exchanges ? shards : 0});
+      }
     }
   }
 
@@ -128,6 +134,7 @@ void WorkerThreads::submit(std::unique_ptr<EpochTask> task) {
     Task& entry = tasks_.emplace_back();
     entry.work = std::move(task);
     entry.done.assign(plan_.stages.size() * shards_, false);
+    entry.published.assign(plan_.stages.size(), 0);
     entry.left = work_;
   }
   changed_.notify_all();
@@ -155,6 +162,7 @@ void WorkerThreads::run_worker(Worker& worker) {
     for (const ShardOfStage stage : worker.plan.work) {
       const std::size_t first = stage.shard * plan_.stages.size();
       changed_.wait(lock, [&]() VARPULIS_REQUIRES(mutex_) {
+        if (task.published[stage.rank] < stage.awaited_shards) return stopping_;
         return stopping_ ||
                std::ranges::all_of(plan_.stages[stage.rank].upstream, [&](std::uint32_t producer) { return task.done[first + producer]; });
       });
@@ -162,7 +170,8 @@ void WorkerThreads::run_worker(Worker& worker) {
       lock.unlock();
       run_stage_(stage, *task.work);
       lock.lock();
-      task.done[first + stage.rank] = true;
+      if (stage.publishes) ++task.published[stage.rank];
+      else task.done[first + stage.rank] = true;
       --task.left;
       changed_.notify_all();
     }

@@ -22,6 +22,8 @@ namespace varpulis::runtime {
 struct ShardOfStage {
   std::uint32_t rank = 0;
   std::uint32_t shard = 0;
+  bool publishes = false;            // only collects the input of a stage whose shards exchange rows
+  std::uint32_t awaited_shards = 0;  // that must have published their input first
 };
 
 /// What one thread runs.
@@ -61,6 +63,7 @@ class WorkerThreads {
   struct Task {
     std::unique_ptr<EpochTask> work;
     std::vector<bool> done;      // by shard and rank
+    std::vector<std::uint32_t> published;  // by rank: the number of shards
     std::size_t left = 0;        // stages not done, in all shards
   };
   struct Worker {

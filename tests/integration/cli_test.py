@@ -408,10 +408,11 @@ class Cli(unittest.TestCase):
         for pattern, divided in (("A as a -> B as b -> C as c .partition_by(user)", True),
                                  ("A as a -> all B as b .partition_by(user) .longest()", True),  # comes out when its time is over
                                  ("A as a -> all B where v > a.v as b -> C as c .partition_by(user) .selection(any)", True),
-                                 ("A as a -> NOT B -> C as c .partition_by(user)", False)):
+                                 ("A as a -> NOT B -> C as c .partition_by(user)", True),
+                                 ("A as a -> NOT B -> C as c", False)):
             program = self.path("p.vpl", f"stream S = {pattern} .within(30s) .emit(user: a.user, v: a.v, ms: match_duration_ms)")
             said = self.run_program("explain", program).stdout
-            self.assertIn("S: divided by key: A by user" if divided else "S: not divided: `.match(", said)
+            self.assertIn("S: partitioned by key: A by user" if divided else "S: not partitioned: `.match(", said)
             one = self.run_program("run", "-f", program, events).stdout
             self.assertGreater(one.count('"event_type": "S"'), 40)
             self.assertEqual(one, self.run_program("run", "-f", program, "--workers", "3", "--batch-size", "50", events).stdout)

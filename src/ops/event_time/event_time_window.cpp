@@ -274,7 +274,9 @@ class EventTimeWindows final : public Operator {
   }
 
   void close_front(const Firing& firing, OperatorContext& context) {
-    const std::uint32_t slot = front()->slot;
+    const DueWindows::Entry* const due = front();
+    const std::uint32_t slot = due->slot;
+    const std::int64_t first = due->first;
     due_.pop();
     KeyRows& key = windows_[slot];
     const WindowExtent extent = kind_.extent(key);
@@ -288,6 +290,7 @@ class EventTimeWindows final : public Operator {
     const std::int64_t end = key.deadline;
     if (!is_ranked_ || results_ == 0 || end != closed_until_) list_ = context.next_list++;
     window.list = list_;
+    if (context.notes != nullptr) context.notes->add(list_, {end}, first, tie_break_of(slot));
     closed_until_ = end;
     key.empty_windows = window.is_empty ? key.empty_windows + 1 : 0;
     const bool is_retained = key.empty_windows < empty_.retained;
@@ -361,6 +364,13 @@ class EventTimeWindows final : public Operator {
     const data::Value key = keys_.spellings_differ() ? spelling(slot) : keys_.key(slot);
     return key.is_missing() ? "default" : data::display(key);
   }
+  /// Orders keys by their text, and those with the same text, such as 1 and "1", by kind.
+  [[nodiscard]] std::string tie_break_of(std::uint32_t slot) const {
+    std::string text = text_of(slot);
+    if (keys_.key(slot).kind() == data::Kind::text) text.push_back('\0');
+    return text;
+  }
+
   /// The window that comes out next, or null.
   const DueWindows::Entry* front() {
     const auto renew = [this](const DueWindows::Entry& entry) {
@@ -369,7 +379,7 @@ class EventTimeWindows final : public Operator {
       wait(entry.slot);
       return false;
     };
-    return due_.front(renew, [this](std::uint32_t slot) { return text_of(slot); });
+    return due_.front(renew, [this](std::uint32_t slot) { return tie_break_of(slot); });
   }
 
   Result<void> load_key(state::SnapshotReader& from) {
@@ -494,6 +504,22 @@ class EventTimeWindowSpec final : public OperatorSpec {
   }
   [[nodiscard]] bool needs_time() const override { return true; }
   [[nodiscard]] bool holds_rows() const override { return true; }
+  [[nodiscard]] StateScope state_scope() const override {
+    if (closes_keys_together())
+      return {.hint = "`.top` and `empty: true` combine all keys; apply them in a separate program"};
+    if (!plan_->partition)
+      return {.hint = "add `.partition_by` before the window, and combine the keys in a separate program"};
+    const bool tumbles =
+        plan_->under_watermark && plan_->window.gap == 0 && grid().is_from_epoch() && grid().size == grid().slide;
+    return {.rows = StateScope::Rows::of_one_key,
+            .keys = {plan_->partition->key},
+            .inherits_turns = true,
+            .orders_by_key = true,
+            .tumbling_size = tumbles ? grid().size : 0};
+  }
+  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    return aggregate_ ? carried_field(*aggregate_, field) : OperatorSpec::carried(field);
+  }
   [[nodiscard]] const AlignedWindows* aligned_windows() const override { return plan_->window.aligned(); }
   [[nodiscard]] bool closes_keys_together() const override { return plan_->window.closes_keys_together(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override {

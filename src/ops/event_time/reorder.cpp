@@ -99,6 +99,9 @@ class Reorder final : public Operator {
     const auto take = [&](std::uint32_t i) {
       const std::uint32_t row = rows.row(i);
       const std::int64_t time = times[row];
+      // Shards number arrivals by position, so that their numbers can be compared.
+      if (context.notes != nullptr)
+        arrivals_ = std::max(arrivals_, (context.epoch.first_position + positions[row]) * arrivals_per_position);
       if (time <= watermark_) {
         released_.push_back({.row = i | arriving, .position = positions[row], .deadline = rows.deadline(i), .inferred = false});
         ++at_once;
@@ -111,7 +114,9 @@ class Reorder final : public Operator {
         waiting_.add_late({.time = time, .arrival = arrivals_++, .row = late_ids.back()});
       }
     };
-    for_each_position(steps, count, [&](std::uint32_t i) { return positions[rows.row(i)]; }, [&](const TimeStep& step) { release(step); }, take);
+    for_each_position(
+        steps, count, [&](std::uint32_t i) { return positions[rows.row(i)]; },
+        [&](const TimeStep& step) { release(step, context); }, take);
     if (at_once == rows.size() && released_.size() == at_once) {
       if (!rows.empty()) out.emit(rows);
       return;
@@ -130,6 +135,7 @@ class Reorder final : public Operator {
 
   void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
     released_.clear();
+    note_turn(waiting_.first(), context);
     released_.push_back(
         {.row = waiting_.take_first().row, .position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
     waiting_.compact();
@@ -144,6 +150,7 @@ class Reorder final : public Operator {
     released_.clear();
     while (!waiting_.empty()) {
       const Waiting row = waiting_.take_first();
+      note_turn(row, context);
       released_.push_back({.row = row.row, .position = position, .deadline = row.time, .inferred = false});
     }
     emit({}, context, out);
@@ -181,6 +188,7 @@ class Reorder final : public Operator {
 
  private:
   static constexpr std::uint32_t arriving = 0x80000000;
+  static constexpr std::uint64_t arrivals_per_position = 65'536;
 
   struct Released {
     std::uint32_t row;  // as in Waiting
@@ -189,9 +197,17 @@ class Reorder final : public Operator {
     bool inferred;
   };
 
-  void release(const TimeStep& step) {
+  /// Call before the row is added to `released_`, which emit() numbers in order.
+  void note_turn(const Waiting& row, const OperatorContext& context) const {
+    if (context.notes == nullptr) return;
+    context.notes->add(context.next_list + static_cast<std::uint32_t>(released_.size()), {row.time},
+                       static_cast<std::int64_t>(row.arrival));
+  }
+
+  void release(const TimeStep& step, const OperatorContext& context) {
     watermark_ = std::max(watermark_, step.time.ns);
     waiting_.take_until(watermark_, [&](const Waiting& row) {
+      note_turn(row, context);
       released_.push_back({.row = row.row, .position = step.position, .deadline = row.time, .inferred = step.inferred});
     });
   }
@@ -283,6 +299,7 @@ class ReorderSpec final : public OperatorSpec {
   [[nodiscard]] bool needs_time() const override { return true; }
   [[nodiscard]] bool holds_rows() const override { return true; }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override { return row; }
+  [[nodiscard]] StateScope state_scope() const override { return {.rows = StateScope::Rows::any}; }
   [[nodiscard]] std::string state_bound() const override { return "the rows within the out-of-order bound"; }
 };
 

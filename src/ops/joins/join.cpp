@@ -3,6 +3,7 @@
 #include "ops/joins/join_operator.h"
 
 #include "data/duration_text.h"
+#include "ops/joins/join_sharding.h"
 #include "ops/rows/explicit_cap.h"
 #include "ops/rows/saturated_time.h"
 
@@ -84,6 +85,13 @@ class JoinSpec final : public OperatorSpec {
     return fmt::format("rows of the last {}, {}", duration(options.window), cap);
   }
   [[nodiscard]] std::size_t budget_shares() const override { return 1; }
+  [[nodiscard]] StateScope state_scope() const override { return join_state_scope(*plan_); }
+  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    return carried_join_key(*plan_, field);
+  }
+  [[nodiscard]] data::Rows rows_for_other_shards(const data::Rows& rows) const override {
+    return rows_with_join_key(*plan_, rows);
+  }
 
  private:
   [[nodiscard]] JoinPlan with(const FieldUse& of_output) const {

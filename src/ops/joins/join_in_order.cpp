@@ -22,10 +22,11 @@ constexpr std::size_t rows_ahead = 16;  // whose keys' rows are fetched meanwhil
 // ---- From one way to the other ----
 
 /// A row that is earlier than one before it needs the lists, and so do all that come until nothing is left of the time before it.
-void JoinOperator::choose_way(std::span<const JoinArrival> arrivals) {
+void JoinOperator::choose_way(std::span<const JoinArrival> arrivals, std::span<const std::int64_t> foreign) {
   if (arrivals.empty()) return;
-  const bool is_sorted = arrivals.front().time >= greatest_time_ && std::ranges::is_sorted(arrivals, {}, &JoinArrival::time);
+  bool is_sorted = arrivals.front().time >= greatest_time_ && std::ranges::is_sorted(arrivals, {}, &JoinArrival::time);
   greatest_time_ = std::max(greatest_time_, is_sorted ? arrivals.back().time : std::ranges::max_element(arrivals, {}, &JoinArrival::time)->time);
+  for (std::size_t i = 0; i + 1 < foreign.size(); ++i) is_sorted = is_sorted && foreign[i] <= arrivals[i].time;
   if (!is_sorted) {
     if (is_in_order_) leave_order();
     disordered_until_ = later_by(greatest_time_, plan_->options.window);

@@ -4,6 +4,7 @@
 
 #include "data/state_size.h"
 #include "data/text.h"
+#include "ops/joins/join_sharding.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
@@ -51,14 +52,18 @@ void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
   if (!rows.empty()) {
     if (is_logged_) leave_log();
     all = input_.arrivals(rows, context);
-    if (plan_->joins_latest()) choose_way(all);
+  }
+  const std::vector<std::int64_t> foreign = foreign_times(all, rows, context);
+  if (!rows.empty()) {
+    if (plan_->joins_latest()) choose_way(all, foreign);
     if (is_in_order_) latest_.reserve_keys(keys_.id_end());
     else buffer_.reserve_keys(keys_.id_end());
   }
   if (is_in_order_) {
     for (const JoinArrival& arrival : all) take_in_order(arrival);
     emit(rows, context, out);
-    keep_in_order(all);
+    if (!all.empty()) keep_in_order(all);
+    if (!foreign.empty()) expire_by_foreign_row(foreign.back());
     return;
   }
   for_each_position(
@@ -66,8 +71,10 @@ void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
       [&](const catalog::TimeStep& step) { fire_due(step, context.end_of_input); },
       [&](std::uint32_t i) {
         if (i + keys_ahead < all.size()) buffer_.prefetch(all[i + keys_ahead].key);
+        if (!foreign.empty()) expire_by_foreign_row(foreign[i]);
         take(all[i], rows, context);
       });
+  if (!foreign.empty()) expire_by_foreign_row(foreign.back());
   emit(rows, context, out);
   keep_rows(all);
 }
@@ -131,6 +138,12 @@ std::int64_t JoinOperator::expiry_time(std::int64_t arrival) {
 /// Drops the rows whose window has passed at `time`.
 void JoinOperator::expire(std::int64_t time) {
   buffer_.expire(earlier_by(time, plan_->options.window), [this](JoinBuffer::Entry& entry) { drop(entry); });
+}
+
+void JoinOperator::expire_by_foreign_row(std::int64_t time) {
+  if (!is_in_order_) return expire(plan_->options.at_expiry ? expiry_time(time) : time);
+  latest_.expire(earlier_by(time, plan_->options.window), idle_keys_);
+  for (KeptRows& rows : rows_) rows.end();
 }
 
 /// Gives up what an entry that leaves its list keeps.
@@ -299,6 +312,7 @@ void JoinOperator::add_result(const Cause& cause) {
 void JoinOperator::come_out_alone(std::uint32_t entry, const Cause& cause) {
   std::ranges::fill(partners_, none);
   partners_[buffer_.entry(entry).source] = entry;
+  if (cause.index == Cause::no_row) expired_positions_.push_back(buffer_.entry(entry).position);
   add_result(cause);
   remove(entry);
 }
@@ -342,11 +356,17 @@ void JoinOperator::emit(const Rows& rows, OperatorContext& context, catalog::Emi
   if (!cause_of_result_.empty()) {
     Rows results;
     results.keys = keys_of_results(rows, context);
+    for (std::size_t i = 0, expired = 0; context.notes != nullptr && expired < expired_positions_.size(); ++i) {
+      if (cause_of_result_[i].index != Cause::no_row) continue;
+      context.notes->add(results.keys->list[i], {time_of_result_[i]},
+                         static_cast<std::int64_t>(expired_positions_[expired++]));
+    }
     results.selection = data::Selection::all(cause_of_result_.size());
     results.batch = results_.take();
     results.type = type_;
     cause_of_result_.clear();
     time_of_result_.clear();
+    expired_positions_.clear();
     out.emit(std::move(results));
   }
 }
@@ -359,7 +379,7 @@ data::KeysPtr JoinOperator::keys_of_results(const Rows& rows, OperatorContext& c
   keys->time.resize(count);
   keys->root.resize(count);
   const bool numbered = rows.keys && !rows.keys->list.empty();
-  bool lists = numbered;
+  bool lists = numbered || (context.notes != nullptr && !expired_positions_.empty());
   bool deadlines = rows.keys && !rows.keys->deadline.empty();
   bool flags = rows.keys && !rows.keys->flags.empty();
   for (std::size_t i = 0; i < count; ++i) {

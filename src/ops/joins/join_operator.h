@@ -55,7 +55,7 @@ class JoinOperator final : public catalog::Operator {
     data::Buffer<std::uint64_t> hashes;
   };
 
-  void choose_way(std::span<const JoinArrival> arrivals);
+  void choose_way(std::span<const JoinArrival> arrivals, std::span<const std::int64_t> foreign);
   void go_in_order(std::int64_t horizon);
   void leave_order();
   void take_in_order(const JoinArrival& arrival);
@@ -83,6 +83,7 @@ class JoinOperator final : public catalog::Operator {
 
   [[nodiscard]] std::int64_t expiry_time(std::int64_t arrival);
   void expire(std::int64_t time);
+  void expire_by_foreign_row(std::int64_t time);
   void drop(JoinBuffer::Entry& entry);
   void remove(std::uint32_t id);
   [[nodiscard]] bool has_too_many(const JoinArrival& arrival, const catalog::OperatorContext& context) const;
@@ -128,6 +129,7 @@ class JoinOperator final : public catalog::Operator {
   // Of the results that wait to be passed on.
   std::vector<Cause> cause_of_result_;
   std::vector<std::int64_t> time_of_result_;
+  std::vector<std::uint64_t> expired_positions_;  // of the unmatched row of each result that no arrival caused
   std::vector<std::uint32_t> partners_;      // entries, by source: what is being put together
   std::vector<std::uint32_t> result_rows_;   // fields of these
   std::vector<std::uint32_t> kept_entries_, kept_ids_;  // scratch memory

@@ -5,6 +5,7 @@
 #include "ops/forecasts/forecast_operator.h"
 #include "ops/patterns/chain_operator.h"
 #include "ops/patterns/one_run_operator.h"
+#include "ops/patterns/pattern_sharding.h"
 #include "ops/patterns/pattern_text.h"
 #include "ops/patterns/sequence_family.h"
 #include "ops/patterns/stored_events.h"
@@ -71,11 +72,9 @@ class MatchSpec final : public OperatorSpec {
     return std::make_shared<MatchSpec>(pattern_, of_output_, Settings{.event_time = settings_.event_time, .fast_paths = false, .is_whole = settings_.is_whole}, roots_, type_);
   }
   [[nodiscard]] bool needs_order() const override { return true; }
-  /// Events without the key end the runs of all partitions by a negation.
-  [[nodiscard]] StateScope state_scope() const override {
-    const bool is_apart = pattern_->partition && pattern_->negations.empty() && std::ranges::none_of(pattern_->steps, is_silence) && !pattern_->trends && !pattern_->forecast && !pattern_->on_timeout &&
-                          !pattern_->records_matches;
-    return is_apart ? StateScope{.rows = StateScope::Rows::of_one_key, .key = pattern_->partition, .keeps_lists = false} : StateScope();
+  [[nodiscard]] StateScope state_scope() const override { return pattern_state_scope(*pattern_); }
+  [[nodiscard]] data::Rows rows_for_other_shards(const data::Rows& rows) const override {
+    return keyless_negated_rows(*pattern_, rows);
   }
   /// The key of the partition, under its own name or as a field of a step that every match has.
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {

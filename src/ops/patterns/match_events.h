@@ -24,6 +24,8 @@ class MatchEvents final : public pattern::Events {
 
   /// An epoch or a deadline; the context stays until end(), and the rows, if there are any.
   void begin(const data::Rows& rows, catalog::OperatorContext& context);
+  /// Replaces the context of begin() for conditions that are evaluated later.
+  void set_context(catalog::OperatorContext& context) { context_ = &context; }
   /// What is evaluated for kept events from now on is due to this.
   void set_cause(const MatchCause& cause) { cause_ = cause; }
   void set_row(std::uint32_t index, std::uint32_t list) {

@@ -42,6 +42,8 @@ void MatchOperator::process(const Rows& rows, OperatorContext& context, catalog:
 
 void MatchOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context,
                             catalog::Emitter& out) {
+  if (context.notes != nullptr && !context.notes->foreign_rows.empty())
+    return advance_with_foreign_rows(steps, rows, context, out);
   begin(rows, context);
   take_rows(steps, rows, context);
   end(rows, context, out);

@@ -59,6 +59,9 @@ class MatchOperator : public catalog::Operator {
   [[nodiscard]] bool is_quiet(catalog::TimeSteps steps, const data::Rows& rows) const;
   void take_quiet_rows(catalog::TimeSteps steps, const data::Rows& rows, const catalog::OperatorContext& context);
   [[nodiscard]] bool take_triples(catalog::TimeSteps steps, const data::Rows& rows);
+  void advance_with_foreign_rows(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context,
+                                 catalog::Emitter& out);
+  void take_foreign_row(const data::Rows& row, catalog::OperatorContext& context, catalog::Emitter& out);
   void evict(std::uint32_t event);
   /// Lets an observer of this stream see what becomes of its runs.
   void begin_watch(const data::Rows& rows, catalog::OperatorContext& context);

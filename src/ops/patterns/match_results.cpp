@@ -345,6 +345,8 @@ data::KeysPtr MatchResults::keys_by_row(const data::Rows& rows, RootNumbers& roo
     lists[i] = list += static_cast<std::uint32_t>(made_by[i] != made_by[i - 1]);
   for (std::size_t i = 0; i < positions.size(); ++i) positions[i] = rows.position(made_by[i]);
   context.next_list = list + 1;
+  for (std::size_t i = 0; context.notes != nullptr && i < size_; ++i)
+    context.notes->inherit(lists[i], rows.list(made_by[i]));
   if (!rows.keys->deadline.empty()) {
     keys->deadline.resize(size_);
     for (std::size_t i = 0; i < size_; ++i) keys->deadline[i] = rows.deadline(made_by[i]);
@@ -384,9 +386,8 @@ data::KeysPtr MatchResults::keys(const data::Rows& rows, RootNumbers& roots, cat
   context.next_list = next_list;
   if (context.notes != nullptr) {
     for (const Group& group : groups) {
-      if (group.cause.is_row()) continue;
-      context.notes->turns.resize(next_list);
-      context.notes->turns[lists[group.begin]] = {.due = {group.cause.due}, .first = group.cause.first};
+      if (group.cause.is_row()) context.notes->inherit(lists[group.begin], rows.list(group.cause.index));
+      else context.notes->add(lists[group.begin], {group.cause.due}, group.cause.first);
     }
   }
   for (std::size_t g = 0; g < groups.size() && !keys->deadline.empty(); ++g) {

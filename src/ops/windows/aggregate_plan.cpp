@@ -90,16 +90,21 @@ std::shared_ptr<const AggregatePlan> with_projection(const std::shared_ptr<const
 
 std::optional<CarriedField> carried_field(const AggregatePlan& plan, std::string_view field) {
   if (!plan.partition) return std::nullopt;
-  const std::string key = field_named_by(*plan.partition->key);
-  if (key.empty()) return std::nullopt;
-  const CarriedField carried{.name = key, .instead = {}};
+  const std::vector<std::string> keys = fields_of_key(*plan.partition->key);
+  if (keys.empty()) return std::nullopt;
   const auto item = std::ranges::find(plan.items, field, &AggregatePlan::Item::alias);
-  if (item == plan.items.end()) return plan.shows_key && field == plan.partition->field ? std::optional(carried) : std::nullopt;
+  if (item == plan.items.end()) {
+    const bool is_shown = (plan.shows_key && field == plan.partition->field) ||
+                          std::ranges::any_of(plan.shown_keys, [&](const auto& each) { return each.first == field; });
+    return is_shown ? std::optional(CarriedField{.name = std::string(field), .instead = {}}) : std::nullopt;
+  }
   for (std::size_t k = 0; k < plan.calls.size(); ++k) {
     const BoundAggregate& call = plan.calls[k];
     const bool picks_one = call.descriptor->name == "first" || call.descriptor->name == "last";
     if (!picks_one || item->expression->text() != fmt::format("#{}", k)) continue;
-    if (call.arguments.size() == 1 && call.arguments[0] && field_named_by(*call.arguments[0]) == key) return carried;
+    if (call.arguments.size() != 1 || !call.arguments[0]) continue;
+    const auto key = std::ranges::find(keys, field_named_by(*call.arguments[0]));
+    if (key != keys.end()) return CarriedField{.name = *key, .instead = {}};
   }
   return std::nullopt;
 }

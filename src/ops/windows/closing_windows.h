@@ -77,7 +77,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     to.put(time_);
     to.put(inferred_);
     closed_.save(to);
-    to.put(keeps_starts_ ? opened_ | with_starts : opened_);
+    to.put(opened_ | (keeps_starts_ ? with_starts : 0) | (opened_by_.empty() ? 0 : with_opened_by));
     DeadlineQueue queue = queue_;
     std::vector<DeadlineQueue::Entry> open;
     for (; !queue.empty(); queue.pop()) {
@@ -93,6 +93,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       to.put(window.serial);
       to.put(each.first);
       to.put(std::uint64_t{each.key_class});
+      if (!opened_by_.empty()) to.put(opened_by(each.slot));
       if (!keeps_starts_) continue;
       const Start& start = starts_[each.slot];
       to.put(start.time);
@@ -109,7 +110,9 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     VARPULIS_CHECK(closed_.load(from));
     VARPULIS_CHECK(from.get(opened_));
     const bool has_starts = (opened_ & with_starts) != 0;
-    opened_ &= ~with_starts;
+    const bool has_opened_by = (opened_ & with_opened_by) != 0;
+    opened_ &= ~(with_starts | with_opened_by);
+    opened_by_.clear();
     starts_.clear();
     std::uint64_t size = 0;
     VARPULIS_CHECK(from.get(size));
@@ -130,6 +133,10 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       if (slot >= slots_max) return Error(ErrorCode::invalid_data, "corrupt snapshot: a window has an invalid slot");
       if (slot >= windows_.size()) windows_.resize(slot + 1);
       windows_[slot] = window;
+      if (has_opened_by) {
+        opened_by_.resize(windows_.size());
+        VARPULIS_CHECK(from.get(opened_by_[slot]));
+      }
       entry.time = window.end;
       entry.serial = window.serial;
       entry.slot = static_cast<std::uint32_t>(slot);
@@ -158,6 +165,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   using TimedWindows<ClosingWindows<Kind>>::inferred_;
   static constexpr std::uint64_t slots_max = std::uint64_t{1} << 31U;
   static constexpr std::uint64_t with_starts = std::uint64_t{1} << 63U;    // in the saved `opened_`: windows have a Start
+  static constexpr std::uint64_t with_opened_by = std::uint64_t{1} << 62U;  // likewise: `opened_by_` is saved
   static constexpr std::uint32_t early_entry = std::uint32_t{1} << 31U;    // in DeadlineQueue::Entry::key_class: only a result, the window goes on
 
   /// What is kept of an open window where the program asks when it began, or for early results.
@@ -184,6 +192,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     if (window.serial == 0) {
       // A key without window may have been forgotten: all that is known of its last one is that none of a key of its class ended later.
       open(rows, i, slot, closed_.until(class_of(rows, i)));
+      note_opening(rows, i, slot, changes);
     } else if (kind_.past(window, time)) {
       changes.step(slot, catalog::WindowStep::emit | catalog::WindowStep::clear);
       changes.emitted_by_row(rows, i, window.last);
@@ -191,6 +200,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       closed_.add(class_of(rows, i), window.end);
       --open_;
       open(rows, i, slot, std::max(window.closed_before, window.end));
+      note_opening(rows, i, slot, changes);
     } else {
       window.last = std::max(window.last, time);
       kind_.extend(window, time);
@@ -219,6 +229,19 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
                  .key_class = class_of(rows, i)});
     held_.hold(slot, time);
     if (keeps_starts_) starts_[slot] = {.time = kind_.start(time), .first = static_cast<std::int64_t>(rows.first_position + rows.position[i])};
+  }
+
+  /// Results of an earlier window open the windows of several shards at one position.
+  void note_opening(const WindowRows& rows, std::size_t i, std::uint32_t slot, const WindowChanges& changes) {
+    if (changes.notes == nullptr) return;
+    const std::int64_t deadline = rows.deadline == nullptr ? EventTime::max().ns : rows.deadline[i];
+    std::string order = rows.list == nullptr ? std::string() : changes.notes->arrival_order(deadline, rows.list[i]);
+    if (!order.empty()) opened_by_.resize(windows_.size());
+    if (slot < opened_by_.size()) opened_by_[slot] = std::move(order);
+  }
+
+  [[nodiscard]] std::string_view opened_by(std::uint32_t slot) const {
+    return slot < opened_by_.size() ? opened_by_[slot] : std::string_view();
   }
 
   void tell_span(std::uint32_t slot, WindowChanges& changes) const {
@@ -251,7 +274,8 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       return;
     }
     changes.step(due.slot, catalog::WindowStep::emit | catalog::WindowStep::clear);
-    changes.emitted_by_deadline(due.slot, firing, window.last, {.due = {due.time}, .first = due.first});
+    changes.emitted_by_deadline(due.slot, firing, window.last,
+                                {.due = {due.time}, .first = due.first, .tie_break = opened_by(due.slot)});
     tell_span(due.slot, changes);
     closed_.add(due.key_class, window.end);
     window.serial = 0;
@@ -295,6 +319,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   std::vector<Start> starts_;              // by slot, if keeps_starts_
   data::LargeVector<OpenWindow> windows_;  // by slot
   DeadlineQueue queue_;              // ends of sessions may have moved on since
+  std::vector<std::string> opened_by_;  // by slot: ShardNotes::arrival_order() of the first row; only in sharded chains
   data::HeldTimes held_;
   state::ClosedEnds closed_;
   std::uint64_t opened_ = 0;                         // ever

@@ -19,6 +19,7 @@ struct WindowRows {
   const std::int64_t* time = nullptr;
   const std::int64_t* deadline = nullptr;   // null: no row was made by a deadline
   const std::uint8_t* flags = nullptr;      // null: none is set
+  const std::uint32_t* list = nullptr;      // null: no row has a turn in WindowChanges::notes
   std::uint64_t first_position = 0;
   std::uint32_t slots = 1;                  // every slot is below
 };
@@ -35,6 +36,13 @@ struct WindowEpoch {
 struct WindowChanges {
   /// In `joining`: the oldest row of the window leaves and joins again at its end (rows are taken out of the middle in this way).
   static constexpr std::uint32_t rotated = 0xffffffff;
+
+  /// As in catalog::ShardNotes::Turn.
+  struct Turn {
+    EventTime due;
+    std::int64_t first = 0;
+    std::string_view tie_break = {};
+  };
 
   catalog::WindowScript script;
   std::vector<std::uint32_t> joining;  // of the adding steps, which row joins; empty: all rows, in order
@@ -79,16 +87,14 @@ struct WindowChanges {
   void emitted_by_row(const WindowRows& rows, std::size_t i, std::int64_t last_time) {
     const std::int64_t by = rows.deadline == nullptr ? EventTime::max().ns : rows.deadline[i];
     const std::uint8_t marks = rows.flags == nullptr ? std::uint8_t{0} : rows.flags[i];
+    if (rows.list != nullptr) notes->inherit(*next_list, rows.list[i]);
     stamp(rows.slot == nullptr ? 0 : rows.slot[i], rows.position[i], last_time, by, marks);
   }
   /// Stamps the step just made, which emits because a deadline or the end of the input was reached. `turn` places it among the windows of
   /// other keys.
-  void emitted_by_deadline(std::uint32_t of_slot, const catalog::Firing& firing, std::int64_t last_time, const catalog::ShardNotes::Turn& turn,
-                           std::uint8_t marks = 0) {
-    if (notes != nullptr) {
-      notes->turns.resize(*next_list + std::size_t{1});
-      notes->turns.back() = turn;
-    }
+  void emitted_by_deadline(std::uint32_t of_slot, const catalog::Firing& firing, std::int64_t last_time,
+                           const Turn& turn, std::uint8_t marks = 0) {
+    if (notes != nullptr) notes->add(*next_list, turn.due, turn.first, std::string(turn.tie_break));
     if (firing.inferred) marks |= data::Keys::inferred;
     stamp(of_slot, firing.position, last_time, firing.deadline.ns, marks);
   }
@@ -142,7 +148,9 @@ class PlainStamps {
     changes_.time.resize(stamped_);
     *changes_.next_list = list_;
   }
-  static bool is_for(const WindowRows& rows) { return rows.deadline == nullptr && rows.flags == nullptr; }
+  static bool is_for(const WindowRows& rows) {
+    return rows.deadline == nullptr && rows.flags == nullptr && rows.list == nullptr;
+  }
   /// The step of the i-th row emits; at most once for each row.
   void add(std::uint32_t of_slot, std::size_t i, std::int64_t last_time) {
     slot_[stamped_] = of_slot;

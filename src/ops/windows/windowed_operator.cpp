@@ -16,8 +16,15 @@ std::string WindowPlan::describe() const {
 }
 
 StateScope WindowPlan::state_scope() const {
-  if (!partition) return {};
-  return {.rows = StateScope::Rows::of_one_key, .key = partition->key, .keeps_lists = false};
+  if (!partition) return {.hint = "add `.partition_by` before the window, and combine the keys in a separate program"};
+  const AlignedWindows* const aligned = event_time ? event_time->aligned() : nullptr;
+  const bool tumbles = aligned != nullptr && aligned->grid.is_from_epoch() && !policy->gives_early_results();
+  return {.rows = StateScope::Rows::of_one_key,
+          .key = partition->key,
+          .keys = {partition->key},
+          .needs_whole_key = policy->needs_time(),
+          .inherits_turns = true,
+          .tumbling_size = tumbles ? aligned->grid.size : 0};
 }
 
 WindowedOperator::WindowedOperator(const std::shared_ptr<const WindowPlan>& plan, bool tells_spans)
@@ -38,6 +45,8 @@ void WindowedOperator::change(const data::Rows& rows, OperatorContext& context, 
     seen.time = row_keys->time.data();
     seen.deadline = row_keys->deadline.empty() ? nullptr : row_keys->deadline.data();
     seen.flags = row_keys->flags.empty() ? nullptr : row_keys->flags.data();
+    if (context.notes != nullptr && !context.notes->turns.empty() && !row_keys->list.empty())
+      seen.list = row_keys->list.data();
     seen.first_position = row_keys->first_position;
     if (keys_.spellings_differ() && !spellings_.followed()) follow_spellings();
   }

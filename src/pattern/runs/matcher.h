@@ -30,6 +30,8 @@ class Matcher final : public Matching, public MatchElements {
   }
 
   void take(std::uint32_t event, std::int64_t now, Events& events, Matches& matches) override;
+  /// Applies only the negations of an event without the key, which another shard owns.
+  void take_negations(std::uint32_t event, Events& events);
   [[nodiscard]] bool sees_every_event() const override { return sees_every_event_; }
   [[nodiscard]] std::optional<Expiry> next_expiry() override;
   /// Nothing expires before this.

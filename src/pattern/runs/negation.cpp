@@ -39,6 +39,12 @@ void Matcher::negate(std::uint32_t run, std::uint32_t negation, std::uint32_t ev
   else end(run, RunObserver::End::cancelled, events);
 }
 
+void Matcher::take_negations(std::uint32_t event, Events& events) {
+  event_ = event;
+  time_ = events.times[event];
+  negate(event, events);
+}
+
 void Matcher::negate(std::uint32_t event, Events& events) {
   for (std::uint64_t bits = events.items[event] & negation_bits_; bits != 0; bits &= bits - 1) {
     const auto item = static_cast<std::uint32_t>(std::countr_zero(bits));

@@ -1,0 +1,55 @@
+#include "ops/patterns/pattern_sharding.h"
+
+#include <algorithm>
+
+#include "catalog/pattern_forms.h"
+
+namespace varpulis::ops {
+namespace {
+
+/// A composite key is never missing, and a missing value satisfies no equality.
+bool negates_without_key(const catalog::PatternDescription& pattern, const catalog::PatternNegation& negation) {
+  const std::string key = catalog::field_named_by(*pattern.partition);
+  const auto compares_key = [&](const catalog::StepCondition::Equality& each) {
+    return catalog::field_named_by(*each.candidate) == key;
+  };
+  return !key.empty() && std::ranges::none_of(negation.condition.equalities, compares_key);
+}
+
+}  // namespace
+
+catalog::StateScope pattern_state_scope(const catalog::PatternDescription& pattern) {
+  using catalog::StateScope;
+  if (pattern.trends || pattern.forecast || pattern.records_matches) return {};
+  if (pattern.on_timeout) return {.hint = "replace `.on_timeout` with a second pattern that ends in `NOT`"};
+  if (std::ranges::any_of(pattern.steps, catalog::is_silence))
+    return {.hint = "a leading `NOT` is not partitioned; move the pattern to a separate program"};
+  if (!pattern.negations.empty() && pattern.selection != catalog::MatchSelection::next)
+    return {.hint = "remove `.selection` or the negation, or move the pattern to a separate program"};
+  if (!pattern.partition) return {.hint = "add `.partition_by` with a field that the events of all steps share"};
+  const bool cancels = std::ranges::any_of(
+      pattern.negations, [&](const catalog::PatternNegation& each) { return negates_without_key(pattern, each); });
+  return {.rows = StateScope::Rows::of_one_key,
+          .key = pattern.partition,
+          .keys = {pattern.partition},
+          .needs_whole_key = true,
+          .inherits_turns = true,
+          .cross_key = cancels ? StateScope::CrossKey::cancellation : StateScope::CrossKey::none,
+          .reads_foreign_rows = true,
+          .hint = "compare the key in each negation, as in `NOT Logout where user == login.user`"};
+}
+
+data::Rows keyless_negated_rows(const catalog::PatternDescription& pattern, const data::Rows& rows) {
+  const data::Column* const key = rows.batch->find(catalog::field_named_by(*pattern.partition));
+  if (key != nullptr && key->all_present()) return {};
+  data::Bitmap keep(rows.size(), false);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (key != nullptr && !key->is_missing(rows.row(i))) continue;
+    if (std::ranges::find(pattern.negations, rows.type_of(i), &catalog::PatternNegation::type) !=
+        pattern.negations.end())
+      keep.set(i);
+  }
+  return rows.where(keep);
+}
+
+}  // namespace varpulis::ops

@@ -1,0 +1,41 @@
+#include "plan/partitioning.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "plan/division.h"
+
+namespace varpulis::plan {
+
+std::string ShardKey::text() const {
+  return fields.size() == 1 ? fields.front() : fmt::format("[{}]", fmt::join(fields, ", "));
+}
+
+Partitioning partitioning(const Plan& plan) {
+  Partitioning result;
+  for (const Component& component : plan.components) {
+    if (!component.division.possible) result.obstacles.push_back(component.division.obstacle);
+  }
+  if (!result.possible()) return result;
+  Division whole = division(plan, plan.components);
+  if (!whole.possible) {
+    result.obstacles.push_back(std::move(whole.obstacle));
+    return result;
+  }
+  result.keys = std::move(whole.keys);
+  result.as_missing = std::move(whole.as_missing);
+  for (const std::uint32_t rank : whole.exchanging) result.exchanging_streams.push_back(plan.stages[rank].name);
+  return result;
+}
+
+std::string input_keys_text(const Plan& plan, const std::vector<ShardKey>& keys) {
+  std::string text;
+  for (const ShardKey& key : keys) {
+    if (std::ranges::find(plan.stages, key.type, &Stage::name) != plan.stages.end()) continue;
+    text += fmt::format("{}{} by {}", text.empty() ? "" : ", ", key.type, key.text());
+  }
+  return text;
+}
+
+}  // namespace varpulis::plan
