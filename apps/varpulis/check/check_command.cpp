@@ -1,6 +1,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/text/partitioning_report.h"
 #include "os/text_file.h"
 #include "sema/changed_results.h"
 #include "sema/codes.h"
@@ -64,6 +65,8 @@ Result<int> run(const Invocation& invocation, Session& session) {
   const std::string path = invocation.positionals[0];
   if (path == "-" && invocation.has("fix"))
     return usage_error(session, "--fix cannot modify standard input. Hint: pass the path of the program file");
+  if (invocation.has("partitioning") && invocation.text("format") != "text")
+    return usage_error(session, "--partitioning supports only text output. Hint: remove --format");
   VARPULIS_TRY(const std::string text, read_program(path));
   engine::Compilation compilation = compile({.name = path, .text = text}, sema::Purpose::check, session);
   if (invocation.has("fix")) {
@@ -80,6 +83,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
     session.out.write(text_report(
         compilation, {.layout = invocation.has("short") ? vpl::TextLayout::check_short : vpl::TextLayout::check,
                       .color = session.out.is_colored()}));
+    if (invocation.has("partitioning") && compilation.plan) session.out.write(partitioning_report(compilation));
   }
   return compilation.diagnostics.has_errors() ? exit_failed : exit_fine;
 }
@@ -102,6 +106,9 @@ Command check_command() {
           .positionals = {program_argument()},
           .options = {format_option("Output format", {"text", "json", "sarif"}),
                       {.name = "short", .summary = "Print one line per diagnostic, without the source excerpt"},
+                      {.name = "partitioning",
+                       .summary = "Report the key by which the program can be partitioned, or the operator that "
+                                  "prevents it and a rewrite"},
                       {.name = "fix", .summary = "Apply safe fixes to the file in place"}},
           .failure = "the program has errors, or cannot be read",
           .run = &run};

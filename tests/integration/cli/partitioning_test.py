@@ -1,0 +1,69 @@
+"""`check --partitioning` names the key or the obstacle, and sharded checkpoints resume with any number of workers."""
+import shutil
+
+from program import Program, assert_names, main
+from stored_test import STORED
+
+COUNT = ".aggregate(n: count())"
+WATERMARK = ".watermark(out_of_order: 1s)"
+
+
+class Check(Program):
+    def check(self, rules):
+        self.path("p.vpl", f"stream S = {rules} .emit()\n")
+        return self.run_program("check", "--partitioning", "p.vpl").stdout
+
+    def test_keys(self):
+        for rules, key in (
+            ("A .where(v > 1)", "any (no keyed state)"),
+            ("join(A, B) .on(A.id == B.owner)", "A by id, B by owner"),
+            ("join(A, B) .on(A.x == B.x and A.id == B.owner) .distinct(B.owner)", "A by id, B by owner"),
+            ("A .select(user: name, v: v) .distinct([v + 1, user])", "A by name"),
+            (f"A .partition_by(k, j) .window(1m) {COUNT}", "A by [k, j]"),
+            ("A as a -> NOT B .within(1m) .partition_by(k)", "A by k, B by k"),
+        ):
+            with self.subTest(rules):
+                self.assertIn(f"Can be partitioned\n   Key:        {key}\n", self.check(rules))
+
+    def test_following_the_hint_removes_the_obstacle(self):
+        for template, before, after, cause, hint in (
+            ("A .limit(3{})", "", ", per: k", ".limit(3)", "per:"),
+            (f"A {{}} .window(1m) {COUNT}", "", ".partition_by(k)", ".window(1m)", ".partition_by"),
+            ("A .distinct(k{})", ", max_keys: 5", "", ".distinct(", "max_keys"),
+            ("A .distinct({})", "lower(k)", "k", "computed", "field"),
+            ("A .select(k: {}) .distinct(k)", "k + 1", "k", ".select(", "unchanged"),
+            ("A {} .throttle(1m, per: k)", "", WATERMARK, ".throttle(", ".watermark"),
+            (f"A {WATERMARK} {{}} .distinct(k, within: 1m)", ".allowed_lateness(1s)", "", ".distinct(", ".allowed_lateness"),
+            (f"A as a -> NOT C {{}} -> B .partition_by(k) {WATERMARK}", "", "where k == a.k", "negated", "compare the key"),
+            (f"A .partition_by(k) .window(2m, align: true) {COUNT} .window({{}}, align: true) {COUNT}", "5m", "6m", ".window(5m", "multiple"),
+            ("A .distinct(k) .emit()\nstream T = A .distinct({})", "j", "k", "`.distinct(j)` of T", "one key"),
+        ):
+            with self.subTest(template):
+                report = self.check(template.format(before))
+                self.assertIn("Cannot be partitioned\n", report)
+                assert_names(report, "Cause:", "p.vpl:", cause)
+                assert_names(report, "Hint:", hint)
+                assert_names(self.check(template.format(after)), "Key:", "A by k")
+
+    def test_the_report_needs_the_option_a_valid_program_and_text(self):
+        self.check("A")
+        self.assertNotIn("partitioned", self.run_program("check", "p.vpl").stdout)
+        assert_names(self.run_program("check", "--partitioning", "--format", "json", "p.vpl", code=2).stderr, "--partitioning", "--format")
+        self.assertNotIn("partitioned", self.run_program("check", "--partitioning", self.path("p.vpl", "stream S ="), code=1).stdout)
+
+
+class Checkpoints(Program):
+    def test_stored_checkpoints_of_four_workers_resume(self):
+        examples = sorted(STORED.glob("*/workers_*"))
+        self.assertGreaterEqual(len(examples), 4)
+        for number, example in enumerate(examples):
+            for workers in ("3", "8"):
+                with self.subTest(example=example, workers=workers):
+                    copy = shutil.copytree(example / "checkpoint", self.path(f"{number}-{workers}"))
+                    done = self.run_program("run", "-f", str(example / "program.vpl"), "--checkpoint-dir", copy, "--workers", workers,
+                                            "--json", str(STORED / "all.jsonl"))
+                    self.assertEqual(done.stdout, (example / "rest.txt").read_text(encoding="utf-8"))
+
+
+if __name__ == "__main__":
+    main()
