@@ -93,7 +93,7 @@ class OnServer(Changed):
             count += 20_000
             answer = self.reload(changed)
             self.assertEqual(answer.status, status, answer)
-        self.assertIn("give the connector another name", answer.json["error"])
+        self.assertIn("rename the connector", answer.json["error"])
         self.api.kill()
         self.api.start()
         wait_until(lambda: self.events() >= count, "all is read")
@@ -127,7 +127,7 @@ class OnServer(Changed):
                 self.api.inject("rules", "T", v=v)
             self.assertEqual(self.received(receiver, 2), [(2, 2), (3, 2)])
             wait_until(lambda: bool(self.api.call("GET", f"{PROGRAMS}/rules/dlq").json["entries"]), "the row is given up")
-            self.assertIn("Hook: 1 row is given up", " ".join(self.api.call("GET", "/api/v1/overview/rules").json["notes"]))
+            self.assertIn("Hook: 1 row was not delivered and will not be retried", " ".join(self.api.call("GET", "/api/v1/overview/rules").json["notes"]))
             self.assertEqual(self.api.call("POST", f"{PROGRAMS}/rules/dlq/replay", {}).json["replayed"], 1)
             self.assertEqual(self.received(receiver, 3), [(2, 2), (3, 2), (1, 1)])
             self.api.stop()
@@ -152,7 +152,7 @@ class Watched(Changed):
             receiver.wait_for(count)
             self.path("next.vpl", self.SOURCE + to_hook(receiver.server_port, version=2) + other)
             pathlib.Path(self.path("next.vpl")).replace(self.path("rules.vpl"))
-            wait_until(lambda count=count: run.said().count("was not taken over") == count, "it is refused")  # type: ignore[misc]
+            wait_until(lambda count=count: run.said().count("cannot reload") == count, "it is refused")  # type: ignore[misc]
         self.append(3)
         self.assertEqual(self.received(receiver, 3), [(1, 1), (2, 1), (3, 1)])
         self.assertEqual(run.stop(), 0, run.said())
@@ -165,13 +165,13 @@ class Watched(Changed):
             self.path("said", "")
             options = ("--watch", "--state-dir", way, "--checkpoint-interval", "10ms")
             run = Run(self, *options)
-            wait_until(lambda run=run: "Hook: rows do not arrive" in run.said(), "it says so")  # type: ignore[misc]
+            wait_until(lambda run=run: "Hook: delivery is failing" in run.said(), "it says so")  # type: ignore[misc]
             if way == "restarted":
                 run.kill()
             self.path("rules.vpl", self.SOURCE + to_hook(receiver.server_port, version=2))
             if way == "restarted":
                 run = Run(self, *options)
-            wait_until(lambda run=run: "Hook: 1 row is given up" in run.said(), "the row is given up")  # type: ignore[misc]
+            wait_until(lambda run=run: "Hook: 1 row was not delivered and will not be retried" in run.said(), "the row is given up")  # type: ignore[misc]
             self.append(2)
             self.assertEqual(self.received(receiver, 1), [(2, 2)])
             self.assertEqual(run.stop(), 0, run.said())
