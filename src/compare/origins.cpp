@@ -41,14 +41,17 @@ void Origins::add(std::string_view stage, std::size_t op, const data::Rows& out)
   const catalog::OperatorSpec& spec = *maker->second;
   // What comes through an operator that makes rows of many is the key that they have in common.
   std::vector<std::pair<std::string, const data::Column*>> keys;
+  // Joins and composite keys carry single fields too, but those do not identify a row.
+  const catalog::StateScope scope = spec.state_scope();
+  const bool carries_key = !spec.passes_event() && scope.join_keys.empty() && !partition_in(spec).starts_with('[');
   for (const std::string& name : out.batch->schema->names()) {
-    const std::optional<catalog::CarriedField> carried = spec.passes_event() ? std::nullopt : spec.carried(name);
+    const std::optional<catalog::CarriedField> carried = carries_key ? spec.carried(name) : std::nullopt;
     if (carried) keys.emplace_back(carried->name, out.batch->find(name));
   }
   // Operators that cannot be divided among shards do not say what comes through.
   const std::string partition = keys.empty() ? partition_in(spec) : std::string();
   if (const data::Column* const column = out.batch->find(partition)) keys.emplace_back(partition, column);
-  const bool lacks_key = keys.empty() && (!partition.empty() || spec.state_scope().key != nullptr);
+  const bool lacks_key = keys.empty() && (!partition.empty() || scope.key != nullptr);
   for (std::size_t i = 0; i < out.size(); ++i) {
     MadeRow made{.stage = std::string(stage),
                  .op = op,

@@ -37,7 +37,7 @@ bool is_divided_by(const state::SavedState& from, const plan::Stage& stage, std:
   const state::Blob* const stream = from.find(stage.name, plan::stream_part);
   std::string stored;
   if (stream == nullptr || !state::SnapshotReader(stream->bytes).get(stored).ok()) return false;
-  return stored == key || std::ranges::all_of(stage.input_types, [&](const std::string& type) {
+  return stored == key || std::ranges::all_of(stage.raw_types, [&](const std::string& type) {
            return key_of_type(stored, type) == key_of_type(key, type);
          });
 }
