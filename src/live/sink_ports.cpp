@@ -424,9 +424,8 @@ std::vector<SinkPorts::Undelivered> SinkPorts::undelivered(bool is_kept) {
     const SinkStatistics now = each.port->statistics();
     if (now.waiting == 0) continue;
     const bool is_one = now.waiting == 1;
-    const std::string_view fate = !is_kept ? "lost, because state is not persisted"
-                                  : is_one ? "saved for delivery on the next start"
-                                           : "saved for delivery on the next start";
+    const std::string_view fate =
+        is_kept ? "saved for delivery on the next start" : "lost, because state is not persisted";
     all.push_back({.text = fmt::format("{} {} not reached the sink {} and {} {}: {}", now.waiting,
                                        is_one ? "row has" : "rows have", each.connector, is_one ? "is" : "are", fate,
                                        trouble_of(now)),
