@@ -16,11 +16,11 @@ commit=$(git rev-parse --verify --quiet "$since^{commit}") || fail "unknown comm
 . tools/dev/shared/test_tools.sh
 require build clients test tidy
 python_checkers
-configure clang
+configure tidy "-DCMAKE_CXX_COMPILER=clang++-$clang_tidy"
 # clang-tidy reads headers by itself, but for the precompiled ones.
-mapfile -t precompiled < <(ninja -C build/clang -t targets all | sed -n 's/^\(.*\.pch\): .*/\1/p')
-nice ninja -C build/clang -j "$jobs" --quiet "${precompiled[@]}" >&2 || fail "the precompiled headers cannot be built"
-PYTHONPATH=$PWD/build/python nice "$python" tools/new_code.py "$commit" build/clang "clang-tidy-$clang" --jobs "$jobs" "$@"
+mapfile -t precompiled < <(ninja -C build/tidy -t targets all | sed -n 's/^\(.*\.pch\): .*/\1/p')
+nice ninja -C build/tidy -j "$jobs" --quiet "${precompiled[@]}" >&2 || fail "the precompiled headers cannot be built"
+PYTHONPATH=$PWD/build/python nice "$python" tools/new_code.py "$commit" build/tidy "clang-tidy-$clang_tidy" --jobs "$jobs" "$@"
 if $is_marking; then
   git rev-parse HEAD >$marker
   say "commit $marker, so that later runs start here"

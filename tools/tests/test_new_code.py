@@ -12,7 +12,7 @@ import tidy_units
 
 from .clone_case import CloneCase
 
-VERSION = os.environ.get("VARPULIS_CLANG", "19")
+VERSION = os.environ.get("VARPULIS_CLANG", "22")
 COMMAND = (f"clang++-{VERSION}", "-std=c++20", "-Wthread-safety", "-Werror=thread-safety")
 OLD = "int* old_pointer = 0;\n"
 

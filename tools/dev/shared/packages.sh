@@ -38,7 +38,7 @@ packages_of() {
     bench) echo libbenchmark-dev libsimdjson-dev ;;
     compare) echo git valgrind ;;
     clang) echo "clang-$clang" "lld-$clang" "libclang-rt-$clang-dev" "llvm-$clang" ;;
-    tidy) echo git python3 python3-pip "clang-$clang" "clang-tidy-$clang" ;;
+    tidy) echo git python3 python3-pip "clang-$clang_tidy" "clang-tidy-$clang_tidy" ;;
     next) echo build-essential libcli11-dev robin-map-dev libmsgpack-cxx-dev ;;  # of work under way
     *) fail "unknown package set '$1'" ;;
   esac

@@ -1,6 +1,8 @@
 # What the commands share: settings, messages, packages and builds. Sourced by ./dev from the root of the clone.
 
 clang=${VARPULIS_CLANG:-19}
+# Version 22 skips system headers, where earlier versions spend most of their time.
+clang_tidy=${VARPULIS_CLANG:-22}
 # Two at most unless asked for: a compiler process needs up to 2.5 GB of memory.
 memory_mb=$(($(getconf _PHYS_PAGES) * $(getconf PAGE_SIZE) >> 20))
 jobs=${VARPULIS_JOBS:-$(($(nproc) < 2 || memory_mb < 5000 ? 1 : 2))}
