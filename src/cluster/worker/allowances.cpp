@@ -45,8 +45,8 @@ hosting::Allowance Allowances::allow(const std::string& tenant, std::uint64_t ev
 tenancy::Admission Allowances::take(const std::string& tenant, std::uint64_t events, const Terms& terms,
                                     std::int64_t now) {
   using Answer = tenancy::Admission::Answer;
-  // A suspension must not last for a whole outage of the leader.
-  constexpr std::int64_t suspension_max = 2 * ns_per_s;
+  // Neither a suspension nor a small share may last for a whole outage of the leader.
+  constexpr std::int64_t lease_time = 2 * ns_per_s;
   const std::uint64_t rate_max = terms.quota.events_per_second_max, month_max = terms.quota.events_per_month_max;
   const MutexLock lock(mutex_);
   std::uint64_t& counted = events_[tenant];
@@ -58,16 +58,17 @@ tenancy::Admission Allowances::take(const std::string& tenant, std::uint64_t eve
   const std::uint64_t used = limit.share.month_events + counted - limit.share.reported_events + events;
   if (month_max != 0 && used > month_max) return {.answer = Answer::month_is_used_up, .wait_ns = ns_per_hour};
   if (rate_max != 0) {
-    if (!limit.share.why_none.empty() && now - limit.leased_at < suspension_max)
-      return {.answer = Answer::too_fast, .wait_ns = ns_per_s};
-    if (limit.share.events_per_second == 0)
-      limit.share.events_per_second = std::max<std::uint64_t>(rate_max / std::max<std::size_t>(terms.workers, 1), 1);
+    const bool is_leased = now - limit.leased_at < lease_time;
+    if (is_leased && !limit.share.why_none.empty()) return {.answer = Answer::too_fast, .wait_ns = ns_per_s};
+    const auto equal_part = std::max<std::uint64_t>(rate_max / std::max<std::size_t>(terms.workers, 1), 1);
+    if (!is_leased || limit.share.events_per_second == 0)
+      limit.share.events_per_second = std::max(limit.share.events_per_second, equal_part);
     const auto rate = static_cast<double>(limit.share.events_per_second);
     // As on a single server, clients start with a full bucket.
     if (!std::exchange(limit.has_clients, true)) limit.room += rate;
     limit.refill(now);
-    // Busy connectors keep the bucket overdrawn by up to a tenth. The share grows, so the wait assumes the whole quota.
-    if (limit.room <= -rate / 10)
+    // The share of a quiet worker can be tiny until its next heartbeat, and busy connectors overdraw it by a tenth.
+    if (limit.room <= -std::max(static_cast<double>(equal_part), rate / 10))
       return {.answer = Answer::too_fast,
               .wait_ns = static_cast<std::int64_t>(-limit.room / static_cast<double>(rate_max) * 1e9)};
     limit.room -= static_cast<double>(events);

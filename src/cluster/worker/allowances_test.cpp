@@ -51,8 +51,16 @@ TEST(Allowances, admit_clients_at_an_equal_part_of_the_rate_until_they_have_a_sh
   EXPECT_NEAR(admitted_in(1), 100, 1);
   EXPECT_EQ(allowances.throttled(2 * ns_per_s), std::vector<std::string>{"t"});
   allowances.set({{.tenant = "t", .events_per_second = 300}}, 2 * ns_per_s);
-  EXPECT_GE(admitted_in(2), 300);
+  EXPECT_NEAR(admitted_in(2), 300, 1);
   EXPECT_NEAR(admitted_in(3), 300, 1);
+}
+
+TEST(Allowances, admit_a_slow_client_despite_a_tiny_share_that_no_leader_renews) {
+  Allowances allowances;
+  const Allowances::Terms terms{.quota = {.events_per_second_max = 1000}, .workers = 2};
+  allowances.set({{.tenant = "t", .events_per_second = 1}}, 0);
+  for (std::int64_t now = 0; now < ns_per_minute; now += 10 * ns_per_ms)
+    ASSERT_EQ(allowances.take("t", 1, terms, now).answer, tenancy::Admission::Answer::taken) << now;
 }
 
 TEST(Allowances, end_a_suspension_that_no_leader_renews) {

@@ -156,21 +156,25 @@ class Routing(DataPath):
     def test_websocket_events_go_to_the_leader_while_a_pipeline_leaves(self) -> None:
         cluster, owner, _ = self.cluster()
         talk = Talk(self, owner, f"?api_key={KEY}")
-        between, released = Between(self, Machine(self, "target")), threading.Event()
+        between, reached, released = Between(self, Machine(self, "target")), threading.Event(), threading.Event()
         self.addCleanup(released.set)
-        between.before = lambda path: not path.endswith("/state") or (released.wait() and False)
+
+        def hold_and_abort(path: str) -> bool:
+            if not path.endswith("/state"):
+                return True
+            reached.set()
+            released.wait()
+            return False
+
+        between.before = hold_and_abort
         self.assertEqual(cluster.post("move", {"to": between.url}).status, 202)
-
-        def is_relayed() -> bool:
-            before = served(cluster, "/socket")
-            for v in range(30):
-                talk.say("inject_event", event_type="T", data={"v": v})
-            self.assertEqual([talk.hear("output_event")["data"]["v"] for _each in range(30)], list(range(30)))
-            return served(cluster, "/socket") > before
-
-        wait_until(is_relayed, "the move to begin")
+        wait_until(reached.is_set, "the transfer of the state")
+        for v in range(30):
+            talk.say("inject_event", event_type="T", data={"v": v})
+        self.assertTrue(is_direct(owner))
         released.set()
-        wait_until(lambda: not is_relayed(), "the move to be aborted")
+        self.assertEqual([talk.hear("output_event")["data"]["v"] for _each in range(30)], list(range(30)))
+        self.assertGreater(served(cluster, "/socket"), 0)
 
     def test_streams_go_through_the_leader_while_a_worker_is_unreachable(self) -> None:
         cluster = Cluster(self, key=KEY, workers=1, survives=False, timeout=2)
