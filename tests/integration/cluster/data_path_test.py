@@ -16,7 +16,16 @@ from typing import Any
 from clusters import Cluster, Member
 from connectors import wait_until
 from coordinators import Coordinators
-from direct_ingestion import ECHO, KEY, STEPS, await_route, is_direct, producers, send, served
+from direct_ingestion import (
+    ECHO,
+    KEY,
+    STEPS,
+    await_route,
+    is_direct,
+    producers,
+    send,
+    served,
+)
 from frozen import freeze
 from machines import Between, Machine
 from options import tries
@@ -160,7 +169,7 @@ class Routing(DataPath):
         self.addCleanup(released.set)
 
         def hold_and_abort(path: str) -> bool:
-            if not path.endswith("/state"):
+            if "/state" not in path:
                 return True
             reached.set()
             released.wait()
