@@ -118,6 +118,8 @@ inline constexpr auto released_phrases = std::to_array<ReleasedPhrase>({
     {"events of type `{}` have a field `{}`, but `{}` means the top-level name of the program: the field is `{}.{}`",
      "event type `{}` has a field `{}`, which is shadowed by the top-level name `{}`. Hint: write `{}.{}` to read the "
      "field"},
+    {"warning {}: {} is not read again: {}; what was read before goes on",
+     "warning {}: cannot reload {}: {}; the previous version stays in use"},
     {"it is no regular file", "not a regular file"},
     {"first output has no row for each of {} events",
      "first output does not have one row for each of {} events; export the model with a dynamic first dimension"},
