@@ -47,6 +47,14 @@ bool is_secret(std::string_view option) {
   return option.find("password") != std::string_view::npos || option.find("secret") != std::string_view::npos || option.find("pem") != std::string_view::npos || option.find("oauthbearer") != std::string_view::npos;
 }
 
+/// librdkafka does not list the values that it accepts.
+const char* valid_values_hint(std::string_view option) {
+  if (option == "security.protocol") return "use plaintext, ssl, sasl_plaintext or sasl_ssl";
+  if (option == "compression.type") return "use none, gzip, snappy, lz4 or zstd";
+  if (option == "acks") return "use all, 1 or 0";
+  return "see the librdkafka configuration reference";
+}
+
 bool set(rd_kafka_conf_t& configuration, std::string_view parameter, const std::string& option, const std::string& value, std::string& cause) {
   std::array<char, 512> said{};
   const rd_kafka_conf_res_t result = rd_kafka_conf_set(&configuration, option.c_str(), value.c_str(), said.data(), said.size());
@@ -56,8 +64,9 @@ bool set(rd_kafka_conf_t& configuration, std::string_view parameter, const std::
     cause += std::string("is not a kafka connector parameter, and librdkafka ") + rd_kafka_version_str() +
              " has no option `" + option + "`";
   else
-    cause += is_secret(option) ? "has an invalid value. Hint: see the librdkafka configuration reference"
-                               : "has an invalid value: " + std::string(said.data());
+    cause += is_secret(option)
+                 ? "has an invalid value. Hint: see the librdkafka configuration reference"
+                 : "has an invalid value: " + std::string(said.data()) + ". Hint: " + valid_values_hint(option);
   return false;
 }
 
@@ -148,6 +157,10 @@ std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host,
   client->client_ = rd_kafka_new(use == Use::sink ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER, configuration.get(), said.data(), said.size());
   if (client->client_ == nullptr) {
     cause = said.data();
+    if (cause.find("sasl.kerberos") != std::string::npos)
+      cause +=
+          ". Hint: SASL without a user name defaults to Kerberos; set `username` and `password`, or "
+          "`sasl_kerberos_keytab`";
     return nullptr;
   }
   static_cast<void>(configuration.release());

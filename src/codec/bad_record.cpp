@@ -2,10 +2,41 @@
 
 #include <algorithm>
 
+#include "codec/json_scanner.h"
+#include "codec/padding.h"
 #include "codec/time_order.h"
 #include "codec/utf8.h"
 
 namespace varpulis::codec {
+namespace {
+
+/// Scans a rejected record again, so that decoding does not have to track the position of an error.
+std::string json_error_position(std::string_view cause, std::string_view raw) {
+  if (!raw.starts_with('{')) return {};
+  std::string text(raw);
+  pad(text);
+  const EventLimits limits{};
+  ReadCounts counts;
+  JsonScanner scanner(limits, counts);
+  scanner.accepts_not_finite = true;
+  scanner.at = text.data();
+  if (scanner.skip_value() || scanner.error() != cause) return {};
+  const auto offset = static_cast<std::size_t>(scanner.at - text.data());
+  if (offset >= raw.size()) return " (the record ends too early)";
+  if (raw[offset] == '\n' || raw[offset] == '\r') return {};  // the scanner reads a single line
+  return fmt::format(" (at byte {} of the record: `{}`)", offset + 1, excerpt(raw.substr(offset)));
+}
+
+/// Only for the warning: the cause that is stored with a dead letter has no hint.
+std::string bad_record_hint(std::string_view cause, std::string_view raw) {
+  const std::string position = json_error_position(cause, raw);
+  if (position.empty()) return ". Hint: correct the record, or check the input options, such as --format and --records";
+  return position +
+         ". Hint: JSON requires matching brackets, double quotes around names and strings, lowercase true, false and "
+         "null, and no trailing comma";
+}
+
+}  // namespace
 
 ReadCounts& ReadCounts::operator+=(const ReadCounts& other) {
   events += other.events;
@@ -47,7 +78,8 @@ void Faults::bad(std::uint64_t line, std::uint64_t offset, std::string_view caus
   static constexpr std::string_view topic = "record";
   if (options_.strict) stop_at(line, cause);
   else if (wants(topic))
-    tell(topic, fmt::format("{}, line {} is not a valid event: {}: {}", options_.source, line, cause, excerpt(raw)));
+    tell(topic, fmt::format("{}, line {} is not a valid event: {}: {}{}", options_.source, line, cause, excerpt(raw),
+                            bad_record_hint(cause, raw)));
 }
 
 bool Faults::wants(std::string_view topic) const {

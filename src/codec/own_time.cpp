@@ -65,7 +65,10 @@ EventTime TimeKeeper::time_of_doubtful(const OwnTime& own, std::uint64_t line) {
                                  : fmt::format("cannot parse timestamp `{}` in `{}`", excerpt(own.text), field);
   const std::string formats = own.text.empty() || knows_times() ? std::string() : usual_formats_of(own.text);
   const std::string remedy =
-      formats.empty()
+      own.text.data() == nullptr ? std::string(
+                                       "Hint: check the spelling of the field and that every event has it, or select "
+                                       "another field with --time-field NAME")
+      : formats.empty()
           ? std::string(
                 "Hint: use 2026-03-02T09:00:00Z, 2026-03-02 09:00:00 or a Unix timestamp, specify another format with "
                 "--time-format, or select another field with --time-field NAME")

@@ -22,7 +22,10 @@ std::string openssl_cause() {
 }
 
 Error unreadable(std::string_view what, const std::string& file) {
-  return Error(ErrorCode::invalid_argument, fmt::format("cannot load '{}' as {}: {}", file, what, openssl_cause()));
+  return Error(
+      ErrorCode::invalid_argument,
+      fmt::format("cannot load '{}' as {}: {}. Hint: specify a readable PEM file (with a -----BEGIN line) of that kind",
+                  file, what, openssl_cause()));
 }
 
 /// Where distributions keep them; the place that OpenSSL was built with is Debian's.
@@ -226,7 +229,11 @@ std::string Stream::cause(const boost::system::error_code& error, const Address&
   }
   if (error.category() == failure::get_ssl_category()) {
     const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
-    if (reason == SSL_R_WRONG_VERSION_NUMBER) return fmt::format("{} does not use TLS. Hint: check the port", server);
+    if (reason == SSL_R_WRONG_VERSION_NUMBER)
+      return fmt::format(
+          "{} does not use TLS. Hint: check the port, or connect without TLS (for example, http:// instead of "
+          "https://)",
+          server);
     if (!address.tls) return fmt::format("TLS with the client {} failed: {}", server, error.message());
     const bool is_refusal =
         reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||

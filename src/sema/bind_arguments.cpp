@@ -267,6 +267,9 @@ class ArgumentBinding {
                              .applicability = Applicability::maybe_incorrect});
     } else if (argument.value && is_constant(parameter.kind)) {
       explain_constant(analysis_, *argument.value, constant, is_duration, found);
+    } else if (parameter.kind == ParameterKind::connector) {
+      found.help =
+          R"(declare a connector, such as `connector C = file(path: "data.jsonl")`, and pass its name without quotes)";
     }
   }
 

@@ -15,6 +15,16 @@ namespace {
 
 Error wrong(std::string_view why) { return {ErrorCode::invalid_data, fmt::format("Invalid request body: {}", why)}; }
 
+Error wrong_event_body(std::string_view why) {
+  return wrong(fmt::format("{}. Hint: send one event, such as {}, or use the batch route for several", why,
+                           R"({"event_type": "T", "fields": {"v": 1}})"));
+}
+
+Error wrong_batch_body(std::string_view why) {
+  return wrong(fmt::format("{}. Hint: send a batch such as {}", why,
+                           R"({"events": [{"event_type": "T", "fields": {"v": 1}}]})"));
+}
+
 /// Makes a body readable for a cursor, and gives its end.
 Result<const char*> prepare(std::string& body) {
   if (!codec::is_ascii(body) && !codec::is_utf8(body)) return wrong("not valid UTF-8");
@@ -168,7 +178,7 @@ Result<EventList> event_of_body(std::string& body) {
   VARPULIS_TRY(const char* const end, prepare(body));
   JsonCursor cursor(body);
   EventParts parts;
-  if (!take_apart(cursor, parts)) return wrong(cursor.error());
+  if (!take_apart(cursor, parts)) return wrong_event_body(cursor.error());
   if (!cursor.is_at(end))
     return wrong("unexpected data after the event. Hint: send one event per request, or use the batch route");
   if (const std::string_view flaw = flaw_of(parts); !flaw.empty()) return wrong(flaw);
@@ -192,9 +202,9 @@ Result<EventList> events_of_body(std::string& body, bool fast_paths) {
     std::string_view text;
     return cursor.value(text);
   });
-  if (!is_object) return wrong(cursor.error());
+  if (!is_object) return wrong_batch_body(cursor.error());
   if (!cursor.is_at(end)) return wrong("unexpected data after the JSON object");
-  if (!has_list) return wrong("field `events` is missing or is not an array");
+  if (!has_list) return wrong_batch_body("field `events` is missing or is not an array");
   return list;
 }
 

@@ -253,7 +253,10 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
     return refusal(405, "method_not_allowed",
                    fmt::format("method not allowed. Hint: this path supports {}", found.allowed),
                    fmt::format("Allow: {}\r\n", found.allowed));
-  if (found.route == nullptr) return refusal(404, "not_found", "there is no such path");
+  if (found.route == nullptr)
+    return refusal(
+        404, "not_found",
+        "there is no such path. Hint: check the URL; GET /api/v1/openapi.json lists the routes of this server");
   Call call;
   call.peer = peer;
   if (std::optional<net::HttpAnswer> refused = turn_away(found, request, call)) return refused;

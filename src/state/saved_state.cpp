@@ -79,7 +79,7 @@ void SavedStateWriter::finish() {
 
 Result<SavedState> SavedState::open(std::string_view bytes) {
   if (!bytes.starts_with(magic)) {
-    if (!bytes.starts_with(any_magic)) return damaged("invalid header");
+    if (!bytes.starts_with(any_magic)) return damaged("invalid header, or not a checkpoint file");
     return Error(ErrorCode::version_mismatch,
                  "the saved state was written by a newer release (upgrade varpulis to read it)");
   }

@@ -239,7 +239,11 @@ Statement::Node Parser::expression_statement(bool top_level) {
     diagnostic.help =
         "only declarations (stream, event, pattern, fn, let, ...), assignments with `:=` and calls are allowed at the "
         "top level";
-    if (first.kind == Kind::name) {
+    if (first.kind == Kind::left_brace) {
+      diagnostic.help += "; if this file contains JSON events, pass the VPL program in its place";
+    } else if (text(first) == "SELECT" || text(first) == "select") {
+      diagnostic.help = "VPL is not SQL; write a query as `stream S = T .where(v > 1) .emit(v: v)`";
+    } else if (first.kind == Kind::name) {
       std::string meant(meant_by(text(first)));
       if (meant.empty()) meant = nearest_name(text(first), declaration_words()).value_or("");
       if (!meant.empty() && meant != text(first)) diagnostic.help = fmt::format("did you mean `{}`?", meant);

@@ -44,6 +44,18 @@ Diagnostic& Parser::unexpected(std::string_view expected) {
     diagnostic.help = "write the argument name without quotes";
   } else if (const std::string_view word = word_with_colons(); !word.empty()) {
     diagnostic.help = fmt::format("enclose names with special characters in backticks: `` `{}` ``", word);
+  } else if (at_word("like") || at_word("LIKE")) {
+    diagnostic.help =
+        "there is no `like` operator; use `starts_with(s, prefix)`, `contains(s, part)` or `regex_match(s, pattern)`";
+  } else if (at_word("between") || at_word("BETWEEN")) {
+    diagnostic.help = "there is no `between` operator; write `x >= low and x <= high`";
+  } else if (text(here) == "*" && position_ > 0 && text(tokens_[position_ - 1]) == "(") {
+    diagnostic.help = "`*` is not a wildcard; write `count()` to count events, or `.emit()` to output all fields";
+  } else if (text(here) == "," && expected == "`)`") {
+    diagnostic.help = "close the parenthesis, or use square brackets for a list of values: `x in [1, 2]`";
+  } else if (text(here) == "-" && position_ > 0 && tokens_[position_ - 1].kind == Kind::name &&
+             tokens_[position_ - 1].end == here.begin) {
+    diagnostic.help = "an unquoted name cannot contain `-`; use `_` instead";
   }
   return diagnostic;
 }

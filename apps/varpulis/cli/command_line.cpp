@@ -50,6 +50,26 @@ std::string unknown_option(const Command* command, std::string_view name) {
   return message;
 }
 
+/// The unit of a numeric option is in its value name or in its summary.
+std::string numeric_option_hint(const Option& option) {
+  const std::string_view unit = option.value_name == "MB"     ? " of megabytes"
+                                : option.value_name == "DAYS" ? " of days"
+                                                              : "";
+  return fmt::format("Hint: pass a plain number{}.\n  --{} {}: {}", unit, option.name, option.value_name,
+                     option.summary);
+}
+
+/// An error about missing or surplus arguments, followed by the arguments of the command and an example.
+Error wrong_arguments(const Command& command, std::string message) {
+  for (const Positional& positional : command.positionals) {
+    message += fmt::format("\n  {}: {}", positional.name, positional.summary);
+    if (!positional.choices.empty()) message += fmt::format(" ({})", fmt::join(positional.choices, ", "));
+  }
+  if (command.positionals.empty()) message += ". Hint: this command accepts only options";
+  if (!command.examples.empty()) message += fmt::format("\nExample: {}", command.examples.front().command_line);
+  return usage(std::move(message));
+}
+
 Result<void> check_value(const Option& option, std::string_view value, std::string_view origin) {
   switch (option.kind) {
     case ValueKind::none:
@@ -64,10 +84,10 @@ Result<void> check_value(const Option& option, std::string_view value, std::stri
       if (error != std::errc() || end != value.data() + value.size() || number < option.minimum ||
           number > option.maximum) {
         const bool bounded = option.maximum != std::numeric_limits<std::int64_t>::max();
-        return usage(
-            bounded ? fmt::format("{} must be an integer from {} to {}, got '{}'", origin, option.minimum,
-                                  option.maximum, value)
-                    : fmt::format("{} must be an integer of at least {}, got '{}'", origin, option.minimum, value));
+        return usage(bounded ? fmt::format("{} must be an integer from {} to {}, got '{}'. {}", origin, option.minimum,
+                                           option.maximum, value, numeric_option_hint(option))
+                             : fmt::format("{} must be an integer of at least {}, got '{}'. {}", origin, option.minimum,
+                                           value, numeric_option_hint(option)));
       }
       return {};
     }
@@ -87,7 +107,10 @@ Result<void> check_value(const Option& option, std::string_view value, std::stri
       return {};
     case ValueKind::choice:
       if (std::ranges::find(option.choices, value) == option.choices.end()) {
-        return usage(fmt::format("{} must be one of {}, got '{}'", origin, fmt::join(option.choices, ", "), value));
+        const bool is_output_path = option.name == "output" && value.find_first_of("./") != std::string_view::npos;
+        return usage(fmt::format(
+            "{} must be one of {}, got '{}'{}", origin, fmt::join(option.choices, ", "), value,
+            is_output_path ? ". Hint: this option selects a format; to write a file, append `> FILE`" : ""));
       }
       return {};
   }
@@ -234,7 +257,8 @@ class Parser {
     const Command& command = *result_.command;
     for (const Option& option : command.options) {
       if (option.required && !result_.has(option.name)) {
-        return usage(fmt::format("{} requires the option --{} {}", command.name, option.name, option.value_name));
+        return wrong_arguments(
+            command, fmt::format("{} requires the option --{} {}", command.name, option.name, option.value_name));
       }
     }
     std::size_t required = 0, allowed = 0;
@@ -245,11 +269,12 @@ class Parser {
       repeated = repeated || positional.repeated;
     }
     if (result_.positionals.size() < required) {
-      return usage(fmt::format("{} requires the argument {}", command.name,
-                               command.positionals[result_.positionals.size()].name));
+      return wrong_arguments(command, fmt::format("{} requires the argument {}", command.name,
+                                                  command.positionals[result_.positionals.size()].name));
     }
     if (!repeated && result_.positionals.size() > allowed) {
-      return usage(fmt::format("unexpected argument for {}: '{}'", command.name, result_.positionals[allowed]));
+      return wrong_arguments(
+          command, fmt::format("unexpected argument for {}: '{}'", command.name, result_.positionals[allowed]));
     }
     for (std::size_t i = 0; i < result_.positionals.size() && i < allowed; ++i) {
       const Positional& positional = command.positionals[i];

@@ -7,6 +7,20 @@
 #include "os/terminal.h"
 
 namespace varpulis::app {
+namespace {
+
+/// The remedy for a message that ends with a file system error; empty for any other message.
+std::string_view file_error_hint(std::string_view message) {
+  const auto is = [&](std::errc cause) { return message.ends_with(": " + std::make_error_code(cause).message()); };
+  if (is(std::errc::no_such_file_or_directory)) return ". Hint: check the path and the current directory";
+  if (is(std::errc::is_a_directory)) return ". Hint: specify a file, not a directory";
+  if (is(std::errc::not_a_directory))
+    return ". Hint: the path names an existing file where a directory is required; choose another path";
+  if (is(std::errc::no_space_on_device)) return ". Hint: free disk space and retry";
+  return {};
+}
+
+}  // namespace
 
 std::size_t FileOutput::columns() const { return os::terminal_columns(file_).value_or(Output::columns()); }
 
@@ -46,7 +60,7 @@ std::atomic<bool>* watch_reload_requests(const Session& session) {
 
 int fail(Session& session, std::string_view message) {
   session.out.flush();
-  session.error.write(fmt::format("Error: {}\n", message));
+  session.error.write(fmt::format("Error: {}{}\n", message, file_error_hint(message)));
   return exit_failed;
 }
 
@@ -64,9 +78,18 @@ int usage_error(Session& session, std::string_view message) {
 int run_program(std::span<const std::string> arguments, Session& session) {
   if (arguments.empty() && session.out.is_terminal() && os::is_terminal(session.input))
     return run_program(std::array<std::string, 1>{"interactive"}, session);
-  const ConfigReader config = [&](const std::string& path,
-                                  std::string_view command) -> Result<std::vector<std::pair<std::string, std::string>>> {
-    VARPULIS_TRY(const std::vector<ConfigEntry> entries, read_config(path));
+  const ConfigReader config =
+      [&](const std::string& path,
+          std::string_view command) -> Result<std::vector<std::pair<std::string, std::string>>> {
+    const Result<std::vector<ConfigEntry>> loaded = read_config(path);
+    if (!loaded) {
+      return Error(
+          loaded.error().code(),
+          fmt::format("{}\n-c/--config expects a configuration file in YAML or TOML{}.", loaded.error().message(),
+                      path.ends_with(".vpl") ? ", not a VPL program: remove the option"
+                                             : ", with the sections that `varpulis config-gen` prints"));
+    }
+    const std::vector<ConfigEntry>& entries = *loaded;
     if (const std::vector<std::string> parts = parts_without_effect(entries); !parts.empty()) {
       session.error.write(
           fmt::format("note: {}: this version ignores the following settings: {}\n", path, fmt::join(parts, ", ")));

@@ -56,9 +56,18 @@ int run(const Invocation& invocation, Session& session) {
     with_program.positionals.erase(with_program.positionals.begin());
     return run_program_of(with_program, session);
   }
-  return usage_error(
-      session, fmt::format("Either --file or --expr must be provided. Example: {} run -f rules.vpl {}", program_name,
-                           files.empty() ? std::string("events.jsonl") : fmt::format("{}", fmt::join(files, " "))));
+  std::vector<std::string> inputs = files;
+  std::string program = "rules.vpl";
+  const auto misplaced = std::ranges::find_if(inputs, [](const std::string& file) { return file.ends_with(".vpl"); });
+  if (misplaced != inputs.end()) {
+    program = *misplaced;
+    inputs.erase(misplaced);
+  }
+  if (inputs.empty()) inputs.emplace_back("events.jsonl");
+  return usage_error(session,
+                     fmt::format("Either --file or --expr must be provided. Hint: put the program (a .vpl file) first, "
+                                 "before the event files, or name it with -f. Example: {} run -f {} {}",
+                                 program_name, program, fmt::join(inputs, " ")));
 }
 
 }  // namespace

@@ -37,6 +37,12 @@ std::string show(const live::StoredState& stored) {
 }
 
 int show_folder(const std::string& folder, Session& session) {
+  if (std::error_code error; std::filesystem::exists(folder + "/tenancy.db", error)) {
+    session.error.write(
+        fmt::format("note: {} is the state directory of a server, so this summary omits the checkpoints of its "
+                    "pipelines. Hint: pass a subdirectory of {}/programs to see them\n",
+                    folder, folder));
+  }
   const Result<std::vector<live::StoredState>> states = live::stored_states(folder);
   const Result<std::optional<StoredJournal>> journal = stored_journal(folder);
   const bool has_journal = !journal || journal->has_value();

@@ -20,7 +20,12 @@ class RestorePlanner {
         if (account.tenant) tenants.push_back(*account.tenant);
       }
       Result<tenancy::Tenant> chosen = choose_tenant(tenants, request_.tenant);
-      if (!chosen) return std::move(chosen).error().during("searching the backup");
+      if (!chosen) {
+        Error error = std::move(chosen).error().during("searching the backup");
+        if (error.code() != ErrorCode::not_found) return error;
+        return Error(error.code(),
+                     fmt::format("{}. Hint: list its contents with `varpulis restore --dry-run`", error.message()));
+      }
       tenant_ = chosen->id;
     }
     std::set<std::string> with_programs;

@@ -44,7 +44,7 @@ struct Peer::Work final : net::HttpClient::Events {
       return finish(Error(ErrorCode::io, fmt::format("{} is not a Varpulis server (status {}). Hint: check the URL",
                                                      address, response.status)));
     }
-    if (*word == "not_found" && *why == "there is no such path") {
+    if (*word == "not_found" && why->starts_with("there is no such path")) {
       return finish(
           Error(ErrorCode::unsupported,
                 fmt::format("{} runs an older release that does not support moves. Hint: upgrade that server first",
