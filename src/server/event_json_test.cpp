@@ -32,14 +32,21 @@ TEST(EventJson, puts_fields_into_data_and_leaves_flat_events_as_they_are) {
 }
 
 TEST(EventJson, says_what_is_wrong_with_a_body) {
-  EXPECT_EQ(one("[]"), "Invalid request body: expected a JSON object");
+  EXPECT_EQ(one("[]"),
+            "Invalid request body: expected a JSON object"
+            R"(. Hint: send one event, such as {"event_type": "T", "fields": {"v": 1}}, )"
+            "or use the batch route for several");
   EXPECT_EQ(one("{} x"),
             "Invalid request body: unexpected data after the event. Hint: send one event per request, or use the batch "
             "route");
   EXPECT_EQ(one("{}"), "Invalid request body: missing field `event_type`");
   EXPECT_EQ(one("{\"event_type\": \"\xff\"}"), "Invalid request body: not valid UTF-8");
-  EXPECT_EQ(many(R"({"events": {}})"), "Invalid request body: field `events` is missing or is not an array");
-  EXPECT_EQ(many(R"({"events": [{"event_type": "T"} {}]})"), "Invalid request body: invalid JSON: expected ',' or ']'");
+  EXPECT_EQ(many(R"({"events": {}})"),
+            "Invalid request body: field `events` is missing or is not an array"
+            R"(. Hint: send a batch such as {"events": [{"event_type": "T", "fields": {"v": 1}}]})");
+  EXPECT_EQ(many(R"({"events": [{"event_type": "T"} {}]})"),
+            "Invalid request body: invalid JSON: expected ',' or ']'"
+            R"(. Hint: send a batch such as {"events": [{"event_type": "T", "fields": {"v": 1}}]})");
   EXPECT_EQ(many(R"({"events": []} x)"), "Invalid request body: unexpected data after the JSON object");
 }
 

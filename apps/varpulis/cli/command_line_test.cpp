@@ -81,12 +81,18 @@ TEST(CommandLine, refuses_what_it_does_not_know_and_suggests) {
   EXPECT_EQ(error_of({"gen", "-z"}), "unknown option '-z'");
   EXPECT_EQ(error_of({"versoin"}), "unknown command 'versoin', did you mean 'version'?");
   EXPECT_EQ(error_of({}), "no command specified");
-  EXPECT_EQ(error_of({"version", "now"}), "unexpected argument for version: 'now'");
+  EXPECT_EQ(
+      error_of({"version", "now"}),
+      "unexpected argument for version: 'now'. Hint: this command accepts only options\nExample: varpulis version");
 }
 
 TEST(CommandLine, checks_values_by_their_kind) {
-  EXPECT_EQ(error_of({"gen", "--rate", "many"}), "--rate must be an integer from 1 to 1000000000, got 'many'");
-  EXPECT_EQ(error_of({"gen", "--rate", "0"}), "--rate must be an integer from 1 to 1000000000, got '0'");
+  EXPECT_EQ(error_of({"gen", "--rate", "many"}),
+            "--rate must be an integer from 1 to 1000000000, got 'many'. Hint: pass a plain number.\n  --rate N: "
+            "Events per second of event time");
+  EXPECT_EQ(error_of({"gen", "--rate", "0"}),
+            "--rate must be an integer from 1 to 1000000000, got '0'. Hint: pass a plain number.\n  --rate N: Events "
+            "per second of event time");
   EXPECT_EQ(error_of({"gen", "--anomaly-rate", "2"}), "--anomaly-rate must be a number from 0 to 1, got '2'");
   EXPECT_EQ(error_of({"gen", "--anomaly-rate", "nan"}), "--anomaly-rate must be a number from 0 to 1, got 'nan'");
   EXPECT_EQ(error_of({"gen", "--duration", "1 week"}),
@@ -95,7 +101,9 @@ TEST(CommandLine, checks_values_by_their_kind) {
   EXPECT_EQ(error_of({"gen", "--paced=yes"}), "--paced does not accept a value, got 'yes'");
   EXPECT_EQ(error_of({"gen", "--rate"}), "missing value for --rate. Usage: --rate N");
   EXPECT_EQ(error_of({"gen", "--rate", "1", "-r", "2"}), "-r was specified more than once");
-  EXPECT_EQ(error_of({"completions"}), "completions requires the argument SHELL");
+  EXPECT_EQ(error_of({"completions"}),
+            "completions requires the argument SHELL\n  SHELL: Target shell (bash, zsh, fish, pwsh)\nExample: source "
+            "<(varpulis completions bash)");
   EXPECT_EQ(error_of({"completions", "tcsh"}), "SHELL must be one of bash, zsh, fish, pwsh, got 'tcsh'");
 }
 

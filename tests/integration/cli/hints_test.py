@@ -1,0 +1,57 @@
+"""Errors for common mistakes name the remedy.   usage: hints_test.py PROGRAM"""
+from program import Program, assert_names, main
+
+
+class Hints(Program):
+    def setUp(self) -> None:
+        super().setUp()
+        self.path("ok.vpl", "stream S = T .emit(v: v)\n")
+        self.path("e.jsonl", '{"event_type":"T","v":3}\n')
+
+    def test_command_line(self) -> None:
+        for command, code, facts in (
+            ("server --port 0 --max-memory 2G", 2, ["2G", "megabytes"]),
+            ("server --port 0 --rate-limit 5/s", 2, ["requests per second"]),
+            ("server --port 0 --tls-cert ok.vpl --tls-key ok.vpl", 1, ["ok.vpl", "PEM file"]),
+            ("run ok.vpl e.jsonl -c ok.vpl", 2, ["--config", "not a VPL program"]),
+            ("run e.jsonl ok.vpl", 2, ["first", "-f ok.vpl e.jsonl"]),
+            ("run ok.vpl e.jsonl --output out.json", 2, ["> FILE"]),
+            ("state saved", 2, ["ACTION", "show, skip, repair"]),
+            ("run absent.vpl e.jsonl", 1, ["absent.vpl", "check the path"]),
+            ("run ok.vpl e.jsonl --state-dir e.jsonl", 1, ["a directory is required"]),
+        ):
+            with self.subTest(command):
+                assert_names(self.run_program(*command.split(), code=code).stderr, *facts)
+
+    def test_syntax_of_other_languages(self) -> None:
+        for source, remedy in (
+            ("SELECT * FROM T", "stream S = T"),
+            ('{"v": 1}', "JSON events"),
+            ('stream S = T .where(h like "a%")', "starts_with"),
+            ("stream S = T .where(v between 1 and 2)", ">= low"),
+            ("stream S = T .where(v in (1, 2))", "[1, 2]"),
+            ("stream S = T .window(1m) .aggregate(n: count(*))", "count()"),
+            ("stream my-stream = T", "`_`"),
+            ('stream S = T .to("out.jsonl")', "connector C = file("),
+        ):
+            with self.subTest(source):
+                done = self.run_program("check", self.path("bad.vpl", source + "\n"), code=1)
+                assert_names(done.stdout + done.stderr, "help:", remedy)
+
+    def test_invalid_json_has_a_position(self) -> None:
+        record = '{"event_type":"T","v":True}'
+        done = self.run_program("run", "ok.vpl", self.path("bad.jsonl", record + "\n"))
+        assert_names(done.stderr, f"byte {record.index('True') + 1} ", "`True}`", "lowercase")
+
+    def test_missing_time_field_is_not_a_format_error(self) -> None:
+        done = self.run_program("run", "ok.vpl", "e.jsonl", "--time-field", "ts")
+        assert_names(done.stderr, "`ts`", "spelling")
+        self.assertNotIn("--time-format", done.stderr)
+
+    def test_state_directory_of_a_server(self) -> None:
+        self.path("tenancy.db", "")
+        assert_names(self.run_program("state", "show", ".", code=1).stderr, "server", "./programs")
+
+
+if __name__ == "__main__":
+    main()
