@@ -50,11 +50,13 @@ class Generator {
     for (std::int64_t s = 0; s < streams; ++s) {
       text += fmt::format("stream S{} = ", s);
       const std::string input = s == 0 ? "A" : fmt::format("S{}", below(5) == 0 ? 0 : s - 1);
-      text += rolls_up ? input : source(input);
+      const std::string from = rolls_up ? input : source(input);
+      text += from;
       if (s == 0 && below(2) == 0) text += watermark();
-      for (std::int64_t i = below(3); i > 0; --i) text += below(3) == 0 && !rolls_up ? window() : row_operator();
+      if (below(2) == 0) text += row_operator();
       if (rolls_up) text += aggregated(fmt::format("{}ms, align: true", 200 * (s * s + s + (s == 0 ? 1 : 0))));
-      if (rolls_up && below(4) == 0) text += aggregated("1200ms, align: true");
+      else if (from.find(".select") == std::string::npos && below(3) > 0) text += window();
+      if (below(2) == 0) text += row_operator();
       if (below(6) == 0) text += R"( .alert(message: "{n}"))";
       text += R"( .emit(k: k, j: j, v: v, n: n, severity: if n % 2 == 0 then "low" else "high"))"
               "\n";

@@ -18,4 +18,13 @@ std::vector<std::string> fields_of_key(const BoundExpression& key) {
   return fields;
 }
 
+std::string traceable_field(const BoundExpression& expression) {
+  if (std::string field = field_named_by(expression); !field.empty()) return field;
+  FieldUse use;
+  expression.collect_fields(use);
+  const std::string text = expression.text();
+  return !use.everything && text.find('.') != std::string::npos && use.fields.contains(text) ? qualified_mark + text
+                                                                                             : std::string();
+}
+
 }  // namespace varpulis::catalog

@@ -1,5 +1,7 @@
 #include "plan/column_extras.h"
 
+#include "catalog/key_fields.h"
+
 namespace varpulis::plan {
 namespace {
 
@@ -33,7 +35,7 @@ void add_extras(data::Projection& projection, const FieldsRead& read, const std:
   std::map<std::pair<std::string, std::string>, std::size_t> streams_by_key;  // by type and field
   for (const Stage& stage : stages) {
     const std::string field = key_of(stage);
-    if (field.empty()) continue;
+    if (field.empty() || field.starts_with(catalog::qualified_mark)) continue;
     for (const Input& input : stage.inputs) {
       if (++streams_by_key[{input.type, field}] == streams_worth_codes) projection.add_extras(input.type, field, {.codes = true});
     }

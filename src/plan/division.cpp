@@ -20,13 +20,13 @@ constexpr std::size_t routings_max = 16;
 std::vector<OperatorKey> usable_keys(const StateScope& scope) {
   std::vector<OperatorKey> keys;
   for (const catalog::ExpressionPtr& key : scope.keys) {
-    if (std::string field = catalog::field_named_by(*key); !field.empty())
+    if (std::string field = catalog::traceable_field(*key); !field.empty())
       keys.push_back({.fields = {std::move(field)}, .by_source = {}});
     if (auto fields = catalog::fields_of_key(*key); fields.size() > 1)
       keys.push_back({.fields = std::move(fields), .by_source = {}});
     if (scope.needs_whole_key) continue;
     for (const catalog::ExpressionPtr& part : key->elements()) {
-      if (std::string field = catalog::field_named_by(*part); !field.empty())
+      if (std::string field = catalog::traceable_field(*part); !field.empty())
         keys.push_back({.fields = {std::move(field)}, .by_source = {}});
     }
   }

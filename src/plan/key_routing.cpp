@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "catalog/key_fields.h"
 #include "plan/shown_operator.h"
 
 namespace varpulis::plan {
@@ -63,7 +64,8 @@ std::optional<PartitionObstacle> KeyRouting::trace_operator(const Stage& stage, 
     std::optional<catalog::CarriedField> before = stage.operators[op].spec->carried(field);
     if (!before || (!before->by_source.empty() && key.fields.size() > 1)) {
       return operator_obstacle(
-          stage, op, fmt::format("does not preserve `{}`", field),
+          stage, op,
+          fmt::format("does not preserve `{}`", field.substr(field.starts_with(catalog::qualified_mark) ? 1 : 0)),
           "pass one input field through unchanged and use it as the key of all stateful operators, "
           "or move the later operators to a separate program");
     }
@@ -79,6 +81,11 @@ std::optional<PartitionObstacle> KeyRouting::trace_input(const Plan& plan, const
                                                          const std::vector<std::string>& fields) {
   if (!traced_.emplace(stage.rank, type, fields).second) return std::nullopt;
   for (const std::string& field : fields) {
+    if (field.starts_with(catalog::qualified_mark)) {
+      return PartitionObstacle{
+          .reason = fmt::format("has the key `{}`, which is not a top-level field of its input", field.substr(1)),
+          .hint = "use a top-level field as the key; a join or pattern can provide one with `.select`"};
+    }
     if (plan.globals.find(field) == nullptr) continue;
     return PartitionObstacle{.reason = fmt::format("has the key `{}`, which may be a variable", field),
                              .hint = "rename the top-level variable or constant"};

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "catalog/key_fields.h"
+
 namespace varpulis::ops {
 namespace {
 
@@ -52,6 +54,7 @@ catalog::StateScope join_state_scope(const JoinPlan& plan) {
 }
 
 std::optional<catalog::CarriedField> carried_join_key(const JoinPlan& plan, std::string_view field) {
+  if (field.starts_with(catalog::qualified_mark)) field.remove_prefix(1);
   for (std::size_t k = 0; k < plan.sources.front().key.size(); ++k) {
     if (names_equality(plan, field, k))
       return catalog::CarriedField{.name = {}, .instead = {}, .by_source = fields_of_equality(plan, k)};

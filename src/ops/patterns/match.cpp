@@ -1,5 +1,6 @@
 // `->`: matches the pattern of a stream. The analysis makes it the first operator of every pattern stream, from the steps and the settings
 // in the pipeline; the state is in match_operator.h.
+#include "catalog/key_fields.h"
 #include "catalog/pattern_forms.h"
 #include "data/duration_text.h"
 #include "ops/forecasts/forecast_operator.h"
@@ -78,6 +79,10 @@ class MatchSpec final : public OperatorSpec {
   }
   /// The key of the partition, under its own name or as a field of a step that every match has.
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    for (const PatternStep& step : pattern_->steps) {
+      const std::string prefix = fmt::format("{}{}.", qualified_mark, step.alias);
+      if (field.starts_with(prefix)) return carried(fmt::format("{}_{}", step.alias, field.substr(prefix.size())));
+    }
     const std::string& key = pattern_->partition_field;
     if (key.empty() || pattern_->alternatives.size() != 1 || pattern_->alternatives.front().kind != PatternPart::Kind::sequence) return std::nullopt;
     const CarriedField carried{.name = key, .instead = {}};

@@ -3,6 +3,7 @@
 #include <unordered_map>
 
 #include "catalog/field_hint.h"
+#include "catalog/key_fields.h"
 #include "data/column_builder.h"
 #include "ops/rows/evaluate.h"
 
@@ -132,7 +133,7 @@ std::optional<CarriedField> Projection::carried(std::string_view field) const {
   const auto found = std::ranges::find(fields_, field, &OutputField::name);
   if (found == fields_.end() || found->fallback == Fallback::event_time) return std::nullopt;
   if (std::find_if(found + 1, fields_.end(), [&](const OutputField& later) { return later.name == field; }) != fields_.end()) return std::nullopt;
-  std::string name = field_named_by(*found->expression);
+  std::string name = traceable_field(*found->expression);
   if (name.empty()) return std::nullopt;
   return CarriedField{.name = std::move(name), .instead = found->fallback == Fallback::own_text ? found->text : std::string()};
 }

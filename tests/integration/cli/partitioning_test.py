@@ -20,7 +20,7 @@ class Check(Program):
             ("join(A, B) .on(A.x == B.x and A.id == B.owner) .distinct(B.owner)", "A by id, B by owner"),
             ("A .select(user: name, v: v) .distinct([v + 1, user])", "A by name"),
             (f"A .partition_by(k, j) .window(1m) {COUNT}", "A by [k, j]"),
-            ("A as a -> NOT B .within(1m) .partition_by(k)", "A by k, B by k"),
+            ("A as a -> NOT B .within(1m) .partition_by(k) .select(id: a.k) .distinct(id)", "A by k, B by k"),
         ):
             with self.subTest(rules):
                 self.assertIn(f"Can be partitioned\n   Key:        {key}\n", self.check(rules))
@@ -31,11 +31,13 @@ class Check(Program):
             (f"A {{}} .window(1m) {COUNT}", "", ".partition_by(k)", ".window(1m)", ".partition_by"),
             ("A .distinct(k{})", ", max_keys: 5", "", ".distinct(", "max_keys"),
             ("A .distinct({})", "lower(k)", "k", "computed", "field"),
+            ("A .distinct({})", "m.k", "k", "`m.k`", "top-level"),
             ("A .select(k: {}) .distinct(k)", "k + 1", "k", ".select(", "unchanged"),
             ("A {} .throttle(1m, per: k)", "", WATERMARK, ".throttle(", ".watermark"),
             (f"A {WATERMARK} {{}} .distinct(k, within: 1m)", ".allowed_lateness(1s)", "", ".distinct(", ".allowed_lateness"),
             (f"A as a -> NOT C {{}} -> B .partition_by(k) {WATERMARK}", "", "where k == a.k", "negated", "compare the key"),
-            (f"A .partition_by(k) .window(2m, align: true) {COUNT} .window({{}}, align: true) {COUNT}", "5m", "6m", ".window(5m", "multiple"),
+            (f"A .partition_by(k) .window(2m, align: true) {COUNT}\nstream T = S .partition_by(k) .window({{}}, align: true) {COUNT}",
+             "5m", "6m", ".window(5m", "multiple"),
             ("A .distinct(k) .emit()\nstream T = A .distinct({})", "j", "k", "`.distinct(j)` of T", "one key"),
         ):
             with self.subTest(template):
