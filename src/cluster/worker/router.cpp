@@ -63,9 +63,9 @@ Done<hosting::Taken> Router::take_locally(const std::string& id, const std::vect
       attempt->done(std::move(taken));
     else if (is_immediate) attempt->is_rejected = true;
     else
-      attempt->done(Error(ErrorCode::unavailable,
-                          taken.error().message() + "; the events may have been processed. Hint: retry with the same "
-                                                    "Idempotency-Key; without one, they may be duplicated"));
+      attempt->done(Error(ErrorCode::unavailable, taken.error().message() +
+                                                      "; the events may have been processed. Hint: retry with the same "
+                                                      "Idempotency-Key; without one, they may be duplicated"));
   };
   local_.worker.take(id, events, keys, finish, lend);
   attempt->has_returned = true;
