@@ -61,4 +61,12 @@ std::string in_current_wording(std::string line) {
   return line;
 }
 
+std::string without_topic(std::string line) {
+  constexpr std::string_view kind = "write ";
+  const std::size_t connector_end = line.find(' ', kind.size());
+  const std::size_t event = line.find(" @", connector_end);
+  if (line.starts_with(kind) && event != std::string::npos) line.erase(connector_end, event - connector_end);
+  return line;
+}
+
 }  // namespace varpulis::scenario

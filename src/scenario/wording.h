@@ -11,5 +11,7 @@ namespace varpulis::scenario {
 [[nodiscard]] std::string plan_outline(std::string_view explained);
 /// A counter or runtime warning as an earlier release printed it, in today's words. Names and values are preserved.
 [[nodiscard]] std::string in_current_wording(std::string line);
+/// A `write` line as release 0.1 printed it, without ` to TOPIC`. Other lines are returned unchanged.
+[[nodiscard]] std::string without_topic(std::string line);
 
 }  // namespace varpulis::scenario
