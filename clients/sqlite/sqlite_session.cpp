@@ -87,6 +87,7 @@ std::string SqliteSession::connect() {
   database_.reset(opened);
   if (code != SQLITE_OK) {
     std::string cause = path_ + ": " + sqlite3_errmsg(opened);
+    if (code == SQLITE_CANTOPEN) cause += ". Hint: check that the path in `url` exists and is accessible";
     database_.reset();
     return cause;
   }

@@ -6,6 +6,7 @@
 #include "connect/http_settings.h"
 #include "connect/loaded_lookup.h"
 #include "connect/network.h"
+#include "connect/retry_notice.h"
 #include "connect/server_sent_events.h"
 #include "net/backoff.h"
 #include "net/http_client.h"
@@ -91,10 +92,7 @@ class EventStream final : public catalog::Source, net::HttpClient::Events {
     port_->set_connected(false);
     const std::chrono::milliseconds wait = std::max(backoff_.next(), std::min(events_.retry.value_or(std::chrono::milliseconds(0)), retry_max));
     // Told once, not with every attempt.
-    if (std::exchange(told_, cause) != cause) {
-      port_->tell(fmt::format("{}; next attempt in {:.1f} s, retrying indefinitely", cause,
-                              std::chrono::duration<double>(wait).count()));
-    }
+    if (std::exchange(told_, cause) != cause) { port_->tell(retry_notice(cause, wait)); }
     pause_->start(wait, [this] { ask(); });
   }
 

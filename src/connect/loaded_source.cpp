@@ -9,6 +9,7 @@
 #include "connect/liveness.h"
 #include "connect/loaded_connector.h"
 #include "connect/network.h"
+#include "connect/retry_notice.h"
 #include "net/backoff.h"
 
 namespace varpulis::connect {
@@ -92,9 +93,7 @@ class LoadedSource final : public catalog::Source {
     if (std::exchange(is_connected_, false)) backoff_ = net::Backoff(retry_first, retry_last);
     liveness_.set_connected(false);
     const std::chrono::milliseconds wait = backoff_.next();
-    if (std::exchange(trouble_, cause) != cause)
-      port_->tell(fmt::format("{}; next attempt in {:.1f} s, retrying indefinitely", cause,
-                              std::chrono::duration<double>(wait).count()));
+    if (std::exchange(trouble_, cause) != cause) port_->tell(retry_notice(cause, wait));
     MutexLock lock(mutex_);
     changed_.wait_for(lock, wait, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
   }

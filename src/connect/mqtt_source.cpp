@@ -5,6 +5,7 @@
 #include "connect/liveness.h"
 #include "connect/loaded_lookup.h"
 #include "connect/mqtt_settings.h"
+#include "connect/retry_notice.h"
 #include "mqtt/topic_filter.h"
 
 namespace varpulis::connect {
@@ -66,8 +67,7 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
     liveness_.set_connected(false);
     // Told once, not with every attempt.
     if (std::exchange(told_, cause) == cause) return;
-    port_->tell(fmt::format("{}; next attempt in {:.1f} s, retrying indefinitely", cause,
-                            std::chrono::duration<double>(retry_in).count()));
+    port_->tell(retry_notice(cause, retry_in));
   }
   void received(std::span<const mqtt::Message> messages) override {
     told_.clear();

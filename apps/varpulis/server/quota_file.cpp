@@ -36,7 +36,8 @@ Result<void> read_limit(const std::string& name, const YAML::Node& value, const 
   std::int64_t number = -1;
   const auto [behind, failure] = std::from_chars(text.data(), end, number);
   if (failure != std::errc() || behind != end || number < 0)
-    return wrong(place, fmt::format("`{}` must be a non-negative integer (0 means unlimited), got `{}`", name, text));
+    return wrong(place, fmt::format("`{}` must be a non-negative integer (0 means unlimited), got `{}`", name,
+                                    value.IsSequence() || value.IsMap() ? YAML::Dump(value) : text));
   quota.*(limit->of) = static_cast<std::uint64_t>(number);
   return {};
 }

@@ -25,9 +25,8 @@ TEST(QuotaFile, says_where_it_is_wrong_and_what_to_write) {
             "line 3: unknown limit `max_pipeline` (did you mean `max_pipelines`?); expected one of max_pipelines, "
             "max_events_per_second, max_streams_per_pipeline, max_events_per_month");
   for (const std::string value : {"many", "-1", "1.5", "", "[1]", "99999999999999999999"}) {
-    const std::string shown = value == "[1]" ? "" : value;  // only scalars are quoted
     EXPECT_EQ(error("tiers:\n  free:\n    max_pipelines: " + value),
-              "line 3: `max_pipelines` must be a non-negative integer (0 means unlimited), got `" + shown + "`")
+              "line 3: `max_pipelines` must be a non-negative integer (0 means unlimited), got `" + value + "`")
         << value;
   }
   EXPECT_EQ(error("\nlevels:\n  free: {}\n"), "line 2: unknown section `levels`; expected `tiers`");
