@@ -168,7 +168,7 @@ class Machines(Program):
         with tarfile.open(example) as archive:
             archive.extractall(self.folder.name)
         printed, authority = pathlib.Path(self.path("token.txt")).read_text(), pathlib.Path(self.path("first/coordinator/coordinator/etcd-authority.pem"))
-        self.assertEqual(self.run_program("cluster", "token", "--state-dir", "first").stdout, printed)
+        self.assertEqual(self.run_program("cluster", "token", "--state-dir", "first").stdout, printed.replace("further machine", "additional node"))
         # Releases with different authorities could not be one cluster.
         before = authority.read_text()
         authority.unlink()
