@@ -227,7 +227,7 @@ class Life(Program):
             cluster.deploy(SUMS, f"p{i}")
             cluster.sums(i, i, pipeline=f"p{i}")
         cluster.add_worker()
-        self.assertRegex(cluster.command("cluster", "rebalance").stdout, r"^2 .*\n$")
+        self.assertRegex(cluster.command("cluster", "rebalance").stdout, r"^Started moving 2 pipelines\.\n$")
         self.assertEqual([cluster.sums(1, pipeline=f"p{i}") for i in range(4)], [[1], [3], [5], [7]])
         wait_until(lambda: [each["pipelines_running"] for each in cluster.status()["workers"]] == [2, 2], "two on each")
 

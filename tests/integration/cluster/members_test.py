@@ -191,8 +191,8 @@ class Members(Program):
         peers = ",".join(f"127.0.0.1:{port + each}" for each in range(3))
         for options, refusal in (
                 (f"--raft-peers {peers}", "--raft-node-id is required"),
-                (f"--raft-peers {peers} --raft-node-id 4", "there are 3 coordinators in --raft-peers"),
-                (f"--raft-peers {peers},{peers} --raft-node-id 1", "twice"),
+                (f"--raft-peers {peers} --raft-node-id 4", "expected 1 to 3, the number of coordinators in --raft-peers"),
+                (f"--raft-peers {peers},{peers} --raft-node-id 1", "more than once"),
                 (f"--raft-peers {peers} --raft-join {peers} --raft-node-id 1", "omit --raft-join"),
                 ("--raft-peers ftp://127.0.0.1 --raft-node-id 1", "--raft-peers: ftp://127.0.0.1"),
                 ("--raft --raft-node-id 2", "has no addresses of other coordinators"),
