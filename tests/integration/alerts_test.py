@@ -53,7 +53,7 @@ class Alerts(Program):
         _, page = self.page(SSH, ATTACK)
         self.assertEqual(self.titles(page, "held-back"), ["SshBruteForce: user bob, ip 203.0.113.7"])
         held_back = self.text_of(page, "held-back")
-        self.assertIn("suppressed by `where(count(again) >= 2)` of SshBruteForce", held_back)
+        self.assertIn("suppressed by `where(count(again) >= 2)` in SshBruteForce", held_back)
         self.assertIn("count(again) >= 2: 1 is 1 below 2", held_back)
 
     def test_what_nearly_matched_and_what_would_have_helped(self) -> None:

@@ -41,7 +41,7 @@ class Databases(Program):
                     if reaches:
                         wait_until(lambda: listener.calls > before, source)
                     else:
-                        wait_until(lambda: "does not allow pipelines to connect" in self.told_by(api, program), source)
+                        wait_until(lambda api=api, program=program: "does not allow pipelines to connect" in self.told_by(api, program), source)  # type: ignore[misc]
                         self.assertEqual(listener.calls, before)
                     api.call("DELETE", f"/api/v1/pipelines/{program}")
             api.kill()

@@ -41,7 +41,7 @@ class Backtest(Program):
         self.assertEqual((found["as_written"]["values"], found["as_written"]["earlier"]["precision"]), ({"limit": 50}, 0.5))
         text = self.run_program(*COMMAND, "--vary", "limit=60..100:20", "--top", "2").stdout
         for part in ("Chosen on the training set, out of 3 combinations: limit = 80.", "top 2 of 3", "█",
-                     "Chosen values on the test set: precision 100% (1 of 1 alert), recall 100% (1 of 1 incident), time to alert 1m.", "does no better than"):
+                     "Chosen values on the test set: precision 100% (1 of 1 alert), recall 100% (1 of 1 incident), time to alert 1m.", "perform no better than"):
             self.assertIn(part, text)
 
     def test_an_alert_behind_the_split_does_not_decide(self) -> None:
@@ -172,7 +172,7 @@ class Times(Program):
             with self.subTest(incident):
                 done = self.backtest(self.HOT, times, incident, "--split", split, *options)
                 self.assertEqual((self.totals(done), json.loads(done.stdout)["later"]["from"]), ([1, 1], expected))
-        self.assertIn("found `soon`", self.backtest(self.HOT, ["1", "9"], "1,2", "--split", "soon", code=2).stderr)
+        self.assertIn("invalid --split time `soon`", self.backtest(self.HOT, ["1", "9"], "1,2", "--split", "soon", code=2).stderr)
         self.assertIn("cannot read the end `soon` of incident 2", self.backtest(self.HOT, ["1", "9"], "1,2\n3,soon", code=1).stderr)
 
     def test_the_time_to_alert_runs_until_the_window_closes(self) -> None:

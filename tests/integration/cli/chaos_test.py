@@ -198,7 +198,7 @@ class Command(Disturbed):
         self.assertIn("`.watermark(out_of_order: 300ms)` in Pair", self.run_program("chaos", *files, "--delay", "300ms").stdout)
         self.run_program("chaos", *files, "--fail", code=3)
         self.run_program("chaos", *files, "--fail", "--fault", "late", "--delay", "50ms")
-        for wrong in (["--share", "0"], ["--share", "2"], ["--delay", "0"], ["--fault", "fire"]):
+        for wrong in (["--fraction", "0"], ["--fraction", "2"], ["--delay", "0"], ["--fault", "fire"]):
             self.assertIn(wrong[0], self.run_program("chaos", *files, *wrong, code=2).stderr)
         self.assertIn("no events specified", self.run_program("chaos", files[0], code=2).stderr)
         self.assertIn("`host`", self.run_program("chaos", *files, "--clock-per", "host", code=1).stderr)

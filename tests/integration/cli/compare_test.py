@@ -242,7 +242,7 @@ class Causes(Compared):
                            (PAID.replace(".emit", ".not(Payment where sum < 9) .emit"), "a negated event: event 2"),
                            (PAID.replace(".emit", ".where(p.sum > 40) .emit"), "30 is 10 below 40"),
                            (PAID.replace("Order as", "Order where id < 2 as"), "2 is equal to 2"),
-                           ("stream Small = Order .where(id < 2)\n" + PAID.replace("Order as", "Small as"), "of Small")):
+                           ("stream Small = Order .where(id < 2)\n" + PAID.replace("Order as", "Small as"), "in Small")):
             with self.subTest(new):
                 self.assertIn(words, self.only("lost", self.compare(PAID, new, ORDERS))["cause"]["text"])
 
@@ -383,7 +383,7 @@ class Recordings(Compared):
             gained = self.only("gained", json.loads(self.run_program("compare", *files, "--format", "json", code=3).stdout))
             self.assertEqual((gained["fields"], gained["cause"]["conditions"][0]["condition"]), ({"sum": 7}, "sum > 100"))
         self.assertEqual(json.loads(self.run_program("chaos", "first", "--format", "json").stdout)["alerts"], 2)
-        self.assertIn("cannot be combined with other event inputs", self.run_program("compare", "first", "new.vpl", "events.evt", code=2).stderr)
+        self.assertIn("its own events", self.run_program("compare", "first", "new.vpl", "events.evt", code=2).stderr)
 
 
 if __name__ == "__main__":
