@@ -4,7 +4,9 @@ namespace varpulis::codec {
 namespace {
 
 Error failure(std::string_view what, std::error_code error) {
-  return Error(ErrorCode::io, fmt::format("cannot {} a temporary file: {}", what, error.message()));
+  return Error(ErrorCode::io,
+               fmt::format("cannot {} a temporary file: {}. Hint: free disk space, or set TMPDIR to another directory",
+                           what, error.message()));
 }
 
 }  // namespace

@@ -59,7 +59,10 @@ Result<std::unique_ptr<DatagramListener>> DatagramListener::open(Loop& loop, con
   if (error == boost::asio::error::access_denied)
     return Error(ErrorCode::unavailable,
                  fmt::format("cannot listen on {}: permission denied. Hint: use port 1024 or higher", address.text()));
-  if (error) return Error(ErrorCode::unavailable, fmt::format("cannot listen on {}: {}", address.text(), error.message()));
+  if (error)
+    return Error(ErrorCode::unavailable,
+                 fmt::format("cannot listen on {}: {}. Hint: choose another port, or an address of this host",
+                             address.text(), error.message()));
   boost::system::error_code ignored;  // the system may allow less
   state->socket.set_option(boost::asio::socket_base::receive_buffer_size(system_keeps_bytes), ignored);
   state->port = state->socket.local_endpoint(ignored).port();

@@ -19,7 +19,8 @@ void answer_call(const CallService& service, Call call, const Done<typename Call
 
 void answer_call(const CallService& service, const TakeCall& call, const Done<TakeCall::Answer>& done) {
   if (!service.agent.takes_events(call.program))
-    return done(Error(ErrorCode::unavailable, "the pipeline is migrating to another worker"));
+    return done(
+        Error(ErrorCode::unavailable, "the pipeline is migrating to another worker. Hint: retry in a few seconds"));
   if (call.requests.empty()) return done(TakeCall::Answer());
   if (!call.followed.empty()) {
     if (call.sender && service.exchange != nullptr) service.exchange->subscribe_soon(*call.sender, call.followed);
