@@ -199,11 +199,13 @@ class CsvDecoder final : public Decoder {
   void tell_row_names() {
     static constexpr std::string_view topic = "row-names";
     if (!layout_.has_row_names || !faults_.wants(topic)) return;
-    faults_.tell(topic,
-                 fmt::format("{}: every row has one cell more than the header, so the first cell is read as a row "
-                             "name, in the field `{}`",
-                             faults_.source(), columns_.front().name),
-                 Severity::note);
+    faults_.tell(
+        topic,
+        fmt::format("{}: every row has one cell more than the header, so the first cell is read as a row "
+                    "name, in the field `{}`. Hint: if a number has a decimal comma, quote it (\"95,5\"); if a "
+                    "column name is missing, add it to the header or pass all names with --column-names",
+                    faults_.source(), columns_.front().name),
+        Severity::note);
   }
 
   void tell_units(std::string_view record) {

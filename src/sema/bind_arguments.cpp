@@ -155,7 +155,10 @@ class ArgumentBinding {
         analysis_.error(code::operator_argument, argument.at,
                         most == 0 ? fmt::format("unexpected argument: `.{}` takes no arguments", call_.name.text)
                                   : fmt::format("too many arguments for `.{}`", call_.name.text));
-    found.help = fmt::format("for example: {}", descriptor_.example);
+    const bool takes_one_condition = most == 1 && descriptor_.parameters.front().kind == ParameterKind::condition;
+    found.help = takes_one_condition
+                     ? "write decimals with a point (`90.5`, not `90,5`), and combine conditions with `and` or `or`"
+                     : fmt::format("for example: {}", descriptor_.example);
     look_at(argument);
   }
 

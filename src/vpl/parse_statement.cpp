@@ -20,6 +20,15 @@ std::string_view meant_by(std::string_view word) {
   return {};
 }
 
+constexpr std::string_view program_path_help =
+    "this is a file name, but VPL source is expected; to run the file, use `varpulis run -f FILE` instead of `-e`";
+
+/// Whether the whole source is the path of a program, as in `run -e rules.vpl`.
+bool source_is_program_path(std::string_view source) {
+  source = source.substr(0, source.find_last_not_of(" \r\n") + 1);
+  return source.ends_with(".vpl") && source.find_first_of(" \n") == std::string_view::npos;
+}
+
 }  // namespace
 
 bool Parser::declaration_word(std::string_view word) {
@@ -216,7 +225,8 @@ Statement::Node Parser::expression_statement(bool top_level) {
     Diagnostic& diagnostic =
         error(syntax::statement_expected, first,
               fmt::format("expected {}, found {}", top_level ? "a declaration" : "a statement", found()));
-    if (at(Kind::dot) || at(Kind::arrow)) diagnostic.help = "attach the operator to a `stream` declaration";
+    if (source_is_program_path(text_)) diagnostic.help = program_path_help;
+    else if (at(Kind::dot) || at(Kind::arrow)) diagnostic.help = "attach the operator to a `stream` declaration";
     else if (const std::string_view word = word_with_colons(); !word.empty())
       diagnostic.help = fmt::format("enclose names with special characters in backticks: `` `{}` ``", word);
     panicking_ = true;
@@ -230,6 +240,12 @@ Statement::Node Parser::expression_statement(bool top_level) {
     advance();
     return ErrorStatement{};
   }
+  // In `stream S = SELECT v FROM T`, SELECT parses as an event type, so the error is at a later word.
+  const auto is_sql_word = [this](const Token& each) {
+    return text(each) == "SELECT" || text(each) == "select" || text(each) == "FROM";
+  };
+  const bool is_sql = is_sql_word(first) || (position_ > 0 && is_sql_word(tokens_[position_ - 1])) ||
+                      (position_ > 1 && is_sql_word(tokens_[position_ - 2]));
   std::string found_text = found();
   Expression value = expression();
   if (top_level && !panicking_ && !std::holds_alternative<CallExpression>(value.node) &&
@@ -241,7 +257,9 @@ Statement::Node Parser::expression_statement(bool top_level) {
         "top level";
     if (first.kind == Kind::left_brace) {
       diagnostic.help += "; if this file contains JSON events, pass the VPL program in its place";
-    } else if (text(first) == "SELECT" || text(first) == "select") {
+    } else if (source_is_program_path(text_)) {
+      diagnostic.help = program_path_help;
+    } else if (is_sql) {
       diagnostic.help = "VPL is not SQL; write a query as `stream S = T .where(v > 1) .emit(v: v)`";
     } else if (first.kind == Kind::name) {
       std::string meant(meant_by(text(first)));

@@ -16,6 +16,8 @@ class Hints(Program):
             ("run ok.vpl e.jsonl -c ok.vpl", 2, ["--config", "not a VPL program"]),
             ("run e.jsonl ok.vpl", 2, ["first", "-f ok.vpl e.jsonl"]),
             ("run ok.vpl e.jsonl --output out.json", 2, ["> FILE"]),
+            ("run -e ok.vpl e.jsonl", 1, ["E116", "file name", "-f FILE"]),
+            ("run -e ./ok.vpl e.jsonl", 1, ["E116", "file name", "-f FILE"]),
             ("state saved", 2, ["ACTION", "show, skip, repair"]),
             ("run absent.vpl e.jsonl", 1, ["absent.vpl", "check the path"]),
             ("run ok.vpl e.jsonl --state-dir e.jsonl", 1, ["a directory is required"]),
@@ -26,6 +28,11 @@ class Hints(Program):
     def test_syntax_of_other_languages(self) -> None:
         for source, remedy in (
             ("SELECT * FROM T", "stream S = T"),
+            ("stream S = SELECT * FROM T", "not SQL"),
+            ("stream S = select * from T", "not SQL"),
+            ("stream S = SELECT v FROM T", "not SQL"),
+            ("stream S = T .where(v > 90,5)", "`90.5`"),
+            ("stream S = T .where(v > 1, v < 5)", "`and`"),
             ('{"v": 1}', "JSON events"),
             ('stream S = T .where(h like "a%")', "starts_with"),
             ("stream S = T .where(v between 1 and 2)", ">= low"),
@@ -47,6 +54,15 @@ class Hints(Program):
         done = self.run_program("run", "ok.vpl", "e.jsonl", "--time-field", "ts")
         assert_names(done.stderr, "`ts`", "spelling")
         self.assertNotIn("--time-format", done.stderr)
+
+    def test_extra_csv_cell(self) -> None:
+        table = self.path("extra.csv", "event_type,v\nT,95,5\n")
+        assert_names(self.run_program("run", "ok.vpl", table).stderr, "decimal comma", "column name is missing", "--column-names")
+
+    def test_remedies_for_an_extra_csv_cell(self) -> None:
+        table = self.path("extra.csv", "event_type,v\nT,95,5\n")
+        self.assertIn('"v": 95}', self.run_program("run", "ok.vpl", table, "--column-names", "event_type,v,w").stdout)
+        self.assertIn('"v": 95.5}', self.run_program("run", "ok.vpl", self.path("quoted.csv", 'event_type,v\nT,"95,5"\n')).stdout)
 
     def test_state_directory_of_a_server(self) -> None:
         self.path("tenancy.db", "")
