@@ -66,9 +66,8 @@ class StorySink final : public engine::SilentSink {
 }  // namespace
 
 Result<void> show_story(Session& session) {
-  session.out.write(fmt::format(
-      "\nSimple thresholds detect all of those alerts. This rule detects a fault that no threshold can:\n\n{}\n",
-      program));
+  session.out.write(
+      fmt::format("\nThose alerts need only thresholds. This rule detects what no threshold can:\n\n{}\n", program));
   const auto plan = compile({.name = std::string(program_file), .text = std::string(program)}, sema::Purpose::simulate, session, true).plan;
   VARPULIS_ASSERT(plan != nullptr);
   StorySink sink(session.out);
