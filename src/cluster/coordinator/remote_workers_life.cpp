@@ -4,6 +4,22 @@
 namespace varpulis::cluster {
 namespace {
 
+/// Why no worker can accept a pipeline. A worker is listed as soon as it registers, and its first heartbeat follows
+/// within moments, so a deployment in between waits for it.
+std::optional<Error> await_usable_worker(Coordinator& coordinator, bool is_replicated) {
+  constexpr std::int64_t timeout = 3 * ns_per_s, interval = 20 * ns_per_ms;
+  const auto is_starting = [](const MachineView& each) { return !each.report && !each.is_silent; };
+  Scheduler& scheduler = coordinator.scheduler();
+  for (const std::int64_t deadline = scheduler.now() + timeout;; scheduler.pause(interval)) {
+    const View view = coordinator.machines();
+    std::optional<Error> lack = lack_of_machines(view, is_replicated);
+    if (!lack || std::ranges::none_of(view.machines, is_starting) || scheduler.now() >= deadline) return lack;
+  }
+}
+
+}  // namespace
+namespace {
+
 using Phase = TaskReport::Phase;
 
 constexpr std::int64_t worker_patience = ns_per_minute;
@@ -52,7 +68,7 @@ Result<void> RemoteWorkers::add_placement(const hosting::Assignment& program, bo
   const auto& lack_of_storage = coordinator_.options().lack_of_storage;
   if (const std::string lack = is_replicated && lack_of_storage ? lack_of_storage() : std::string(); !lack.empty())
     return Error(ErrorCode::unavailable, "JetStream is not ready for new pipelines: " + lack);
-  if (const std::optional<Error> lack = lack_of_machines(coordinator_.machines(), is_replicated)) return *lack;
+  if (const std::optional<Error> lack = await_usable_worker(coordinator_, is_replicated)) return *lack;
   const tenancy::AddPlacement command{
       .program = program.id, .is_replicated = is_replicated, .has_files = has_files, .affinity = program.affinity};
   return coordinator_.change(command);
