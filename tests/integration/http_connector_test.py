@@ -118,7 +118,7 @@ class WebHook(HttpProgram):
         self.assertEqual(self.ask("GET", "/health"), (200, {"status": "ok"}))
         for status, reason, method, path, body, headers in (
                 (404, "/in", "POST", "/out", "{}", key), (401, "key", "POST", "/in", "{}", {}), (401, "key", "POST", "/in", "{}", {"X-API-Key": "open"}),
-                (405, "POST", "GET", "/in", "", key), (415, "JSON", "POST", "/in", "<a/>", key | {"Content-Type": "application/xml"}),
+                (405, "POST", "GET", "/in", "", key), (415, "application/json", "POST", "/in", "<a/>", key | {"Content-Type": "application/xml"}),
                 (400, "event 2", "POST", "/in", '{"id": 1}\n{"id": }', key), (400, "event 1", "POST", "/in", "[1]", key), (400, "empty", "POST", "/in", " \n", key),
                 (400, "UTF-8", "POST", "/in", b'{"id": "\xff"}', key), (413, "16 MiB", "POST", "/in", b" " * ((16 << 20) + 1), key)):
             answer = self.ask(method, path, body, headers)

@@ -45,7 +45,7 @@ class LiveStatistics(Program):
         self.assertRegex(said, r"(?m)^  Large +3 +2 +2$")
         self.assertRegex(said, r"(?m)^  Log +3 +20.*Z +open$")
         self.assertRegex(said, r"(?m)^  Out +2 +0 +0 +0 +open$")
-        self.assertRegex(said, r"3 messages consumed, 0 B buffered · journal: 1.0 MB, \d+ syncs of ")
+        self.assertRegex(said, r"3 messages consumed, 0 B buffered · journal: 1.0 MB, \d+ syncs \(mean ")
         self.assertNotIn("journal:", self.end(process))
 
     def test_a_pipe_has_no_connectors(self) -> None:

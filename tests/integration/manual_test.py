@@ -14,7 +14,7 @@ EXAMPLES = re.compile(r"^```\n(# .*?)^```", re.DOTALL | re.MULTILINE)
 # What no test can run, by an expression that finds the command.
 NOT_RUN = {
     "--watch": "goes on until it is stopped",
-    "--paced": "takes a minute",
+    "--realtime": "takes a minute",
     "varpulis demo$": "takes ten seconds; the next one is the same at once",
     "git diff": "needs a repository",
     "/usr/local": "writes into the system",

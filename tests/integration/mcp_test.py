@@ -127,7 +127,7 @@ class Assistant(Program):
         self.assertIn("refers to a file, but file access is disabled", self.call("validate_vpl", error=True, path="hot.vpl"))
         self.assertIn("## Operators", self.ask("resources/read", uri="varpulis://docs/vpl-reference")["contents"][0]["text"])
         [message] = self.ask("prompts/get", name="investigate_alert", arguments={"alert": "{pipeline_group}"})["messages"]
-        self.assertIn("Varpulis: {pipeline_group}\n", message["content"]["text"])
+        self.assertIn("Varpulis alert: {pipeline_group}\n", message["content"]["text"])
         self.assertEqual(self.request("prompts/get", name="investigate_alert")["error"]["code"], -32602)
         self.assertEqual(self.request("fly")["error"]["code"], -32601)
 

@@ -66,7 +66,7 @@ class Replay(Program):
     def test_refuses_what_it_cannot_do(self) -> None:
         self.assertIn("no recording found in none", self.run_program("replay", "none", code=1).stderr)
         self.path("t.jsonl", '{"v": 1}\n')
-        assert_names(self.run_program("run", "rules.vpl", "t.jsonl", "--record", "recording", code=1).stderr, "--record", "connectors")
+        assert_names(self.run_program("run", "rules.vpl", "t.jsonl", "--record", "recording", code=1).stderr, "--record", ".from connector")
 
 
 if __name__ == "__main__":

@@ -21,9 +21,9 @@ UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Versi
 # No provider is set up here: auth_test.py signs in with some.
 WITHOUT_PROVIDER = {f"GET /auth/{provider}{path}": 503 for provider in ("oidc", "github") for path in ("", "/callback")}
 # Their bytes come from a server: move_test.py and backup_test.py send them.
-WITHOUT_CONTENT = {"POST /api/v1/arrivals": 400, "POST /api/v1/restores/{id}/apply": 400}
+WITHOUT_CONTENT = {"POST /api/v1/moves/incoming": 400, "POST /api/v1/restores/{id}/apply": 400}
 # There is no such file, and no such dead letter: console_routes_test.py has both.
-WITHOUT_THE_THING = {"GET /console/{rest}": 404, "POST /api/v1/pipelines/{id}/dlq/mend": 404}
+WITHOUT_THE_THING = {"GET /console/{rest}": 404, "POST /api/v1/pipelines/{id}/dlq/resubmit": 404}
 QUERIES = {"GET /api/v1/pipelines/{id}/sample": "?stream=S"}
 NOBODY_HAS_IT = "00000000-0000-4000-8000-000000000000"
 MARK = "kestrel"  # stands in all that the first tenant has
@@ -150,10 +150,10 @@ class Routes(Program):
         self.reference = Reference(self.api.url)
         document = self.api.call("POST", f"/api/v1/pipelines/{self.api.deploy(SOURCE)}/checkpoint").json["checkpoint"]
         self.bodies = {"POST /auth/login": {"username": "admin", "password": PASSWORD}, "POST /api/v1/pipelines/{id}/restore": {"checkpoint": document},
-                       "POST /api/v1/trials/run": {"source": SOURCE, "events": "T {v: 1}"},
-                       "POST /api/v1/trials/whynot": {"source": SOURCE, "events": "T {v: 1}", "rule": "S"},
-                       "POST /api/v1/trials/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},
-                       "POST /api/v1/trials/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
+                       "POST /api/v1/sandbox/run": {"source": SOURCE, "events": "T {v: 1}"},
+                       "POST /api/v1/sandbox/whynot": {"source": SOURCE, "events": "T {v: 1}", "rule": "S"},
+                       "POST /api/v1/sandbox/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},
+                       "POST /api/v1/sandbox/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
                        "POST /api/v1/pipelines/{id}/move": {"to": Routes.target.url}}
 
     def request(self, route: Route, tenant: Tenant, **more: str) -> tuple[str, Any]:

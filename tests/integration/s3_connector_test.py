@@ -78,7 +78,7 @@ class Source(Bucket, SourceConformance, Program):
             self.wait_for(run, last)
             self.assertEqual(run.stop(), 0, run.said())
         self.check_all(2, run.said())
-        self.assertEqual(run.said().count("skipped "), 1, run.said())
+        self.assertEqual(run.said().count("skipped object "), 1, run.said())
         self.assertIn("skipped object in/0-cold.jsonl (1 since startup): the object is archived", run.said())
 
     def test_objects_that_no_one_answer_brings_in_time(self) -> None:

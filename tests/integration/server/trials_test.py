@@ -45,47 +45,47 @@ class Served(Program):
 
 class Runs(Served):
     def test_results_alerts_and_counts_in_the_order_of_times(self) -> None:
-        done = self.ask("/trials/run", source=HOT, events=READINGS)
-        self.assert_documented("/trials/run", done)
+        done = self.ask("/sandbox/run", source=HOT, events=READINGS)
+        self.assert_documented("/sandbox/run", done)
         self.assertEqual([each["fields"]["machine"] for each in done["results"]], ["press", "oven"])
         self.assertEqual(done["alerts"][1], {"stream": "Hot", "timestamp": "1970-01-01T00:00:02Z", "message": "oven is hot", "severity": "medium"})
         self.assertEqual((done["ok"], done["events"], done["truncated"]), (True, 3, False))
         self.assertEqual(done["streams"], [{"name": "Hot", "rows_in": 3, "rows_out": 2, "results": 2}])
-        cut = self.ask("/trials/run", source=HOT, events=READINGS, limit=1)
+        cut = self.ask("/sandbox/run", source=HOT, events=READINGS, limit=1)
         self.assertEqual((len(cut["results"]), cut["result_count"], len(cut["alerts"]), cut["alert_count"], cut["truncated"]), (1, 2, 1, 2, True))
         self.assertEqual(self.tenant.call("GET", "/pipelines").json["total"], 0)
 
     def test_formats_and_bad_records(self) -> None:
         lines = '{"event_type": "Reading", "machine": "press", "celsius": 95}\n{broken\n'
-        done = self.ask("/trials/run", source=HOT, events=lines)
+        done = self.ask("/sandbox/run", source=HOT, events=lines)
         self.assertEqual((done["result_count"], done["bad_record_count"], done["bad_records"][0]["line"]), (1, 1, 2))
         self.assertTrue(done["bad_records"][0]["cause"])
-        done = self.ask("/trials/run", source=HOT, events="machine,celsius\npress,95\n", format="csv", event_type="Reading")
+        done = self.ask("/sandbox/run", source=HOT, events="machine,celsius\npress,95\n", format="csv", event_type="Reading")
         self.assertEqual(done["results"][0]["fields"], {"machine": "press", "celsius": 95})
-        self.assertIn("Reading", "".join(self.ask("/trials/run", source=HOT, events="reading {celsius: 95}")["notes"]))
-        self.assertIn("format", self.ask("/trials/run", 400, source=HOT, format="morse")["error"])
+        self.assertIn("Reading", "".join(self.ask("/sandbox/run", source=HOT, events="reading {celsius: 95}")["notes"]))
+        self.assertIn("format", self.ask("/sandbox/run", 400, source=HOT, format="morse")["error"])
 
     def test_many_events(self) -> None:
         line = '{"event_type": "Reading", "machine": "' + "m" * 1000 + '", "celsius": 95}\n'
-        done = self.ask("/trials/run", source=HOT, events=line * 10_000, limit=10_000)
+        done = self.ask("/sandbox/run", source=HOT, events=line * 10_000, limit=10_000)
         self.assertEqual((done["result_count"], done["truncated"]), (10_000, True))
 
     def test_mistakes(self) -> None:
-        wrong = self.ask("/trials/run", source="stream S = T\n    .limit(-1)\n", events="T {}")
+        wrong = self.ask("/sandbox/run", source="stream S = T\n    .limit(-1)\n", events="T {}")
         self.assertEqual((wrong["ok"], wrong["diagnostics"][0]["line"], wrong["results"]), (False, 2, []))
-        self.assertEqual([each["name"] for each in self.ask("/trials/run", source=HOT + COUNTS)["streams"]], ["Hot", "Counts"])
+        self.assertEqual([each["name"] for each in self.ask("/sandbox/run", source=HOT + COUNTS)["streams"]], ["Hot", "Counts"])
 
     def test_no_connector_is_opened(self) -> None:
         desk = Receiver()
         connectors = (f'connector Desk = http(url: "http://127.0.0.1:{desk.server_port}/")\nconnector Out = file(path: "out/all.jsonl")\n'
                       'connector Broker = mqtt(profile: "plant")\n')
         source = connectors + 'stream In = T .from(Broker, topic: "t")\nstream S = In .emit(v: v) .to(Desk) .to(Out)\n'
-        done = self.ask("/trials/run", source=source, events="T {v: 1}")
+        done = self.ask("/sandbox/run", source=source, events="T {v: 1}")
         self.assertEqual((done["ok"], [each["fields"] for each in done["results"]]), (True, [{"v": 1}]), done)
         enriched = connectors + "stream S = T .enrich(Desk, key: v, fields: [name]) .emit(v: v)\n"
-        self.assertIn(".enrich", self.ask("/trials/run", source=enriched, events="T {v: 1}")["error"])
-        self.assertIn(".enrich", self.ask("/trials/whynot", 400, source=enriched, events="T {v: 1}", rule="S")["error"])
-        self.assertIn(".enrich", self.ask("/trials/test", 400, source=enriched, scenario="--- input\nT {v: 1}\n--- expect\n")["error"])
+        self.assertIn(".enrich", self.ask("/sandbox/run", source=enriched, events="T {v: 1}")["error"])
+        self.assertIn(".enrich", self.ask("/sandbox/whynot", 400, source=enriched, events="T {v: 1}", rule="S")["error"])
+        self.assertIn(".enrich", self.ask("/sandbox/test", 400, source=enriched, scenario="--- input\nT {v: 1}\n--- expect\n")["error"])
         self.assertEqual(desk.connections, 0)
         self.assertEqual(list(pathlib.Path(self.path("state")).glob("tenants/*/files/*")), [])
 
@@ -94,55 +94,55 @@ class Runs(Served):
         table = self.path("table.csv", "v,name\n1,kestrel\n")
         for source in (f'import "{program}"\n', f'connector Names = file(path: "{table}")\nstream S = T .enrich(Names, key: v, fields: [name])\n'):
             # The server alone says which folder is the tenant's.
-            done = self.ask("/trials/run", source=source, events="T {v: 1}", files=self.folder.name)
+            done = self.ask("/sandbox/run", source=source, events="T {v: 1}", files=self.folder.name)
             self.assertEqual((done["ok"], done["diagnostics"][0]["severity"]), (False, "error"))
             self.assertNotIn("kestrel", json.dumps(done).lower())
-        done = self.ask("/trials/test", source="stream S = T .emit(v: v)", scenario=f"--- input file={events}\n--- expect\n")
+        done = self.ask("/sandbox/test", source="stream S = T .emit(v: v)", scenario=f"--- input file={events}\n--- expect\n")
         self.assertFalse(done["passed"])
         self.assertNotIn("kestrel", json.dumps(done))
 
     def test_a_tenant_that_takes_long_keeps_no_other_waiting(self) -> None:
         slow = {"source": ENDLESS, "events": "T {v: 1}\n" * 10_000}
         with concurrent.futures.ThreadPoolExecutor(22) as pool:
-            asked = [pool.submit(self.tenant.call, "POST", "/trials/run", slow) for _ in range(22)]
+            asked = [pool.submit(self.tenant.call, "POST", "/sandbox/run", slow) for _ in range(22)]
             done = concurrent.futures.as_completed(asked)
             self.assertEqual([next(done).result().status for _ in range(2)], [429, 429])
-            self.assertEqual(Tenant(self.api, "Other").call("POST", "/trials/run", {"source": HOT, "events": READINGS}).json["result_count"], 2)
+            self.assertEqual(Tenant(self.api, "Other").call("POST", "/sandbox/run", {"source": HOT, "events": READINGS}).json["result_count"], 2)
             self.assertEqual(next(done).result().json["code"], "timeout")
             self.api.kill()
 
 
 class Questions(Served):
     def test_why_not(self) -> None:
-        done = self.ask("/trials/whynot", source=GUESSED, events=ATTEMPTS + "{\n", rule="Guessed", where='user == "ada"', around="10s", span="2m")
-        self.assert_documented("/trials/whynot", done)
+        done = self.ask("/sandbox/whynot", source=GUESSED, events=ATTEMPTS + "{\n", rule="Guessed", where='user == "ada"', around="10s", span="2m")
+        self.assert_documented("/sandbox/whynot", done)
         answer = done["answer"]
         self.assertEqual((done["matched"], answer["span_ms"], answer["runs"][0]["end"]), (False, 120_000, "expired"))
         self.assertEqual(answer["runs"][0]["refusals"][0]["reasons"][0]["condition"], "risk > 5")
         self.assertIn("risk > 5", answer["changes"][0]["change"])
         self.assertIn("line 4", answer["notes"][-1])
         self.assertIn("risk > 5", done["text"])
-        self.assertTrue(self.ask("/trials/whynot", source=GUESSED, events=ATTEMPTS.replace("risk: 4", "risk: 6"), rule="Guessed")["matched"])
-        stopped = self.ask("/trials/whynot", source=HOT, events=READINGS, rule="Hot", where='machine == "pump"')
-        self.assert_documented("/trials/whynot", stopped)
+        self.assertTrue(self.ask("/sandbox/whynot", source=GUESSED, events=ATTEMPTS.replace("risk: 4", "risk: 6"), rule="Guessed")["matched"])
+        stopped = self.ask("/sandbox/whynot", source=HOT, events=READINGS, rule="Hot", where='machine == "pump"')
+        self.assert_documented("/sandbox/whynot", stopped)
         self.assertEqual(stopped["answer"]["stops"][0]["example"]["fields"]["celsius"], 5)
 
     def test_comparison(self) -> None:
         new = HOT.replace("> 90", "< 96").replace("is hot", "is warm")
-        done = self.ask("/trials/compare", old_source=HOT, source=new, events=READINGS + "{\n")
-        self.assert_documented("/trials/compare", done)
+        done = self.ask("/sandbox/compare", old_source=HOT, source=new, events=READINGS + "{\n")
+        self.assert_documented("/sandbox/compare", done)
         self.assertEqual([[each["fields"]["machine"] for each in done[fate]] for fate in ("gained", "lost", "changed")], [["pump"], ["oven"], ["press"]])
         self.assertEqual(done["lost"][0]["cause"]["conditions"], [{"condition": "celsius < 96", "found": "99 is 3 above 96"}])
         self.assertIn("line 4", done["notes"][-1])
-        cut = self.ask("/trials/compare", old_source=HOT, source=new, events=READINGS, limit=0)
+        cut = self.ask("/sandbox/compare", old_source=HOT, source=new, events=READINGS, limit=0)
         self.assertEqual((cut["gained"], cut["gained_count"], cut["same_count"], cut["events"]), ([], 1, 0, 3))
-        self.assertIn("old_source", self.ask("/trials/compare", 400, old_source="stream S =", source=HOT, events="")["error"])
-        self.assertEqual(self.ask("/trials/compare", 400, old_source=HOT, source="stream S =", events="")["code"], "parse_error")
+        self.assertIn("old_source", self.ask("/sandbox/compare", 400, old_source="stream S =", source=HOT, events="")["error"])
+        self.assertEqual(self.ask("/sandbox/compare", 400, old_source=HOT, source="stream S =", events="")["code"], "parse_error")
 
     def test_a_comparison_includes_alerts_and_sinks(self) -> None:
         old = 'connector Out = console()\n' + HOT.rstrip() + " .to(Out)\n"
-        done = self.ask("/trials/compare", old_source=old, source=HOT.replace('.alert(message: "{machine} is hot")', ""), events=READINGS)
-        self.assert_documented("/trials/compare", done)
+        done = self.ask("/sandbox/compare", old_source=old, source=HOT.replace('.alert(message: "{machine} is hot")', ""), events=READINGS)
+        self.assert_documented("/sandbox/compare", done)
         self.assertEqual([(each["message"], each["sinks"][0]["connector"], each["partial"]) for each in done["lost"]],
                          [("press is hot", "Out", True), ("oven is hot", "Out", True)])
 
@@ -150,18 +150,18 @@ class Questions(Served):
         question = {"source": GUESSED, "events": ATTEMPTS, "rule": "Guessed"}
         for wrong, words in (({"rule": "Other"}, "use one of Guessed"), ({"where": "user =="}, "condition"), ({"around": "noon"}, "`around`"),
                              ({"span": "10:02"}, "`span`"), ({"source": "stream S ="}, "parse error")):
-            self.assertIn(words, self.ask("/trials/whynot", 400, **(question | wrong))["error"])
+            self.assertIn(words, self.ask("/sandbox/whynot", 400, **(question | wrong))["error"])
 
     def test_a_scenario_is_run_with_the_program_of_the_request(self) -> None:
         scenario = f"# hot machines\n--- input\n{READINGS}--- expect\n"
-        failed = self.ask("/trials/test", source=HOT, scenario=scenario)
+        failed = self.ask("/sandbox/test", source=HOT, scenario=scenario)
         self.assertEqual((failed["passed"], failed["title"]), (False, "hot machines"))
         self.assertIn("scenario:6: the section 'expect' differs", failed["explanation"])
         self.assertNotIn("--- program", failed["rewritten"])
-        self.assertTrue(self.ask("/trials/test", source=HOT, scenario=failed["rewritten"])["passed"])
-        self.assertTrue(self.ask("/trials/test", source=HOT, scenario="--- program file=hot.vpl\n" + failed["rewritten"])["passed"])
-        self.assertFalse(self.ask("/trials/test", source=HOT.replace("90", "96"), scenario=failed["rewritten"])["passed"])
-        self.assertIn("scenario:1: unknown section", self.ask("/trials/test", 400, source=HOT, scenario="--- inptu\n")["error"])
+        self.assertTrue(self.ask("/sandbox/test", source=HOT, scenario=failed["rewritten"])["passed"])
+        self.assertTrue(self.ask("/sandbox/test", source=HOT, scenario="--- program file=hot.vpl\n" + failed["rewritten"])["passed"])
+        self.assertFalse(self.ask("/sandbox/test", source=HOT.replace("90", "96"), scenario=failed["rewritten"])["passed"])
+        self.assertIn("scenario:1: unknown section", self.ask("/sandbox/test", 400, source=HOT, scenario="--- inptu\n")["error"])
 
     def test_the_plan_is_what_a_change_does(self) -> None:
         written = 'connector Out = file(path: "all.jsonl")\nstream Kept = T .window(5) .aggregate(n: count()) .emit(n: n) .to(Out)\n'
@@ -260,7 +260,7 @@ class InACluster(Program):
         cluster = Cluster(self, survives=False, key="secret")
         program = cluster.deploy(COUNTS)
         for machine in (cluster, next(iter(cluster.workers.values()))):
-            self.assertEqual(machine.call("POST", "/api/v1/trials/run", {"source": HOT, "events": READINGS}, x_api_key="secret").json["result_count"], 2)
+            self.assertEqual(machine.call("POST", "/api/v1/sandbox/run", {"source": HOT, "events": READINGS}, x_api_key="secret").json["result_count"], 2)
             plan = machine.call("POST", f"/api/v1/pipelines/{program}/plan", {"source": COUNTS}, x_api_key="secret")
             self.assertEqual(plan.json["changes"][0]["state"], "unchanged")
             self.assertEqual(Editor(self, machine.url, "secret").findings(HOT), [])
