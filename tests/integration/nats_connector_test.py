@@ -120,7 +120,7 @@ class DurableConsumer(Stream):
     def test_a_consumer_that_cannot_be_asked(self) -> None:
         self.server.set_consumer("ORDERS", "rules", deliver_subject="pushed")
         run = self.begin(self.rules())
-        wait_until(lambda: "the consumer rules is push based" in run.said(), "a refusal")
+        wait_until(lambda: "the consumer rules is push-based" in run.said(), "a refusal")
 
     def test_a_work_queue_needs_one(self) -> None:
         self.server.add_stream("JOBS", "jobs", retention="workqueue")

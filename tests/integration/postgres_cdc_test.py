@@ -127,7 +127,7 @@ class Changes(SourceConformance, Program):
 
     def test_tables_that_cannot_be_published(self) -> None:
         self.database.table("keyless", "id BIGINT")
-        self.said_by('stream S = T.from(C, table: "keyless") .emit(id: id)', 'First: ALTER TABLE "keyless" REPLICA IDENTITY FULL')
+        self.said_by('stream S = T.from(C, table: "keyless") .emit(id: id)', 'Hint: first run ALTER TABLE "keyless" REPLICA IDENTITY FULL')
         self.database.run("UPDATE keyless SET id = 1;")
         self.said_by('stream S = T.from(C, table: "nowhere") .emit(id: id)', "the database has no table nowhere")
         self.said_by("stream S = T.from(C) .emit(id: id)", "`T.from(C)` is missing the parameter `table`")
@@ -188,7 +188,7 @@ class Changes(SourceConformance, Program):
     def test_a_table_that_inherits(self) -> None:
         self.database.run("CREATE TABLE heir () INHERITS (orders);")
         self.addCleanup(self.database.run, "DROP TABLE heir;")
-        self.said_by(self.rules(), 'First: ALTER TABLE "heir" REPLICA IDENTITY FULL')
+        self.said_by(self.rules(), 'Hint: first run ALTER TABLE "heir" REPLICA IDENTITY FULL')
         self.database.run("ALTER TABLE heir REPLICA IDENTITY FULL;")
         run = self.begin(self.rules().replace("name: name", "table: _table, part: coalesce(_partition, \"\")"))
         self.wait_until_reading(run)

@@ -76,9 +76,9 @@ class Terminal(Program):
         self.wait_for("0 events/s · 0.0 s behind")
         for celsius in (95, 96, 97):
             self.append("press", celsius)
-        self.wait_for("3 open matches", "09:03:00 Hot machine: press")
+        self.wait_for("3 partial matches", "09:03:00 Hot machine: press")
         self.append("a machine with a name that does not fit " * 3, 98)
-        line = self.wait_for("4 open matches", "Hot machine: a machine")
+        line = self.wait_for("4 partial matches", "Hot machine: a machine")
         self.assertEqual(len(line), COLUMNS - 1)
         shown = [line.split() for line in self.screen.lines[:-1]]
         self.assertEqual([words[-1] for words in shown if "Hot" in words], ["95", "96", "97", "98"], self.screen.lines)

@@ -116,7 +116,7 @@ stream Out = Events .emit(v: v, version: {version}, ballast: range(40000)) .to(H
             saved = driver.server().call("POST", "/api/v1/pipelines/rules/checkpoint").json["checkpoint"]
             self.assertEqual(driver.server().call("POST", "/api/v1/pipelines/rules/restore", {"checkpoint": saved}).status, 200)
         driver.stop()
-        self.assertTrue(driver.says("50 rows have not reached the sink Hook and are kept"))
+        self.assertTrue(driver.says("50 rows have not reached the sink Hook and are saved for delivery"))
         driver.start(large(2))
         driver.kill()
         self.closed.close()

@@ -47,6 +47,7 @@ class Runs(Served):
     def test_results_alerts_and_counts_in_the_order_of_times(self) -> None:
         done = self.ask("/sandbox/run", source=HOT, events=READINGS)
         self.assert_documented("/sandbox/run", done)
+        self.assertEqual(self.ask("/trials/run", source=HOT, events=READINGS)["results"], done["results"], "the former path")
         self.assertEqual([each["fields"]["machine"] for each in done["results"]], ["press", "oven"])
         self.assertEqual(done["alerts"][1], {"stream": "Hot", "timestamp": "1970-01-01T00:00:02Z", "message": "oven is hot", "severity": "medium"})
         self.assertEqual((done["ok"], done["events"], done["truncated"]), (True, 3, False))
