@@ -83,7 +83,7 @@ class Tls(Program):
         # One that cannot be used changes nothing.
         pathlib.Path(self.certificate).write_text("nothing")
         api.process.send_signal(signal.SIGHUP)
-        said = read_until(api.process.stderr, "cannot reload the TLS certificate; the previous one remains in use")
+        said = read_until(api.process.stderr, "cannot reload the TLS certificate; the previous configuration remains in use")
         self.assertEqual(self.name_of(api), "first")
         new_certificate, new_key = self.own.certify("second")
         shutil.copy(new_key, self.key)
@@ -95,7 +95,7 @@ class Tls(Program):
         pathlib.Path(self.key).write_bytes(first[1])
         api.process.send_signal(signal.SIGHUP)
         self.until(lambda: self.name_of(api) == "first")
-        self.assertRegex(said + api.stop(), r"WARN server: cannot reload the TLS certificate; the previous one remains in use: .*cannot load .*first\.pem")
+        self.assertRegex(said + api.stop(), r"WARN server: cannot reload the TLS certificate; the previous configuration remains in use: .*cannot load .*first\.pem")
 
 
 class Settings(Program):

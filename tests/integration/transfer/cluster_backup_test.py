@@ -46,8 +46,8 @@ class Restores(Program):
             self.assertEqual(cluster.sums(1, 2, pipeline=name, x_api_key=key), [])
         cluster.post("events", BAD_EVENT, x_api_key=acme.key)
         self.assertEqual(cluster.post("pause", pipeline="paused", x_api_key=acme.key).status, 200)
-        self.assertEqual(cluster.command("cluster", "backup", "all").stdout, "all contains 2 tenants and 3 pipelines.\n")
-        self.assertEqual(cluster.command("cluster", "backup", "one", "--tenant", "acme").stdout, "one contains 1 tenant and 2 pipelines.\n")
+        self.assertEqual(cluster.command("cluster", "backup", "all").stdout, "Backup all contains 2 tenants and 3 pipelines.\n")
+        self.assertEqual(cluster.command("cluster", "backup", "one", "--tenant", "acme").stdout, "Backup one contains 1 tenant and 2 pipelines.\n")
 
         self.assertEqual(cluster.sums(3, 10, x_api_key=acme.key), [6])
         self.assertEqual(cluster.sums(3, 10, pipeline="others"), [6])
