@@ -50,12 +50,12 @@ TEST(IdToken, SaysWhatIsWrong) {
 TEST(IdToken, NeedsAllClaims) {
   for (const std::string_view name : {"iss", "aud", "sub", "nonce"}) {
     EXPECT_EQ(refusal(fmt::format(R"("{}")", name), R"("x")"),
-              fmt::format("invalid ID token: field `{}` is required but missing. Hint: check the claims that the "
+              fmt::format("invalid ID token: field `{}` is missing. Hint: check the claims that the "
                           "identity provider issues",
                           name));
   }
   EXPECT_EQ(refusal(R"("exp")", R"("x")"),
-            "the token has an invalid validity period: field `exp` is required but missing. Hint: log in again");
+            "the token has an invalid validity period: field `exp` is missing. Hint: log in again");
 }
 
 }  // namespace

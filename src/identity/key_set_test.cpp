@@ -101,7 +101,7 @@ TEST(KeySet, IsBounded) {
   for (int i = 0; i < 100; ++i) many += "," + curve_key();
   EXPECT_EQ(KeySet::parse(fmt::format(R"({{"keys": [{}]}})", many)).error().message(),
             "the key set has 101 keys, but the limit is 100");
-  EXPECT_EQ(KeySet::parse("{}").error().message(), "field `keys` is required but missing");
+  EXPECT_EQ(KeySet::parse("{}").error().message(), "field `keys` is missing");
 }
 
 }  // namespace

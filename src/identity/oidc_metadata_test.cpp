@@ -25,7 +25,7 @@ TEST(OidcMetadata, SaysWhatIsWrong) {
   EXPECT_EQ(read("https://a.example", "https://a.example/").error().message(),
             "the provider reports issuer `https://a.example/`, but `https://a.example` is configured. Hint: set "
             "--oidc-issuer to exactly the reported value");
-  EXPECT_EQ(read("jwks_uri", "keys").error().message(), "field `jwks_uri` is required but missing");
+  EXPECT_EQ(read("jwks_uri", "keys").error().message(), "field `jwks_uri` is missing");
   EXPECT_EQ(read("https://b.example", "http://b.example").error().message(),
             "`http://b.example/token` is not encrypted. Hint: use an https:// URL");
   EXPECT_EQ(read("https://b.example", "http://127.0.0.1:6379").error().message(),

@@ -92,14 +92,14 @@ TEST(Token, HasToBeWellFormed) {
 
 TEST(Token, HasToHaveAllClaimsOnce) {
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000})")),
-            "the token has an invalid validity period: field `exp` is required but missing. Hint: log in again");
+            "the token has an invalid validity period: field `exp` is missing. Hint: log in again");
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": "never"})")),
             "the token has an invalid validity period: field `exp` is not a valid Unix timestamp in seconds. Hint: log "
             "in again");
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000001, "exp": 1900000000})")),
             "invalid token payload: field `exp` appears twice. Hint: log in again");
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000009, "sub": "ada"})")),
-            "the token is incompatible with this release: field `name` is required but missing. Hint: log in again");
+            "the token is incompatible with this release: field `name` is missing. Hint: log in again");
 }
 
 TEST(Token, NeedsASecretThatNobodyFinds) {

@@ -26,8 +26,8 @@ TEST(UntrustedJson, NamesTheMemberThatIsWrong) {
           R"({"text": "x", "line": "x\ny", "number": 12.5, "late": 1e300, "many": ["a", "b"], "odd": ["a", 1], "null": null, "yes": true, "word": "true"})")
           .value();
   EXPECT_EQ(object.text("text").value(), "x");
-  EXPECT_EQ(object.text("none").error().message(), "field `none` is required but missing");
-  EXPECT_EQ(object.text("null").error().message(), "field `null` is required but missing");
+  EXPECT_EQ(object.text("none").error().message(), "field `none` is missing");
+  EXPECT_EQ(object.text("null").error().message(), "field `null` is missing");
   EXPECT_EQ(object.text("number").error().message(), "field `number` must be a string, got number");
   EXPECT_EQ(object.text("line").error().message(), "field `line` contains a control character");
   EXPECT_EQ(object.date("number").value().time_since_epoch().count(), 12);

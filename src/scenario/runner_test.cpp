@@ -150,7 +150,7 @@ TEST(Runner, says_why_a_scenario_cannot_be_run) {
   EXPECT_EQ(why(fmt::format("{}@crash\n--- expect\n", begin)),
             "a.scn:5: unknown directive '@crash': expected @restart, @watermark or an event\n");
   EXPECT_EQ(why(fmt::format("{}@restart now\n--- expect\n", begin)),
-            "a.scn:5: @restart accepts no arguments, found 'now'\n");
+            "a.scn:5: @restart accepts no argument, found 'now'\n");
   EXPECT_EQ(why(fmt::format("{}@watermark\n--- expect\n", begin)), "a.scn:5: expected a time: @watermark 5s\n");
   EXPECT_NE(why(fmt::format("{}nonsense\n--- expect\n", begin)).find("line 2"), std::string::npos);
   EXPECT_NE(why(fmt::format("{}--- expect\nnonsense\n", begin)).find("a.scn: line 6: expected an event"),
