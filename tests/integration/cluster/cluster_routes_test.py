@@ -178,7 +178,7 @@ class Groups(Program):
         divided = group(cluster, {"name": "hot", "source": HOT, "replicas": 2, "partition_key": "id"})
         chained = group(cluster, {"name": "hot", "source": HOT}, {"name": "wet", "source": WET}, routes=[{"from_pipeline": "hot", "to_pipeline": "wet", "event_types": ["*"]}])
         cluster.restart()
-        for made, reason in ((divided, "requests 2 replicas"), (chained, "routes between pipelines")):
+        for made, reason in ((divided, "requests 2 replicas"), (chained, "routes between pipelines (`hot` to `wet`) are not supported")):
             stored = cluster.ask("GET", f"pipeline-groups/{made['id']}").json
             self.assertEqual(stored["status"], "failed")
             self.assertIn(reason, stored["placements"][0]["error"])

@@ -46,7 +46,7 @@ class Trial(history_test.Kept):
         self.assertLessEqual(seen.items(), {each["id"]: each["message"] for each in alerts}.items())
         self.assertLessEqual({f"t{number}" for number in range(sent)}, {each["target"] for each in entries})
         self.assertEqual(len({each["request_id"] for each in entries}), len(entries))
-        print(f"{sent} alerts, {sum(each.said().count('has got a copy') for each in self.cluster.all)} copies")
+        print(f"{sent} alerts, {sum(each.said().count('received a full copy') for each in self.cluster.all)} copies")
 
     def test_a_flood_waits_at_its_worker_and_a_removed_model_leaves_etcd(self) -> None:
         self.begin(count=1)

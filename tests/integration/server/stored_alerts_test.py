@@ -227,9 +227,9 @@ class HowLong(Program):
         assert api.process.stderr is not None
         self.assertTrue(any("too many matches are buffered" in line for line in api.process.stderr))
 
-    @tries("--alert-days")
+    @tries("--alert-retention-days")
     def test_old_ones_go(self) -> None:
-        api = Api(self, "--state-dir", "state", "--alert-days", "2")
+        api = Api(self, "--state-dir", "state", "--alert-retention-days", "2")
         api.deploy(HOT)
         hot(api, "old", "young")
         api.stop()
@@ -241,7 +241,7 @@ class HowLong(Program):
         wait_until(lambda: machines(api) == ["young"], "the old one to go", seconds=10)
 
     def test_without_days_none_is_stored(self) -> None:
-        api = Api(self, "--state-dir", "state", "--alert-days", "0")
+        api = Api(self, "--state-dir", "state", "--alert-retention-days", "0")
         api.deploy(HOT)
         hot(api, "press")
         self.assertEqual((alerts(api), pathlib.Path(self.path("state/alerts.db")).exists()), ([], False))

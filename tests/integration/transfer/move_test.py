@@ -172,7 +172,7 @@ class Move(Base):
         forgetful.options = ()
         forgetful.start()
         self.two.deploy(SUMS)
-        for name, to, reason in (("filed", self.two.url, "the pipeline uses local files (out/rows.jsonl)"),
+        for name, to, reason in (("filed", self.two.url, "the pipeline uses local files (out/rows.jsonl). Hint: use `varpulis backup`"),
                                  ("rules", self.two.url, "pipeline rules already exists on the target server"),
                                  ("rules", self.one.url, "pipeline rules already exists on the target server"),
                                  ("rules", forgetful.url, "start the server with --state-dir"),
