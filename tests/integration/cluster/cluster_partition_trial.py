@@ -104,6 +104,8 @@ class Storm(Load):
     def wait_for_answers(self) -> None:
         count = len(self.answered_at)
         self.site.wait(lambda: len(self.answered_at) > count + 1, "answers", self.patience)
+        # Workers accept events without a leader, so only a coordinator's response proves that one was elected.
+        self.site.wait(lambda: any(each in self.site.all for each in self.answered_by[count + 1:]), "a response through the leader", self.patience)
 
     def victim(self) -> int:
         """Mostly the machine that leads, or has the pipeline."""

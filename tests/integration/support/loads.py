@@ -62,6 +62,7 @@ class Load(Program):
         self.ports = {"broker": self.broker.port, "dice": dice.server_address[1], "hook": self.hook.server_address[1], "database": self.database.port}
         self.ends = threading.Event()
         self.answered_at: list[float] = []
+        self.answered_by: list[object] = []
 
     def send_orders(self) -> int:
         """To any machine, again and again until one acknowledges them. Gives how many there were."""
@@ -73,11 +74,14 @@ class Load(Program):
                 events = [each | {"id": each["fields"]["n"]} for each in events]
 
             def is_acknowledged(events: list[dict[str, Any]] = events, headers: dict[str, str] = headers) -> bool:
+                machine = chance.choice(self.machines)
                 try:
-                    answer = chance.choice(self.machines).post("events-batch", {"events": events}, **headers)
+                    answer = machine.post("events-batch", {"events": events}, **headers)
                 except (OSError, http.client.HTTPException):
                     return False
                 self.assertIn(answer.status, (200, 404, 421, 503), answer)
+                if answer.status == 200:
+                    self.answered_by.append(machine)
                 return bool(answer.status == 200)
 
             wait_until(is_acknowledged, "an answer", self.patience)
