@@ -58,7 +58,7 @@ Result<void> Conformal::load(state::SnapshotReader& from) {
   oldest_ = 0;
   for (double& score : in_order_) {
     VARPULIS_CHECK(from.get(score));
-    if (!(score >= 0 && score <= 1))
+    if (std::isnan(score) || score < 0 || score > 1)
       return Error(ErrorCode::invalid_data, "corrupt snapshot: a forecast outcome is outside the range 0 to 1");
   }
   if (in_order_.empty()) return {};

@@ -100,7 +100,8 @@ Result<std::int64_t> UntrustedJson::whole_number(std::string_view name) const {
 Result<std::chrono::sys_seconds> UntrustedJson::date(std::string_view name) const {
   VARPULIS_TRY(const Json* const value, find(name));
   const double seconds = value->is_number() ? value->get<double>() : -1;
-  if (!(seconds >= 0 && seconds <= seconds_max)) return wrong(name, "is not a valid Unix timestamp in seconds");
+  if (std::isnan(seconds) || seconds < 0 || seconds > seconds_max)
+    return wrong(name, "is not a valid Unix timestamp in seconds");
   return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(std::floor(seconds))));
 }
 

@@ -16,7 +16,9 @@ commit=$(git rev-parse --verify --quiet "$since^{commit}") || fail "unknown comm
 . tools/dev/shared/test_tools.sh
 require build clients test tidy
 python_checkers
-configure tidy "-DCMAKE_CXX_COMPILER=clang++-$clang_tidy"
+# Debian does not package the headers that this plugin needs.
+git diff --quiet "$commit" -- clients/onnx || onnx_runtime
+configure tidy "-DCMAKE_CXX_COMPILER=clang++-$clang_tidy" -DVARPULIS_ONNX_ROOT="$PWD/build/onnx"
 # clang-tidy reads headers by itself, but for the precompiled ones.
 mapfile -t precompiled < <(ninja -C build/tidy -t targets all | sed -n 's/^\(.*\.pch\): .*/\1/p')
 nice ninja -C build/tidy -j "$jobs" --quiet "${precompiled[@]}" >&2 || fail "the precompiled headers cannot be built"
