@@ -23,8 +23,10 @@ varpulis_result reach(const varpulis_settings* settings, const varpulis_host* ho
   for (int i = 0; i < known->topic_cnt; ++i) {
     const rd_kafka_metadata_topic& each = known->topics[i];
     if (each.topic != name) continue;
-    if (each.err != RD_KAFKA_RESP_ERR_NO_ERROR)
-      return tell(varpulis_not_now, text + ", but cannot access topic " + name + ": " + rd_kafka_err2str(each.err));
+    if (each.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      text.append(", but cannot access topic ").append(name).append(": ").append(rd_kafka_err2str(each.err));
+      return tell(varpulis_not_now, text);
+    }
     text += "; the topic " + name + " has " + std::to_string(each.partition_cnt) + (each.partition_cnt == 1 ? " partition" : " partitions");
   }
   return tell(varpulis_fine, text);
