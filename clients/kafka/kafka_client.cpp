@@ -62,7 +62,7 @@ bool set(rd_kafka_conf_t& configuration, std::string_view parameter, const std::
   cause = "`" + std::string(parameter) + "` ";
   if (result == RD_KAFKA_CONF_UNKNOWN)
     cause += std::string("is not a kafka connector parameter, and librdkafka ") + rd_kafka_version_str() +
-             " has no option `" + option + "`";
+             " has no option `" + option + "`. Hint: `varpulis connector info kafka` lists the parameters";
   else
     cause += is_secret(option)
                  ? "has an invalid value. Hint: see the librdkafka configuration reference"

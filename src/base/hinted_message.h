@@ -21,4 +21,10 @@ inline constexpr std::string_view hint_marker = ". Hint: ";
   return message;
 }
 
+/// Adds a hint unless the message has one.
+[[nodiscard]] inline std::string with_default_hint(std::string message, std::string_view remedy) {
+  if (message.find(hint_marker) == std::string::npos) message.append(hint_marker).append(remedy);
+  return message;
+}
+
 }  // namespace varpulis

@@ -11,8 +11,7 @@ namespace varpulis::connect {
 [[nodiscard]] inline std::string retry_notice(const std::string& cause, std::chrono::duration<double> wait) {
   std::string notice =
       before_hint(cause, fmt::format("; next attempt in {:.1f} s, retrying indefinitely", wait.count()));
-  if (cause.find(hint_marker) != std::string::npos) return notice;
-  return add_to_hint(std::move(notice), "check the connector's settings and that its server is running");
+  return with_default_hint(std::move(notice), "check the connector's settings and that its server is running");
 }
 
 }  // namespace varpulis::connect

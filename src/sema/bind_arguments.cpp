@@ -156,9 +156,9 @@ class ArgumentBinding {
                         most == 0 ? fmt::format("unexpected argument: `.{}` takes no arguments", call_.name.text)
                                   : fmt::format("too many arguments for `.{}`", call_.name.text));
     const bool takes_one_condition = most == 1 && descriptor_.parameters.front().kind == ParameterKind::condition;
-    found.help = takes_one_condition
-                     ? "write decimals with a point (`90.5`, not `90,5`), and combine conditions with `and` or `or`"
-                     : fmt::format("for example: {}", descriptor_.example);
+    found.help = takes_one_condition ? "numbers cannot contain commas: write one thousand as `1000` and a decimal as "
+                                       "`90.5`; combine conditions with `and` or `or`"
+                                     : fmt::format("for example: {}", descriptor_.example);
     look_at(argument);
   }
 

@@ -5,12 +5,20 @@
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/manual/connector_reference.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/hinted_message.h"
 #include "connect/reach.h"
 #include "data/text.h"
 #include "plan/plan.h"
 
 namespace varpulis::app {
 namespace {
+
+/// Errors of client libraries come without a remedy.
+std::string failure_text(const Error& error, std::string_view type) {
+  const std::string_view remedy = type == "file" ? "check the path and its permissions"
+                                                 : "check the connector's settings and that its server is running";
+  return with_default_hint("failed: " + error.message(), remedy);
+}
 
 using namespace catalog;
 
@@ -93,7 +101,7 @@ int test(const std::string& file, const std::string& name, Session& session) {
                                             ? type->test(each.settings, each.use)
                                             : connect::reach_url(each.settings, each.use);
     const std::string line = fmt::format("{} {}: {}", each.settings.connector, words(each.use),
-                                         reached ? *reached : "failed: " + reached.error().message());
+                                         reached ? *reached : failure_text(reached.error(), each.settings.type));
     session.out.write(session.out.shown(session.secrets == nullptr ? line : session.secrets->hidden(line)) + "\n");
     session.out.flush();
     if (!reached) code = exit_failed;

@@ -109,7 +109,7 @@ class Leader(Program):
         time.sleep(33)  # the outage outlasts the idle timeout
         self.assertEqual(cluster.call("GET", "/api/v1/alerts").json["alerts"], [])
         self.assertEqual(cluster.cause(), {"code": "worker_unreachable", "worker_id": "w1"})
-        assert_names(cluster.command("cluster", "status", code=3).stdout, "! rules ", stall_of(cluster))
+        assert_names(cluster.command("cluster", "status", code=3).stdout, "! pipeline rules ", stall_of(cluster))
         self.assertEqual(stalled_metric(cluster), ["1"])
         link.start()
         wait_until(lambda: not stall_of(cluster), "the end of the stall")
