@@ -19,6 +19,8 @@
 
 namespace varpulis::engine {
 
+class TaskLinker;
+
 /// How far everything has been handed out.
 struct HandedOut {
   std::uint64_t outputs = 0;   // events given to OutputSink::output() since the very start, those before a load() included
@@ -68,6 +70,8 @@ struct EngineOptions {
   bool owns_saved_state = false;
   catalog::AnswerLog* answers = nullptr;  // outlives the engine; null: those of lookups and models are not kept
   catalog::LateObserver* late_observer = nullptr;  // outlives the engine; null: late rows are only counted
+  std::uint32_t partitions = 1;                    // above 1: keyed streams run in that many tasks
+  TaskLinker* task_linker = nullptr;               // outlives the engine; null: tasks run on the feeding thread
 };
 
 /// One operator of a stream: rows since the start, and what it keeps now.
@@ -91,10 +95,17 @@ struct StreamStatistics {
   std::optional<forecast::Calibration> forecasts;  // what they were worth; none: it makes none
 };
 
+/// The load of one task of a partitioned program, since the engine was created.
+struct TaskStatistics {
+  std::uint64_t events = 0, state_bytes = 0;
+  std::vector<std::pair<std::string, std::uint64_t>> top_keys;  // estimated event counts, the highest first
+};
+
 struct Statistics {
   std::uint64_t events = 0;   // accepted
   std::uint64_t outputs = 0;
   std::vector<StreamStatistics> streams;  // in declaration order
+  std::vector<TaskStatistics> tasks = {};  // empty: not partitioned
 };
 
 /// One running program, fed by one thread, which also gets its outputs.

@@ -34,7 +34,16 @@ struct Assignment {
   std::uint64_t generation = 0;                // likewise
   std::shared_ptr<Replica> replica = nullptr;  // null: its state is on this machine alone
   std::uint32_t former_number = 0;             // of the state that an import for a takeover replaces; 0: there is none
+  // Of a partitioned pipeline.
+  std::uint32_t partitions = 1;
+  std::optional<std::uint32_t> task = {};  // none: the pipeline itself
+  bool is_source_partitioned = false;      // each task reads its own input partitions
 };
+
+/// The id of a task of a partitioned pipeline. Also forms its name from the pipeline's name.
+[[nodiscard]] inline std::string task_id(const std::string& pipeline, std::uint32_t index) {
+  return pipeline + "#" + std::to_string(index);
+}
 
 /// What a program found when it was started.
 struct Recovery {
