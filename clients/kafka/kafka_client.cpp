@@ -7,6 +7,8 @@
 
 #include "os/socket.h"
 
+#include "client/task_share.h"
+
 namespace varpulis::clients::kafka {
 namespace {
 
@@ -17,7 +19,18 @@ constexpr std::array renamed = {Names{"brokers", "bootstrap.servers"},  Names{"u
                                 Names{"password", "sasl.password"},     Names{"ca_file", "ssl.ca.location"},
                                 Names{"certificate_file", "ssl.certificate.location"}, Names{"key_file", "ssl.key.location"}};
 /// Parameters that librdkafka is not told of, or only by the source or sink.
-constexpr std::array<std::string_view, 10> ours = {"accept_loss", "auto_offset_reset", "event_type", "exactly_once", "format", "group_id", "key", "partition", "topic", "transactional_id"};
+constexpr std::array<std::string_view, 12> ours = {"accept_loss",
+                                                   "auto_offset_reset",
+                                                   "event_type",
+                                                   "exactly_once",
+                                                   "format",
+                                                   "group_id",
+                                                   "key",
+                                                   "partition",
+                                                   "partitioned_by",
+                                                   "topic",
+                                                   "transactional_id",
+                                                   client::TaskShare::setting};
 /// The others that belong to every program. What librdkafka knows beyond them reads files, loads code and starts commands.
 constexpr std::array<std::string_view, 6> of_everybody = {"batch_size", "compression_type", "linger_ms", "message_timeout_ms", "sasl_mechanism", "security_protocol"};
 /// What we decide, so that nothing is lost.

@@ -16,7 +16,8 @@ constexpr std::chrono::seconds missing_interval(2), note_interval(1);
 constexpr std::chrono::seconds renewal_interval_max(30);  // brokers keep places for a minute at least
 
 /// Parameters in which `.from` of one connector may differ.
-constexpr std::array<std::string_view, 5> of_subscription = {"accept_loss", "auto_offset_reset", "event_type", "partition", "topic"};
+constexpr std::array<std::string_view, 6> of_subscription = {"accept_loss", "auto_offset_reset", "event_type",
+                                                             "partition",   "partitioned_by",    "topic"};
 
 bool read_number(std::string_view text, std::int64_t& number) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -54,11 +55,13 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
     cause =
         "the `.from` clauses of this connector have conflicting parameters. They share one connection and consumer "
         "group, so only `topic`, "
-        "`partition`, `auto_offset_reset` and `accept_loss` may differ. Hint: declare another connector";
+        "`partition`, `partitioned_by`, `auto_offset_reset` and `accept_loss` may differ. Hint: declare another "
+        "connector";
     return nullptr;
   }
   std::unique_ptr<Source> source(new Source);
   source->group_ = first.get("group_id", "varpulis-" + host.connector);
+  source->share_ = client::TaskShare::parse(first.get(std::string(client::TaskShare::setting)));
   source->has_state_ = !host.identity.empty();
   source->client_ = Client::open(first, host, Client::Use::source,
                                  {{"group.id", source->group_}, {"enable.auto.commit", "false"}, {"enable.auto.offset.store", "false"}, {"auto.offset.reset", "error"},
@@ -211,7 +214,9 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
       continue;
     }
     topic->trouble.clear();
+    if (const std::string fault = share_.mismatch("topic " + topic->name, count); !fault.empty()) return never(fault);
     for (std::int32_t id = 0; id < count; ++id) {
+      if (!share_.includes(id)) continue;
       if ((topic->only != RD_KAFKA_PARTITION_UA && topic->only != id) || partitions_.contains({topic.get(), id})) continue;
       found.push_back({.topic = topic.get(), .id = id, .name = topic->name + "/" + std::to_string(id), .next = RD_KAFKA_OFFSET_INVALID, .confirmed = RD_KAFKA_OFFSET_INVALID, .committed = RD_KAFKA_OFFSET_INVALID});
     }

@@ -4,6 +4,7 @@
 #include <map>
 #include <span>
 
+#include "client/task_share.h"
 #include "clients/heartbeat.h"
 #include "clients/kafka/kafka_client.h"
 
@@ -68,6 +69,7 @@ class Source {
   void note_commits(const Taker* taker, int wait_ms);
 
   std::string group_;
+  client::TaskShare share_;
   std::map<std::string, std::int64_t> places_;  // of an earlier run, by the names of partitions
   std::unique_ptr<Client> client_;
   Owned<rd_kafka_queue_t> messages_, commits_;

@@ -76,6 +76,9 @@ catalog::ConnectorDescriptor kafka_connector() {
                        "Consumer group to which offsets are committed for monitoring. Default: "
                        "`varpulis-<name>`."),
            anywhere("partition", ParameterKind::integer, "Single partition to read or write."),
+           source_only("partitioned_by", ParameterKind::text,
+                       "Field by which producers choose the partition. With `deploy --partitions`, each task then "
+                       "reads its own partitions."),
            source_only("auto_offset_reset", ParameterKind::text,
                        "Initial offset for a pipeline without saved state in a new group: "
                        "latest or earliest. Default: latest."),
@@ -112,7 +115,7 @@ catalog::ConnectorDescriptor kafka_connector() {
            setting("*", ParameterKind::text,
                    "Any other librdkafka option, with `_` instead of `.`: `fetch_min_bytes: 1000`.")},
       // `*` stands for options of the library, which the plugin rejects if egress is restricted.
-      .plain_texts = {"group_id", "auto_offset_reset", "key", "compression_type", "transactional_id",
+      .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "compression_type", "transactional_id",
                       "security_protocol", "sasl_mechanism", "*"},
       .summary = "Kafka topics: events as JSON records.",
       .example = "connector Log = kafka(brokers: [\"a:9092\", \"b:9092\"], topic: \"readings\")",

@@ -1,11 +1,13 @@
 // nats: NATS: subjects, and streams of JetStream.
 #include "client/nats_subject.h"
+#include "client/task_share.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
 #include "connect/loaded_source.h"
 #include "connect/parameters.h"
 #include "connect/row_format.h"
+#include "data/text.h"
 
 namespace varpulis::connect {
 namespace {
@@ -20,9 +22,43 @@ ConnectorSettings in_part(ConnectorSettings settings) {
   return settings;
 }
 
+/// Adds the subscription, or for a task one subscription for each of its partitions.
+Result<void> add_subjects(const ConnectorSettings& subscription, std::vector<ConnectorSettings>& to) {
+  constexpr std::int64_t partitions_max = 1024;
+  const auto share = client::TaskShare::parse(text_of(subscription, client::TaskShare::setting));
+  if (share.count == 1) {
+    to.push_back(subscription);
+    return {};
+  }
+  const std::string subject(text_of(subscription, "topic"));
+  const std::size_t token = fmt::format(".{}.", subject).find(".*.");
+  if (token == std::string::npos) {
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("subject `{}` has no `*` for the partition number. Hint: write a `topic` such as \"orders.*.>\"",
+                    subject));
+  }
+  const data::Value* const given = subscription.find("partitions");
+  const std::int64_t partitions = given != nullptr && given->kind() == data::Kind::integer ? given->as_integer() : 0;
+  if (partitions < 1 || partitions > partitions_max) {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid `partitions` {} for subject `{}`. Hint: use an integer from 1 to {}",
+                             given == nullptr ? "(none)" : data::display(*given), subject, partitions_max));
+  }
+  if (std::string fault = share.mismatch("subject " + subject, partitions); !fault.empty())
+    return Error(ErrorCode::invalid_argument, std::move(fault));
+  for (std::int64_t partition = 0; partition < partitions; ++partition) {
+    if (!share.includes(partition)) continue;
+    for (auto& [name, value] : to.emplace_back(subscription).parameters) {
+      if (name == "topic") value = data::Value::text(std::string(subject).replace(token, 1, std::to_string(partition)));
+    }
+  }
+  return {};
+}
+
 Result<std::unique_ptr<catalog::Source>> open_source(const std::vector<ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   std::vector<ConnectorSettings> named;
-  for (const ConnectorSettings& each : subscriptions) named.push_back(in_part(each));
+  for (const ConnectorSettings& each : subscriptions) VARPULIS_CHECK(add_subjects(in_part(each), named));
   return open_loaded_source("nats", named, host);
 }
 
@@ -77,6 +113,11 @@ catalog::ConnectorDescriptor nats_connector() {
                                  "pipeline receives all messages."),
                      source_only("begin", ParameterKind::text,
                                  "Initial position of `.from` in the stream: start or end. Default: start."),
+                     source_only("partitioned_by", ParameterKind::text,
+                                 "Field that determines the partition number at the first `*` of `topic`. With `deploy "
+                                 "--partitions`, each task then reads its own subjects."),
+                     source_only("partitions", ParameterKind::integer,
+                                 "Number of partitions for `partitioned_by`, numbered from 0."),
                      sink_only("format", ParameterKind::text, format_summary),
                      setting("username", ParameterKind::text, "User name."), secret("password", "Password."),
                      secret("token", "Access token."),
@@ -89,7 +130,7 @@ catalog::ConnectorDescriptor nats_connector() {
                          setting("certificate_file", ParameterKind::text, "Client certificate file for mutual TLS.")),
                      names_file(setting("key_file", ParameterKind::text,
                                         "Private key file, if the key is not in `certificate_file`."))},
-      .plain_texts = {"queue_group", "stream", "durable", "begin", "token"},
+      .plain_texts = {"queue_group", "stream", "durable", "begin", "partitioned_by", "token"},
       .summary = "NATS subjects and JetStream streams.",
       .example = "connector Bus = nats(url: \"nats://localhost:4222\")",
       .sources = &sources,

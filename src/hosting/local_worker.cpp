@@ -4,6 +4,7 @@
 
 #include "hosting/connector_check.h"
 #include "hosting/local_transfer.h"
+#include "live/source_partitions.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -165,7 +166,9 @@ WorkerNumbers LocalWorker::own_numbers() const {
 }
 
 Result<std::shared_ptr<const plan::Plan>> LocalWorker::plan_of(const Assignment& program) const {
-  return program.plan ? program.plan : options_.compile(program);
+  Result<std::shared_ptr<const plan::Plan>> plan = program.plan ? program.plan : options_.compile(program);
+  if (!plan || !program.is_source_partitioned) return plan;
+  return live::with_source_share(**plan, program.task, program.partitions);
 }
 
 void LocalWorker::start(Assignment program, Start how, Done<void> opened, Done<Recovery> started) {
@@ -204,7 +207,8 @@ void LocalWorker::start_now(const Assignment& program, Start how, const Done<voi
 
 Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, Start how) {
   Result<std::shared_ptr<const plan::Plan>> plan = program.plan;
-  if (!program.plan) VARPULIS_CHECK(host_.prepare(program.id, [&] { plan = options_.compile(program); }));
+  if (program.plan) plan = plan_of(program);
+  else VARPULIS_CHECK(host_.prepare(program.id, [&] { plan = plan_of(program); }));
   if (!plan) return plan.error();
   VARPULIS_TRY(std::shared_ptr<Program> started,
                host_.start(program.owner, program.id, program.name, program.number, *plan,

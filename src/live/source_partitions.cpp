@@ -1,0 +1,95 @@
+#include "live/source_partitions.h"
+
+#include <algorithm>
+
+#include "client/task_share.h"
+#include "data/text.h"
+#include "plan/partitioning.h"
+
+namespace varpulis::live {
+namespace {
+
+std::string source_setting(const sema::BoundSource& source, std::string_view name) {
+  for (const auto& [known, value] : source.parameters) {
+    if (known == name) return data::display(value);
+  }
+  return {};
+}
+
+std::string declared_key(const sema::BoundSource& source) { return source_setting(source, "partitioned_by"); }
+
+Error needs_shuffle(std::string_view cause, std::string_view remedy) {
+  return {ErrorCode::invalid_argument, fmt::format("the tasks cannot read the source partitions directly: {}. Hint: "
+                                                   "{}, or remove `partitioned_by` to shuffle the events",
+                                                   cause, remedy)};
+}
+
+Result<void> check_divisible(const sema::BoundSource& source, const sema::BoundSource& first) {
+  const std::string name = fmt::format("`{}.from({})`", source.event, source.connector);
+  if (source.type != "kafka" && (source.type != "nats" || source_setting(source, "stream").empty()))
+    return needs_shuffle(name + " has no partitions", "read from Kafka or a JetStream `stream`");
+  if (declared_key(source).empty()) return needs_shuffle(name + " has no `partitioned_by`", "add it to every source");
+  if (source.type != first.type)
+    return needs_shuffle("Kafka and JetStream hash keys differently", "read all events from one of them");
+  if (source.type == "nats" && source_setting(source, "partitions").empty())
+    return needs_shuffle(name + " has no `partitions`", "set it to the number of partitions in the subjects");
+  for (const std::string_view selector : {"partition", "durable"}) {
+    if (!source_setting(source, selector).empty())
+      return needs_shuffle(fmt::format("{} sets `{}`", name, selector), fmt::format("remove `{}`", selector));
+  }
+  return {};
+}
+
+/// Any part of a composite key keeps its rows together, if all sources use the same part.
+Result<void> check_declared_keys(const plan::Plan& plan, const std::vector<plan::ShardKey>& keys) {
+  std::optional<std::ptrdiff_t> part;
+  for (const sema::BoundSource& source : plan.sources) {
+    const auto key = std::ranges::find(keys, source.event, &plan::ShardKey::type);
+    if (key == keys.end()) continue;
+    const auto field = std::ranges::find(key->fields, declared_key(source));
+    if (!part) part = field - key->fields.begin();
+    if (field == key->fields.end() || *part != field - key->fields.begin()) {
+      return needs_shuffle(fmt::format("{} is partitioned by `{}`, but the program needs {}", source.event,
+                                       declared_key(source), plan::input_keys_text(plan, keys)),
+                           "partition the input by that key");
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<bool> is_source_partitioned(const plan::Plan& plan) {
+  if (std::ranges::all_of(plan.sources, &std::string::empty, declared_key)) return false;
+  for (const sema::BoundSource& source : plan.sources) VARPULIS_CHECK(check_divisible(source, plan.sources.front()));
+  const plan::Partitioning partitioning = plan::partitioning(plan);
+  if (!partitioning.possible())
+    return needs_shuffle(partitioning.obstacles.front().reason, partitioning.obstacles.front().hint);
+  if (!partitioning.exchanging_streams.empty()) {
+    return needs_shuffle(
+        fmt::format("in stream {}, an event affects other keys", partitioning.exchanging_streams.front()),
+        "add `.watermark` to a join and compare the key in each negation");
+  }
+  VARPULIS_CHECK(check_declared_keys(plan, partitioning.keys));
+  const auto file = std::ranges::find(plan.sinks, "file", &sema::BoundSink::type);
+  if (file == plan.sinks.end()) return true;
+  return needs_shuffle(fmt::format("every task would write the file of connector {}", file->connector),
+                       "send the rows to a broker or a database");
+}
+
+std::shared_ptr<const plan::Plan> with_source_share(const plan::Plan& plan, std::optional<std::uint32_t> task,
+                                                    std::uint32_t tasks) {
+  auto own = std::make_shared<plan::Plan>(plan);
+  if (!task) {
+    own->sources.clear();
+    return own;
+  }
+  const client::TaskShare share{.index = *task, .count = tasks};
+  for (sema::BoundSource& source : own->sources) {
+    std::erase_if(source.parameters, [](const auto& each) { return each.first == client::TaskShare::setting; });
+    source.parameters.emplace_back(client::TaskShare::setting, data::Value::text(share.text()));
+  }
+  return own;
+}
+
+}  // namespace varpulis::live
