@@ -143,6 +143,7 @@ class Operator {
   /// What its forecasts were worth so far; null: it makes none.
   [[nodiscard]] virtual const forecast::Calibration* calibration() const { return nullptr; }
   /// What it keeps, by what it means: a saved state outlives the program that wrote it, and its release.
+  /// An operator that can be sharded writes everything that differs between shards through state/keyed_items.h.
   virtual void save(state::SnapshotWriter& to) const;
   /// Reads what save() of any version up to OperatorSpec::state_version() wrote: `from.version()` says which.
   virtual Result<void> load(state::SnapshotReader& from);

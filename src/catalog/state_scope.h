@@ -35,7 +35,6 @@ struct StateScope {
   bool inherits_turns = false;   // calls ShardNotes::inherit() for the lists that it makes
   CrossKey cross_key = CrossKey::none;
   bool reads_foreign_rows = false;  // reproduces `cross_key` from ShardNotes::foreign_rows
-  bool was_sharded = false;         // earlier releases sharded it despite `cross_key`, and their checkpoints remain
   bool orders_by_key = false;       // the order of equal deadlines does not depend on the order of arrival
   std::int64_t tumbling_size = 0;   // ns, of tumbling windows that close only at multiples of it; else 0
   std::string_view hint = {};       // a literal: the rewrite that avoids Rows::all or `cross_key`

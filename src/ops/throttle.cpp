@@ -161,8 +161,7 @@ class ThrottleSpec final : public OperatorSpec {
             .key = plan_->keys.front(),
             .keys = plan_->keys,
             .keeps_lists = true,
-            .cross_key = StateScope::CrossKey::expiry,
-            .was_sharded = true};
+            .cross_key = StateScope::CrossKey::expiry};
   }
 
  private:

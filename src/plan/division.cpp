@@ -46,10 +46,9 @@ class Proof {
         if (!obstacle) obstacle = check_stage(component, plan_.stages[rank]);
       }
     }
-    division_.resumable = !obstacle;
-    division_.possible = !obstacle && !tolerated_;
-    division_.obstacle = obstacle.value_or(tolerated_.value_or(PartitionObstacle()));
-    if (division_.resumable) {
+    division_.possible = !obstacle;
+    division_.obstacle = obstacle.value_or(PartitionObstacle());
+    if (division_.possible) {
       division_.keys = routings_.front().keys();
       division_.as_missing = routings_.front().as_missing();
     }
@@ -98,10 +97,7 @@ class Proof {
     if (scope.rows == StateScope::Rows::of_one_key) {
       if (Obstacle obstacle = add_key(stage, op, scope)) return obstacle;
     }
-    if (Obstacle obstacle = check_cross_key(component, stage, op, scope)) {
-      if (!scope.was_sharded) return obstacle;
-      if (!tolerated_) tolerated_ = std::move(obstacle);
-    }
+    if (Obstacle obstacle = check_cross_key(component, stage, op, scope)) return obstacle;
     return timings_[stage.rank].pass(stage, op, scope);
   }
 
@@ -150,7 +146,6 @@ class Proof {
 
   const Plan& plan_;
   Division division_;
-  Obstacle tolerated_;  // applies to a fresh start, but not to a sharded checkpoint
   std::vector<KeyRouting> routings_ = {KeyRouting()};
   std::map<std::uint32_t, ShardTiming> timings_;  // by rank
 };

@@ -52,7 +52,6 @@ struct Division {
   std::vector<ShardKey> keys;                 // of types whose rows have to be together by key; those of other types may go anywhere
   std::vector<std::string> as_missing;        // texts that stand for a missing key somewhere: they go where missing keys go
   PartitionObstacle obstacle;                 // if not possible
-  bool resumable = false;  // sharded state can be resumed: if possible, or because of catalog::StateScope::was_sharded
   std::vector<std::uint32_t> exchanging;      // ranks of the stages that need catalog::ShardNotes::foreign_rows
   bool wanted = false;                        // some stream says `.concurrent`
   std::optional<std::uint32_t> shards_max;    // the smallest number of workers that one says

@@ -71,7 +71,7 @@ class Graph {
     return state_.plan->components[component].stepped || state_.options.step_everything;
   }
   [[nodiscard]] bool can_resume_shards(std::size_t component) const {
-    return !state_.options.step_everything && state_.plan->components[component].division.resumable;
+    return !state_.options.step_everything && state_.plan->components[component].division.possible;
   }
   void run_stage(ShardOfStage stage, EpochTask& task);
   void prepare(EpochTask& task);

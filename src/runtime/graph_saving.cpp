@@ -42,19 +42,6 @@ bool is_divided_by(const state::SavedState& from, const plan::Stage& stage, std:
          });
 }
 
-/// Whether the program has gained an operator that is sharded only to resume the checkpoints of earlier releases.
-bool adds_unshardable_operator(const plan::Plan& plan, const plan::Component& component,
-                               const plan::StateMatch& match) {
-  if (component.division.possible) return false;
-  for (const std::uint32_t rank : component.stages) {
-    for (std::size_t op = 0; op < match.operators[rank].size(); ++op) {
-      if (match.operators[rank][op].empty() && plan.stages[rank].operators[op].spec->state_scope().was_sharded)
-        return true;
-    }
-  }
-  return false;
-}
-
 std::size_t shards_of(const state::SavedState& from, std::string_view stream, std::string_view part) {
   return static_cast<std::size_t>(std::ranges::count_if(
       from.of_stream(stream), [&](std::uint32_t number) { return from.blobs()[number].name.part == part; }));
@@ -140,7 +127,7 @@ void Graph::take_shards(const state::SavedState& from, plan::StateMatch& match) 
   bool is_other = false;
   for (std::size_t c = 0; c < shards_.size(); ++c) {
     const plan::Component& component = state_.plan->components[c];
-    const bool divides = can_resume_shards(c) && !adds_unshardable_operator(*state_.plan, component, match);
+    const bool divides = can_resume_shards(c);
     const std::string key = division_key(component.division);
     std::size_t shards = 0;
     for (const std::uint32_t rank : component.stages) {

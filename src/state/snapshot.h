@@ -11,8 +11,16 @@
 
 namespace varpulis::state {
 
+struct Outline;
+
 class SnapshotWriter {
  public:
+  SnapshotWriter() = default;
+  /// A writer for resharding, which also records in `outline` which items belong to which key.
+  explicit SnapshotWriter(Outline& outline) : outline_(&outline) {}
+  /// Null unless the state is being resharded.
+  [[nodiscard]] Outline* outline() const { return outline_; }
+
   void put(bool value);
   void put(std::int64_t value);
   void put(std::uint64_t value);
@@ -29,6 +37,7 @@ class SnapshotWriter {
 
  private:
   std::string bytes_;
+  Outline* outline_ = nullptr;
 };
 
 /// Reads what a SnapshotWriter wrote, in the same order.
