@@ -38,6 +38,8 @@ struct Assignment {
   std::uint32_t partitions = 1;
   std::optional<std::uint32_t> task = {};  // none: the pipeline itself
   bool is_source_partitioned = false;      // each task reads its own input partitions
+
+  bool awaits_backfill = false;  // the sources stay closed until a client has sent the history
 };
 
 /// The id of a task of a partitioned pipeline. Also forms its name from the pipeline's name.

@@ -115,7 +115,8 @@ void Deployment::forget_epoch() {
   else epoch_.types.clear();
 }
 
-void Deployment::feed(const data::Epoch& epoch) {
+void Deployment::feed(data::Epoch& epoch) {
+  if (options_.filter) options_.filter(epoch);
   if (options_.before_epoch) options_.before_epoch(epoch);
   const std::uint64_t given_before = given_out();
   for_each_engine([&](engine::Engine& engine) { engine.feed(epoch); });

@@ -49,6 +49,7 @@ class Deployment {
     std::function<void(std::int64_t ns)> after_checkpoint = nullptr;       // how long it took
     std::function<bool()> may_save = nullptr;  // asked when a checkpoint is due; false: there is no room for it now, and it is put off
     Executor executor = nullptr;     // of several engines; null: one after the other
+    std::function<void(data::Epoch& epoch)> filter = nullptr;  // may remove rows before an epoch is fed
   };
 
   Deployment(Engines engines, const Surroundings& surroundings, Options options);
@@ -153,7 +154,7 @@ class Deployment {
   template <typename Work>
   void for_each_engine(const Work& work);
   [[nodiscard]] std::uint64_t given_out() const;
-  void feed(const data::Epoch& epoch);
+  void feed(data::Epoch& epoch);
   void forget_epoch();
   [[nodiscard]] Result<void> follow_clock(codec::EventReader& reader);
   [[nodiscard]] std::optional<EventTime> next_wake() const;

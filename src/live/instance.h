@@ -53,6 +53,7 @@ class Instance {
     std::function<data::Rows(const data::Rows& rows, std::size_t begin, std::size_t count)> rows_for_sinks = nullptr;
     /// While it says so, epochs begin although a sink has no room; their rows are held for the next checkpoint.
     std::function<bool()> must_go_on = nullptr;
+    std::shared_ptr<Backfill> backfill = nullptr;  // null: only what the state has recorded of one
 
     /// The input is the rest of the journal, and no time passes. No sink holds it up: the version that follows may be the
     /// one that mends its address, and sees to the rows in the checkpoint.
@@ -142,6 +143,7 @@ class Instance {
   [[nodiscard]] codec::EventReader& input() { return input_; }
   /// Null: the events are not those of connectors, or the input is closed.
   [[nodiscard]] Intake* intake() { return intake_.get(); }
+  [[nodiscard]] Backfill& backfill() const { return *options_.backfill; }
   [[nodiscard]] const Taking& taking() const { return taking_; }
   [[nodiscard]] std::vector<SinkStatistics> sink_statistics();
   /// What has not reached sinks, a line each.

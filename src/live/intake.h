@@ -32,6 +32,9 @@
 
 namespace varpulis::live {
 
+class Backfill;
+struct HistoryPart;
+
 /// A record in the journal: of that entry so many are left, with it. 0: all of them, or what the entry is if it has none.
 struct JournalRecord {
   std::uint64_t entry = 0, left = 0;
@@ -80,6 +83,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     AnswerJournal* answers = nullptr;              // places() say from which entry a later run needs them
     Taking* taking = nullptr;                      // is kept up to date
     std::function<bool()> holds_clock = nullptr;   // true: the driver knows that events may be waiting elsewhere
+    Backfill* backfill = nullptr;                  // holds the sources and the clock until the history is complete
   };
 
   /// Opens the sources of the plan; they start with the first read(). All arguments outlive the reader.
@@ -246,6 +250,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     bool has_legacy_rules = false;                             // of their batch
     std::shared_ptr<const OpenRecords> open_before = nullptr;  // when their batch was opened; null: none
     std::shared_ptr<const std::string> parsed = nullptr;  // records that the text of the batch refers to; null: none
+    std::shared_ptr<const HistoryPart> history = nullptr;  // null: live events
   };
   /// The lines of one batch, in one text. Neighbours of one origin, type and time are read together.
   struct BatchLines {
@@ -322,6 +327,11 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::size_t type_of_source(const std::string& name, const MessageReadingPtr& reading);
   [[nodiscard]] Result<bool> read_events(data::EpochBuilder& builder, std::size_t positions_max);
   [[nodiscard]] Result<void> decode(data::EpochBuilder& builder, std::size_t positions_max);
+  // intake_history.cpp
+  [[nodiscard]] bool is_backfilling() const;
+  void open_history(MessageBatchView batch, HistoryPart part, std::uint64_t number);
+  [[nodiscard]] Result<void> decode_history(data::EpochBuilder& builder, std::size_t positions_max);
+
   [[nodiscard]] bool is_taken_alone(std::uint64_t entry) const;
   [[nodiscard]] bool is_left_out(const JournalRecord& record) const;
   void leave_out(Type& type, std::string_view line) const;
