@@ -9,6 +9,10 @@
 
 #include "base/result.h"
 
+namespace varpulis::schema {
+struct Language;
+}
+
 namespace varpulis::codec {
 
 class Decoder;
@@ -65,6 +69,8 @@ struct FormatDescriptor {
   std::unique_ptr<MessageFormat> (*make_message_reader)(const MessageOptions& options) = nullptr;
   /// Replaces the parser for messages that follow the rules of JSON. The result points into `payload` or `buffer`.
   Result<std::string_view> (*message_as_json)(std::string_view payload, std::string& buffer) = nullptr;
+  /// Replaces the parser for messages that need a schema.
+  const schema::Language* schemas = nullptr;
 
   std::unique_ptr<OutputWriter> (*make_writer)(std::span<const std::string> columns) = nullptr;
   bool writes_lines = false;  // each row is one terminated line; otherwise any bytes, without a terminator

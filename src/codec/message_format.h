@@ -26,6 +26,8 @@ class MessageFormat {
   virtual ~MessageFormat() = default;
   /// What is in a message depends on nothing but the message: the same ones give the same events after a restart.
   virtual void read(std::string_view payload, MessageRecords& records) = 0;
+  /// The topic of the next message. It stays valid during read().
+  virtual void set_topic(std::string_view /*topic*/) {}
   /// Of multiline logs: whether the line has a time, and so begins a record. `time_format` is the user's, or null.
   [[nodiscard]] virtual bool begins_record(std::string_view /*line*/, const TimeFormat* /*time_format*/) {
     return true;

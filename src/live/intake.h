@@ -230,6 +230,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     codec::TextDecoder decoder;
     codec::ParsedDecoder parsed_decoder{decoding, faults};
     MessageReader reader;
+    std::shared_ptr<SchemaMessages> schema_messages;  // set if MessageReading::schemas is
 
     /// In checkpoints.
     [[nodiscard]] std::string key() const { return reading ? fmt::format("{}\t{}", name, reading->mark) : name; }

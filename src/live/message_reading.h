@@ -13,6 +13,9 @@
 
 namespace varpulis::live {
 
+class SchemaMessages;
+struct SchemaReading;
+
 /// The parameters `format`, `columns`, `decimal`, `records`, `multiline`, `encoding`, `time_field`, `time_format` and `time_zone`.
 struct MessageReading {
   /// Null: none is given, so messages are JSON. `input` says what counts for all, `usual_format` how messages are written where no parameter says it. Errors: an unknown value.
@@ -26,6 +29,7 @@ struct MessageReading {
   codec::MessageOptions words;
   bool has_partial_lines = false;
   bool ignores_types = false;  // that messages name
+  std::shared_ptr<const SchemaReading> schemas;  // null: messages have neither a schema nor an envelope
   std::string encoding;
   codec::DecodeOptions decoding;
   std::string mark;  // tells it from others in checkpoints; no line feed, no blank
@@ -56,6 +60,9 @@ class MessageReader {
   /// Records that are not JSON go to `parsed`, and their lines refer to them.
   void append(std::string& lines, std::string& parsed, std::string_view payload, std::string_view members,
               bool is_alone);
+  void set_topic(std::string_view topic) {
+    if (format_) format_->set_topic(topic);
+  }
   /// The payload in UTF-8; valid until the next call.
   [[nodiscard]] std::string_view converted(std::string_view payload);
   /// As append(), for what converted() has returned.
