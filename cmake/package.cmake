@@ -44,7 +44,7 @@ set(CPACK_DEBIAN_PROGRAM_PACKAGE_SECTION utils)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libvarpulis-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # pkg-config tells which libraries RE2 needs.
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libre2-dev, zlib1g-dev, libzstd-dev, libexpat1-dev, libssl-dev, pkg-config")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libre2-dev, zlib1g-dev, libzstd-dev, libsnappy-dev, liblz4-dev, libbrotli-dev, libminizip-dev, libexpat1-dev, libssl-dev, pkg-config")
 set(CPACK_DEBIAN_CLUSTER_PACKAGE_NAME varpulis-cluster)
 set(CPACK_DEBIAN_CLUSTER_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CLUSTER_PACKAGE_DEPENDS "varpulis (= ${PROJECT_VERSION}-${CPACK_DEBIAN_PACKAGE_RELEASE})")

@@ -24,6 +24,7 @@ add_library(varpulis::varpulis ALIAS varpulis_embedded)
 target_link_libraries(varpulis_embedded PUBLIC
   $<INSTALL_INTERFACE:varpulis_libraries>
   $<BUILD_INTERFACE:external::re2> $<BUILD_INTERFACE:external::zlib> $<BUILD_INTERFACE:external::zstd> $<BUILD_INTERFACE:external::expat>
+  $<BUILD_INTERFACE:external::snappy> $<BUILD_INTERFACE:external::lz4> $<BUILD_INTERFACE:external::brotli> $<BUILD_INTERFACE:external::minizip>
   $<$<BOOL:${VARPULIS_CONNECTIONS}>:$<BUILD_INTERFACE:external::openssl>>)
 if(VARPULIS_TESTS)
   varpulis_test(varpulis_embedded_test SOURCES handlers_test.cpp DEPS embedded)

@@ -15,11 +15,15 @@ struct Language;
 
 namespace varpulis::codec {
 
+class ByteSource;
 class Decoder;
 class Faults;
 class LogFormat;
 class MessageFormat;
 class OutputWriter;
+class RandomAccessFile;
+class TableFile;
+class TableWriter;
 struct CsvOptions;
 struct DecodeOptions;
 struct MessageOptions;
@@ -60,11 +64,18 @@ struct FormatDescriptor {
   std::vector<FormatOption> options = {};
   bool is_binary = false;      // characters and line ends are not converted
   bool is_plain_text = false;  // the event time is searched for in the text of a record, not in its fields
+  /// A file is a self-contained table: its path names the event type, and connectors and lookups read it as a whole.
+  bool is_table = false;
 
   /// Parses one record at a time, for files and messages alike. Most formats need no other reader.
   std::unique_ptr<LogFormat> (*make_parser)(const DecodeOptions& options) = nullptr;
   /// Replaces the parser for files.
   Result<std::unique_ptr<Decoder>> (*make_decoder)(const DecoderContext& context) = nullptr;
+  /// Replaces the parser for files of typed columns (table/table_file.h).
+  Result<std::shared_ptr<TableFile>> (*open_table)(std::shared_ptr<RandomAccessFile> file) = nullptr;
+  /// Replaces the parser for workbooks, whose sheets follow the rules of CSV. `note` receives a message for the user.
+  Result<std::unique_ptr<ByteSource>> (*sheet_as_csv)(std::shared_ptr<RandomAccessFile> file, std::string_view sheet,
+                                                      std::string& note) = nullptr;
   /// Replaces the parser for messages.
   std::unique_ptr<MessageFormat> (*make_message_reader)(const MessageOptions& options) = nullptr;
   /// Replaces the parser for messages that follow the rules of JSON. The result points into `payload` or `buffer`.
@@ -75,6 +86,8 @@ struct FormatDescriptor {
   std::unique_ptr<OutputWriter> (*make_writer)(std::span<const std::string> columns) = nullptr;
   bool writes_lines = false;  // each row is one terminated line; otherwise any bytes, without a terminator
   std::string_view media_type = {};
+  /// Writes whole files that have a schema.
+  std::unique_ptr<TableWriter> (*make_table_writer)() = nullptr;
 
   [[nodiscard]] bool supports(FormatUse use) const;
   [[nodiscard]] bool supports(FormatOption option) const;

@@ -27,6 +27,18 @@ struct TimeWords {
   std::string zone;    // `Europe/Copenhagen`
 };
 
+struct RowFilters;
+
+/// Options for tables and workbooks.
+struct TableOptions {
+  std::shared_ptr<TableFile> file = {};            // the input itself, in place of the path
+  std::shared_ptr<const RowFilters> filters = {};  // rows that fail them may be skipped; null: none may
+  std::string sheet = {};                          // a name or a number from 1; empty: the first
+  std::string temporary_directory = "/tmp";        // for a copy of a pipe or of a compressed file
+  std::string folder = {};                         // whose expansion found the path; it names the event type
+  bool may_change_projection = false;              // between two reads, so sorting must keep all columns
+};
+
 struct ReaderOptions {
   std::string path;                 // "-": standard input. Unused when `text` is given
   std::optional<std::string> text;  // the input itself
@@ -44,6 +56,8 @@ struct ReaderOptions {
   int idle_wait_ms = -1;              // read() gives up waiting for a pausing input after this time; negative: never
   std::size_t chunk_bytes = Input::chunk_bytes_default;
   bool decodes_in_two = false;  // a second thread decodes half of a large file, with the same result
+  bool expands_path = false;    // a folder or a glob stands for its files, merged by time
+  TableOptions table = {};
 };
 
 /// How far an input was read: enough to find the place again in a later run.

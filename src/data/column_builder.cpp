@@ -25,6 +25,10 @@ void ColumnBuilder::append_filler(std::size_t count) {
 }
 
 void ColumnBuilder::skip_to(std::size_t row) {
+  if (shared_) [[unlikely]] {
+    const ColumnPtr first = std::exchange(shared_, nullptr);
+    copy_rows(0, *first, 0, first->rows);
+  }
   VARPULIS_DCHECK(row >= rows_);
   if (row == rows_) return;
   regular_ = Regular::no;
@@ -161,6 +165,21 @@ void ColumnBuilder::value(std::size_t row, const Value& value) {
   }
 }
 
+void ColumnBuilder::append(std::size_t row, const ColumnPtr& column, std::size_t begin, std::size_t count) {
+  if (row == 0 && !kind_ && count == column->rows) shared_ = column;
+  else copy_rows(row, *column, begin, count);
+}
+
+void ColumnBuilder::copy_rows(std::size_t row, const Column& column, std::size_t begin, std::size_t count) {
+  for (const auto& owner : column.owners) {
+    if (std::find(owners_.rbegin(), owners_.rend(), owner) == owners_.rend()) owners_.push_back(owner);
+  }
+  for (std::size_t i = begin; i < begin + count; ++i, ++row) {
+    if (column.kind == ColumnKind::text && !column.is_absent(i)) text_view(row, column.texts[i].view());
+    else value(row, column.value(i));
+  }
+}
+
 void ColumnBuilder::append_dynamic(std::size_t row, Value value) {
   skip_to(row);
   values_.push_back(std::move(value));
@@ -249,6 +268,7 @@ ColumnPtr ColumnBuilder::finish_small() {
 }
 
 ColumnPtr ColumnBuilder::finish(std::size_t rows) {
+  if (shared_ && shared_->rows == rows) return std::exchange(shared_, nullptr);
   if (regular_ != Regular::no && rows == rows_ && rows <= recycled_rows_max && owners_.empty() && !arena_) return finish_small();
   skip_to(rows);
   auto column = std::make_shared<Column>();

@@ -59,6 +59,8 @@ class ColumnBuilder {
   }
   /// Any value; a missing one leaves the row missing.
   void value(std::size_t row, const Value& value);
+  /// Rows [begin, begin + count) of a column. A whole column is shared, not copied, if nothing else is added.
+  void append(std::size_t row, const ColumnPtr& column, std::size_t begin, std::size_t count);
   /// Memory that text_view() texts point into.
   void keep(const std::shared_ptr<const void>& owner) {
     if (owners_.empty() || owners_.back() != owner) owners_.push_back(owner);
@@ -86,6 +88,7 @@ class ColumnBuilder {
   [[nodiscard]] bool is_mixed() const { return any_integer_ && any_real_; }
   [[nodiscard]] Numbers numbers() const;
   void skip_to(std::size_t row);
+  void copy_rows(std::size_t row, const Column& column, std::size_t begin, std::size_t count);
   void append_filler(std::size_t count);
   void make_dynamic();
   void append_dynamic(std::size_t row, Value value);
@@ -108,6 +111,7 @@ class ColumnBuilder {
   std::shared_ptr<TextArena> arena_;
   std::vector<std::shared_ptr<const void>> owners_;
   std::size_t rows_expected_ = 0;  // of the previous column: this one is likely to get as many
+  ColumnPtr shared_;               // the first rows, which rows_ does not count yet
   Recycled<Column> small_;         // regular, without owners
 };
 

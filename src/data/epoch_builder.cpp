@@ -1,5 +1,6 @@
 #include "data/epoch_builder.h"
 
+#include <numeric>
 #include <ranges>
 
 #include "base/assert.h"
@@ -277,6 +278,27 @@ TypeBuilder& EpochBuilder::find_type(std::string_view name) {
   return *(last_type_ = &types_.back());
 }
 
+void EpochBuilder::end_events(TypeBuilder& type, std::span<const std::int64_t> times) {
+  if (times.empty()) return;
+  end_event(type, {times.front()});  // settles the layout
+  times = times.subspan(1);
+  std::int64_t* clocks = extend(clocks_, times.size());
+  std::int64_t latest = clock_.ns, lateness = 0;
+  for (const std::int64_t time : times) {
+    *clocks++ = latest = std::max(latest, time);
+    lateness |= latest ^ time;
+  }
+  clock_ = {latest};
+  if (type.wanted()) {
+    in_order_ = in_order_ && lateness == 0;
+    std::uint32_t* const added = extend(type.positions_, times.size());
+    std::iota(added, added + times.size(), positions());
+    type.times_.append(times.data(), times.size());
+    if (type.layout_count_ > 1) type.layout_of_row_.resize(type.rows(), type.current_);
+  }
+  type_of_position_.resize(clocks_.size(), type.index_);
+}
+
 void EpochBuilder::resume(std::uint64_t next_position, EventTime clock) {
   first_position_ = next_position;
   clock_ = clock;
@@ -322,8 +344,10 @@ void EpochBuilder::finish(Epoch& epoch) {
   if (epoch.time_parser != time_parser_) epoch.time_parser = time_parser_;
   epoch.positions = positions();
   epoch.ticks = std::exchange(ticks_, 0);
-  epoch_index_.assign(types_.size(), 0);
-  for (const std::uint32_t type : type_of_position_) {
+  const bool has_one_type = types_.size() == 1 && epoch.positions > epoch.ticks;
+  const std::span<std::uint32_t> renumbered(type_of_position_.data(), has_one_type ? 0 : type_of_position_.size());
+  epoch_index_.assign(types_.size(), has_one_type ? 1 : 0);
+  for (const std::uint32_t type : renumbered) {
     if (type != Epoch::no_type) epoch_index_[type] = 1;
   }
   for (std::size_t i = 0; i < types_.size(); ++i) {
@@ -332,7 +356,7 @@ void EpochBuilder::finish(Epoch& epoch) {
     epoch.types.push_back(types_[i].finish(first_position_));
     epoch_index_[i] = static_cast<std::uint32_t>(epoch.types.size());
   }
-  for (std::uint32_t& type : type_of_position_) {
+  for (std::uint32_t& type : renumbered) {
     if (type != Epoch::no_type) type = epoch_index_[type] - 1;
   }
   epoch.in_order = std::exchange(in_order_, true);

@@ -159,6 +159,8 @@ class EpochBuilder {
     clocks_.push_back(clock_.ns);
     full_ |= type.names_ > TypeBuilder::fields_kept_max;
   }
+  /// Ends one event for each time, in ns. Each of their fields was written once, with ColumnBuilder::append().
+  void end_events(TypeBuilder& type, std::span<const std::int64_t> times);
   /// A tick of the engine clock while nothing arrives: a position without event. A clock that stands still needs none.
   void tick(EventTime clock) {
     if (clock <= clock_) return;

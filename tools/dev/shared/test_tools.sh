@@ -39,6 +39,9 @@ api_fuzzer() { from_pypi build/schemathesis schemathesis==4.32.5; }
 # The oracle of the differential test.
 sql_engine() { from_pypi build/duckdb duckdb==2.0.1; }
 
+# Independent readers and writers of Parquet, Arrow, Avro, Protobuf and Excel workbooks.
+format_oracles() { from_pypi build/formats pyarrow==27.0.0 fastavro==1.14.0 protobuf==7.37.1 openpyxl==3.1.5; }
+
 # The official clients of the Model Context Protocol.
 assistant_clients() {
   from_pypi build/mcp/python mcp==2.4.0
@@ -115,6 +118,7 @@ gate_tools() {
   python_checkers
   identity_provider
   amazon_server
+  format_oracles
   kafka_server
   helm_tool
   cluster_servers
