@@ -2,144 +2,21 @@
 #include "plan/partitioning.h"
 
 #include <map>
-#include <random>
 
 #include <gtest/gtest.h>
 
 #include "data/text.h"
 #include "engine/compile.h"
 #include "engine/engine.h"
+#include "engine/testing/random_programs.h"
 #include "library/builtin_catalog.h"
 
 namespace varpulis::partitioning_test {
 namespace {
 
-struct Event {
-  std::string type;
-  std::int64_t time_ms = 0;
-  std::map<std::string, data::Value> fields;
-};
-
-/// Each expression draws at most one number, so that a seed means the same with every compiler.
-class Generator {
- public:
-  explicit Generator(std::uint32_t seed) : engine_(seed) {}
-
-  /// With equal timestamps, late events, idle periods and unusual keys.
-  std::vector<Event> events() {
-    std::vector<Event> events;
-    const std::int64_t late_one_in = 4 + below(20);
-    for (std::int64_t n = 0, time = 10'000; n < 150; ++n) {
-      time += below(90) == 0 ? 31'000 : below(3) * 50;
-      Event event{.type = pick({"A", "A", "A", "B", "B", "C", "Unread"}), .time_ms = time, .fields = {}};
-      if (below(late_one_in) == 0) event.time_ms -= below(40) * 50;
-      event.fields["k"] = key();
-      event.fields["j"] = data::Value::integer(below(2));
-      event.fields["n"] = data::Value::integer(n);
-      if (below(20) > 0) event.fields["v"] = data::Value::integer(below(10));
-      events.push_back(std::move(event));
-    }
-    return events;
-  }
-
-  /// Connected streams whose rows all have the fields k, j, v and n. The planner rejects some of these programs.
-  std::string program() {
-    std::string text;
-    const std::int64_t streams = 1 + below(3);
-    const bool rolls_up = below(6) == 0;
-    for (std::int64_t s = 0; s < streams; ++s) {
-      text += fmt::format("stream S{} = ", s);
-      const std::string input = s == 0 ? "A" : fmt::format("S{}", below(5) == 0 ? 0 : s - 1);
-      const std::string from = rolls_up ? input : source(input);
-      text += from;
-      if (s == 0 && below(2) == 0) text += watermark();
-      if (below(2) == 0) text += row_operator();
-      if (rolls_up) text += aggregated(fmt::format("{}ms, align: true", 200 * (s * s + s + (s == 0 ? 1 : 0))));
-      else if (from.find(".select") == std::string::npos && below(3) > 0) text += window();
-      if (below(2) == 0) text += row_operator();
-      if (below(6) == 0) text += R"( .alert(message: "{n}"))";
-      text += R"( .emit(k: k, j: j, v: v, n: n, severity: if n % 2 == 0 then "low" else "high"))"
-              "\n";
-    }
-    if (text.find("late_to") != std::string::npos) text += "stream Rest = Late .distinct(k) .emit(n: n)\n";
-    return text;
-  }
-
- private:
-  std::int64_t below(std::int64_t end) {
-    return static_cast<std::int64_t>(engine_() % static_cast<std::uint64_t>(end));
-  }
-  std::string pick(std::initializer_list<std::string_view> choices) {
-    return std::string(choices.begin()[below(std::ssize(choices))]);
-  }
-
-  data::Value key() {
-    const std::int64_t number = below(6);
-    switch (below(30)) {
-      case 0:
-      case 1: return {};
-      case 2: return data::Value::null();
-      case 3: return data::Value::text(std::to_string(number));
-      case 4: return data::Value::real(static_cast<double>(number));
-      default: return data::Value::integer(number);
-    }
-  }
-
-  std::string watermark() {
-    const std::string text = fmt::format(" .watermark(out_of_order: {})", pick({"0ms", "200ms", "700ms"}));
-    return text + pick({"", "", "", " .allowed_lateness(500ms)", " .allowed_lateness(0ms, late_to: Late)"});
-  }
-
-  std::string source(const std::string& input) {
-    switch (below(7)) {
-      case 0:
-      case 1: return join(input);
-      case 2:
-      case 3: return pattern(input);
-      case 4: return fmt::format("merge({}, B)", input);
-      default: return input;
-    }
-  }
-
-  std::string join(const std::string& input) {
-    const std::string kind = pick({"join", "join", "left_join", "right_join", "full_join"});
-    std::string on = below(4) == 0 ? input + ".j == B.j and " : "";
-    on += input + ".k == B.k" +
-          pick({"", "", ", pairs: all", ", pairs: all, max_per_key: 2", ", before: 100ms, after: 400ms"});
-    if (kind != "join" && below(2) == 0) on += ", unmatched: at_expiry";
-    return fmt::format("{0}({1}, B) .on({2}) .window(600ms) .select(k: {3}, j: j, v: B.n, n: n)", kind, input, on,
-                       pick({"k", "k", "B.k"}));
-  }
-
-  std::string pattern(const std::string& input) {
-    std::string text = input + " as a -> " +
-                       pick({"B as b", "B where v > a.v as b", "all B as b .longest()", "all B as b -> C",
-                             "B as b -> C .selection(any)", "NOT C -> B as b", "NOT C where k == a.k -> B as b",
-                             "NOT B", "NOT B where k == a.k", "NOT A where v > 3", "B as b .not(C where v > a.v)",
-                             "all B as b -> NOT C -> A", "B as b .not(C) .strict()"});
-    if (text.find("as b") == std::string::npos || below(4) > 0) text += " .within(800ms)";
-    text += below(8) == 0 ? " .partition_by(k, j)" : " .partition_by(k)";
-    return text + " .select(k: a.k, j: a.j, v: match_duration_ms, n: a.n)";
-  }
-
-  std::string window() {
-    return aggregated(pick({"500ms", "400ms, align: true", "1200ms, align: true", "900ms, sliding: 300ms",
-                            "600ms, sliding: 200ms, align: true", "session: 300ms", "2", "3, sliding: 1"}));
-  }
-
-  std::string aggregated(const std::string& size) {
-    const std::string text = fmt::format(" .partition_by({}) .window({})", below(8) == 0 ? "k, j" : "k", size);
-    return below(5) == 0 ? text : text + " .aggregate(j: last(j), v: sum(n), n: last(n))";
-  }
-
-  std::string row_operator() {
-    return pick({" .where(v > 2)", R"( .print("{k} {n}"))", R"( .print("{n}"))", " .distinct([v, k])",
-                 " .distinct(v, per: k)", " .distinct(k, within: 300ms)", " .throttle(300ms, per: k)",
-                 " .limit(6, per: k)", " .order_by(n desc)"});
-  }
-
-  std::mt19937 engine_;
-};
+using engine::random_programs::add_event;
+using engine::random_programs::Event;
+using engine::random_programs::Generator;
 
 class Transcript final : public engine::OutputSink {
  public:
@@ -165,14 +42,6 @@ using PlanPtr = std::shared_ptr<const plan::Plan>;
 engine::Compilation compile(const std::string& program) {
   static const catalog::Catalog catalog = builtin_catalog();
   return engine::compile("program", program, catalog, {});
-}
-
-void add_event(data::EpochBuilder& builder, const Event& event) {
-  data::TypeBuilder& type = builder.type(event.type);
-  for (const auto& [name, value] : event.fields) {
-    if (auto* column = type.field(name); column != nullptr && !value.is_missing()) column->value(type.row(), value);
-  }
-  builder.end_event(type, {event.time_ms * ns_per_ms});
 }
 
 /// Feeds an equal share of the events with each number of workers, with a checkpoint in between.

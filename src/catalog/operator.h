@@ -123,6 +123,11 @@ class Operator {
   /// rows. Stream time is that of the last row. Asked where OperatorSpec::may_accept_unmerged_inputs().
   [[nodiscard]] virtual bool accepts_unmerged_inputs(std::span<const RowsOfType> by_type);
   virtual void process_by_type(std::span<const RowsOfType> by_type, OperatorContext& context, Emitter& out);
+  /// With StateScope::CrossKey::closing: the positions and times at which advance() is going to close windows, which
+  /// the other shards receive as ShardNotes::foreign_rows. Changes no result.
+  [[nodiscard]] virtual std::vector<TimeStep> predict_closings(TimeSteps, const data::Rows&, OperatorContext&) {
+    return {};
+  }
   /// The earliest deadline (by time, then Deadline::first, first_text), whether reached or not. Graphs in which deadlines depend on each
   /// other are stepped deadline by deadline: then process() and fire() are called instead of advance().
   [[nodiscard]] virtual std::optional<Deadline> next_deadline();

@@ -24,6 +24,7 @@ struct StateScope {
     none,
     expiry,        // its timestamp expires that state, which only a row out of order can observe
     cancellation,  // a row without the key cancels partial matches
+    closing,       // once its window has closed, the rows of all keys for that window are late
   };
 
   Rows rows = Rows::all;

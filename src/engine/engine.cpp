@@ -182,6 +182,8 @@ void Engine::save(state::SavedStateWriter& to) const {
   to.add({.stream = {}, .part = std::string(outputs_part), .key = {}, .fingerprint = {}}, outputs.bytes());
 }
 
+void Engine::gather_state() const { drain(); }
+
 std::string Engine::save() const {
   std::string bytes;
   state::SavedStateWriter to([&](std::string_view more) { bytes += more; });
