@@ -30,6 +30,7 @@ class Host {
     AlertOutlet* alerts = nullptr;                  // likewise; outlives the host
     std::size_t recent_input_bytes = 0;             // of each program; all together get a sixteenth of the memory
     const live::InputWatch* leader_watch = nullptr;  // as that of Surroundings; outlives the host
+    live::RouteConnector* routes = nullptr;          // likewise
   };
   /// `catalog` and `clock` outlive the host. Errors: another process has the folder, or it cannot be used.
   [[nodiscard]] static Result<std::unique_ptr<Host>> open(const catalog::Catalog& catalog, Clock& clock, Options options);

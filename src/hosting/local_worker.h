@@ -26,6 +26,8 @@ class LocalWorker final : public Worker {
     std::function<Result<std::shared_ptr<const plan::Plan>>(const Assignment& program)> compile = nullptr;
     /// Counts a dead letter that goes to a program as an event. Errors: the owner may take no more. Null: no limit.
     std::function<Result<void>(const std::string& owner)> admit = nullptr;
+    /// Replaces Assignment::routes on a single server. May be null.
+    std::function<std::vector<live::RouteSpec>(const Assignment& program)> routes_of = nullptr;
   };
   /// `host` and `clock` outlive the worker, which alone starts and ends the programs of the host.
   LocalWorker(Host& host, Clock& clock, Options options);

@@ -81,6 +81,7 @@ struct Surroundings {
   std::shared_ptr<live::RecentInput> recent_input = nullptr;  // of this program; null: it is not kept
   const live::InputWatch* process_watch = nullptr;  // confirmed while the process runs and has disk space; may be null
   const live::InputWatch* leader_watch = nullptr;   // confirmed while the leader reaches this worker; may be null
+  live::RouteConnector* routes = nullptr;           // null: no pipeline has routes
 };
 
 /// The names and places of a program, which never change.
@@ -228,6 +229,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   // program_stall.cpp
   [[nodiscard]] const live::InputWatch* leader_watch() const;
   [[nodiscard]] bool holds_clock() const;
+  [[nodiscard]] bool is_current() const;
   void hold_clock_after_failover();
   // program_changes.cpp
   [[nodiscard]] Result<void> check_changeable();

@@ -38,6 +38,8 @@ struct Assignment {
   std::uint32_t partitions = 1;
   std::optional<std::uint32_t> task = {};  // none: the pipeline itself
   bool is_source_partitioned = false;      // each task reads its own input partitions
+  // Of a member of a group.
+  std::vector<live::RouteSpec> routes = {};
 
   bool awaits_backfill = false;  // the sources stay closed until a client has sent the history
 };

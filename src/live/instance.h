@@ -37,6 +37,8 @@ class Instance {
     catalog::PermissionsPtr permissions = nullptr;
     std::function<void(Severity, std::string_view)> tell = nullptr;  // a sentence for the operator
     std::function<void(std::string_view)> show = nullptr;            // what sinks of type `console` write
+    RouteConnector* routes = nullptr;                                // required if the plan has routes
+    std::function<bool()> is_current = nullptr;                      // as for RouteConnector::open_sink()
   };
 
   struct Options {

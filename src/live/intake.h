@@ -27,6 +27,7 @@
 #include "live/message_reading.h"
 #include "live/open_records.h"
 #include "live/receipts.h"
+#include "live/route_spec.h"
 #include "live/taken_keys.h"
 #include "plan/plan.h"
 
@@ -83,6 +84,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     AnswerJournal* answers = nullptr;              // places() say from which entry a later run needs them
     Taking* taking = nullptr;                      // is kept up to date
     std::function<bool()> holds_clock = nullptr;   // true: the driver knows that events may be waiting elsewhere
+    RouteConnector* routes = nullptr;              // required if the plan has routes, except for a replay
     Backfill* backfill = nullptr;                  // holds the sources and the clock until the history is complete
   };
 

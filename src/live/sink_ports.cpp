@@ -235,7 +235,8 @@ void forget_row_numbers(std::vector<OutputPlace>& places) {
 }
 
 Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog,
-                                  const catalog::SinkHost& host, Clock& clock, Receipts* receipts) {
+                                  const catalog::SinkHost& host, Clock& clock, Receipts* receipts,
+                                  const OpenRoute& /*open_route*/) {
   SinkPorts ports(clock, host.tell);
   ports.receipts_ = receipts;
   for (const sema::BoundSink& sink : plan.sinks) {

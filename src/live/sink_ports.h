@@ -18,7 +18,7 @@ namespace varpulis::live {
 
 /// In front of one sink: puts records together, keeps their order, and passes over what the sink refuses. It holds
 /// what the sink is not ready for, and waits only in deliver().
-class SinkPort final : public Port {
+class SinkPort : public Port {
  public:
   /// `clock` outlives the port; batch_bytes as in catalog::SinkSupport.
   SinkPort(std::string connector, std::unique_ptr<catalog::Sink> sink, std::size_t batch_bytes, Clock& clock,
@@ -92,17 +92,20 @@ class SinkPorts {
   /// the sink is silent.
   static constexpr std::int64_t patience_with_failing = 5 * ns_per_s, patience_with_silent = 30 * ns_per_s;
 
+  using OpenRoute = std::function<std::unique_ptr<Port>(const catalog::ConnectorSettings& settings)>;
+
   /// Opens the sinks through the descriptors of their connector types. `clock` and `receipts` outlive the ports; without the latter all rows since the last
   /// checkpoint are sent again after a crash.
   [[nodiscard]] static Result<SinkPorts> open(const plan::Plan& plan, const catalog::Catalog& catalog,
                                               const catalog::SinkHost& host, Clock& clock,
-                                              Receipts* receipts = nullptr);
+                                              Receipts* receipts = nullptr, const OpenRoute& open_route = nullptr);
   /// Another version of the program takes over. Ports whose connector has not changed stay. So do those from which rows have not arrived yet, as
   /// former ports, for which the program does not wait.
   void change_to(SinkPorts next);
 
   /// Rows for plan::Plan::sinks[sink].
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) { by_sink_[sink]->add(rows, begin, count); }
+  [[nodiscard]] Port& port(std::size_t sink) { return *by_sink_[sink]; }
   /// Without `at_once` only whether all is well.
   [[nodiscard]] Result<void> pass_on(bool at_once);
   /// Waits until all rows have arrived.

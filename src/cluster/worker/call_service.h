@@ -5,6 +5,7 @@
 namespace varpulis::cluster {
 
 class ResultExchange;
+class RouteNetwork;
 
 /// Answers the calls of hosting/calls.h, cluster/calls.h and move.h. All of it outlives the answers.
 struct CallService {
@@ -14,6 +15,7 @@ struct CallService {
   /// Must not wait. Null: it has no such call.
   std::function<Result<void>(const RestartCall& call)> restart = nullptr;
   ResultExchange* exchange = nullptr;  // null: results go only to the leader
+  RouteNetwork* routes = nullptr;      // null: no pipeline has routes
 
   /// Does not wait. False: there is no such call, and `reply` is not called.
   [[nodiscard]] bool serve(std::string_view name, std::string_view bytes,
