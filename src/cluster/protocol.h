@@ -171,7 +171,7 @@ auto members(Wire /*wire*/, A<hosting::Cause> auto& of) {
 }
 auto members(Wire /*wire*/, A<hosting::Status> auto& of) {
   return std::tie(of.state, of.failure.message, of.is_taking_up, of.events, of.outputs, of.bad_records, of.streams,
-                  of.stall.message, of.failure, of.stall);
+                  of.stall.message, of.failure, of.stall, of.degradation.message, of.degradation);
 }
 auto members(Wire /*wire*/, A<hosting::Recovery> auto& of) {
   return std::tie(of.saved_events, of.journalled_events, of.damaged);

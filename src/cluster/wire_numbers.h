@@ -9,7 +9,12 @@ namespace varpulis::cluster {
 auto members(Wire /*wire*/, A<hosting::Numbers> auto& of) {
   return std::tie(of.engine, of.read, of.input, of.sinks, of.measured, of.checkpoint_age, of.queue_pressure);
 }
-auto members(Wire /*wire*/, A<engine::Statistics> auto& of) { return std::tie(of.events, of.outputs, of.streams); }
+auto members(Wire /*wire*/, A<engine::Statistics> auto& of) {
+  return std::tie(of.events, of.outputs, of.streams, of.tasks);
+}
+auto members(Wire /*wire*/, A<engine::TaskStatistics> auto& of) {
+  return std::tie(of.events, of.state_bytes, of.top_keys);
+}
 auto members(Wire /*wire*/, A<engine::StreamStatistics> auto& of) {
   return std::tie(of.name, of.rows_in, of.rows_out, of.outputs, of.counters, of.named, of.operators, of.state, of.time,
                   of.held_back_by, of.forecasts);
@@ -37,7 +42,7 @@ auto members(Wire /*wire*/, A<live::SinkStatistics> auto& of) {
                   of.is_failing);
 }
 auto members(Wire /*wire*/, A<live::Measured> auto& of) {
-  return std::tie(of.events, of.outputs, of.steps, of.checkpoints);
+  return std::tie(of.events, of.outputs, of.steps, of.checkpoints, of.task_fallbacks, of.displaced_tasks);
 }
 auto members(Wire /*wire*/, A<Histogram::Counts> auto& of) { return std::tie(of.up_to, of.count, of.sum); }
 

@@ -16,7 +16,9 @@ inline constexpr auto cause_codes = std::to_array<std::string_view>(
      // Of nodes, and so of their pipelines.
      "worker_silent", "worker_unreachable", "worker_relayed", "worker_draining", "worker_not_reported",
      "worker_low_resources", "worker_full", "worker_outdated", "jetstream_unavailable", "etcd_unavailable",
-     "local_storage_failing", "cluster_forming", "no_leader", "not_serving"});
+     "local_storage_failing", "cluster_forming", "no_leader", "not_serving",
+     // Of partitioned pipelines.
+     "task_unavailable"});
 
 /// One of `cause_codes`. Any other literal does not compile.
 struct CauseCode {

@@ -68,10 +68,13 @@ struct Status {
   std::uint64_t events = 0, outputs = 0, bad_records = 0;
   std::shared_ptr<const std::vector<std::string>> streams = {};  // their names; never null
   Cause stall = {};  // why it is cut off from its input or journal and holds its timers; empty: it is not
+  Cause degradation = {};  // why one of its tasks does not run on its assigned worker
 
   [[nodiscard]] bool is_active() const { return state == State::starting || state == State::running; }
   [[nodiscard]] const Cause& trouble() const { return failure.empty() ? waits_for : failure; }
-  [[nodiscard]] const Cause& cause() const { return trouble().empty() ? stall : trouble(); }
+  [[nodiscard]] const Cause& cause() const {
+    return !trouble().empty() ? trouble() : stall.empty() ? degradation : stall;
+  }
 };
 
 /// A program in the report of its worker.

@@ -26,13 +26,15 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
     how.steps.answers_at_once = true;
     if (keeps) made->receipts_.emplace(*around.journal, *around.clock, around.dead_letters);
   }
+  // A forked process has neither the threads nor the connections of the tasks.
+  if (how.partitions || how.engine.task_linker != nullptr) how.steps.saves_aside = false;
   if (around.tell) how.engine.late_observer = &made->late_events_;
   if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();
   if (how.intake) { VARPULIS_TRY(made->intake_, made->open_intake(*made->plan_)); }
   made->input_.forward_to(made->intake_ ? made->intake_.get() : how.reader.get());
   VARPULIS_TRY(made->ports_, made->open_ports(*made->plan_));
   made->deployment_.emplace(
-      made->make_engine(made->plan_, how.engine.owns_saved_state),
+      made->make_engine(made->plan_, how.engine.owns_saved_state, how.partitions),
       live::Surroundings{.clock = around.clock, .outlets = made->exit_.get(), .checkpoints = around.checkpoints},
       how.steps);
   return made;
@@ -64,9 +66,14 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
   return std::optional(std::move(ports));
 }
 
-std::unique_ptr<engine::Engine> Instance::make_engine(std::shared_ptr<const plan::Plan> plan, bool owns_saved_state) {
+std::unique_ptr<engine::Engine> Instance::make_engine(std::shared_ptr<const plan::Plan> plan, bool owns_saved_state,
+                                                      const std::optional<Partitions>& partitions) {
   engine::EngineOptions options = options_.engine;
   options.owns_saved_state = owns_saved_state;
+  if (partitions) {
+    options.partitions = partitions->count;
+    options.task_linker = partitions->linker.get();
+  }
   return std::make_unique<engine::Engine>(std::move(plan), options, *exit_);
 }
 

@@ -18,6 +18,12 @@
 
 namespace varpulis::live {
 
+/// How one version of a program is split into tasks; as in engine::EngineOptions.
+struct Partitions {
+  std::uint32_t count = 1;
+  std::shared_ptr<engine::TaskLinker> linker = nullptr;
+};
+
 /// Used by one thread at a time. It never waits for a sink, but in deliver().
 class Instance {
  public:
@@ -56,6 +62,7 @@ class Instance {
     /// While it says so, epochs begin although a sink has no room; their rows are held for the next checkpoint.
     std::function<bool()> must_go_on = nullptr;
     std::shared_ptr<Backfill> backfill = nullptr;  // null: only what the state has recorded of one
+    std::optional<Partitions> partitions = {};  // overrides those of `engine`
 
     /// The input is the rest of the journal, and no time passes. No sink holds it up: the version that follows may be the
     /// one that mends its address, and sees to the rows in the checkpoint.
@@ -92,8 +99,8 @@ class Instance {
   [[nodiscard]] std::optional<std::int64_t> change_waits_until();
   /// A reload is a transaction. This opens all that the other version needs, gives it the state, and saves a checkpoint;
   /// then the driver stores the version, and calls commit() or roll_back() before anything else. On error this version
-  /// goes on, unless check() fails.
-  [[nodiscard]] Result<void> prepare(std::shared_ptr<const plan::Plan> plan);
+  /// goes on, unless check() fails. `partitions` rescales the state.
+  [[nodiscard]] Result<void> prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions = {});
   /// The other version runs, and check() says whether it can go on.
   [[nodiscard]] Changes commit();
   void roll_back();
@@ -158,6 +165,7 @@ class Instance {
   /// What prepare() has opened.
   struct Successor {
     std::shared_ptr<const plan::Plan> plan;
+    std::optional<Partitions> partitions;
     std::unique_ptr<Intake> intake;  // null: the same one goes on
     std::optional<SinkPorts> ports;
     std::unique_ptr<engine::Engine> engine;
@@ -168,7 +176,8 @@ class Instance {
   [[nodiscard]] Result<std::unique_ptr<Intake>> open_intake(const plan::Plan& plan);
   [[nodiscard]] Result<std::optional<SinkPorts>> open_ports(const plan::Plan& plan);
   [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan,
-                                                            bool owns_saved_state);
+                                                            bool owns_saved_state,
+                                                            const std::optional<Partitions>& partitions);
   [[nodiscard]] Result<void> start_sources(Successor& next);
   [[nodiscard]] Result<void> renew_intake(const std::vector<codec::InputPlace>& places);
   void tell(std::string_view text, Severity severity = Severity::note) const;

@@ -16,13 +16,14 @@ std::optional<std::int64_t> Instance::change_waits_until() {
   return now < end ? std::optional(end) : std::nullopt;
 }
 
-Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan) {
+Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions) {
   VARPULIS_ASSERT(!successor_);
   VARPULIS_CHECK(pass_on());
-  Successor next{.plan = std::move(plan)};
+  if (!partitions) partitions = options_.partitions;
+  Successor next{.plan = std::move(plan), .partitions = std::move(partitions)};
   if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(*next.plan)); }
   VARPULIS_TRY(next.ports, open_ports(*next.plan));
-  next.engine = make_engine(next.plan, true);
+  next.engine = make_engine(next.plan, true, next.partitions);
   VARPULIS_TRY(next.changes, next.engine->load(engine().save()));
   // Whichever version a crash leaves stored, it gets no event that this one has taken.
   VARPULIS_CHECK(save());
@@ -56,6 +57,7 @@ Instance::Changes Instance::commit() {
     intake_->use(*next.plan);
   }
   deployment_->replace(std::move(next.engine));
+  options_.partitions = std::move(next.partitions);
   if (ports_) ports_->change_to(std::move(*next.ports));
   plan_ = std::move(next.plan);
   // The checkpoint before does not know where the files end that this version alone writes to.
@@ -81,7 +83,7 @@ Result<Instance::Changes> Instance::reload(std::shared_ptr<const plan::Plan> pla
 
 Result<void> Instance::restore(std::string_view snapshot) {
   VARPULIS_CHECK(pass_on());
-  VARPULIS_CHECK(deployment_->restore(make_engine(plan_, false), snapshot));
+  VARPULIS_CHECK(deployment_->restore(make_engine(plan_, false, options_.partitions), snapshot));
   if (answers_) answers_->forget_all();
   // Without the checkpoint a crash would bring back the state before, and give it the events that come now.
   if (const Result<void> saved = save(); !saved) failure_ = saved.error();

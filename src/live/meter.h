@@ -18,6 +18,8 @@ struct Measured {
   std::map<std::string, std::uint64_t, std::less<>> events, outputs;  // by type
   Histogram steps{step_bounds};                                       // seconds from reading events to passing on what came of them
   Histogram checkpoints{checkpoint_bounds};                           // seconds for saving one
+  std::uint64_t task_fallbacks = 0;   // how often a remote task was rebuilt in this process
+  std::uint64_t displaced_tasks = 0;  // that currently do not run on their assigned workers
 };
 
 class Meter {
@@ -29,6 +31,8 @@ class Meter {
   /// A step that had events.
   void add_step(double seconds) { measured_.steps.add(seconds); }
   void add_checkpoint(std::int64_t ns) { measured_.checkpoints.add(static_cast<double>(ns) / 1e9); }
+  void add_task_fallbacks(std::uint64_t count) { measured_.task_fallbacks += count; }
+  void set_displaced_tasks(std::uint64_t count) { measured_.displaced_tasks = count; }
   [[nodiscard]] const Measured& measured() const { return measured_; }
 
  private:
