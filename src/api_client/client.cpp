@@ -28,7 +28,11 @@ bool can_be_key(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > 0x20 && c < 0x7f; });
 }
 
-Error ended() { return {ErrorCode::cancelled, "interrupted before the server responded"}; }
+Error ended() {
+  return {ErrorCode::cancelled,
+          "interrupted before the server responded. Hint: the request may have taken effect; check with `varpulis "
+          "pipelines` before repeating it"};
+}
 
 /// The server wants a key, or another one. Says where the one that it got is from, and never what it is.
 Error wrong_key(const Endpoint& place) {

@@ -15,7 +15,9 @@ Result<std::unique_ptr<Client>> Client::open(Endpoint, const std::atomic<bool>&)
 }
 Client::~Client() = default;
 Error Client::stranger(std::string_view) const {
-  return {ErrorCode::unsupported, "this executable was built without network support"};
+  return {ErrorCode::unsupported,
+          "this executable was built without network support. Hint: install a release package, or build with `./dev "
+          "build`"};
 }
 ApiResult<Client::Answer> Client::call(std::string_view, std::string_view, std::string_view) { return stranger(); }
 ApiResult<data::Map> Client::ask(std::string_view, std::string_view, std::string_view) { return stranger(); }

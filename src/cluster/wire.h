@@ -150,7 +150,9 @@ template <typename Value>
   WireReader from(bytes);
   from.get(value);
   if (from.is_damaged())
-    return Error(ErrorCode::invalid_data, "cannot decode a cluster message: the data is corrupt or truncated");
+    return Error(ErrorCode::invalid_data,
+                 "cannot decode a cluster message: the data is corrupt or truncated. Hint: check with `varpulis "
+                 "cluster status` that all nodes run compatible releases");
   return value;
 }
 

@@ -76,7 +76,7 @@ void Faults::bad(std::uint64_t line, std::uint64_t offset, std::string_view caus
     options_.sink->add({.source = options_.source, .line = line, .offset = offset, .cause = cause, .raw = raw});
   }
   static constexpr std::string_view topic = "record";
-  if (options_.strict) stop_at(line, cause);
+  if (options_.strict) stop_at(line, fmt::format("{}: {}{}", cause, excerpt(raw), bad_record_hint(cause, raw)));
   else if (wants(topic))
     tell(topic, fmt::format("{}, line {} is not a valid event: {}: {}{}", options_.source, line, cause, excerpt(raw),
                             bad_record_hint(cause, raw)));

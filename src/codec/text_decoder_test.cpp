@@ -248,7 +248,8 @@ TEST(TextDecoder, stops_at_the_first_bad_record_when_strict) {
   ASSERT_TRUE(reader.ok());
   std::string error;
   EXPECT_EQ(read_events(**reader, 100, &error), Lines{R"(T @0 {"a": Int(1)})"});
-  EXPECT_EQ(error, "<text>: Error at line 2: Invalid event format");
+  EXPECT_TRUE(error.starts_with("<text>: Error at line 2: Invalid event format: ")) << error;
+  EXPECT_NE(error.find(". Hint: correct the record"), std::string::npos) << error;
 }
 
 std::vector<std::string> texts(const std::vector<Finding>& findings) {

@@ -18,7 +18,9 @@ struct TransferPlace {
 
   /// Waits a moment. False: the process ends.
   [[nodiscard]] bool pause() const { return clock.wait_until(clock.now() + ns_per_ms / 2) && !ends_soon; }
-  [[nodiscard]] static Error ending() { return {ErrorCode::unavailable, "the server is shutting down"}; }
+  [[nodiscard]] static Error ending() {
+    return {ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted"};
+  }
 
   /// Gives what `work` does between two steps of the program. It may still be called after an error.
   template <typename T>

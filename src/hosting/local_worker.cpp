@@ -18,7 +18,7 @@ std::shared_ptr<const std::vector<std::string>> stream_names_of(const plan::Plan
 }
 
 Error paused_error(const Program& program) {
-  return {ErrorCode::cancelled, fmt::format("{} is paused", program.who().name)};
+  return {ErrorCode::cancelled, fmt::format("{} is paused. Hint: start it with `varpulis resume`", program.who().name)};
 }
 
 }  // namespace

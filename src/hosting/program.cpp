@@ -56,7 +56,8 @@ void Program::end() {
   surroundings_.executor.remove(*this);
   saver_.reset();
   if (state_ != State::stopped)
-    stop(Error(ErrorCode::unavailable, fmt::format("pipeline {} has shut down", who_.name)));
+    stop(Error(ErrorCode::unavailable,
+               fmt::format("pipeline {} has shut down. Hint: check its status with `varpulis pipelines`", who_.name)));
   // Callers of between_steps() still wait for their answers.
   const std::scoped_lock ended(after_end_);
   {
@@ -346,7 +347,9 @@ void Program::close(std::function<void(Result<void>)> done) {
     static_cast<void>(saver_->begin([this, done] {
       const RunningHere running(crash_note_);
       const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes(), false);
-      stop(closed ? Error(ErrorCode::unavailable, fmt::format("{} was stopped", who_.name)) : closed.error());
+      stop(closed ? Error(ErrorCode::unavailable,
+                          fmt::format("{} was stopped. Hint: check its status with `varpulis pipelines`", who_.name))
+                  : closed.error());
       {
         const MutexLock lock(mutex_);
         is_closing_ = false;

@@ -61,7 +61,9 @@ Result<void> Program::write_checkpoint(const std::function<Result<void>()>& writ
   const bool are_alerts_safe = surroundings_.alerts == nullptr || surroundings_.alerts->secure();
   Result<void> written = are_alerts_safe || !may_postpone
                              ? write()
-                             : Error(ErrorCode::cancelled, "alerts have not reached the coordinator");
+                             : Error(ErrorCode::cancelled,
+                                     "alerts have not reached the coordinator. Hint: check the connection from this "
+                                     "worker to the coordinator");
   account_->release();
   if (!written || who_.folder.empty()) return written;
   const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());

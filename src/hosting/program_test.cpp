@@ -309,7 +309,7 @@ TEST(Program, may_end_before_the_store_has_answered) {
           [&](const auto& changes) { why = changes.error().message(); });
   const std::function<void(Result<void>)> answer = asked.get_future().get();
   host->end("a");
-  EXPECT_EQ(why, "pipeline counts has shut down");
+  EXPECT_EQ(why, "pipeline counts has shut down. Hint: check its status with `varpulis pipelines`");
   answer({});
 }
 
@@ -389,7 +389,8 @@ TEST(Program, ends_goes_on_and_is_removed) {
     EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})"}).find(R"("n": 3, "sum": 3)") != std::string::npos, life == 3);
     host->end("a");
     EXPECT_EQ(host->find("a"), nullptr);
-    EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})"}), "pipeline counts has shut down");
+    EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})"}),
+              "pipeline counts has shut down. Hint: check its status with `varpulis pipelines`");
   }
   EXPECT_TRUE(std::filesystem::exists(folder / "state/programs/a"));
   EXPECT_TRUE(host->remove("a", 1));

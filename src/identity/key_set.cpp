@@ -15,8 +15,11 @@ Result<KeySet> KeySet::parse(std::string_view document) {
   VARPULIS_TRY(const UntrustedJson object, UntrustedJson::parse(document));
   VARPULIS_TRY(const std::vector<UntrustedJson> keys, object.objects("keys"));
   if (keys.size() > keys_max)
-    return Error(ErrorCode::limit_exceeded,
-                 fmt::format("the key set has {} keys, but the limit is {}", keys.size(), keys_max));
+    return Error(
+        ErrorCode::limit_exceeded,
+        fmt::format(
+            "the key set has {} keys, but the limit is {}. Hint: remove unused signing keys at the identity provider",
+            keys.size(), keys_max));
   KeySet set;
   for (const UntrustedJson& key : keys)
     set.entries_.push_back({.id = key.text_if_any("kid"), .key = PublicKey::read(key)});

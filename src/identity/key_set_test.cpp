@@ -99,8 +99,9 @@ TEST(KeySet, SaysWhyAKeyCannotBeUsed) {
 TEST(KeySet, IsBounded) {
   std::string many = curve_key();
   for (int i = 0; i < 100; ++i) many += "," + curve_key();
-  EXPECT_EQ(KeySet::parse(fmt::format(R"({{"keys": [{}]}})", many)).error().message(),
-            "the key set has 101 keys, but the limit is 100");
+  EXPECT_EQ(
+      KeySet::parse(fmt::format(R"({{"keys": [{}]}})", many)).error().message(),
+      "the key set has 101 keys, but the limit is 100. Hint: remove unused signing keys at the identity provider");
   EXPECT_EQ(KeySet::parse("{}").error().message(), "field `keys` is missing");
 }
 

@@ -181,7 +181,8 @@ void InteractiveSession::use(std::string source) {
   if (options_.uses_files) options.read_file = live::read_program;
   else
     options.outside.file = [](std::string_view /*path*/) -> Result<std::string> {
-      return Error(ErrorCode::permission_denied, "file access is disabled in this session");
+      return Error(ErrorCode::permission_denied,
+                   "file access is disabled in this session. Hint: send the program or the events inline");
     };
   engine::Compilation compilation = engine::compile("typed.vpl", source, catalog_, options);
   if (compilation.plan == nullptr) return refuse(vpl::render_text(compilation.diagnostics, compilation.sources, {}));

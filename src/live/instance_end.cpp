@@ -9,10 +9,10 @@ Result<void> Instance::deliver(bool is_hurried) {
   VARPULIS_CHECK(pass_on());
   if (!ports_) return {};
   if (exit_->awaits_checkpoint()) {
-    return Error(
-        ErrorCode::limit_exceeded,
-        fmt::format("the journal in {} is full and cannot store the last lookup results, so their rows were not sent",
-                    surroundings_.journal->where()));
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("the journal in {} is full and cannot store the last lookup results, so their rows were "
+                             "not sent. Hint: raise --journal-size and restart the pipeline",
+                             surroundings_.journal->where()));
   }
   return deployment_->is_finished() ? ports_->deliver() : ports_->deliver_what_arrives(is_hurried);
 }

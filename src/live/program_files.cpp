@@ -98,7 +98,9 @@ std::string ProgramFiles::packed() const {
 }
 
 Result<ProgramFiles> ProgramFiles::unpacked(std::string_view packed) {
-  const Error damaged(ErrorCode::invalid_data, "the saved program is corrupt or was written by a newer release");
+  const Error damaged(ErrorCode::invalid_data,
+                      "the saved program is corrupt or was written by a newer release. Hint: upgrade Varpulis, or "
+                      "restore the state directory from a backup");
   if (!packed.starts_with(packed_heading)) return damaged;
   packed.remove_prefix(packed_heading.size());
   ProgramFiles kept;

@@ -140,7 +140,9 @@ Result<Json> LanguageServer::execute(const Json& parameters) {
     return Json(host_.run({"simulate", "--program", path, "--events", events}));
   }
   if (command == "varpulis.whynot") return Json(host_.run({"whynot", path, "--rule", stream, "--events", events}));
-  return Error(ErrorCode::not_found, fmt::format("unknown command {}", command));
+  return Error(
+      ErrorCode::not_found,
+      fmt::format("unknown command {}. Hint: update the editor extension and Varpulis to the same release", command));
 }
 
 void LanguageServer::answer(const Json& id, Result<Json> result) {

@@ -25,8 +25,9 @@ using Json = McpTool::Json;
 constexpr std::uint64_t inferred_events_max = 100'000;
 
 Error not_here(std::string_view what) {
-  return {ErrorCode::permission_denied,
-          fmt::format("programs run through MCP are sandboxed and cannot access {}", what)};
+  return {ErrorCode::permission_denied, fmt::format("programs run through MCP are sandboxed and cannot access {}. "
+                                                    "Hint: run the program with `varpulis run` instead",
+                                                    what)};
 }
 
 /// Standard input is for messages, and devices may never end.

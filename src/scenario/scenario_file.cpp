@@ -96,7 +96,9 @@ Result<void> check_sections(const ScenarioFile& file) {
     }
   }
   if (file.find("input") != nullptr && file.find("expect") == nullptr && file.find("counters") == nullptr) {
-    return wrong(file.path, file.find("input")->line, "the scenario has an 'input' section but no 'expect' section");
+    return wrong(
+        file.path, file.find("input")->line,
+        "the scenario has an 'input' section but no 'expect' section. Hint: add '--- expect' with the expected output");
   }
   return {};
 }

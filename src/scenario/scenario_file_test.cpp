@@ -52,7 +52,8 @@ TEST(ScenarioFile, names_the_line_of_every_mistake) {
             "a.scn:1: the section 'program' is missing: write '--- program' and the program below it");
   EXPECT_EQ(error_of("--- program\n"), "a.scn:1: the scenario has no expectation. Hint: add an 'expect' section");
   EXPECT_EQ(error_of("--- program\n--- input\n--- format\n"),
-            "a.scn:2: the scenario has an 'input' section but no 'expect' section");
+            "a.scn:2: the scenario has an 'input' section but no 'expect' section. Hint: add '--- expect' with the "
+            "expected output");
 }
 
 TEST(ScenarioFile, failing_programs_have_a_name_that_says_so) {

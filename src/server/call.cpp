@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "base/time.h"
 #include "codec/bad_record.h"
@@ -103,7 +104,13 @@ void Call::refuse(int status, std::string_view code, std::string_view message, s
 
 void Call::refuse(const Error& error) const {
   const Refusal refusal = refusal_of(error.code());
-  refuse(refusal.status, refusal.code, error.message(), refusal.status == 503 || refusal.status == 429 ? "Retry-After: 1\r\n" : "");
+  const std::string message =
+      refusal.status != 503
+          ? error.message()
+          : with_default_hint(error.message(),
+                              "retry; if the error persists, check `varpulis status` and the server log");
+  refuse(refusal.status, refusal.code, message,
+         refusal.status == 503 || refusal.status == 429 ? "Retry-After: 1\r\n" : "");
 }
 
 Result<Page> Page::of(const Call& call) {

@@ -91,7 +91,9 @@ std::optional<net::HttpAnswer> ConnectionShares::refusal_of(const Client& client
   };
   const auto too_many = [&](Limit limit, std::string_view who, std::size_t most, std::string_view option) {
     return refuse(limit, 429, "too_many_connections",
-                  fmt::format("{} has reached its limit of {} concurrent requests ({})", who, most, option));
+                  fmt::format("{} has reached its limit of {} concurrent requests ({}). Hint: send fewer requests at a "
+                              "time, or raise the limit",
+                              who, most, option));
   };
   const auto use_in = [](const Uses& uses, const std::string& name) {
     const auto use = uses.find(name);
@@ -113,20 +115,23 @@ std::optional<net::HttpAnswer> ConnectionShares::refusal_of(const Client& client
     };
     if (exceeds(tenant, limits_.body_bytes / 2)) {
       return refuse(Limit::bodies, 429, "too_many_connections",
-                    fmt::format("the tenant's in-flight request bodies would exceed {} MB (derived from --max-memory)",
+                    fmt::format("the tenant's in-flight request bodies would exceed {} MB (derived from --max-memory). "
+                                "Hint: send smaller or fewer batches at a time",
                                 limits_.body_bytes / 2 >> 20U));
     }
     if (exceeds(all_, limits_.body_bytes)) {
       return refuse(Limit::bodies, 503, "unavailable",
-                    fmt::format("the server's in-flight request bodies would exceed {} MB (derived from --max-memory)",
+                    fmt::format("the server's in-flight request bodies would exceed {} MB (derived from --max-memory). "
+                                "Hint: send smaller or fewer batches at a time",
                                 limits_.body_bytes >> 20U));
     }
   }
   const std::size_t most = limits_.all - limits_.all / (client.administers ? new_share : reserved_share);
   if (all_.connections < most) return std::nullopt;
-  return refuse(
-      Limit::server, 503, "unavailable",
-      fmt::format("the server has reached its limit of {} concurrent requests (--max-connections)", all_.connections));
+  return refuse(Limit::server, 503, "unavailable",
+                fmt::format("the server has reached its limit of {} concurrent requests (--max-connections). Hint: "
+                            "send fewer requests at a time, or raise the limit",
+                            all_.connections));
 }
 
 }  // namespace varpulis::server

@@ -60,7 +60,8 @@ template <typename Record>
 Result<void> check_new(std::string_view what, const std::string& id, const Table<Record>& table) {
   VARPULIS_CHECK(check_id(id));
   if (!table.find(id)) return {};
-  return Error(ErrorCode::already_exists, fmt::format("{} '{}' already exists", what, id));
+  return Error(ErrorCode::already_exists,
+               fmt::format("{} '{}' already exists. Hint: choose another name, or remove the existing one", what, id));
 }
 
 /// Replaces a value by what a command names.
@@ -193,8 +194,9 @@ struct Decision {
     VARPULIS_CHECK(check_line("the URL of the peer server", command.move.target));
     if (command.versions.size() > versions_kept)
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("the incoming pipeline has {} versions, but the limit is {}", command.versions.size(),
-                               versions_kept));
+                   fmt::format("the incoming pipeline has {} versions, but the limit is {}. Hint: start the move "
+                               "again, with both servers on the same release",
+                               command.versions.size(), versions_kept));
     for (const Version& version : command.versions) VARPULIS_CHECK(check_text("a program version", version.source));
     Move move = command.move;
     VARPULIS_TRY(move.program, admitted(move.program));
@@ -287,7 +289,9 @@ struct Decision {
     const std::shared_ptr<const Record> before = table.find(record.id);
     VARPULIS_CHECK(check(record));
     if (before && command.must_be_new)
-      return Error(ErrorCode::already_exists, fmt::format("'{}' already exists", record.id));
+      return Error(
+          ErrorCode::already_exists,
+          fmt::format("'{}' already exists. Hint: choose another name, or remove the existing one", record.id));
     if (!before && command.must_be_there) return no_such("record", record.id);
     if (before) record.created_at = before->created_at;
     if constexpr (requires { record.tenant; }) {

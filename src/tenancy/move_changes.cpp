@@ -73,7 +73,8 @@ Result<std::vector<Change>> arrival_changes(Move move, const std::vector<Version
   for (Version version : versions) {
     if (version.number <= std::exchange(number, version.number) || number >= INT64_MAX / 2)
       return Error(ErrorCode::invalid_argument,
-                   "the version history of the incoming pipeline is corrupt: versions are out of order");
+                   "the version history of the incoming pipeline is corrupt: versions are out of order. Hint: start "
+                   "the move again, with both servers on the same release");
     version.program = id;
     changes.emplace_back(std::make_shared<const Version>(std::move(version)));
   }
@@ -87,7 +88,9 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
   if (is(MoveState::leaving, MoveState::moved)) {
     const std::shared_ptr<const Program> program = now.programs.find(move.program.id);
     if (!program)
-      return Error(ErrorCode::not_found, fmt::format("pipeline {} was removed during the move", move.program.name));
+      return Error(ErrorCode::not_found, fmt::format("pipeline {} was removed during the move. Hint: run `varpulis "
+                                                     "pipelines`, and deploy it again if it is still needed",
+                                                     move.program.name));
     move.program = *program;
     // In a cluster, a new generation makes the worker drop the suspended pipeline instead of resuming it.
     if (const auto placed = now.placements.find(placement_id(program->id, program->number));

@@ -91,7 +91,9 @@ Result<std::vector<Change>> placement_changes(const BeginMove& command, const Co
   const bool is_at_rest = placement.target.empty() && !placement.machine.empty() && placement.machine != command.target;
   if (placement.generation != command.generation || !is_at_rest) return outdated();
   if (placement.has_files)
-    return Error(ErrorCode::invalid_argument, "the pipeline uses local files, so it is pinned to its node");
+    return Error(ErrorCode::invalid_argument,
+                 "the pipeline uses local files, so it is pinned to its node. Hint: replace its file connectors with "
+                 "network connectors before moving it");
   std::vector<Change> changes;
   VARPULIS_TRY(placement.target_number, take_state_number(now, changes));
   placement.target = command.target;

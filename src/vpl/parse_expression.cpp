@@ -181,7 +181,8 @@ Expression Parser::binary(int power_min) {
             fmt::format("expected `and` or `or`, found a second comparison, {}", found()))
           .help = "write `a < b and b < c`";
     } else if (infix.power == power_range && ranged) {
-      error(syntax::chained_comparison, token(), fmt::format("expected the end of the range, found {}", found()));
+      error(syntax::chained_comparison, token(), fmt::format("expected the end of the range, found {}", found())).help =
+          "a range has two bounds, as in `1..10`";
     }
     compared = compares || (compared && infix.power > power_comparison);
     ranged = ranged || infix.power == power_range;

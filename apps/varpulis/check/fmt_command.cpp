@@ -45,7 +45,7 @@ Outcome format_file(const std::string& path, bool to_output, bool only_check, Se
 int run(const Invocation& invocation, Session& session) {
   const bool only_check = invocation.has("check");
   if (only_check && invocation.has("stdout"))
-    return usage_error(session, "--check and --stdout cannot be used together");
+    return usage_error(session, "--check and --stdout cannot be used together. Hint: remove one of them");
   bool failed = false, changed = false;
   for (const std::string& path : invocation.positionals) {
     const Outcome outcome =

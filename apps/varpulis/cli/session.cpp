@@ -17,6 +17,9 @@ std::string_view file_error_hint(std::string_view message) {
   if (is(std::errc::not_a_directory))
     return ". Hint: the path names an existing file where a directory is required; choose another path";
   if (is(std::errc::no_space_on_device)) return ". Hint: free disk space and retry";
+  if (is(std::errc::permission_denied)) return ". Hint: check the owner and permissions of the path";
+  if (is(std::errc::read_only_file_system)) return ". Hint: choose a path on a writable file system";
+  if (is(std::errc::too_many_files_open)) return ". Hint: raise the limit of open files (`ulimit -n`)";
   return {};
 }
 

@@ -212,7 +212,8 @@ Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registrat
     follow_coordinators();
     if (std::exchange(told, welcome.error().message()) != welcome.error().message())
       tell(fmt::format("waiting for the coordinator: {}", told));
-    if (!clock_.wait_until(clock_.now() + pause)) return Error(ErrorCode::cancelled, "the worker is shutting down");
+    if (!clock_.wait_until(clock_.now() + pause))
+      return Error(ErrorCode::cancelled, "the worker is shutting down. Hint: retry after it has restarted");
   }
 }
 

@@ -29,7 +29,7 @@ std::string table(const std::vector<Pipeline>& programs) {
 
 Result<int> run(const Invocation& invocation, Session& session) {
   if (invocation.has("plain") && invocation.has("json"))
-    return usage_error(session, "--plain and --json cannot be used together");
+    return usage_error(session, "--plain and --json cannot be used together. Hint: remove one of them");
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote.server));
   const bool is_plain = invocation.has("plain") || !session.out.is_terminal();

@@ -63,7 +63,7 @@ Result<std::string> versions_text(const Invocation& invocation, const std::strin
 
 Result<int> run_versions(const Invocation& invocation, Session& session) {
   if (invocation.argument_or("pipeline-id") && invocation.has("show") && invocation.has("json"))
-    return usage_error(session, "--show and --json cannot be used together");
+    return usage_error(session, "--show and --json cannot be used together. Hint: remove one of them");
   return on_named_pipeline(&versions_text)(invocation, session);
 }
 

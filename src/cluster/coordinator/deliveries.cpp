@@ -159,7 +159,8 @@ void Deliveries::close() {
     is_closed_ = true;
     for (auto& [program, queue] : std::exchange(queues_, {})) {
       for (; queue.sent > 0; --queue.sent) queue.waiting[queue.sent - 1].may_be_taken = true;
-      refuse(queue, INT64_MAX, Error(ErrorCode::unavailable, "this node is shutting down"), answers);
+      refuse(queue, INT64_MAX,
+             Error(ErrorCode::unavailable, "this node is shutting down. Hint: retry after it has restarted"), answers);
     }
   }
   for (auto& [done, result] : answers) done(std::move(result));

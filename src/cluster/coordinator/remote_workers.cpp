@@ -143,7 +143,11 @@ void RemoteWorkers::ask(std::string_view id, const hosting::NumbersCall& request
       [this, program = located ? located->placement.program : nullptr,
        done = std::move(done)](Result<hosting::Numbers> numbers) {
         if (numbers && program) add_plan(program, std::move(*numbers), done);
-        else done(numbers ? Error(ErrorCode::unavailable, "the pipeline was removed") : numbers.error());
+        else
+          done(numbers ? Error(ErrorCode::unavailable,
+                               "the pipeline was removed. Hint: run `varpulis pipelines`, and deploy it again if it is "
+                               "still needed")
+                       : numbers.error());
       });
 }
 

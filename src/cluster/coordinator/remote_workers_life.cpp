@@ -21,7 +21,11 @@ using Phase = TaskReport::Phase;
 
 constexpr std::int64_t worker_patience = ns_per_minute;
 
-Error is_gone() { return {ErrorCode::not_found, "the pipeline was removed while the request was in progress"}; }
+Error is_gone() {
+  return {ErrorCode::not_found,
+          "the pipeline was removed while the request was in progress. Hint: run `varpulis pipelines`, and deploy it "
+          "again if it is still needed"};
+}
 
 Error too_slow(const Located& located, std::string_view what) {
   const std::string trouble = trouble_of(located.placement, located.owner()).message;

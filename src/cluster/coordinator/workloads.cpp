@@ -67,7 +67,7 @@ void Workloads::await(const std::string& machine, std::string known, std::int64_
   if (!is_closed_)
     return requests_.push_back({.machine = machine, .known = std::move(known), .end = end, .done = std::move(done)});
   lock.unlock();
-  done(Error(ErrorCode::unavailable, "the coordinator is shutting down"));
+  done(Error(ErrorCode::unavailable, "the coordinator is shutting down. Hint: retry after it has restarted"));
 }
 
 std::vector<Workloads::Request> Workloads::take_requests() {

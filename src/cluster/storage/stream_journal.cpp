@@ -105,7 +105,9 @@ void StreamJournal::add(std::uint64_t number, std::uint8_t kind, std::string_vie
   MutexLock lock(mutex_);
   if (claim_.sequence == 0 || number != appended_ + 1) {
     lock.unlock();
-    return fail(Error(ErrorCode::unavailable, "the local journal has diverged from the journal in JetStream"));
+    return fail(Error(ErrorCode::unavailable,
+                      "the local journal has diverged from the journal in JetStream. Hint: pause and resume the "
+                      "pipeline to reload its state from JetStream"));
   }
   appended_ = number;
   const std::size_t most = storage_.stream.payload_bytes_max();
@@ -264,7 +266,9 @@ Result<void> StreamJournal::keep_or_fail(const hosting::KeptCheckpoint& checkpoi
     while (marks_.size() > 1 && marks_[1].first <= name.first_entry) marks_.pop_front();
     if (marks_.empty() || marks_.front().first > name.first_entry ||
         name.first_entry > std::max<std::uint64_t>(durable_, 1))
-      return Error(ErrorCode::unavailable, "the local checkpoint does not match the journal in JetStream");
+      return Error(ErrorCode::unavailable,
+                   "the local checkpoint does not match the journal in JetStream. Hint: pause and resume the pipeline "
+                   "to reload its state from JetStream");
     name.sequence = marks_.front().second;
     before = is_full_ ? name : names_.newest;
     names_ = {.newest = name, .before = before, .version = names_.version + 1};

@@ -25,7 +25,9 @@ Result<T> Takeover::patiently(const Ask& ask) {
     Result<T> answer = scheduler.awaited<T>(ask);
     if (answer || answer.error().code() != ErrorCode::unavailable || scheduler.now() >= end) return answer;
   }
-  return Error(ErrorCode::unavailable, "the pipeline is no longer assigned to this worker");
+  return Error(ErrorCode::unavailable,
+               "the pipeline is no longer assigned to this worker. Hint: run `varpulis cluster status` to see where "
+               "the pipeline runs now");
 }
 
 std::string Takeover::identity(const std::string& program) const {
@@ -51,9 +53,10 @@ Result<std::uint64_t> Takeover::write_owner() {
     if (before.generation == OwnerRecord::retired && owner_.generation == OwnerRecord::retired) return record.expected;
     if (before.generation >= owner_.generation) {
       higher_generation_ = before.generation;
-      return Error(
-          ErrorCode::unavailable,
-          fmt::format("the journal was already taken over by generation {} of the pipeline", before.generation));
+      return Error(ErrorCode::unavailable,
+                   fmt::format("the journal was already taken over by generation {} of the pipeline. Hint: run "
+                               "`varpulis cluster status` to see where the pipeline runs now",
+                               before.generation));
     }
     record.bytes = wire_bytes(owner_);
     Result<std::uint64_t> written =
@@ -95,7 +98,9 @@ Result<Claim> Takeover::claim() {
   VARPULIS_TRY(const auto last, patiently<std::optional<Stream::Message>>(
                                     [&](const auto& done) { storage_.stream.last(entries_subject(state_), done); }));
   if (last && last->sequence > claim.sequence)
-    return Error(ErrorCode::unavailable, "another worker took over the journal during recovery");
+    return Error(ErrorCode::unavailable,
+                 "another worker took over the journal during recovery. Hint: run `varpulis cluster status` to see "
+                 "where the pipeline runs now");
   VARPULIS_CHECK(read_messages(last ? last->sequence : 1, claim.sequence, [&claim](const JournalMessage& message) {
     claim.next_entry = message.next_entry;
     claim.newest = message.newest;

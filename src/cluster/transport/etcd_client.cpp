@@ -76,7 +76,9 @@ Result<Secret> etcd_token(const std::string& url, const Result<HttpPool::Answer>
   return Secret(text_in(body, "token"));
 }
 
-Error etcd_client_closed() { return {ErrorCode::unavailable, "etcd: this node is shutting down"}; }
+Error etcd_client_closed() {
+  return {ErrorCode::unavailable, "etcd: this node is shutting down. Hint: retry after it has restarted"};
+}
 
 Result<EtcdJson> etcd_answer(const Result<std::string>& text) {
   if (!text) return text.error();

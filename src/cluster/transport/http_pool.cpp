@@ -23,7 +23,8 @@ class HttpPool::Work final : public std::enable_shared_from_this<Work> {
   void send(const Request& request, Done<Answer> done) {
     Result<net::HttpUrl> url = net::HttpUrl::parse(request.url);
     if (is_closed_ || !url)
-      return done(Error(ErrorCode::io, is_closed_ ? "this node is shutting down" : url.error().message()));
+      return done(Error(ErrorCode::io, is_closed_ ? "this node is shutting down. Hint: retry after it has restarted"
+                                                  : url.error().message()));
     url->server.use(tls_);
     Lines& lines = lines_[request.url];
     auto line = std::ranges::find_if(lines, [](const Line& each) { return !each.done; });
@@ -43,7 +44,8 @@ class HttpPool::Work final : public std::enable_shared_from_this<Work> {
     is_closed_ = true;
     for (const auto& [url, lines] : std::exchange(lines_, {})) {
       for (const Line& line : lines) {
-        if (line.done) line.done(Error(ErrorCode::io, "this node is shutting down"));
+        if (line.done)
+          line.done(Error(ErrorCode::io, "this node is shutting down. Hint: retry after it has restarted"));
       }
     }
   }

@@ -65,7 +65,7 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
     loop.post([own = shared_from_this(), subject = std::move(subject), headers = std::move(headers),
                body = std::move(body), hear = std::move(hear)] {
       if (own->client) own->client->request(subject, headers, body, hear);
-      else hear(Error(ErrorCode::cancelled, "this node is shutting down"));
+      else hear(Error(ErrorCode::cancelled, "this node is shutting down. Hint: retry after it has restarted"));
     });
   }
 
@@ -82,7 +82,9 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
     });
   }
   void start_read() {
-    if (!client) return fail_queued_reads(Error(ErrorCode::cancelled, "this node is shutting down"));
+    if (!client)
+      return fail_queued_reads(
+          Error(ErrorCode::cancelled, "this node is shutting down. Hint: retry after it has restarted"));
     if (queued_reads.empty() || reads_in_flight == reads_in_flight_max) return;
     Read read = std::move(queued_reads.front());
     queued_reads.pop_front();
@@ -116,7 +118,9 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
   }
 
   [[nodiscard]] static Error no_responder() {
-    return {ErrorCode::unavailable, "no NATS server is currently serving the stream"};
+    return {ErrorCode::unavailable,
+            "no NATS server is currently serving the stream. Hint: check with `varpulis cluster status` that a "
+            "majority of the JetStream servers is running"};
   }
 
   /// See Stream for why an unknown outcome waits.

@@ -32,7 +32,10 @@ class JetStreamStore final : public journal::ObjectStore {
         // It has been removed meanwhile, or the server that answers has fallen behind.
         VARPULIS_CHECK(whole_head(name));
         if (scheduler_.now() - heard_at > object_request_patience)
-          return Error(ErrorCode::unavailable, fmt::format("timed out reading chunk {} from JetStream", next));
+          return Error(ErrorCode::unavailable,
+                       fmt::format("timed out reading chunk {} from JetStream. Hint: check with `varpulis cluster "
+                                   "status` that a majority of the JetStream servers is running",
+                                   next));
         scheduler_.pause(20 * ns_per_ms);
       }
       for (const Stream::Message& each : messages) {
@@ -40,7 +43,9 @@ class JetStreamStore final : public journal::ObjectStore {
         heard_at = scheduler_.now();
         VARPULIS_TRY(const ObjectPart part, wire_value<ObjectPart>(each.bytes));
         if (part.number > next)
-          return Error(ErrorCode::invalid_data, fmt::format("chunk {} is missing from JetStream", next));
+          return Error(
+              ErrorCode::invalid_data,
+              fmt::format("chunk {} is missing from JetStream. Hint: restore the pipeline from another backup", next));
         if (part.number < next || next > head.parts) continue;
         VARPULIS_CHECK(sink(part.bytes));
         ++next;

@@ -57,7 +57,9 @@ std::shared_ptr<Holding> Agent::holding_of(const std::string& program) const {
 
 void Agent::pull(PullCall call, const Done<PullCall::Answer>& done) const {
   if (const auto holding = holding_of(call.program)) return holding->pull(std::move(call), done);
-  done(Error(ErrorCode::not_found, "the source worker does not have the pipeline"));
+  done(Error(ErrorCode::not_found,
+             "the source worker does not have the pipeline. Hint: retry the move when `varpulis cluster status` shows "
+             "the pipeline as running"));
 }
 
 /// A worker whose heartbeats fail may hold an outdated generation, to which the leader sends no events.

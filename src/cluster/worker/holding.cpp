@@ -5,7 +5,11 @@ namespace {
 
 constexpr std::int64_t step_retry_interval = ns_per_s;
 
-Error not_wanted() { return {ErrorCode::unavailable, "the pipeline was reassigned and stops on this worker"}; }
+Error not_wanted() {
+  return {ErrorCode::unavailable,
+          "the pipeline was reassigned and stops on this worker. Hint: run `varpulis cluster status` to see where the "
+          "pipeline runs now"};
+}
 
 }  // namespace
 
@@ -32,7 +36,7 @@ void Holding::enqueue(Call call, Done<typename Call::Answer> done) {
   MutexLock lock(mutex_);
   if (is_frozen_) {
     lock.unlock();
-    return done(Error(ErrorCode::unavailable, "the worker is shutting down"));
+    return done(Error(ErrorCode::unavailable, "the worker is shutting down. Hint: retry after it has restarted"));
   }
   calls_.emplace_back([this, call = std::move(call), done = std::move(done)](const std::optional<Task>& task) {
     done(serve(call, task));
@@ -48,7 +52,7 @@ void Holding::freeze() {
 
 void Holding::release() {
   if (const std::shared_ptr<StreamJournal> own = journal())
-    own->fail(Error(ErrorCode::unavailable, "the worker is shutting down"));
+    own->fail(Error(ErrorCode::unavailable, "the worker is shutting down. Hint: retry after it has restarted"));
   const MutexLock lock(mutex_);
   is_released_ = true;
   wake();

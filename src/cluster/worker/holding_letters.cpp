@@ -21,7 +21,9 @@ bool Holding::hold_paused(const Task& task) {
   if (std::exchange(is_held_paused_, true)) return false;
   Result<void> owned = std::exchange(is_used_, true) ? Result<void>() : fetch_state(task);
   if (owned)
-    owned = journal() ? journal()->check() : Error(ErrorCode::unavailable, "the pipeline's journal is not open");
+    owned = journal() ? journal()->check()
+                      : Error(ErrorCode::unavailable,
+                              "the pipeline's journal is not open. Hint: retry when the pipeline has started");
   if (owned) open_letters(task);
   // Another generation cannot repair a damaged state. Resuming the pipeline reports the error.
   if (owned || owned.error().code() == ErrorCode::invalid_data || owned.error().code() == ErrorCode::version_mismatch)

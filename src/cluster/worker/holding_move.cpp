@@ -12,7 +12,10 @@ void Holding::arrive(const Task& task) {
 /// The leader writes the commit or the abort when this worker reports `arrived` or `not_arrived`.
 Result<void> Holding::receive(const Task& task) {
   // The earlier process may have reported that all is here, so its files stay until the directory has decided.
-  if (kept_) return Error(ErrorCode::unavailable, "the target worker was restarted during the migration");
+  if (kept_)
+    return Error(ErrorCode::unavailable,
+                 "the target worker was restarted during the migration. Hint: retry the move when `varpulis cluster "
+                 "status` shows the pipeline as running");
   if (task.is_replicated && parts_.storage == nullptr)
     return Error(ErrorCode::unavailable, "the target worker was started without JetStream. Hint: restart that worker");
   if (parts_.prepare) VARPULIS_CHECK(parts_.prepare(task));
@@ -20,7 +23,10 @@ Result<void> Holding::receive(const Task& task) {
   if (task.is_replicated) make_journal(task);
   VARPULIS_TRY(auto target, parts_.runner.import_state(assignment_of(task), hosting::StateImport::Purpose::move));
   const auto check = [&] {
-    return is_wanted(task) ? Result<void>() : Error(ErrorCode::cancelled, "the migration was aborted");
+    return is_wanted(task) ? Result<void>()
+                           : Error(ErrorCode::cancelled,
+                                   "the migration was aborted. Hint: retry the move when `varpulis cluster status` "
+                                   "shows the pipeline as running");
   };
   const auto send = [&](const PullCall& call) -> Result<PullCall::Answer> {
     VARPULIS_CHECK(check());
@@ -67,14 +73,20 @@ Result<PullCall::Answer> Holding::serve(const PullCall& call, const std::optiona
     return PullCall::Answer();
   }
   if (!is_current || task->leaves_as != call.move || (departure_ && departure_->move != call.move))
-    return Error(ErrorCode::not_found, "the source worker has no record of the migration");
+    return Error(ErrorCode::not_found,
+                 "the source worker has no record of the migration. Hint: retry the move when `varpulis cluster "
+                 "status` shows the pipeline as running");
   if (call.count != (departure_ ? departure_->calls : 0) || (call.step == Step::begin) == departure_.has_value())
-    return Error(ErrorCode::unavailable, "the source worker was restarted during the migration");
+    return Error(ErrorCode::unavailable,
+                 "the source worker was restarted during the migration. Hint: retry the move when `varpulis cluster "
+                 "status` shows the pipeline as running");
   if (!departure_) {
     const std::optional<hosting::Status> status = parts_.runner.status(program_);
     const bool runs = is_running_ && status && status->is_active();
     if (task->is_replicated && !runs)
-      return Error(ErrorCode::unavailable, "the pipeline is not running on the source worker");
+      return Error(ErrorCode::unavailable,
+                   "the pipeline is not running on the source worker. Hint: retry the move when `varpulis cluster "
+                   "status` shows the pipeline as running");
     if (call.version != data::fingerprint(runs ? held_->source : task->source))
       return Error(ErrorCode::unavailable, "the pipeline is being updated. Hint: retry when the update has finished");
     VARPULIS_CHECK(note_in_ledger(*task));

@@ -7,7 +7,11 @@ namespace {
 
 std::string probe_subject(const std::string& token) { return cluster::subjects_of("_probe") + token; }
 
-Error probe_mismatch() { return {ErrorCode::unavailable, "a read did not return the value that was just written"}; }
+Error probe_mismatch() {
+  return {ErrorCode::unavailable,
+          "a read did not return the value that was just written. Hint: check the storage service, and that no other "
+          "cluster uses the same location"};
+}
 
 }  // namespace
 

@@ -16,7 +16,11 @@ constexpr std::int64_t offer_patience = 10 * ns_per_s, reply_patience = 30 * ns_
 constexpr std::int64_t filling_patience = 10 * ns_per_minute;  // for the first piece, before which all files are copied
 constexpr std::int64_t letter_interval = 60 * ns_per_ms;       // twice for each piece: 4 MB a second at most
 
-Error broken_off() { return {ErrorCode::not_found, "the peer coordinator aborted the transfer"}; }
+Error broken_off() {
+  return {
+      ErrorCode::not_found,
+      "the peer coordinator aborted the transfer. Hint: retry when `varpulis cluster status` shows a stable leader"};
+}
 
 }  // namespace
 

@@ -91,7 +91,8 @@ Result<void> HistoryTerm::add(const alerts::AlertChange& change) {
   const std::int64_t now = history_.scheduler_.now();
   if (const MutexLock lock(mutex_); !change.additions.empty() && alerts_paid_at_ > now + time_for(alert_burst_bytes)) {
     return Error(ErrorCode::unavailable,
-                 fmt::format("the alert rate exceeds the replication limit of {} MB of compressed alerts per second",
+                 fmt::format("the alert rate exceeds the replication limit of {} MB of compressed alerts per second. "
+                             "Hint: reduce the number of alerts, for example with `.throttle`",
                              alert_bytes_per_s >> 20U));
   }
   VARPULIS_TRY(const std::size_t bytes, alert_writer_.append(alerts::AlertFile::record_of(change)));

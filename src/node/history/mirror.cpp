@@ -108,7 +108,8 @@ Result<Mirror::Standing> Mirror::follow(SharedLog::Head head) {
     VARPULIS_CHECK(replica_.apply({}, {.log = standing.head.log}));
   }
   const auto take = [&](const std::vector<std::string>& records, std::uint64_t number) -> Result<void> {
-    if (follower_.is_stopped()) return Error(ErrorCode::unavailable, "this coordinator is shutting down");
+    if (follower_.is_stopped())
+      return Error(ErrorCode::unavailable, "this coordinator is shutting down. Hint: retry after it has restarted");
     standing.number = number;
     return replica_.apply(records, {.log = standing.head.log, .number = number});
   };
@@ -122,7 +123,10 @@ Result<void> Mirror::adopt(SharedLog::Head& head, std::uint64_t number) {
   // In this order: a log that no replica belongs to could not be copied.
   VARPULIS_CHECK(replica_.apply({}, {.log = head.log, .number = number}));
   VARPULIS_TRY(const std::optional<std::int64_t> revision, log_.write(head));
-  if (!revision) return Error(ErrorCode::unavailable, "another coordinator wrote to etcd concurrently");
+  if (!revision)
+    return Error(ErrorCode::unavailable,
+                 "another coordinator wrote to etcd concurrently. Hint: retry when `varpulis cluster status` shows a "
+                 "stable leader");
   head.revision = *revision;
   return {};
 }

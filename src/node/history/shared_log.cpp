@@ -201,9 +201,15 @@ Result<void> LogWriter::append_part(const std::string& part, bool is_empty) {
   for (const std::int64_t end = scheduler_.now() + patience;; scheduler_.pause(retry_pause)) {
     const Result<bool> written = attempt(part, is_empty);
     if (written && *written) return {};
-    if (head_ && head_->term > term_) return Error(ErrorCode::unavailable, "another coordinator has become the leader");
+    if (head_ && head_->term > term_)
+      return Error(ErrorCode::unavailable,
+                   "another coordinator has become the leader. Hint: retry when `varpulis cluster status` shows a "
+                   "stable leader");
     if (!written && written.error().code() != ErrorCode::unavailable) return written.error();
-    if (!goes_on_()) return Error(ErrorCode::unavailable, "this coordinator is no longer the leader");
+    if (!goes_on_())
+      return Error(
+          ErrorCode::unavailable,
+          "this coordinator is no longer the leader. Hint: retry when `varpulis cluster status` shows a stable leader");
     if (scheduler_.now() > end)
       return written
                  ? Error(ErrorCode::unavailable, "a write to etcd timed out after repeated attempts. Hint: retry later")

@@ -41,7 +41,9 @@ Result<void> SignInShelf::keep_sessions(std::string text) {
     if (name < own) static_cast<void>(objects_.remove(name));
   }
   if (!names.empty() && names.back() > own)
-    return Error(ErrorCode::unavailable, "another coordinator has become the leader");
+    return Error(
+        ErrorCode::unavailable,
+        "another coordinator has become the leader. Hint: retry when `varpulis cluster status` shows a stable leader");
   return {};
 }
 

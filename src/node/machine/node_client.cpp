@@ -26,7 +26,8 @@ Result<std::vector<Member>> NodeClient::coordinators() {
   Result<std::vector<Member>> members = read_members(etcd_, threads_);
   for (std::size_t asked = 1; !members && asked < members_.size(); ++asked) members = read_members(etcd_, threads_);
   if (!members) return members;
-  if (members->empty()) return Error(ErrorCode::unavailable, "the first coordinator is still starting");
+  if (members->empty())
+    return Error(ErrorCode::unavailable, "the first coordinator is still starting. Hint: retry in a few seconds");
   const std::vector<std::string> before = etcd_.members();
   use(*members);
   // A new list starts at its first member, which may be down: find one that responds.

@@ -15,8 +15,11 @@ Result<data::Map> Admission::ask_card(const std::string& url) {
           scheduler_, {.url = url, .method = "GET", .path = "/raft/member", .timeout = cluster::EtcdClient::patience}));
   Result<data::Map> card = codec::read_answer(answer.body);
   if (answer.status != 200 || !card || number_member(*card, "node") == 0)
-    return Error(ErrorCode::unavailable,
-                 fmt::format("{} is not a coordinator started with --raft (HTTP status {})", url, answer.status));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format(
+            "{} is not a coordinator started with --raft (HTTP status {}). Hint: check the addresses in --raft-peers",
+            url, answer.status));
   return card;
 }
 

@@ -95,7 +95,8 @@ Result<CreatedToken> create_token(NodeClient& client, std::int64_t ttl) {
   VARPULIS_TRY(const std::vector<Member> coordinators, client.coordinators());
   SecurityStore store(client.etcd(), client.threads());
   VARPULIS_TRY(const SecurityStore::Target target, store.target());
-  if (!target.trust) return Error(ErrorCode::unavailable, "the first node is still starting");
+  if (!target.trust)
+    return Error(ErrorCode::unavailable, "the first node is still starting. Hint: retry in a few seconds");
   if (target.trust->mode != TlsMode::require)
     return Error(ErrorCode::unavailable, "the cluster is switching to mutual TLS. Hint: retry when all nodes are up");
   JoinToken token{.cluster = target.trust->cluster, .password = Secret(random_digits(16))};
@@ -118,7 +119,8 @@ Result<Secret> redeem_token(SecurityStore store, const std::string& directory, c
   VARPULIS_CHECK(check_join_password(store, password, now));
   VARPULIS_TRY(const SecurityStore::Target target, store.target());
   VARPULIS_TRY(const std::optional<MachineFile> node, read_machine_file(directory));
-  if (!node || !target.trust) return Error(ErrorCode::unavailable, "the leader's node is still starting");
+  if (!node || !target.trust)
+    return Error(ErrorCode::unavailable, "the leader's node is still starting. Hint: retry in a few seconds");
   return Secret(with_invitation(compact_object(), node->cluster).set("trust", trust_json(*target.trust)).text());
 }
 

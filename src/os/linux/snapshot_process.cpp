@@ -44,9 +44,14 @@ Result<void> SnapshotProcess::outcome(ExitStatus ended) const {
   char message[message_bytes_max];
   if (const std::size_t size = errors_.read(message).value) return Error(ErrorCode::io, std::string(message, size));
   if (ended.termination == 0)
-    return Error(ErrorCode::unavailable, "the snapshot process failed without an error message");
-  return Error(ErrorCode::unavailable,
-               fmt::format("the snapshot process was terminated by signal {}", ended.termination));
+    return Error(
+        ErrorCode::unavailable,
+        "the snapshot process failed without an error message. Hint: check the kernel log and the free memory");
+  return Error(
+      ErrorCode::unavailable,
+      fmt::format(
+          "the snapshot process was terminated by signal {}. Hint: check the kernel log for an out-of-memory kill",
+          ended.termination));
 }
 
 }  // namespace varpulis::os

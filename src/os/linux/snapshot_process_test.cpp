@@ -45,7 +45,8 @@ TEST(SnapshotProcess, tells_how_it_was_ended) {
     return {};
   });
   ASSERT_TRUE(work.ok());
-  EXPECT_EQ(work->wait().error().message(), "the snapshot process was terminated by signal 9");
+  EXPECT_EQ(work->wait().error().message(),
+            "the snapshot process was terminated by signal 9. Hint: check the kernel log for an out-of-memory kill");
 }
 
 TEST(TextFile, what_ended_processes_have_left_is_removed) {

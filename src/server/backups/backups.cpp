@@ -25,7 +25,9 @@ void Backups::write_ahead(const std::string& id, Session& session) {
   const auto bytes = std::make_shared<std::promise<Result<std::string>>>();
   session.coming = bytes->get_future();
   work_.add(id, [&server = parts_.moves, writer = session.writer, bytes] {
-    if (server.network.ends_soon) return bytes->set_value(Error(ErrorCode::unavailable, "the server is shutting down"));
+    if (server.network.ends_soon)
+      return bytes->set_value(
+          Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted"));
     const std::int64_t deadline = server.clock.now() + ns_per_s;
     bytes->set_value(writer->next([&] { return server.clock.now() < deadline; }));
   });
@@ -46,7 +48,8 @@ Result<std::string> Backups::read(const std::string& id, std::uint64_t offset) {
   if (offset != session->given) {
     if (offset == session->given - session->last.size()) return session->last;
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("wrong `offset` in the backup: expected {}, got {}", session->given, offset));
+                 fmt::format("wrong `offset` in the backup: expected {}, got {}. Hint: resend from the expected offset",
+                             session->given, offset));
   }
   if (!session->coming.valid()) write_ahead(id, *session);
   if (session->coming.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) return std::string();

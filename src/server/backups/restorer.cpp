@@ -57,7 +57,8 @@ class Restorer {
 
   [[nodiscard]] Result<void> take(const journal::Frame& frame) {
     using transfer::ArchiveKind;
-    if (parts_.moves.network.ends_soon) return Error(ErrorCode::unavailable, "the server is shutting down");
+    if (parts_.moves.network.ends_soon)
+      return Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted");
     const auto kind = static_cast<ArchiveKind>(frame.kind);
     if (kind < ArchiveKind::head)
       return takes_pieces_ ? arrivals_.back()->state().add(static_cast<hosting::PieceKind>(frame.kind), frame.bytes)
@@ -146,8 +147,11 @@ class Restorer {
       const tenancy::Move move = arrival->move();
       VARPULIS_TRY(const hosting::StateImport::Progress progress, arrival->state().wait(0));
       if (progress != hosting::StateImport::Progress::complete)
-        return Error(ErrorCode::invalid_data,
-                     fmt::format("the state of pipeline {} is truncated in the backup", move.program.name));
+        return Error(
+            ErrorCode::invalid_data,
+            fmt::format(
+                "the state of pipeline {} is truncated in the backup. Hint: restore the pipeline from another backup",
+                move.program.name));
       VARPULIS_CHECK(arrival->accept());
       arrival.reset();
       turns_.erase(move.program.id);

@@ -52,7 +52,8 @@ Result<void> Restores::receive(const std::string& id, std::uint64_t offset, std:
   if (offset != session_->received) {
     if (offset + bytes.size() == session_->received) return {};  // the last request once more
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("wrong `offset` in the backup: expected {}, got {}", session_->received, offset));
+                 fmt::format("wrong `offset` in the backup: expected {}, got {}. Hint: resend from the expected offset",
+                             session_->received, offset));
   }
   Result<void> taken = take(bytes);
   if (taken) return taken;

@@ -54,7 +54,8 @@ Result<cluster::RoutingSnapshot> DataPath::fetch_snapshot(const cluster::Snapsho
   // Heartbeats notice a frozen leader long before this request times out.
   const auto check = [this, asked = parts_.uplink.url()]() -> Result<void> {
     if (parts_.uplink.url() == asked && !polling_.is_stopped()) return {};
-    return Error(ErrorCode::cancelled, "the coordinator has changed");
+    return Error(ErrorCode::cancelled,
+                 "the coordinator has changed. Hint: retry when `varpulis cluster status` shows a stable leader");
   };
   const auto ask = [&](const cluster::Done<std::string>& done) {
     parts_.uplink.request(options_.worker, "snapshot", cluster::wire_bytes(known), done);

@@ -72,7 +72,7 @@ void SnapshotPublisher::await(const cluster::SnapshotVersion& known, cluster::Do
   MutexLock lock(mutex_);
   if (is_closed_) {
     lock.unlock();
-    return done(Error(ErrorCode::unavailable, "the coordinator is shutting down"));
+    return done(Error(ErrorCode::unavailable, "the coordinator is shutting down. Hint: retry after it has restarted"));
   }
   polls_.push_back({.known = known.leader == leader_ ? known.revision : 0,
                     .deadline = coordinator_.scheduler().now() + coordinator_.options().welcome.report_interval,

@@ -7,7 +7,10 @@ Result<std::unique_ptr<Arrival>> Arrival::begin(const MoveParts& parts, Turns::T
   const std::string id = command.move.id;
   VARPULIS_CHECK(parts.directory.apply_and_wait(std::move(command)));
   const MoveParts::MovePtr move = parts.directory.move(id);
-  if (!move) return Error(ErrorCode::not_found, "the tenant was removed while the request was in progress");
+  if (!move)
+    return Error(ErrorCode::not_found,
+                 "the tenant was removed while the request was in progress. Hint: ask an administrator whether the "
+                 "removal was intended");
   auto arrival = std::make_unique<Arrival>(parts, std::move(turn), move);
   hosting::Assignment program = Programs::assignment_of(move->program);
   program.affinity = std::move(affinity);

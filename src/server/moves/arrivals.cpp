@@ -133,8 +133,10 @@ Result<hosting::StateImport::Progress> Arrivals::receive(const std::string& id, 
     session->received += bytes.size();
     session->frames.add(bytes);
   } else if (offset + bytes.size() != session->received) {  // else it is the last request once more
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("wrong `offset` in the state transfer: expected {}, got {}", session->received, offset));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("wrong `offset` in the state transfer: expected {}, got {}. Hint: resend from the expected offset",
+                    session->received, offset));
   }
   for (;;) {
     VARPULIS_TRY(const std::optional<journal::Frame> frame, session->frames.next());
@@ -169,7 +171,8 @@ Result<bool> Arrivals::decide(const std::string& id, bool has_moved, std::uint64
   if (!move) return has_moved ? Result<bool>(unknown_arrival()) : true;
   if (generation != move->generation)
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("wrong `generation` for this move: expected {}, got {}", move->generation, generation));
+                 fmt::format("wrong `generation` for this move: expected {}, got {}. Hint: start the move again",
+                             move->generation, generation));
   if (move->state == tenancy::Move::State::arrived) {
     if (has_moved) return has_own_checkpoint(*move);
     pause_taken_back(*move);

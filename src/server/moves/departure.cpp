@@ -69,7 +69,9 @@ Result<void> Departure::carry_out(const Request& request) {
 Result<void> Departure::offer(const Request& request) {
   const Programs::ProgramPtr program = parts_.directory.program(move_->program.id);
   if (!program)
-    return Error(ErrorCode::not_found, fmt::format("pipeline {} was removed during the move", move_->program.name));
+    return Error(ErrorCode::not_found, fmt::format("pipeline {} was removed during the move. Hint: run `varpulis "
+                                                   "pipelines`, and deploy it again if it is still needed",
+                                                   move_->program.name));
   program_ = Programs::assignment_of(*program);
   Offer message{.release = parts_.release,
                 .source = request.source,
@@ -100,7 +102,9 @@ Result<void> Departure::migrate() {
   migration.now = [this] { return parts_.clock.now(); };
   migration.check = [this]() -> Result<void> {
     if (progress_.is_cancelled) return Error(ErrorCode::cancelled, "the move was canceled");
-    return parts_.network.ends_soon ? Error(ErrorCode::unavailable, "the server is shutting down") : Result<void>();
+    return parts_.network.ends_soon
+               ? Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted")
+               : Result<void>();
   };
   migration.hold_input = [this] { return hold_input(); };
   migration.commit = [this]() -> Result<void> {
@@ -120,7 +124,8 @@ Result<void> Departure::migrate() {
 Result<void> Departure::hold_input() {
   // Requests that this server forwarded while the pipeline was elsewhere may be on their way back.
   while (parts_.detours.has(program_.id)) {
-    if (!parts_.pause(ns_per_ms)) return Error(ErrorCode::unavailable, "the server is shutting down");
+    if (!parts_.pause(ns_per_ms))
+      return Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted");
   }
   held_since_ = parts_.clock.now();
   parts_.detours.hold(program_.id);

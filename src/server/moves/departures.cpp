@@ -67,7 +67,9 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
   const MutexLock lock(mutex_);
   if (!move) {
     runs_.erase(id);
-    return written ? Error(ErrorCode::not_found, "the tenant was removed while the request was in progress")
+    return written ? Error(ErrorCode::not_found,
+                           "the tenant was removed while the request was in progress. Hint: ask an administrator "
+                           "whether the removal was intended")
                    : written.error();
   }
   run->move = move;

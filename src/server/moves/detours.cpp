@@ -157,7 +157,8 @@ Result<void> Detours::send(const std::string& id, Detour& detour, const std::sha
   const auto answer = [this, id, sent, move = detour.move](const Result<std::string>& body) {
     auto answers = body ? answers_of(*body) : body.error();
     if (body && (!answers || answers->size() != sent->size()))
-      answers = Error(ErrorCode::io, "invalid response from the target server");
+      answers = Error(ErrorCode::io,
+                      "invalid response from the target server. Hint: check that its URL is that of a Varpulis server");
     for (std::size_t i = 0; i < sent->size(); ++i)
       (*sent)[i].done(answers ? std::move((*answers)[i]) : not_forwarded(*move, answers.error()));
     finish(id);

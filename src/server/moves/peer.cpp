@@ -124,7 +124,8 @@ Result<std::string> Peer::ask(std::string_view path, std::string_view body) {
     std::future<Result<std::string>> came = answer->get_future();
     send(path, body, [answer](Result<std::string> given) { answer->set_value(std::move(given)); });
     while (came.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready) {
-      if (network.ends_soon) return Error(ErrorCode::io, "the server is shutting down");
+      if (network.ends_soon)
+        return Error(ErrorCode::io, "the server is shutting down. Hint: retry after it has restarted");
     }
     Result<std::string> result = came.get();
     if (result || result.error().code() != ErrorCode::limit_exceeded) return result;

@@ -80,7 +80,9 @@ void take_forwarded(Services& services, const CallPtr& call) {
     // It may have come back between the two looks.
     const auto again = services.directory.program(move.program.id);
     if (!again || again->tenant != move.tenant)
-      return call->refuse(404, "pipeline_not_found", "the pipeline no longer exists on the target server");
+      return call->refuse(404, "pipeline_not_found",
+                          "the pipeline no longer exists on the target server. Hint: check the outcome of the move "
+                          "with `varpulis moves`");
   }
   Result<std::vector<ForwardedRequest>> requests = requests_of(call->body);
   if (!requests) return call->refuse(requests.error());

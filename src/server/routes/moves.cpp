@@ -70,7 +70,9 @@ void move_program(Services& services, const CallPtr& call) {
   if (!id) return call->refuse(id.error());
   const std::optional<Departures::Report> report = services.departures.report(*id);
   if (!report)
-    return call->refuse(Error(ErrorCode::not_found, "the pipeline was removed while the request was in progress"));
+    return call->refuse(Error(ErrorCode::not_found,
+                              "the pipeline was removed while the request was in progress. Hint: run `varpulis "
+                              "pipelines`, and deploy it again if it is still needed"));
   call->answer(202, move_description(*report));
 }
 

@@ -22,7 +22,10 @@ void change(Services& services, const CallPtr& call, const tenancy::ChangeTenant
   }
   call->client->end_outdated();
   const std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(command.id);
-  if (!tenant) return call->refuse(404, "tenant_not_found", "the tenant was removed while the request was in progress");
+  if (!tenant)
+    return call->refuse(404, "tenant_not_found",
+                        "the tenant was removed while the request was in progress. Hint: ask an administrator whether "
+                        "the removal was intended");
   call->answer(200, organisation_object(*tenant).text());
 }
 

@@ -93,7 +93,10 @@ void migrate_pipeline(Services& services, const CallPtr& call) {
   const cluster::MachineView* const target = view.machine(target_id);
   const std::optional<cluster::Located> located = services.cluster->coordinator().locate(id);
   if (target == nullptr) return refuse_unknown_worker(*call, target_id);
-  if (!located) return call->refuse(404, "pipeline_not_found", "the pipeline has been removed");
+  if (!located)
+    return call->refuse(
+        404, "pipeline_not_found",
+        "the pipeline has been removed. Hint: run `varpulis pipelines`, and deploy it again if it is still needed");
   if (const std::string why = why_not_to(located->placement, *target, view); !why.empty())
     return call->refuse(409, target->record->is_draining ? "worker_draining" : "migration_refused",
                         fmt::format("cannot move {}: {}", located->placement.program->name, why));
