@@ -81,6 +81,9 @@ class Sink {
   [[nodiscard]] virtual Result<void> go_back(std::string_view /*place*/) { return {}; }
   /// Whether everything before that place is still there.
   [[nodiscard]] virtual bool still_has(std::string_view /*place*/) { return false; }
+  /// A checkpoint with that place is stored, so the rows before it may become visible. Empty: all rows may, because
+  /// the sink is about to be closed.
+  [[nodiscard]] virtual Result<void> commit(std::string_view /*place*/) { return {}; }
 };
 
 /// What a sink may use of the program that opens it.

@@ -149,7 +149,7 @@ class JsonLinesWriter final : public OutputWriter {
   }
   /// For all but long texts and dynamic values, which make their own.
   void find_room() {
-    static constexpr std::size_t envelope_bytes_max = 176;
+    static constexpr std::size_t envelope_bytes_max = 208;
     room_ = envelope_bytes_max + Phrase::block_bytes + type_text_.size() + names_bytes_ +
             names_.size() * data::number_text_bytes_max;
   }

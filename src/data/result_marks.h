@@ -12,16 +12,19 @@ namespace varpulis::data {
 inline constexpr std::uint8_t early_result = 8;
 /// A result that lacks what came before the program was changed to ask for it.
 inline constexpr std::uint8_t partial_result = 16;
+/// A result of the history that a backfill has supplied.
+inline constexpr std::uint8_t backfill_result = 32;
 
 struct ResultMark {
   std::uint8_t bit;
   std::string_view name;
 };
 /// As outputs show them.
-inline constexpr std::array<ResultMark, 5> result_marks{{{Keys::inferred, "_inferred"},
+inline constexpr std::array<ResultMark, 6> result_marks{{{Keys::inferred, "_inferred"},
                                                          {Keys::truncated, "_truncated"},
                                                          {Keys::rounded, "_rounded"},
                                                          {early_result, "_early"},
-                                                         {partial_result, "_partial"}}};
+                                                         {partial_result, "_partial"},
+                                                         {backfill_result, "_backfill"}}};
 
 }  // namespace varpulis::data

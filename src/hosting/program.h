@@ -51,6 +51,7 @@ enum class Opening : std::uint8_t {
 struct Tenure {
   std::uint64_t generation = 0;
   std::shared_ptr<Replica> replica = nullptr;
+  bool awaits_backfill = false;
 };
 
 /// What one program may use, beside memory.

@@ -171,6 +171,7 @@ class Deployment {
     std::uint64_t position = 0;
     std::int64_t begun = 0;  // by the clock
     std::vector<codec::InputPlace> inputs;
+    std::vector<OutputPlace> outputs = {};
   };
   /// What became of `saving_`.
   [[nodiscard]] Result<void> take_saved(codec::EventReader& reader, const Result<void>& result);

@@ -40,6 +40,8 @@ class Outlets {
   [[nodiscard]] virtual Result<std::vector<OutputPlace>> places() { return std::vector<OutputPlace>(); }
   /// Takes back what an earlier run wrote behind these places.
   [[nodiscard]] virtual Result<void> go_back(const std::vector<OutputPlace>& /*places*/) { return {}; }
+  /// A checkpoint with these places is stored.
+  [[nodiscard]] virtual Result<void> commit(const std::vector<OutputPlace>& /*places*/) { return {}; }
   /// What has not arrived yet and for which a checkpoint does not wait: it is kept there. After secure(). A place among it is that from
   /// which these rows go on, and counts instead of the one that places() gives.
   [[nodiscard]] virtual std::vector<OutputPlace> unsent() { return {}; }

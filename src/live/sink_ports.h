@@ -124,6 +124,9 @@ class SinkPorts {
   /// As in Outlets. Places of sinks that the program does not have any more are left alone.
   [[nodiscard]] Result<std::vector<OutputPlace>> places();
   [[nodiscard]] Result<void> go_back(const std::vector<OutputPlace>& places);
+  [[nodiscard]] Result<void> commit(const std::vector<OutputPlace>& places);
+  /// Before the sinks are closed: see catalog::Sink::commit().
+  [[nodiscard]] Result<void> commit_all();
   void repeat(const std::vector<OutputPlace>& places);
   [[nodiscard]] std::vector<OutputPlace> unsent();
   void take_up(const std::vector<OutputPlace>& unsent);

@@ -19,6 +19,8 @@ class JsonPieces;
 
 namespace varpulis::app {
 
+class TableOutput;
+
 /// How outputs are shown.
 enum class OutputStyle {
   json_lines,       // one JSON object a line on standard output; prints, logs and alerts on standard error
@@ -41,6 +43,7 @@ class ResultSink final : public engine::OutputSink {
     bool has_connectors = false;      // false: rows of `.to` are counted as not sent
     std::function<void(const data::Rows& rows, std::size_t begin, std::size_t count)> before_output =
         nullptr;  // sees all outputs first
+    std::shared_ptr<TableOutput> table = nullptr;  // `--output FILE`: takes the outputs, whatever the style
   };
   /// `session` and `plan` outlive the sink.
   ResultSink(const Options& options, const plan::Plan& plan, Session& session);
@@ -67,6 +70,7 @@ class ResultSink final : public engine::OutputSink {
   void flush();
   /// The outputs that are collected for the end, with their heading; later ones are collected anew.
   [[nodiscard]] Result<void> write_summary();
+  [[nodiscard]] TableOutput* table() const { return options_.table.get(); }
   [[nodiscard]] const engine::HandedOut& handed_out() const { return handed_out_; }
   /// Matches for drawings: the first ones, up to Options::drawings_max.
   [[nodiscard]] const report::MatchDrawings& drawings() const { return drawings_; }
