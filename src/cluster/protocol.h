@@ -77,6 +77,10 @@ struct Task {
   std::uint64_t proposal = 0;               // the number of a reload; 0: there is none
   std::string proposed_source = {};         // which takes over if it is `source` when the proposal is gone
   std::vector<ModelFile> models = {};
+  std::uint32_t partitions = 1;           // as in hosting::Assignment
+  std::uint32_t proposed_partitions = 0;  // part of the proposal; 0: unchanged
+  bool is_source_partitioned = false;
+  bool awaits_backfill = false;
 };
 
 /// All that a machine ought to run.
@@ -160,7 +164,8 @@ auto members(Wire /*wire*/, A<Welcome> auto& of) {
 auto members(Wire /*wire*/, A<ModelFile> auto& of) { return std::tie(of.name, of.hash); }
 auto members(Wire /*wire*/, A<Task> auto& of) {
   return std::tie(of.program, of.name, of.owner, of.source, of.state, of.is_replicated, of.generation, of.number,
-                  of.wish, of.is_new_attempt, of.leaves_as, of.comes_from, of.proposal, of.proposed_source, of.models);
+                  of.wish, of.is_new_attempt, of.leaves_as, of.comes_from, of.proposal, of.proposed_source, of.models,
+                  of.partitions, of.proposed_partitions, of.is_source_partitioned, of.awaits_backfill);
 }
 auto members(Wire /*wire*/, A<Workload> auto& of) {
   return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term, of.welcome);

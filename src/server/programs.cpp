@@ -28,7 +28,11 @@ hosting::Assignment Programs::assignment_of(const tenancy::Program& program) {
           .name = program.name,
           .owner = program.tenant,
           .number = program.number,
-          .source = program.source};
+          .source = program.source,
+          .partitions = program.partitioning.count,
+          .task = tenancy::task_index(program.id),
+          .is_source_partitioned = program.partitioning.is_by_source,
+          .awaits_backfill = program.awaits_backfill};
 }
 
 Error Programs::gone(const std::string& id) {
@@ -206,14 +210,23 @@ void Programs::add(tenancy::Program program, const Plan& plan, bool waits_for_st
 }
 
 void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
-                      std::string affinity) {
+                      std::string affinity, const tenancy::Partitioning& partitioning, bool awaits_backfill) {
   Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
+  const Result<tenancy::Partitioning> chosen = initial_partitioning(*compiled.plan, partitioning);
+  if (!chosen) return done({.error = chosen.error()});
+  if (chosen->is_by_source && awaits_backfill)
+    return done({.error = Error(ErrorCode::invalid_argument,
+                                "a pipeline whose tasks read their own input partitions cannot be backfilled. Hint: "
+                                "remove `partitioned_by` to shuffle the events")});
   tenancy::Made made =
       tenancy::make_program({.tenant = tenant, .name = name, .source = source}, clock_.date(), chance_);
+  tenancy::Program& program = std::get<tenancy::AddProgram>(made.command).program;
+  program.partitioning = *chosen;
+  program.awaits_backfill = awaits_backfill;
   add(
-      std::move(std::get<tenancy::AddProgram>(made.command).program), compiled.plan, true,
+      std::move(program), compiled.plan, true,
       [this, turn = turns_.try_take(made.id), done = std::move(done)](Deployed deployed) {
         if (deployed.program) log(log_, *deployed.program, "was deployed");
         done(std::move(deployed));
@@ -256,7 +269,7 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
   version.source = source;
   version.plan = compiled.plan;
   turns_.take(program.id, [this, version = std::move(version), is_decided = std::move(is_decided),
-                           done = std::move(done)](const Turn& turn) {
+                           done = std::move(done)](const Turn& turn) mutable {
     const auto end = [this, id = version.id, streams = version.plan->stages.size(), turn,
                       done](const Result<void>& result) {
       const ProgramPtr now = directory_.program(id);
@@ -266,6 +279,9 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
     };
     const ProgramPtr before = directory_.program(version.id);
     if (!before) return end({});
+    if (const Result<void> fits = check_fits(*version.plan, before->partitioning); !fits) return end(fits);
+    version.partitions = before->partitioning.count;
+    version.awaits_backfill = before->awaits_backfill;
     if (before->is_stopped) return replace_paused(version, end);
     const std::optional<hosting::Status> status = worker_.status(version.id);
     if (status && status->is_active()) return replace_running(version, is_decided, end);

@@ -50,7 +50,7 @@ class Programs {
                                                     const std::string& source) const;
   /// `done` is called when it takes events. `affinity`: as in hosting::Assignment.
   void deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
-              std::string affinity = {});
+              std::string affinity = {}, const tenancy::Partitioning& partitioning = {}, bool awaits_backfill = false);
   /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused
   /// as by deploy(), and the version before stays as it is. A paused pipeline stays paused, and resumes with it.
   void reload(const tenancy::Program& program, const std::string& source, Answer done) {
@@ -68,6 +68,15 @@ class Programs {
   [[nodiscard]] Result<void> remove(const ProgramPtr& program);
   /// With its sub-tenants, its pipelines, its files and all that the pipelines have kept.
   [[nodiscard]] Result<void> remove_tenant(const std::string& id);
+
+  // programs_partitions.cpp
+  /// Returns the partitioning that deploy() would store, or why it would refuse.
+  [[nodiscard]] Result<tenancy::Partitioning> check_partitioning(const std::string& tenant, const std::string& name,
+                                                                 const std::string& source,
+                                                                 const tenancy::Partitioning& requested) const;
+  /// Changes the partitioning and keeps all state. Fails with `already_exists` if `program` is outdated by then.
+  /// `reason` is for the log.
+  void scale(const ProgramPtr& program, tenancy::Partitioning partitioning, std::string reason, Done done);
 
   // programs_pause.cpp
   /// `done` is called when its last checkpoint is saved and its connectors are closed. The worker keeps state.
@@ -110,6 +119,10 @@ class Programs {
   static void log(telemetry::Log* to, const tenancy::Program& program, std::string_view what,
                   telemetry::LogLevel level = telemetry::LogLevel::info);
   static void log_recovery(telemetry::Log* to, const tenancy::Program& program, const hosting::Recovery& recovery);
+
+  [[nodiscard]] static Result<tenancy::Partitioning> initial_partitioning(const plan::Plan& plan,
+                                                                          tenancy::Partitioning requested);
+  [[nodiscard]] static Result<void> check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning);
 
   /// `done` is called once: when the pipeline takes events, or cannot.
   void start(hosting::Assignment program, hosting::Worker::Start how, hosting::Worker::Done<hosting::Recovery> done);

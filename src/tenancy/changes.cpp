@@ -7,6 +7,7 @@
 #include "tenancy/limits.h"
 #include "tenancy/move_changes.h"
 #include "tenancy/placement_changes.h"
+#include "tenancy/tasks.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -76,6 +77,8 @@ std::int64_t ended_at(const Key& key, std::int64_t now) {
   if (key.revoked_at == 0 || expired_at == 0) return std::max(key.revoked_at, expired_at);
   return std::min(key.revoked_at, expired_at);
 }
+
+bool counts_for_quota(const Program& program) { return !is_copy(program.id) && !is_task(program.id); }
 
 struct Decision {
   const Contents& now;
@@ -155,7 +158,10 @@ struct Decision {
 
   Result<Changes> operator()(const AddProgram& command) const {
     VARPULIS_TRY(Program program, admitted(command.program));
-    return Changes{std::make_shared<const Program>(std::move(program)), NextProgram{now.next_program + 1}};
+    const std::uint32_t tasks = program.partitioning.is_by_source ? program.partitioning.count : 0;
+    Changes changes{std::make_shared<const Program>(program), NextProgram{now.next_program + 1 + tasks}};
+    for (std::uint32_t i = 0; i < tasks; ++i) changes.emplace_back(task_record(program, i, program.number + 1 + i));
+    return changes;
   }
 
   Result<Changes> operator()(const ChangeProgram& command) const {
@@ -167,9 +173,16 @@ struct Decision {
     replace(program.source, command.source);
     replace(program.is_stopped, command.is_stopped);
     replace(program.reason, command.reason);
+    replace(program.awaits_backfill, command.awaits_backfill);
+    replace(program.partitioning, command.partitioning);
+    if (program.partitioning != old->partitioning &&
+        (program.partitioning.is_by_source || old->partitioning.is_by_source))
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("cannot change the source partitioning of {}. Hint: deploy a new pipeline", old->name));
     VARPULIS_CHECK(check_program(program));
     Changes changes = program.source == old->source ? Changes() : version_changes(*old, program);
-    changes.emplace_back(std::make_shared<const Program>(std::move(program)));
+    changes.emplace_back(std::make_shared<const Program>(program));
+    update_tasks(program, now, changes);
     return changes;
   }
 
@@ -177,6 +190,7 @@ struct Decision {
     const auto program = now.programs.find(command.id);
     if (!program) return no_such("pipeline", command.id);
     Changes changes{Removed<Program>{command.id}, ForgottenVersions{.program = command.id}};
+    remove_tasks(*program, now, changes);
     for (const auto& move : now.moves.of(program->tenant)) {
       if (move->program.id == command.id && move->is_arrival()) changes.emplace_back(Removed<Move>{move->id});
     }
@@ -357,15 +371,17 @@ struct Decision {
   [[nodiscard]] Result<Program> admitted(Program program) const {
     const auto tenant = now.tenants.find(program.tenant);
     if (!tenant) return no_such("tenant", program.tenant);
-    VARPULIS_CHECK(check_new("pipeline", program.id, now.programs));
+    const bool is_new_task = is_task(program.id) && !now.programs.find(program.id);
+    VARPULIS_CHECK(is_new_task ? check_source_task(program, now) : check_new("pipeline", program.id, now.programs));
     VARPULIS_CHECK(check_program(program));
     const std::size_t programs = tenant->quota.programs_max == 0 ? 0 : programs_of_family(program.tenant);
-    if (tenant->quota.programs_max != 0 && !is_copy(program.id) && programs >= tenant->quota.programs_max) {
+    if (tenant->quota.programs_max != 0 && counts_for_quota(program) && programs >= tenant->quota.programs_max) {
       return Error(ErrorCode::limit_exceeded, fmt::format("the tenant has {} pipelines, and its quota allows {}. Hint: "
                                                           "remove one, or ask an administrator for a higher quota",
                                                           programs, tenant->quota.programs_max));
     }
-    if (now.next_program > std::numeric_limits<std::uint32_t>::max()) {
+    if (now.next_program + (program.partitioning.is_by_source ? program.partitioning.count : 0) >
+        std::numeric_limits<std::uint32_t>::max()) {
       return Error(ErrorCode::limit_exceeded,
                    "the server has run out of journal ids for new pipelines. Hint: back up the server and restore into "
                    "a new --state-dir");
@@ -409,9 +425,10 @@ struct Decision {
     const std::string_view family = family_of(tenant);
     const auto count = [this](std::string_view id) {
       const auto comes = [](const auto& move) {
-        return move->state == Move::State::arriving && !is_copy(move->program.id);
+        return move->state == Move::State::arriving && counts_for_quota(move->program);
       };
-      return std::ranges::count_if(now.programs.of(id), [](const auto& program) { return !is_copy(program->id); }) +
+      return std::ranges::count_if(now.programs.of(id),
+                                   [](const auto& program) { return counts_for_quota(*program); }) +
              std::ranges::count_if(now.moves.of(id), comes);
     };
     auto programs = count(family);
@@ -452,7 +469,10 @@ struct Decision {
   }
 
   static Result<void> check_program(const Program& program) {
-    VARPULIS_CHECK(check_name("the pipeline name", program.name));
+    const std::size_t name_end = is_task(program.id) ? program.name.rfind('#') : std::string::npos;
+    VARPULIS_CHECK(check_name("the pipeline name", program.name.substr(0, name_end)));
+    VARPULIS_CHECK(check_line("the partition key", program.partitioning.key));
+    VARPULIS_CHECK(check_partition_counts(program.partitioning));
     VARPULIS_CHECK(check_text("the program", program.source));
     return check_text("the reason why the pipeline stopped", program.reason);
   }

@@ -36,6 +36,10 @@ struct Placement {
   std::string target = {};   // to which it moves; empty: it stays
   std::uint32_t target_number = 0;
 
+  /// True for a shuffle task, which stores nothing and therefore has the program number 0.
+  [[nodiscard]] bool is_stateless() const { return id.ends_with("-0") && id.find('#') != std::string::npos; }
+  /// Whether another machine can take over without the present one.
+  [[nodiscard]] bool can_fail_over() const { return is_replicated || is_stateless(); }
   bool operator==(const Placement&) const = default;
 };
 /// Of a Program: its id may be given again, its number is not.

@@ -52,6 +52,8 @@ struct ChangeProgram {
   std::optional<std::string> source;
   std::optional<bool> is_stopped;
   std::optional<std::string> reason;
+  std::optional<Partitioning> partitioning = {};
+  std::optional<bool> awaits_backfill = {};
 };
 struct RemoveProgram {
   std::string id;
@@ -120,7 +122,7 @@ struct DrainMachine {
   bool is_draining = true;
 };
 
-/// It has no machine yet.
+/// It has no machine yet. Also adds the missing placements of the shuffle tasks.
 struct AddPlacement {
   std::string program;
   bool is_replicated = false, has_files = false;

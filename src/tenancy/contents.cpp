@@ -1,5 +1,7 @@
 #include "tenancy/contents.h"
 
+#include "tenancy/tasks.h"
+
 namespace varpulis::tenancy {
 namespace {
 
@@ -19,7 +21,14 @@ struct Taker {
     to.programs.put(program);
     if (before) forget_program(*before);
     index_anew(*program);
+    if (is_task(program->id)) return;
     to.program_names.emplace(program->tenant, program->name, program->id);
+    if (program->partitioning != Partitioning()) to.partitioned.insert(program->id);
+    for (std::uint32_t i = 0; i < shuffle_task_count(*program); ++i) {
+      const std::shared_ptr<const Program> task = task_record(*program, i, 0);
+      to.shuffle_tasks.put(task);
+      index_anew(*task);
+    }
   }
   void operator()(const std::shared_ptr<const User>& user) {
     forget_name(user->id);
@@ -100,6 +109,11 @@ struct Taker {
   void forget_program(const Program& program) {
     to.program_names.erase({program.tenant, program.name, program.id});
     index_anew(program);
+    if (to.partitioned.erase(program.id) == 0) return;
+    for (const auto& task : tasks_in(to.shuffle_tasks, program.id)) {
+      to.shuffle_tasks.remove(task->id);
+      index_anew(*task);
+    }
   }
   void index_anew(const Program& program) {
     const auto placement = to.placements.find(placement_id(program.id, program.number));
@@ -139,8 +153,13 @@ const std::vector<std::shared_ptr<const Version>>& Contents::versions_of(std::st
   return found == versions.end() ? none : found->second;
 }
 
+std::shared_ptr<const Program> Contents::program_or_task(std::string_view id) const {
+  std::shared_ptr<const Program> program = programs.find(id);
+  return program ? program : shuffle_tasks.find(id);
+}
+
 std::shared_ptr<const Program> Contents::program_of(const Placement& placement) const {
-  std::shared_ptr<const Program> program = programs.find(placement.program);
+  std::shared_ptr<const Program> program = program_or_task(placement.program);
   if (program && placement_id(program->id, program->number) == placement.id) return program;
   for (const std::shared_ptr<const Move>& move : moves.of(placement.owner)) {
     const Program& moved = move->program;

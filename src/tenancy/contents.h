@@ -48,6 +48,8 @@ struct Contents {
   Table<Tenant> tenants;
   Table<StoredKey> keys;
   Table<Program> programs;
+  Table<Program> shuffle_tasks;       // derived from `programs`, and not stored
+  std::set<std::string> partitioned;  // the pipelines that have tasks or scale automatically
   Table<User> users;
   Table<Move> moves;
   Table<Machine> machines;
@@ -77,6 +79,8 @@ struct Contents {
   [[nodiscard]] Account account_of(std::string_view tenant) const;
   [[nodiscard]] std::uint64_t events_of(std::string_view tenant, std::int64_t month) const;
   [[nodiscard]] const std::vector<std::shared_ptr<const Version>>& versions_of(std::string_view program) const;
+  /// A deployed pipeline, or a task of either kind. Null if there is none.
+  [[nodiscard]] std::shared_ptr<const Program> program_or_task(std::string_view id) const;
   /// The deployed pipeline, or that of a move which has the state. Null: it was removed.
   [[nodiscard]] std::shared_ptr<const Program> program_of(const Placement& placement) const;
   /// The same by the id of the pipeline.

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "tenancy/limits.h"
+#include "tenancy/tasks.h"
 #include "tenancy/writer.h"
 
 namespace varpulis::tenancy {
@@ -102,7 +103,14 @@ std::shared_ptr<const Program> Directory::program(std::string_view id) const {
   return state_->read([id](const Contents& contents) { return contents.programs.find(id); });
 }
 std::vector<std::shared_ptr<const Program>> Directory::programs(std::string_view tenant) const {
-  return state_->read([tenant](const Contents& contents) { return tenant.empty() ? contents.programs.all() : contents.programs.of(tenant); });
+  auto all = state_->read([tenant](const Contents& contents) {
+    return tenant.empty() ? contents.programs.all() : contents.programs.of(tenant);
+  });
+  std::erase_if(all, [](const auto& each) { return is_task(each->id); });
+  return all;
+}
+std::vector<std::shared_ptr<const Program>> Directory::source_tasks(std::string_view pipeline) const {
+  return state_->read([pipeline](const Contents& contents) { return tasks_in(contents.programs, pipeline); });
 }
 std::vector<std::shared_ptr<const Program>> Directory::programs_named(const std::string& tenant,
                                                                       const std::string& name) const {

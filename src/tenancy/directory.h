@@ -44,8 +44,10 @@ class Directory {
   [[nodiscard]] std::shared_ptr<const Key> key_with_hash(const std::string& hash) const;
   [[nodiscard]] std::vector<std::shared_ptr<const Key>> keys(std::string_view tenant) const;
   [[nodiscard]] std::shared_ptr<const Program> program(std::string_view id) const;
-  /// An empty tenant: of all.
+  /// An empty tenant: of all. Tasks are not listed.
   [[nodiscard]] std::vector<std::shared_ptr<const Program>> programs(std::string_view tenant) const;
+  /// The tasks of a pipeline that is partitioned by its source, ordered by index.
+  [[nodiscard]] std::vector<std::shared_ptr<const Program>> source_tasks(std::string_view pipeline) const;
   /// Cost: that of finding one by its id.
   [[nodiscard]] std::vector<std::shared_ptr<const Program>> programs_named(const std::string& tenant,
                                                                            const std::string& name) const;

@@ -22,6 +22,9 @@ auto fields(A<Key> auto& of) {
 auto fields(A<StoredKey> auto& of) {
   return std::tie(of.id, of.tenant, of.name, of.prefix, of.rights, of.created_at, of.expires_at, of.revoked_at, of.hash);
 }
+auto fields(A<Partitioning> auto& of) {
+  return std::tie(of.count, of.key, of.is_by_source, of.count_min, of.count_max);
+}
 auto fields(A<Program> auto& of) {
   return std::tie(of.id, of.tenant, of.name, of.source, of.created_at, of.changed_at, of.number, of.is_stopped, of.reason);
 }
@@ -50,6 +53,23 @@ auto fields(A<Connector> auto& of) {
 auto fields(A<Model> auto& of) {
   return std::tie(of.id, of.tenant, of.name, of.created_at, of.uploaded_at, of.format, of.inputs, of.outputs,
                   of.description, of.size, of.hash);
+}
+
+/// Released formats embed a Program without its length, so each format stores these after all other fields.
+auto trailing_fields(A<Program> auto& of) { return std::tie(of.partitioning, of.awaits_backfill); }
+auto trailing_fields(A<Move> auto& of) { return trailing_fields(of.program); }
+template <typename Record>
+concept HasTrailingFields = requires(Record& record) { trailing_fields(record); };
+
+/// A view of a record whose fields() include the trailing ones.
+template <typename Record>
+struct Whole {
+  Record& record;
+};
+template <typename Record>
+auto fields(Whole<Record> of) {
+  if constexpr (HasTrailingFields<Record>) return std::tuple_cat(fields(of.record), trailing_fields(of.record));
+  else return fields(of.record);
 }
 
 template <typename Record>

@@ -7,7 +7,7 @@ namespace {
 constexpr std::int64_t application = 0x5650544e;
 
 // Columns stand in the order of fields.h.
-constexpr std::array<std::string_view, 4> steps{
+constexpr std::array<std::string_view, 5> steps{
     R"(
       CREATE TABLE tenants (
         id TEXT PRIMARY KEY, name TEXT NOT NULL, tier TEXT NOT NULL,
@@ -58,6 +58,20 @@ constexpr std::array<std::string_view, 4> steps{
         id TEXT PRIMARY KEY, tenant TEXT NOT NULL, name TEXT NOT NULL, created_at INTEGER NOT NULL,
         uploaded_at INTEGER NOT NULL, format TEXT NOT NULL, inputs TEXT NOT NULL, outputs TEXT NOT NULL,
         description TEXT NOT NULL, size INTEGER NOT NULL, hash TEXT NOT NULL) STRICT;
+    )",
+    R"(
+      ALTER TABLE programs ADD COLUMN partitions INTEGER NOT NULL DEFAULT 1;
+      ALTER TABLE programs ADD COLUMN partition_key TEXT NOT NULL DEFAULT '';
+      ALTER TABLE programs ADD COLUMN is_by_source INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN partitions_min INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN partitions_max INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN awaits_backfill INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN partitions INTEGER NOT NULL DEFAULT 1;
+      ALTER TABLE moves ADD COLUMN partition_key TEXT NOT NULL DEFAULT '';
+      ALTER TABLE moves ADD COLUMN is_by_source INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN partitions_min INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN partitions_max INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN awaits_backfill INTEGER NOT NULL DEFAULT 0;
     )"};
 
 }  // namespace

@@ -10,7 +10,7 @@ namespace varpulis::tenancy {
 namespace {
 
 // What a file of each schema holds, beginning with 1, as statements that fill one of its own.
-constexpr std::array<std::string_view, 4> rows_of_schema{
+constexpr std::array<std::string_view, 5> rows_of_schema{
     "INSERT INTO tenants VALUES ('plant', 'Plant', 'pro', 20, 50000, 100, 10000000, 1, 5, 9);"
     "INSERT INTO keys VALUES ('key', 'plant', 'gate', 'vpl_01234567', 3, 6, 0, 0, "
     "'2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b');"
@@ -25,7 +25,8 @@ constexpr std::array<std::string_view, 4> rows_of_schema{
     "INSERT INTO placements VALUES ('heat-41', 7, 'heat', 'plant', 2, 1, 0, 'zone=a', 'w1', 5, 39, '', 0);"
     "INSERT INTO pipeline_groups VALUES ('group', 'plant', 'Ovens', 12, '{}');"
     "INSERT INTO connectors VALUES ('plant/Bus', 'plant', 'Bus', 13, 'mqtt', '{}', '');"
-    "INSERT INTO models VALUES ('plant/wear', 'plant', 'wear', 14, 15, 'onnx', '[]', '[]', '', 3, 'hash');"};
+    "INSERT INTO models VALUES ('plant/wear', 'plant', 'wear', 14, 15, 'onnx', '[]', '[]', '', 3, 'hash');",
+    "INSERT INTO programs VALUES ('wide', 'plant', 'Wide', '', 7, 8, 38, 0, '', 4, 'oven', 0, 2, 8, 1);"};
 
 TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) {
   ASSERT_EQ(rows_of_schema.size(), migrations().size());
@@ -35,8 +36,8 @@ TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) 
     {
       Result<Database> database = Database::open(folder / "tenancy.db");
       ASSERT_TRUE(database);
-      ASSERT_TRUE(migrate(*database, schema));
       for (std::size_t i = 0; i < schema; ++i) {
+        ASSERT_TRUE(migrate(*database, i + 1));
         const Result<void> filled = database->execute(std::string(rows_of_schema[i]));
         ASSERT_TRUE(filled) << filled.error().message();
       }
@@ -53,6 +54,11 @@ TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) 
                                                 .role = User::Role::admin, .created_at = 9, .is_disabled = true}));
     EXPECT_EQ((*directory)->events_of("plant", 674), schema >= 2 ? 17U : 0U);
     EXPECT_EQ((*directory)->versions("heat").back().number, schema >= 3 ? 5U : 1U);
+    if (schema >= 5) {
+      EXPECT_TRUE((*directory)->program("wide")->awaits_backfill);
+      EXPECT_EQ((*directory)->program("wide")->partitioning,
+                (Partitioning{.count = 4, .key = "oven", .count_min = 2, .count_max = 8}));
+    }
     const std::shared_ptr<const Move> move = (*directory)->departure("plant", "Gone");
     EXPECT_EQ(move ? move->target : "", schema >= 3 ? "https://second:9000" : "");
     (*directory)->read([schema](const Contents& contents) {

@@ -1,5 +1,7 @@
 #include "tenancy/placement_changes.h"
 
+#include "tenancy/tasks.h"
+
 namespace varpulis::tenancy {
 namespace {
 
@@ -59,21 +61,27 @@ Result<std::vector<Change>> placement_changes(const AddPlacement& command, const
   const std::shared_ptr<const Program> program = now.program_with_state(command.program);
   if (!program) return Error(ErrorCode::not_found, fmt::format("pipeline '{}' not found", command.program));
   const std::string id = placement_id(program->id, program->number);
-  if (now.placements.find(id)) return std::vector<Change>();
-  return std::vector<Change>{std::make_shared<const Placement>(Placement{.id = id,
-                                                                         .created_at = program->created_at,
-                                                                         .program = program->id,
-                                                                         .owner = program->tenant,
-                                                                         .turn = now.placed.next_turn(),
-                                                                         .is_replicated = command.is_replicated,
-                                                                         .has_files = command.has_files,
-                                                                         .affinity = command.affinity})};
+  std::vector<Change> changes;
+  std::shared_ptr<const Placement> placement = now.placements.find(id);
+  if (!placement) {
+    placement = std::make_shared<const Placement>(Placement{.id = id,
+                                                            .created_at = program->created_at,
+                                                            .program = program->id,
+                                                            .owner = program->tenant,
+                                                            .turn = now.placed.next_turn(),
+                                                            .is_replicated = command.is_replicated,
+                                                            .has_files = command.has_files,
+                                                            .affinity = command.affinity});
+    changes.emplace_back(placement);
+  }
+  place_shuffle_tasks(*program, *placement, now, changes);
+  return changes;
 }
 
 Result<std::vector<Change>> placement_changes(const Place& command, const Contents& now) {
   VARPULIS_TRY(Placement placement, placement_named(command.id, now));
   if (!now.machines.find(command.machine)) return no_machine(command.machine);
-  const bool is_only_there = !placement.is_replicated && !placement.machine.empty();
+  const bool is_only_there = !placement.can_fail_over() && !placement.machine.empty();
   if (placement.generation != command.generation || (is_only_there && placement.machine != command.machine))
     return outdated();
   std::vector<Change> changes;

@@ -90,7 +90,27 @@ struct StoredKey : Key {
   bool operator==(const StoredKey&) const = default;
 };
 
-/// A deployed program.
+inline constexpr std::uint32_t partitions_max = 64;
+
+/// How a pipeline is divided into tasks.
+struct Partitioning {
+  std::uint32_t count = 1;
+  std::string key = {};                        // empty: the key that the program partitions by
+  bool is_by_source = false;                   // each task reads its own input partitions; decided at deployment
+  std::uint32_t count_min = 0, count_max = 0;  // the bounds of automatic scaling; 0: it is off
+
+  [[nodiscard]] bool is_automatic() const { return count_max > 0; }
+  bool operator==(const Partitioning&) const = default;
+};
+
+/// Task i of pipeline `p` has the id `p#i`. No other id contains `#`.
+[[nodiscard]] constexpr bool is_task(std::string_view id) { return id.find('#') != std::string_view::npos; }
+/// Returns the id of a pipeline unchanged.
+[[nodiscard]] constexpr std::string_view pipeline_of(std::string_view id) { return id.substr(0, id.find('#')); }
+/// None if `id` is not that of a task.
+[[nodiscard]] std::optional<std::uint32_t> task_index(std::string_view id);
+
+/// A deployed program, or one of its tasks (tasks.h).
 struct Program {
   std::string id;
   std::string tenant;
@@ -101,6 +121,8 @@ struct Program {
   std::uint32_t number = 0;  // in the journal: from 1, and never that of another program, removed ones included
   bool is_stopped = false;   // it is paused, and no start of the server takes it up
   std::string reason;        // why it could not be started; empty: it could
+  Partitioning partitioning = {};
+  bool awaits_backfill = false;  // the sources stay closed until a client has sent the history
 
   bool operator==(const Program&) const = default;
 };

@@ -49,7 +49,8 @@ Result<void> read_table(Database& database, Contents& into) {
     VARPULIS_TRY(const bool has_row, rows.step());
     if (!has_row) return {};
     auto record = std::make_shared<Record>();
-    VARPULIS_CHECK(get_field(*record, rows));
+    Whole<Record> columns{*record};
+    VARPULIS_CHECK(get_field(columns, rows));
     if constexpr (requires { record->tenant; }) {
       if (!record->tenant.empty() && !into.tenants.find(record->tenant)) {
         return Error(ErrorCode::invalid_data, fmt::format("the metadata store is inconsistent: table {} refers to the "
@@ -112,11 +113,11 @@ struct SqliteStore::Writer {
   Result<void> operator()(const std::shared_ptr<const Record>& record) const {
     static const std::string text = [] {
       std::string places = "?";
-      for (std::size_t i = 1; i < columns_of<Record>(); ++i) places += ",?";
+      for (std::size_t i = 1; i < columns_of<Whole<Record>>(); ++i) places += ",?";
       return fmt::format("INSERT OR REPLACE INTO {} VALUES ({})", table_of<Record>(), places);
     }();
     VARPULIS_TRY(Statement * statement, store.statement(text));
-    return run(*statement, *record);
+    return run(*statement, Whole<const Record>{*record});
   }
   template <typename Record>
   Result<void> operator()(const Removed<Record>& removed) const {

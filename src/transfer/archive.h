@@ -20,7 +20,7 @@ namespace varpulis::transfer {
 enum class ArchiveKind : std::uint8_t {
   head = 32,        // ArchiveHead
   account = 33,     // tenancy::Account
-  program = 34,     // tenancy::Program, and its earlier versions
+  program = 34,     // tenancy::Program, its earlier versions, and trailing_bytes()
   file = 35,        // the id of its tenant, and its path in that one's folder
   audit_file = 36,  // its name
   file_bytes = 37,  // the next ones of the last file

@@ -31,7 +31,8 @@ bool index_frame(const journal::Frame& frame, ArchiveContents& contents) {
     case ArchiveKind::account: return read_records(frame.bytes, contents.accounts.emplace_back()).ok();
     case ArchiveKind::program: {
       ArchiveContents::Program& program = contents.programs.emplace_back();
-      return read_records(frame.bytes, program.record, program.versions).ok();
+      state::SnapshotReader from(frame.bytes);
+      return read_records(from, program.record, program.versions) && read_trailing(from, program.record);
     }
     case ArchiveKind::file:
     case ArchiveKind::audit_file: return index_file(frame, contents);

@@ -88,7 +88,9 @@ Result<ArchiveWriter::Step> ArchiveWriter::write_pipeline(ArchiveSource::Pipelin
   }
   VARPULIS_TRY(const bool is_open, source_.open_pipeline(pipeline));
   if (!is_open) return Step::waits;
-  if (pipeline.record) VARPULIS_CHECK(write(ArchiveKind::program, record_bytes(*pipeline.record, pipeline.versions)));
+  if (pipeline.record)
+    VARPULIS_CHECK(write(ArchiveKind::program,
+                         record_bytes(*pipeline.record, pipeline.versions) + trailing_bytes(*pipeline.record)));
   return pipeline.state ? Step::goes_on : Step::done;
 }
 

@@ -31,4 +31,15 @@ template <typename... Values>
   return read_records(from, values...);
 }
 
+/// Ends a row, frame or message that contains a program. Empty for the defaults, so that older releases can read it.
+[[nodiscard]] std::string trailing_bytes(const tenancy::HasTrailingFields auto& record) {
+  static const tenancy::Program defaults{};
+  if (tenancy::trailing_fields(record) == tenancy::trailing_fields(defaults)) return {};
+  return std::apply([](const auto&... each) { return record_bytes(each...); }, tenancy::trailing_fields(record));
+}
+[[nodiscard]] Result<void> read_trailing(state::SnapshotReader& from, tenancy::HasTrailingFields auto& record) {
+  if (from.at_end()) return {};
+  return std::apply([&from](auto&... each) { return read_records(from, each...); }, tenancy::trailing_fields(record));
+}
+
 }  // namespace varpulis::transfer

@@ -27,10 +27,13 @@ double Choice::load_of(const MachineView& machine, std::size_t programs) {
 
 const MachineView* Choice::best_for(const tenancy::Placement& placement, Strategy strategy,
                                     const std::string& release) {
+  const bool is_task = tenancy::is_task(placement.program);
+  if (is_task) strategy = Strategy::least_loaded;
   Kind kind{.is_replicated = placement.is_replicated,
             .affinity = placement.affinity,
             .release = release,
-            .owner = strategy == Strategy::spread ? placement.owner : std::string()};
+            .owner = strategy == Strategy::spread ? placement.owner : std::string(),
+            .pipeline = std::string(is_task ? tenancy::pipeline_of(placement.program) : "")};
   const auto best = [&] {
     return strategy == Strategy::round_robin ? in_turn(kind, placement.turn) : lightest(kind, placement.machine);
   };
@@ -41,6 +44,8 @@ const MachineView* Choice::best_for(const tenancy::Placement& placement, Strateg
 void Choice::give(const tenancy::Placement& placement, const MachineView& target) {
   ++machines_[static_cast<std::size_t>(&target - machines_.data())].programs;
   if (view_.spread.contains(placement.owner)) ++given_[placement.owner][target.id()];
+  if (tenancy::is_task(placement.program))
+    ++given_tasks_[std::string(tenancy::pipeline_of(placement.program))][target.id()];
 }
 
 Choice::Candidates& Choice::candidates_of(const Kind& kind) {
@@ -57,7 +62,8 @@ Choice::Candidates& Choice::candidates_of(const Kind& kind) {
 
 Choice::Burden Choice::burden_of(std::size_t machine, const Kind& kind) const {
   const MachineView& own = machines_[machine];
-  return {count_in(view_.spread, kind.owner, own.id()) + count_in(given_, kind.owner, own.id()),
+  return {count_in(view_.spread, kind.owner, own.id()) + count_in(given_, kind.owner, own.id()) +
+              count_in(view_.tasks, kind.pipeline, own.id()) + count_in(given_tasks_, kind.pipeline, own.id()),
           load_of(own, own.programs + (looks_ahead_ ? 1 : 0)), own.programs, machine};
 }
 

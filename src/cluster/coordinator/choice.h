@@ -15,7 +15,7 @@ class Choice {
       : view_(view), looks_ahead_(looks_ahead), machines_(view.machines) {}
 
   /// Another machine than its own; one that suits its affinity, while such a one can take it. `release`: it must not
-  /// have an older one. Null: there is none.
+  /// have an older one. Null: there is none. A task goes where its pipeline has the fewest, whatever the strategy.
   [[nodiscard]] const MachineView* best_for(const tenancy::Placement& placement, Strategy strategy,
                                             const std::string& release);
   /// From now on it counts on that machine.
@@ -29,10 +29,11 @@ class Choice {
     bool is_replicated = false;
     std::string affinity, release;
     std::string owner;  // of Strategy::spread
+    std::string pipeline;  // of a task
 
     auto operator<=>(const Kind&) const = default;
   };
-  /// Programs of the same tenant, load, programs, and the place in `machines_`. It only grows.
+  /// Programs of the same tenant or tasks of the same pipeline, load, programs, and the place in `machines_`. It only grows.
   using Burden = std::tuple<std::size_t, double, std::size_t, std::size_t>;
   struct Candidates {
     std::vector<std::size_t> in_turn;
@@ -48,6 +49,7 @@ class Choice {
   const bool looks_ahead_;
   std::vector<MachineView> machines_;          // with the programs that have been given
   std::map<std::string, View::Counts> given_;  // by tenant
+  std::map<std::string, View::Counts> given_tasks_;  // by pipeline
   std::map<Kind, Candidates> candidates_;
 };
 

@@ -62,7 +62,7 @@ Result<void> Coordinator::check(const Registration& registration, const View& vi
                              "--worker-id, or stop the "
                              "other worker and retry after its heartbeat times out",
                              known->id()));
-  const auto is_only_there = [](const PlacementView& each) { return !each.record->is_replicated; };
+  const auto is_only_there = [](const PlacementView& each) { return !each.record->can_fail_over(); };
   if (std::ranges::none_of(placements_at(known->id()), is_only_there)) return {};
   return Error(
       ErrorCode::already_exists,
@@ -277,7 +277,7 @@ Result<void> Coordinator::forget(const std::string& machine) {
   VARPULIS_CHECK(change(tenancy::Remove<tenancy::Machine>{.id = machine}));
   roster_.forget(machine);
   for (const PlacementView& each : placements) {
-    if (each.record->machine == machine && !each.record->is_replicated)
+    if (each.record->machine == machine && !each.record->can_fail_over())
       options_.tell(true,
                     fmt::format("pipeline {} restarts with empty state: the only copy was on the removed worker {}",
                                 each.program->name, machine));

@@ -2,12 +2,44 @@
 #include "cluster/coordinator/coordinator.h"
 
 namespace varpulis::cluster {
+namespace {
+
+void count_tasks_by_machine(View& view, const tenancy::Contents& contents) {
+  for (const PlacementView& each : view.placements) {
+    if (!tenancy::is_task(each.record->program)) continue;
+    const auto [counts, is_new] = view.tasks.try_emplace(std::string(tenancy::pipeline_of(each.record->program)));
+    if (!is_new) continue;
+    for (const auto& task : contents.placements.beginning_with(counts->first + "#")) {
+      if (contents.program_of(*task)) ++counts->second[task->target.empty() ? task->machine : task->target];
+    }
+  }
+}
+
+/// Workers do not report shuffle tasks. Such a task is in the state of its merging task, which drives it.
+std::shared_ptr<const TaskReport> shuffle_task_report(const tenancy::Placement& task, const tenancy::Contents& contents,
+                                                      const Roster& roster) {
+  const auto pipeline = contents.programs.find(tenancy::pipeline_of(task.program));
+  const auto placed =
+      pipeline ? contents.placements.find(tenancy::placement_id(pipeline->id, pipeline->number)) : nullptr;
+  const auto merging = placed ? roster.task(placed->machine, placed->number, placed->generation) : nullptr;
+  if (!merging) return nullptr;
+  TaskReport report{.state = task.id,
+                    .generation = task.generation,
+                    .number = task.number,
+                    .phase = merging->phase,
+                    .failure = merging->failure};
+  if (merging->status) report.status = {.state = merging->status->state, .failure = merging->status->failure};
+  return std::make_shared<const TaskReport>(std::move(report));
+}
+
+}  // namespace
 
 PlacementView Coordinator::view_of(const std::shared_ptr<const tenancy::Placement>& record,
                                    const tenancy::Contents& contents) const {
   PlacementView view{.record = record, .program = contents.program_of(*record)};
   view.wish = wish_for(view.program.get(), contents, scheduler_.date());
   view.at_owner = roster_.task(record->machine, record->number, record->generation);
+  if (record->is_stateless() && view.program) view.at_owner = shuffle_task_report(*record, contents, roster_);
   if (!record->target.empty())
     view.at_target = roster_.task(record->target, record->target_number, record->generation + 1);
   const MutexLock lock(mutex_);
@@ -46,6 +78,7 @@ View Coordinator::view() const {
     view = machines_in(contents);
     view.placements.reserve(contents.placements.of({}).size());
     for (const auto& placement : contents.placements.of({})) view.placements.push_back(view_of(placement, contents));
+    count_tasks_by_machine(view, contents);
   });
   return view;
 }
@@ -72,13 +105,14 @@ View Coordinator::agenda() const {
       if (placement->generation == 0 && options_.policy.strategy == Strategy::spread)
         view.spread.try_emplace(placement->owner, contents.placed.machines_of(placement->owner));
     }
+    count_tasks_by_machine(view, contents);
   });
   return view;
 }
 
 std::optional<Located> Coordinator::locate(std::string_view program) const {
   std::shared_ptr<const tenancy::Program> record;
-  registry_.read([&](const tenancy::Contents& contents) { record = contents.programs.find(program); });
+  registry_.read([&](const tenancy::Contents& contents) { record = contents.program_or_task(program); });
   std::optional<Located> found =
       record ? locate_placement(tenancy::placement_id(record->id, record->number)) : std::nullopt;
   return found && found->placement.program ? found : std::nullopt;

@@ -34,6 +34,7 @@ class Planner {
       return elsewhere(placement, is_new ? policy_.strategy : Strategy::least_loaded,
                        is_new ? Reason::deploy : Reason::failover);
     }
+    if (record.is_stateless()) return reassignment(placement, *owner);
     if (!record.target.empty()) return end_of_move(placement, *owner);
     // Only the journal in the stream can fence an owner that wakes up again.
     if (owner->is_lost() && record.is_replicated) {
@@ -58,6 +59,12 @@ class Planner {
   }
 
  private:
+  /// The merging task rebuilds a shuffle task wherever it is placed, so nothing has to be fenced or copied.
+  [[nodiscard]] std::optional<Action> reassignment(const PlacementView& task, const MachineView& owner) {
+    if (!owner.is_lost() && !owner.record->is_draining) return std::nullopt;
+    return elsewhere(task, Strategy::least_loaded, owner.is_lost() ? Reason::failover : Reason::drain);
+  }
+
   /// The owner first, which may still write checkpoints.
   [[nodiscard]] static std::optional<Action> removal(const PlacementView& placement, const MachineView* owner) {
     if (owner != nullptr && !owner->is_silent && placement.at_owner) return std::nullopt;
@@ -141,7 +148,8 @@ bool is_at_rest(const MachineView* machine) {
 
 Action relocation(const PlacementView& placement, const std::string& target, Reason reason) {
   const tenancy::Placement& record = *placement.record;
-  if (record.is_replicated && (!placement.runs() || placement.failures >= failures_to_give_up))
+  if (record.is_stateless() ||
+      (record.is_replicated && (!placement.runs() || placement.failures >= failures_to_give_up)))
     return {.placement = &placement, .command = place_at(placement, target), .reason = reason};
   return {.placement = &placement,
           .command = tenancy::BeginMove{.id = record.id, .generation = record.generation, .target = target},
@@ -159,6 +167,7 @@ std::vector<Action> plan_rebalance(const View& view) {
                            [](const PlacementView* each) { return each->at_owner->status->events; });
   Choice choice(view, true);
   std::map<std::string_view, std::ptrdiff_t> gains;  // by machine
+  std::map<std::string, View::Counts> tasks = view.tasks;
   std::vector<Action> actions;
   for (const PlacementView* const placement : movable) {
     const MachineView* const source = view.machine(placement->record->machine);
@@ -166,7 +175,17 @@ std::vector<Action> plan_rebalance(const View& view) {
     const MachineView* const target =
         choice.best_for(*placement->record, Strategy::least_loaded, source->record->release);
     const std::size_t left = source->programs + static_cast<std::size_t>(gains[source->id()]);
-    if (target == nullptr || Choice::load_of(*target, target->programs + 1) >= Choice::load_of(*source, left)) continue;
+    if (target == nullptr) continue;
+    const bool evens_load = Choice::load_of(*target, target->programs + 1) < Choice::load_of(*source, left);
+    if (const std::string& id = placement->record->program; tenancy::is_task(id)) {
+      // An even spread of a pipeline's tasks takes precedence over an even load.
+      View::Counts& siblings = tasks[std::string(tenancy::pipeline_of(id))];
+      if (siblings[source->id()] < siblings[target->id()] + (evens_load ? 1 : 2)) continue;
+      --siblings[source->id()];
+      ++siblings[target->id()];
+    } else if (!evens_load) {
+      continue;
+    }
     --gains[source->id()];
     ++gains[target->id()];
     choice.give(*placement->record, *target);

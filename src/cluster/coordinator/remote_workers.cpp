@@ -66,7 +66,7 @@ std::vector<hosting::Reported> RemoteWorkers::report() const {
   const View view = coordinator_.view();
   std::vector<hosting::Reported> all;
   for (const PlacementView& each : view.placements) {
-    if (each.wish == Task::Wish::rest) continue;
+    if (each.wish == Task::Wish::rest || each.record->is_stateless()) continue;
     all.push_back({.id = each.program->id,
                    .number = each.program->number,
                    .status = status_of(each, view.machine(each.record->machine))});

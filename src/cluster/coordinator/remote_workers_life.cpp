@@ -157,7 +157,7 @@ void RemoteWorkers::await_reload(const hosting::Assignment& version, Keep keep, 
       return true;
     });
   };
-  coordinator_.workloads().propose(version.id, proposal, version.source);
+  coordinator_.workloads().propose(version.id, proposal, version.source, version.partitions);
   wait_until(worker_patience, [=, this, id = version.id, keep = std::move(keep)](bool is_late) {
     const std::optional<Located> located = coordinator_.locate(id);
     const TaskReport* const report = located ? located->placement.at_owner.get() : nullptr;

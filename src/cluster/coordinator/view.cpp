@@ -43,7 +43,7 @@ const PlacementView* View::placement_of(std::string_view program) const {
 }
 
 Task::Wish wish_for(const tenancy::Program* program, const tenancy::Contents& contents, std::int64_t date) {
-  if (program == nullptr || contents.programs.find(program->id).get() != program) return Task::Wish::rest;
+  if (program == nullptr || contents.program_or_task(program->id).get() != program) return Task::Wish::rest;
   const std::shared_ptr<const tenancy::Tenant> tenant = contents.tenants.find(program->tenant);
   if (!tenant || !tenant->is_open(date)) return Task::Wish::rest;
   return program->is_stopped ? Task::Wish::pause : Task::Wish::run;
@@ -52,7 +52,7 @@ Task::Wish wish_for(const tenancy::Program* program, const tenancy::Contents& co
 hosting::Cause trouble_of(const PlacementView& placement, const MachineView* owner) {
   if (placement.wish != Task::Wish::run) return {};
   if (owner == nullptr) return {"no_worker", "waiting for an available worker"};
-  if (owner->is_silent && placement.record->is_replicated)
+  if (owner->is_silent && placement.record->can_fail_over())
     return {"worker_silent",
             fmt::format("worker {} is unresponsive; waiting for an available worker to fail over to", owner->id()),
             owner->id()};
@@ -86,7 +86,7 @@ hosting::Status status_of(const PlacementView& placement, const MachineView* own
   const bool is_away = owner == nullptr || owner->is_silent;
   if (placement.wish == Task::Wish::pause) {
     status.state = State::paused;
-  } else if (placement.is_in(Phase::failed) || (is_away && owner != nullptr && !placement.record->is_replicated)) {
+  } else if (placement.is_in(Phase::failed) || (is_away && owner != nullptr && !placement.record->can_fail_over())) {
     status.state = State::stopped;
   } else if (is_away || !placement.is_in(Phase::open) || status.state == State::paused) {
     status.state = State::starting;

@@ -67,6 +67,7 @@ struct View {
   std::vector<MachineView> machines;          // by id
   std::vector<PlacementView> placements;      // the oldest first
   std::map<std::string, Counts> spread = {};  // of the tenants whose new programs are to be spread
+  std::map<std::string, Counts> tasks = {};   // of the pipelines that have a task in `placements`
 
   /// Null: there is none.
   [[nodiscard]] const MachineView* machine(std::string_view id) const;

@@ -18,11 +18,12 @@ std::vector<ModelFile> models_of(const Task& task, const tenancy::Contents& cont
 
 }  // namespace
 
-void Workloads::propose(const std::string& program, std::uint64_t number, std::string source) {
+void Workloads::propose(const std::string& program, std::uint64_t number, std::string source,
+                        std::uint32_t partitions) {
   const MutexLock lock(mutex_);
   changed_.insert(program);
   if (number == 0) proposals_.erase(program);
-  else proposals_[program] = {number, std::move(source)};
+  else proposals_[program] = {number, std::move(source), partitions};
 }
 
 void Workloads::set_new_attempt(const std::string& program, bool is_new_attempt) {
@@ -130,6 +131,7 @@ Workload Workloads::workload_of(const std::string& machine, const tenancy::Conte
   workload.tasks.reserve(placements.size());
   for (const auto& placement : placements) {
     const tenancy::Placement& record = *placement;
+    if (record.is_stateless()) continue;  // the merging task opens it
     const std::shared_ptr<const tenancy::Program> program = contents.program_of(record);
     const std::shared_ptr<const tenancy::Tenant> tenant = contents.tenants.find(record.owner);
     if (tenant && tenant->trial_ends_at > round.date)
@@ -142,7 +144,10 @@ Workload Workloads::workload_of(const std::string& machine, const tenancy::Conte
               .is_replicated = record.is_replicated,
               .generation = record.generation,
               .number = record.number,
-              .wish = wish_for(program.get(), contents, round.date)};
+              .wish = wish_for(program.get(), contents, round.date),
+              .partitions = program->partitioning.count,
+              .is_source_partitioned = program->partitioning.is_by_source,
+              .awaits_backfill = program->awaits_backfill};
     if (record.machine == machine) {
       task.leaves_as = record.target_number;
     } else {
@@ -164,7 +169,7 @@ Workload Workloads::workload_of(const std::string& machine, const tenancy::Conte
       task.is_new_attempt = new_attempts_.contains(task.program);
       if (const auto mark = leaving_.find(task.program); mark != leaving_.end()) task.leaves_as = mark->second;
       if (const auto found = proposals_.find(task.program); found != proposals_.end())
-        std::tie(task.proposal, task.proposed_source) = found->second;
+        std::tie(task.proposal, task.proposed_source, task.proposed_partitions) = found->second;
     }
   }
   for (Task& task : workload.tasks) task.models = models_of(task, contents);

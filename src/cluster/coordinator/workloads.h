@@ -16,8 +16,8 @@ class Workloads {
   explicit Workloads(std::uint64_t term) : term_(term) {}
 
   // What the directory does not have, since it ends with the request that has asked for it.
-  /// `number` 0 takes it back.
-  void propose(const std::string& program, std::uint64_t number, std::string source);
+  /// `number` 0 takes it back. `partitions` as Task::proposed_partitions.
+  void propose(const std::string& program, std::uint64_t number, std::string source, std::uint32_t partitions = 0);
   void set_new_attempt(const std::string& program, bool is_new_attempt);
   /// Overrides Task::leaves_as; 0 ends that.
   void set_leaving(const std::string& program, std::uint32_t mark);
@@ -43,6 +43,7 @@ class Workloads {
   [[nodiscard]] bool is_closed() const { return is_closed_; }
 
  private:
+  using Proposal = std::tuple<std::uint64_t, std::string, std::uint32_t>;  // the arguments of propose()
   struct Request {
     std::string machine, known;
     std::int64_t end = 0;
@@ -66,7 +67,7 @@ class Workloads {
 
   const std::uint64_t term_;
   mutable Mutex mutex_;
-  std::map<std::string, std::pair<std::uint64_t, std::string>> proposals_ VARPULIS_GUARDED_BY(mutex_);  // by program
+  std::map<std::string, Proposal> proposals_ VARPULIS_GUARDED_BY(mutex_);  // by program
   std::set<std::string> new_attempts_ VARPULIS_GUARDED_BY(mutex_);
   std::map<std::string, std::uint32_t> leaving_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<std::string> followed_ VARPULIS_GUARDED_BY(mutex_);

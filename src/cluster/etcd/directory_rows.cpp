@@ -42,7 +42,11 @@ template <typename Value>
 Result<Value> row_value(const KeyValues::Row& row) {
   state::SnapshotReader from(row.value);
   Value value{};
-  if (tenancy::get_field(value, from) && from.at_end()) return value;
+  Result<void> read = tenancy::get_field(value, from);
+  if constexpr (tenancy::HasTrailingFields<Value>) {
+    if (read) read = transfer::read_trailing(from, value);
+  }
+  if (read && from.at_end()) return value;
   return Error(ErrorCode::invalid_data,
                fmt::format("metadata key {} in etcd is corrupt. Hint: restore a backup", row.key));
 }
@@ -80,7 +84,9 @@ struct RowWriter::Visitor {
 
   template <typename Record>
   void operator()(const std::shared_ptr<const Record>& record) const {
-    rows[row_key<Record>(record->id)] = transfer::record_bytes(*record);
+    std::string bytes = transfer::record_bytes(*record);
+    if constexpr (tenancy::HasTrailingFields<Record>) bytes += transfer::trailing_bytes(*record);
+    rows[row_key<Record>(record->id)] = std::move(bytes);
   }
   template <typename Record>
   void operator()(const tenancy::Removed<Record>& removed) const {

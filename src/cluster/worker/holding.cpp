@@ -1,5 +1,7 @@
 #include "cluster/worker/holding.h"
 
+#include "tenancy/records.h"
+
 namespace varpulis::cluster {
 namespace {
 
@@ -133,7 +135,7 @@ Result<bool> Holding::step_as_owner(const Task& task) {
     return false;
   }
   const bool has_proposal = task.proposal != 0 && task.proposal != last_proposal_;
-  if (!has_proposal && task.source == held_->source) return false;
+  if (!has_proposal && task.source == held_->source && task.partitions == held_->partitions) return false;
   // The rows of what the journal has may have left. Another version would give others under the same ids.
   const std::optional<hosting::Status> status = parts_.runner.status(program_);
   if (status && status->state == hosting::Status::State::starting) return false;
@@ -201,7 +203,11 @@ hosting::Assignment Holding::assignment_of(const Task& task) const {
           .number = task.number,
           .source = task.source,
           .generation = task.generation,
-          .replica = journal()};
+          .replica = journal(),
+          .partitions = task.partitions,
+          .task = tenancy::task_index(task.program),
+          .is_source_partitioned = task.is_source_partitioned,
+          .awaits_backfill = task.awaits_backfill};
 }
 
 void Holding::begin_generation(const Task& task) {
@@ -294,6 +300,7 @@ void Holding::open(const Task& task) {
   };
   is_with_runner_ = true;
   held_->source = task.source;
+  held_->partitions = task.partitions;
   const Result<void> opened = parts_.scheduler.awaited<void>([&](const auto& done) {
     parts_.runner.start(assignment_of(task), task.is_new_attempt ? Start::new_attempt : Start::as_stored, done,
                         started);
@@ -346,6 +353,7 @@ void Holding::reload(const Task& task) {
   if (is_proposed) last_proposal_ = task.proposal;
   Task version = task;
   if (is_proposed) version.source = task.proposed_source;
+  if (is_proposed && task.proposed_partitions != 0) version.partitions = task.proposed_partitions;
   struct Transaction {
     Done<void> kept;  // set once the version is prepared
     std::optional<Result<void>> result;
@@ -370,7 +378,8 @@ void Holding::reload(const Task& task) {
     MutexLock lock(mutex_);
     if (transaction->result) break;
     if (!transaction->kept || (is_here && task_ && task_->proposal == task.proposal)) continue;
-    const bool is_stored = is_here && task_ && task_->source == version.source;
+    const bool is_stored =
+        is_here && task_ && task_->source == version.source && task_->partitions == version.partitions;
     const Done<void> kept = std::exchange(transaction->kept, nullptr);
     // Without the coordinator's word the version before must take no event: the other one may be the stored one.
     is_handed_over_ = !is_here;
@@ -382,6 +391,7 @@ void Holding::reload(const Task& task) {
   }
   const Result<void>& result = *transaction->result;
   if (result) held_->source = version.source;
+  if (result) held_->partitions = version.partitions;
   // The next start takes the stored version.
   if (!result && !is_proposed) end_run();
   if (!is_proposed) return;

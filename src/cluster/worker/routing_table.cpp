@@ -54,7 +54,7 @@ std::optional<Located> RoutingTable::locate(std::string_view program, std::int64
   Located located;
   PlacementView& placement = located.placement;
   directory_->read([&](const tenancy::Contents& contents) {
-    placement.program = contents.programs.find(program);
+    placement.program = contents.program_or_task(program);
     if (!placement.program) return;
     placement.record =
         contents.placements.find(tenancy::placement_id(placement.program->id, placement.program->number));

@@ -27,8 +27,9 @@ Condition add_cluster_health(Cluster& cluster, JsonObject& text, bool names_mach
       .set("timestamp", date_text(cluster.coordinator().scheduler().date()))
       .set("workers", workers);
   text.set("worker_count", view.machines.size())
-      .set("pipeline_count",
-           std::ranges::count_if(view.placements, [](const auto& each) { return each.program != nullptr; }));
+      .set("pipeline_count", std::ranges::count_if(view.placements, [](const auto& each) {
+             return each.program && !tenancy::is_task(each.program->id);
+           }));
   text.set("workers_summary", JsonObject()
                                   .set("total", view.machines.size())
                                   .set("healthy", counts.ready)
@@ -43,7 +44,7 @@ Condition add_cluster_health(Cluster& cluster, JsonObject& text, bool names_mach
 }
 
 std::string_view survival_of(const tenancy::Placement& placement) {
-  return placement.is_replicated ? "its machine" : "its process";
+  return placement.can_fail_over() ? "its machine" : "its process";
 }
 
 void add_placement(Cluster& cluster, std::string_view program, JsonObject& text) {
@@ -85,7 +86,7 @@ telemetry::ClusterNumbers measure_cluster(Cluster& cluster) {
   for (const cluster::PlacementView& each : view.placements) {
     if (!each.program) continue;
     ++numbers.placements;
-    numbers.unreplicated += each.record->is_replicated ? 0U : 1U;
+    numbers.unreplicated += each.record->can_fail_over() ? 0U : 1U;
     numbers.waiting += cluster::trouble_of(each, view.machine(each.record->machine)).empty() ? 0U : 1U;
   }
   if (const std::optional<node::EngineStatus> engine = cluster.engine())

@@ -29,7 +29,7 @@ void StateReplication::poll(Cluster& cluster, const MoveParts& parts) {
     const cluster::View view = cluster.coordinator().view();
     bool is_complete = true;
     for (const cluster::PlacementView& each : view.placements) {
-      if (each.record->is_replicated || each.record->has_files || !each.program) continue;
+      if (each.record->can_fail_over() || each.record->has_files || !each.program) continue;
       const cluster::MachineView* const owner = view.machine(each.record->machine);
       const bool is_ready = owner != nullptr && !owner->is_lost() && owner->report && owner->report->reaches_stream;
       if (!is_ready || !replicate_state(cluster, parts, *each.program)) is_complete = false;

@@ -8,7 +8,8 @@ namespace varpulis::server {
 
 std::string Offer::bytes() const {
   return transfer::record_bytes(transfer::transfer_form, release, source, ticket, generation, program, versions,
-                                accounts, own_tenant);
+                                accounts, own_tenant) +
+         transfer::trailing_bytes(program);
 }
 
 Result<Offer> Offer::of(std::string_view bytes, std::string_view release) {
@@ -26,7 +27,8 @@ Result<Offer> Offer::of(std::string_view bytes, std::string_view release) {
             release, offer.release));
   }
   if (!transfer::read_records(from, offer.source, offer.ticket, offer.generation, offer.program, offer.versions,
-                              offer.accounts, offer.own_tenant))
+                              offer.accounts, offer.own_tenant) ||
+      !transfer::read_trailing(from, offer.program))
     return none;
   const auto is_text = [](const auto& each) { return codec::is_utf8(each.source); };
   if (!is_text(offer) || !is_text(offer.program) || !codec::is_utf8(offer.program.reason) ||

@@ -24,7 +24,7 @@ hosting::Cause why_it_stays(const cluster::PlacementView& placement, const clust
   if (!record.target.empty()) return {};
   if (record.has_files) return {"local_files", "it uses local files"};
   const cluster::MachineView* const owner = view.machine(record.machine);
-  if (owner != nullptr && owner->is_silent && !record.is_replicated) return cluster::trouble_of(placement, owner);
+  if (owner != nullptr && owner->is_silent && !record.can_fail_over()) return cluster::trouble_of(placement, owner);
   const std::optional<Error> lack = cluster::lack_of_machines(view, record.is_replicated, owner);
   return lack ? hosting::Cause{"no_worker", lack->message()} : hosting::Cause();
 }

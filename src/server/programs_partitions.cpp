@@ -1,0 +1,91 @@
+// Choosing, validating and changing the partitioning of a pipeline.
+#include "live/source_partitions.h"
+#include "server/programs.h"
+#include "tenancy/tasks.h"
+
+namespace varpulis::server {
+namespace {
+
+bool may_have_tasks(const tenancy::Partitioning& partitioning) {
+  return partitioning.count > 1 || partitioning.is_automatic();
+}
+
+Error as_client_error(const Error& error) { return {ErrorCode::invalid_argument, error.message()}; }
+
+Error fixed_task_count() {
+  return {ErrorCode::invalid_argument,
+          "a pipeline whose sources declare `partitioned_by` cannot be rescaled, because each task stores the offsets "
+          "and state of its own input partitions. Hint: deploy a new pipeline with a fixed number of partitions, or "
+          "without `partitioned_by`"};
+}
+
+}  // namespace
+
+Result<void> Programs::check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning) {
+  VARPULIS_CHECK(tenancy::check_partition_counts(partitioning));
+  if (!may_have_tasks(partitioning)) return {};
+  if (!partitioning.is_by_source) return {};
+  if (partitioning.is_automatic()) return fixed_task_count();
+  const Result<bool> is_by_source = live::is_source_partitioned(plan);
+  if (!is_by_source) return as_client_error(is_by_source.error());
+  if (*is_by_source) return {};
+  return Error(ErrorCode::invalid_argument,
+               "the pipeline's tasks read their own input partitions, but the sources of this version do not declare "
+               "`partitioned_by`. Hint: keep `partitioned_by`, or deploy the program as a new pipeline");
+}
+
+Result<tenancy::Partitioning> Programs::initial_partitioning(const plan::Plan& plan, tenancy::Partitioning requested) {
+  VARPULIS_CHECK(tenancy::check_partition_counts(requested));
+  if (!may_have_tasks(requested)) return tenancy::Partitioning();
+  const Result<bool> is_by_source = live::is_source_partitioned(plan);
+  if (!is_by_source) return as_client_error(is_by_source.error());
+  requested.is_by_source = *is_by_source;
+  VARPULIS_CHECK(check_fits(plan, requested));
+  return requested;
+}
+
+Result<tenancy::Partitioning> Programs::check_partitioning(const std::string& tenant, const std::string& name,
+                                                           const std::string& source,
+                                                           const tenancy::Partitioning& requested) const {
+  const Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
+  if (!compiled.plan) return Error(ErrorCode::invalid_argument, compiled.mistakes.message);
+  return initial_partitioning(*compiled.plan, requested);
+}
+
+void Programs::scale(const ProgramPtr& program, tenancy::Partitioning partitioning, std::string reason, Done done) {
+  partitioning.is_by_source = program->partitioning.is_by_source;
+  if (partitioning.is_by_source)
+    return done(partitioning == program->partitioning ? Result<void>() : fixed_task_count());
+  const Compiler::Compiled compiled = compiler_.compile(program->tenant, program->name, program->source);
+  if (!compiled.plan) return done(Error(ErrorCode::invalid_argument, compiled.mistakes.message));
+  if (const Result<void> fits = check_fits(*compiled.plan, partitioning); !fits) return done(fits);
+  if (!may_have_tasks(partitioning)) partitioning = {};
+  turns_.take(program->id, [this, program, partitioning, plan = compiled.plan, reason = std::move(reason),
+                            done = std::move(done)](const Turn& turn) {
+    const ProgramPtr now = directory_.program(program->id);
+    if (!now) return done(gone(program->id));
+    if (now->source != program->source || now->partitioning != program->partitioning)
+      return done(
+          Error(ErrorCode::already_exists, fmt::format("{} was modified concurrently. Hint: retry", now->name)));
+    const auto store = [this, now, partitioning](Done stored) {
+      directory_.apply(
+          tenancy::ChangeProgram{.id = now->id, .changed_at = now->changed_at, .partitioning = partitioning},
+          std::move(stored));
+    };
+    const std::uint32_t from = now->partitioning.count, to = partitioning.count;
+    const auto finish = [this, now, from, to, reason, turn, done](const Result<void>& result) {
+      if (result && from != to)
+        log(log_, *now, fmt::format("was scaled from {} to {} partitions: {}", from, to, reason));
+      done(result);
+    };
+    // A pipeline that is not running redistributes its state when it starts.
+    const std::optional<hosting::Status> status = worker_.status(now->id);
+    if (from == to || now->is_stopped || !status || !status->is_active()) return store(finish);
+    hosting::Assignment version = assignment_of(*now);
+    version.plan = plan;
+    version.partitions = to;
+    worker_.reload(std::move(version), store, finish);
+  });
+}
+
+}  // namespace varpulis::server
