@@ -1,6 +1,7 @@
 // Partitioned programs must produce the outputs, order and counters of one worker, also with late events.
 #include "plan/partitioning.h"
 
+#include <array>
 #include <map>
 
 #include <gtest/gtest.h>
@@ -55,7 +56,7 @@ std::vector<std::string> run(const PlanPtr& plan, const std::vector<Event>& even
     engine = std::make_unique<engine::Engine>(plan, engine::EngineOptions{.workers = workers[part]}, sink);
     EXPECT_TRUE(part == 0 || engine->load(checkpoint).ok());
     // One component uses several threads only if it is sharded.
-    EXPECT_GE(engine->threads(), std::min(workers.front(), workers[part]));
+    EXPECT_GE(engine->threads(), workers[part]);
     for (const std::size_t end = events.size() * (part + 1) / workers.size(); next < end;) {
       add_event(builder, events[next++]);
       if (builder.positions() == batch || next == end) engine->feed(builder.finish());
@@ -93,7 +94,7 @@ bool chains_time_windows(const plan::Plan& plan) {
   });
 }
 
-TEST(Partitioning, four_shards_equal_one_for_random_programs) {
+TEST(Partitioning, sharded_and_resharded_runs_equal_one_worker_for_random_programs) {
   std::map<std::string, int> covered = {{"join(", 0},     {"at_expiry", 0},  {".distinct", 0}, {"within: ", 0},
                                         {".throttle", 0}, {".watermark", 0}, {"late_to", 0},   {"NOT", 0},
                                         {".not", 0},      {"(k, j)", 0}};
@@ -121,7 +122,7 @@ TEST(Partitioning, four_shards_equal_one_for_random_programs) {
     const std::size_t batch = seed % 2 == 0 ? 1000 : 5 + seed % 20;
     const std::vector<std::string> expected = run(plan, events, batch, {1});
     EXPECT_EQ(first_difference(run(plan, events, batch, {4}), expected), "");
-    EXPECT_EQ(first_difference(run(plan, events, batch, {4, 8, 3, 1}), expected), "");
+    EXPECT_EQ(first_difference(run(plan, events, batch, {1, 4, 8, 3, 1}), expected), "");
   }
   for (const auto& [feature, count] : covered) EXPECT_GE(count, 20) << feature;
   EXPECT_GE(stepped, 100);
@@ -129,32 +130,109 @@ TEST(Partitioning, four_shards_equal_one_for_random_programs) {
   EXPECT_GE(exchanging, 100);
 }
 
-/// The outputs for 20 keys that a sharded `.distinct` has seen before `addition` was appended to its program.
-std::size_t outputs_after_adding(const std::string& addition, plan::StreamChange::Fate fate) {
-  const std::string program = "stream S = A .distinct(k) .emit(k: k)\n";
-  const PlanPtr plan = compile(program).plan;
-  Transcript sink;
-  engine::Engine engine(plan, {.workers = 4}, sink);
-  data::EpochBuilder builder(plan->projection);
-  const auto feed_keys = [&] {
-    sink.lines.clear();
-    for (std::int64_t k = 0; k < 20; ++k) add_event(builder, {.type = "A", .fields = {{"k", data::Value::integer(k)}}});
-    engine.feed(builder.finish());
-    engine.drain();
-    return sink.lines.size();
+/// Adds the field `x`, whose type depends on the key and changes once, so that shards store it in different layouts.
+std::vector<Event> mixed_events(std::uint32_t seed) {
+  using data::Value;
+  std::vector<Event> events = Generator(seed).events();
+  for (Event& event : events) {
+    const std::int64_t n = event.fields["n"].as_integer();
+    const Value& key = event.fields["k"];
+    const std::array values = {Value::integer(n % 7),
+                               Value::real(static_cast<double>(n % 5) / 2),
+                               Value::duration(static_cast<std::uint64_t>(n)),
+                               Value::timestamp({n}),
+                               Value::integer((std::int64_t{1} << 55) + n),
+                               Value::text("x")};
+    const std::size_t types = seed % 2 == 0 ? 2 : values.size();
+    event.fields["x"] = values[n < 40 || key.kind() != data::Kind::integer ? 0 : key.bits() % types];
+    event.fields["id"] = key;
+  }
+  return events;
+}
+
+void expect_resharding_is_invisible(const std::string& program, std::uint32_t seeds) {
+  const engine::Compilation compilation = compile(program);
+  ASSERT_TRUE(compilation.plan) << program << compilation.diagnostics.all().back().message;
+  ASSERT_TRUE(plan::partitioning(*compilation.plan).possible()) << program;
+  const auto first = static_cast<std::uint32_t>(GTEST_FLAG_GET(random_seed)) * seeds;
+  for (std::uint32_t seed = first; seed < first + seeds; ++seed) {
+    const std::vector<Event> events = mixed_events(seed);
+    const std::size_t batch = seed % 3 == 0 ? 3 : 1000;
+    ASSERT_EQ(first_difference(run(compilation.plan, events, batch, {1, 4, 8, 3, 1, 2, 5}),
+                               run(compilation.plan, events, batch, {1})),
+              "")
+        << "seed " << seed << "\n"
+        << program;
+  }
+}
+
+TEST(Resharding, preserves_all_aggregates_in_all_windows) {
+  for (const char* watermark : {"", ".watermark(out_of_order: 300ms)"}) {
+    for (const char* window :
+         {"3s", "4s, sliding: 1s", "4s, sliding: 1s, align: true", "session: 1s", "5", "4, sliding: 1"}) {
+      expect_resharding_is_invisible(
+          fmt::format("stream S = merge(A, B) {} .partition_by(k) .window({}) .aggregate(a: count(), b: sum(x), "
+                      "c: avg(x), d: min(x), e: max(x), f: stddev(x), g: first(x), h: last(x), i: count_distinct(x), "
+                      "l: count_if(v > 4), m: median(x), o: mode(v), p: collect(x), q: ema(x, 3), r: rank(v), "
+                      "s: lag(v, 1), t: lead(v, 1)) .print(window_start) .emit()",
+                      watermark, window),
+          4);
+    }
+  }
+}
+
+TEST(Resharding, preserves_the_state_of_other_operators) {
+  for (const char* stream : {
+           "A .partition_by(k) .window(3s, early: 1s) .aggregate(n: count())",
+           "A .partition_by(k) .select(a: prev(v), b: prev(n))",
+           "A .first(per: [k, j])",
+           "A .watermark(out_of_order: 2s) .select(key: k, n: n) .distinct([n % 3, key])",
+           "join(A, B) .on(A.id == B.k) .window(2s) .watermark(out_of_order: 1s)",
+           "A as a -> A.increasing(v) as up -> B .partition_by(k) .within(3s)",
+           "A as a -> all A where v > a.v as b -> C .partition_by(k) .within(3s) .select(n: collect(b.n))",
+           "all A as a -> C .partition_by(k) .within(2s) .select(n: sum(a.n))",
+           "all A as a -> C .stnm() .partition_by(k) .within(2s) .select(n: sum(a.n))",
+           "A as a -> A as b -> B as c .selection(any) .partition_by(k) .within(2s)",
+           "A as a -> all B as b -> C .selection(last) .partition_by(k) .within(3s)",
+       })
+    expect_resharding_is_invisible(fmt::format("stream S = {} .emit()", stream), 10);
+}
+
+/// Four workers switch from `before` to `after` in the middle of the input and must equal one worker that does so.
+void expect_reload_preserves_state(const std::string& before, const std::string& after) {
+  const auto reloaded = [&](std::size_t workers) {
+    const std::vector<Event> events = Generator(1).events();
+    const PlanPtr plan = compile(before).plan, changed = compile(after).plan;
+    Transcript sink;
+    engine::Engine engine(plan, {.workers = workers}, sink);
+    data::EpochBuilder builder(changed->projection);
+    for (std::size_t i = 0; i < events.size(); ++i) {
+      add_event(builder, events[i]);
+      engine.feed(builder.finish());
+      if (i != events.size() / 2) continue;
+      engine.drain();
+      const auto changes = engine.reload(changed);
+      EXPECT_TRUE(changes.ok() && changes->front().fate != plan::StreamChange::Fate::begins_anew) << after;
+    }
+    engine.finish();
+    return sink.lines;
   };
-  EXPECT_EQ(feed_keys(), 20U);
-  const auto changes = engine.reload(compile(program + addition).plan);
-  EXPECT_TRUE(changes.ok() && changes->front().fate == fate);
-  return feed_keys();
+  EXPECT_EQ(first_difference(reloaded(4), reloaded(1)), "") << after;
 }
 
-TEST(Partitioning, a_new_stream_with_the_same_key_preserves_state) {
-  EXPECT_EQ(outputs_after_adding("stream T = S .limit(3, per: k)", plan::StreamChange::Fate::unchanged), 0U);
+TEST(Resharding, preserves_state_when_the_key_or_the_obstacle_changes) {
+  const std::string program = "stream S = A .distinct([k, j]) .emit(k: k, j: j)\n";
+  for (const char* addition : {".limit(3, per: k)", ".limit(3, per: j)", ".throttle(1s, per: k)"}) {
+    const std::string extended = program + "stream T = S " + addition;
+    expect_reload_preserves_state(program, extended);
+    expect_reload_preserves_state(extended, program);
+  }
 }
 
-TEST(Partitioning, a_new_obstacle_resets_state_and_reports_it) {
-  EXPECT_EQ(outputs_after_adding("stream T = S .throttle(1s, per: k)", plan::StreamChange::Fate::begins_anew), 20U);
+TEST(Resharding, preserves_windows_when_an_aggregate_is_added) {
+  const std::string window = "stream S = A .partition_by(k) .window(4, sliding: 1) .aggregate(a: sum(v)";
+  expect_reload_preserves_state(window + ") .emit()",
+                                window + ", b: max(v), c: sum(n)) .emit()\nstream T = S .limit(1)");
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "data/amount.h"
 #include "functions/window/row_kinds.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 namespace {
@@ -117,14 +118,9 @@ class WindowedQuantities final : public catalog::WindowedAggregate {
     return bytes;
   }
   void save(state::SnapshotWriter& to) const override {
-    if (durations_) {
-      to.section(kinds_follow);
-      to.put(std::uint64_t{windows_.size()});
-      for (const Window& window : windows_) {
-        window.rows.save(to);
-        to.put(window.ends_with_duration);
-      }
-      durations_->save(to);
+    if (state::in_any_shard(to, durations_ != nullptr)) {
+      if (durations_) save_kinds(windows_, *durations_, to);
+      else save_kinds(windows_of_numbers(), *make_(), to);
     }
     numbers_->save(to);
   }
@@ -165,11 +161,27 @@ class WindowedQuantities final : public catalog::WindowedAggregate {
 
   void follow_kinds() {
     begin_durations();
+    windows_ = windows_of_numbers();
+  }
+
+  [[nodiscard]] std::vector<Window> windows_of_numbers() const {
+    std::vector<Window> windows;
     for (const HeldRows& held : numbers_->held()) {
-      RowKinds& rows = windows_.emplace_back().rows;
+      RowKinds& rows = windows.emplace_back().rows;
       rows.add(Quantity::number, held.to_last_number);
       rows.add(Quantity::other, held.behind);
     }
+    return windows;
+  }
+
+  static void save_kinds(const std::vector<Window>& windows, const NumberAggregate& durations,
+                         state::SnapshotWriter& to) {
+    to.section(kinds_follow);
+    state::put_slots(to, windows, [&](const Window& window) {
+      window.rows.save(to);
+      to.put(window.ends_with_duration);
+    });
+    durations.save(to);
   }
 
   Durations follow(const WindowScript& script, const Column* added, const Column* evicted) {

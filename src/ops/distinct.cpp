@@ -4,6 +4,7 @@
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -63,8 +64,11 @@ class Distinct final : public Operator {
     return {.keys = keys_.size(), .rows = 0, .bytes = keys_.bytes() + keys_.size() * LastUse::bytes_per_key};
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{keys_.size()});
+    state::begin_table(to, state::TableKind::keyed, keys_.size());
+    // Without timestamps, the rank from the newest key approximates the order of use across shards.
+    auto rank = -static_cast<std::int64_t>(keys_.size());
     order_.for_each([&](std::uint32_t id) {
+      const state::Record record(to, {.key = keys_.key(id), .order = {within_ ? seen_[id].ns : 0, rank++}});
       save_key(keys_.key(id), to);
       if (within_) to.put(seen_[id]);
     });

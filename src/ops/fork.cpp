@@ -4,6 +4,7 @@
 #include "data/merge_rows.h"
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -163,10 +164,8 @@ class Fork final : public Operator {
   /// The operators that keep something, each with its version. Version 1 has all of them in one sequence.
   void save(state::SnapshotWriter& to) const override {
     const Result<void> saved = for_each_keeping([&](const OperatorSpec& spec, Operator& op) -> Result<void> {
-      state::SnapshotWriter own;
-      op.save(own);
       to.put(std::uint64_t{spec.state_version()});
-      to.put(own.bytes());
+      state::put_nested(to, op);
       return {};
     });
     VARPULIS_ASSERT(saved.ok());

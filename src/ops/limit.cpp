@@ -2,6 +2,7 @@
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/key_evaluation.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -53,8 +54,9 @@ class LimitPerKey final : public Operator {
     return {.keys = keys_.size(), .rows = 0, .bytes = keys_.bytes() + keys_.size() * sizeof(std::uint64_t)};
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{keys_.size()});
+    state::begin_table(to, state::TableKind::keyed, keys_.size());
     for (std::uint32_t id = 0; id < keys_.size(); ++id) {
+      const state::Record record(to, {.key = keys_.key(id)});
       save_key(keys_.key(id), to);
       to.put(passed_[id]);
     }

@@ -3,6 +3,7 @@
 #include "ops/lookups/added_fields.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -76,10 +77,17 @@ class Previous final : public Operator {
     return {.keys = keys_.size(), .rows = 0, .bytes = keys_.bytes() + last_.size() * sizeof(data::Value)};
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{keys_.size()});
-    for (std::uint32_t id = 0; id < keys_.size(); ++id) save_key(keys_.key(id), to);
-    to.put(std::uint64_t{last_.size()});
-    for (const data::Value& value : last_) to.put(value);
+    state::begin_table(to, state::TableKind::keyed, keys_.size());
+    for (std::uint32_t id = 0; id < keys_.size(); ++id) {
+      const state::Record record(to, {.key = keys_.key(id)});
+      save_key(keys_.key(id), to);
+    }
+    state::begin_table(to, state::TableKind::keyed, last_.size());
+    for (std::size_t i = 0; i < last_.size(); ++i) {
+      const auto id = static_cast<std::uint32_t>(i / plan_->values.size());
+      const state::Record record(to, {.key = plan_->partition ? keys_.key(id) : std::span<const data::Value>()});
+      to.put(last_[i]);
+    }
   }
   Result<void> load(state::SnapshotReader& from) override {
     keys_.clear();

@@ -5,6 +5,7 @@
 #include "data/text.h"
 #include "ops/pass_through.h"
 #include "ops/rows/field_text.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -36,7 +37,7 @@ class Tap final : public Operator {
   }
 
   [[nodiscard]] StateUsage usage() const override { return {.keys = 0, .rows = 0, .bytes = sizeof(since_last_)}; }
-  void save(state::SnapshotWriter& to) const override { to.put(since_last_); }
+  void save(state::SnapshotWriter& to) const override { state::put_max(to, since_last_); }
   Result<void> load(state::SnapshotReader& from) override { return from.get(since_last_); }
 
  private:

@@ -4,6 +4,7 @@
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -68,8 +69,9 @@ class Throttle final : public Operator {
     return {.keys = keys_.size(), .rows = 0, .bytes = keys_.bytes() + keys_.size() * (LastUse::bytes_per_key + sizeof(State))};
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{keys_.size()});
+    state::begin_table(to, state::TableKind::keyed, keys_.size());
     order_.for_each([&](std::uint32_t id) {
+      const state::Record record(to, {.key = keys_.key(id), .order = {states_[id].passed.ns, 0}});
       save_key(keys_.key(id), to);
       to.put(states_[id].passed);
       to.put(states_[id].suppressed);

@@ -28,7 +28,7 @@ class ExpiredRuns {
   }
 
   void save(state::SnapshotWriter& to) const {
-    to.put(last_);
+    state::put_max(to, last_);
     if (partitioned_) by_class_.save(to);
   }
   [[nodiscard]] Result<void> load(state::SnapshotReader& from) {

@@ -38,9 +38,9 @@ RunsWriter::RunsWriter(state::SnapshotWriter& to, const Program& program) : to_(
 }
 
 void RunsWriter::begin(std::uint64_t next_serial, std::uint64_t most, std::uint64_t lists) {
-  to_.put(next_serial);
-  to_.put(most);
-  to_.put(lists);
+  state::put_serial_counter(to_, next_serial);
+  state::put_share(to_, most);
+  state::begin_table(to_, state::TableKind::lists, lists);
 }
 
 void RunsWriter::begin_list(std::uint32_t step, std::uint64_t events) {
@@ -51,18 +51,19 @@ void RunsWriter::begin_list(std::uint32_t step, std::uint64_t events) {
 void RunsWriter::put(const TakenEvents& events) {
   using Kind = TakenEvents::Kind;
   std::uint64_t head = events.step | static_cast<std::uint64_t>(events.kind) << kind_at;
+  if (events.kind == Kind::counted) return to_.put(head | events.to << number_at);
   if (events.kind != Kind::one) {
-    to_.put(head | std::uint64_t{events.kind == Kind::counted ? events.to : events.list} << number_at);
-    if (events.kind != Kind::counted) to_.put(events.from);
+    state::put_reference(to_, state::TableKind::lists, events.list, number_at, head);
+    to_.put(events.from);
     if (events.kind == Kind::listed) to_.put(events.to);
     return;
   }
   const bool is_placed = events.position != unknown_place;
   const bool is_spelt_anew = !events.spelling.is_missing();
-  if (events.row != none) head |= has_copy | std::uint64_t{events.row} << number_at;
   if (is_placed) head |= has_place | (events.root == unknown_place ? lacks_root : events.root != events.position ? has_root : 0);
   if (is_spelt_anew) head |= has_spelling;
-  to_.put(head);
+  if (events.row == none) to_.put(head);
+  else state::put_reference(to_, state::TableKind::events, events.row, number_at, head | has_copy);
   if (is_placed) {
     to_.put(events.time);
     to_.put(events.position);
@@ -71,12 +72,14 @@ void RunsWriter::put(const TakenEvents& events) {
   if (is_spelt_anew) to_.put(events.spelling);
 }
 
-void RunsWriter::begin_runs(std::uint64_t runs) { to_.put(runs); }
+void RunsWriter::begin_runs(std::uint64_t runs) { state::begin_table(to_, state::TableKind::keyed, runs); }
 
 void RunsWriter::put(const SavedRun& run) {
   const bool is_spelt_anew = program_.shows_partition && !are_spelt_alike(run.spelling, run.key);
   const bool is_blocked = std::ranges::any_of(run.blocked, [](std::uint64_t gaps) { return gaps != 0; });
-  to_.put(run.serial);
+  const state::MergeOrder order(static_cast<std::int64_t>(run.position), 0);
+  const state::Record record(to_, {.key = {&run.key, 1}, .order = order});
+  state::put_serial(to_, run.serial, order);
   to_.put((run.is_past ? run_is_past : 0) | (is_spelt_anew ? run_has_spelling : 0) | (is_blocked ? run_is_blocked : 0) |
           std::uint64_t{run.taken.size()} << number_at);
   if (program_.partitioned) to_.put(run.key);

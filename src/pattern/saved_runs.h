@@ -8,7 +8,7 @@
 #include "base/result.h"
 #include "data/value.h"
 #include "pattern/program.h"
-#include "state/snapshot.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::pattern {
 
@@ -35,6 +35,7 @@ struct TakenEvents {
 
 struct SavedRun {
   std::uint64_t serial = 0;              // order of opening
+  std::uint64_t position = 0;  // when it is written: where it opened, which orders the runs of different shards
   bool is_past = false;                  // it takes nothing any more, and is there to be shown
   data::Value key;                       // of its partition, if there are some
   data::Value spelling;                  // the same as its first event has it
@@ -98,6 +99,7 @@ class RunsWriter {
   [[nodiscard]] const std::vector<std::uint32_t>& slots() const { return slots_; }
   /// `next_serial`: of the run that opens next. `most`: how many there were at a time.
   void begin(std::uint64_t next_serial, std::uint64_t most, std::uint64_t lists);
+  /// Within a state::Record that also covers the events of the list.
   void begin_list(std::uint32_t step, std::uint64_t events);
   void put(const TakenEvents& events);
   void begin_runs(std::uint64_t runs);

@@ -16,24 +16,6 @@ using catalog::StateScope;
 /// Limits the search where many operators each allow several keys.
 constexpr std::size_t routings_max = 16;
 
-/// The keys by which the rows of an operator can be sharded, the preferred one first.
-std::vector<OperatorKey> usable_keys(const StateScope& scope) {
-  std::vector<OperatorKey> keys;
-  for (const catalog::ExpressionPtr& key : scope.keys) {
-    if (std::string field = catalog::traceable_field(*key); !field.empty())
-      keys.push_back({.fields = {std::move(field)}, .by_source = {}});
-    if (auto fields = catalog::fields_of_key(*key); fields.size() > 1)
-      keys.push_back({.fields = std::move(fields), .by_source = {}});
-    if (scope.needs_whole_key) continue;
-    for (const catalog::ExpressionPtr& part : key->elements()) {
-      if (std::string field = catalog::traceable_field(*part); !field.empty())
-        keys.push_back({.fields = {std::move(field)}, .by_source = {}});
-    }
-  }
-  for (const auto& by_source : scope.join_keys) keys.push_back({.fields = {}, .by_source = by_source});
-  return keys;
-}
-
 class Proof {
  public:
   explicit Proof(const Plan& plan) : plan_(plan) {}

@@ -24,6 +24,25 @@ std::vector<std::size_t> exits_of(const Stage& producer, std::string_view type) 
 
 }  // namespace
 
+std::vector<OperatorKey> usable_keys(const catalog::StateScope& scope) {
+  std::vector<OperatorKey> keys;
+  for (std::size_t index = 0; index < scope.keys.size(); ++index) {
+    const catalog::BoundExpression& key = *scope.keys[index];
+    if (std::string field = catalog::traceable_field(key); !field.empty())
+      keys.push_back({.fields = {std::move(field)}, .by_source = {}, .index = index});
+    if (auto fields = catalog::fields_of_key(key); fields.size() > 1)
+      keys.push_back({.fields = std::move(fields), .by_source = {}, .index = index});
+    if (scope.needs_whole_key) continue;
+    for (std::size_t element = 0; element < key.elements().size(); ++element) {
+      if (std::string field = catalog::traceable_field(*key.elements()[element]); !field.empty())
+        keys.push_back({.fields = {std::move(field)}, .by_source = {}, .index = index, .element = element});
+    }
+  }
+  for (std::size_t index = 0; index < scope.join_keys.size(); ++index)
+    keys.push_back({.fields = {}, .by_source = scope.join_keys[index], .index = index});
+  return keys;
+}
+
 bool produces(const Stage& producer, std::string_view type) {
   return producer.name == type || std::ranges::find(producer.routes, type) != producer.routes.end();
 }

@@ -13,7 +13,12 @@ namespace varpulis::plan {
 struct OperatorKey {
   std::vector<std::string> fields;
   std::vector<catalog::SourceField> by_source;
+  std::size_t index = 0;                              // in StateScope::keys or join_keys
+  std::optional<std::size_t> element = std::nullopt;  // set: only this part of that composite key
 };
+
+/// The keys by which the rows of an operator can be sharded, the preferred one first.
+[[nodiscard]] std::vector<OperatorKey> usable_keys(const catalog::StateScope& scope);
 
 /// One choice of a shard key for each event type.
 class KeyRouting {

@@ -61,13 +61,9 @@ void by_composite_key(const Rows& rows, const plan::ShardKey& key, const std::ve
   for (std::size_t i = 0; i < rows.size(); ++i) {
     data::Array parts;
     parts.reserve(columns.size());
-    for (const data::Column* column : columns) {
-      data::Value part = column == nullptr ? data::Value() : column->value(rows.row(i));
-      const bool is_missing = part.is_missing() || (part.kind() == data::Kind::text &&
-                                                    std::ranges::find(as_missing, part.as_text()) != as_missing.end());
-      parts.push_back(is_missing ? data::Value::null() : std::move(part));
-    }
-    to[i] = shard_of(data::hash(data::Value::array(std::move(parts))), shards);
+    for (const data::Column* column : columns)
+      parts.push_back(column == nullptr ? data::Value() : column->value(rows.row(i)));
+    to[i] = shard_of_key(std::move(parts), as_missing, shards);
   }
 }
 
@@ -76,6 +72,16 @@ void by_position(const Rows& rows, std::uint32_t positions, std::uint32_t shards
 }
 
 }  // namespace
+
+std::uint32_t shard_of_key(data::Array parts, const std::vector<std::string>& as_missing, std::uint32_t shards) {
+  for (data::Value& part : parts) {
+    if (part.is_missing() ||
+        (part.kind() == data::Kind::text && std::ranges::find(as_missing, part.as_text()) != as_missing.end()))
+      part = data::Value::null();
+  }
+  if (parts.size() == 1) return shard_of(data::hash(parts.front()), shards);
+  return shard_of(data::hash(data::Value::array(std::move(parts))), shards);
+}
 
 std::vector<std::vector<Rows>> divide_rows(const data::Epoch& epoch, const plan::Plan& plan, const plan::Component& component,
                                            std::uint32_t shards) {

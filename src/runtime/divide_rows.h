@@ -12,4 +12,8 @@ namespace varpulis::runtime {
 [[nodiscard]] std::vector<std::vector<data::Rows>> divide_rows(const data::Epoch& epoch, const plan::Plan& plan, const plan::Component& component,
                                                               std::uint32_t shards);
 
+/// The shard to which divide_rows() sends a row whose key fields have these values.
+[[nodiscard]] std::uint32_t shard_of_key(data::Array parts, const std::vector<std::string>& as_missing,
+                                         std::uint32_t shards);
+
 }  // namespace varpulis::runtime

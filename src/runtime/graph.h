@@ -6,13 +6,14 @@
 
 #include "data/key_class.h"
 #include "plan/state_parts.h"
-#include "runtime/worker_threads.h"
-#include "runtime/warning_deduplicator.h"
+#include "runtime/batch_scheduler.h"
+#include "runtime/deadline_scheduler.h"
 #include "runtime/graph_state.h"
 #include "runtime/notices.h"
+#include "runtime/resharding.h"
 #include "runtime/stage_group.h"
-#include "runtime/deadline_scheduler.h"
-#include "runtime/batch_scheduler.h"
+#include "runtime/warning_deduplicator.h"
+#include "runtime/worker_threads.h"
 
 namespace varpulis::runtime {
 
@@ -55,8 +56,7 @@ class Graph {
   [[nodiscard]] catalog::Globals& globals() { return state_.globals; }
   [[nodiscard]] const catalog::Globals& globals() const { return state_.globals; }
 
-  /// The state holds how many shards rows were divided among: a run that loads it goes on with as many, on however many
-  /// threads.
+  /// Saves each shard separately. load() reshards the state if it divides rows differently.
   void save(state::SavedStateWriter& to) const;
   /// Goes on with what this program, or another version of it, has kept; what becomes of each stream. Before the first epoch.
   [[nodiscard]] Result<std::vector<plan::StreamChange>> load(const state::SavedState& from);
@@ -70,9 +70,6 @@ class Graph {
   [[nodiscard]] bool is_stepped(std::size_t component) const {
     return state_.plan->components[component].stepped || state_.options.step_everything;
   }
-  [[nodiscard]] bool can_resume_shards(std::size_t component) const {
-    return !state_.options.step_everything && state_.plan->components[component].division.possible;
-  }
   void run_stage(ShardOfStage stage, EpochTask& task);
   void prepare(EpochTask& task);
   void deliver(EpochTask& task, EffectSink& sink);
@@ -81,8 +78,9 @@ class Graph {
   [[nodiscard]] const GraphState& synced() const;
   void find_wake_up_of(std::uint32_t rank, WakeUp& wake_up);
   [[nodiscard]] Result<void> load_program(const state::SavedState& from);
-  /// Divides rows as they were divided; streams that cannot go on so begin anew.
-  void take_shards(const state::SavedState& from, plan::StateMatch& match);
+  /// Loads one operator in all shards. `same_key`: the old shards were divided by the current key.
+  [[nodiscard]] Result<void> load_operator(std::uint32_t rank, std::size_t op, std::span<const ShardBlob> saved,
+                                           bool same_key);
   [[nodiscard]] Result<void> load_stage(const state::SavedState& from, const plan::StateMatch& match, std::uint32_t rank);
 
   GraphState state_;

@@ -15,36 +15,11 @@ constexpr std::uint32_t program_version = 2, stream_version = StageTime::saved_v
 /// The first class of keys of a shard.
 std::uint32_t first_class(std::uint32_t shard, std::uint32_t shards) { return (shard * data::key_classes + shards - 1) / shards; }
 
-/// By what the rows of a component are divided: a state of another division is of no use.
+/// By what the rows of a component are divided: a state of another division must be resharded.
 std::string division_key(const plan::Division& division) {
   std::string text;
   for (const plan::ShardKey& key : division.keys) text += fmt::format("{} by {}; ", key.type, key.text());
   return fmt::format("{}{}", text, fmt::join(division.as_missing, ", "));
-}
-
-/// The key of one type in a division_key(); empty if it has none.
-std::string_view key_of_type(std::string_view division, const std::string& type) {
-  static constexpr std::string_view separator = "; ";
-  for (std::size_t end = division.find(separator); end != std::string_view::npos; end = division.find(separator)) {
-    if (division.starts_with(type + " by ")) return division.substr(0, end);
-    division.remove_prefix(end + separator.size());
-  }
-  return {};
-}
-
-/// Only the types that reach the stage count, so that adding or removing another stream preserves its state.
-bool is_divided_by(const state::SavedState& from, const plan::Stage& stage, std::string_view key) {
-  const state::Blob* const stream = from.find(stage.name, plan::stream_part);
-  std::string stored;
-  if (stream == nullptr || !state::SnapshotReader(stream->bytes).get(stored).ok()) return false;
-  return stored == key || std::ranges::all_of(stage.raw_types, [&](const std::string& type) {
-           return key_of_type(stored, type) == key_of_type(key, type);
-         });
-}
-
-std::size_t shards_of(const state::SavedState& from, std::string_view stream, std::string_view part) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      from.of_stream(stream), [&](std::uint32_t number) { return from.blobs()[number].name.part == part; }));
 }
 
 }  // namespace
@@ -123,34 +98,21 @@ Result<void> Graph::load_program(const state::SavedState& from) {
   return state_.timers.load(program, clock_);
 }
 
-void Graph::take_shards(const state::SavedState& from, plan::StateMatch& match) {
-  bool is_other = false;
-  for (std::size_t c = 0; c < shards_.size(); ++c) {
-    const plan::Component& component = state_.plan->components[c];
-    const bool divides = can_resume_shards(c);
-    const std::string key = division_key(component.division);
-    std::size_t shards = 0;
-    for (const std::uint32_t rank : component.stages) {
-      const plan::Stage& stage = state_.plan->stages[rank];
-      for (std::string& part : match.operators[rank]) {
-        if (part.empty()) continue;
-        const std::size_t stored = shards_of(from, stage.name, part);
-        const bool fits = stored == 1 || (divides && stored <= shards_limit && is_divided_by(from, stage, key));
-        if (stored > 0 && fits && (shards == 0 || shards == stored)) {
-          shards = stored;
-          continue;
-        }
-        plan::StreamChange& change = match.changes[stage.declaration];
-        change.fate = plan::StreamChange::Fate::begins_anew;
-        change.reasons.push_back(fmt::format("the saved state of {} is partitioned differently", part));
-        part.clear();
-      }
-    }
-    if (shards == 0 || shards == shards_[c]) continue;
-    shards_[c] = static_cast<std::uint32_t>(shards);
-    is_other = true;
+Result<void> Graph::load_operator(std::uint32_t rank, std::size_t op, std::span<const ShardBlob> saved, bool same_key) {
+  const plan::Stage& stage = state_.plan->stages[rank];
+  const plan::Division& division = state_.plan->components[component_of_[rank]].division;
+  const std::uint32_t shards = shards_[component_of_[rank]];
+  std::vector<std::string> resharded;
+  if (saved.size() != shards || (shards > 1 && !same_key)) {
+    VARPULIS_TRY(resharded, reshard(*state_.plan, stage, op, division, saved, shards));
   }
-  if (is_other) arrange();
+  const std::uint32_t version = stage.operators[op].spec->state_version();
+  for (std::uint32_t shard = 0; shard < shards; ++shard) {
+    const ShardBlob blob = resharded.empty() ? saved[shard] : ShardBlob{.bytes = resharded[shard], .version = version};
+    state::SnapshotReader reader(blob.bytes, blob.version);
+    VARPULIS_CHECK(state_.stage(shard, rank).operator_at(op).load(reader));
+  }
+  return {};
 }
 
 Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateMatch& match, std::uint32_t rank) {
@@ -163,9 +125,10 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
   VARPULIS_CHECK(load_counts(counts, stage, reader));
   state_.stages[rank].add(counts);
   if (match.streams[rank]) VARPULIS_CHECK(state_.times[rank].load(reader));
+  const bool same_key = division == division_key(state_.plan->components[component_of_[rank]].division);
   for (std::size_t op = 0; op < stage.operators.size(); ++op) {
     const std::string& part = match.operators[rank][op];
-    std::uint32_t shard = 0;
+    std::vector<ShardBlob> saved;
     for (const std::uint32_t number : part.empty() ? std::vector<std::uint32_t>() : from.of_stream(stage.name)) {
       const state::Blob& blob = from.blobs()[number];
       if (blob.name.part != part) continue;
@@ -175,12 +138,12 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
                                  "to that release or a later one",
                                  part, stage.name));
       }
-      state::SnapshotReader kept(blob.bytes, blob.name.version);
-      if (Result<void> loaded = state_.stage(shard++, rank).operator_at(op).load(kept); !loaded) {
-        return std::move(loaded).error().during(
-            fmt::format("reading the saved state of {} in stream {}", part, stage.name));
-      }
+      saved.push_back({.bytes = blob.bytes, .version = blob.name.version});
     }
+    if (saved.empty()) continue;
+    if (Result<void> loaded = load_operator(rank, op, saved, same_key); !loaded)
+      return std::move(loaded).error().during(
+          fmt::format("reading the saved state of {} in stream {}", part, stage.name));
   }
   return {};
 }
@@ -191,7 +154,6 @@ Result<std::vector<plan::StreamChange>> Graph::load(const state::SavedState& fro
   for (const state::Blob& blob : from.blobs()) names.push_back(blob.name);
   plan::StateMatch match = plan::match_state(names, *state_.plan);
   VARPULIS_CHECK(load_program(from));
-  take_shards(from, match);
   for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
     const state::Blob* const own = from.find(state_.plan->stages[rank].name, plan::stream_part);
     if (own != nullptr) VARPULIS_CHECK(load_stage(from, match, rank));

@@ -1,5 +1,5 @@
 // What release 0.1 saved ("checkpoint 4"): everything in one sequence, in the order of stages and operators, so that only the very same program can
-// read it. This file does not change.
+// read it. This format does not change.
 #include <algorithm>
 
 #include "runtime/graph.h"
@@ -14,7 +14,9 @@ constexpr std::string_view counter_names[] = {
     "forgotten_key",           "left_out_of_array",   "late",            "out_of_order",      "join_without_key",   "join_buffer_full",
     "matches_not_produced",    "run_evicted",         "left_open",       "ticks_passed_over", "rounded_count"};
 
-Result<void> load_positional(StageRunner& runner, state::SnapshotReader& from) {
+/// Reads one shard of a stage. Adds its counts to `runner`, and to `states[op]` each operator's state in the current format.
+Result<void> load_positional(StageRunner& runner, state::SnapshotReader& from,
+                             std::vector<std::vector<std::string>>& states) {
   const plan::Stage& stage = runner.stage();
   StageRunner::Counts counts = runner.no_counts();
   VARPULIS_CHECK(from.section(stage.name));
@@ -39,7 +41,11 @@ Result<void> load_positional(StageRunner& runner, state::SnapshotReader& from) {
     VARPULIS_CHECK(from.section(stage.operators[op].name));
     VARPULIS_CHECK(from.get(counts.operators[op].first));
     VARPULIS_CHECK(from.get(counts.operators[op].second));
-    VARPULIS_CHECK(runner.operator_at(op).load(from));
+    const std::unique_ptr<catalog::Operator> old = stage.operators[op].spec->make();
+    VARPULIS_CHECK(old->load(from));
+    state::SnapshotWriter converted;
+    old->save(converted);
+    states[op].push_back(converted.take());
   }
   runner.add(counts);
   return {};
@@ -74,20 +80,23 @@ Result<void> Graph::load_release_0_1(state::SnapshotReader& from) {
   VARPULIS_CHECK(warnings_.load_release_0_1(from));
   VARPULIS_CHECK(state_.timers.load(from, clock_));
   for (StageTime& time : state_.times) VARPULIS_CHECK(time.load(from));
-  bool is_other = false;
-  for (std::size_t c = 0; c < shards_.size(); ++c) {
-    std::uint64_t shards = 0;
+  std::vector<std::uint64_t> old_shards(shards_.size());
+  for (std::uint64_t& shards : old_shards) {
     VARPULIS_CHECK(from.get(shards));
-    const bool divides = can_resume_shards(c);
-    if (shards == 0 || shards > (divides ? shards_limit : 1)) {
+    if (shards == 0 || shards > shards_limit) {
       return Error(ErrorCode::invalid_data, fmt::format("the snapshot is corrupt: invalid shard count {}", shards));
     }
-    is_other = is_other || shards != shards_[c];
-    shards_[c] = static_cast<std::uint32_t>(shards);
   }
-  if (is_other) arrange();
-  for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
-    for (std::uint32_t shard = 0; shard < shards_[component_of_[rank]]; ++shard) VARPULIS_CHECK(load_positional(state_.stage(shard, rank), from));
+  for (const plan::Stage& stage : state_.plan->stages) {
+    std::vector<std::vector<std::string>> states(stage.operators.size());
+    for (std::uint64_t shard = 0; shard < old_shards[component_of_[stage.rank]]; ++shard)
+      VARPULIS_CHECK(load_positional(state_.stages[stage.rank], from, states));
+    for (std::size_t op = 0; op < states.size(); ++op) {
+      std::vector<ShardBlob> saved;
+      for (const std::string& bytes : states[op])
+        saved.push_back({.bytes = bytes, .version = stage.operators[op].spec->state_version()});
+      VARPULIS_CHECK(load_operator(stage.rank, op, saved, false));
+    }
   }
   for (const std::unique_ptr<StageGroup>& group : groups_) group->loaded();
   return {};

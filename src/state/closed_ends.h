@@ -4,7 +4,7 @@
 
 #include "base/time.h"
 #include "data/key_class.h"
-#include "state/snapshot.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::state {
 
@@ -22,6 +22,7 @@ class ClosedEnds {
   [[nodiscard]] bool any_after(std::int64_t time) const { return time < greatest_; }
 
   void save(SnapshotWriter& to) const {
+    if (to.outline() != nullptr) return save_all_classes(to);
     const auto is_set = [](std::int64_t end) { return end != EventTime::min().ns; };
     to.put(static_cast<std::uint64_t>(std::ranges::count_if(ends_, is_set)));
     for (std::uint32_t each = 0; each < ends_.size(); ++each) {
@@ -48,6 +49,16 @@ class ClosedEnds {
   }
 
  private:
+  /// Every new shard gets all classes: a string that replaces a missing key is not routed by its own class.
+  void save_all_classes(SnapshotWriter& to) const {
+    const std::uint32_t classes = in_any_shard(to, !ends_.empty()) ? data::key_classes : 0;
+    to.put(std::uint64_t{classes});
+    for (std::uint32_t each = 0; each < classes; ++each) {
+      to.put(std::uint64_t{each});
+      put_max(to, until(each));
+    }
+  }
+
   std::vector<std::int64_t> ends_;  // by class; empty: no window closed
   std::int64_t greatest_ = EventTime::min().ns;
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "state/keyed_items.h"
+
 namespace varpulis::sums {
 namespace {
 
@@ -128,11 +130,10 @@ std::uint64_t SmallSums::bytes() const {
 }
 
 void SmallSums::save(state::SnapshotWriter& to) const {
-  to.put(std::uint64_t{sums_.size()});
-  for (const Small& sum : sums_) {
+  state::put_slots(to, sums_, [&](const Small& sum) {
     if (sum.has_moved()) large_[place_of(sum)].save(to);
     else as_exact_sum(sum).save(to);
-  }
+  });
 }
 
 Result<void> SmallSums::load(state::SnapshotReader& from) {

@@ -29,14 +29,14 @@ def unpack(example: pathlib.Path, folder: str) -> None:
 
 
 class Stored(unittest.TestCase):
-    def go_on(self, example: pathlib.Path) -> str:
+    def go_on(self, example: pathlib.Path, *options: str) -> str:
         """What the program prints when it goes on from a copy of what was stored."""
         with tempfile.TemporaryDirectory() as folder:
             copy = pathlib.Path(folder) / "checkpoint"
             shutil.copytree(example / "checkpoint", copy)
             events = STORED / "all.jsonl"
             command = [PROGRAM, "run", "-f", str(example / "program.vpl"), "--checkpoint-dir", str(copy), "--json", str(events)]
-            done = subprocess.run(command, capture_output=True, text=True, timeout=60, cwd=folder, check=False)
+            done = subprocess.run([*command, *options], capture_output=True, text=True, timeout=60, cwd=folder, check=False)
             self.assertEqual(done.returncode, 0, done.stderr[-800:])
             return done.stdout
 
@@ -46,6 +46,12 @@ class Stored(unittest.TestCase):
         for example in examples:
             with self.subTest(str(example.relative_to(STORED))):
                 self.assertEqual(self.go_on(example), (example / "rest.txt").read_text(encoding="utf-8"))
+
+    def test_every_example_is_resharded(self) -> None:
+        for example in sorted(program.parent for program in STORED.glob("*/*/program.vpl")):
+            for workers in ("1", "3", "8"):
+                with self.subTest(str(example.relative_to(STORED)), workers=workers):
+                    self.assertEqual(self.go_on(example, "--workers", workers), (example / "rest.txt").read_text(encoding="utf-8"))
 
     def test_live_programs_go_on(self) -> None:
         """A folder of `--state-dir` whose program was killed: its journal has what the newest checkpoint does not know."""

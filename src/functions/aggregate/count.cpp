@@ -2,6 +2,7 @@
 #include "data/large_memory.h"
 #include "functions/window/argument.h"
 #include "functions/window/run_script.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 namespace {
@@ -36,8 +37,7 @@ class WindowedCount final : public catalog::WindowedAggregate {
   [[nodiscard]] bool wants_evicted() const override { return sliding_; }
   [[nodiscard]] std::uint64_t bytes() const override { return counts_.size() * sizeof(std::int64_t); }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{counts_.size()});
-    for (const std::int64_t count : counts_) to.put(count);
+    state::put_slots(to, counts_, [&](std::int64_t count) { to.put(count); });
   }
   Result<void> load(state::SnapshotReader& from) override {
     std::uint64_t slots = 0;

@@ -4,6 +4,7 @@
 #include "functions/window/argument.h"
 #include "functions/window/run_script.h"
 #include "functions/window/value_table.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 namespace {
@@ -50,15 +51,14 @@ class WindowedCountDistinct final : public catalog::WindowedAggregate {
     return bytes;
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{tables_.size()});
-    for (const Table& table : tables_) {
+    state::put_slots(to, tables_, [&](const Table& table) {
       to.put(std::uint64_t{table.size()});
       for (std::uint32_t entry = 0; entry < table.entries(); ++entry) {
         if (table[entry].count == 0) continue;
         to.put(identity::to_value(table[entry].identity, interner_));
         to.put(std::uint64_t{table[entry].count});
       }
-    }
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
     tables_.clear();

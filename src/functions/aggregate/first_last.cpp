@@ -1,6 +1,7 @@
 // first(x) and last(x): x in the first and in the last event.
 #include "functions/inputs.h"
 #include "functions/window/by_position.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 namespace {
@@ -57,11 +58,10 @@ class WindowedLast final : public catalog::WindowedAggregate {
     return bytes;
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{states_.size()});
-    for (const State& state : states_) {
+    state::put_slots(to, states_, [&](const State& state) {
       to.put(state.value);
       to.put(state.rows);
-    }
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
     states_.clear();

@@ -6,6 +6,7 @@
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
 #include "functions/window/two_stacks.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 namespace {
@@ -165,8 +166,7 @@ class WindowedWords {
     return bytes;
   }
   void save(state::SnapshotWriter& to) const {
-    to.put(std::uint64_t{windows_.size()});
-    for (const Window& window : windows_) {
+    state::put_slots(to, windows_, [&](const Window& window) {
       to.put(window.begin);
       to.put(window.end);
       to.put(std::uint64_t{window.best.size()});
@@ -174,7 +174,7 @@ class WindowedWords {
         to.put(each.row);
         to.put(each.time);
       }
-    }
+    });
   }
   Result<void> load(state::SnapshotReader& from) {
     std::uint64_t windows = 0;
@@ -245,13 +245,13 @@ class WindowedExtremes final : public NumberAggregate {
   }
   [[nodiscard]] std::vector<HeldRows> held() const override { return numbers_.held(); }
   void save(state::SnapshotWriter& to) const override {
-    if (large_) {
+    if (state::in_any_shard(to, large_.has_value())) {
       to.section(integers_follow);
-      large_->save(to);
+      save_words(large_, to);
     }
-    if (times_) {
+    if (state::in_any_shard(to, times_.has_value())) {
       to.put(times_follow);
-      times_->save(to);
+      save_words(times_, to);
     }
     numbers_.save(to);
   }
@@ -275,6 +275,11 @@ class WindowedExtremes final : public NumberAggregate {
  private:
   static constexpr std::uint64_t times_follow = ~std::uint64_t{0};  // where numbers alone have how many windows there are
 
+  template <typename Words>
+  void save_words(const std::optional<Words>& words, state::SnapshotWriter& to) const {
+    if (words) words->save(to);
+    else Words(rows()).save(to);
+  }
   static bool has_times(const Column& column) {
     if (column.kind != ColumnKind::dynamic) return column.kind == ColumnKind::timestamp;
     return std::ranges::any_of(column.values, &is_timestamp);

@@ -8,6 +8,7 @@
 #include "functions/window/growing_sums.h"
 #include "functions/window/number_view.h"
 #include "functions/window/run_script.h"
+#include "state/keyed_items.h"
 #include "sums/exact_sum.h"
 
 namespace varpulis::functions {
@@ -329,8 +330,7 @@ class SlidingSums final : public NumberAggregate {
     return held;
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{sums_.size()});
-    for (const ExactSum& sum : sums_) sum.save(to);
+    state::put_slots(to, sums_, [&](const ExactSum& sum) { sum.save(to); });
   }
   Result<void> load(state::SnapshotReader& from) override {
     release_all();

@@ -4,6 +4,7 @@
 #include "functions/window/number_aggregate.h"
 #include "functions/window/number_view.h"
 #include "functions/window/run_script.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 
@@ -36,8 +37,7 @@ class WindowedRunning final : public NumberAggregate {
     return held;
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{states_.size()});
-    for (const Running& state : states_) Operation::save(state, to);
+    state::put_slots(to, states_, [&](const Running& state) { Operation::save(state, to); });
   }
   Result<void> load(state::SnapshotReader& from) override {
     std::uint64_t slots = 0;

@@ -1,6 +1,7 @@
 #pragma once
 #include "functions/window/running.h"
 #include "functions/window/slab.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 
@@ -63,16 +64,16 @@ class WindowedStacks final : public NumberAggregate {
   }
 
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{slots_.size()});
-    for (const Slot& slot : slots_) {
+    state::put_slots(to, slots_, [&](const Slot& slot) {
       const Stacks& stacks = slot.stacks;
       to.put(std::uint64_t{stacks.front});
       to.put(std::uint64_t{stacks.back});
       for (std::uint32_t i = 0; i < stacks.front + stacks.back; ++i) {
-        for (std::size_t word = 0; word < words; ++word) to.put(entry(stacks.ring, (stacks.head + i) & stacks.mask())[word]);
+        for (std::size_t word = 0; word < words; ++word)
+          to.put(entry(stacks.ring, (stacks.head + i) & stacks.mask())[word]);
       }
       Operation::save(slot.running, to);
-    }
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
     slots_.clear();

@@ -4,6 +4,7 @@
 #include "functions/window/run_script.h"
 #include "functions/window/value_reader.h"
 #include "functions/window/value_table.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 
@@ -191,8 +192,7 @@ class WindowedMode final : public catalog::WindowedAggregate {
     return bytes;
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{states_.size()});
-    for (const State& state : states_) state.save(to);
+    state::put_slots(to, states_, [&](const State& state) { state.save(to); });
   }
   Result<void> load(state::SnapshotReader& from) override {
     states_.clear();

@@ -5,6 +5,7 @@
 #include "functions/window/run_script.h"
 #include "functions/window/sorted_numbers.h"
 #include "functions/window/unsorted_numbers.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 
@@ -43,14 +44,13 @@ class WindowedRanks final : public NumberAggregate {
     return held;
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{slots_.size()});
-    for (const Slot& slot : slots_) {
+    state::put_slots(to, slots_, [&](const Slot& slot) {
       to.put(std::uint64_t{slot.numbers.size()});
       slot.numbers.for_each([&](const Key& key) {
         for (const double part : Operation::parts(key)) to.put(part);
       });
       Operation::save(slot.state, to);
-    }
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
     slots_.clear();

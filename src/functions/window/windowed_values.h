@@ -2,6 +2,7 @@
 #include "functions/window/argument.h"
 #include "functions/window/run_script.h"
 #include "functions/window/value_reader.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::functions {
 
@@ -31,8 +32,7 @@ class WindowedValues final : public catalog::WindowedAggregate {
     return bytes;
   }
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{states_.size()});
-    for (const State& state : states_) state.save(to);
+    state::put_slots(to, states_, [&](const State& state) { state.save(to); });
   }
   Result<void> load(state::SnapshotReader& from) override {
     states_.clear();

@@ -11,6 +11,7 @@
 #include "ops/event_time/row_spellings.h"
 #include "ops/rows/time_merge.h"
 #include "ops/windows/empty_windows.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -130,17 +131,18 @@ class EventTimeWindows final : public Operator {
   void save(state::SnapshotWriter& to) const override {
     keys_.save(to);
     closed_->save(to);
-    const bool spelled = keys_.spellings_differ();
-    to.put(watermark_);
-    to.put(inferred_);
-    if (closes_keys_together()) to.put(closed_until_);
+    const bool spelled = state::in_any_shard(to, keys_.spellings_differ());
+    state::put_max(to, watermark_);
+    state::put_max(to, inferred_);
+    if (closes_keys_together()) state::put_max(to, closed_until_);
     std::uint64_t open = 0;
     for (const KeyRows& key : windows_) open += key.is_idle() ? 0U : 1U;
-    to.put(open);
+    state::begin_table(to, state::TableKind::some_slots, open);
     for (std::uint32_t slot = 0; slot < windows_.size(); ++slot) {
       const KeyRows& key = windows_[slot];
       if (key.is_idle()) continue;
-      to.put(std::uint64_t{slot});
+      const state::Record record(to, {.slot = slot});
+      state::put_slot(to, slot);
       to.put(std::uint64_t{key.rows.size() - key.head});
       for (std::uint32_t i = key.head; i < key.end(); ++i) {
         closed_->save_row(key.rows[i].id, to);

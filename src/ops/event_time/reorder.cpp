@@ -9,6 +9,7 @@
 #include "data/merge_rows.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/rows/time_merge.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -161,13 +162,19 @@ class Reorder final : public Operator {
   }
 
   void save(state::SnapshotWriter& to) const override {
-    to.put(watermark_);
-    to.put(std::uint64_t{waiting_.size()});
+    state::put_max(to, watermark_);
+    state::begin_table(to, state::TableKind::keyed, waiting_.size());
     for (const Waiting& row : waiting_.in_order()) {
+      data::Array whole;  // only the next operator knows the key (runtime/resharding.cpp)
+      if (to.outline() != nullptr) {
+        whole = {data::Value::text(store_.type(row.row)), data::Value::map(store_.map(row.row)),
+                 data::Value::map(store_.hidden(row.row))};
+      }
+      const state::Record record(to, {.key = whole, .order = {row.time, static_cast<std::int64_t>(row.arrival)}});
       to.put(row.arrival);
       save_row(store_, row.row, to);
     }
-    to.put(arrivals_);
+    state::put_max(to, arrivals_);
   }
 
   Result<void> load(state::SnapshotReader& from) override {

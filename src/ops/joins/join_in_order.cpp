@@ -4,6 +4,7 @@
 #include "ops/joins/join_operator.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/saturated_time.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -199,13 +200,14 @@ std::size_t JoinOperator::match_by_type(const data::Epoch& epoch, std::span<cons
 /// As the lists are saved: in order of arrival, which is that of time.
 void JoinOperator::save_in_order(state::SnapshotWriter& to) const {
   const std::vector<LatestRows::Held> all = latest_.all();
-  to.put(std::uint64_t{all.size()});
+  state::begin_table(to, state::TableKind::keyed, all.size());
   for (const LatestRows::Held& each : all) save_plain_row(keys_.key(each.key), each.source, each.time, each.row, to);
 }
 
 /// A row of a join in which none comes out at the end of its window.
 void JoinOperator::save_plain_row(std::span<const data::Value> key, std::uint32_t source, std::int64_t time,
                                   std::uint32_t fields, state::SnapshotWriter& to) const {
+  const state::Record record(to, {.key = key, .order = {0, time}});
   to.put(std::uint64_t{source});
   to.put(time);
   to.put(std::uint64_t{0});  // its position, and whether it has found a partner: neither matters

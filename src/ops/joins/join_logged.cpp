@@ -4,6 +4,7 @@
 #include "ops/joins/join_operator.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/saturated_time.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -166,7 +167,7 @@ void JoinOperator::keep_logged(std::uint64_t first) {
 // ---- State ----
 
 void JoinOperator::save_logged(state::SnapshotWriter& to) const {
-  to.put(log_.size());
+  state::begin_table(to, state::TableKind::keyed, log_.size());
   for (std::uint64_t number = log_.begin(); number < log_.end(); ++number) {
     const PairLog::Row& row = log_[number];
     save_plain_row({&row.key, 1}, row.source, row.time, row.fields, to);

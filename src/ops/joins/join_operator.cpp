@@ -8,6 +8,7 @@
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -425,12 +426,15 @@ catalog::StateUsage JoinOperator::usage() const {
 
 void JoinOperator::save(state::SnapshotWriter& to) const {
   roots_.save(to);
-  to.put(time_);
+  state::put_max(to, time_);
   if (is_in_order_) return save_in_order(to);
   if (is_logged_) return save_logged(to);
-  to.put(buffer_.size());
+  state::begin_table(to, state::TableKind::keyed, buffer_.size());
   buffer_.for_each([&](std::uint32_t id) {
     const JoinBuffer::Entry& entry = buffer_.entry(id);
+    // The order of arrival across keys matters only for unmatched rows; the fast paths store no positions.
+    const auto position = static_cast<std::int64_t>(plan_->options.at_expiry ? entry.position : 0);
+    const state::Record record(to, {.key = keys_.key(entry.key), .order = {position, entry.time}});
     to.put(std::uint64_t{entry.source});
     to.put(entry.time);
     to.put(entry.position);

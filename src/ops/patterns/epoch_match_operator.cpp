@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "ops/patterns/pattern_state_v1.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -73,7 +74,7 @@ catalog::StateUsage EpochMatchOperator::usage() const {
 
 void EpochMatchOperator::save(state::SnapshotWriter& to) const {
   roots_.save(to);
-  to.put(time_);
+  state::put_max(to, time_);
   to.put(false);  // nothing comes out by time, so that it does not matter whether that went on while the input was idle
   EventsWriter events(to);
   save_events(events);

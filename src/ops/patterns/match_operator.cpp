@@ -9,6 +9,7 @@
 #include "ops/patterns/pattern_state_v1.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -376,8 +377,8 @@ catalog::StateUsage MatchOperator::usage() const {
 
 void MatchOperator::save(state::SnapshotWriter& to) const {
   roots_.save(to);
-  to.put(time_);
-  to.put(inferred_);
+  state::put_max(to, time_);
+  state::put_max(to, inferred_);
   pattern::RowNumbers rows;
   for (const pattern::Enumerator& enumerator : enumerators_) enumerator.add_rows(rows);
   for (const pattern::Matcher& matcher : matchers_) matcher.runs().add_rows(rows);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "state/keyed_items.h"
+
 namespace varpulis::ops {
 
 using data::Value;
@@ -33,7 +35,7 @@ void EventsWriter::begin(const MatchPlan& plan, std::uint64_t events) {
     to_.put(std::uint64_t{slots.size()});
     for (const std::uint32_t slot : slots) to_.put(pattern.slots[slot].field);
   }
-  to_.put(events);
+  state::begin_table(to_, state::TableKind::events, events);
 }
 
 void EventsWriter::begin(const catalog::PatternDescription& pattern, std::uint64_t events) {
@@ -42,7 +44,7 @@ void EventsWriter::begin(const catalog::PatternDescription& pattern, std::uint64
     to_.put(step_name(pattern, step));
     to_.put(std::uint64_t{0});
   }
-  to_.put(events);
+  state::begin_table(to_, state::TableKind::events, events);
 }
 
 std::uint32_t EventsWriter::name(std::string_view field) {
@@ -60,6 +62,7 @@ void EventsWriter::add(const KeptRows& rows, std::uint32_t row) {
     shape_.push_back(name_of_field_[field]);
     values_.push_back(std::move(value));
   });
+  const state::Record record(to_);
   put_shape();
   for (const Value& value : values_) to_.put(value);
 }
@@ -67,12 +70,18 @@ void EventsWriter::add(const KeptRows& rows, std::uint32_t row) {
 void EventsWriter::add(std::span<const std::string> fields, std::span<const Value> values) {
   shape_.clear();
   for (const std::string& field : fields) shape_.push_back(name(field));
+  const state::Record record(to_);
   put_shape();
   for (const Value& value : values) to_.put(value);
 }
 
 /// Its number; behind a new one the names of its fields.
 void EventsWriter::put_shape() {
+  // Any event can become the first of a new shard, so each defines a shape of its own.
+  if (to_.outline() != nullptr) {
+    state::put_reference(to_, state::TableKind::events, static_cast<std::uint32_t>(last_++));
+    return put_names();
+  }
   if (!shapes_.empty() && shape_ == last_shape_) {
     to_.put(last_);
     return;
@@ -81,7 +90,10 @@ void EventsWriter::put_shape() {
   last_ = found->second;
   last_shape_ = shape_;
   to_.put(last_);
-  if (!is_new) return;
+  if (is_new) put_names();
+}
+
+void EventsWriter::put_names() {
   to_.put(std::uint64_t{shape_.size()});
   for (const std::uint32_t field : shape_) to_.put(names_[field]);
 }

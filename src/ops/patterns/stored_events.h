@@ -39,6 +39,7 @@ class EventsWriter {
  private:
   std::uint32_t name(std::string_view field);
   void put_shape();
+  void put_names();
 
   state::SnapshotWriter& to_;
   std::vector<std::string> names_;

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "catalog/operator.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -24,7 +25,7 @@ class RootNumbers {
     for (std::size_t i = 0; i < count; ++i) to[i] = (first + i) | data::Keys::made_root;
     count_ += count;
   }
-  void save(state::SnapshotWriter& to) const { to.put(count_); }
+  void save(state::SnapshotWriter& to) const { state::put_max(to, count_); }
   [[nodiscard]] Result<void> load(state::SnapshotReader& from) { return from.get(count_); }
 
  private:

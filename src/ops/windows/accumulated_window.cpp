@@ -1,6 +1,7 @@
 #include "ops/windows/accumulated_window.h"
 
 #include "ops/windows/aggregate_plan.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -65,13 +66,12 @@ std::uint64_t AccumulatedWindow::bytes() const {
 }
 
 void AccumulatedWindow::save(state::SnapshotWriter& to) const {
-  to.put(std::uint64_t{windows_.size()});
-  for (const Window& window : windows_) {
+  state::put_slots(to, windows_, [&](const Window& window) {
     to.put(window.rows);
-    if (window.rows == 0) continue;
+    if (window.rows == 0) return;
     if (!sliding_) window.accumulator->save(to);
     for (const data::Value& value : window.values) to.put(value);
-  }
+  });
 }
 
 Result<void> AccumulatedWindow::load(state::SnapshotReader& from) {

@@ -4,6 +4,7 @@
 #include "ops/windows/argument_rings.h"
 #include "ops/windows/grouped_script.h"
 #include "ops/windows/window_fold.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -33,15 +34,15 @@ class AggregatedWindow final : public WindowedOperator {
     fold_.save(to);
     to.put(std::uint64_t{rings_.size()});
     for (std::size_t a = 0; a < rings_.size(); ++a) {
-      state::SnapshotWriter own;
-      rings_[a].save(own);
       to.put(fold_.argument_text(a));
-      to.put(own.bytes());
+      state::put_nested(to, rings_[a]);
     }
-    to.put(static_cast<std::uint64_t>(std::ranges::count_if(lacking_, [](std::uint64_t rows) { return rows > 0; })));
+    const auto lacking = std::ranges::count_if(lacking_, [](std::uint64_t rows) { return rows > 0; });
+    state::begin_table(to, state::TableKind::some_slots, static_cast<std::uint64_t>(lacking));
     for (std::uint32_t slot = 0; slot < lacking_.size(); ++slot) {
       if (lacking_[slot] == 0) continue;
-      to.put(std::uint64_t{slot});
+      const state::Record record(to, {.slot = slot});
+      state::put_slot(to, slot);
       to.put(lacking_[slot]);
     }
   }

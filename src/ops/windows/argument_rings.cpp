@@ -1,6 +1,7 @@
 #include "ops/windows/argument_rings.h"
 
 #include "data/column_builder.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -179,21 +180,26 @@ data::ColumnPtr ArgumentRings::all() const {
 }
 
 void ArgumentRings::save(state::SnapshotWriter& to) const {
-  to.put(words_only_);
-  to.put(numbers_ == data::Numbers::integers);
+  const bool is_integer = numbers_ == data::Numbers::integers;
+  const bool has_integers = state::in_any_shard(to, values_ > 0 && is_integer);
+  const bool has_reals = state::in_any_shard(to, values_ > 0 && !is_integer);
+  const bool as_words = !state::in_any_shard(to, !words_only_ || (has_integers && has_reals));
+  to.put(as_words);
+  to.put(!has_reals);
   if (words_only_) {
-    to.put(std::uint64_t{rings_.size()});
-    for (const Ring& ring : rings_) {
+    return state::put_slots(to, rings_, [&](const Ring& ring) {
       to.put(std::uint64_t{ring.size()});
-      for (std::uint32_t i = 0; i < ring.size(); ++i) to.put(ring[i]);
-    }
-    return;
+      for (std::uint32_t i = 0; i < ring.size(); ++i) {
+        if (as_words) to.put(ring[i]);
+        else if (is_integer) to.put(data::Value::integer(static_cast<std::int64_t>(ring[i])));
+        else to.put(data::Value::real(std::bit_cast<double>(ring[i])));
+      }
+    });
   }
-  to.put(std::uint64_t{general_.size()});
-  for (const auto& ring : general_) {
+  state::put_slots(to, general_, [&](const std::deque<data::Value>& ring) {
     to.put(std::uint64_t{ring.size()});
     for (const data::Value& value : ring) to.put(value);
-  }
+  });
 }
 
 Result<void> ArgumentRings::load(state::SnapshotReader& from) {

@@ -74,26 +74,33 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   }
 
   void save(state::SnapshotWriter& to) const override {
-    to.put(time_);
-    to.put(inferred_);
+    state::put_max(to, time_);
+    state::put_max(to, inferred_);
     closed_.save(to);
-    to.put(opened_ | (keeps_starts_ ? with_starts : 0) | (opened_by_.empty() ? 0 : with_opened_by));
     DeadlineQueue queue = queue_;
     std::vector<DeadlineQueue::Entry> open;
     for (; !queue.empty(); queue.pop()) {
       if (is_open(queue.front()) && !is_early(queue.front())) open.push_back(queue.front());
     }
-    to.put(std::uint64_t{open.size()});
+    // An unsharded run orders the windows that one position opened by serial, which shards cannot compare.
+    const bool adds_opened_by = state::divides_whole(to) && share_a_position(open);
+    const bool has_opened_by = state::in_any_shard(to, adds_opened_by || !opened_by_.empty());
+    state::put_serial_counter(to, opened_, (keeps_starts_ ? with_starts : 0) | (has_opened_by ? with_opened_by : 0));
+    state::begin_table(to, state::TableKind::some_slots, open.size());
     for (const DeadlineQueue::Entry& each : open) {
       const OpenWindow& window = windows_[each.slot];
-      to.put(std::uint64_t{each.slot});
+      std::string tie_break;
+      if (adds_opened_by) catalog::append_tie_break(tie_break, static_cast<std::int64_t>(window.serial));
+      else tie_break = opened_by(each.slot);
+      const state::Record record(to, {.slot = each.slot, .order = {window.end, each.first}});
+      state::put_slot(to, each.slot);
       to.put(window.end);
       to.put(window.last);
       to.put(window.closed_before);
-      to.put(window.serial);
+      state::put_serial(to, window.serial, {each.first, 0}, tie_break);
       to.put(each.first);
       to.put(std::uint64_t{each.key_class});
-      if (!opened_by_.empty()) to.put(opened_by(each.slot));
+      if (has_opened_by) to.put(tie_break);
       if (!keeps_starts_) continue;
       const Start& start = starts_[each.slot];
       to.put(start.time);
@@ -238,6 +245,11 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     std::string order = rows.list == nullptr ? std::string() : changes.notes->arrival_order(deadline, rows.list[i]);
     if (!order.empty()) opened_by_.resize(windows_.size());
     if (slot < opened_by_.size()) opened_by_[slot] = std::move(order);
+  }
+
+  [[nodiscard]] static bool share_a_position(std::vector<DeadlineQueue::Entry> open) {
+    std::ranges::sort(open, {}, &DeadlineQueue::Entry::first);
+    return std::ranges::adjacent_find(open, {}, &DeadlineQueue::Entry::first) != open.end();
   }
 
   [[nodiscard]] std::string_view opened_by(std::uint32_t slot) const {

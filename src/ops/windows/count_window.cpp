@@ -4,6 +4,7 @@
 #include <array>
 
 #include "data/large_memory.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -44,8 +45,9 @@ class CountWindows final : public WindowPolicy {
   [[nodiscard]] std::uint64_t bytes() const override { return windows_.size() * sizeof(Window) + first_.size() * sizeof(std::int64_t); }
 
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{windows_.size()} | (tells_spans_ ? with_first : 0));
+    state::begin_table(to, state::TableKind::all_slots, windows_.size(), tells_spans_ ? with_first : 0);
     for (std::size_t slot = 0; slot < windows_.size(); ++slot) {
+      const state::Record record(to, {.slot = slot});
       to.put(windows_[slot].rows);
       to.put(windows_[slot].last);
       if (tells_spans_) to.put(first_[slot]);

@@ -5,6 +5,7 @@
 #include "data/kept_events.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/windows/window_span.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -21,11 +22,10 @@ class ReleasedWindow final : public WindowedOperator {
 
   void save(state::SnapshotWriter& to) const override {
     WindowedOperator::save(to);
-    to.put(std::uint64_t{windows_.size()});
-    for (const auto& window : windows_) {
+    state::put_slots(to, windows_, [&](const auto& window) {
       to.put(std::uint64_t{window.size()});
       for (const std::uint32_t id : window) save_row(store_, id, to);
-    }
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
     VARPULIS_CHECK(WindowedOperator::load(from));

@@ -4,6 +4,7 @@
 
 #include "data/large_memory.h"
 #include "ops/windows/greatest_time.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -52,8 +53,9 @@ class SlidingCountWindows final : public WindowPolicy {
   }
 
   void save(state::SnapshotWriter& to) const override {
-    to.put(std::uint64_t{windows_.size()} | (tells_spans_ ? with_times : 0));
+    state::begin_table(to, state::TableKind::all_slots, windows_.size(), tells_spans_ ? with_times : 0);
     for (std::size_t slot = 0; slot < windows_.size(); ++slot) {
+      const state::Record record(to, {.slot = slot});
       to.put(windows_[slot].arrived);
       to.put(windows_[slot].since);
       windows_[slot].last.save(to);

@@ -5,6 +5,7 @@
 #include "ops/rows/saturated_time.h"
 #include "ops/windows/sliding_rows.h"
 #include "ops/windows/timed_windows.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -59,11 +60,10 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
 
   void save(state::SnapshotWriter& to) const override {
     to.put(with_deadlines);
-    to.put(time_);
-    to.put(inferred_);
-    to.put(newest_);
-    to.put(std::uint64_t{windows_.size()});
-    for (const Window& window : windows_) {
+    state::put_max(to, time_);
+    state::put_max(to, inferred_);
+    state::put_max(to, newest_);
+    state::put_slots(to, windows_, [&](const Window& window) {
       to.put(window.last);
       to.put(window.came_out);
       to.put(window.any);
@@ -75,7 +75,7 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
         to.put(window.rows.time(i));
         to.put(std::uint64_t{window.rows.position(i)});
       }
-    }
+    });
   }
 
   Result<void> load(state::SnapshotReader& from) override {

@@ -8,6 +8,7 @@
 #include "ops/rows/passed_over.h"
 #include "ops/windows/accumulated_window.h"
 #include "ops/windows/empty_windows.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -158,10 +159,8 @@ void WindowFold::save(state::SnapshotWriter& to) const {
   roots_.save(to);
   to.put(std::uint64_t{calls_.size()});
   for (const Call& call : calls_) {
-    state::SnapshotWriter own;
-    call.aggregate->save(own);
     to.put(call.text);
-    to.put(own.bytes());
+    state::put_nested(to, *call.aggregate);
   }
 }
 

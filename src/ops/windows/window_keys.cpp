@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "data/column_builder.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -101,13 +102,14 @@ void WindowKeys::save(state::SnapshotWriter& to) const {
 
 void WindowKeys::save(std::span<const std::uint32_t> slots, state::SnapshotWriter& to) const {
   if (!key_) return;
-  to.put(numbers_);
-  to.put(texts_);
-  to.put(other_than_integers_);
-  to.put(spellings_differ_);
-  to.put(std::uint64_t{slots.size()});
+  state::put_max(to, numbers_);
+  state::put_max(to, texts_);
+  state::put_max(to, other_than_integers_);
+  state::put_max(to, spellings_differ_);
+  state::begin_table(to, state::TableKind::slot_keys, slots.size());
   for (const std::uint32_t id : slots) {
-    to.put(std::uint64_t{id});
+    const state::Record record(to, {.key = keys_.key(id), .slot = id});
+    state::put_slot(to, id);
     save_key(keys_.key(id), to);
   }
 }

@@ -2,6 +2,7 @@
 
 #include "data/column_builder.h"
 #include "ops/windows/window_keys.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -36,9 +37,10 @@ data::ColumnPtr WindowSpellings::follow(const WindowChanges& changes, const data
 void WindowSpellings::save(state::SnapshotWriter& to) const {
   to.put(followed_);
   if (!followed_) return;
-  to.put(std::uint64_t{windows_.size()});
+  state::begin_table(to, state::TableKind::some_slots, windows_.size());
   for (const auto& [slot, window] : windows_) {
-    to.put(std::uint64_t{slot});
+    const state::Record record(to, {.slot = slot});
+    state::put_slot(to, slot);
     to.put(std::uint64_t{window.size()});
     for (const Run& run : window) {
       to.put(run.key);

@@ -1,5 +1,7 @@
 #include "ops/windows/windowed_operator.h"
 
+#include "state/keyed_items.h"
+
 namespace varpulis::ops {
 
 using namespace catalog;
@@ -48,7 +50,7 @@ void WindowedOperator::change(const data::Rows& rows, OperatorContext& context, 
     if (context.notes != nullptr && !context.notes->turns.empty() && !row_keys->list.empty())
       seen.list = row_keys->list.data();
     seen.first_position = row_keys->first_position;
-    if (keys_.spellings_differ() && !spellings_.followed()) follow_spellings();
+    if (keys_.spellings_differ() && !spellings_.followed()) spellings_ = initial_spellings();
   }
   seen.slots = keys_.slot_end();
   changes_.begin(context.next_list);
@@ -77,11 +79,13 @@ void WindowedOperator::forget_idle_keys() {
 }
 
 /// Rows that are in windows now have the one spelling that the table knows.
-void WindowedOperator::follow_spellings() {
-  spellings_.begin();
+WindowSpellings WindowedOperator::initial_spellings() const {
+  WindowSpellings spellings;
+  spellings.begin();
   for (std::uint32_t slot = 0; slot < keys_.slot_end(); ++slot) {
-    if (const std::uint64_t rows = policy_->rows(slot); rows > 0) spellings_.hold(slot, keys_.key(slot), rows);
+    if (const std::uint64_t rows = policy_->rows(slot); rows > 0) spellings.hold(slot, keys_.key(slot), rows);
   }
+  return spellings;
 }
 
 data::ColumnPtr WindowedOperator::emitted_keys() const {
@@ -130,7 +134,8 @@ void WindowedOperator::save(state::SnapshotWriter& to) const {
   }
   keys_.save(in_use, to);
   policy_->save(to);
-  spellings_.save(to);
+  if (state::in_any_shard(to, spellings_.followed()) && !spellings_.followed()) initial_spellings().save(to);
+  else spellings_.save(to);
 }
 
 Result<void> WindowedOperator::load(state::SnapshotReader& from) {

@@ -53,7 +53,7 @@ class WindowedOperator : public catalog::Operator {
  private:
   template <typename Use>
   void change(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out, Use use);
-  void follow_spellings();
+  [[nodiscard]] WindowSpellings initial_spellings() const;
   void forget_idle_keys();
 
   WindowKeys keys_;

@@ -31,6 +31,7 @@ void Chain::save(state::SnapshotWriter& to) const {
   for (const std::uint32_t run : runs_.in_order()) {
     const ChainRun& own = runs_[run];
     saved.serial = own.serial;
+    saved.position = own.position;
     if (program_.partitioned) saved.key = saved.spelling = runs_.value(run, 0);
     saved.values.clear();
     for (const std::uint32_t value : value_of) saved.values.push_back(value == none ? Value() : runs_.value(run, value));

@@ -27,6 +27,7 @@ void OneRunMatcher::save(state::SnapshotWriter& to) const {
   for (const std::uint32_t partition : in_order()) {
     const Run& run = runs_[partition];
     saved.serial = run.serial;
+    saved.position = run.position;
     if (program_.partitioned) saved.key = partitions_.key(partition)[0];
     if (program_.shows_partition) saved.spelling = partition_values_[partition];
     saved.values.clear();

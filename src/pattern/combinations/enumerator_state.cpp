@@ -51,9 +51,9 @@ std::string Enumerator::name_of_key(const Place& place, const EventNames& names)
 }
 
 void Enumerator::save(state::SnapshotWriter& to, const RowNumbers& rows, const EventNames& names) const {
-  to.put(serial_);
+  state::put_serial_counter(to, serial_);
   expired_.save(to);
-  to.put(most_);
+  state::put_share(to, most_);
   to.put(std::uint64_t{places_.size()});
   for (const Place& place : places_) {
     to.put(name_of_key(place, names));
@@ -65,10 +65,12 @@ void Enumerator::save(state::SnapshotWriter& to, const RowNumbers& rows, const E
   for (std::uint32_t key = 0; key * places_.size() < logs_.size(); ++key) {
     if (has_candidates(key)) keys.push_back(key);
   }
-  to.put(std::uint64_t{keys.size()});
+  state::begin_table(to, state::TableKind::keyed, keys.size());
   const bool keyed = program_.partitioned || !program_.shared_key.empty();
   for (const std::uint32_t key : keys) {
-    to.put(keyed ? keys_.key(key)[0] : Value());
+    const Value value = keyed ? keys_.key(key)[0] : Value();
+    const state::Record record(to, {.key = {&value, 1}});
+    to.put(value);
     for (std::size_t p = 0; p < places_.size(); ++p) {
       const CandidateLog& own = log(key, p);
       to.put(std::uint64_t{own.size()});
@@ -76,9 +78,11 @@ void Enumerator::save(state::SnapshotWriter& to, const RowNumbers& rows, const E
         const Candidate& event = own[at];
         const std::uint32_t row = rows.of(event.row);
         const bool is_own_root = event.root == event.position;
-        to.put((event.may_open ? event_may_open : 0) | (event.has_matched ? event_has_matched : 0) | (is_own_root ? 0 : event_has_root) |
-               (row == none ? 0 : event_has_copy | std::uint64_t{row} << number_at));
-        to.put(event.serial);
+        const std::uint64_t head = (event.may_open ? event_may_open : 0) | (event.has_matched ? event_has_matched : 0) |
+                                   (is_own_root ? 0 : event_has_root);
+        if (row == none) to.put(head);
+        else state::put_reference(to, state::TableKind::events, row, number_at, head | event_has_copy);
+        state::put_serial(to, event.serial, {static_cast<std::int64_t>(event.position), event.time});
         to.put(event.position);
         to.put(event.time);
         if (!is_own_root) to.put(event.root);

@@ -35,6 +35,7 @@ void Runs::save(state::SnapshotWriter& to, const RowNumbers& rows) const {
     const Repetition& each = repetitions_[id];
     if (!each.live) continue;
     list_of_repetition[id] = lists++;
+    const state::Record record(to);
     writer.begin_list(each.step, each.elements.size());
     for (std::uint64_t at = each.elements.begin(); at < each.elements.end(); ++at) writer.put(event_of(elements_[each.elements[at]]));
   }
@@ -42,6 +43,7 @@ void Runs::save(state::SnapshotWriter& to, const RowNumbers& rows) const {
     const Backlog& each = backlogs_[id];
     if (!each.live) continue;
     list_of_backlog[id] = lists++;
+    const state::Record record(to);
     writer.begin_list(each.step, each.events.size());
     for (std::uint64_t at = each.events.begin(); at < each.events.end(); ++at) writer.put(event_of(elements_[each.events[at].element]));
   }
@@ -50,6 +52,7 @@ void Runs::save(state::SnapshotWriter& to, const RowNumbers& rows) const {
   for (std::uint32_t id = oldest_; id != none; id = runs_[id].newer) {
     const Run& run = runs_[id];
     saved.serial = run.serial;
+    saved.position = run.position;
     saved.is_past = run.is_past;
     if (program_.partitioned) saved.key = partitions_.key(run.partition)[0];
     if (program_.shows_partition) saved.spelling = partition_value(id);
