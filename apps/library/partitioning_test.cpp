@@ -198,6 +198,35 @@ TEST(Resharding, preserves_the_state_of_other_operators) {
     expect_resharding_is_invisible(fmt::format("stream S = {} .emit()", stream), 10);
 }
 
+TEST(Partitioning, equalities_are_the_key_of_a_pattern) {
+  for (const char* stream : {
+           "A as a -> NOT B where id == a.k .within(1s)",
+           "A as a -> NOT A where k == a.k and v > a.v .within(1s)",
+           "A as a -> B where id == a.k as b -> C where k == a.k and j == b.j",
+           "A as a -> B where id == a.k and v > a.v .not(C where k == a.k)",
+           "A as a -> B where id == a.k .within(1s) .watermark(out_of_order: 1s)",
+           "A as a -> B where id == a.k .select(key: a.k)\nstream T = S as s -> NOT C where k == s.key .within(2s)",
+       })
+    expect_resharding_is_invisible(fmt::format("stream S = {} .emit()", stream), 10);
+  for (const char* stream :
+       {"A as a -> A where id == a.k", "A as a -> B where k == a.k -> C", "A as a -> B where k == a.k .strict()",
+        "A as a -> B where k == a.k .not(C)", "A as a -> B where k == a.k .within(1s)"})
+    EXPECT_FALSE(plan::partitioning(*compile(fmt::format("stream S = {}", stream)).plan).possible()) << stream;
+}
+
+TEST(Partitioning, trends_are_sharded_by_their_partition) {
+  for (const char* step : {"all B", "A.increasing(v)", "all B where v + j > a.v"}) {
+    for (const char* bound :
+         {"", ".within(1s)", ".window(1s)", ".window(2s, align: true)", ".window(session: 1s)", ".window(4)"}) {
+      expect_resharding_is_invisible(
+          fmt::format("stream S = A as a -> {} as b .partition_by(k) {} .trend_aggregate(n: count_trends(), "
+                      "s: sum_trends(b.v)) .emit()\nstream T = S .limit(2, per: k) .emit()",
+                      step, bound),
+          5);
+    }
+  }
+}
+
 /// Four workers switch from `before` to `after` in the middle of the input and must equal one worker that does so.
 void expect_reload_preserves_state(const std::string& before, const std::string& after) {
   const auto reloaded = [&](std::size_t workers) {
@@ -227,6 +256,12 @@ TEST(Resharding, preserves_state_when_the_key_or_the_obstacle_changes) {
     expect_reload_preserves_state(program, extended);
     expect_reload_preserves_state(extended, program);
   }
+}
+
+TEST(Resharding, copies_events_that_several_keys_share) {
+  expect_reload_preserves_state(
+      "stream S = A as a -> B as b -> C where n > 100 .emit()",
+      "stream S = A as a -> B where k == a.k as b -> C where k == a.k and v >= b.v - 9 .emit()");
 }
 
 TEST(Resharding, preserves_windows_when_an_aggregate_is_added) {

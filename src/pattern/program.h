@@ -134,6 +134,7 @@ struct Program {
   // By item, where equalities give all events of a match one key; else empty. Then the conditions hold the other equalities only.
   std::vector<KeySource> shared_key;
   bool partitioned = false;
+  std::uint32_t correlation_slot = none;  // without partitions: the captured field by which runs are sharded, if any
   bool strict = false;             // a routed event that a run does not take ends it
   bool single = false;             // `.stnm`: no run opens beside another one, nor from the event that completes one
   bool overlapping = false;        // `.stam`: given explicitly

@@ -78,7 +78,9 @@ void RunsWriter::put(const SavedRun& run) {
   const bool is_spelt_anew = program_.shows_partition && !are_spelt_alike(run.spelling, run.key);
   const bool is_blocked = std::ranges::any_of(run.blocked, [](std::uint64_t gaps) { return gaps != 0; });
   const state::MergeOrder order(static_cast<std::int64_t>(run.position), 0);
-  const state::Record record(to_, {.key = {&run.key, 1}, .order = order});
+  const auto slot = std::ranges::find(slots_, program_.correlation_slot);
+  const Value& key = slot == slots_.end() ? run.key : run.values[static_cast<std::size_t>(slot - slots_.begin())];
+  const state::Record record(to_, {.key = {&key, 1}, .order = order});
   state::put_serial(to_, run.serial, order);
   to_.put((run.is_past ? run_is_past : 0) | (is_spelt_anew ? run_has_spelling : 0) | (is_blocked ? run_is_blocked : 0) |
           std::uint64_t{run.taken.size()} << number_at);

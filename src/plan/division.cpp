@@ -97,8 +97,10 @@ class Proof {
                                scope.hint);
     return operator_obstacle(
         stage, op, "expires state by the timestamps of all keys, which affects rows that are out of order",
-        "use `.watermark` without `.allowed_lateness`, in a stream that reads input events and has no "
-        "window or timeout before the operator, or move the operator to a separate program");
+        !scope.hint.empty()
+            ? scope.hint
+            : "use `.watermark` without `.allowed_lateness`, in a stream that reads input events and has no "
+              "window or timeout before the operator, or move the operator to a separate program");
   }
 
   /// Keeps the routings that can be extended by some key of the operator.

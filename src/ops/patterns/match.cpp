@@ -5,6 +5,7 @@
 #include "data/duration_text.h"
 #include "ops/forecasts/forecast_operator.h"
 #include "ops/patterns/chain_operator.h"
+#include "ops/patterns/correlation.h"
 #include "ops/patterns/one_run_operator.h"
 #include "ops/patterns/pattern_sharding.h"
 #include "ops/patterns/pattern_text.h"
@@ -83,6 +84,7 @@ class MatchSpec final : public OperatorSpec {
       const std::string prefix = fmt::format("{}{}.", qualified_mark, step.alias);
       if (field.starts_with(prefix)) return carried(fmt::format("{}_{}", step.alias, field.substr(prefix.size())));
     }
+    if (!pattern_->partition) return carried_correlation(*pattern_, field);
     const std::string& key = pattern_->partition_field;
     if (key.empty() || pattern_->alternatives.size() != 1 || pattern_->alternatives.front().kind != PatternPart::Kind::sequence) return std::nullopt;
     const CarriedField carried{.name = key, .instead = {}};

@@ -5,6 +5,7 @@
 #include "catalog/field_path.h"
 #include "catalog/pattern_forms.h"
 #include "catalog/skip_to_step.h"
+#include "ops/patterns/correlation.h"
 #include "ops/patterns/step_aggregate.h"
 #include "pattern/chain/chain.h"
 #include "pattern/chain/one_run_matcher.h"
@@ -167,6 +168,7 @@ MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_ou
   }
   common.selection = selection(from.selection);
   common.partitioned = from.partition != nullptr;
+  if (const std::optional<Correlation> correlation = correlation_of(from)) common.correlation_slot = correlation->slot;
   common.strict = from.policy == catalog::RunPolicy::strict;
   common.single = from.policy == catalog::RunPolicy::next_single;
   common.overlapping = from.policy == catalog::RunPolicy::next_overlapping;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/pattern_forms.h"
+#include "ops/patterns/correlation.h"
 
 namespace varpulis::ops {
 namespace {
@@ -16,6 +17,18 @@ bool negates_without_key(const catalog::PatternDescription& pattern, const catal
   return !key.empty() && std::ranges::none_of(negation.condition.equalities, compares_key);
 }
 
+catalog::StateScope correlated_state_scope(const catalog::PatternDescription& pattern) {
+  catalog::StateScope scope{.hint = "add `.partition_by` with a field that the events of all steps share"};
+  std::optional<Correlation> correlation = correlation_of(pattern);
+  if (!correlation) return scope;
+  scope.rows = catalog::StateScope::Rows::of_one_key;
+  scope.join_keys.push_back(std::move(correlation->fields));
+  scope.inherits_turns = true;
+  // Results never depend on other keys, but `out_of_order` compares a later step's event with the timeouts of all keys.
+  if (pattern.within && pattern.steps.size() > 1) scope.cross_key = catalog::StateScope::CrossKey::expiry;
+  return scope;
+}
+
 }  // namespace
 
 catalog::StateScope pattern_state_scope(const catalog::PatternDescription& pattern) {
@@ -26,7 +39,7 @@ catalog::StateScope pattern_state_scope(const catalog::PatternDescription& patte
     return {.hint = "a leading `NOT` is not partitioned; move the pattern to a separate program"};
   if (!pattern.negations.empty() && pattern.selection != catalog::MatchSelection::next)
     return {.hint = "remove `.selection` or the negation, or move the pattern to a separate program"};
-  if (!pattern.partition) return {.hint = "add `.partition_by` with a field that the events of all steps share"};
+  if (!pattern.partition) return correlated_state_scope(pattern);
   const bool cancels = std::ranges::any_of(
       pattern.negations, [&](const catalog::PatternNegation& each) { return negates_without_key(pattern, each); });
   return {.rows = StateScope::Rows::of_one_key,

@@ -92,6 +92,16 @@ class TrendSpec final : public OperatorSpec {
   [[nodiscard]] ExpressionPtr grows_with() const override {
     return pattern_->within || pattern_->trends->window ? nullptr : pattern_->partition;
   }
+  [[nodiscard]] StateScope state_scope() const override {
+    if (!pattern_->partition) return {.hint = "add `.partition_by` with a field that the events of all steps share"};
+    if (!pattern_->negations.empty() || (aligned() != nullptr && aligned()->empty.retained > 0))
+      return {.hint = "remove negations and `empty: true`, or move the stream to a separate program"};
+    return {.rows = StateScope::Rows::of_one_key, .keys = {pattern_->partition}, .needs_whole_key = true};
+  }
+  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    if (std::ranges::count(pattern_->trends->keys, field) == 0 || field == "stream") return std::nullopt;
+    return CarriedField{.name = std::string(field), .instead = {}};
+  }
   /// Version 2 adds the empty windows of each partition.
   [[nodiscard]] std::uint32_t state_version() const override {
     return aligned() != nullptr && aligned()->empty.retained > 0 ? 2 : 1;

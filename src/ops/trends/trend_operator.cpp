@@ -10,6 +10,7 @@
 #include "ops/rows/passed_over.h"
 #include "ops/rows/time_merge.h"
 #include "ops/windows/empty_windows.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
@@ -283,6 +284,12 @@ void TrendOperator::close_window(std::uint32_t partition, const TrendCause& caus
   }
 }
 
+void TrendOperator::close_next(const TrendCause& cause) {
+  const TrendWindows::Due& due = *windows_.next();
+  turns_.push_back({.result = results_.size(), .end = due.end, .first = due.first});
+  close_window(due.partition, cause);
+}
+
 bool TrendOperator::is_due() {
   const TrendWindows::Due* const due = windows_.next();
   return due != nullptr && (end_of_input_ ? windows_.deadline(*due) : due->end) <= time_;
@@ -292,7 +299,7 @@ void TrendOperator::close_due(std::uint32_t position, std::uint32_t event) {
   if (is_due()) take_run(event);
   while (is_due()) {
     const TrendWindows::Due due = *windows_.next();
-    close_window(due.partition, {.position = position, .deadline = windows_.deadline(due), .inferred = inferred_});
+    close_next({.position = position, .deadline = windows_.deadline(due), .inferred = inferred_});
   }
 }
 
@@ -305,8 +312,7 @@ std::optional<catalog::Deadline> TrendOperator::next_deadline() {
 void TrendOperator::fire(const catalog::Firing& firing, OperatorContext& context, catalog::Emitter& out) {
   time_ = std::max(time_, context.time.ns);
   if (windows_.next() != nullptr) {
-    const std::uint32_t partition = windows_.next()->partition;
-    close_window(partition, {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
+    close_next({.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
   }
   end({}, context, out);
 }
@@ -319,7 +325,7 @@ void TrendOperator::finish(OperatorContext& context, catalog::Emitter& out) {
   while (windows_.next() != nullptr) {
     const std::uint32_t partition = windows_.next()->partition;
     if (windows_.of(partition).last > empty_until) windows_.close(partition);
-    else close_window(partition, {});
+    else close_next({});
   }
   end({}, context, out);
 }
@@ -340,6 +346,10 @@ void TrendOperator::end(const Rows& rows, OperatorContext& context, catalog::Emi
 void TrendOperator::hand_on(OperatorContext& context, catalog::Emitter& out) {
   if (results_.empty()) return;
   Rows results = results_.take(roots_, type_, context);
+  if (context.notes != nullptr) {
+    for (const Closed& each : turns_) context.notes->add(results.list(each.result), {each.end}, each.first);
+  }
+  turns_.clear();
   if (const std::uint64_t rounded = results_.take_rounded(); rounded > 0) {
     std::size_t marked = 0;
     while ((results.flags(marked) & data::Keys::rounded) == 0) ++marked;
@@ -389,15 +399,17 @@ catalog::StateUsage TrendOperator::usage() const {
 void TrendOperator::save(state::SnapshotWriter& to) const {
   to.section("trends");
   roots_.save(to);
-  to.put(time_);
-  to.put(inferred_);
+  state::put_max(to, time_);
+  state::put_max(to, inferred_);
   std::vector<std::uint32_t> partitions;
   for (std::uint32_t partition = 0; partition < spelled_.size(); ++partition) {
     if (!plan_->description().partition || keys_.holds(partition)) partitions.push_back(partition);
   }
-  to.put(std::uint64_t{partitions.size()});
+  state::begin_table(to, state::TableKind::keyed, partitions.size());
   for (const std::uint32_t partition : partitions) {
-    if (plan_->description().partition) to.put(keys_.key(partition)[0]);
+    const std::span<const Value> key = plan_->description().partition ? keys_.key(partition) : std::span<const Value>();
+    const state::Record record(to, {.key = key});
+    if (!key.empty()) to.put(key.front());
     to.put(spelled_[partition]);
     const TrendWindows::Open window = windows_.of(partition);
     to.put(window.is_open);

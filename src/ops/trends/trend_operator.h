@@ -40,6 +40,7 @@ class TrendOperator final : public catalog::Operator {
   void take_run(std::uint32_t end);
   void join_window(std::uint32_t event, std::uint32_t partition);
   void close_window(std::uint32_t partition, const TrendCause& cause);
+  void close_next(const TrendCause& cause);
   [[nodiscard]] bool is_due();
   void close_due(std::uint32_t position, std::uint32_t event);
   void end(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out);
@@ -64,6 +65,11 @@ class TrendOperator final : public catalog::Operator {
   std::vector<bool> is_queued_;              // by partition, in idle_ or closed_
   std::vector<std::uint32_t> closed_;        // partitions that may have no window
   // Of the epoch.
+  struct Closed {
+    std::size_t result = 0;
+    std::int64_t end = 0, first = 0;
+  };
+  std::vector<Closed> turns_;           // the results of deadlines, for catalog::ShardNotes
   std::vector<std::uint32_t> expired_;  // results that are the last empty window of their key
   data::Buffer<std::uint32_t> partitions_;
   std::uint32_t taken_ = 0;  // events before this one are in their trends; of programs with windows
