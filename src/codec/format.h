@@ -76,6 +76,8 @@ struct FormatDescriptor {
   /// Replaces the parser for workbooks, whose sheets follow the rules of CSV. `note` receives a message for the user.
   Result<std::unique_ptr<ByteSource>> (*sheet_as_csv)(std::shared_ptr<RandomAccessFile> file, std::string_view sheet,
                                                       std::string& note) = nullptr;
+  /// Replaces the parser for sequential files of rows, which are read as JSON Lines.
+  Result<std::unique_ptr<ByteSource>> (*rows_as_json)(std::unique_ptr<ByteSource> file) = nullptr;
   /// Replaces the parser for messages.
   std::unique_ptr<MessageFormat> (*make_message_reader)(const MessageOptions& options) = nullptr;
   /// Replaces the parser for messages that follow the rules of JSON. The result points into `payload` or `buffer`.
