@@ -22,6 +22,11 @@ RunningHere::RunningHere(const std::optional<live::CrashNote>& note) {
 
 RunningHere::~RunningHere() { running_note = nullptr; }
 
+const std::optional<live::CrashNote>& RunningHere::current() {
+  static const std::optional<live::CrashNote> none;
+  return running_note != nullptr ? *running_note : none;
+}
+
 Result<void> prepare(const std::string& folder, const std::string& release, const std::function<void()>& work) {
   using Idle = live::CrashNote::Idle;
   const live::Taking nothing;

@@ -20,6 +20,9 @@ class RunningHere {
   ~RunningHere();
   RunningHere(const RunningHere&) = delete;
   RunningHere& operator=(const RunningHere&) = delete;
+
+  /// The note of the calling thread, for threads that work on its behalf.
+  [[nodiscard]] static const std::optional<live::CrashNote>& current();
 };
 
 /// Does what comes before a program runs, such as compiling it. Errors: that has crashed the process twice; it is not done again by the same release.

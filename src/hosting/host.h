@@ -8,6 +8,7 @@
 
 #include "base/mutex.h"
 #include "hosting/disk_room.h"
+#include "hosting/local_task.h"
 #include "hosting/memory_budget.h"
 #include "hosting/memory_watch.h"
 #include "hosting/program.h"
@@ -31,6 +32,8 @@ class Host {
     std::size_t recent_input_bytes = 0;             // of each program; all together get a sixteenth of the memory
     const live::InputWatch* leader_watch = nullptr;  // as that of Surroundings; outlives the host
     live::RouteConnector* routes = nullptr;          // likewise
+    /// Connects a partitioned pipeline to its tasks. Null: they run in this process.
+    std::function<std::shared_ptr<TaskGroup>(const Assignment& pipeline)> link_tasks = nullptr;
   };
   /// `catalog` and `clock` outlive the host. Errors: another process has the folder, or it cannot be used.
   [[nodiscard]] static Result<std::unique_ptr<Host>> open(const catalog::Catalog& catalog, Clock& clock, Options options);
@@ -43,6 +46,8 @@ class Host {
   [[nodiscard]] Result<std::shared_ptr<Program>> start(const std::string& owner, std::string id, std::string name,
                                                        std::uint32_t number, std::shared_ptr<const plan::Plan> plan,
                                                        Opening opening = Opening::plain, Tenure tenure = {});
+  [[nodiscard]] TaskSet tasks_of(const Assignment& program);
+  [[nodiscard]] TaskPool& task_pool() { return task_pool_; }
   /// Null: it does not run here.
   [[nodiscard]] std::shared_ptr<Program> find(std::string_view id) const;
   [[nodiscard]] std::vector<std::shared_ptr<Program>> programs() const;
@@ -75,6 +80,7 @@ class Host {
   /// Null: nothing is kept.
   [[nodiscard]] const DiskRoom* disk_room() const { return disk_room_.get(); }
   [[nodiscard]] const MemoryBudget& memory() const { return *memory_; }
+  [[nodiscard]] MemoryBudget& memory() { return *memory_; }
 
   [[nodiscard]] const catalog::Catalog& catalog() const { return catalog_; }
   [[nodiscard]] const Options& options() const { return options_; }
@@ -98,6 +104,7 @@ class Host {
   bool was_short_of_memory_ = false;
   live::InputWatch process_watch_;
   std::atomic<std::size_t> recent_input_used_ = 0;
+  TaskPool task_pool_{options_.threads};
   // Programs that ask others for answers wait for them, with their thread.
   std::unique_ptr<Executor> executor_, waiting_executor_;
   struct Owner {

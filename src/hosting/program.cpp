@@ -14,6 +14,8 @@ namespace varpulis::hosting {
 namespace {
 
 constexpr std::int64_t time_slice = 5 * ns_per_ms, claim_interval = 20 * ns_per_ms;
+// An epoch with tasks includes round trips, which a smaller epoch does not shorten.
+constexpr std::int64_t partitioned_time_slice = 200 * ns_per_ms;
 constexpr std::size_t positions_most = std::size_t{1} << 20U;
 constexpr std::size_t unsafe_bytes_max = std::size_t{1} << 20U;  // on their way through the journal, at which others wait, too
 
@@ -125,6 +127,7 @@ live::Instance::Options Program::instance_options() {
   live::Instance::Options options{.opens_sinks = true,
                                   .is_standby = surroundings_.opening == Opening::as_standby,
                                   .must_go_on = [this] { return must_answer(); }};
+  options.partitions = {.count = surroundings_.tenure.tasks.count, .linker = tasks_};
   options.engine.seed = live::seed_of(who_.state_id);
   options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
@@ -235,7 +238,7 @@ Program::Next Program::run() {
     if (is_closing_) return {};
   }
   answer_budget();
-  const Next due = step_or_stop(), change = release_changes();
+  const Next due = check_tasks(step_or_stop()), change = release_changes();
   return due && (!change || *due < *change) ? due : change;
 }
 
@@ -331,8 +334,11 @@ Program::Next Program::throttle() {
 
 /// Smaller epochs where they take long, larger ones where they do not. They begin small: what an event costs is not known yet.
 void Program::note_time(std::int64_t used, std::uint64_t positions) {
-  if (used > time_slice && positions > 0) positions_max_ = std::max<std::size_t>(positions * static_cast<std::uint64_t>(time_slice) / static_cast<std::uint64_t>(used), 1);
-  else if (positions >= positions_max_ && positions_max_ < positions_most && used < time_slice / 2) positions_max_ *= 2;
+  const std::int64_t slice = tasks_ ? partitioned_time_slice : time_slice;
+  if (used > slice && positions > 0)
+    positions_max_ =
+        std::max<std::size_t>(positions * static_cast<std::uint64_t>(slice) / static_cast<std::uint64_t>(used), 1);
+  else if (positions >= positions_max_ && positions_max_ < positions_most && used < slice / 2) positions_max_ *= 2;
   instance_->deployment().set_positions_max(positions_max_);
 }
 

@@ -22,6 +22,7 @@
 #include "hosting/saver.h"
 #include "hosting/state_scale.h"
 #include "hosting/stream_samples.h"
+#include "hosting/task_group.h"
 #include "hosting/worker_values.h"
 #include "journal/shared_journal.h"
 #include "letters/letter_journal.h"
@@ -52,6 +53,7 @@ struct Tenure {
   std::uint64_t generation = 0;
   std::shared_ptr<Replica> replica = nullptr;
   bool awaits_backfill = false;
+  TaskSet tasks = {};  // of its first version
 };
 
 /// What one program may use, beside memory.
@@ -128,7 +130,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// when that version has everything open; until it answers the program takes no event, and needs no thread. Errors:
   /// those of start() and when_started() for that version, and those of `keep`; the version before goes on then, unless
   /// its state cannot be saved.
-  void reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done);
+  void reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks = {});
   /// For `work` of between_steps(), as are the next ones. The state as bytes, for restore(), here or elsewhere.
   [[nodiscard]] Result<std::string> snapshot();
   /// The state becomes that one. Streams that it does not know begin anew.
@@ -178,9 +180,10 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] const Recovery& recovered() const { return recovered_; }
   /// Why it has stopped.
   [[nodiscard]] std::string failure() const { return stop_cause().message; }
-  /// As Status::failure and Status::stall.
+  /// As Status::failure, Status::stall and Status::degradation.
   [[nodiscard]] Cause stop_cause() const;
   [[nodiscard]] Cause stall() const;
+  [[nodiscard]] Cause degradation() const;
   [[nodiscard]] const std::shared_ptr<live::RecentInput>& recent_input() const { return surroundings_.recent_input; }
   /// Null without a state directory.
   [[nodiscard]] const std::shared_ptr<letters::LetterJournal>& dead_letters() const { return dead_letters_; }
@@ -200,6 +203,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   struct Reload {
     std::shared_ptr<Stored> stored;
     Reloaded done;
+    std::shared_ptr<TaskGroup> tasks;
   };
   struct Request {
     std::uint64_t last = 0;  // number of its last event
@@ -232,9 +236,12 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] bool holds_clock() const;
   [[nodiscard]] bool is_current() const;
   void hold_clock_after_failover();
+  // program_tasks.cpp
+  /// Returns `due`, or the time of the next check if that is earlier.
+  [[nodiscard]] Next check_tasks(Next due);
   // program_changes.cpp
   [[nodiscard]] Result<void> check_changeable();
-  [[nodiscard]] Result<void> prepare_reload(const std::shared_ptr<const plan::Plan>& plan);
+  [[nodiscard]] Result<void> prepare_reload(const std::shared_ptr<const plan::Plan>& plan, const TaskSet& tasks);
   [[nodiscard]] bool finish_reload();
   void abandon_reload();
   void end_change(bool is_committed);
@@ -296,6 +303,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::unique_ptr<live::Instance> instance_;      // null: likewise
   std::optional<live::CrashNote> crash_note_;
   std::optional<Reload> reload_;
+  std::shared_ptr<TaskGroup> tasks_ = surroundings_.tenure.tasks.group;
   std::vector<std::function<void()>> changes_;  // of when_changeable(), that wait
   engine::Statistics last_statistics_;          // before its state was dropped
   StateScale scale_{surroundings_.clock, surroundings_.memory.noticed_bytes(), surroundings_.memory.used()};
@@ -322,6 +330,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   bool has_ended_ VARPULIS_GUARDED_BY(mutex_) = false;   // no thread has it any more
   std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
   Cause stop_cause_ VARPULIS_GUARDED_BY(mutex_);
+  Cause degradation_ VARPULIS_GUARDED_BY(mutex_);
   bool is_replaced_ VARPULIS_GUARDED_BY(mutex_) = false;  // the intake, at the moment
   std::vector<std::string> undelivered_ VARPULIS_GUARDED_BY(mutex_);
 };

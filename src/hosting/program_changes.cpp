@@ -27,11 +27,12 @@ Program::Next Program::release_changes() {
   return Next(Task::at_once);
 }
 
-void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done) {
-  when_changeable([this, plan = std::move(plan), keep = std::move(keep), done = std::move(done)] {
-    if (const Result<void> prepared = prepare_reload(plan); !prepared) return done(prepared.error());
+void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks) {
+  when_changeable([this, plan = std::move(plan), keep = std::move(keep), done = std::move(done),
+                   tasks = std::move(tasks)] {
+    if (const Result<void> prepared = prepare_reload(plan, tasks); !prepared) return done(prepared.error());
     const auto stored = std::make_shared<Stored>(this);
-    reload_ = Reload{.stored = stored, .done = done};
+    reload_ = Reload{.stored = stored, .done = done, .tasks = tasks.group};
     const auto kept = [stored](Result<void> result) {
       const MutexLock lock(stored->mutex);
       stored->result = std::move(result);
@@ -42,7 +43,7 @@ void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded
   });
 }
 
-Result<void> Program::prepare_reload(const std::shared_ptr<const plan::Plan>& plan) {
+Result<void> Program::prepare_reload(const std::shared_ptr<const plan::Plan>& plan, const TaskSet& tasks) {
   VARPULIS_CHECK(check_changeable());
   // The state is saved, and loaded into a second engine.
   VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
@@ -50,7 +51,7 @@ Result<void> Program::prepare_reload(const std::shared_ptr<const plan::Plan>& pl
     const MutexLock lock(mutex_);
     is_replaced_ = instance_->changes_sources(*plan);
   }
-  Result<void> prepared = instance_->prepare(plan);
+  Result<void> prepared = instance_->prepare(plan, live::Partitions{.count = tasks.count, .linker = tasks.group});
   if (!prepared) end_change(false);
   return prepared;
 }
@@ -64,6 +65,7 @@ bool Program::finish_reload() {
     kept = stored.result;
   }
   if (!kept) return false;
+  if (*kept) tasks_ = reload_->tasks;
   const Reloaded done = std::exchange(reload_, std::nullopt)->done;
   if (!*kept) {
     instance_->roll_back();

@@ -89,6 +89,16 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.is_stalled) samples.add({}, *run.is_stalled ? 1U : 0U);
      }},
+    {Group::events, "varpulis_tasks_displaced", MetricKind::gauge, "",
+     "Tasks of a partitioned pipeline that run on its own worker because their assigned worker is unavailable.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       if (!run.engine.tasks.empty()) samples.add({}, run.measured.displaced_tasks);
+     }},
+    {Group::events, "varpulis_task_fallbacks_total", MetricKind::counter, "",
+     "Times that a task of a partitioned pipeline was lost and rebuilt on the pipeline's own worker.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       if (!run.engine.tasks.empty()) samples.add({}, run.measured.task_fallbacks);
+     }},
     {Group::events, "varpulis_active_streams", MetricKind::gauge, "", "Number of streams in the program.",
      [](const ProgramNumbers& run, Samples& samples) { samples.add({}, run.engine.streams.size()); }},
 

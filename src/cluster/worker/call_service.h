@@ -5,6 +5,7 @@
 namespace varpulis::cluster {
 
 class ResultExchange;
+class TaskService;
 class RouteNetwork;
 
 /// Answers the calls of hosting/calls.h, cluster/calls.h and move.h. All of it outlives the answers.
@@ -15,6 +16,7 @@ struct CallService {
   /// Must not wait. Null: it has no such call.
   std::function<Result<void>(const RestartCall& call)> restart = nullptr;
   ResultExchange* exchange = nullptr;  // null: results go only to the leader
+  TaskService* tasks = nullptr;        // null: it runs no tasks
   RouteNetwork* routes = nullptr;      // null: no pipeline has routes
 
   /// Does not wait. False: there is no such call, and `reply` is not called.
