@@ -31,6 +31,11 @@ AlertStore::AlertStore(const tenancy::Directory& directory, Clock& clock, Option
       file_(own_file_ ? *own_file_ : options_.history->alerts()) {}
 
 std::optional<AlertStore::Waiting> AlertStore::addition_of(hosting::Alerts alerts) {
+  if (const std::optional<std::uint32_t> task = tenancy::task_index(alerts.program)) {
+    // Each source task numbers its own events, so fingerprints are unique only within a task.
+    for (hosting::Alert& alert : alerts.list) alert.fingerprint += fmt::format("#{}", *task);
+    alerts.program.resize(tenancy::pipeline_of(alerts.program).size());
+  }
   const std::shared_ptr<const tenancy::Program> program = directory_.program(alerts.program);
   if (!program || options_.days == 0) return std::nullopt;
   if (!has_room()) alerts.missed += std::exchange(alerts.list, {}).size();

@@ -64,8 +64,8 @@ Result<Pipeline> find_pipeline(Client& server, const std::string& wanted) {
 }
 
 ApiResult<Client::Answer> deploy_source(Client& server, std::string_view name, std::string_view source,
-                                        const Pipeline* former) {
-  const std::string body = JsonObject().set("name", name).set("source", source).text();
+                                        const Pipeline* former, JsonObject settings) {
+  const std::string body = settings.set("name", name).set("source", source).text();
   return server.call("POST", former == nullptr ? std::string(programs_path) : former->path("/reload"), body);
 }
 

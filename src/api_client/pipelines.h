@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "api_client/client.h"
+#include "base/json_writer.h"
 
 namespace varpulis::api_client {
 
@@ -27,8 +28,9 @@ struct Pipeline {
 [[nodiscard]] Result<Pipeline> find_pipeline(Client& server, const std::string& wanted);
 
 /// Deploys a program, or a new version of `former`. The answer to an invalid program has `diagnostics`.
+/// `settings` are further members of the request.
 [[nodiscard]] ApiResult<Client::Answer> deploy_source(Client& server, std::string_view name, std::string_view source,
-                                                      const Pipeline* former);
+                                                      const Pipeline* former, JsonObject settings = {});
 [[nodiscard]] Result<void> remove_pipeline(Client& server, const Pipeline& program);
 
 }  // namespace varpulis::api_client

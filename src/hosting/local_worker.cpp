@@ -214,16 +214,17 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
                host_.start(program.owner, program.id, program.name, program.number, *plan,
                            how == Start::new_attempt ? Opening::sources_first : Opening::plain,
                            {program.generation, program.replica}));
-  add_run(program.owner, **plan, started);
+  add_run(program, **plan, started);
   return started;
 }
 
-void LocalWorker::add_run(const std::string& owner, const plan::Plan& plan, std::shared_ptr<Program> program) {
+void LocalWorker::add_run(const Assignment& assigned, const plan::Plan& plan, std::shared_ptr<Program> program) {
   Run run{.program = std::move(program), .gate = std::make_shared<Gate>(), .streams = stream_names_of(plan)};
+  run.has_source_tasks = assigned.is_source_partitioned && !assigned.task;
   const MutexLock lock(mutex_);
   run.number = ++runs_;
   Entry& entry = entries_[run.program->who().id];
-  entry.owner = owner;
+  entry.owner = assigned.owner;
   entry.letters = run.program->dead_letters();
   entry.run = std::move(run);
 }
@@ -235,8 +236,8 @@ Result<std::unique_ptr<StateExport>> LocalWorker::export_state(const Assignment&
 
 Result<std::unique_ptr<StateImport>> LocalWorker::import_state(Assignment program, StateImport::Purpose purpose) {
   if (purpose == StateImport::Purpose::move) { VARPULIS_TRY(program.plan, plan_of(program)); }
-  auto adopt = [this, owner = program.owner, plan = program.plan](std::shared_ptr<Program> standby) {
-    add_run(owner, *plan, std::move(standby));
+  auto adopt = [this, program](std::shared_ptr<Program> standby) {
+    add_run(program, *program.plan, std::move(standby));
   };
   return open_import({.host = host_, .clock = clock_, .ends_soon = ends_soon_}, std::move(program), purpose,
                      std::move(adopt));
@@ -352,6 +353,13 @@ void LocalWorker::take(std::string_view id, const std::vector<std::string_view>&
                        Done<Taken> done, const Lend& lend) {
   Run run = run_of(id);
   if (!run.program) return done(not_here(id));
+  if (run.has_source_tasks) {
+    return done(
+        Error(ErrorCode::invalid_argument,
+              fmt::format("{} does not accept events through the API, because its tasks read their own input "
+                          "partitions. Hint: publish the events to the source, or deploy without `partitioned_by`",
+                          run.program->who().name)));
+  }
   if (!run.gate->enter()) return done(paused_error(*run.program));
   auto leave = [gate = std::move(run.gate), done = std::move(done)](Result<Taken> answer) {
     done(std::move(answer));

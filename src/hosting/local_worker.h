@@ -85,6 +85,7 @@ class LocalWorker final : public Worker {
     std::shared_ptr<Gate> gate = nullptr;
     std::shared_ptr<const std::vector<std::string>> streams = nullptr;
     std::uint64_t number = 0;
+    bool has_source_tasks = false;  // they hold all state, so the pipeline itself takes no events
   };
   struct Entry {
     std::string owner;
@@ -111,7 +112,7 @@ class LocalWorker final : public Worker {
   [[nodiscard]] Run run_of(std::string_view id) const;
   /// Errors: it is not here, or is paused.
   [[nodiscard]] Result<Run> unpaused(std::string_view id) const;
-  void add_run(const std::string& owner, const plan::Plan& plan, std::shared_ptr<Program> program);
+  void add_run(const Assignment& assigned, const plan::Plan& plan, std::shared_ptr<Program> program);
   [[nodiscard]] static Status status_of(const Run& run);
   /// The id itself for a program that was never started here.
   [[nodiscard]] std::string owner_of(std::string_view id) const;

@@ -427,17 +427,17 @@ Result<Sample> Program::sample(const std::string& name) {
 }
 
 void Program::give(Results results) {
-  results.program = who_.id;
+  results.program = who_.id.substr(0, who_.id.find('#'));  // of a source task: its pipeline
   const auto shared = std::make_shared<const Results>(std::move(results));
   results_.give(shared);
   if (who_.owner == nullptr) return;
   // In a cluster listeners outlive the machine, and have had most of what the journal gives again: they hear how much it is.
   const bool is_replayed = surroundings_.tenure.generation > 0 && state_ == State::starting &&
                            shared->kind != Results::Kind::note && !instance_->intake()->has_started();
-  who_.owner->give(is_replayed
-                       ? std::make_shared<const Results>(Results{
-                             .kind = Results::Kind::skipped, .text = {}, .count = shared->count, .program = who_.id})
-                       : shared);
+  who_.owner->give(
+      is_replayed ? std::make_shared<const Results>(Results{
+                        .kind = Results::Kind::skipped, .text = {}, .count = shared->count, .program = shared->program})
+                  : shared);
 }
 
 void Program::tell(std::string_view text) { give({.kind = Results::Kind::note, .text = std::string(text)}); }

@@ -2,6 +2,7 @@
 
 #include "codec/utf8.h"
 #include "server/awaited.h"
+#include "server/partitions/gather.h"
 #include "tenancy/limits.h"
 
 namespace varpulis::server {
@@ -329,11 +330,15 @@ void Programs::replace_stopped(const tenancy::Program& before, const hosting::As
 
 void Programs::forget(const tenancy::Program& program, Done done) {
   // It takes no turn: a change that never ends must not keep a pipeline. A crash in between leaves an unused folder.
-  directory_.apply(tenancy::RemoveProgram{.id = program.id}, [this, id = program.id, number = program.number,
-                                                              done = std::move(done)](const Result<void>& written) {
-    if (written) worker_.remove(id, number, done);
-    else done(written);
-  });
+  const auto remove_state = [this, id = program.id, number = program.number,
+                             tasks = directory_.source_tasks(program.id),
+                             done = std::move(done)](const Result<void>& written) {
+    if (!written) return done(written);
+    const auto removed = gather_errors(tasks.size() + 1, done);
+    for (std::size_t i = 0; i < tasks.size(); ++i) worker_.remove(tasks[i]->id, tasks[i]->number, removed[i]);
+    worker_.remove(id, number, removed.back());
+  };
+  directory_.apply(tenancy::RemoveProgram{.id = program.id}, remove_state);
 }
 
 void Programs::remove(const ProgramPtr& program, Done done) {
@@ -354,7 +359,10 @@ Result<void> Programs::remove_tenant(const std::string& id) {
   }
   std::vector<ProgramPtr> programs;
   for (const std::string& each : family) {
-    for (ProgramPtr& program : directory_.programs(each)) programs.push_back(std::move(program));
+    for (ProgramPtr& program : directory_.programs(each)) {
+      std::ranges::move(directory_.source_tasks(program->id), std::back_inserter(programs));
+      programs.push_back(std::move(program));
+    }
     for (const std::shared_ptr<const tenancy::Move>& move : directory_.moves(each)) {
       if (move->has_state()) programs.emplace_back(move, &move->program);
     }

@@ -74,6 +74,8 @@ class Programs {
   [[nodiscard]] Result<tenancy::Partitioning> check_partitioning(const std::string& tenant, const std::string& name,
                                                                  const std::string& source,
                                                                  const tenancy::Partitioning& requested) const;
+  /// Whether a version can run with a stored partitioning.
+  [[nodiscard]] static Result<void> check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning);
   /// Changes the partitioning and keeps all state. Fails with `already_exists` if `program` is outdated by then.
   /// `reason` is for the log.
   void scale(const ProgramPtr& program, tenancy::Partitioning partitioning, std::string reason, Done done);
@@ -122,7 +124,6 @@ class Programs {
 
   [[nodiscard]] static Result<tenancy::Partitioning> initial_partitioning(const plan::Plan& plan,
                                                                           tenancy::Partitioning requested);
-  [[nodiscard]] static Result<void> check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning);
 
   /// `done` is called once: when the pipeline takes events, or cannot.
   void start(hosting::Assignment program, hosting::Worker::Start how, hosting::Worker::Done<hosting::Recovery> done);

@@ -80,6 +80,7 @@ std::vector<std::string> Services::look_after() {
   if (cluster == nullptr && is_ready && !is_disk_full()) programs.retry_after_full_disk();
   if (cluster != nullptr) replication.poll(*cluster, move_parts);
   global_programs.spread();
+  if (is_ready) autoscaler.poll();
   if (history != nullptr) history->look_after();
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;

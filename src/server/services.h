@@ -17,6 +17,8 @@
 #include "server/known_numbers.h"
 #include "server/measurements.h"
 #include "server/moves/arrivals.h"
+#include "server/partitions/autoscaler.h"
+#include "server/partitions/source_tasks.h"
 #include "server/programs.h"
 #include "server/quota.h"
 #include "server/request_reports.h"
@@ -41,12 +43,13 @@ class Services {
            const TenantFiles& tenant_files, Clock& given_clock, Quotas& given_quotas,
            const tenancy::Chance& given_chance, hosting::Gateway* given_gateway = nullptr)
       : directory(given_directory),
-        worker(given_worker),
+        decorated_worker(with_source_tasks(given_worker, given_directory)),
+        worker(*decorated_worker),
         gateway(given_gateway == nullptr ? given_worker : *given_gateway),
         clock(given_clock),
         quotas(given_quotas),
         chance(given_chance),
-        programs(given_directory, given_worker, compiler, tenant_files, given_clock, work, given_chance),
+        programs(given_directory, worker, compiler, tenant_files, given_clock, work, given_chance),
         global_programs(given_directory, given_worker, given_clock, programs, given_chance),
         reports(given_clock, random_word(given_chance)),
         move_parts{.directory = directory,
@@ -86,6 +89,7 @@ class Services {
   [[nodiscard]] std::vector<std::string> look_after();
 
   tenancy::Directory& directory;
+  const std::unique_ptr<hosting::Worker> decorated_worker;
   hosting::Worker& worker;
   hosting::Gateway& gateway;  // `worker`, except on a cluster worker, where it also reaches the other workers
   Clock& clock;
@@ -101,6 +105,7 @@ class Services {
   Programs programs;
   GlobalPrograms global_programs;
   KnownNumbers numbers{worker, clock};
+  Autoscaler autoscaler{*this};
   ComponentHealth health;
   ConsoleFiles console;
   LiveOverviews live{*this};

@@ -150,12 +150,20 @@ const std::vector<NamedShape>& named_shapes() {
   static const std::vector<NamedShape> shapes = {
       {"Cause", cause, "Why a pipeline or node is not healthy, as a stable code. Later releases may add codes."},
       {"Pipeline",
-       R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, ingest_url?: text, survives?: "its machine" | "its process", waits_for?: text, stalled?: text, cause?: Cause})",
+       R"({id: text, name: text, status: text, source: text, uptime_secs: int, partitions?: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, ingest_url?: text, survives?: "its machine" | "its process", waits_for?: text, stalled?: text, degraded?: text, cause?: Cause})",
        "A running program with a name and an id. `status` is running, paused, stopped, or `error: ` followed by the "
        "reason. A pipeline that runs "
        "for all tenants has the scope `global`. In a cluster, `waits_for` explains why the pipeline is not accepting "
        "events. `stalled` explains "
-       "why it is cut off from its input or journal and has suspended its timers."},
+       "why it is cut off from its input or journal and has suspended its timers. `degraded` explains why a task does "
+       "not run on its assigned worker."},
+      {"Scaling",
+       R"({pipeline_id: text, name: text, partitions: int, mode: "none" | "shuffle" | "source", partition_key?: text, degraded?: text, )"
+       "min_partitions?: int, max_partitions?: int, reason: text, last_change?: text, last_change_at?: time, "
+       "busiest_task?: text, busiest_task_share?: number, tasks?: [{name: text, worker_id?: text, events?: int, "
+       "share?: number, state_bytes?: int, top_keys?: [{key: text, events: int}]}]}",
+       "The partitions of a pipeline. `reason` and `last_change` explain automatic scaling. Shares range from 0 to 1, "
+       "and the counts of `top_keys` are estimates. The load of a task is omitted while it is unknown."},
       {"Worker",
        R"({id: text, address: text, status: "ready" | "unhealthy" | "draining", pipelines_running: int, max_pipelines: int, cpu_cores: int, assigned_pipelines: [text], events_processed: int, seconds_since_heartbeat: int, version: text, labels: text, registered_at: time, takes_no_pipelines: text, cause?: Cause, trouble?: text})",
        "A cluster worker. `unhealthy` means that the worker is unresponsive. `takes_no_pipelines` is the reason why "

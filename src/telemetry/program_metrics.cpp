@@ -1,5 +1,6 @@
 // Metrics that each program has.
 #include "telemetry/metric.h"
+#include "telemetry/task_skew.h"
 
 namespace varpulis::telemetry {
 namespace {
@@ -46,6 +47,7 @@ void add_rows_in(const ProgramNumbers& run, Samples& samples) {
 struct Group {
   static constexpr std::string_view events = "Events and results", patterns = "Patterns and state", errors = "Errors",
                                     sources = "Sources (`.from`)", sinks = "Sinks (`.to`)", storage = "Checkpoints";
+  static constexpr std::string_view partitions = "Partitions";
 };
 
 /// Names without this program's own logic are those of dashboards and alert rules that exist.
@@ -237,6 +239,38 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [name, sink] : sinks_by_connector(run))
          samples.add({{"sink", name}}, static_cast<std::uint64_t>(sink.circuit));
+     },
+     Together::greatest},
+
+    {Group::partitions, "varpulis_pipeline_partitions", MetricKind::gauge, "",
+     "Number of tasks of a partitioned pipeline. Absent for other pipelines.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       if (!run.engine.tasks.empty()) samples.add({}, run.engine.tasks.size());
+     }},
+    {Group::partitions, "varpulis_task_events_total", MetricKind::counter, "task", "Events processed by the task.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (std::size_t i = 0; i < run.engine.tasks.size(); ++i)
+         samples.add({{"task", std::to_string(i)}}, run.engine.tasks[i].events);
+     }},
+    {Group::partitions, "varpulis_task_state_bytes", MetricKind::gauge, "task", "Approximate size of the task's state.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (std::size_t i = 0; i < run.engine.tasks.size(); ++i)
+         samples.add({{"task", std::to_string(i)}}, run.engine.tasks[i].state_bytes);
+     }},
+    {Group::partitions, "varpulis_busiest_task_ratio", MetricKind::gauge, "",
+     "Share of the events that the busiest task processed, from 0 to 1.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       const TaskSkew skew(run.engine.tasks);
+       if (skew.busiest != nullptr) samples.add_real({}, skew.share(skew.busiest->events));
+     },
+     Together::greatest},
+    {Group::partitions, "varpulis_busiest_task_key_ratio", MetricKind::gauge, "rank",
+     "Estimated share of the events for each top key of the busiest task. Keys are event data, so only the API shows "
+     "them.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       const TaskSkew skew(run.engine.tasks);
+       for (std::size_t i = 0; skew.busiest != nullptr && i < skew.busiest->top_keys.size(); ++i)
+         samples.add_real({{"rank", std::to_string(i + 1)}}, skew.share(skew.busiest->top_keys[i].second));
      },
      Together::greatest},
 

@@ -387,7 +387,9 @@ struct Decision {
                    "a new --state-dir");
     }
     program.number = static_cast<std::uint32_t>(now.next_program);
-    return program;
+    if (!is_new_task) return program;
+    // The pipeline may have been reloaded or paused during the backup.
+    return *task_record(*now.program_with_state(pipeline_of(program.id)), *task_index(program.id), program.number);
   }
 
   /// One more is stored than is shown, so that a version that is taken back has cost no other.

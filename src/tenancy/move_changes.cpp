@@ -2,6 +2,7 @@
 
 #include "tenancy/limits.h"
 #include "tenancy/placement_changes.h"
+#include "tenancy/tasks.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -104,6 +105,10 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
   } else if (is(MoveState::arriving, MoveState::arrived)) {
     changes.emplace_back(std::make_shared<const Program>(move.program));
     forget_earlier_moves(move, now, changes);
+    if (move.program.partitioning.is_by_source && !is_task(move.program.id) &&
+        tasks_in(now.programs, move.program.id).size() != move.program.partitioning.count)
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("the backup lacks tasks of {}. Hint: use another backup", move.program.name));
   } else if (is(MoveState::moved, MoveState::called_off) || is(MoveState::confirmed, MoveState::called_off)) {
     changes.emplace_back(std::make_shared<const Program>(move.program));
   } else if (!is(MoveState::leaving, MoveState::called_off) && !is(MoveState::moved, MoveState::confirmed)) {
@@ -120,6 +125,7 @@ Result<std::vector<Change>> move_changes(const RemoveMove& command, const Conten
   VARPULIS_TRY(const Move move, move_in_state(command.id, command.from, now));
   std::vector<Change> changes;
   remove_move(move, changes);
+  if (move.state == MoveState::arriving) remove_tasks(move.program, now, changes);
   return changes;
 }
 

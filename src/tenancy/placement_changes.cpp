@@ -64,6 +64,7 @@ Result<std::vector<Change>> placement_changes(const AddPlacement& command, const
   std::vector<Change> changes;
   std::shared_ptr<const Placement> placement = now.placements.find(id);
   if (!placement) {
+    if (command.only_tasks) return changes;
     placement = std::make_shared<const Placement>(Placement{.id = id,
                                                             .created_at = program->created_at,
                                                             .program = program->id,

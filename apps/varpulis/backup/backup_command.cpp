@@ -79,13 +79,15 @@ Result<void> back_up(api_client::Client& server, ObjectStore& store, const Invoc
   static_cast<void>(server.ask("DELETE", path));  // else it ends after a minute
   VARPULIS_CHECK(written);
   const auto& pipelines = download.contents.programs;
+  std::size_t count = 0;
   for (const auto& pipeline : pipelines) {
+    if (!tenancy::is_task(pipeline.record.id)) ++count;
     if (const std::string omission = download.contents.omission_of(pipeline); !omission.empty())
       session.error.write(fmt::format("note: {}\n", one_line(omission)));
   }
   session.error.flush();
   session.out.write(fmt::format("Backup {} written: {}, {} bytes.\n", store.place_of(name.text()),
-                                counted(pipelines.size(), "pipeline"), grouped(download.size)));
+                                counted(count, "pipeline"), grouped(download.size)));
   return remove_old_backups(store, name, invocation, session);
 }
 

@@ -48,6 +48,7 @@ namespace varpulis::app {
 [[nodiscard]] Command resume_command();
 [[nodiscard]] Command versions_command();
 [[nodiscard]] Command rollback_command();
+[[nodiscard]] Command scale_command();
 [[nodiscard]] Command move_command();
 [[nodiscard]] Command moves_command();
 [[nodiscard]] Command backup_command();

@@ -79,6 +79,8 @@ void add_pipeline_troubles(const data::Map& status, std::vector<std::string>& tr
     if (!text_member(each, "stalled").empty())
       troubles.push_back(fmt::format("pipeline {} is stalled and its timers are suspended: {}",
                                      text_member(each, "name"), text_member(each, "stalled")));
+    if (const std::string cause = text_member(each, "degraded"); !cause.empty())
+      troubles.push_back(fmt::format("pipeline {} is degraded: {}", text_member(each, "name"), cause));
   }
 }
 

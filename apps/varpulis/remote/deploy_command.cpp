@@ -1,6 +1,7 @@
 #include <filesystem>
 
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/partition_options.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_text.h"
 
@@ -12,11 +13,17 @@ Result<Deployed> deploy(const Invocation& invocation, const std::string& path, S
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   std::string name = invocation.has("name") ? invocation.text("name") : remote.program;
   if (name.empty()) name = std::filesystem::path(path).stem().string();
-  if (invocation.has("new")) return deploy_text(*remote.server, name, text, nullptr, session);
+  const JsonObject settings = partition_settings(invocation);
+  if (invocation.has("new")) return deploy_text(*remote.server, name, text, nullptr, session, settings);
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote.server));
   const Result<Pipeline> former = choose_pipeline(programs, name);
   if (!former && former.error().code() != ErrorCode::not_found) return former.error();
-  return deploy_text(*remote.server, name, text, former ? &*former : nullptr, session);
+  if (!former) return deploy_text(*remote.server, name, text, nullptr, session, settings);
+  VARPULIS_TRY(Deployed deployed, deploy_text(*remote.server, name, text, &*former, session));
+  const Result<void> scaled = apply_partition_options(*remote.server, *former, invocation);
+  if (scaled) return deployed;
+  return Error(scaled.error().code(),
+               "the new version was deployed, but its partitions are unchanged: " + scaled.error().message());
 }
 
 int run(const Invocation& invocation, Session& session) {
@@ -49,13 +56,13 @@ Command deploy_command() {
       .examples = {{"deploy or update a program", "varpulis deploy rules.vpl"},
                    {"deploy under a different name", "varpulis deploy -f rules.vpl -n plant"}},
       .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "Program file, or - for standard input"}},
-      .options = with_remote_options(
+      .options = with_remote_options(with_partition_options(
           {{.name = "file",
             .letter = 'f',
             .kind = ValueKind::file,
             .summary = "Program file, as an alternative to the argument"},
            text_option("name", "NAME", "Pipeline name. Default: the file name without .vpl").or_letter('n'),
-           {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"}}),
+           {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"}})),
       .failure = "the program has errors, or the server rejected it",
       .run = &run};
 }

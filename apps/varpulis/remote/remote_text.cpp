@@ -125,8 +125,8 @@ std::uint32_t RemoteText::offset_of(const Part& part, std::int64_t line, std::in
 }
 
 Result<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
-                             const api_client::Pipeline* former, Session& session) {
-  VARPULIS_TRY(const api_client::Client::Answer answer, deploy_source(server, name, text.text(), former));
+                             const api_client::Pipeline* former, Session& session, const JsonObject& settings) {
+  VARPULIS_TRY(const api_client::Client::Answer answer, deploy_source(server, name, text.text(), former, settings));
   if (answer.is_refusal()) {
     const std::string findings = text.findings(objects_member(answer.body, "diagnostics"), session.error.is_colored());
     if (findings.empty()) return answer.refusal();

@@ -47,6 +47,7 @@ struct Deployed {
 };
 /// Deploys a program, or a new version of `former`, and prints its diagnostics as `check` does.
 [[nodiscard]] Result<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
-                                           const api_client::Pipeline* former, Session& session);
+                                           const api_client::Pipeline* former, Session& session,
+                                           const JsonObject& settings = {});
 
 }  // namespace varpulis::app

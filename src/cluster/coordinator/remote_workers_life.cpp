@@ -1,5 +1,6 @@
 // Starting, changing, pausing and removing a program of a cluster.
 #include "cluster/coordinator/remote_workers.h"
+#include "live/source_partitions.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -48,7 +49,9 @@ Result<RemoteWorkers::Compiled> RemoteWorkers::compile(const hosting::Assignment
 void RemoteWorkers::check(hosting::Assignment program, Done<void> done) {
   const std::string owner = program.owner;
   chores_.add(owner, [this, program = std::move(program), done = std::move(done)] {
-    const Result<Compiled> compiled = compile(program);
+    Result<Compiled> compiled = compile(program);
+    if (compiled && program.is_source_partitioned)
+      compiled->plan = live::with_source_share(*compiled->plan, program.task, program.partitions);
     done(compiled ? options_.check_connectors(*compiled->plan) : compiled.error());
   });
 }

@@ -14,7 +14,8 @@ constexpr std::size_t snapshot_output_bytes_max = std::size_t{256} << 10U;
 Result<bool> export_pipeline(const BackupParts& parts, transfer::ArchiveSource::Pipeline& pipeline) {
   const MoveParts& server = parts.moves;
   // So that text and checkpoint are of one version.
-  const Result<Turns::Turn> turn = server.turn_of(*pipeline.record, ns_per_s);
+  const Programs::ProgramPtr whole = server.directory.program(tenancy::pipeline_of(pipeline.record->id));
+  const Result<Turns::Turn> turn = server.turn_of(whole ? *whole : *pipeline.record, ns_per_s);
   if (!turn) return false;
   pipeline.record = server.directory.program(pipeline.record->id);
   if (!pipeline.record) return true;

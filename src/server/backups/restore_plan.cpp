@@ -31,6 +31,10 @@ class RestorePlanner {
     std::set<std::string> with_programs;
     for (const transfer::ArchiveContents::Program& each : contents_.programs) {
       const tenancy::Program& record = each.record;
+      if (tenancy::is_task(record.id)) {
+        if (plan.programs.contains(std::string(tenancy::pipeline_of(record.id)))) add_program(each);
+        continue;
+      }
       const bool is_named =
           request_.pipeline.empty() || request_.pipeline == record.id || request_.pipeline == record.name;
       if (!is_named || !is_chosen(record.tenant)) continue;
@@ -128,6 +132,7 @@ class RestorePlanner {
     std::erase_if(replaced,
                   [&](const auto& each) { return is_copy || tenancy::is_copy(each->id) || is_in_backup(*each); });
     if (Programs::ProgramPtr same = directory_.program(record.id)) replaced.push_back(std::move(same));
+    if (tenancy::is_task(record.id)) replaced.clear();  // removed with its pipeline
     if (std::string omission = contents_.omission_of(stored); !omission.empty()) {
       plan.notes.push_back(std::move(omission));
       if (stored.bytes == 0 && !replaced.empty())

@@ -143,6 +143,9 @@ class Restorer {
   /// The states and the files of a tenant are there: its pipelines start.
   [[nodiscard]] Result<void> end_tenant() {
     const MoveParts& server = parts_.moves;
+    // A pipeline appears only when all of its tasks are there.
+    std::ranges::stable_partition(arrivals_,
+                                  [](const auto& each) { return tenancy::is_task(each->move().program.id); });
     for (std::unique_ptr<Arrival>& arrival : arrivals_) {
       const tenancy::Move move = arrival->move();
       VARPULIS_TRY(const hosting::StateImport::Progress progress, arrival->state().wait(0));

@@ -2,18 +2,16 @@
 
 #include <cmath>
 
-#include "base/json_writer.h"
 #include "server/overview_json.h"
 
 namespace varpulis::server {
 
-std::string Recommendation::json(std::int64_t date) const {
+JsonObject Recommendation::json(std::int64_t date) const {
   JsonObject text;
   text.set("action", action).set("current_workers", workers).set("target_workers", target).set("reason", reason);
   return text.set("avg_pipelines_per_worker", programs_each())
       .set("total_pipelines", programs)
-      .set("timestamp", date_text(date))
-      .text();
+      .set("timestamp", date_text(date));
 }
 
 Recommendation Scaling::of(const cluster::View& view) const {
@@ -54,7 +52,7 @@ void Scaling::look_after(const cluster::Coordinator& coordinator, std::int64_t d
   pool_.send({.url = policy_.webhook,
               .path = {},
               .headers = "Content-Type: application/json\r\n",
-              .body = given.json(coordinator.scheduler().date())},
+              .body = given.json(coordinator.scheduler().date()).text()},
              [tell = tell_](const Result<cluster::HttpPool::Answer>& answer) {
                if (answer && answer->status / 100 == 2) return;
                tell(true,

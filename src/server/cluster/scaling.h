@@ -1,5 +1,6 @@
 #pragma once
 // How many workers there ought to be. The coordinator only says so; whoever gets the webhook adds or removes them.
+#include "base/json_writer.h"
 #include "cluster/coordinator/coordinator.h"
 #include "cluster/transport/http_pool.h"
 
@@ -20,7 +21,7 @@ struct Recommendation {
   [[nodiscard]] double programs_each() const {
     return workers == 0 ? 0 : static_cast<double>(programs) / static_cast<double>(workers);
   }
-  [[nodiscard]] std::string json(std::int64_t date) const;
+  [[nodiscard]] JsonObject json(std::int64_t date) const;
 };
 
 class Scaling {

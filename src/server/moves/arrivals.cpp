@@ -21,6 +21,9 @@ Result<std::shared_ptr<const plan::Plan>> Arrivals::check(const tenancy::Program
     return Error(ErrorCode::invalid_argument,
                  "global pipelines cannot be moved. Hint: deploy the program on the "
                  "target server");
+  if (program.partitioning.is_by_source)
+    return Error(ErrorCode::invalid_argument,
+                 "pipelines with source tasks cannot be moved. Hint: use `varpulis backup` and `varpulis restore`");
   if (parts_.directory.program(program.id) || !parts_.directory.programs_named(program.tenant, program.name).empty())
     return Error(
         ErrorCode::already_exists,
@@ -30,6 +33,7 @@ Result<std::shared_ptr<const plan::Plan>> Arrivals::check(const tenancy::Program
   if (!compiled.files.empty())
     return Error(ErrorCode::invalid_argument,
                  "pipelines that use local files cannot be moved. Hint: use `varpulis backup` and `varpulis restore`");
+  VARPULIS_CHECK(Programs::check_fits(*compiled.plan, program.partitioning));
   VARPULIS_CHECK(parts_.programs.check_connectors(program.tenant, program.name, program.source));
   return compiled.plan;
 }

@@ -34,6 +34,11 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
   if (!now)
     return Error(ErrorCode::not_found,
                  fmt::format("pipeline {} is no longer on this server. Hint: check `varpulis moves`", program.name));
+  if (now->partitioning.is_by_source)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("cannot move {}: its tasks read their own input partitions. Hint: pause it, then use "
+                             "`varpulis backup` and `varpulis restore`",
+                             now->name));
   const Compiler::Compiled compiled = parts_.compiler.compile(now->tenant, now->name, now->source);
   if (!compiled.files.empty())
     return Error(ErrorCode::invalid_argument, fmt::format("cannot move {}: the pipeline uses local files ({}). Hint: "

@@ -30,7 +30,7 @@ std::string restore_description(const Services& services, const std::string& id,
         tenants.add(JsonObject().set("id", account.tenant->id).set("name", account.tenant->name));
     }
     for (const auto& [stored_id, program] : report.plan->programs) {
-      if (program.record.tenant != tenancy::administration)
+      if (program.record.tenant != tenancy::administration && !tenancy::is_task(stored_id))
         pipelines.add(restored_program(services, program, report.state == Restores::Report::State::restored));
     }
     for (const std::string& note : report.plan->notes) notes.add(note);

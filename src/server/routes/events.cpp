@@ -33,7 +33,7 @@ std::shared_ptr<const tenancy::Program> program_for_events(Services& services, c
   const std::string& tenant = call.caller.tenant;
   const std::string name = net::without_escapes(call.parameters.front());
   std::shared_ptr<const tenancy::Program> program = services.directory.program(name);
-  if (!program || program->tenant != tenant) {
+  if (!program || program->tenant != tenant || tenancy::is_task(name)) {
     const auto named = services.directory.programs_named(tenant, name);
     const auto move = named.empty() ? services.directory.departure(tenant, name) : nullptr;
     if (move) return {move, &move->program};

@@ -41,6 +41,14 @@ void refuse_paused(const Call& call, const tenancy::Program& program);
 /// For an error of the worker, which may have paused the pipeline meanwhile.
 void refuse_for(const Call& call, const tenancy::Program& program, const Error& error);
 
+// partitions.cpp
+ProgramHandler scale_program, show_program_scaling;
+/// `current` with the changes of a request. Automatic scaling is off unless the request has bounds.
+[[nodiscard]] Result<tenancy::Partitioning> requested_partitioning(const Body& body,
+                                                                   tenancy::Partitioning current = {});
+/// Of all tenants, with the reason for each count.
+[[nodiscard]] JsonList partitioned_pipelines(const Services& services);
+
 // versions.cpp
 ProgramHandler list_versions, roll_program_back;
 

@@ -18,11 +18,13 @@ JsonObject description(const Services& services, const Call& call, const tenancy
       .set("status", program_status(services, program))
       .set("source", shown_source(services, program.source, sees_secrets(call, program.id)));
   text.set("uptime_secs", (services.clock.date() - program.created_at) / ns_per_s);
+  if (program.partitioning.count > 1) text.set("partitions", program.partitioning.count);
   const bool is_copy = tenancy::is_copy(program.id);
   text.set("scope_level", is_copy ? "global" : "own").set("read_only", is_copy);
   if (is_copy) text.set("global_template_id", GlobalPrograms::original_of(program.id));
   const std::optional<hosting::Status> status = services.worker.status(program.id);
   if (status && !status->stall.empty()) text.set("stalled", status->stall.message);
+  if (status && !status->degradation.empty()) text.set("degraded", status->degradation.message);
   if (!Programs::is_paused(program, status))
     add_cause(text, status && status->is_active() ? status->cause() : Programs::failure_of(program, status));
   if (services.cluster != nullptr) {
@@ -35,7 +37,7 @@ JsonObject description(const Services& services, const Call& call, const tenancy
 /// As program_of().
 std::shared_ptr<const tenancy::Program> program_in(Services& services, const Call& call, const std::string& tenant) {
   std::shared_ptr<const tenancy::Program> program = services.directory.program(call.parameters.front());
-  if (program && program->tenant == tenant) return program;
+  if (program && program->tenant == tenant && !tenancy::is_task(program->id)) return program;
   // People know their programs by name.
   const std::string name = net::without_escapes(call.parameters.front());
   const auto named = services.directory.programs_named(tenant, name);
@@ -101,11 +103,19 @@ void deploy_program(Services& services, const CallPtr& call) {
   const Result<std::string> name = body->text("name"), source = body->text("source");
   if (!name) return call->refuse(name.error());
   if (!source) return call->refuse(source.error());
-  services.programs.deploy(call->caller.tenant, *name, *source, [call](const Programs::Deployed& deployed) {
+  const Result<tenancy::Partitioning> partitioning = requested_partitioning(*body);
+  if (!partitioning) return call->refuse(partitioning.error());
+  const auto answer = [call](const Programs::Deployed& deployed) {
     std::string text;
-    if (deployed.program) text = JsonObject().set("id", deployed.program->id).set("name", deployed.program->name).set("status", "running").text();
+    if (deployed.program)
+      text = JsonObject()
+                 .set("id", deployed.program->id)
+                 .set("name", deployed.program->name)
+                 .set("status", "running")
+                 .text();
     answer_deployed(call, deployed, 201, std::move(text));
-  });
+  };
+  services.programs.deploy(call->caller.tenant, *name, *source, answer, {}, *partitioning);
 }
 
 void list_programs_of(const Services& services, const Call& call, const std::string& tenant) {

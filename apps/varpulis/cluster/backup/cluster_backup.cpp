@@ -18,7 +18,7 @@ std::string counts_of(const tenancy::Contents& contents) {
   const auto tenants = std::ranges::count_if(contents.tenants.all(),
                                              [](const auto& each) { return each->id != tenancy::administration; });
   return counted(static_cast<std::size_t>(tenants), "tenant") + " and " +
-         counted(contents.programs.all().size(), "pipeline");
+         counted(contents.program_names.size(), "pipeline");
 }
 
 std::string unreplicated_in(const tenancy::Contents& contents) {

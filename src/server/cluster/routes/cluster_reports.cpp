@@ -23,6 +23,7 @@ JsonObject placement_json(const cluster::PlacementView& placement, const cluster
   if (!record.target.empty()) text.set("moves_to", record.target);
   if (!status.trouble().empty()) text.set("trouble", status.trouble().message);
   if (!status.stall.empty()) text.set("stalled", status.stall.message);
+  if (!status.degradation.empty()) text.set("degraded", status.degradation.message);
   return add_cause(text, status.cause());
 }
 
@@ -166,7 +167,8 @@ void show_prometheus(Services& services, const CallPtr& call) {
 }
 
 void show_scaling(Services& services, const CallPtr& call) {
-  call->answer(200, services.cluster->scaling().of(services.cluster->coordinator().view()).json(services.clock.date()));
+  JsonObject text = services.cluster->scaling().of(services.cluster->coordinator().view()).json(services.clock.date());
+  call->answer(200, text.set("pipelines", partitioned_pipelines(services)));
 }
 
 void show_raft(Services& services, const CallPtr& call) {

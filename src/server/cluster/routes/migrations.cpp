@@ -27,6 +27,14 @@ JsonObject migration_json(const cluster::Migration& migration, const std::map<st
   return text.set("elapsed_ms", ((migration.is_over() ? migration.ended : now) - migration.begun) / ns_per_ms);
 }
 
+/// The id of the task `NAME#i` or `ID#i`; empty if there is none.
+std::string task_to_migrate(Services& services, const std::string& name) {
+  const std::size_t mark = std::min(name.rfind('#'), name.size());
+  const auto named = services.directory.programs_named(services.own_tenant, name.substr(0, mark));
+  const std::string id = named.size() == 1 ? named.front()->id + name.substr(mark) : name;
+  return services.cluster->coordinator().locate(id) ? id : std::string();
+}
+
 /// By its group and its name there; with the group `-` by its id, or its name among the caller's. Empty: the call was refused.
 std::string program_to_migrate(Services& services, const Call& call) {
   const std::string& group_id = call.parameters.front();
@@ -35,6 +43,7 @@ std::string program_to_migrate(Services& services, const Call& call) {
     const auto named = services.directory.programs_named(services.own_tenant, name);
     if (services.directory.program(name)) return name;
     if (named.size() == 1) return named.front()->id;
+    if (std::string task = task_to_migrate(services, name); !task.empty()) return task;
   } else if (const auto group = services.cluster->record<tenancy::Group>(group_id)) {
     const GroupLayout layout = GroupLayout::stored(group->layout);
     const GroupLayout::Member* const found = layout.member_named(name);

@@ -1,0 +1,80 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/partition_options.h"
+#include "apps/varpulis/text/text_table.h"
+#include "data/members.h"
+
+namespace varpulis::app {
+namespace {
+
+std::string top_keys_text(const data::Map& task) {
+  constexpr std::size_t keys_shown = 3;
+  std::vector<std::string> keys;
+  for (const data::Map& each : objects_member(task, "top_keys")) {
+    if (keys.size() < keys_shown)
+      keys.push_back(fmt::format("{} (~{})", one_line(text_member(each, "key")), number_member(each, "events")));
+  }
+  return fmt::format("{}", fmt::join(keys, ", "));
+}
+
+std::string task_load_table(const std::vector<data::Map>& tasks, const std::string& busiest) {
+  double total = 0;
+  for (const data::Map& task : tasks) total += static_cast<double>(number_member(task, "events"));
+  std::vector<TableColumn> columns{{.heading = "task"},
+                                   {.heading = "worker", .is_optional = true},
+                                   {.heading = "events", .is_number = true},
+                                   {.heading = "share", .is_number = true},
+                                   {.heading = "top keys", .is_optional = true}};
+  std::string skew;
+  for (const data::Map& task : tasks) {
+    const std::string name = text_member(task, "name");
+    const std::int64_t events = number_member(task, "events");
+    const std::string share = total > 0 ? fmt::format("{:.0f}%", 100 * static_cast<double>(events) / total) : "-";
+    add_row(columns, {one_line(name), one_line(text_member(task, "worker_id")),
+                      total > 0 ? std::to_string(events) : "-", share, top_keys_text(task)});
+    if (name == busiest)
+      skew = fmt::format("The busiest task, {}, processed {} of the events.\n", one_line(name), share);
+  }
+  return text_table(columns) + skew;
+}
+
+std::string scaling_text(const data::Map& scaling) {
+  const std::int64_t count = number_member(scaling, "partitions"), most = number_member(scaling, "max_partitions");
+  std::string text = fmt::format("Pipeline {} has {} partition{}.\n", one_line(text_member(scaling, "name")), count,
+                                 count == 1 ? "" : "s");
+  if (const std::string cause = text_member(scaling, "degraded"); !cause.empty())
+    text += fmt::format("Degraded: {}\n", one_line(cause));
+  if (most > 0)
+    text += fmt::format("Automatic scaling from {} to {}: {}\n", number_member(scaling, "min_partitions"), most,
+                        one_line(text_member(scaling, "reason")));
+  if (const std::string change = text_member(scaling, "last_change"); !change.empty())
+    text += fmt::format("{}: {}\n", one_line(text_member(scaling, "last_change_at")), one_line(change));
+  return count == 1 ? text
+                    : text + task_load_table(objects_member(scaling, "tasks"), text_member(scaling, "busiest_task"));
+}
+
+Result<std::string> scale_pipeline(const Invocation& invocation, const std::string& wanted, Session& session) {
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  VARPULIS_TRY(const Pipeline pipeline, find_pipeline(*remote.server, wanted));
+  VARPULIS_CHECK(apply_partition_options(*remote.server, pipeline, invocation));
+  VARPULIS_TRY(const data::Map scaling, remote.server->ask("GET", pipeline.path("/scaling")));
+  return invocation.has("json") ? data::json_lines_of({scaling}) : scaling_text(scaling);
+}
+
+}  // namespace
+
+Command scale_command() {
+  return {.name = "scale",
+          .summary = "Show or change the number of partitions of a pipeline",
+          .description =
+              "The pipeline keeps running and preserves its state. Without options, shows the load and the top keys of "
+              "each task. --partitions without --max-partitions turns automatic scaling off.",
+          .examples = {{"run a pipeline as eight tasks", "varpulis scale rules --partitions 8"},
+                       {"scale automatically by lag", "varpulis scale rules --min-partitions 2 --max-partitions 16"},
+                       {"check for skew", "varpulis scale rules"}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id"}},
+          .options = with_pipeline_options(with_partition_options({{.name = "json", .summary = "Print JSON"}})),
+          .failure = "the pipeline does not exist or cannot be partitioned",
+          .run = on_named_pipeline(&scale_pipeline)};
+}
+
+}  // namespace varpulis::app
