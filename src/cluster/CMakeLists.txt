@@ -1,1 +1,1 @@
-varpulis_library(cluster DEPS hosting tenancy transfer net APART legacy_backup.cpp)
+varpulis_library(cluster DEPS hosting tenancy transfer net mqtt APART legacy_backup.cpp)

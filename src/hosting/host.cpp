@@ -109,7 +109,8 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .alerts = options_.alerts,
                                   .recent_input = std::move(recent_input),
                                   .process_watch = &process_watch_,
-                                  .leader_watch = options_.leader_watch};
+                                  .leader_watch = options_.leader_watch,
+                                  .routes = options_.routes};
   VARPULIS_TRY(std::unique_ptr<Program> started,
                Program::start({.id = id,
                                .name = std::move(name),

@@ -4,6 +4,7 @@
 
 #include "hosting/connector_check.h"
 #include "hosting/local_transfer.h"
+#include "live/route_plan.h"
 #include "live/source_partitions.h"
 
 namespace varpulis::hosting {
@@ -167,6 +168,12 @@ WorkerNumbers LocalWorker::own_numbers() const {
 
 Result<std::shared_ptr<const plan::Plan>> LocalWorker::plan_of(const Assignment& program) const {
   Result<std::shared_ptr<const plan::Plan>> plan = program.plan ? program.plan : options_.compile(program);
+  const std::vector<live::RouteSpec> routes = options_.routes_of ? options_.routes_of(program) : program.routes;
+  if (plan && !routes.empty()) {
+    return live::with_routes(**plan, routes, [&](const std::string& source) {
+      return options_.compile({.id = {}, .name = program.name, .owner = program.owner, .source = source});
+    });
+  }
   if (!plan || !program.is_source_partitioned) return plan;
   return live::with_source_share(**plan, program.task, program.partitions);
 }
@@ -250,6 +257,9 @@ Result<void> LocalWorker::renew_row_numbers(const std::string& id) {
 }
 
 void LocalWorker::check(Assignment program, Done<void> done) {
+  // Routes are not part of a version, and are opened only by a running pipeline.
+  program.id.clear();
+  program.routes.clear();
   const auto try_out = [this](const Assignment& version) -> Result<void> {
     VARPULIS_TRY(const std::shared_ptr<const plan::Plan> plan, plan_of(version));
     return check_connectors(*plan, host_.catalog(), clock_, host_.options().permissions);

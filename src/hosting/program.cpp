@@ -111,7 +111,9 @@ Result<void> Program::open() {
                                             .identity = who_.state_id,
                                             .generation = surroundings_.tenure.generation,
                                             .permissions = surroundings_.permissions,
-                                            .tell = [this](Severity, std::string_view text) { tell(text); }};
+                                            .tell = [this](Severity, std::string_view text) { tell(text); },
+                                            .routes = surroundings_.routes,
+                                            .is_current = [this] { return is_current(); }};
   VARPULIS_TRY(instance_, live::Instance::open(plan_, around, std::move(options)));
   if (checkpoints_) {
     using Idle = live::CrashNote::Idle;

@@ -22,6 +22,12 @@ bool Program::holds_clock() const {
          holds(leader_watch());
 }
 
+bool Program::is_current() const {
+  const MutexLock lock(mutex_);
+  if (state_ != State::running || failure_ || is_replaced_ || is_closing_ || is_held_up_) return false;
+  return !instance_->intake()->holds_clock();
+}
+
 void Program::hold_clock_after_failover() {
   if (surroundings_.tenure.generation > 1 && surroundings_.opening != Opening::as_standby)
     instance_->intake()->hold_clock_until(surroundings_.clock.now() + failover_grace);

@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "data/fingerprint.h"
+#include "live/route_records.h"
 
 namespace varpulis::live {
 namespace {
@@ -116,6 +117,7 @@ void Deployment::forget_epoch() {
 }
 
 void Deployment::feed(data::Epoch& epoch) {
+  if (options_.is_live) count_time_marks(epoch);
   if (options_.filter) options_.filter(epoch);
   if (options_.before_epoch) options_.before_epoch(epoch);
   const std::uint64_t given_before = given_out();

@@ -28,6 +28,12 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   }
   // A forked process has neither the threads nor the connections of the tasks.
   if (how.partitions || how.engine.task_linker != nullptr) how.steps.saves_aside = false;
+  if (around.routes != nullptr) {
+    how.steps.before_epoch = [out = made->exit_.get(), driver = how.steps.before_epoch](const data::Epoch& epoch) {
+      if (driver) driver(epoch);
+      out->begin_epoch(epoch);
+    };
+  }
   if (around.tell) how.engine.late_observer = &made->late_events_;
   if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();
   if (how.intake) { VARPULIS_TRY(made->intake_, made->open_intake(*made->plan_)); }
@@ -49,6 +55,7 @@ Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
   options.host = {.identity = surroundings_.identity, .permissions = surroundings_.permissions};
   options.receipts = receipts_ ? &*receipts_ : nullptr;
   options.answers = answers_ ? &*answers_ : nullptr;
+  options.routes = surroundings_.routes;
   options.taking = &taking_;
   return Intake::open(plan, *surroundings_.catalog, *surroundings_.clock, std::move(options));
 }
@@ -61,8 +68,12 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
                                .identity = surroundings_.identity,
                                .generation = surroundings_.generation,
                                .permissions = surroundings_.permissions};
+  const auto open_route = [&](const catalog::ConnectorSettings& settings) {
+    return open_route_port(settings.connector, surroundings_.routes->open_sink(settings, surroundings_.is_current),
+                           *surroundings_.clock, host);
+  };
   VARPULIS_TRY(SinkPorts ports, SinkPorts::open(plan, *surroundings_.catalog, host, *surroundings_.clock,
-                                                receipts_ ? &*receipts_ : nullptr));
+                                                receipts_ ? &*receipts_ : nullptr, open_route));
   return std::optional(std::move(ports));
 }
 

@@ -21,6 +21,19 @@ void Instance::Exit::write(std::size_t sink, const data::Rows& rows, std::size_t
   instance_.ports_->write(sink, own, 0, own.size());
 }
 
+void Instance::Exit::begin_epoch(const data::Epoch& epoch) {
+  if (routed_plan_ != instance_.plan_) {
+    routed_plan_ = instance_.plan_;
+    routes_ = RouteOutput::of(*routed_plan_);
+  }
+  if (routes_ && instance_.ports_) routes_->begin_epoch(epoch);
+}
+
+void Instance::Exit::end_epoch(const engine::HandedOut& so_far) {
+  instance_.surroundings_.results.end_epoch(so_far);
+  if (routes_ && instance_.ports_) routes_->end_epoch(*instance_.ports_);
+}
+
 void Instance::Exit::note_checkpoint() {
   instance_.answers_->note_checkpoint();
   withholds_ = false;

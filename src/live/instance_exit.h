@@ -2,6 +2,7 @@
 // All that leaves an instance passes here: to its driver, to sinks, to the file of dead letters, into checkpoints.
 #include "engine/silent_sink.h"
 #include "live/instance.h"
+#include "live/route_output.h"
 
 namespace varpulis::live {
 
@@ -11,6 +12,7 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
     results().output(rows, begin, count);
+    if (routes_ && instance_.ports_) routes_->write(rows, begin, count, *instance_.ports_);
   }
   void print(std::string_view line) override { results().print(line); }
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override {
@@ -23,7 +25,9 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
   void warning(std::string_view stream, std::string_view message) override { results().warning(stream, message); }
   void match(const catalog::MatchRecord& record) override { results().match(record); }
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
-  void end_epoch(const engine::HandedOut& so_far) override { instance_.surroundings_.results.end_epoch(so_far); }
+  void end_epoch(const engine::HandedOut& so_far) override;
+  /// Only needed for routes.
+  void begin_epoch(const data::Epoch& epoch);
 
   [[nodiscard]] Result<bool> pass_on(bool at_once) override;
   [[nodiscard]] std::optional<std::int64_t> full_until() const override;
@@ -43,6 +47,8 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
   [[nodiscard]] Result<void> check() const;
 
   Instance& instance_;
+  std::shared_ptr<const plan::Plan> routed_plan_;
+  std::unique_ptr<RouteOutput> routes_;  // of that plan; null if it has none
   engine::SilentSink discarded_;  // for a standby
   bool withholds_ = false;        // rows from sinks, because answers behind them are not safe
 };

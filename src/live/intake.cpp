@@ -8,6 +8,8 @@
 #include "codec/record_source.h"
 #include "data/text.h"
 #include "live/redacted_connectors.h"
+#include "live/route_plan.h"
+#include "live/route_records.h"
 
 namespace varpulis::live {
 namespace {
@@ -122,7 +124,8 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
   VARPULIS_TRY(decoding_, codec::RecordSource::compiled(options_.input));
   decoding_.is_utf8 = true;
   for (const sema::BoundSource& source : plan.sources) {
-    const catalog::ConnectorDescriptor* const type = catalog.connector(source.type);
+    const catalog::ConnectorDescriptor* const type =
+        source.type == route_type ? &route_descriptor() : catalog.connector(source.type);
     if (type == nullptr || type->sources == nullptr) {
       return Error(
           ErrorCode::unsupported,
@@ -154,7 +157,7 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
   for (std::size_t i = 0; i < origins_.size(); ++i) {
     Origin& origin = *origins_[i];
     origin.port = std::make_unique<Port>(*this, i);
-    if (!options_.is_replay && origin.type != nullptr) {
+    if (!options_.is_replay && origin.type != nullptr && origin.type != &route_descriptor()) {
       VARPULIS_TRY(origin.source, open_source(*origin.type, origin.subscriptions, options_.host));
     }
   }
@@ -457,6 +460,13 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
 
 /// Returns the bytes that were used.
 std::size_t Intake::read_lines(Type& type, const Lines& lines, std::string_view text, data::EpochBuilder& builder, std::size_t positions_max) const {
+  if (type.name == route_input) {
+    const std::string_view record = text.substr(0, text.find('\n'));
+    const Result<void> decoded = decode_route_record(record, builder);
+    if (!decoded) type.faults.bad(type.faults.counts.events + 1, 0, decoded.error().message(), record);
+    else if (is_route_row(record)) ++type.faults.counts.events;
+    return record.size() + 1;
+  }
   if (lines.parsed) {
     std::size_t used = 0;
     for (; builder.positions() < positions_max && !builder.full(); used = text.find('\n', used) + 1) {

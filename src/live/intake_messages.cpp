@@ -7,6 +7,7 @@
 #include "live/intake.h"
 #include "live/message_lines.h"
 #include "live/message_members.h"
+#include "live/route_plan.h"
 
 namespace varpulis::live {
 namespace {
@@ -70,6 +71,7 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
            (repeats.events < verdict.repeated.size() && verdict.repeated[repeats.events] == at);
   };
   Origin* const origin = origin_named(batch.connector);
+  const bool is_route = origin != nullptr && origin->type == &route_descriptor();
   const std::shared_ptr<const OpenRecords> open_before = copy_of_open_records();
   BatchLines lines;
   lines.text.reserve(whole->bytes.size() + codec::Input::padding);
@@ -87,6 +89,10 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
     }
     if (origin == nullptr) {
       ++strangers_;
+      continue;
+    }
+    if (is_route) {
+      lines.of(origin, types_[origin->types.front()].get(), batch.arrival).append(message.payload) += '\n';
       continue;
     }
     // Nothing was written after it came, whatever a clock elsewhere says.

@@ -4,6 +4,8 @@
 #include "live/calendar.h"
 #include "live/intake.h"
 #include "live/redacted_connectors.h"
+#include "live/route_connector.h"
+#include "live/route_plan.h"
 
 namespace varpulis::live {
 
@@ -67,6 +69,7 @@ Result<Intake::SourcePlaces> Intake::places_behind_journal() {
 }
 
 Result<void> Intake::start_source(Origin& origin, const SourcePlaces& all) {
+  if (origin.type == &route_descriptor()) origin.source = options_.routes->open_source(origin.subscriptions.front());
   if (!origin.source) { VARPULIS_TRY(origin.source, open_source(*origin.type, origin.subscriptions, options_.host)); }
   std::vector<catalog::SourcePlace> places;
   for (const auto& [source, place] : all) {

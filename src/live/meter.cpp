@@ -1,5 +1,7 @@
 #include "live/meter.h"
 
+#include "plan/time_marks.h"
+
 namespace varpulis::live {
 namespace {
 
@@ -20,6 +22,7 @@ void Meter::look_at(const data::Epoch& epoch, const data::Projection& read) {
     if (counts[i] == 0) continue;
     // Names that the input alone knows are as many as it likes.
     const std::shared_ptr<const std::string>& type = epoch.types[i].type;
+    if (type && type->starts_with(plan::time_mark_prefix)) continue;
     add_to(measured_.events, type && read.find(*type) != nullptr ? std::string_view(*type) : "_other", counts[i]);
   }
 }

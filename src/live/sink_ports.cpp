@@ -5,6 +5,7 @@
 #include "base/time.h"
 #include "live/alert_port.h"
 #include "live/redacted_connectors.h"
+#include "live/route_plan.h"
 #include "live/sink_target.h"
 
 namespace varpulis::live {
@@ -236,11 +237,12 @@ void forget_row_numbers(std::vector<OutputPlace>& places) {
 
 Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog,
                                   const catalog::SinkHost& host, Clock& clock, Receipts* receipts,
-                                  const OpenRoute& /*open_route*/) {
+                                  const OpenRoute& open_route) {
   SinkPorts ports(clock, host.tell);
   ports.receipts_ = receipts;
   for (const sema::BoundSink& sink : plan.sinks) {
-    const catalog::ConnectorDescriptor* const type = catalog.connector(sink.type);
+    const catalog::ConnectorDescriptor* const type =
+        sink.type == route_type ? &route_descriptor() : catalog.connector(sink.type);
     if (type == nullptr || type->sinks == nullptr) {
       return Error(
           ErrorCode::unsupported,
@@ -253,6 +255,15 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
     const std::string target = target_of(sink, *type);
     if (Port* const known = ports.find(target)) {
       ports.by_sink_.push_back(known);
+      continue;
+    }
+    if (sink.type == route_type) {
+      ports.ports_.push_back({.connector = sink.connector,
+                              .target = target,
+                              .settings = {},
+                              .mark = target_mark(sink, *type),
+                              .port = open_route(settings)});
+      ports.by_sink_.push_back(ports.ports_.back().port.get());
       continue;
     }
     VARPULIS_TRY(std::unique_ptr<catalog::Sink> opened, open_sink(*type, settings, host));

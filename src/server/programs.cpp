@@ -211,7 +211,8 @@ void Programs::add(tenancy::Program program, const Plan& plan, bool waits_for_st
 }
 
 void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
-                      std::string affinity, const tenancy::Partitioning& partitioning, bool awaits_backfill) {
+                      std::string affinity, const tenancy::Partitioning& partitioning, bool awaits_backfill,
+                      const std::string& id) {
   Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
@@ -224,6 +225,7 @@ void Programs::deploy(const std::string& tenant, const std::string& name, const 
   tenancy::Made made =
       tenancy::make_program({.tenant = tenant, .name = name, .source = source}, clock_.date(), chance_);
   tenancy::Program& program = std::get<tenancy::AddProgram>(made.command).program;
+  if (!id.empty()) program.id = made.id = id;
   program.partitioning = *chosen;
   program.awaits_backfill = awaits_backfill;
   add(

@@ -48,9 +48,10 @@ class Programs {
   /// What is wrong with a program; nothing: all is well. It is not deployed.
   [[nodiscard]] std::optional<Mistakes> mistakes_in(const std::string& tenant, const std::string& name,
                                                     const std::string& source) const;
-  /// `done` is called when it takes events. `affinity`: as in hosting::Assignment.
+  /// `done` is called when it takes events. `affinity`: as in hosting::Assignment. An empty `id` is generated.
   void deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
-              std::string affinity = {}, const tenancy::Partitioning& partitioning = {}, bool awaits_backfill = false);
+              std::string affinity = {}, const tenancy::Partitioning& partitioning = {}, bool awaits_backfill = false,
+              const std::string& id = {});
   /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused
   /// as by deploy(), and the version before stays as it is. A paused pipeline stays paused, and resumes with it.
   void reload(const tenancy::Program& program, const std::string& source, Answer done) {

@@ -48,7 +48,7 @@ void Services::drain() {
   // Each of them gives work to the others.
   const auto all_work = [this] {
     return work.drain() + probing.drain() + arrivals.work().drain() + departures.drain() + restores.drain() +
-           directory.drain() + worker.drain() + (cluster == nullptr ? 0 : cluster->waiting().drain());
+           directory.drain() + worker.drain() + (cluster == nullptr ? waiting : cluster->waiting()).drain();
   };
   for (std::uint64_t before = 0, now = all_work(); now != before; now = all_work()) before = now;
 }

@@ -101,6 +101,7 @@ class Services {
   std::string executable;  // the path by which this program starts itself
   hosting::WorkQueue work{2};
   hosting::WorkQueue probing{1};  // so that health probes do not wait behind other work
+  hosting::WorkQueue waiting{3};  // on a single server, in place of Cluster::waiting()
   Audit audit{work, clock};
   Programs programs;
   GlobalPrograms global_programs;

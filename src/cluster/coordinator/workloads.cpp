@@ -1,5 +1,6 @@
 #include "cluster/coordinator/workloads.h"
 
+#include "cluster/routes/member_routes.h"
 #include "data/fingerprint.h"
 
 namespace varpulis::cluster {
@@ -158,6 +159,7 @@ Workload Workloads::workload_of(const std::string& machine, const tenancy::Conte
       task.generation = record.generation + 1;
       task.number = record.target_number;
     }
+    task.routes = routes_of_member(contents, task.owner, task.program);
     workload.tasks.push_back(std::move(task));
   }
   {

@@ -165,6 +165,32 @@ void NatsClient::request(std::string_view subject, std::string_view headers, std
   else request.unsent = std::move(text);
 }
 
+Result<void> NatsClient::publish(std::string_view subject, std::string_view body) {
+  constexpr std::size_t unsent_bytes_max = std::size_t{32} << 20U;
+  if (!health_->is_connected) return Error(ErrorCode::unavailable, "NATS: " + cause_);
+  if (body.size() > health_->payload_bytes_max) {
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("a message of {} bytes is too large for NATS. Hint: set its max_payload to 1 MB or more",
+                             body.size()));
+  }
+  if (out_.size() > unsent_bytes_max)
+    return Error(ErrorCode::unavailable, "the connection to NATS is congested. Hint: check the network");
+  say(fmt::format("PUB {} {}\r\n{}\r\n", subject, body.size(), body));
+  return {};
+}
+
+std::uint64_t NatsClient::subscribe(std::string subject, std::function<void(std::string_view)> receive) {
+  const std::uint64_t id = ++last_subscription_;
+  if (health_->is_connected) say(fmt::format("SUB {} {}\r\n", subject, id));
+  subscriptions_[id] = {.subject = std::move(subject), .receive = std::move(receive)};
+  return id;
+}
+
+void NatsClient::unsubscribe(std::uint64_t id) {
+  subscriptions_.erase(id);
+  if (health_->is_connected) say(fmt::format("UNSUB {}\r\n", id));
+}
+
 void NatsClient::opened() {
   if (is_securing_) sign_in();
 }
@@ -209,6 +235,7 @@ bool NatsClient::take_line(std::string_view line) {
   if (line == "PING") say("PONG\r\n");
   if (line.starts_with("-ERR")) lose(fmt::format("{} returned the error{}", server_.address.text(), line.substr(4)));
   if (line == "PONG" && !health_->is_connected.exchange(true)) {
+    for (const auto& [id, each] : subscriptions_) out_ += fmt::format("SUB {} {}\r\n", each.subject, id);
     for (auto& [number, request] : requests_) out_ += std::exchange(request.unsent, {});
     say({});
   }
@@ -216,6 +243,12 @@ bool NatsClient::take_line(std::string_view line) {
 }
 
 void NatsClient::take_reply(std::string_view subject, std::string_view head, std::string_view body) {
+  if (!subject.starts_with(inbox_)) {
+    subject.remove_prefix(subject.find(' ') + 1);
+    const auto subscription = subscriptions_.find(take_number<std::uint64_t>(subject));
+    if (subscription != subscriptions_.end()) subscription->second.receive(body);
+    return;
+  }
   subject.remove_prefix(std::min(subject.size(), inbox_.size()));
   const auto found = requests_.find(take_number<std::uint64_t>(subject));
   if (found == requests_.end()) return;

@@ -46,6 +46,11 @@ class NatsClient final : net::Connection::Events {
 
   /// Without a connection it waits for one. `headers`: lines, each with its end.
   void request(std::string_view subject, std::string_view headers, std::string_view body, Hear hear);
+  /// At most once. Errors: there is no connection, or the message does not fit.
+  [[nodiscard]] Result<void> publish(std::string_view subject, std::string_view body);
+  /// Lasts across connections. Returns the id for unsubscribe().
+  [[nodiscard]] std::uint64_t subscribe(std::string subject, std::function<void(std::string_view body)> receive);
+  void unsubscribe(std::uint64_t id);
   /// A server that is cut off from the others still answers pings. It is left when its answers have been of no use for a while.
   void note_answer(bool is_useful);
   /// For the next connections; one that stands stays.
@@ -99,6 +104,12 @@ class NatsClient final : net::Connection::Events {
   std::uint64_t ticks_ = 0, heard_at_ = 0, requests_made_ = 0;
   std::uint64_t connected_at_ = 0, doubted_since_ = 0, doubted_at_ = 0;  // ticks; 0: there is no doubt
   std::map<std::uint64_t, Request> requests_;
+  struct Subscription {
+    std::string subject;
+    std::function<void(std::string_view body)> receive;
+  };
+  std::map<std::uint64_t, Subscription> subscriptions_;
+  std::uint64_t last_subscription_ = 1;  // the first one is the inbox
 };
 
 }  // namespace varpulis::cluster

@@ -1,5 +1,6 @@
 #include "cluster/worker/call_service.h"
 
+#include "cluster/routes/route_network.h"
 #include "cluster/wire_numbers.h"
 #include "cluster/worker/result_exchange.h"
 
@@ -66,6 +67,11 @@ void answer_call(const CallService& service, ResultsCall call, const Done<Nothin
   service.exchange->receive(std::move(call));
   done(Nothing());
 }
+void answer_call(const CallService& service, RouteCall call, const Done<Nothing>& done) {
+  service.routes->deliver(std::move(call));
+  done(Nothing());
+}
+
 void answer_call(const CallService& service, const RestartCall& call, const Done<RestartCall::Answer>& done) {
   const Result<void> asked = service.restart(call);
   done(asked ? Result<Nothing>(Nothing()) : asked.error());
@@ -90,6 +96,7 @@ bool CallService::serve(std::string_view name, std::string_view bytes,
          serve_one_of(hosting::Calls(), *this, name, bytes, reply) ||
          (exchange != nullptr &&
           serve_one_of(hosting::CallList<SubscribeCall, ResultsCall>(), *this, name, bytes, reply)) ||
+         (routes != nullptr && serve_one_of(hosting::CallList<RouteCall>(), *this, name, bytes, reply)) ||
          (restart && serve_one_of(hosting::CallList<RestartCall>(), *this, name, bytes, reply));
 }
 

@@ -207,6 +207,7 @@ hosting::Assignment Holding::assignment_of(const Task& task) const {
           .partitions = task.partitions,
           .task = tenancy::task_index(task.program),
           .is_source_partitioned = task.is_source_partitioned,
+          .routes = task.routes,
           .awaits_backfill = task.awaits_backfill};
 }
 

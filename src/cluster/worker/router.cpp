@@ -2,6 +2,8 @@
 
 #include <thread>
 
+#include "cluster/routes/route_network.h"
+
 namespace varpulis::cluster {
 
 Router::Router(const CallService& local, const RoutingTable& table, Scheduler& scheduler, Endpoint own, std::string run)
@@ -78,6 +80,14 @@ hosting::ResultFeed::Subscription Router::follow(std::string_view owner, std::st
       local_.exchange->listen(std::string(owner), hosting::only_of(std::move(id), std::move(listener)));
   local_.exchange->reconcile(table_.members()->workers);
   return subscription;
+}
+
+void Router::forward(const std::string& pipeline, const RouteCall& message, Done<Nothing> done) {
+  const std::optional<Located> located = table_.locate(pipeline, scheduler_.date());
+  if (!located || !located->machine || located->machine->is_lost() || located->machine->endpoint.url.empty())
+    return done(Error(ErrorCode::unavailable,
+                      "no worker is known to run the other pipeline. Hint: check `varpulis cluster status`"));
+  call(located->machine->endpoint, message, std::move(done));
 }
 
 /// A worker may be unable to reach its own advertised address.

@@ -7,6 +7,8 @@
 
 namespace varpulis::cluster {
 
+struct RouteCall;
+
 class Router final : public hosting::Gateway, Link {
  public:
   /// `local`, `table` and `scheduler` outlive this, and this outlives the responses of the agent's link.
@@ -16,6 +18,8 @@ class Router final : public hosting::Gateway, Link {
   /// Retries forwarded requests and updates subscriptions. Called periodically, and after each snapshot.
   void reconcile();
   [[nodiscard]] bool is_forwarding() { return !deliveries_.is_empty(); }
+  /// As RouteNetwork::Forward.
+  void forward(const std::string& pipeline, const RouteCall& message, Done<Nothing> done);
   /// Rejects all queued and future forwarded requests.
   void close() { deliveries_.close(); }
 

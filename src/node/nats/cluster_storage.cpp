@@ -53,6 +53,7 @@ ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler,
     : folder_(std::move(folder)),
       coordinator_(std::move(coordinator)),
       access_(std::move(access)),
+      servers_(servers),
       stream_(loop, servers, random_digits(8)),
       checkpoints_(
           access_.checkpoints != cluster::jetstream_place
@@ -84,6 +85,7 @@ Result<void> ClusterStorage::renew(const cluster::StorageAccess& access) {
   stream_.set_servers(servers);
   if (checkpoints_) checkpoints_->set_servers(servers);
   access_ = access;
+  servers_ = servers;
   return {};
 }
 

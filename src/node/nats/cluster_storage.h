@@ -46,6 +46,8 @@ class ClusterStorage {
   /// As JetStream::close(). Also cancels requests to S3.
   void close();
 
+  /// On the thread that calls renew().
+  [[nodiscard]] const std::vector<cluster::NatsServer>& nats_servers() const { return servers_; }
   [[nodiscard]] cluster::JetStream& stream() { return stream_; }
   /// Null: they are in a folder, or in S3.
   [[nodiscard]] cluster::JetStream* checkpoints() { return checkpoints_.get(); }
@@ -59,6 +61,7 @@ class ClusterStorage {
   const std::string folder_, coordinator_;
   std::atomic<bool> is_closed_ = false;
   cluster::StorageAccess access_;
+  std::vector<cluster::NatsServer> servers_;
   cluster::JetStream stream_;
   const std::unique_ptr<cluster::JetStream> checkpoints_;
   cluster::Storage storage_;

@@ -31,6 +31,8 @@ class SnapshotPublisher {
   /// Rejects all current and future polls.
   void close();
 
+  [[nodiscard]] std::int64_t ttl() const { return ttl_; }
+
  private:
   enum class Subject : std::uint8_t { tenant, key, program, placement, move, workers, policy };
   using Changed = std::pair<Subject, std::string>;

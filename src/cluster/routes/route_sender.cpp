@@ -1,0 +1,173 @@
+// The sending end of a route.
+#include <charconv>
+#include <deque>
+
+#include <fmt/format.h>
+
+#include "base/mutex.h"
+#include "cluster/routes/route_protocol.h"
+#include "live/route_records.h"
+
+namespace varpulis::cluster {
+namespace {
+
+class RouteSender final : public live::RouteSink, RouteEnd {
+ public:
+  RouteSender(std::string route, std::string session, OpenRouteChannel open, std::function<bool()> is_current)
+      : open_(std::move(open)),
+        is_current_(std::move(is_current)),
+        frame_{.route = std::move(route), .session = session, .series = std::move(session)} {}
+
+  Result<void> start() override {
+    if (owned_channel_) return {};
+    VARPULIS_TRY(owned_channel_, open_(*this));
+    const MutexLock lock(mutex_);
+    channel_ = owned_channel_.get();
+    send_next();
+    return {};
+  }
+
+  void encode(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& lines) override {
+    for (std::size_t i = begin; i < begin + count; ++i) live::append_route_row(lines, rows, i);
+  }
+
+  Result<catalog::SinkAnswer> write(const catalog::SinkRecords& records) override {
+    const MutexLock lock(mutex_);
+    catalog::SinkAnswer answer = enqueue(records);
+    send_next();
+    return answer;
+  }
+
+  Result<std::uint64_t> make_durable() override {
+    const MutexLock lock(mutex_);
+    reported_ = acknowledged_;
+    return reported_.records;
+  }
+  [[nodiscard]] std::uint64_t durable_rows() const override { return reported_.rows; }
+  [[nodiscard]] bool delivers_later() const override { return true; }
+
+  /// Matches the last make_durable(), by which the port chooses the records for a checkpoint.
+  Result<std::string> place() override {
+    const MutexLock lock(mutex_);
+    return fmt::format("{} {}", rows_before_ + reported_.rows, frame_.series);
+  }
+
+  Result<void> go_back(std::string_view text) override {
+    const MutexLock lock(mutex_);
+    const std::size_t blank = text.find(' ');
+    if (blank == std::string_view::npos ||
+        std::from_chars(text.data(), text.data() + blank, rows_before_).ec != std::errc())
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("corrupt route offset `{}` in the checkpoint. Hint: restore a backup", text));
+    frame_.series = text.substr(blank + 1);
+    return {};
+  }
+
+  [[nodiscard]] std::string state() const override {
+    const MutexLock lock(mutex_);
+    if (silent_ticks_ < silent_ticks_max) return has_heard_ ? "" : "connecting";
+    const std::string error = channel_->error();
+    return error.empty() ? "the receiving pipeline is not responding. Hint: check that it is running" : error;
+  }
+
+  [[nodiscard]] catalog::SinkHealth health() const override {
+    const MutexLock lock(mutex_);
+    return {.failures = failures_, .is_cut_off = silent_ticks_ >= silent_ticks_max};
+  }
+
+ private:
+  static constexpr std::size_t frame_bytes_max = std::size_t{256} << 10U;
+  static constexpr std::uint64_t heartbeat_ticks = 2, retry_ticks_max = 8, silent_ticks_max = 12;
+
+  struct Progress {
+    std::uint64_t records = 0, rows = 0;
+  };
+
+  catalog::SinkAnswer enqueue(const catalog::SinkRecords& records) VARPULIS_REQUIRES(mutex_) {
+    using Answer = catalog::SinkAnswer::Outcome;
+    std::string_view rest = records.lines;
+    for (std::size_t taken = 0; taken < records.count; ++taken) {
+      const std::string_view record = rest.substr(0, rest.find('\n'));
+      if (!live::is_route_row(record) && !live::is_route_time(record))
+        return {Answer::refused, taken,
+                fmt::format("the row exceeds a route's limit of {} kB. Hint: emit fewer or smaller fields",
+                            live::route_record_bytes_max / 4 * 3 / 1000)};
+      if (bytes_ >= route_buffer_bytes_max) return {Answer::try_again, taken, "the receiving pipeline is behind"};
+      bytes_ += queue_.emplace_back(record).size();
+      rest.remove_prefix(record.size() + 1);
+    }
+    return {};
+  }
+
+  void send_next() VARPULIS_REQUIRES(mutex_) {
+    if (channel_ == nullptr || !frame_.records.empty() || queue_.empty()) return;
+    for (std::size_t bytes = 0; !queue_.empty(); queue_.pop_front()) {
+      bytes += queue_.front().size();
+      if (bytes > frame_bytes_max && !frame_.records.empty()) break;
+      frame_.records.push_back(std::move(queue_.front()));
+    }
+    ++frame_.frame;
+    frame_.first_row = rows_before_ + acknowledged_.rows;
+    send();
+  }
+
+  void send() VARPULIS_REQUIRES(mutex_) {
+    ticks_since_send_ = 0;
+    channel_->send(wire_bytes(frame_));
+  }
+
+  void receive(std::string_view bytes) override {
+    const Result<RouteMessage> message = wire_value<RouteMessage>(bytes);
+    const MutexLock lock(mutex_);
+    if (!message || !message->is_acknowledgment || message->session != frame_.session) return;
+    has_heard_ = true;
+    silent_ticks_ = 0;
+    if (message->frame != frame_.frame) return;
+    for (const std::string& record : std::exchange(frame_.records, {})) {
+      bytes_ -= record.size();
+      ++acknowledged_.records;
+      if (live::is_route_row(record)) ++acknowledged_.rows;
+    }
+    interval_ = heartbeat_ticks;
+    send_next();
+  }
+
+  void tick() override {
+    const bool is_current = is_current_();
+    const MutexLock lock(mutex_);
+    if (channel_ == nullptr) return;
+    frame_.is_current = is_current;
+    ++silent_ticks_;
+    if (++ticks_since_send_ < interval_) return;
+    if (silent_ticks_ >= silent_ticks_max) ++failures_;
+    if (!frame_.records.empty()) interval_ = std::min(2 * interval_, retry_ticks_max);
+    send();
+  }
+
+  const OpenRouteChannel open_;
+  const std::function<bool()> is_current_;
+  Progress reported_;
+
+  mutable Mutex mutex_;
+  RouteMessage frame_ VARPULIS_GUARDED_BY(mutex_);  // in flight if it has records
+  std::deque<std::string> queue_ VARPULIS_GUARDED_BY(mutex_);
+  std::size_t bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;          // of both
+  std::uint64_t rows_before_ VARPULIS_GUARDED_BY(mutex_) = 0;  // of this series, in earlier sessions
+  Progress acknowledged_ VARPULIS_GUARDED_BY(mutex_);
+  std::uint64_t interval_ VARPULIS_GUARDED_BY(mutex_) = heartbeat_ticks;
+  std::uint64_t ticks_since_send_ VARPULIS_GUARDED_BY(mutex_) = heartbeat_ticks;
+  std::uint64_t silent_ticks_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t failures_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  bool has_heard_ VARPULIS_GUARDED_BY(mutex_) = false;
+  RouteChannel* channel_ VARPULIS_GUARDED_BY(mutex_) = nullptr;
+  std::unique_ptr<RouteChannel> owned_channel_;  // last: its calls use the other members
+};
+
+}  // namespace
+
+std::unique_ptr<live::RouteSink> make_route_sender(std::string route, std::string session, OpenRouteChannel open,
+                                                   std::function<bool()> is_current) {
+  return std::make_unique<RouteSender>(std::move(route), std::move(session), std::move(open), std::move(is_current));
+}
+
+}  // namespace varpulis::cluster

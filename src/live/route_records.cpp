@@ -1,0 +1,94 @@
+#include "live/route_records.h"
+
+#include <fmt/format.h>
+
+#include "base/base64.h"
+#include "codec/writer.h"
+#include "plan/time_marks.h"
+#include "state/snapshot.h"
+
+namespace varpulis::live {
+namespace {
+
+constexpr std::string_view route_gap_prefix = "missing rows: ";
+
+struct RouteRecord {
+  std::string type;
+  EventTime time;
+  std::vector<data::Map::Entry> fields;
+};
+
+std::optional<RouteRecord> parse_route_record(std::string_view line) {
+  if (!is_route_row(line) && !is_route_time(line)) return std::nullopt;
+  const std::string bytes = from_base64(line.substr(1)).value_or("");
+  state::SnapshotReader from(bytes);
+  RouteRecord record;
+  if (!from.get(record.type) || !from.get(record.time)) return std::nullopt;
+  if (record.time == EventTime::min() || record.time == EventTime::max()) return std::nullopt;
+  while (!from.at_end()) {
+    data::Map::Entry& field = record.fields.emplace_back();
+    if (!from.get(field.first) || !from.get(field.second) || field.second.is_missing()) return std::nullopt;
+  }
+  return record;
+}
+
+}  // namespace
+
+void append_route_row(std::string& lines, const data::Rows& rows, std::size_t index) {
+  state::SnapshotWriter to;
+  to.put(rows.type_of(index));
+  to.put(rows.time(index));
+  rows.batch->for_each_field(rows.row(index), [&](std::size_t column) {
+    to.put(std::string_view(rows.batch->schema->name(column)));
+    to.put(rows.batch->columns[column]->value(rows.row(index)));
+  });
+  if (to.bytes().size() > route_record_bytes_max / 4 * 3)
+    return codec::make_nested_json_writer()->write(rows, index, 1, lines);
+  append_base64(lines += 'R', to.bytes());
+  lines += '\n';
+}
+
+void append_route_time(std::string& lines, std::string_view type, EventTime time) {
+  state::SnapshotWriter to;
+  to.put(type);
+  to.put(time);
+  append_base64(lines += 'T', to.bytes());
+  lines += '\n';
+}
+
+std::string route_gap_record(std::uint64_t rows) { return fmt::format("{}{}", route_gap_prefix, rows); }
+
+Result<void> decode_route_record(std::string_view record, data::EpochBuilder& builder) {
+  if (record.starts_with(route_gap_prefix)) {
+    return Error(ErrorCode::invalid_data,
+                 "rows that the route delivered earlier are missing from this pipeline's state, which was lost or "
+                 "restored. Hint: send the affected input again");
+  }
+  std::optional<RouteRecord> parsed = parse_route_record(record);
+  if (!parsed)
+    return Error(ErrorCode::invalid_data,
+                 "corrupt route record. Hint: let no other client publish to the route's topic");
+  if (is_route_time(record)) {
+    parsed->type.insert(0, plan::time_mark_prefix);
+    // A reader of all events, such as the list of recent input, has no use for marks.
+    const data::Projection::Type* const wanted = builder.projection().find(parsed->type);
+    if (wanted == nullptr || wanted->everything) return {};
+  }
+  data::TypeBuilder& type = builder.type(parsed->type);
+  if (!type.wanted()) parsed->fields.clear();
+  for (const auto& [name, value] : parsed->fields) {
+    if (data::ColumnBuilder* const column = type.field(name)) column->value(type.row(), value);
+  }
+  builder.end_event(type, parsed->time);
+  return {};
+}
+
+void count_time_marks(data::Epoch& epoch) {
+  for (const data::Rows& rows : epoch.types) {
+    if (rows.empty() || !rows.type || !rows.type->starts_with(plan::time_mark_prefix)) continue;
+    epoch.ticks += static_cast<std::uint32_t>(rows.size());
+    epoch.in_order = false;  // the fast paths for ordered input take stream time from the rows
+  }
+}
+
+}  // namespace varpulis::live

@@ -1,0 +1,31 @@
+#pragma once
+// The records of a route. Each is one line: a letter for its kind, then a snapshot in base64, which unlike JSON preserves
+// all value types. The sender's checkpoints and the receiver's journal store them.
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "data/epoch_builder.h"
+
+namespace varpulis::live {
+
+/// A frame with one such record fits into a NATS message.
+inline constexpr std::size_t route_record_bytes_max = 1'000'000;
+
+/// A row above the size limit is written as JSON, for the dead-letter queue.
+void append_route_row(std::string& lines, const data::Rows& rows, std::size_t index);
+/// The stream time of `type` has reached `time`.
+void append_route_time(std::string& lines, std::string_view type, EventTime time);
+/// Becomes a bad record that reports missing rows. Has no line feed.
+[[nodiscard]] std::string route_gap_record(std::uint64_t rows);
+
+[[nodiscard]] inline bool is_route_row(std::string_view record) { return record.starts_with('R'); }
+[[nodiscard]] inline bool is_route_time(std::string_view record) { return record.starts_with('T'); }
+
+/// Adds at most one position, and none on error.
+[[nodiscard]] Result<void> decode_route_record(std::string_view record, data::EpochBuilder& builder);
+/// Counts the time marks of a finished epoch as ticks instead of events.
+void count_time_marks(data::Epoch& epoch);
+
+}  // namespace varpulis::live
