@@ -259,3 +259,23 @@ inCluster('operator: the machines of a cluster', async ({ page, server, north, s
   await expect(row(page, markup)).toContainText(/on w[12]/);
   await expect(page.locator('body')).not.toContainText('kestrel');
 });
+
+test('operator: scales a pipeline and finds its hot key', async ({ page, north, signIn, check, picture }) => {
+  const id = await north.deploy(
+    'pairs',
+    'stream Pairs = Reading .partition_by(machine) .window(2) .aggregate(n: count()) .emit(n: n)',
+  );
+  await signIn(north.key, `/pipelines/${id}/partitions`);
+  await expect(panel(page, 'Partitions')).toContainText('not partitioned');
+  await button(page, 'Scale').click();
+  await page.getByLabel('Number of partitions').fill('3');
+  await page.getByRole('dialog').getByRole('button', { name: 'Scale' }).click();
+  await expect(panel(page, 'Partitions')).toContainText('to 3 tasks');
+  await north.send(
+    id,
+    Array.from({ length: 200 }, (_, second) => reading(second, 'press', 20)),
+  );
+  await expect(row(page, 'press')).toContainText('100%');
+  await check();
+  await picture('operator-partitions');
+});

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cluster/etcd/directory_rows.h"
 #include "cluster/storage/checkpoint_objects.h"
 #include "cluster/worker/ledger.h"
 
@@ -97,6 +98,17 @@ TEST(StoredForms, of_a_ledger_open) {
   EXPECT_EQ(std::tuple(contents.machine, contents.disk, contents.cluster), std::tuple("w1", "d", "c"));
   EXPECT_EQ(contents.programs.at("p").state, "p-1");
   EXPECT_EQ(contents.programs.at("p").number, 6U);
+}
+
+TEST(StoredForms, of_a_pipeline_grow_only_with_its_trailing_fields) {
+  const std::string key = "d/programs/p";
+  tenancy::Program program{.id = "p"};
+  const auto row = [&] { return *RowWriter().rows_of({std::make_shared<const tenancy::Program>(program)}).at(key); };
+  const std::string plain = row();
+  program.partitioning = {.count = 4, .key = "user", .count_min = 2, .count_max = 8};
+  EXPECT_TRUE(row().starts_with(plain));
+  const tenancy::Change read = RowWriter().change_of({.key = key, .value = row()}).value();
+  EXPECT_EQ(*std::get<std::shared_ptr<const tenancy::Program>>(read), program);
 }
 
 TEST(StoredForms, of_a_later_release_are_refused) {

@@ -268,6 +268,8 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
   const Result<void> allowed = check_quota(program.tenant, *compiled.plan);
   if (!allowed) return done({.error = allowed.error()});
+  if (const Result<void> same = check_same_source_keys(program, *compiled.plan); !same)
+    return done({.error = same.error()});
   hosting::Assignment version = assignment_of(program);
   version.source = source;
   version.plan = compiled.plan;

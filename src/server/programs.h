@@ -123,6 +123,7 @@ class Programs {
                   telemetry::LogLevel level = telemetry::LogLevel::info);
   static void log_recovery(telemetry::Log* to, const tenancy::Program& program, const hosting::Recovery& recovery);
 
+  [[nodiscard]] Result<void> check_same_source_keys(const tenancy::Program& program, const plan::Plan& next) const;
   [[nodiscard]] static Result<tenancy::Partitioning> initial_partitioning(const plan::Plan& plan,
                                                                           tenancy::Partitioning requested);
 

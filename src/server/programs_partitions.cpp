@@ -1,4 +1,5 @@
 // Choosing, validating and changing the partitioning of a pipeline.
+#include "data/text.h"
 #include "live/source_partitions.h"
 #include "server/programs.h"
 #include "tenancy/tasks.h"
@@ -19,7 +20,35 @@ Error fixed_task_count() {
           "without `partitioned_by`"};
 }
 
+/// The settings that decide which task gets a key, by event type and name.
+std::map<std::pair<std::string, std::string>, std::string> source_layout(const plan::Plan& plan) {
+  std::map<std::pair<std::string, std::string>, std::string> layout;
+  for (const sema::BoundSource& source : plan.sources) {
+    layout[{source.event, "the connector type"}] = source.type;
+    for (const auto& [name, value] : source.parameters) {
+      if (name == "partitioned_by") layout[{source.event, "`partitioned_by`"}] = data::display(value);
+    }
+  }
+  return layout;
+}
+
 }  // namespace
+
+Result<void> Programs::check_same_source_keys(const tenancy::Program& program, const plan::Plan& next) const {
+  if (!program.partitioning.is_by_source) return {};
+  const Plan current = compiler_.compile(program.tenant, program.name, program.source).plan;
+  if (!current) return {};  // a version that no longer compiles must be replaceable
+  const auto before = source_layout(*current);
+  for (const auto& [setting, value] : source_layout(next)) {
+    const auto found = before.find(setting);
+    if (found == before.end() || found->second == value) continue;
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} of {} changes from {} to {}, which would separate keys from their state. Hint: deploy "
+                             "the program as a new pipeline",
+                             setting.second, setting.first, found->second, value));
+  }
+  return {};
+}
 
 Result<void> Programs::check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning) {
   VARPULIS_CHECK(tenancy::check_partition_counts(partitioning));

@@ -39,6 +39,48 @@ TEST_F(Placements, get_a_higher_generation_and_a_new_number_with_each_takeover) 
   EXPECT_EQ(apply(Place{.id = "p-1", .generation = 1, .machine = "a"}).error().code(), ErrorCode::unavailable);
 }
 
+TEST_F(Placements, of_shuffle_tasks_follow_the_count_and_can_be_reassigned_at_once) {
+  place_on_a({.program = "p"});
+  ASSERT_TRUE(apply(ChangeProgram{.id = "p", .name = "rules", .partitioning = Partitioning{.count = 12}}));
+  EXPECT_EQ(contents.placed.unsettled().size(), 12U);
+  ASSERT_TRUE(apply(Place{.id = "p#2-0", .generation = 0, .machine = "a"}));
+  ASSERT_TRUE(apply(Place{.id = "p#2-0", .generation = 1, .machine = "b"}));
+  ASSERT_TRUE(apply(ChangeProgram{.id = "p", .partitioning = Partitioning{.count = 3}}));
+  EXPECT_EQ(contents.placed.unsettled().size(), 2U);
+  ASSERT_EQ(contents.placed.of("b").placements.size(), 1U);
+  EXPECT_EQ(contents.program_of(**contents.placed.of("b").placements.begin())->name, "rules#2");
+  ASSERT_TRUE(apply(RemoveProgram{.id = "p"}));
+  EXPECT_EQ(contents.placements.all().size(), 1U);
+  EXPECT_EQ(contents.program_or_task("p#0"), nullptr);
+}
+
+TEST_F(Placements, source_tasks_change_with_their_pipeline_and_belong_to_its_tenant) {
+  for (const char* const id : {"t", "u"})
+    contents.take(std::make_shared<const Tenant>(Tenant{.id = id, .quota = {.programs_max = 2}}));
+  const Partitioning by_source{.count = 3, .is_by_source = true};
+  for (const char* const id : {"q", "r"})
+    ASSERT_TRUE(apply(AddProgram{{.id = id, .tenant = "t", .name = id, .partitioning = by_source}}));
+  EXPECT_EQ(contents.programs.find("r")->number, contents.programs.find("q#2")->number + 1);
+  ASSERT_TRUE(apply(ChangeProgram{.id = "q", .source = "next", .is_stopped = true}));
+  EXPECT_EQ(contents.programs.find("q#2")->source, "next");
+  EXPECT_TRUE(contents.programs.find("q#2")->is_stopped);
+  ASSERT_TRUE(apply(RemoveProgram{.id = "q"}));
+  EXPECT_EQ(contents.programs.of("t").size(), 4U);
+
+  const auto arrive = [&](const char* move, const char* id, const char* tenant) {
+    return apply(AddArrival{
+        .move = {.id = move, .program = {.id = id, .tenant = tenant, .name = id, .partitioning = by_source}}});
+  };
+  ASSERT_TRUE(arrive("whole", "q", "t"));
+  for (const char* const id : {"q#3", "q#01", "q#/..", "s#0", "r#0"}) EXPECT_FALSE(arrive("task", id, "t")) << id;
+  EXPECT_FALSE(arrive("task", "q#0", "u"));
+  ASSERT_TRUE(arrive("task", "q#0", "t"));
+  ASSERT_TRUE(apply(ChangeMove{.id = "task", .from = Move::State::arriving, .to = Move::State::arrived}));
+  EXPECT_FALSE(apply(ChangeMove{.id = "whole", .from = Move::State::arriving, .to = Move::State::arrived}));
+  ASSERT_TRUE(apply(RemoveMove{.id = "whole", .from = Move::State::arriving}));
+  EXPECT_EQ(contents.programs.find("q#0"), nullptr);
+}
+
 TEST_F(Placements, are_found_by_their_machines_while_they_have_a_program) {
   const auto counts = [this] {
     return std::vector{contents.placed.of("a").placements.size(), contents.placed.of("b").placements.size(),

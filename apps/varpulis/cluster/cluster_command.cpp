@@ -88,10 +88,15 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
   const auto text = [](std::string_view name) {
     return [name](const data::Map& row) { return text_member(row, name); };
   };
+  // Heartbeats do not count the events of shuffle tasks; `varpulis scale` shows them.
+  const auto events = [](const data::Map& row) {
+    return text_member(row, "task") == "shuffle" ? "-" : std::to_string(number_member(row, "events_processed"));
+  };
   const auto number = [](std::string_view name) {
     return [name](const data::Map& row) { return std::to_string(number_member(row, name)); };
   };
   const auto durability = [](const data::Map& row) -> std::string {
+    if (text_member(row, "task") == "shuffle") return "-";
     std::string value = text_member(row, "survives");
     if (value == "its machine") return "replicated";
     if (value == "its process") return "local";
@@ -106,8 +111,10 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
   const auto count = [](const std::vector<data::Map>& rows, std::string_view word) {
     return std::ranges::count_if(rows, [word](const data::Map& row) { return text_member(row, "status") == word; });
   };
+  std::vector<data::Map> whole = pipelines;
+  std::erase_if(whole, [](const data::Map& row) { return !text_member(row, "task").empty(); });
   std::string out = fmt::format("{} of {} workers are ready, {} of {} pipelines are running.\n",
-                                count(workers, "ready"), workers.size(), count(pipelines, "running"), pipelines.size());
+                                count(workers, "ready"), workers.size(), count(whole, "running"), whole.size());
   if (const std::optional<data::Map> stream = object_member(status, "jetstream")) {
     out += fmt::format("JetStream is {}, {} of {} MB used.\n", truth_member(*stream, "up") ? "up" : "down",
                        number_member(*stream, "bytes") >> 20U, number_member(*stream, "max_bytes") >> 20U);
@@ -127,7 +134,7 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
                                     {"status", text("status")},
                                     {"worker", place},
                                     {"durability", durability},
-                                    {"events", number("events_processed")}});
+                                    {"events", events}});
 }
 
 Result<int> show_cluster(api_client::Client& server, bool is_json, Session& session) {

@@ -77,9 +77,11 @@ async function drain(): Promise<void> {
     </div>
     <DataTable v-if="pipelines.length" :columns="columns" :rows="pipelines" :key-of="(row) => row.id">
       <template #name="{ row }">
-        <router-link v-if="row.tenant_id === session.me?.org_id" :to="`/pipelines/${row.id}`">{{
-          row.name
-        }}</router-link>
+        <router-link
+          v-if="row.tenant_id === session.me?.org_id"
+          :to="`/pipelines/${row.id.replace(/#.*/, '/partitions')}`"
+          >{{ row.name }}</router-link
+        >
         <template v-else>{{ row.name }}</template>
       </template>
       <template #tenant="{ row }">{{ tenantName(row.tenant_id) }}</template>

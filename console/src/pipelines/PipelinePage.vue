@@ -14,6 +14,7 @@ import LettersTab from '@/letters/LettersTab.vue';
 import Causes from './Causes.vue';
 import CheckpointsTab from './CheckpointsTab.vue';
 import FlowTab from './FlowTab.vue';
+import PartitionsTab from './PartitionsTab.vue';
 import PipelineActions from './PipelineActions.vue';
 import VersionsTab from './VersionsTab.vue';
 
@@ -24,7 +25,7 @@ const details = useLivePipeline(() => pipeline.data?.id);
 const program = computed(() => details.value?.program);
 // Another user has removed it, which the server then says.
 watch(details, (now) => now || pipeline.reload());
-const tabs = ['', 'connectors', 'letters', 'checkpoints', 'versions'];
+const tabs = ['', 'connectors', 'letters', 'checkpoints', 'partitions', 'versions'];
 </script>
 
 <template>
@@ -60,6 +61,7 @@ const tabs = ['', 'connectors', 'letters', 'checkpoints', 'versions'];
       <ConnectorsOfPipeline v-if="tab === 'connectors'" :details="details" />
       <LettersTab v-else-if="tab === 'letters'" :program="details.program" :is-own="!pipeline.data.read_only" />
       <CheckpointsTab v-else-if="tab === 'checkpoints'" :program="details.program" :is-own="!pipeline.data.read_only" />
+      <PartitionsTab v-else-if="tab === 'partitions'" :program="details.program" :is-own="!pipeline.data.read_only" />
       <VersionsTab v-else-if="tab === 'versions'" :details="details" />
       <FlowTab v-else :details="details" />
     </div>

@@ -48,6 +48,14 @@ class Planning : public ::testing::Test {
                                                       .at_owner = is_placed ? in(Phase::open) : nullptr});
   }
 
+  void add_shuffle_task(const std::string& machine_id, int index) {
+    add(machine_id, false, [index](tenancy::Placement& record) {
+      record.program = fmt::format("q#{}", index);
+      record.id = tenancy::placement_id(record.program, 0);
+    });
+    ++view.tasks["q"][machine_id];
+  }
+
   static std::vector<std::string> told(const std::vector<Action>& actions) {
     std::vector<std::string> lines;
     for (const Action& each : actions) {
@@ -66,6 +74,20 @@ class Planning : public ::testing::Test {
 
   View view;
 };
+
+TEST_F(Planning, spreads_the_tasks_of_a_pipeline_despite_an_uneven_load) {
+  for (int i = 0; i < 5; ++i) add("a", true);
+  for (int i = 0; i < 3; ++i) add_shuffle_task("", i);
+  EXPECT_THAT(planned(), ElementsAre("q#0-0 starts on b", "q#1-0 starts on c", "q#2-0 starts on a"));
+}
+
+TEST_F(Planning, reassigns_shuffle_tasks_without_a_move_or_replicated_state) {
+  for (int i = 0; i < 3; ++i) add_shuffle_task("a", i);
+  EXPECT_THAT(planned(), IsEmpty());
+  EXPECT_THAT(told(plan_rebalance(view)), ElementsAre("q#0-0 starts on b", "q#1-0 starts on c"));
+  machine("a").is_silent = true;
+  EXPECT_THAT(planned(), ElementsAre("q#0-0 starts on b", "q#1-0 starts on c", "q#2-0 starts on b"));
+}
 
 TEST_F(Planning, deals_new_programs_out_by_its_strategy) {
   add("b", true);

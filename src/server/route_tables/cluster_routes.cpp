@@ -12,7 +12,7 @@ constexpr Route cluster_table[] = {
      .summary = "Get the status and issues of the nodes, JetStream and the pipelines of all tenants, as shown by "
                 "`varpulis cluster status`.",
      .gives =
-         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text, stalled?: text, degraded?: text, cause?: Cause}], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, member_tls?: text, trouble?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, replicas: int, replicas_in_sync: int, pid?: int, trouble?: text}})",
+         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text, stalled?: text, degraded?: text, task?: text, cause?: Cause}], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, member_tls?: text, trouble?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, replicas: int, replicas_in_sync: int, pid?: int, trouble?: text}})",
      .handle = &show_cluster_status},
     {.method = "GET",
      .path = "/api/v1/cluster/summary",

@@ -3,7 +3,10 @@
 usage: source_partitions_test.py PROGRAM
 """
 import json
+import os
+import time
 import unittest
+import urllib.request
 
 from clusters import Cluster
 from connectors import wait_until
@@ -96,6 +99,82 @@ stream Pairs = T.from(Log, topic: "in", auto_offset_reset: "earliest", partition
                          lambda: rows_of(reader.read()), cluster.workers["w1"].kill)
         client.add_partitions("in", PARTITIONS + 1)
         wait_until(lambda: "not a multiple" in json.dumps(cluster.call("GET", "/api/v1/pipelines/rules").json), "the tasks to stop")
+
+
+class OnePipeline(Program):
+    def setUp(self):
+        super().setUp()
+        self.nats = Nats()
+        self.addCleanup(self.nats.close)
+        self.nats.add_stream("IN", "in.>")
+        self.source = f"""connector Bus = nats(url: "nats://127.0.0.1:{self.nats.port}")
+stream Pairs = T.from(Bus, stream: "IN", topic: "in.*", partitioned_by: "user", partitions: {PARTITIONS})
+    {PAIRS} .alert(message: "first")
+"""
+
+    def publish(self, payload):
+        with self.nats.client() as client:
+            client.ask_all([(f"in.{user % PARTITIONS}", payload(user)) for user in range(USERS)])
+
+    def send(self, server, value):
+        self.publish(lambda user: json.dumps({"user": user, "v": value}))
+        wait_until(lambda: processed(server) == (value + 1) * USERS, "the sum of all tasks")
+
+    def close_windows(self, server, value, message):
+        with urllib.request.urlopen(f"{server.url}/api/v1/pipelines/rules/logs", timeout=server.patience) as stream:
+            stream.readline()
+            time.sleep(0.3)  # workers learn of a subscriber with their next workload, which no route reports
+            self.send(server, value)
+            lines = (json.loads(line[5:]) for line in stream if line.startswith(b"data:"))
+            rows = [next(lines) for _ in range(2 * USERS)]
+        self.assertEqual([row["message"] for row in rows if "message" in row], [message] * USERS)
+        self.assertCountEqual([row["data"] for row in rows if "message" not in row], [{"user": user, "a": value - 1, "b": value} for user in range(USERS)])
+
+    def check_letters(self, server):
+        def page(query):
+            return server.call("GET", f"/api/v1/pipelines/rules/dlq?{query}").json
+
+        self.publish(lambda user: f"{{broken {user}")
+        wait_until(lambda: page("")["total"] == USERS, "the dead letters of all tasks")
+        letters = [each for offset in range(0, USERS, 10) for each in page(f"limit=10&offset={offset}")["entries"]]
+        self.assertCountEqual([each["record"] for each in letters], [f"{{broken {user}" for user in range(USERS)])
+        self.assertEqual(server.call("DELETE", f"/api/v1/pipelines/rules/dlq?id={letters[-1]['id']}").json["removed"], 1)
+        wait_until(lambda: server.call("GET", "/api/v1/overview/rules").json["program"]["sums"]["dead_letters"] == USERS - 1, "the count")
+
+    def check(self, server, successor):
+        pipeline = deploy(server, self.source).json["id"]
+        self.send(server, 0)
+        for action, body in [("events", {"event_type": "T"}), ("scale", {"partitions": 2}), ("checkpoint", None),
+                             ("move", {"to": successor.url}),
+                             ("reload", {"source": self.source.replace('partitioned_by: "user", ', "")}),
+                             ("reload", {"source": self.source.replace("user", "shop")}),
+                             ("reload", {"source": self.source.replace("partitions: 8", "partitions: 6")})]:
+            answer = server.post(action, body)
+            self.assertEqual(answer.status, 400, (action, answer))
+        self.close_windows(server, 1, "first")
+        wait_until(lambda: [each["pipeline_id"] for each in server.call("GET", "/api/v1/alerts").json["alerts"]] == [pipeline] * USERS, "all alerts")
+        self.send(server, 2)
+        self.assertEqual(server.post("reload", {"source": self.source.replace('"first"', '"second"')}).status, 200)
+        self.close_windows(server, 3, "second")
+        self.send(server, 4)
+        wait_until(lambda: [each.get("events") for each in server.call("GET", "/api/v1/pipelines/rules/scaling").json["tasks"]] == [30] * 4, "the loads")
+        self.check_letters(server)
+        for command in ("pause", "rollback"):
+            server.command(command, "rules")
+        self.assertIn("1 pipeline,", server.command("backup", "backups").stdout)
+        server.command("undeploy", "rules")
+        wait_until(lambda: not any(pipeline in path and "store" not in path for path, _, _ in os.walk(self.folder.name)), "the state to be deleted")
+        for _ in range(2):
+            successor.command("restore", "backups", "--pipeline", "rules", "--replace")
+        self.assertEqual(successor.pipelines(), {"rules": "paused"})
+        successor.command("resume", "rules")
+        self.close_windows(successor, 5, "first")
+
+    def test_on_a_server(self):
+        self.check(Machine(self, "server"), Cluster(self, survives=False))
+
+    def test_on_a_cluster(self):
+        self.check(Cluster(self), Machine(self, "server"))
 
 
 class Refusals(Program):

@@ -20,6 +20,7 @@ JsonObject placement_json(const cluster::PlacementView& placement, const cluster
   text.set("status",
            placement.wish == cluster::Task::Wish::rest ? "stopped" : states[static_cast<std::size_t>(status.state)]);
   text.set("survives", survival_of(record)).set("generation", record.generation).set("events_processed", status.events);
+  if (tenancy::is_task(record.program)) text.set("task", record.is_stateless() ? "shuffle" : "source");
   if (!record.target.empty()) text.set("moves_to", record.target);
   if (!status.trouble().empty()) text.set("trouble", status.trouble().message);
   if (!status.stall.empty()) text.set("stalled", status.stall.message);
