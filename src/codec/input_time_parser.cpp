@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <map>
 
+#include "base/assert.h"
 #include "codec/own_time.h"
+#include "codec/time_parser_value.h"
 #include "data/text.h"
 
 namespace varpulis::codec {
@@ -60,6 +62,45 @@ struct TimeRule {
   }
 };
 
+/// An empty `type` stands for all other types.
+data::Value time_rule_value(std::string_view type, const TimeRule& rule) {
+  using data::Value;
+  return Value::array({Value::text(type), Value::text(rule.field),
+                       Value::text(rule.spelling.format ? rule.spelling.format->text() : std::string()),
+                       Value::text(rule.spelling.zone != nullptr ? rule.spelling.zone->name() : std::string()),
+                       Value::integer(static_cast<std::int64_t>(rule.spelling.unit)),
+                       Value::integer(static_cast<std::int64_t>(rule.order)), Value::boolean(rule.has_days),
+                       Value::boolean(rule.reads_zone_names)});
+}
+
+Error invalid_time_rules() {
+  return {ErrorCode::invalid_data,
+          "the time formats of the inputs are corrupt. Hint: run the same release on all workers"};
+}
+
+Result<TimeRule> time_rule_of(const data::Value& value) {
+  const auto has_same_kind = [](const data::Value& a, const data::Value& b) { return a.kind() == b.kind(); };
+  const auto exceeds = [](const data::Value& number, auto last) {
+    return static_cast<std::uint64_t>(number.as_integer()) > static_cast<std::uint64_t>(last);
+  };
+  if (value.kind() != data::Kind::array) return invalid_time_rules();
+  const data::Array& parts = value.as_array();
+  if (!std::ranges::equal(parts, time_rule_value("", {}).as_array(), has_same_kind) ||
+      exceeds(parts[4], TimeUnit::nanoseconds) || exceeds(parts[5], DateOrder::month_first))
+    return invalid_time_rules();
+  TimeRule rule{.spelling = {.unit = static_cast<TimeUnit>(parts[4].as_integer()), .format = nullptr},
+                .field = std::string(parts[1].as_text()),
+                .order = static_cast<DateOrder>(parts[5].as_integer()),
+                .has_days = parts[6].as_boolean(),
+                .reads_zone_names = parts[7].as_boolean()};
+  if (!parts[2].as_text().empty()) {
+    VARPULIS_TRY(TimeFormat format, TimeFormat::compile(parts[2].as_text()));
+    rule.spelling.format = std::make_shared<const TimeFormat>(std::move(format));
+  }
+  if (!parts[3].as_text().empty()) { VARPULIS_TRY(rule.spelling.zone, find_time_zone(parts[3].as_text())); }
+  return rule;
+}
+
 class RuleParser final : public data::TimeParser {
  public:
   void add(const std::string& type, const TimeRule& rule, bool is_declared) {
@@ -85,6 +126,15 @@ class RuleParser final : public data::TimeParser {
     return has_conflict ? Parsed{.time = std::nullopt, .doubt = Doubt::conflict} : result;
   }
 
+  [[nodiscard]] data::Value as_value() const {
+    data::Array all;
+    for (const TimeRule& rule : general_) all.push_back(time_rule_value("", rule));
+    for (const auto& [type, rules] : by_type_) {
+      for (const TimeRule& rule : rules) all.push_back(time_rule_value(type, rule));
+    }
+    return data::Value::array(std::move(all));
+  }
+
  private:
   using Rules = std::vector<TimeRule>;
 
@@ -108,6 +158,24 @@ class RuleParser final : public data::TimeParser {
 };
 
 }  // namespace
+
+data::Value time_parser_value(const data::TimeParser* parser) {
+  if (parser == nullptr) return {};
+  const auto* const rules = dynamic_cast<const RuleParser*>(parser);
+  VARPULIS_ASSERT(rules != nullptr);
+  return rules->as_value();
+}
+
+Result<std::shared_ptr<const data::TimeParser>> time_parser_of(const data::Value& value) {
+  if (value.is_missing()) return std::shared_ptr<const data::TimeParser>();
+  if (value.kind() != data::Kind::array) return invalid_time_rules();
+  auto parser = std::make_shared<RuleParser>();
+  for (const data::Value& each : value.as_array()) {
+    VARPULIS_TRY(const TimeRule rule, time_rule_of(each));
+    parser->add(std::string(each.as_array().front().as_text()), rule, true);
+  }
+  return std::shared_ptr<const data::TimeParser>(std::move(parser));
+}
 
 void InputTimeParser::add_input(const DecodeOptions& options, const InputTimes& times, std::string type) {
   if (std::ranges::find(inputs_, &times, &Watched::times) != inputs_.end()) return;

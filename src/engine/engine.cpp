@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/linked_tasks.h"
 #include "plan/shown_operator.h"
 #include "runtime/graph.h"
 
@@ -19,6 +20,17 @@ Result<T> with_restore_hint(Result<T> loaded) {
                loaded.error().message() + ". Hint: restore a backup, or start with empty state");
 }
 
+std::vector<TaskStatistics> statistics_of_tasks(const runtime::TaskSet& tasks) {
+  constexpr std::size_t top_keys = 5;
+  std::vector<TaskStatistics> all(tasks.count());
+  for (std::uint32_t task = 0; task < all.size(); ++task) {
+    all[task] = {.events = tasks.load_of(task).events,
+                 .state_bytes = tasks.state_bytes(task),
+                 .top_keys = tasks.load_of(task).keys.top(top_keys)};
+  }
+  return all;
+}
+
 }  // namespace
 
 struct Engine::Implementation final : runtime::EffectSink {
@@ -27,20 +39,25 @@ struct Engine::Implementation final : runtime::EffectSink {
 
   [[nodiscard]] std::unique_ptr<runtime::Graph> make_graph(std::shared_ptr<const plan::Plan> of) const {
     const bool observed = looks_on(options);
-    return std::make_unique<runtime::Graph>(std::move(of),
-                                            runtime::GraphOptions{.seed = options.seed,
-                                                                  .function_limits = options.function_limits,
-                                                                  .matches_max = options.matches_max,
-                                                                  .state_max = options.state_max,
-                                                                  .memory_budget = options.memory_budget,
-                                                                  .idle_timeout = options.idle_timeout,
-                                                                  .workers = observed ? 1 : options.workers,
-                                                                  .cores = observed ? 0 : options.cores,
-                                                                  .use_contexts = !observed && options.use_contexts,
-                                                                  .pattern_observer = options.pattern_observer,
-                                                                  .answers = options.answers,
-                                                                  .late_observer = options.late_observer,
-                                                                  .step_everything = options.step_everything});
+    runtime::GraphOptions with{.seed = options.seed,
+                               .function_limits = options.function_limits,
+                               .matches_max = options.matches_max,
+                               .state_max = options.state_max,
+                               .memory_budget = options.memory_budget,
+                               .idle_timeout = options.idle_timeout,
+                               .pattern_observer = options.pattern_observer,
+                               .answers = options.answers,
+                               .late_observer = options.late_observer,
+                               .step_everything = options.step_everything};
+    std::unique_ptr<runtime::TaskSet> tasks;
+    if (options.partitions > 1 && options.pattern_observer == nullptr && !options.step_everything)
+      tasks = link_tasks(of, with, std::min(options.partitions, runtime::Graph::shards_limit), options.task_linker);
+    if (!observed && !tasks) {
+      with.workers = options.workers;
+      with.cores = options.cores;
+      with.use_contexts = options.use_contexts;
+    }
+    return std::make_unique<runtime::Graph>(std::move(of), with, std::move(tasks));
   }
 
   /// Observers are called by one thread.
@@ -171,6 +188,7 @@ Statistics Engine::statistics() const {
     if (const forecast::Calibration* calibration = graph.calibration(stage.rank)) stream.forecasts = *calibration;
     statistics.outputs += counts.outputs;
   }
+  if (graph.tasks() != nullptr) statistics.tasks = statistics_of_tasks(*graph.tasks());
   return statistics;
 }
 
@@ -182,7 +200,9 @@ void Engine::save(state::SavedStateWriter& to) const {
   to.add({.stream = {}, .part = std::string(outputs_part), .key = {}, .fingerprint = {}}, outputs.bytes());
 }
 
-void Engine::gather_state() const { drain(); }
+void Engine::gather_state() const {
+  if (runtime::TaskSet* const tasks = implementation_->graph->tasks()) tasks->gather();
+}
 
 std::string Engine::save() const {
   std::string bytes;
@@ -248,6 +268,7 @@ Result<void> Engine::set_variable(std::string_view name, data::Value value) {
     return Error(ErrorCode::permission_denied,
                  fmt::format("cannot set '{}' because it is immutable. Hint: declare it with `var`", name));
   entry->value = std::move(value);
+  if (runtime::TaskSet* const tasks = implementation_->graph->tasks()) tasks->note_changed_variables();
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include "catalog/key_fields.h"
 #include "plan/key_routing.h"
 #include "plan/shard_timing.h"
+#include "plan/task_proof.h"
 #include "sema/codes.h"
 
 namespace varpulis::plan {
@@ -16,8 +17,17 @@ using catalog::StateScope;
 /// Limits the search where many operators each allow several keys.
 constexpr std::size_t routings_max = 16;
 
+/// The merging task logs the answers of models, and it alone is sure to have their files.
+bool uses_model(const catalog::BoundOperator& op) {
+  return op.name == "score" || (op.name == "fork" && op.spec->describe().find("score(") != std::string::npos);
+}
+
+}  // namespace
+
 class Proof {
  public:
+  using Obstacle = std::optional<PartitionObstacle>;
+
   explicit Proof(const Plan& plan) : plan_(plan) {}
 
   Division run(std::span<const Component> components) {
@@ -25,21 +35,30 @@ class Proof {
     for (const Component& component : components) {
       for (const std::uint32_t rank : component.stages) {
         read_settings(plan_.stages[rank]);
-        if (!obstacle) obstacle = check_stage(component, plan_.stages[rank]);
+        if (!obstacle) obstacle = check_stage(component, plan_.stages[rank], plan_.stages[rank].operators.size());
       }
     }
-    division_.possible = !obstacle;
-    division_.obstacle = obstacle.value_or(PartitionObstacle());
-    if (division_.possible) {
-      division_.keys = routings_.front().keys();
-      division_.as_missing = routings_.front().as_missing();
+    return result(obstacle);
+  }
+
+  Obstacle add_to_tasks(const Component& component, const Stage& stage, std::size_t operators, bool is_cut) {
+    is_for_tasks_ = true;
+    cut_ = is_cut ? operators : 0;
+    return check_stage(component, stage, operators);
+  }
+
+  [[nodiscard]] Division result(const Obstacle& obstacle) const {
+    Division found = division_;
+    found.possible = !obstacle;
+    found.obstacle = obstacle.value_or(PartitionObstacle());
+    if (found.possible) {
+      found.keys = routings_.front().keys();
+      found.as_missing = routings_.front().as_missing();
     }
-    return std::move(division_);
+    return found;
   }
 
  private:
-  using Obstacle = std::optional<PartitionObstacle>;
-
   void read_settings(const Stage& stage) {
     if (const auto& says = stage.settings.concurrent) {
       division_.wanted = true;
@@ -47,9 +66,10 @@ class Proof {
     }
   }
 
-  Obstacle check_stage(const Component& component, const Stage& stage) {
-    if (!component.timers.empty()) {
-      const std::string& name = plan_.stages[plan_.timers[component.timers.front()].stage].name;
+  Obstacle check_stage(const Component& component, const Stage& stage, std::size_t operators) {
+    for (const std::uint32_t timer : component.timers) {
+      if (is_for_tasks_ && plan_.timers[timer].stage != stage.rank) continue;
+      const std::string& name = plan_.stages[plan_.timers[timer].stage].name;
       return PartitionObstacle{.stream = name,
                                .reason = fmt::format("the timer of {} has no key", name),
                                .hint = "use a window with `.partition_by`, or move the timer to a separate program"};
@@ -65,8 +85,7 @@ class Proof {
       if (std::ranges::any_of(stage.inputs, is_fed)) producers.push_back(&timings_[rank]);
     }
     Obstacle obstacle = timings_[stage.rank].enter(stage, producers);
-    for (std::size_t op = 0; op < stage.operators.size() && !obstacle; ++op)
-      obstacle = check_operator(component, stage, op);
+    for (std::size_t op = 0; op < operators && !obstacle; ++op) obstacle = check_operator(component, stage, op);
     return obstacle;
   }
 
@@ -76,6 +95,7 @@ class Proof {
       return operator_obstacle(stage, op, "needs all rows",
                                scope.hint.empty() ? "move the operator to a separate program" : scope.hint);
     }
+    if (Obstacle obstacle = check_placement(stage, op)) return obstacle;
     if (scope.rows == StateScope::Rows::of_one_key) {
       if (Obstacle obstacle = add_key(stage, op, scope)) return obstacle;
     }
@@ -83,10 +103,34 @@ class Proof {
     return timings_[stage.rank].pass(stage, op, scope);
   }
 
+  /// Where threads and tasks differ.
+  [[nodiscard]] Obstacle check_placement(const Stage& stage, std::size_t op) const {
+    const catalog::OperatorSpec& spec = *stage.operators[op].spec;
+    if (spec.closes_keys_together() && cut_ != op + 1) {
+      return operator_obstacle(stage, op, "needs all rows",
+                               "`.top` combines all keys; in a partitioned pipeline, connect its stream to no other "
+                               "window or timeout, and emit nothing before it");
+    }
+    // Only the merging task makes the roots of matches unique.
+    if (!is_for_tasks_ && spec.pattern() && spec.pattern()->records_matches)
+      return operator_obstacle(stage, op, "needs all rows", "run the program without recording matches");
+    if (is_for_tasks_ && uses_model(stage.operators[op]))
+      return operator_obstacle(stage, op, "uses a model", "apply `.score` in a stream of its own");
+    return std::nullopt;
+  }
+
   Obstacle check_cross_key(const Component& component, const Stage& stage, std::size_t op, const StateScope& scope) {
     const ShardTiming& timing = timings_[stage.rank];
     const bool expires = scope.cross_key == StateScope::CrossKey::expiry;
     if (scope.cross_key == StateScope::CrossKey::none || (expires && timing.is_in_time_order())) return std::nullopt;
+    // Of a pattern, only the counter `out_of_order` observes the expiry of other keys.
+    if (expires && is_for_tasks_ && stage.operators[op].spec->pattern()) return std::nullopt;
+    if (scope.cross_key == StateScope::CrossKey::closing) {
+      if (std::ranges::binary_search(division_.exchanging, stage.rank))
+        return operator_obstacle(stage, op, "follows a join or a negation", "move the window to a stream of its own");
+      division_.exchanging.push_back(stage.rank);
+      return std::nullopt;
+    }
     // Shards exchange rows once per epoch, before the stage runs, and place them by position.
     if (scope.reads_foreign_rows && op == 0 && !component.stepped && !timing.has_turns()) {
       division_.exchanging.push_back(stage.rank);
@@ -132,9 +176,23 @@ class Proof {
   Division division_;
   std::vector<KeyRouting> routings_ = {KeyRouting()};
   std::map<std::uint32_t, ShardTiming> timings_;  // by rank
+  bool is_for_tasks_ = false;
+  std::size_t cut_ = 0;  // the merging task takes over the current stream after this many operators; 0: it does not
 };
 
-}  // namespace
+TaskProof::TaskProof(const Plan& plan, const Component& component)
+    : component_(component), proof_(std::make_unique<Proof>(plan)) {}
+
+TaskProof::~TaskProof() = default;
+
+std::optional<PartitionObstacle> TaskProof::add(const Stage& stage, std::size_t operators, bool is_cut) {
+  auto extended = std::make_unique<Proof>(*proof_);
+  std::optional<PartitionObstacle> obstacle = extended->add_to_tasks(component_, stage, operators, is_cut);
+  if (!obstacle) proof_ = std::move(extended);
+  return obstacle;
+}
+
+Division TaskProof::division() const { return proof_->result(std::nullopt); }
 
 Division division(const Plan& plan, std::span<const Component> components) { return Proof(plan).run(components); }
 

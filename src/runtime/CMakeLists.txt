@@ -1,1 +1,1 @@
-varpulis_library(runtime DEPS plan state)
+varpulis_library(runtime DEPS plan state codec)

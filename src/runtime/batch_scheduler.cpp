@@ -169,39 +169,35 @@ void BatchScheduler::leave(std::uint32_t rank, Produced produced, ShardWork& wor
 
 void BatchScheduler::finish(const plan::Component& component, std::uint32_t shards, EpochTask& last) {
   for (const std::uint32_t rank : component.stages) state_.times[rank].end_input({last.epoch.clock.back()});
-  for (std::uint32_t shard = 0; shard < shards; ++shard) finish_shard(component, shard, shards > 1, last);
+  for (std::uint32_t shard = 0; shard < shards; ++shard) {
+    for (const std::uint32_t rank : component.stages)
+      finish_stage(rank, shard, shards > 1, FinishPass::deadlines, last);
+    last.shards[shard].produced.clear(component.stages);
+    for (const std::uint32_t rank : component.stages)
+      finish_stage(rank, shard, shards > 1, FinishPass::remainder, last);
+  }
 }
 
-void BatchScheduler::finish_shard(const plan::Component& component, std::uint32_t shard, bool divided, EpochTask& last) {
+void BatchScheduler::finish_stage(std::uint32_t rank, std::uint32_t shard, bool divided, FinishPass pass,
+                                  EpochTask& last) {
   ShardWork& work = last.shards[shard];
-  std::vector<catalog::ShardNotes>* const notes = divided ? &work.notes : nullptr;
-  const auto run = [&](std::uint32_t rank, auto use) {
-    StageRunner& runner = state_.stage(shard, rank);
-    catalog::EvaluationContext evaluation = state_.evaluation(rank, last.epoch);
-    const StageCall call{.epoch = last.epoch,
-                         .evaluation = evaluation,
-                         .stage_observer = last.stage_observer,
-                         .time = state_.times[rank].time(),
-                         .end_of_input = true,
-                         .notes = divided ? &work.notes[rank] : nullptr};
-    use(runner, call,
-        runner.collect_input({}, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines, notes));
-  };
-  // First everything that is due by the final time, in all stages; then what they still have.
-  for (const std::uint32_t rank : component.stages) {
-    state_.stage(shard, rank).next_list() = 0;
-    run(rank, [&](StageRunner& runner, const StageCall& call, Rows rows) {
-      if (rows.empty() && !runner.needs_time()) return;
-      const std::vector<catalog::TimeStep> steps = {{.position = 0, .time = call.time}};
-      work.produced.set(rank, runner.advance(std::move(rows), steps, call));
-    });
-  }
-  for (const std::uint32_t rank : component.stages) work.produced.set(rank, {});
-  for (const std::uint32_t rank : component.stages) {
-    run(rank, [&](StageRunner& runner, const StageCall& call, Rows rows) {
-      work.produced.set(rank, runner.finish(std::move(rows), call));
-      work.effects[rank] = runner.take_effects();
-    });
+  StageRunner& runner = state_.stage(shard, rank);
+  catalog::EvaluationContext evaluation = state_.evaluation(rank, last.epoch);
+  const StageCall call{.epoch = last.epoch,
+                       .evaluation = evaluation,
+                       .stage_observer = last.stage_observer,
+                       .time = state_.times[rank].time(),
+                       .end_of_input = true,
+                       .notes = divided ? &work.notes[rank] : nullptr};
+  if (pass == FinishPass::deadlines) runner.next_list() = 0;
+  Rows rows = runner.collect_input({}, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines,
+                                   divided ? &work.notes : nullptr);
+  if (pass == FinishPass::remainder) {
+    work.produced.set(rank, runner.finish(std::move(rows), call));
+    work.effects[rank] = runner.take_effects();
+  } else if (!rows.empty() || runner.needs_time()) {
+    const std::vector<catalog::TimeStep> steps = {{.position = 0, .time = call.time}};
+    work.produced.set(rank, runner.advance(std::move(rows), steps, call));
   }
 }
 

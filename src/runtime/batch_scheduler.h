@@ -4,6 +4,9 @@
 
 namespace varpulis::runtime {
 
+/// At the end of input, all stages first run the deadlines that are due by the final time, then emit the remainder.
+enum class FinishPass : std::uint8_t { deadlines, remainder };
+
 /// Runs components whose deadlines do not depend on each other: every stage takes the epoch as a whole.
 class BatchScheduler {
  public:
@@ -19,6 +22,8 @@ class BatchScheduler {
   void run_stage(std::uint32_t rank, std::uint32_t shard, const DividedInput* divided, EpochTask& task);
   /// End of input; `last` holds an epoch of one position at which nothing arrives.
   void finish(const plan::Component& component, std::uint32_t shards, EpochTask& last);
+  /// One step of finish().
+  void finish_stage(std::uint32_t rank, std::uint32_t shard, bool divided, FinishPass pass, EpochTask& last);
 
  private:
   [[nodiscard]] data::Rows collect_shard_input(std::uint32_t rank, std::uint32_t shard, const DividedInput& divided,
@@ -33,7 +38,6 @@ class BatchScheduler {
 
   /// Hands what a stage has made to those that read it.
   void leave(std::uint32_t rank, Produced produced, ShardWork& work) const;
-  void finish_shard(const plan::Component& component, std::uint32_t shard, bool divided, EpochTask& last);
 
   /// What of the raw rows of its types an undivided stage has to look at.
   [[nodiscard]] RawRows::List raw_of(std::uint32_t rank, const EpochTask& task);

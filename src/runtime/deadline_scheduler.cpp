@@ -6,6 +6,7 @@
 #include "catalog/late_observer.h"
 #include "data/merge_rows.h"
 #include "runtime/input_rows.h"
+#include "runtime/tasks/deadline_trace.h"
 
 namespace varpulis::runtime {
 
@@ -71,6 +72,7 @@ DeadlineScheduler::DeadlineScheduler(GraphState& state, const plan::Component& c
       component_(component),
       shard_(shard),
       times_(state.stages.size()),
+      running_(component.stages),
       held_before_(state.stages.size()),
       holding_(state.stages.size()),
       finished_(state.stages.size()),
@@ -133,11 +135,13 @@ std::optional<EventTime> DeadlineScheduler::earliest_clock(Place place, EventTim
 }
 
 void DeadlineScheduler::find_wake_up(WakeUp& wake_up) {
-  for (const Place place : closing_) {
+  const auto consider = [&](Place place) {
     const catalog::OperatorSpec& spec = *state_.plan->stages[place.rank].operators[place.op].spec;
     const std::optional<EventTime> awaited = awaited_time(spec, operator_at(place), time_of(place.rank).time());
     if (awaited) wake_up.consider(earliest_clock(place, *awaited, wake_up.clock()));
-  }
+  };
+  std::ranges::for_each(closing_, consider);
+  std::ranges::for_each(closing_in_tasks_, consider);
   // Whether a row that a stream before it makes is late hangs on how far the watermark ever was.
   for (const std::uint32_t rank : component_.stages) {
     const StageTime& time = time_of(rank);
@@ -161,6 +165,9 @@ std::optional<DeadlineScheduler::Due> DeadlineScheduler::next_due(std::optional<
       continue;
     consider({.deadline = std::move(*deadline), .place = place, .timer = {}});
   }
+  const TraceEntry* const traced = replay_ == nullptr || only ? nullptr : replay_->due_at(position_);
+  if (traced != nullptr && (!limit || traced->deadline->reached(*limit, false)))
+    consider({.deadline = *traced->deadline, .place = {.rank = traced->rank}, .timer = {}, .is_replayed = true});
   if (only || end_of_input) return best;
   for (const std::uint32_t timer : component_.timers) {
     const std::optional<EventTime> next = state_.timers.next(timer);
@@ -173,6 +180,7 @@ std::optional<DeadlineScheduler::Due> DeadlineScheduler::next_due(std::optional<
 void DeadlineScheduler::run_deadlines(std::optional<std::uint32_t> only, std::optional<EventTime> limit, bool end_of_input) {
   while (const std::optional<Due> due = next_due(only, limit, end_of_input)) {
     if (due->timer) tick(*due->timer, due->deadline.time);
+    else if (due->is_replayed) fire_replayed(*due);
     else fire(*due, !only, end_of_input);
   }
 }
@@ -186,11 +194,25 @@ void DeadlineScheduler::fire(const Due& due, bool flow_on, bool end_of_input) {
   // Behind a row that is released, the watermark stands at that row.
   const EventTime watermark = due.deadline.release ? time.lower_watermark(due.deadline.time) : EventTime();
   catalog::EvaluationContext evaluation = state_.evaluation(rank, *epoch_);
+  const std::uint32_t list = runner_of(rank).next_list();
   Produced made = runner_of(rank).fire(due.place.op, firing, call(rank, evaluation, time_before(rank), end_of_input));
   if (due.deadline.release) time.restore_watermark(watermark);
   if (flow_on) produced_.clear(component_.stages);
   add_produced(rank, std::move(made));
   if (flow_on) flow_from(rank + 1, {}, false);
+  deadline_ = outer;
+  if (trace_ == nullptr || !flow_on) return;
+  TraceEntry entry{.position = position_, .deadline = due.deadline, .rank = rank};
+  if (list < (*notes_)[rank].turns.size()) entry.turn = (*notes_)[rank].turns[list];
+  trace_->add_firing(std::move(entry), due.place.op, produced_);
+}
+
+void DeadlineScheduler::fire_replayed(const Due& due) {
+  const std::optional<EventTime> outer = deadline_;
+  if (!deadline_) deadline_ = due.deadline.time;
+  produced_.clear(component_.stages);
+  replay_->fire(produced_);
+  flow_from(due.place.rank + 1, {}, false);
   deadline_ = outer;
 }
 
@@ -215,7 +237,7 @@ void DeadlineScheduler::flow(std::span<const Rows* const> raw) {
 }
 
 void DeadlineScheduler::flow_from(std::uint32_t rank, std::span<const Rows* const> raw, bool end_of_input) {
-  for (const std::uint32_t each : component_.stages) {
+  for (const std::uint32_t each : running_) {
     if (each < rank) continue;
     catalog::EvaluationContext evaluation = state_.evaluation(each, *epoch_);
     StageRunner& runner = runner_of(each);
@@ -285,10 +307,10 @@ StageCall DeadlineScheduler::call(std::uint32_t rank, catalog::EvaluationContext
 }
 
 /// The end of the stretch from `begin` in which no deadline can fall due after `begin` itself, so that its rows may flow together.
-std::uint32_t DeadlineScheduler::stretch(const Arrivals& arrivals, std::uint32_t begin) {
+std::uint32_t DeadlineScheduler::stretch(const Arrivals& arrivals, std::uint32_t begin, std::uint32_t limit) {
   const data::Epoch& epoch = arrivals.epoch;
   if (component_.one_by_one) return begin + 1;
-  EventTime bound = EventTime::max();
+  EventTime bound = trace_ == nullptr ? EventTime::max() : trace_->harmless_until();
   for (const Place place : closing_) {
     if (const std::optional<Deadline> deadline = operator_at(place).next_deadline()) bound = std::min(bound, deadline->time);
   }
@@ -301,10 +323,22 @@ std::uint32_t DeadlineScheduler::stretch(const Arrivals& arrivals, std::uint32_t
         const catalog::OperatorSpec& spec = *state_.plan->stages[place.rank].operators[place.op].spec;
         bound = std::min(bound, spec.earliest_deadline({arrivals.time[end]}));
       }
+      if (trace_ != nullptr) bound = std::min(bound, trace_->harmless_until({arrivals.time[end]}));
     }
     ++end;
-  } while (end < epoch.positions && EventTime{epoch.clock[end]} < bound);
+  } while (end < limit && EventTime{epoch.clock[end]} < bound);
   return end;
+}
+
+/// A stretch ends before a replayed deadline, and after each row where a trace needs that.
+std::uint32_t DeadlineScheduler::stretch_limit(std::span<const Rows> types, std::span<const std::size_t> cursor) {
+  std::uint32_t limit = epoch_->positions;
+  if (replay_ != nullptr) return std::min(limit, replay_->next_firing());
+  if (trace_ == nullptr || !trace_->needs_each_row()) return limit;
+  for (std::size_t t = 0; t < types.size(); ++t) {
+    if (cursor[t] < types[t].size()) limit = std::min(limit, types[t].position(cursor[t]) + 1);
+  }
+  return limit;
 }
 
 void DeadlineScheduler::begin_epoch(EpochTask& task, const std::map<std::uint32_t, StageTime>* times) {
@@ -324,13 +358,33 @@ void DeadlineScheduler::end_epoch(EpochTask& task) {
   }
   own_times_.clear();
   notes_ = nullptr;
+  replay_ = nullptr;
+}
+
+void DeadlineScheduler::leave_to_tasks(std::span<const std::uint32_t> ranks) {
+  const auto is_left = [&](std::uint32_t rank) { return std::ranges::binary_search(ranks, rank); };
+  std::erase_if(running_, is_left);
+  std::ranges::copy_if(closing_, std::back_inserter(closing_in_tasks_), is_left, &Place::rank);
+  std::erase_if(closing_, [&](Place place) { return is_left(place.rank); });
 }
 
 void DeadlineScheduler::run(EpochTask& task, const DividedInput* divided) {
+  begin_epoch(task, divided == nullptr ? nullptr : &divided->times);
+  run_positions(task, divided == nullptr ? task.epoch.types : divided->raw[shard_]);
+  end_epoch(task);
+}
+
+void DeadlineScheduler::replay(EpochTask& task, TraceReplay& trace, std::span<const Rows> raw) {
+  replay_ = &trace;
+  begin_epoch(task, nullptr);
+  run_positions(task, raw);
+  end_epoch(task);
+}
+
+void DeadlineScheduler::run_positions(const EpochTask& task, std::span<const Rows> types) {
   const Arrivals& arrivals = task.arrivals;
   const data::Epoch& epoch = task.epoch;
-  begin_epoch(task, divided == nullptr ? nullptr : &divided->times);
-  std::vector<std::size_t> cursor(epoch.types.size(), 0);
+  std::vector<std::size_t> cursor(types.size(), 0);
   std::vector<catalog::TimeStep> steps;
   std::vector<RawRows::List> timing;
   for (const std::uint32_t rank : component_.stages) timing.push_back(task.raw.events_of(state_.raw_types.timing(rank)));
@@ -345,16 +399,38 @@ void DeadlineScheduler::run(EpochTask& task, const DividedInput* divided) {
     observe(p, p + 1);
     for (const std::uint32_t timer : component_.timers) state_.timers.begin_gap(timer);
     run_deadlines({}, {}, false);
-    const std::uint32_t end = stretch(arrivals, p);
+    const std::uint32_t end = stretch(arrivals, p, stretch_limit(types, cursor));
     if (end > p + 1) observe(p + 1, end);
-    const std::vector<Rows> raw = rows_at(divided == nullptr ? epoch.types : divided->raw[shard_], cursor, end);
-    if (!raw.empty()) flow(pointers(raw));
+    const std::vector<Rows> raw = rows_at(types, cursor, end);
+    if (replay_ != nullptr) {
+      produced_.clear(component_.stages);
+      if (replay_->pass(end, produced_) || !raw.empty()) flow_from(0, pointers(raw), false);
+    } else if (!raw.empty()) {
+      flow(pointers(raw));
+      if (trace_ != nullptr) trace_->add_events(end - 1, produced_);
+    }
     p = end;
   }
-  end_epoch(task);
 }
 
 void DeadlineScheduler::finish(std::span<DeadlineScheduler> shards, EpochTask& last) {
+  begin_finish(shards, last, shards.size() > 1);
+  for (const std::uint32_t rank : shards.front().running_) finish_stage(shards, rank);
+  for (DeadlineScheduler& shard : shards) shard.end_epoch(last);
+}
+
+void DeadlineScheduler::replay_finish(EpochTask& last, TraceReplay& trace) {
+  replay_ = &trace;
+  begin_finish({this, 1}, last, false);
+  trace.pass(1, produced_);
+  for (const std::uint32_t rank : component_.stages) {
+    if (std::ranges::binary_search(running_, rank)) finish_stage({this, 1}, rank);
+    else finished_[rank].assign(finished_[rank].size(), true);
+  }
+  end_epoch(last);
+}
+
+void DeadlineScheduler::begin_finish(std::span<DeadlineScheduler> shards, EpochTask& last, bool divided) {
   GraphState& state = shards.front().state_;
   const std::vector<std::uint32_t>& stages = shards.front().component_.stages;
   const EventTime clock{last.epoch.clock.back()};
@@ -364,25 +440,25 @@ void DeadlineScheduler::finish(std::span<DeadlineScheduler> shards, EpochTask& l
     times.emplace(rank, state.times[rank]);
   }
   for (DeadlineScheduler& shard : shards) {
-    shard.begin_epoch(last, shards.size() > 1 ? &times : nullptr);
+    shard.begin_epoch(last, divided ? &times : nullptr);
     shard.position_ = 0;
     shard.clock_ = clock;
     shard.run_deadlines({}, {}, true);
     shard.produced_.clear(stages);
   }
-  for (const std::uint32_t rank : stages) finish_stage(shards, rank);
-  for (DeadlineScheduler& shard : shards) shard.end_epoch(last);
+}
+
+void DeadlineScheduler::receive_last_rows(std::uint32_t rank) {
+  catalog::EvaluationContext evaluation = state_.evaluation(rank, *epoch_);
+  Rows rows =
+      runner_of(rank).collect_input({}, state_.plan->stages, produced_, evaluation, MergeOrder::production, notes_);
+  receive(rank, std::move(rows), true);
+  run_deadlines(rank, {}, true);
 }
 
 void DeadlineScheduler::finish_stage(std::span<DeadlineScheduler> shards, std::uint32_t rank) {
-  GraphState& state = shards.front().state_;
-  for (DeadlineScheduler& shard : shards) {
-    catalog::EvaluationContext evaluation = state.evaluation(rank, *shard.epoch_);
-    Rows rows = shard.runner_of(rank).collect_input({}, state.plan->stages, shard.produced_, evaluation,
-                                                    MergeOrder::production, shard.notes_);
-    shard.receive(rank, std::move(rows), true);
-    shard.run_deadlines(rank, {}, true);
-  }
+  const GraphState& state = shards.front().state_;
+  for (DeadlineScheduler& shard : shards) shard.receive_last_rows(rank);
   for (std::uint32_t op = 0; op < state.stages[rank].operator_count(); ++op) {
     for (DeadlineScheduler& shard : shards) shard.release_held_rows({.rank = rank, .op = op});
     for (DeadlineScheduler& shard : shards) shard.finish_operator({.rank = rank, .op = op});

@@ -10,6 +10,9 @@
 
 namespace varpulis::runtime {
 
+class TraceRecorder;
+class TraceReplay;
+
 /// Runs a component in which deadlines of one operator decide about those of another: at each position the deadlines one by one, in the
 /// order (time, releases first, stage rank, first row), the rows of one flowing through all stages before the next is looked for
 /// (docs/reference/semantics.md#deadlines). Stretches of positions at which nothing can fall due are taken as a whole.
@@ -33,16 +36,37 @@ class DeadlineScheduler {
   /// Tells when something may happen in the component by itself, apart from its timers.
   void find_wake_up(WakeUp& wake_up);
 
- private:
   struct Place {
     std::uint32_t rank = 0;
     std::uint32_t op = 0;
   };
+
+  // In a task.
+  /// `trace` outlives the scheduler.
+  void record(TraceRecorder& trace) { trace_ = &trace; }
+  /// The steps of finish(): this; for each stage receive_last_rows(), and for each of its operators
+  /// release_held_rows() in all shards, then finish_operator(); end_epoch().
+  static void begin_finish(std::span<DeadlineScheduler> shards, EpochTask& last, bool divided);
+  void receive_last_rows(std::uint32_t rank);
+  void release_held_rows(Place place);
+  void finish_operator(Place place);
+  void end_epoch(EpochTask& task);
+  [[nodiscard]] const ProducedRows& produced() const { return produced_; }
+
+  // In the merging task.
+  /// These stages, ascending, do not run here: their deadlines and rows come from a trace.
+  void leave_to_tasks(std::span<const std::uint32_t> ranks);
+  /// `raw`: the events that the other stages read.
+  void replay(EpochTask& task, TraceReplay& trace, std::span<const data::Rows> raw);
+  void replay_finish(EpochTask& last, TraceReplay& trace);
+
+ private:
   /// A deadline that is due, or the tick of a timer.
   struct Due {
     catalog::Deadline deadline;
     Place place;
     std::optional<std::uint32_t> timer;  // the tick of this timer, in Plan::timers
+    bool is_replayed = false;
     [[nodiscard]] bool before(const Due& other) const;
   };
 
@@ -51,7 +75,6 @@ class DeadlineScheduler {
   [[nodiscard]] catalog::Operator& operator_at(Place place) { return runner_of(place.rank).operator_at(place.op); }
   /// `times`: the stream times from which one of several shards starts; null if there is one shard.
   void begin_epoch(EpochTask& task, const std::map<std::uint32_t, StageTime>* times);
-  void end_epoch(EpochTask& task);
   [[nodiscard]] EventTime time_at(Place place);
   [[nodiscard]] std::optional<EventTime> earliest_clock(Place place, EventTime to, EventTime clock);
   /// Stream time as the first operator of a stage sees it.
@@ -60,6 +83,8 @@ class DeadlineScheduler {
   /// Runs what is due: everywhere, or in stage `only`; with `limit`, only deadlines up to it.
   void run_deadlines(std::optional<std::uint32_t> only, std::optional<EventTime> limit, bool end_of_input);
   void fire(const Due& due, bool flow_on, bool end_of_input);
+  void fire_replayed(const Due& due);
+  void run_positions(const EpochTask& task, std::span<const data::Rows> types);
   void tick(std::uint32_t timer, EventTime at);
 
   /// Runs rows from the input through all stages.
@@ -69,10 +94,9 @@ class DeadlineScheduler {
   void receive(std::uint32_t rank, data::Rows rows, bool end_of_input);
   void add_produced(std::uint32_t rank, Produced produced);
   static void finish_stage(std::span<DeadlineScheduler> shards, std::uint32_t rank);
-  void release_held_rows(Place place);
-  void finish_operator(Place place);
 
-  [[nodiscard]] std::uint32_t stretch(const Arrivals& arrivals, std::uint32_t begin);
+  [[nodiscard]] std::uint32_t stretch(const Arrivals& arrivals, std::uint32_t begin, std::uint32_t limit);
+  [[nodiscard]] std::uint32_t stretch_limit(std::span<const data::Rows> types, std::span<const std::size_t> cursor);
   [[nodiscard]] StageCall call(std::uint32_t rank, catalog::EvaluationContext& evaluation, EventTime time,
                                bool end_of_input) const;
   [[nodiscard]] bool is_derived(std::uint32_t rank, std::string_view type) const;
@@ -82,6 +106,9 @@ class DeadlineScheduler {
   std::uint32_t shard_;
   std::vector<StageTime*> times_;  // by rank: into own_times_ while one of several shards runs, else into state_
   std::vector<Place> closing_;                  // operators with deadlines
+  std::vector<std::uint32_t> running_;          // the stages that run here
+  std::vector<Place> closing_in_tasks_;
+  TraceRecorder* trace_ = nullptr;
   std::vector<std::vector<Place>> held_before_; // by rank: operators of other stages whose rows limit its time
   std::vector<std::vector<std::uint32_t>> holding_;  // by rank: its own operators that hold rows
   std::vector<std::vector<bool>> finished_;     // by rank and operator, at the end of input
@@ -91,6 +118,7 @@ class DeadlineScheduler {
   StageObserver* stage_observer_ = nullptr;
   std::map<std::uint32_t, StageTime> own_times_;
   std::vector<catalog::ShardNotes>* notes_ = nullptr;  // by rank; null if there is one shard
+  TraceReplay* replay_ = nullptr;
   std::uint32_t position_ = 0;
   EventTime clock_;
   ProducedRows produced_;                       // of the current flow

@@ -52,7 +52,7 @@ void EffectBuffer::add_warning(const data::Rows& rows, std::size_t i, WarningTop
 
 void EffectBuffer::add_match(std::uint32_t stage, std::uint32_t op, const data::Rows& rows, std::size_t i, catalog::MatchRecord record) {
   add_line(EffectKind::match, stage, op, rows, i, {});
-  chunks_.back().lines.back().match = std::make_shared<const catalog::MatchRecord>(std::move(record));
+  chunks_.back().lines.back().match = std::make_shared<catalog::MatchRecord>(std::move(record));
 }
 
 void EffectBuffer::set_turns(std::uint32_t shard, const std::vector<catalog::ShardNotes::Turn>& turns) {

@@ -59,7 +59,6 @@ class EffectBuffer {
   /// positions at which several operators had effects.
   void flush(std::uint32_t positions, EffectSink& sink, WarningDeduplicator& warnings);
 
- private:
   struct Line {
     std::uint32_t position, list;
     std::int64_t deadline;
@@ -67,13 +66,12 @@ class EffectBuffer {
     std::string extra;       // an alert's webhook, a warning's topic
     catalog::LogLevel level;
     std::int8_t which = -1;  // WarningTopic::which
-    std::shared_ptr<const catalog::MatchRecord> match = nullptr;
+    std::shared_ptr<catalog::MatchRecord> match = nullptr;
   };
   struct Raised {
     catalog::AlertOrigin origin;
     const std::string* type = nullptr;  // data::Rows::type of the row; only compared
   };
-  class EmittedRows;
   /// Effects of one kind, operator and call.
   struct Chunk {
     EffectKind kind;
@@ -85,9 +83,17 @@ class EffectBuffer {
     const std::vector<std::uint32_t>* stages = nullptr;  // by the rows' type
     const std::vector<catalog::ShardNotes::Turn>* turns = nullptr;  // by list; null: rows were not divided
     std::uint32_t shard = 0;
+    bool has_final_severities = false;  // a task has called take_emitted_severities()
     [[nodiscard]] bool has_rows() const { return kind == EffectKind::output || kind == EffectKind::write; }
     [[nodiscard]] std::size_t size() const { return has_rows() ? rows.size() : lines.size(); }
   };
+  /// For sending them from a task to the merging task.
+  [[nodiscard]] std::vector<Chunk>& chunks() { return chunks_; }
+  /// An alert that precedes the `.emit` of its row takes the field `severity` from the emitted row, in its sink rows too.
+  void take_emitted_severities();
+
+ private:
+  class EmittedRows;
   struct Item {
     std::uint32_t chunk, index;
   };
@@ -97,8 +103,6 @@ class EffectBuffer {
   [[nodiscard]] std::uint32_t stage(Item item) const;
   [[nodiscard]] bool in_order(std::span<const Item> items) const;
   [[nodiscard]] static bool in_order(const Chunk& chunk);
-  /// An alert that precedes the `.emit` of its row takes the field `severity` from the emitted row, in its sink rows too.
-  void take_emitted_severities();
   void update_sent_severities(std::size_t alerts);
   void flush_in_order(std::uint32_t positions, EffectSink& sink, WarningDeduplicator& warnings);
   static void deliver(const Chunk& chunk, std::size_t begin, std::size_t count, EffectSink& sink, WarningDeduplicator& warnings);

@@ -58,6 +58,7 @@ void EffectBuffer::take_emitted_severities() {
   std::set<std::uint32_t> alerting, rated;  // stages; rated: some row of theirs has the field
   const auto has_field = [](const Raised& each) { return !each.origin.severity.field.empty(); };
   for (const Chunk& chunk : chunks_) {
+    if (chunk.has_final_severities) continue;
     if (chunk.kind == EffectKind::alert) {
       alerting.insert(chunk.stage);
       if (std::ranges::any_of(chunk.alerts, has_field)) rated.insert(chunk.stage);

@@ -163,7 +163,7 @@ void FirstOperatorGroup::sync() {
     stage(member).add(counts);
     const EventTime time = state_.times[group_.stages[member]].time();
     stage(member).count(catalog::Counter::timed_out, first_->take_timed_out(member, time));
-    stage(member).replace_first(first_->member(member, time));
+    stage(member).replace_operator(0, first_->member(member, time));
   }
   std::ranges::fill(matched_, 0);
   std::ranges::fill(passed_on_, 0);

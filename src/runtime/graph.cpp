@@ -4,12 +4,17 @@
 
 #include "base/assert.h"
 #include "plan/division.h"
+#include "plan/time_marks.h"
 #include "runtime/stage_groups.h"
 
 namespace varpulis::runtime {
 
-Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options)
-    : state_(std::move(plan), options), batch_scheduler_(state_), component_of_(state_.stages.size()), notices_(*state_.plan, state_.raw_types) {
+Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options, std::unique_ptr<TaskSet> tasks)
+    : state_(std::move(plan), options),
+      batch_scheduler_(state_),
+      component_of_(state_.stages.size()),
+      tasks_(std::move(tasks)),
+      notices_(*state_.plan, state_.raw_types) {
   for (const plan::Component& component : state_.plan->components) {
     for (const std::uint32_t rank : component.stages) component_of_[rank] = static_cast<std::uint32_t>(deadline_schedulers_.size());
     const bool steps = component.stepped || options.step_everything;
@@ -18,10 +23,22 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
   }
   needs_arrival_times_ = needs_arrival_times_ || std::ranges::any_of(state_.times, &StageTime::under_watermark);
   for (std::uint32_t rank = 0; rank < state_.stages.size() && state_.plan->timers.empty(); ++rank) {
-    if (state_.stages[rank].may_accept_unmerged_inputs()) unmerged_stages_.push_back(rank);
+    if (state_.stages[rank].may_accept_unmerged_inputs() && !runs_in_tasks(rank, 0)) unmerged_stages_.push_back(rank);
   }
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) shards_.push_back(shards_wanted(c));
   arrange();
+  if (tasks_) tasks_->attach(state_, deadline_schedulers_);
+}
+
+bool Graph::runs_in_tasks(std::uint32_t rank, std::size_t op) const {
+  const plan::TaskRegion* const region = region_of(rank);
+  const plan::TaskStage* const stage = region == nullptr ? nullptr : region->find(rank);
+  return stage != nullptr && op < stage->operators;
+}
+
+const plan::Division& Graph::division_of(std::uint32_t rank) const {
+  const plan::TaskRegion* const region = region_of(rank);
+  return (region == nullptr ? state_.plan->components[component_of_[rank]] : region->component).division;
 }
 
 std::uint32_t Graph::shards_wanted(std::size_t component) const {
@@ -46,6 +63,7 @@ void Graph::arrange() {
   used_.clear();
   std::vector<std::uint32_t> whole;  // stages that take an epoch as a whole and with all its rows
   for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
+    if (region_of(rank) != nullptr || plan::has_time_marks(state_.plan->stages[rank])) continue;
     if (state_.plan->fast_paths && !is_stepped(component_of_[rank]) && shards_[component_of_[rank]] == 1)
       whole.push_back(rank);
   }
@@ -161,6 +179,7 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
   if (!workers_) {
     EpochTask task(epoch, state_.raw_types, state_.stages.size(), shards_most_, needs_arrival_times_, stage_observer, std::move(used_));
     prepare(task);
+    if (tasks_) tasks_->run(task);
     for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
       const std::uint32_t shards = shards_[component_of_[rank]];
       if (shards > 1 && task.divided[component_of_[rank]].exchanged.contains(rank)) {
@@ -195,6 +214,7 @@ void Graph::finish(EffectSink& sink, StageObserver* stage_observer) {
   last.time_parser = time_parser_;
   EpochTask task(last, state_.raw_types, state_.stages.size(), shards_most_, false, stage_observer);
   for (const std::unique_ptr<StageGroup>& group : groups_) group->finish(task);
+  if (tasks_) tasks_->run(task);
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {
     if (task.is_done(state_.plan->components[c].stages.front())) continue;
     if (is_stepped(c)) DeadlineScheduler::finish(deadline_schedulers_[c], task);

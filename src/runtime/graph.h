@@ -12,6 +12,7 @@
 #include "runtime/notices.h"
 #include "runtime/resharding.h"
 #include "runtime/stage_group.h"
+#include "runtime/tasks/task_set.h"
 #include "runtime/warning_deduplicator.h"
 #include "runtime/worker_threads.h"
 
@@ -21,7 +22,8 @@ class Graph {
  public:
   static constexpr std::uint32_t shards_limit = data::key_classes;
 
-  Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options);
+  /// With `tasks`, this is the merging task of a partitioned program, and `options` ask for no threads.
+  Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options, std::unique_ptr<TaskSet> tasks = nullptr);
 
   /// Runs an epoch through all stages and hands its effects to `sink` in order-key order. With several threads it may still be on its way when this
   /// returns; its effects then come during a later call. Waits while too many epochs are on their way.
@@ -53,6 +55,8 @@ class Graph {
   [[nodiscard]] std::span<const std::string> notes() const;
   /// That run stages.
   [[nodiscard]] std::size_t threads() const { return workers_ ? workers_->count() : 1; }
+  /// Null: the program is not partitioned.
+  [[nodiscard]] TaskSet* tasks() const { return tasks_.get(); }
   [[nodiscard]] catalog::Globals& globals() { return state_.globals; }
   [[nodiscard]] const catalog::Globals& globals() const { return state_.globals; }
 
@@ -70,6 +74,13 @@ class Graph {
   [[nodiscard]] bool is_stepped(std::size_t component) const {
     return state_.plan->components[component].stepped || state_.options.step_everything;
   }
+  /// Null: no stream of the stage's component runs in the tasks.
+  [[nodiscard]] const plan::TaskRegion* region_of(std::uint32_t rank) const {
+    return tasks_ ? tasks_->region_of(component_of_[rank]) : nullptr;
+  }
+  [[nodiscard]] bool runs_in_tasks(std::uint32_t rank, std::size_t op) const;
+  [[nodiscard]] const plan::Division& division_of(std::uint32_t rank) const;
+  void save_operator(std::uint32_t rank, std::size_t op, state::BlobName name, state::SavedStateWriter& to) const;
   void run_stage(ShardOfStage stage, EpochTask& task);
   void prepare(EpochTask& task);
   void deliver(EpochTask& task, EffectSink& sink);
@@ -91,6 +102,7 @@ class Graph {
   std::vector<std::uint32_t> shards_;                 // by component; 1: its rows are not divided
   std::uint32_t shards_most_ = 1;
   std::unique_ptr<WorkerThreads> workers_;                      // null: everything runs on the calling thread
+  std::unique_ptr<TaskSet> tasks_;
   WarningDeduplicator warnings_;
   Notices notices_;
   std::vector<std::uint32_t> unmerged_stages_;             // ranks of stages that take rows by type, where they are in order

@@ -44,32 +44,37 @@ void Graph::save(state::SavedStateWriter& to) const {
 
   for (const plan::Stage& stage : state.plan->stages) {
     std::vector<state::BlobName> names = plan::state_parts(stage);
-    const std::uint32_t component = component_of_[stage.rank], shards = shards_[component];
+    const std::uint32_t shards = shards_[component_of_[stage.rank]];
     StageRunner::Counts counts = state.stages[stage.rank].counts();
     for (std::uint32_t shard = 1; shard < shards; ++shard) counts += state.stage(shard, stage.rank).counts();
     state::SnapshotWriter own;
-    own.put(division_key(state.plan->components[component].division));
+    own.put(division_key(division_of(stage.rank)));
     save_counts(counts, stage, own);
     state.times[stage.rank].save(own);
     names.front().version = stream_version;
     to.add(std::move(names.front()), own.bytes());
-    for (std::size_t op = 0; op < stage.operators.size(); ++op) {
-      std::vector<std::string> kept;
-      for (std::uint32_t shard = 0; shard < shards; ++shard) {
-        state::SnapshotWriter bytes;
-        state.stage(shard, stage.rank).operator_at(op).save(bytes);
-        kept.push_back(bytes.take());
-      }
-      if (std::ranges::all_of(kept, &std::string::empty)) continue;
-      for (std::uint32_t shard = 0; shard < shards; ++shard) {
-        state::BlobName name = names[op + 1];
-        if (shards > 1) {
-          name.first_class = first_class(shard, shards);
-          name.end_class = first_class(shard + 1, shards);
-        }
-        to.add(std::move(name), kept[shard]);
-      }
+    for (std::size_t op = 0; op < stage.operators.size(); ++op)
+      save_operator(stage.rank, op, std::move(names[op + 1]), to);
+  }
+}
+
+void Graph::save_operator(std::uint32_t rank, std::size_t op, state::BlobName name, state::SavedStateWriter& to) const {
+  const bool is_remote = runs_in_tasks(rank, op);
+  std::vector<std::string> local;
+  for (std::uint32_t shard = 0; !is_remote && shard < shards_[component_of_[rank]]; ++shard) {
+    state::SnapshotWriter bytes;
+    state_.stage(shard, rank).operator_at(op).save(bytes);
+    local.push_back(bytes.take());
+  }
+  const std::vector<std::string>& kept = is_remote ? tasks_->saved(rank, op) : local;
+  if (std::ranges::all_of(kept, &std::string::empty)) return;
+  const auto shards = static_cast<std::uint32_t>(kept.size());
+  for (std::uint32_t shard = 0; shard < shards; ++shard) {
+    if (shards > 1) {
+      name.first_class = first_class(shard, shards);
+      name.end_class = first_class(shard + 1, shards);
     }
+    to.add(name, kept[shard]);
   }
 }
 
@@ -100,8 +105,9 @@ Result<void> Graph::load_program(const state::SavedState& from) {
 
 Result<void> Graph::load_operator(std::uint32_t rank, std::size_t op, std::span<const ShardBlob> saved, bool same_key) {
   const plan::Stage& stage = state_.plan->stages[rank];
-  const plan::Division& division = state_.plan->components[component_of_[rank]].division;
-  const std::uint32_t shards = shards_[component_of_[rank]];
+  const plan::Division& division = division_of(rank);
+  const bool is_remote = runs_in_tasks(rank, op);
+  const std::uint32_t shards = is_remote ? tasks_->count() : shards_[component_of_[rank]];
   std::vector<std::string> resharded;
   if (saved.size() != shards || (shards > 1 && !same_key)) {
     VARPULIS_TRY(resharded, reshard(*state_.plan, stage, op, division, saved, shards));
@@ -109,6 +115,13 @@ Result<void> Graph::load_operator(std::uint32_t rank, std::size_t op, std::span<
   const std::uint32_t version = stage.operators[op].spec->state_version();
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
     const ShardBlob blob = resharded.empty() ? saved[shard] : ShardBlob{.bytes = resharded[shard], .version = version};
+    if (is_remote) {
+      tasks_->add_state(shard, {.rank = rank,
+                                .op = static_cast<std::uint32_t>(op),
+                                .version = blob.version,
+                                .bytes = std::string(blob.bytes)});
+      continue;
+    }
     state::SnapshotReader reader(blob.bytes, blob.version);
     VARPULIS_CHECK(state_.stage(shard, rank).operator_at(op).load(reader));
   }
@@ -125,7 +138,7 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
   VARPULIS_CHECK(load_counts(counts, stage, reader));
   state_.stages[rank].add(counts);
   if (match.streams[rank]) VARPULIS_CHECK(state_.times[rank].load(reader));
-  const bool same_key = division == division_key(state_.plan->components[component_of_[rank]].division);
+  const bool same_key = division == division_key(division_of(rank));
   for (std::size_t op = 0; op < stage.operators.size(); ++op) {
     const std::string& part = match.operators[rank][op];
     std::vector<ShardBlob> saved;
@@ -159,6 +172,7 @@ Result<std::vector<plan::StreamChange>> Graph::load(const state::SavedState& fro
     if (own != nullptr) VARPULIS_CHECK(load_stage(from, match, rank));
   }
   for (const std::unique_ptr<StageGroup>& group : groups_) group->loaded();
+  if (tasks_) VARPULIS_CHECK(tasks_->scatter());
   return std::move(match.changes);
 }
 

@@ -99,6 +99,7 @@ Result<void> Graph::load_release_0_1(state::SnapshotReader& from) {
     }
   }
   for (const std::unique_ptr<StageGroup>& group : groups_) group->loaded();
+  if (tasks_) VARPULIS_CHECK(tasks_->scatter());
   return {};
 }
 

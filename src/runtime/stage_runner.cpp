@@ -197,7 +197,7 @@ catalog::OperatorContext StageRunner::context(catalog::Effects& effects, const S
 template <typename Invoke>
 Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, Invoke invoke) {
   next_list_ = std::max(next_list_, first_list);
-  const auto count = static_cast<std::uint32_t>(operators_.size());
+  const auto count = cut_.value_or(static_cast<std::uint32_t>(operators_.size()));
   for (auto op = static_cast<std::uint32_t>(first); op < count; ++op) {
     const std::size_t rows_in = rows.size();
     const Rows traced = call.stage_observer != nullptr ? rows : Rows();
@@ -215,6 +215,10 @@ Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, I
     if (call.stage_observer != nullptr && rows_in > 0) {
       call.stage_observer->operator_ran(stage_.name, stage_.operators[op].name, rows_in, rows.size());
     }
+  }
+  if (cut_) {
+    for (OperatorEffects& each : operator_effects_) each.forget_failed_rows();  // no `.on_error` precedes a cut
+    return {.rows = std::move(rows), .routed = {}, .late = take_late()};
   }
   Produced produced;
   if (std::ranges::any_of(operator_effects_, [](const OperatorEffects& each) { return !each.failed_rows().empty(); })) hear_failures(call, produced);
@@ -303,11 +307,34 @@ Rows StageRunner::with_passed_by(Rows rows) {
   return all;
 }
 
-Produced StageRunner::advance(Rows rows, catalog::TimeSteps steps, const StageCall& call) {
-  is_settled_ = rows.empty() && steps.empty();
+std::uint32_t StageRunner::enter(const Rows& rows, const StageCall& call) {
+  if (resumes_at_) return *std::exchange(resumes_at_, std::nullopt);
   counts_.rows_in += rows.size();
   if (call.stage_observer != nullptr && !rows.empty()) call.stage_observer->stage_entered(stage_.name, rows);
-  return run(0, std::move(rows), call,
+  return 0;
+}
+
+void StageRunner::resume_at(std::uint32_t op, Rows late) {
+  resumes_at_ = op;
+  if (!late.empty()) late_.push_back(std::move(late));
+}
+
+std::vector<catalog::TimeStep> StageRunner::predict_closings(Rows& rows, catalog::TimeSteps steps,
+                                                             const StageCall& call) {
+  const std::uint32_t window = *cut_ - 1;
+  cut_ = window;
+  Produced before = advance(std::move(rows), steps, call);
+  cut_ = window + 1;
+  rows = std::move(before.rows);
+  resume_at(window, std::move(before.late));
+  catalog::OperatorContext operator_context = context(operator_effects_[window], call);
+  return operators_[window]->predict_closings(steps, rows, operator_context);
+}
+
+Produced StageRunner::advance(Rows rows, catalog::TimeSteps steps, const StageCall& call) {
+  is_settled_ = rows.empty() && steps.empty();
+  const std::uint32_t first = enter(rows, call);
+  return run(first, std::move(rows), call,
              [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
                if (current.empty() && !stage_.operators[op].spec->needs_time() && (op > 0 || !call.has_foreign_rows()))
                  return;
@@ -341,11 +368,11 @@ Produced StageRunner::advance_behind_first(Rows rows, const StageCall& call) {
 }
 
 Produced StageRunner::process(Rows rows, const StageCall& call) {
-  counts_.rows_in += rows.size();
-  if (call.stage_observer != nullptr && !rows.empty()) call.stage_observer->stage_entered(stage_.name, rows);
-  return run(0, std::move(rows), call, [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-    if (!current.empty()) operators_[op]->process(current, operator_context, out);
-  });
+  const std::uint32_t first = enter(rows, call);
+  return run(first, std::move(rows), call,
+             [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
+               if (!current.empty()) operators_[op]->process(current, operator_context, out);
+             });
 }
 
 Produced StageRunner::fire(std::size_t fired, const catalog::Firing& firing, const StageCall& call) {
@@ -356,12 +383,12 @@ Produced StageRunner::fire(std::size_t fired, const catalog::Firing& firing, con
 }
 
 Produced StageRunner::finish(Rows rows, const StageCall& call) {
-  counts_.rows_in += rows.size();
-  if (call.stage_observer != nullptr && !rows.empty()) call.stage_observer->stage_entered(stage_.name, rows);
-  return run(0, std::move(rows), call, [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-    if (!current.empty()) operators_[op]->process(current, operator_context, out);
-    operators_[op]->finish(operator_context, out);
-  });
+  const std::uint32_t first = enter(rows, call);
+  return run(first, std::move(rows), call,
+             [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
+               if (!current.empty()) operators_[op]->process(current, operator_context, out);
+               operators_[op]->finish(operator_context, out);
+             });
 }
 
 Produced StageRunner::finish_operator(std::size_t finished, const StageCall& call) {

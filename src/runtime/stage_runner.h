@@ -94,8 +94,17 @@ class StageRunner {
   [[nodiscard]] Produced process_by_type(std::span<const catalog::RowsOfType> raw, const StageCall& call);
   /// Rows that its first operator made elsewhere, of the type of the stream.
   [[nodiscard]] Produced advance_behind_first(data::Rows rows, const StageCall& call);
-  /// Replaces the first operator's state by the one that its group has come to.
-  void replace_first(std::unique_ptr<catalog::Operator> with) { operators_.front() = std::move(with); }
+  /// Replaces an operator's state, for example by the one that its group has come to.
+  void replace_operator(std::size_t op, std::unique_ptr<catalog::Operator> with) { operators_[op] = std::move(with); }
+  /// In a task: runs only the first operators. Their results do not count as those of the stream.
+  void cut_after(std::uint32_t operators) { cut_ = operators; }
+  /// The rows of the next advance() or finish() have passed the operators before `op`, which found `late`.
+  void resume_at(std::uint32_t op, data::Rows late);
+  /// Operator::predict_closings() of the last operator before the cut. Passes `rows` through the operators before it;
+  /// advance() must follow with these rows.
+  [[nodiscard]] std::vector<catalog::TimeStep> predict_closings(data::Rows& rows, catalog::TimeSteps steps,
+                                                                const StageCall& call);
+  [[nodiscard]] Counts take_counts() { return std::exchange(counts_, no_counts()); }
   [[nodiscard]] const Counts& counts() const { return counts_; }
   /// What the stage did elsewhere.
   void add(const Counts& counts) { counts_ += counts; }
@@ -116,6 +125,8 @@ class StageRunner {
   /// Runs the operators from `first` on; `invoke(op, rows, context, out)` calls each.
   template <typename Invoke>
   [[nodiscard]] Produced run(std::size_t first, data::Rows rows, const StageCall& call, Invoke invoke);
+  /// Counts the rows that enter the stream. Returns the first operator that has to run.
+  [[nodiscard]] std::uint32_t enter(const data::Rows& rows, const StageCall& call);
   void hear_failures(const StageCall& call, Produced& produced);
   [[nodiscard]] catalog::OperatorContext context(catalog::Effects& effects, const StageCall& call);
   [[nodiscard]] data::Rows take_late();
@@ -131,6 +142,7 @@ class StageRunner {
   bool follows_time_ = false;
   bool shows_times_ = false;                   // what it makes has the field `timestamp` of events by name
   std::uint32_t next_list_ = 0;
+  std::optional<std::uint32_t> cut_, resumes_at_;
   std::vector<data::Rows> late_;               // of this run, on their way to consumers of `late_to`
   std::vector<data::Rows> passed_by_;          // of this run, past the later operators
   Counts counts_;

@@ -28,6 +28,9 @@ Result<Configuration> parse_configuration(std::string name, std::string_view jso
     } else if (key == "workers") {
       if (!value.is_number_integer() || value.get<std::int64_t>() < 1) return must_be("a positive integer");
       configuration.workers = value.get<std::size_t>();
+    } else if (key == "partitions") {
+      if (!value.is_number_integer() || value.get<std::int64_t>() < 1) return must_be("a positive integer");
+      configuration.partitions = value.get<std::uint32_t>();
     } else if (key == "contexts") {
       if (!value.is_boolean()) return must_be("a boolean");
       configuration.use_contexts = value.get<bool>();
@@ -39,8 +42,8 @@ Result<Configuration> parse_configuration(std::string name, std::string_view jso
       configuration.records_matches = value.get<bool>();
     } else {
       return wrong(
-          fmt::format("unknown member '{}': expected batch_size, restart, deadlines, workers, contexts, fast_paths or "
-                      "records_matches",
+          fmt::format("unknown member '{}': expected batch_size, restart, deadlines, workers, partitions, contexts, "
+                      "fast_paths or records_matches",
                       key));
     }
   }

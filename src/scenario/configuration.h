@@ -21,6 +21,7 @@ struct Configuration {
   bool restart_after_every_event = false;  // save, destroy, load
   bool step_everything = false;            // deadlines one by one, through all stages
   std::size_t workers = 1;
+  std::uint32_t partitions = 1;
   bool use_contexts = false;               // threads for contexts
   bool fast_paths = true;                  // engine::CompileOptions::fast_paths
   bool records_matches = false;            // as a server does that stores alerts
@@ -30,7 +31,7 @@ struct Configuration {
 };
 
 /// Reads `{"batch_size": 7}`, `{"restart": "every event"}`, `{"deadlines": "one by one"}`, `{"workers": 4}`, `{"contexts": true}`,
-/// `{"fast_paths": false}`, `{"records_matches": true}`, or several of them. Unknown members and impossible values are errors.
+/// `{"partitions": 4}`, `{"fast_paths": false}`, `{"records_matches": true}`, or several of them. Unknown members and impossible values are errors.
 [[nodiscard]] Result<Configuration> parse_configuration(std::string name, std::string_view json);
 
 }  // namespace varpulis::scenario

@@ -60,6 +60,7 @@ ProgramRun::ProgramRun(std::shared_ptr<const plan::Plan> plan, const Configurati
   live::Instance::Options options;
   options.engine.step_everything = configuration_.step_everything;
   options.engine.workers = configuration_.workers;
+  options.engine.partitions = configuration_.partitions;
   options.engine.use_contexts = configuration_.use_contexts;
   options.engine.stage_observer = configuration_.stage_observer;
   options.engine.pattern_observer = configuration_.pattern_observer;

@@ -1,19 +1,46 @@
 #include "apps/varpulis/text/partitioning_report.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "plan/partitioning.h"
+#include "plan/task_split.h"
 
 namespace varpulis::app {
+namespace {
+
+std::string stream_placement(const plan::Plan& plan, const plan::TaskSplit& split) {
+  std::vector<const plan::TaskStage*> in_tasks(plan.stages.size());
+  for (const plan::TaskRegion& region : split.regions) {
+    for (const plan::TaskStage& stage : region.stages) in_tasks[stage.rank] = &stage;
+  }
+  std::vector<std::string> tasks, merging;
+  for (const plan::Stage& stage : plan.stages) {
+    const plan::TaskStage* const own = in_tasks[stage.rank];
+    if (own == nullptr || own->operators == stage.operators.size()) {
+      (own == nullptr ? merging : tasks).push_back(stage.name);
+      continue;
+    }
+    tasks.push_back(fmt::format("{} (before .{})", stage.name, stage.operators[own->operators].name));
+    merging.push_back(fmt::format("{} (from .{})", stage.name, stage.operators[own->operators].name));
+  }
+  std::string out = fmt::format("   Tasks:      {}\n", fmt::join(tasks, ", "));
+  if (!merging.empty()) out += fmt::format("   Merging:    {}\n", fmt::join(merging, ", "));
+  return out;
+}
+
+}  // namespace
 
 std::string partitioning_report(const engine::Compilation& compilation) {
-  const plan::Partitioning found = plan::partitioning(*compilation.plan);
-  if (found.possible()) {
-    const std::string keys = plan::input_keys_text(*compilation.plan, found.keys);
-    return fmt::format("Can be partitioned\n   Key:        {}\n", keys.empty() ? "any (no keyed state)" : keys);
-  }
+  const plan::TaskSplit split = plan::task_split(*compilation.plan);
   std::string out = "Cannot be partitioned\n";
-  for (const plan::PartitionObstacle& obstacle : found.obstacles) {
+  if (!split.regions.empty()) {
+    const std::string keys = plan::input_keys_text(*compilation.plan, plan::task_keys(split));
+    out = fmt::format("Can be partitioned\n   Key:        {}\n{}", keys.empty() ? "any (no keyed state)" : keys,
+                      stream_placement(*compilation.plan, split));
+  }
+  for (const plan::PartitionObstacle& obstacle : split.obstacles) {
     std::string location;
     if (obstacle.at) {
       const vpl::Position place = compilation.sources.position(obstacle.at->file, obstacle.at->begin);

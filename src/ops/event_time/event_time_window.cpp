@@ -7,6 +7,7 @@
 #include "data/held_times.h"
 #include "data/text.h"
 #include "ops/event_time/closed_windows.h"
+#include "ops/event_time/closing_prediction.h"
 #include "ops/event_time/due_windows.h"
 #include "ops/event_time/row_spellings.h"
 #include "ops/rows/time_merge.h"
@@ -69,7 +70,8 @@ class EventTimeWindows final : public Operator {
 
   void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     Arrival arrival;
-    if (!rows.empty()) arrival = take(rows, context);
+    if (taken_) arrival = {.slot = *std::exchange(taken_, std::nullopt), .rows = &rows};
+    else if (!rows.empty()) arrival = take(rows, context);
     if (by_arrival_) {
       advance_by_arrival(steps, rows, arrival, context);
       return complete(rows, context, out);
@@ -82,6 +84,19 @@ class EventTimeWindows final : public Operator {
       pass(last, context);
     }
     complete(rows, context, out);
+  }
+
+  [[nodiscard]] std::vector<TimeStep> predict_closings(TimeSteps steps, const data::Rows& rows,
+                                                       OperatorContext& context) override {
+    if (!rows.empty()) taken_ = take(rows, context).slot;
+    if constexpr (Kind::has_grid) {
+      const std::int64_t last = steps.empty() ? watermark_ : steps.back().time.ns;
+      ClosingPrediction<Kind> prediction(kind_, windows_, {.closed = closed_until_, .now = watermark_, .last = last},
+                                         folds_);
+      if (is_due_by(last)) prediction.add_open_windows();
+      return prediction.run(steps, rows, taken_.value_or(nullptr), context.epoch.positions);
+    }
+    return {};
   }
 
   [[nodiscard]] std::optional<Deadline> next_deadline() override {
@@ -196,6 +211,7 @@ class EventTimeWindows final : public Operator {
 
   /// A row may open a window whose end stream time has passed; it comes out at the next position.
   void advance_by_arrival(TimeSteps steps, const data::Rows& rows, const Arrival& arrival, OperatorContext& context) {
+    ForeignClosings foreign(context.notes);
     for_each_position(
         steps, rows.size(), [&](std::uint32_t i) { return rows.position(i); }, context.epoch.positions,
         context.end_of_input,
@@ -207,7 +223,11 @@ class EventTimeWindows final : public Operator {
         [&](std::uint32_t position) {
           pass({.position = position, .time = {watermark_}, .inferred = inferred_}, context);
         },
-        [&](std::uint32_t i) { arrive(arrival, i); });
+        [&](std::uint32_t i) {
+          foreign.apply(rows.position(i), closed_until_);
+          arrive(arrival, i);
+        });
+    foreign.apply(context.epoch.positions, closed_until_);
   }
 
   /// The time up to which the windows of a key are complete.
@@ -290,7 +310,8 @@ class EventTimeWindows final : public Operator {
       return;
     }
     const std::int64_t end = key.deadline;
-    if (!is_ranked_ || results_ == 0 || end != closed_until_) list_ = context.next_list++;
+    // The merging task puts the keys of all shards into one list.
+    if (!is_ranked_ || context.notes != nullptr || results_ == 0 || end != closed_until_) list_ = context.next_list++;
     window.list = list_;
     if (context.notes != nullptr) context.notes->add(list_, {end}, first, tie_break_of(slot));
     closed_until_ = end;
@@ -430,6 +451,7 @@ class EventTimeWindows final : public Operator {
   WindowKeys keys_;
   std::unique_ptr<ClosedWindows> closed_;
   std::vector<KeyRows> windows_;  // by slot
+  std::optional<const std::uint32_t*> taken_;  // the slots of the rows that predict_closings() has already taken
   DueWindows due_;                // entries whose serial is not that of their slot mean nothing any more
   data::HeldTimes held_;
   RowSpellings spellings_;
@@ -507,8 +529,8 @@ class EventTimeWindowSpec final : public OperatorSpec {
   [[nodiscard]] bool needs_time() const override { return true; }
   [[nodiscard]] bool holds_rows() const override { return true; }
   [[nodiscard]] StateScope state_scope() const override {
-    if (closes_keys_together())
-      return {.hint = "`.top` and `empty: true` combine all keys; apply them in a separate program"};
+    if (plan_->window.windows.empty.retained > 0)
+      return {.hint = "`empty: true` combines all keys; remove it, or use it in a later stream"};
     if (!plan_->partition)
       return {.hint = "add `.partition_by` before the window, and combine the keys in a separate program"};
     const bool tumbles =
@@ -516,6 +538,8 @@ class EventTimeWindowSpec final : public OperatorSpec {
     return {.rows = StateScope::Rows::of_one_key,
             .keys = {plan_->partition->key},
             .inherits_turns = true,
+            .cross_key = closes_keys_together() && !plan_->under_watermark ? StateScope::CrossKey::closing
+                                                                           : StateScope::CrossKey::none,
             .orders_by_key = true,
             .tumbling_size = tumbles ? grid().size : 0};
   }

@@ -33,7 +33,7 @@ catalog::StateScope correlated_state_scope(const catalog::PatternDescription& pa
 
 catalog::StateScope pattern_state_scope(const catalog::PatternDescription& pattern) {
   using catalog::StateScope;
-  if (pattern.trends || pattern.forecast || pattern.records_matches) return {};
+  if (pattern.trends || pattern.forecast) return {};
   if (pattern.on_timeout) return {.hint = "replace `.on_timeout` with a second pattern that ends in `NOT`"};
   if (std::ranges::any_of(pattern.steps, catalog::is_silence))
     return {.hint = "a leading `NOT` is not partitioned; move the pattern to a separate program"};
@@ -43,7 +43,7 @@ catalog::StateScope pattern_state_scope(const catalog::PatternDescription& patte
   const bool cancels = std::ranges::any_of(
       pattern.negations, [&](const catalog::PatternNegation& each) { return negates_without_key(pattern, each); });
   return {.rows = StateScope::Rows::of_one_key,
-          .key = pattern.partition,
+          .key = pattern.records_matches ? nullptr : pattern.partition,  // a record has its own
           .keys = {pattern.partition},
           .needs_whole_key = true,
           .inherits_turns = true,

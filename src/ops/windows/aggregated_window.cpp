@@ -178,6 +178,9 @@ class AggregatedWindowSpec final : public OperatorSpec {
   [[nodiscard]] bool needs_time() const override { return window_->policy->needs_time(); }
   [[nodiscard]] bool holds_rows() const override { return window_->policy->holds_rows(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return window_->policy->earliest_deadline(time); }
+  [[nodiscard]] const catalog::AlignedWindows* aligned_windows() const override {
+    return window_->event_time ? window_->event_time->aligned() : nullptr;
+  }
   [[nodiscard]] StateScope state_scope() const override { return window_->state_scope(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override { return carried_field(*aggregate_, field); }
   [[nodiscard]] ExpressionPtr grows_with() const override { return window_->kept_for_ever(); }

@@ -1,0 +1,203 @@
+#include "plan/task_split.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "plan/key_routing.h"
+#include "plan/partitioning.h"
+#include "plan/task_proof.h"
+
+namespace varpulis::plan {
+namespace {
+
+bool has_keyed_state(const catalog::BoundOperator& op) {
+  return op.spec->state_scope().rows == catalog::StateScope::Rows::of_one_key;
+}
+
+/// The outputs of one stream are ordered by its lists, so all of them have to come from one side of a cut.
+bool may_precede_cut(const catalog::BoundOperator& op) {
+  static constexpr std::string_view without_outputs[] = {"watermark", "select", "map", "extract", "aggregate"};
+  if (const catalog::PatternPtr pattern = op.spec->pattern()) return !pattern->on_timeout;
+  return has_keyed_state(op) || op.spec->condition() != nullptr ||
+         std::ranges::find(without_outputs, op.name) != std::end(without_outputs);
+}
+
+/// Each result stems from the event at its position, so it can follow that event to its task.
+bool passes_rows_at_once(const Stage& stage) {
+  return !stage.settings.event_time && std::ranges::none_of(stage.operators, [](const catalog::BoundOperator& each) {
+    const catalog::Lineage lineage = each.spec->lineage();
+    return each.spec->needs_time() || each.spec->holds_rows() || lineage.begins || lineage.later;
+  });
+}
+
+/// Assigns the streams of a component in stage order. The first keyed operator of an event type decides its key.
+class RegionPlanner {
+ public:
+  RegionPlanner(const Plan& plan, std::uint32_t parent, std::vector<PartitionObstacle>& obstacles)
+      : plan_(plan), parent_(plan.components[parent]), obstacles_(obstacles) {
+    region_.parent = parent;
+    region_.component.stepped = parent_.stepped;
+    region_.component.one_by_one = parent_.one_by_one;
+  }
+
+  /// Without stages if nothing in it has keyed state, unless `takes_stateless`.
+  TaskRegion run(bool takes_stateless) {
+    TaskProof proof(plan_, parent_);
+    for (const std::uint32_t rank : parent_.stages) assign(proof, plan_.stages[rank]);
+    if (!takes_stateless) remove_unrelated_stages();
+    find_front();
+    describe();
+    region_.component.division = proof.division();
+    describe_exchanges();
+    return std::move(region_);
+  }
+
+ private:
+  void assign(TaskProof& proof, const Stage& stage) {
+    const auto is_available = [&](std::uint32_t rank) {
+      const TaskStage* const producer = region_.find(rank);
+      return producer == nullptr ? may_be_front_.contains(rank) : !producer->is_cut;
+    };
+    if (!std::ranges::all_of(stage.upstream, is_available)) return;
+    const auto count = static_cast<std::uint32_t>(stage.operators.size());
+    if (std::optional<PartitionObstacle> obstacle = proof.add(stage, count, false)) {
+      if (!parent_.stepped) cut(proof, stage);
+      if (!keyed_.contains(stage.rank)) obstacles_.push_back(std::move(*obstacle));
+    } else {
+      region_.stages.push_back({.rank = stage.rank, .operators = count});
+      if (std::ranges::any_of(stage.operators, has_keyed_state)) keyed_.insert(stage.rank);
+    }
+    const bool has_timer = std::ranges::find(plan_.timers, stage.rank, &Timer::stage) != plan_.timers.end();
+    if (!parent_.stepped && !has_timer && !keyed_.contains(stage.rank) && passes_rows_at_once(stage) &&
+        std::ranges::includes(may_be_front_, stage.upstream))
+      may_be_front_.insert(stage.rank);
+  }
+
+  /// Gives the tasks the longest possible prefix of the stream that has keyed state.
+  void cut(TaskProof& proof, const Stage& stage) {
+    const auto begin = stage.operators.begin();
+    for (auto end = std::ranges::find_if_not(stage.operators, may_precede_cut);
+         std::any_of(begin, end, has_keyed_state); --end) {
+      const auto count = static_cast<std::uint32_t>(end - begin);
+      if (proof.add(stage, count, true)) continue;
+      region_.stages.push_back({.rank = stage.rank, .operators = count, .is_cut = true});
+      keyed_.insert(stage.rank);
+      return;
+    }
+  }
+
+  /// Sending rows to a stateless stream costs more than running it.
+  void remove_unrelated_stages() {
+    std::set<std::uint32_t> related;
+    const auto is_keyed = [&](std::uint32_t rank) { return keyed_.contains(rank); };
+    for (const TaskStage& stage : region_.stages) {
+      const std::vector<std::uint32_t>& upstream = plan_.stages[stage.rank].upstream;
+      if (!is_keyed(stage.rank) && std::ranges::none_of(upstream, is_keyed)) continue;
+      related.insert(stage.rank);
+      related.insert(upstream.begin(), upstream.end());
+    }
+    std::erase_if(region_.stages, [&](const TaskStage& stage) { return !related.contains(stage.rank); });
+  }
+
+  void find_front() {
+    std::set<std::uint32_t> front;
+    for (const TaskStage& stage : region_.stages) {
+      for (const std::uint32_t rank : plan_.stages[stage.rank].upstream) {
+        if (region_.find(rank) != nullptr) continue;
+        front.insert(rank);
+        front.insert(plan_.stages[rank].upstream.begin(), plan_.stages[rank].upstream.end());
+      }
+    }
+    std::erase_if(region_.stages, [&](const TaskStage& stage) { return front.contains(stage.rank); });
+    region_.front.assign(front.begin(), front.end());
+  }
+
+  void describe() {
+    std::set<std::string_view> read_by_back;
+    for (const std::uint32_t rank : parent_.stages) {
+      if (region_.find(rank) != nullptr || std::ranges::binary_search(region_.front, rank)) continue;
+      region_.back.push_back(rank);
+      for (const Input& input : plan_.stages[rank].inputs) read_by_back.insert(input.type);
+    }
+    for (TaskStage& stage : region_.stages) {
+      region_.component.stages.push_back(stage.rank);
+      stage.is_exported = stage.is_cut || std::ranges::any_of(read_by_back, [&](std::string_view type) {
+                            return produces(plan_.stages[stage.rank], type);
+                          });
+    }
+  }
+
+  void describe_exchanges() {
+    for (TaskStage& stage : region_.stages) {
+      if (!std::ranges::binary_search(region_.component.division.exchanging, stage.rank)) continue;
+      const std::vector<catalog::BoundOperator>& operators = plan_.stages[stage.rank].operators;
+      stage.exchanges = operators[stage.operators - 1].spec->state_scope().cross_key;
+      if (stage.exchanges != catalog::StateScope::CrossKey::closing)
+        stage.exchanges = operators.front().spec->state_scope().cross_key;
+    }
+  }
+
+  const Plan& plan_;
+  const Component& parent_;
+  std::vector<PartitionObstacle>& obstacles_;
+  TaskRegion region_;
+  std::set<std::uint32_t> keyed_;  // stages with keyed state in the tasks
+  std::set<std::uint32_t> may_be_front_;
+};
+
+TaskSplit split_components(const Plan& plan, bool takes_stateless) {
+  TaskSplit split;
+  for (std::uint32_t c = 0; c < plan.components.size(); ++c) {
+    TaskRegion region = RegionPlanner(plan, c, split.obstacles).run(takes_stateless);
+    if (!region.stages.empty()) split.regions.push_back(std::move(region));
+  }
+  return split;
+}
+
+}  // namespace
+
+const TaskStage* TaskRegion::find(std::uint32_t rank) const {
+  const auto found = std::ranges::lower_bound(stages, rank, {}, &TaskStage::rank);
+  return found == stages.end() || found->rank != rank ? nullptr : &*found;
+}
+
+TaskSplit task_split(const Plan& plan) {
+  TaskSplit split = split_components(plan, false);
+  if (split.regions.empty() && split.obstacles.empty()) return split_components(plan, true);
+  return split;
+}
+
+std::vector<ShardKey> task_keys(const TaskSplit& split) {
+  std::vector<ShardKey> keys;
+  for (const TaskRegion& region : split.regions) {
+    for (const ShardKey& key : region.component.division.keys) {
+      if (std::ranges::find(keys, key) == keys.end()) keys.push_back(key);
+    }
+  }
+  return keys;
+}
+
+Result<void> check_task_split(const Plan& plan, std::string_view partition_key) {
+  const TaskSplit split = task_split(plan);
+  if (split.regions.empty()) {
+    const PartitionObstacle obstacle = split.obstacles.empty()
+                                           ? PartitionObstacle{.reason = "it has no streams", .hint = "add a stream"}
+                                           : split.obstacles.front();
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the program cannot be partitioned: {}. Hint: {}", obstacle.reason, obstacle.hint));
+  }
+  const std::vector<ShardKey> keys = task_keys(split);
+  const auto is_named = [&](const ShardKey& key) {
+    return key.text() == partition_key || std::ranges::find(key.fields, partition_key) != key.fields.end();
+  };
+  if (partition_key.empty() || keys.empty() || std::ranges::any_of(keys, is_named)) return {};
+  const std::string inputs = input_keys_text(plan, keys);
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("the program cannot be partitioned by '{}': its operators need {}. Hint: use that key, or "
+                           "omit the partition key",
+                           partition_key, inputs.empty() ? keys.front().text() : inputs));
+}
+
+}  // namespace varpulis::plan

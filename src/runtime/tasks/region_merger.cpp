@@ -1,0 +1,255 @@
+#include "runtime/tasks/region_merger.h"
+
+#include "plan/key_routing.h"
+#include "plan/time_marks.h"
+#include "runtime/divide_rows.h"
+#include "runtime/tasks/merge_results.h"
+
+namespace varpulis::runtime {
+
+RegionMerger::RegionMerger(GraphState& state, const plan::TaskRegion& region, DeadlineScheduler* steps,
+                           std::uint32_t tasks)
+    : state_(state), region_(region), batches_(state), steps_(steps), tasks_(tasks) {
+  for (const plan::TaskStage& stage : region.stages) {
+    std::vector<RemoteOperator*>& own = operators_.emplace_back();
+    for (std::uint32_t op = 0; op < stage.operators; ++op) {
+      auto remote = std::make_unique<RemoteOperator>(tasks);
+      own.push_back(remote.get());
+      state.stages[stage.rank].replace_operator(op, std::move(remote));
+    }
+    for (const plan::Input& input : state.plan->stages[stage.rank].inputs) read_by_tasks_.insert(input.type);
+  }
+  for (const std::uint32_t rank : region.back) {
+    for (const plan::Input& input : state.plan->stages[rank].inputs) read_by_back_.insert(input.type);
+  }
+  for (const OperatorPlace holder : traced_holders(*state.plan, region))
+    holders_.push_back(
+        operators_[static_cast<std::size_t>(region.find(holder.rank) - region.stages.data())][holder.op]);
+  if (steps != nullptr) steps->leave_to_tasks(region.component.stages);
+}
+
+std::vector<RegionInput> RegionMerger::begin(EpochTask& task) {
+  const bool is_last = task.epoch.positions == 0;
+  RegionInput common;
+  common.front.resize(region_.front.size());
+  for (const plan::TaskStage& stage : region_.stages) {
+    state::SnapshotWriter time;
+    if (is_last || steps_ != nullptr || state_.times[stage.rank].under_watermark()) state_.times[stage.rank].save(time);
+    common.stages.push_back({.steps = {}, .time = time.take()});
+  }
+  std::vector<RegionInput> inputs(tasks_, common);
+  may_fire_.assign(tasks_, steps_ != nullptr);
+  if (is_last) return inputs;
+  for (const std::uint32_t rank : region_.front) batches_.run_stage(rank, 0, nullptr, task);
+  // The replay of a trace advances stream time itself.
+  if (region_.is_traced()) divided_.raw = divide_rows(task.epoch, *state_.plan, region_.component, tasks_);
+  else divided_ = batches_.divide(region_.component, tasks_, task);
+  for (std::vector<data::Rows>& types : divided_.raw) {
+    std::erase_if(
+        types, [](const data::Rows& rows) { return rows.empty() || rows.type->starts_with(plan::time_mark_prefix); });
+  }
+  shares_ = EpochShares(divided_.raw, task.epoch.positions);
+  add_rows(inputs, task);
+  for (std::size_t s = 0; s < region_.stages.size() && steps_ == nullptr; ++s) add_steps(inputs, s);
+  return inputs;
+}
+
+void RegionMerger::add_rows(std::vector<RegionInput>& inputs, EpochTask& task) const {
+  for (std::size_t t = 0; t < tasks_; ++t) {
+    std::ranges::copy_if(divided_.raw[t], std::back_inserter(inputs[t].raw),
+                         [&](const data::Rows& rows) { return read_by_tasks_.contains(*rows.type); });
+  }
+  for (std::size_t f = 0; f < region_.front.size(); ++f) {
+    const plan::Stage& stage = state_.plan->stages[region_.front[f]];
+    const Produced* const produced = task.shards.front().produced.of(stage.rank);
+    const auto is_produced = [&](std::string_view type) { return plan::produces(stage, type); };
+    if (produced == nullptr || std::ranges::none_of(read_by_tasks_, is_produced)) continue;
+    std::vector<Produced> divided = shares_.divide(*produced);
+    for (std::size_t t = 0; t < tasks_; ++t) inputs[t].front[f] = std::move(divided[t]);
+  }
+}
+
+/// Before this stream time, it does not matter at which of the other tasks' positions time advances.
+EventTime RegionMerger::first_deadline(std::size_t s, std::size_t task) const {
+  const plan::TaskStage& stage = region_.stages[s];
+  EventTime first = EventTime::max();
+  for (std::size_t op = 0; op < stage.operators; ++op) {
+    const catalog::OperatorSpec& spec = *state_.plan->stages[stage.rank].operators[op].spec;
+    // An expiry without a result is observable only by a row.
+    const bool is_observable = spec.holds_rows() || stage.exchanges == catalog::StateScope::CrossKey::cancellation;
+    if (!spec.needs_time() || !is_observable) continue;
+    if (const auto& deadline = operators_[s][op]->of_task[task].deadline) first = std::min(first, deadline->time);
+    if (!shares_.positions(task).empty()) first = std::min(first, spec.earliest_deadline(shares_.oldest(task)));
+  }
+  return first;
+}
+
+void RegionMerger::add_steps(std::vector<RegionInput>& inputs, std::size_t s) {
+  const std::uint32_t rank = region_.stages[s].rank;
+  if (!state_.stages[rank].follows_time()) return;
+  std::vector<EventTime> deadlines(tasks_);
+  for (std::size_t t = 0; t < tasks_; ++t) {
+    deadlines[t] = first_deadline(s, t);
+    if (deadlines[t] <= state_.times[rank].time()) may_fire_[t] = true;
+  }
+  std::vector<std::vector<catalog::TimeStep>> steps = shares_.thin(divided_.steps[rank], deadlines);
+  for (std::size_t t = 0; t < tasks_; ++t) inputs[t].stages[s].steps = std::move(steps[t]);
+}
+
+std::vector<RegionInput> RegionMerger::exchange(Outputs outputs) {
+  std::vector<RegionInput> inputs(tasks_);
+  if (!outputs.front()->waits_at) return inputs;
+  const plan::TaskStage* const stage = region_.find(*outputs.front()->waits_at);
+  VARPULIS_ASSERT(stage != nullptr);
+  if (steps_ != nullptr) {
+    const EventTime watermark = std::ranges::max(outputs, {}, &RegionOutput::watermark)->watermark;
+    final_watermarks_[stage->rank] = watermark;
+    for (RegionInput& input : inputs) input.watermark = watermark;
+    return inputs;
+  }
+  std::vector<data::Rows> published(tasks_);
+  std::ranges::transform(outputs, published.begin(), &RegionOutput::published);
+  if (stage->exchanges == catalog::StateScope::CrossKey::expiry) {
+    std::vector<data::Rows> latest = shares_.latest_foreign(published);
+    for (std::size_t t = 0; t < tasks_; ++t) inputs[t].foreign.push_back(std::move(latest[t]));
+    return inputs;
+  }
+  for (std::size_t from = 0; from < tasks_; ++from) {
+    for (std::size_t to = 0; to < tasks_ && !published[from].empty(); ++to) {
+      if (to != from) inputs[to].foreign.push_back(published[from]);
+    }
+  }
+  return inputs;
+}
+
+void RegionMerger::complete(Outputs outputs, EpochTask& task) {
+  for (std::uint32_t t = 0; t < tasks_; ++t) {
+    VARPULIS_ASSERT(outputs[t]->stages.size() == region_.stages.size());
+    for (StageOutput& stage : outputs[t]->stages) {
+      stage.effects.set_turns(t, stage.turns);
+      task.together.append(std::move(stage.effects));
+    }
+  }
+  const std::vector<std::uint32_t>& ranks = state_.plan->components[region_.parent].stages;
+  for (const plan::TaskStage& stage : region_.stages) state_.stages[stage.rank].next_list() = 0;
+  if (task.epoch.positions > 0) {
+    if (steps_ == nullptr) run_back(outputs, std::nullopt, task);
+    else if (region_.is_traced()) replay(outputs, task);
+  } else if (steps_ != nullptr) {
+    replay_finish(outputs, task);
+  } else {
+    for (const std::uint32_t rank : ranks) state_.times[rank].end_input({task.epoch.clock.back()});
+    run_back(outputs, FinishPass::deadlines, task);
+    task.shards.front().produced.clear(ranks);
+    for (const std::uint32_t rank : region_.front) batches_.finish_stage(rank, 0, false, FinishPass::remainder, task);
+    run_back(outputs, FinishPass::remainder, task);
+  }
+  take_status(outputs);
+  task.set_done(ranks);
+  divided_ = {};
+}
+
+Produced RegionMerger::merged(Outputs outputs, std::size_t s, Produced StageOutput::* member) {
+  const plan::TaskStage& stage = region_.stages[s];
+  StageRunner& runner = state_.stages[stage.rank];
+  std::vector<const StageOutput*> of_stage(tasks_);
+  std::ranges::transform(outputs, of_stage.begin(), [&](const RegionOutput* output) { return &output->stages[s]; });
+  const bool is_ranked = stage.is_cut && runner.stage().operators[stage.operators - 1].spec->closes_keys_together();
+  return merge_produced(of_stage, member, is_ranked, runner.next_list());
+}
+
+void RegionMerger::run_back(Outputs outputs, std::optional<FinishPass> pass, EpochTask& task) {
+  for (std::size_t s = 0; s < region_.stages.size(); ++s) {
+    const plan::TaskStage& stage = region_.stages[s];
+    if (!stage.is_exported) continue;
+    Produced rows = merged(outputs, s, pass == FinishPass::remainder ? &StageOutput::finished : &StageOutput::produced);
+    if (stage.is_cut) rows = run_tail(stage, std::move(rows), pass, task);
+    task.shards.front().produced.set(stage.rank, std::move(rows));
+  }
+  for (const std::uint32_t rank : region_.back) {
+    if (pass) batches_.finish_stage(rank, 0, false, *pass, task);
+    else batches_.run_stage(rank, 0, nullptr, task);
+  }
+}
+
+Produced RegionMerger::run_tail(const plan::TaskStage& stage, Produced rows, std::optional<FinishPass> pass,
+                                EpochTask& task) {
+  StageRunner& runner = state_.stages[stage.rank];
+  catalog::EvaluationContext evaluation = state_.evaluation(stage.rank, task.epoch);
+  const StageCall call{.epoch = task.epoch,
+                       .evaluation = evaluation,
+                       .stage_observer = task.stage_observer,
+                       .time = pass ? state_.times[stage.rank].time() : EventTime::min(),
+                       .end_of_input = pass.has_value(),
+                       .is_read = state_.is_read[stage.rank]};
+  const std::vector<catalog::TimeStep> final_step = {{.position = 0, .time = call.time}};
+  runner.resume_at(stage.operators, std::move(rows.late));
+  Produced produced = pass == FinishPass::remainder
+                          ? runner.finish(std::move(rows.rows), call)
+                          : runner.advance(std::move(rows.rows), pass ? final_step : divided_.steps[stage.rank], call);
+  task.shards.front().effects[stage.rank].append(runner.take_effects());
+  return produced;
+}
+
+TraceReplay RegionMerger::merged_trace(Outputs outputs) {
+  std::vector<std::vector<TraceEntry>> traces(tasks_);
+  std::vector<std::vector<EventTime>> before(tasks_);
+  for (std::size_t t = 0; t < tasks_; ++t) {
+    traces[t] = std::move(outputs[t]->trace);
+    for (const RemoteOperator* holder : holders_) before[t].push_back(holder->of_task[t].lower_bound);
+  }
+  std::vector<EventTime*> bounds(holders_.size());
+  std::ranges::transform(holders_, bounds.begin(), [](RemoteOperator* holder) { return &holder->lower_bound; });
+  return {merge_traces(std::move(traces), std::move(before)), std::move(bounds)};
+}
+
+void RegionMerger::replay(Outputs outputs, EpochTask& task) {
+  TraceReplay trace = merged_trace(outputs);
+  for (std::size_t s = 0; s < region_.stages.size(); ++s) {
+    if (region_.stages[s].is_exported)
+      trace.add_rows(region_.stages[s].rank, merged(outputs, s, &StageOutput::produced));
+  }
+  std::vector<data::Rows> raw;
+  std::ranges::copy_if(task.epoch.types, std::back_inserter(raw),
+                       [&](const data::Rows& rows) { return !rows.empty() && read_by_back_.contains(*rows.type); });
+  steps_->replay(task, trace, raw);
+}
+
+void RegionMerger::replay_finish(Outputs outputs, EpochTask& last) {
+  TraceReplay trace = merged_trace(outputs);
+  for (std::size_t s = 0; s < region_.stages.size(); ++s) {
+    if (region_.stages[s].is_exported)
+      trace.add_rows(region_.stages[s].rank, merged(outputs, s, &StageOutput::finished));
+  }
+  steps_->replay_finish(last, trace);
+  for (const auto& [rank, watermark] : final_watermarks_) state_.times[rank].raise_watermark(watermark);
+}
+
+void RegionMerger::take_status(Outputs outputs) {
+  for (std::size_t s = 0; s < region_.stages.size(); ++s) {
+    StageRunner& runner = state_.stages[region_.stages[s].rank];
+    for (RemoteOperator* remote : operators_[s]) remote->lower_bound = EventTime::max();
+    for (std::size_t t = 0; t < tasks_; ++t) {
+      VARPULIS_ASSERT(s < outputs[t]->stages.size());
+      StageOutput& stage = outputs[t]->stages[s];
+      VARPULIS_ASSERT(stage.operators.size() == operators_[s].size());
+      VARPULIS_ASSERT(stage.counts.operators.size() == runner.operator_count());
+      runner.add(stage.counts);
+      for (std::size_t op = 0; op < stage.operators.size(); ++op) {
+        RemoteOperator& remote = *operators_[s][op];
+        remote.lower_bound = std::min(remote.lower_bound, stage.operators[op].lower_bound);
+        remote.of_task[t] = std::move(stage.operators[op]);
+      }
+    }
+  }
+}
+
+std::uint64_t RegionMerger::state_bytes(std::size_t task) const {
+  std::uint64_t bytes = 0;
+  for (const std::vector<RemoteOperator*>& stage : operators_) {
+    for (const RemoteOperator* remote : stage) bytes += remote->of_task[task].usage.bytes;
+  }
+  return bytes;
+}
+
+}  // namespace varpulis::runtime
