@@ -1,6 +1,7 @@
 // Choosing, validating and changing the partitioning of a pipeline.
 #include "data/text.h"
 #include "live/source_partitions.h"
+#include "plan/task_split.h"
 #include "server/programs.h"
 #include "tenancy/tasks.h"
 
@@ -53,6 +54,8 @@ Result<void> Programs::check_same_source_keys(const tenancy::Program& program, c
 Result<void> Programs::check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning) {
   VARPULIS_CHECK(tenancy::check_partition_counts(partitioning));
   if (!may_have_tasks(partitioning)) return {};
+  if (const Result<void> split = plan::check_task_split(plan, partitioning.key); !split)
+    return as_client_error(split.error());
   if (!partitioning.is_by_source) return {};
   if (partitioning.is_automatic()) return fixed_task_count();
   const Result<bool> is_by_source = live::is_source_partitioned(plan);
