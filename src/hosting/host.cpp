@@ -83,7 +83,7 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                              Opening opening, Tenure tenure) {
   VARPULIS_TRY(std::string state_id, identity_of(id, number));
   Owner& whose = owner_named(owner);
-  const bool waits = live::asks_others(*plan);
+  const bool waits = live::asks_others(*plan) || tenure.tasks.group != nullptr;
   std::function<Allowance(std::uint64_t)> allow;
   if (options_.allow) allow = [this, owner](std::uint64_t events) { return options_.allow(owner, events); };
   std::shared_ptr<live::RecentInput> recent_input;
@@ -126,6 +126,12 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
   const MutexLock lock(mutex_);
   programs_[std::move(id)] = program;
   return program;
+}
+
+TaskSet Host::tasks_of(const Assignment& program) {
+  if (program.partitions <= 1 || program.is_source_partitioned) return {};
+  return {.count = program.partitions,
+          .group = options_.link_tasks ? options_.link_tasks(program) : local_task_group(task_pool_, program.owner)};
 }
 
 std::shared_ptr<Program> Host::find(std::string_view id) const {

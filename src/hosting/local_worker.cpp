@@ -122,6 +122,7 @@ Status LocalWorker::status_of(const Run& run) {
     status.state = state == Program::State::running ? Status::State::running : Status::State::starting;
     status.is_taking_up = program.is_taking_up();
     status.stall = program.stall();
+    status.degradation = program.degradation();
   }
   return status;
 }
@@ -217,10 +218,11 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
   if (program.plan) plan = plan_of(program);
   else VARPULIS_CHECK(host_.prepare(program.id, [&] { plan = plan_of(program); }));
   if (!plan) return plan.error();
-  VARPULIS_TRY(std::shared_ptr<Program> started,
-               host_.start(program.owner, program.id, program.name, program.number, *plan,
-                           how == Start::new_attempt ? Opening::sources_first : Opening::plain,
-                           {program.generation, program.replica}));
+  VARPULIS_TRY(
+      std::shared_ptr<Program> started,
+      host_.start(program.owner, program.id, program.name, program.number, *plan,
+                  how == Start::new_attempt ? Opening::sources_first : Opening::plain,
+                  {.generation = program.generation, .replica = program.replica, .tasks = host_.tasks_of(program)}));
   add_run(program, **plan, started);
   return started;
 }
@@ -289,7 +291,7 @@ void LocalWorker::reload_now(const Assignment& program, Keep keep, Done<void> do
     lock.unlock();
     done({});
   };
-  run->program->reload(*plan, std::move(keep), std::move(reloaded));
+  run->program->reload(*plan, std::move(keep), std::move(reloaded), host_.tasks_of(program));
 }
 
 void LocalWorker::pause(const std::string& id, std::function<void(std::vector<std::string>)> done) {

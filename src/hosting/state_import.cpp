@@ -182,9 +182,11 @@ class LocalImport final : public StateImport {
   [[nodiscard]] Result<void> follow(std::uint64_t position) {
     if (purpose_ != Purpose::move) return wrong_piece("found data that is valid only in a move");
     if (!standby_) {
-      VARPULIS_TRY(standby_,
-                   place_.host.start(program_.owner, program_.id, program_.name, program_.number, program_.plan,
-                                     Opening::as_standby, {program_.generation, program_.replica}));
+      VARPULIS_TRY(standby_, place_.host.start(program_.owner, program_.id, program_.name, program_.number,
+                                               program_.plan, Opening::as_standby,
+                                               {.generation = program_.generation,
+                                                .replica = program_.replica,
+                                                .tasks = place_.host.tasks_of(program_)}));
     }
     standby_->follow(position_ = position);
     return {};

@@ -53,6 +53,7 @@ WorkerRun::~WorkerRun() {
   if (agent_) agent_->freeze();
   if (relay_) relay_->follow({});
   if (agent_) agent_->release();
+  if (task_service_) task_service_->stop();
   alerts_.stop();
   pool_.close();
   if (storage_) storage_->close();
@@ -137,6 +138,7 @@ Result<void> WorkerRun::open_host(bool is_local) {
   compiler_.emplace(session_.catalog, files_, permissions, profiles_of(session_, own_tenant_));
   hosting::Host::Options options = host_options_of(invocation_, folder_, permissions);
   options.leader_watch = &leader_watch_;
+  options.link_tasks = [this](const hosting::Assignment& pipeline) { return task_client_->group_for(pipeline); };
   options.allow = [this](const std::string& tenant, std::uint64_t events) {
     return allowances_.allow(std::string(tenancy::family_of(tenant)), events, program_clock_.now());
   };
@@ -261,6 +263,7 @@ Result<void> WorkerRun::join() {
                                       .process = fmt::format("{} {}", id_, random_digits(8)),
                                       .prepare = [this](const cluster::Task& task) { return fetch_models(task); },
                                       .tell = [this](std::string_view sentence) { tell(sentence); }});
+  open_tasks();
   relay_.emplace(*worker_, threads_,
                  [this](const std::vector<cluster::RelayedResults>& results, cluster::Done<void> done) {
                    uplink_.relay(id_, "results", cluster::wire_bytes(results), std::move(done));
@@ -300,11 +303,36 @@ Result<void> WorkerRun::join() {
       .agent = *agent_,
       .relay = *relay_,
       .restart = [](const cluster::RestartCall& call) { return node::request_restart(call.is_dry_run); },
-      .exchange = &exchange_.emplace(*worker_, threads_, link_, registration.endpoint)});
+      .exchange = &exchange_.emplace(*worker_, threads_, link_, registration.endpoint),
+      .tasks = &*task_service_});
   VARPULIS_CHECK(open_data_path(calls, registration.endpoint));
   agent_->start();
   tell(fmt::format("started: {} has registered as {}", registration.endpoint.url, id_), telemetry::LogLevel::info);
   return {};
+}
+
+void WorkerRun::open_tasks() {
+  const auto locate = [this](const std::string& task) {
+    return cluster::task_address(routing_table_.locate(task, threads_.date()));
+  };
+  task_client_.emplace(cluster::TaskClient::Parts{.scheduler = threads_,
+                                                  .link = link_,
+                                                  .pool = &host_->task_pool(),
+                                                  .worker = id_,
+                                                  .process = parts_->process,
+                                                  .release = std::string(version()),
+                                                  .locate = locate,
+                                                  .warn = parts_->tell,
+                                                  .log = {.spill_directory = folder_}});
+  const auto compile = [this](const cluster::TaskDefinition& task) {
+    return compiler_->plan_of({.id = {}, .name = task.name, .owner = task.tenant, .source = task.source});
+  };
+  const auto run = [this](std::string_view tenant, std::function<void()> work) {
+    host_->task_pool().run(tenant, std::move(work));
+  };
+  task_service_.emplace(
+      threads_, host_->memory(),
+      cluster::TaskService::Options{.release = std::string(version()), .compile = compile, .run = run});
 }
 
 Result<void> WorkerRun::open_data_path(const cluster::CallService& calls, const cluster::Endpoint& own) {
@@ -316,6 +344,7 @@ Result<void> WorkerRun::open_data_path(const cluster::CallService& calls, const 
                                       .scheduler = threads_,
                                       .uplink = uplink_,
                                       .calls = calls,
+                                      .table = routing_table_,
                                       .allowances = allowances_,
                                       .compiler = *compiler_,
                                       .files = files_,
@@ -361,6 +390,7 @@ void WorkerRun::greet() {
 
 void WorkerRun::look_after() {
   follow_coordinators();
+  task_service_->maintain();
   for (const std::string& news : host_->look_after()) tell(news);
   for (const std::string& news : clock_news()) tell(news);
   if (!settings_watch_->is_due()) return;

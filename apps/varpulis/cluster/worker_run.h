@@ -2,6 +2,8 @@
 // One `varpulis server --coordinator URL`: it runs what the coordinator places on it, and keeps no directory.
 #include "apps/varpulis/server/server_settings.h"
 #include "apps/varpulis/server/server_telemetry.h"
+#include "cluster/tasks/task_client.h"
+#include "cluster/tasks/task_service.h"
 #include "cluster/threads.h"
 #include "cluster/transport/http_link.h"
 #include "cluster/worker/alert_relay.h"
@@ -41,6 +43,7 @@ class WorkerRun {
   [[nodiscard]] Result<void> open_storage(const cluster::Welcome& welcome);
   [[nodiscard]] Result<void> fetch_models(const cluster::Task& task);
   [[nodiscard]] Result<void> open_data_path(const cluster::CallService& calls, const cluster::Endpoint& own);
+  void open_tasks();
   void greet();
   void look_after();
   [[nodiscard]] int close();
@@ -71,7 +74,10 @@ class WorkerRun {
   live::InputWatch leader_watch_;
   const server::TenantFiles files_;
   std::optional<server::Compiler> compiler_;
+  cluster::RoutingTable routing_table_;
+  std::optional<cluster::TaskClient> task_client_;
   std::unique_ptr<hosting::Host> host_;
+  std::optional<cluster::TaskService> task_service_;
   std::unique_ptr<hosting::LocalWorker> worker_;
   std::optional<cluster::WorkerParts> parts_;
   std::optional<cluster::ResultRelay> relay_;

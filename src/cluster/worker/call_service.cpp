@@ -1,6 +1,7 @@
 #include "cluster/worker/call_service.h"
 
 #include "cluster/routes/route_network.h"
+#include "cluster/tasks/task_service.h"
 #include "cluster/wire_numbers.h"
 #include "cluster/worker/result_exchange.h"
 
@@ -94,6 +95,7 @@ bool CallService::serve(std::string_view name, std::string_view bytes,
       hosting::CallList<TakeCall, CountLettersCall, PullCall, PushCall, RenewRowNumbersCall, ProbeCall, ForwardCall>;
   return serve_one_of(ClusterCalls(), *this, name, bytes, reply) ||
          serve_one_of(hosting::Calls(), *this, name, bytes, reply) ||
+         (tasks != nullptr && tasks->serve(name, bytes, reply)) ||
          (exchange != nullptr &&
           serve_one_of(hosting::CallList<SubscribeCall, ResultsCall>(), *this, name, bytes, reply)) ||
          (routes != nullptr && serve_one_of(hosting::CallList<RouteCall>(), *this, name, bytes, reply)) ||

@@ -19,6 +19,7 @@ class DataPath final : QuotaLease {
     cluster::Scheduler& scheduler;
     cluster::HttpUplink& uplink;
     const cluster::CallService& calls;
+    cluster::RoutingTable& table;  // updated by the data path
     cluster::Allowances& allowances;
     const Compiler& compiler;
     const TenantFiles& files;
@@ -60,7 +61,7 @@ class DataPath final : QuotaLease {
 
   const Parts parts_;
   const Options options_;
-  cluster::RoutingTable table_;
+  cluster::RoutingTable& table_ = parts_.table;
   cluster::Router router_;
   Quotas quotas_;
   Services services_;

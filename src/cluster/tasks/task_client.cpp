@@ -1,0 +1,82 @@
+#include "cluster/tasks/task_client.h"
+
+#include "cluster/coordinator/view.h"
+#include "cluster/tasks/placed_task.h"
+
+namespace varpulis::cluster {
+namespace {
+
+constexpr std::int64_t task_poll_interval = 500 * ns_per_ms;
+
+class PlacedTaskGroup final : public hosting::TaskGroup {
+ public:
+  PlacedTaskGroup(TaskClient& client, const hosting::Assignment& pipeline)
+      : client_(client),
+        pipeline_(pipeline.id),
+        definition_{.release = client.parts().release,
+                    .tenant = pipeline.owner,
+                    .name = pipeline.name,
+                    .source = pipeline.source},
+        responded_(client.parts().scheduler.signal()) {}
+
+  std::unique_ptr<engine::TaskLink> link(engine::TaskSpec spec) override {
+    return std::make_unique<Member>(*this, std::move(spec));
+  }
+
+  hosting::TaskHealth check() override {
+    poll();
+    hosting::TaskHealth health{.next_check = client_.parts().scheduler.now() + task_poll_interval};
+    for (PlacedTask* const task : tasks_) task->report_to(health);
+    return health;
+  }
+
+ private:
+  class Member final : public engine::TaskLink {
+   public:
+    Member(PlacedTaskGroup& group, engine::TaskSpec spec)
+        : group_(group), task_(group.client_, group.pipeline_, group.definition_, std::move(spec), group.responded_) {
+      group_.tasks_.push_back(&task_);
+    }
+    ~Member() override { std::erase(group_.tasks_, &task_); }
+    Member(const Member&) = delete;
+    Member& operator=(const Member&) = delete;
+
+    void send(std::string request) override { task_.send(std::move(request)); }
+    std::string receive() override {
+      for (;;) {
+        if (std::optional<std::string> reply = task_.take_reply()) return std::move(*reply);
+        group_.responded_->wait(task_poll_interval);
+        // All tasks make progress, so that their timeouts and replays overlap.
+        group_.poll();
+      }
+    }
+
+   private:
+    PlacedTaskGroup& group_;
+    PlacedTask task_;
+  };
+
+  void poll() {
+    for (PlacedTask* const task : tasks_) task->poll();
+  }
+
+  TaskClient& client_;
+  const std::string pipeline_;
+  const TaskDefinition definition_;
+  const std::shared_ptr<Signal> responded_;
+  std::vector<PlacedTask*> tasks_;
+};
+
+}  // namespace
+
+std::optional<TaskAddress> task_address(const std::optional<Located>& located) {
+  const MachineView* const worker = located ? located->owner() : nullptr;
+  if (worker == nullptr || worker->is_silent || worker->endpoint.url.empty()) return std::nullopt;
+  return TaskAddress{.worker = worker->id(), .endpoint = worker->endpoint};
+}
+
+std::shared_ptr<hosting::TaskGroup> TaskClient::group_for(const hosting::Assignment& pipeline) {
+  return std::make_shared<PlacedTaskGroup>(*this, pipeline);
+}
+
+}  // namespace varpulis::cluster

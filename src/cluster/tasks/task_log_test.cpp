@@ -1,0 +1,40 @@
+#include "cluster/tasks/task_log.h"
+
+#include <gtest/gtest.h>
+
+namespace varpulis::cluster {
+namespace {
+
+TEST(TaskLog, returns_its_entries_whether_or_not_they_can_spill) {
+  for (const bool can_spill : {true, false}) {
+    int warnings = 0;
+    TaskLog log(
+        {.memory_bytes_max = 20, .spill_directory = ::testing::TempDir() + (can_spill ? "" : "/missing/directory")},
+        [&](std::string_view) { ++warnings; });
+    for (const std::string& snapshot : {std::string(50, 's'), std::string("small")}) {
+      log.reset(snapshot);
+      const auto request = [](std::size_t i) { return std::string(i % 7, static_cast<char>('a' + i)); };
+      for (std::size_t i = 0; i < 20; ++i) log.append(request(i), 0);
+      EXPECT_EQ(log.snapshot().value(), snapshot);
+      ASSERT_EQ(log.size(), 20U);
+      for (std::size_t i = 0; i < 20; ++i) EXPECT_EQ(log.request(i).value(), request(i));
+    }
+    EXPECT_EQ(warnings, can_spill ? 0 : 1);
+  }
+}
+
+TEST(TaskLog, needs_a_snapshot_at_twice_the_size_of_the_last_one) {
+  TaskLog log({.bytes_min = 1000}, nullptr);
+  log.append("request", 500);
+  EXPECT_FALSE(log.needs_snapshot());
+  log.append("request", 500);
+  EXPECT_TRUE(log.needs_snapshot());
+  log.reset(std::string(5000, 's'));
+  log.append(std::string(9000, 'r'), 0);
+  EXPECT_FALSE(log.needs_snapshot());
+  log.append(std::string(1000, 'r'), 0);
+  EXPECT_TRUE(log.needs_snapshot());
+}
+
+}  // namespace
+}  // namespace varpulis::cluster
