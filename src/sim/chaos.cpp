@@ -375,7 +375,8 @@ Outcome run_by_chance(const World::Options& options, Plans& plans) {
                        .writes_to_table = world.one_in(2)});
   }
   const bool has_shop = options.without ? world.lacks(Rule::outages_hold_timers) : world.one_in(4);
-  if (has_shop) simulation.open_shop(shape.has_storage && world.one_in(2));
+  const std::uint32_t shop_tasks = !options.without && options.seed % 2 == 0 ? 3 : 1;
+  if (has_shop) simulation.open_shop(shape.has_storage && world.one_in(2), shop_tasks);
   Chaos chaos(simulation, has_shop);
   chaos.run();
   return simulation.finish();

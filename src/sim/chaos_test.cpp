@@ -7,12 +7,10 @@
 #include <gtest/gtest.h>
 
 #include "sim/testing/plans.h"
+#include "sim/testing/seeds.h"
 
 namespace varpulis::sim {
 namespace {
-
-std::uint64_t first_seed = 1, seeds = 100;
-bool prints_traces = false;
 
 std::string_view last_lines(std::string_view text, std::size_t count) {
   std::size_t at = text.size();

@@ -45,10 +45,10 @@ void Leader::rebalance() {
 }
 
 /// As RemoteWorkers::reload().
-void Leader::reload(const std::string& program, const std::string& source) {
+void Leader::reload(const std::string& program, const std::string& source, std::uint32_t partitions) {
   if (!reloading_.insert(program).second) return;
   const auto proposal = static_cast<std::uint64_t>(process_.date());
-  coordinator_.workloads().propose(program, proposal, source);
+  coordinator_.workloads().propose(program, proposal, source, partitions);
   coordinator_.wake();
   for (const std::int64_t end = process_.now() + 2 * timeout; process_.wait_until(process_.now() + 20 * ns_per_ms);) {
     const std::optional<cluster::Coordinator::Located> located = coordinator_.locate(program);
@@ -56,8 +56,15 @@ void Leader::reload(const std::string& program, const std::string& source) {
     const cluster::TaskReport* const report = located->placement.at_owner.get();
     if (report != nullptr && report->concluded == proposal) break;
     if (report != nullptr && report->prepared == proposal) {
-      static_cast<void>(write(tenancy::ChangeProgram{
-          .id = program, .changed_at = process_.date(), .name = {}, .source = source, .is_stopped = {}, .reason = {}}));
+      std::optional<tenancy::Partitioning> partitioning;
+      if (partitions != 0) partitioning = {.count = partitions};
+      static_cast<void>(write(tenancy::ChangeProgram{.id = program,
+                                                     .changed_at = process_.date(),
+                                                     .name = {},
+                                                     .source = source,
+                                                     .is_stopped = {},
+                                                     .reason = {},
+                                                     .partitioning = partitioning}));
       break;
     }
     if (process_.now() >= end || !cluster::status_of(located->placement, located->owner()).is_active()) break;

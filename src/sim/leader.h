@@ -30,7 +30,8 @@ class Leader {
   // What operators ask for. These wait, and do nothing where it cannot be done now.
   void move(const std::string& program, const std::string& target);
   void rebalance();
-  void reload(const std::string& program, const std::string& source);
+  /// `partitions` 0: unchanged.
+  void reload(const std::string& program, const std::string& source, std::uint32_t partitions = 0);
   [[nodiscard]] Result<void> write(const tenancy::Command& command) { return coordinator_.change(command); }
 
  private:

@@ -89,6 +89,8 @@ Result<void> ProgramRun::open() {
   results_ = std::make_unique<NoResults>();
   live::Instance::Options options{.opens_sinks = true, .is_standby = !takes_requests_};
   options.engine.owns_saved_state = true;
+  tasks_ = premises_.tasks.tasks_of(program_);
+  options.partitions = {.count = tasks_.count, .linker = tasks_.group};
   // Each run cuts its epochs and checkpoints elsewhere.
   options.steps = {.epoch_size = engine::EpochSize::fixed(1 + world.below(6)),
                    .answers_at_once = true,
@@ -97,7 +99,9 @@ Result<void> ProgramRun::open() {
                    .may_save = [this] { return !premises_.folder.is_full; }};
   options.intake = {.input = {.idle_wait_ms = 0}, .takes_guests = true, .wake = [this] { wake(); }};
   if (!world.lacks(Rule::outages_hold_timers))
-    options.intake->holds_clock = [this] { return premises_.leader_watch.holds_clock(process_.now()); };
+    options.intake->holds_clock = [this] {
+      return !premises_.has_idle_clock || premises_.leader_watch.holds_clock(process_.now());
+    };
   const live::Instance::Surroundings around{.results = *results_,
                                             .catalog = &premises_.plans.catalog(),
                                             .clock = &process_,
@@ -106,6 +110,15 @@ Result<void> ProgramRun::open() {
                                             .identity = hosting::identity_for(program_.id),
                                             .generation = program_.generation};
   VARPULIS_TRY(instance_, live::Instance::open(premises_.plans.of(program_.source), around, std::move(options)));
+  if (!tasks_.group) return resume();
+  // Loading waits for the tasks, which the caller must not.
+  asked_.emplace_back([this] {
+    if (const Result<void> resumed = has_ended_ ? Result<void>() : resume(); !resumed) stop(resumed.error());
+  });
+  return {};
+}
+
+Result<void> ProgramRun::resume() {
   VARPULIS_TRY(const bool is_resumed, instance_->resume());
   return is_resumed ? Result<void>() : Error(ErrorCode::internal, "it does not find its place in the journal");
 }
@@ -118,8 +131,9 @@ void ProgramRun::live() {
       continue;
     }
     const auto next = status_.is_active() ? step() : std::optional<std::int64_t>();
+    const std::optional<std::int64_t> due = next ? check_tasks(*next) : std::nullopt;
     if (!next) stop(next.error());
-    else woken_->wait(*next ? std::max(**next - process_.now(), ns_per_ms / 10) : ns_per_hour);
+    else woken_->wait(due ? std::max(*due - process_.now(), ns_per_ms / 10) : ns_per_hour);
   }
   if (status_.is_active()) stop(Error(ErrorCode::unavailable, "it has ended"));
   instance_.reset();
@@ -154,6 +168,15 @@ Result<std::optional<std::int64_t>> ProgramRun::step() {
     if (started_) std::exchange(started_, nullptr)(hosting::Recovery());
   }
   return instance_->engine().next_position() != before ? at_once : instance_->deployment().wakes_at();
+}
+
+std::optional<std::int64_t> ProgramRun::check_tasks(std::optional<std::int64_t> due) {
+  if (!tasks_.group || !status_.is_active()) return due;
+  const hosting::TaskHealth health = tasks_.group->check();
+  status_.degradation = health.cause;
+  if (task_count_ != tasks_.count) task_count_ = instance_->engine().statistics().tasks.size();
+  if (!process_.is_dead()) process_.world().count("task fallbacks", health.new_fallbacks);
+  return std::min(due.value_or(INT64_MAX), *health.next_check);
 }
 
 void ProgramRun::stop(const Error& cause) {
@@ -226,18 +249,20 @@ void ProgramRun::end() {
   static_cast<void>(ask<void>([] { return Result<void>(); }));
 }
 
-void ProgramRun::reload(const std::string& source, hosting::Runner::Keep keep, Done<void> done) {
-  between_steps([this, source, keep = std::move(keep), done = std::move(done)] {
-    const Result<void> changed = change_to(source, keep);
+void ProgramRun::reload(const hosting::Assignment& version, hosting::Runner::Keep keep, Done<void> done) {
+  between_steps([this, version, keep = std::move(keep), done = std::move(done)] {
+    const Result<void> changed = change_to(version, keep);
     if (const Result<void> goes_on = status_.is_active() ? instance_->check() : Result<void>(); !goes_on)
       stop(goes_on.error());
     done(changed);
   });
 }
 
-Result<void> ProgramRun::change_to(const std::string& source, const hosting::Runner::Keep& keep) {
+Result<void> ProgramRun::change_to(const hosting::Assignment& version, const hosting::Runner::Keep& keep) {
   if (!status_.is_active() || instance_->is_standby()) return Error(ErrorCode::unavailable, "it does not run");
-  VARPULIS_CHECK(instance_->prepare(premises_.plans.of(source)));
+  const hosting::TaskSet tasks = premises_.tasks.tasks_of(version);
+  VARPULIS_CHECK(instance_->prepare(premises_.plans.of(version.source),
+                                    live::Partitions{.count = tasks.count, .linker = tasks.group}));
   const auto kept = std::make_shared<std::optional<Result<void>>>();
   const Done<void> note = [kept, woken = woken_](Result<void> result) {
     *kept = std::move(result);
@@ -250,7 +275,8 @@ Result<void> ProgramRun::change_to(const std::string& source, const hosting::Run
     return Error(ErrorCode::unavailable, "the version was not stored");
   }
   static_cast<void>(instance_->commit());
-  program_.source = source;
+  program_.source = version.source;
+  tasks_ = tasks;
   process_.world().trace(process_.machine(), "{} has another version", program_.id);
   process_.world().count("reloads");
   return instance_->check();

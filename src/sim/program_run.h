@@ -8,6 +8,7 @@
 #include "live/instance.h"
 #include "sim/programs.h"
 #include "sim/state_folder.h"
+#include "sim/worker_tasks.h"
 
 namespace varpulis::sim {
 
@@ -19,6 +20,8 @@ struct Premises {
   journal::SharedJournal& shared;
   Plans& plans;
   const live::InputWatch& leader_watch;
+  WorkerTasks& tasks;
+  const bool& has_idle_clock;
 };
 
 /// The entry with which a start from that checkpoint, as a StateFolder has it, begins.
@@ -37,10 +40,12 @@ class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
   [[nodiscard]] const hosting::Assignment& program() const { return program_; }
   /// That its sink lacks. It runs.
   [[nodiscard]] bool holds_rows() const { return instance_->is_held_up(); }
+  /// As the engine reports it.
+  [[nodiscard]] std::size_t task_count() const { return task_count_; }
   void wake() { woken_->raise(); }
   void take(const hosting::ForwardedRequest& request, Done<hosting::Taken> done);
   void when_started(Done<hosting::Recovery> started);
-  void reload(const std::string& source, hosting::Runner::Keep keep, Done<void> done);
+  void reload(const hosting::Assignment& version, hosting::Runner::Keep keep, Done<void> done);
   /// Of a standby.
   void follow(std::uint64_t position);
   [[nodiscard]] bool has_followed() const { return !to_follow_; }
@@ -66,13 +71,16 @@ class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
   ProgramRun(const Premises& premises, hosting::Assignment program, bool is_standby);
   void live();
   [[nodiscard]] Result<void> open();
+  [[nodiscard]] Result<void> resume();
+  /// As in hosting::Program.
+  [[nodiscard]] std::optional<std::int64_t> check_tasks(std::optional<std::int64_t> due);
   /// Gives the moment of the next one; none: when it is woken.
   [[nodiscard]] Result<std::optional<std::int64_t>> step();
   void between_steps(std::function<void()> work);
   template <typename T, typename Work>
   [[nodiscard]] Result<T> ask(const Work& work);
   [[nodiscard]] Result<void> check_running() const;
-  [[nodiscard]] Result<void> change_to(const std::string& source, const hosting::Runner::Keep& keep);
+  [[nodiscard]] Result<void> change_to(const hosting::Assignment& version, const hosting::Runner::Keep& keep);
   void await_answers(std::int64_t time);
   void answer_up_to(std::uint64_t read);
   void stop(const Error& cause);
@@ -90,6 +98,8 @@ class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
   std::unique_ptr<journal::ProgramJournal> journal_;
   std::unique_ptr<Checkpoints> checkpoints_;
   std::unique_ptr<NoResults> results_;
+  hosting::TaskSet tasks_;
+  std::size_t task_count_ = 0;
   std::unique_ptr<live::Instance> instance_;
 };
 

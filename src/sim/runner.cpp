@@ -25,8 +25,7 @@ void Runner::start(hosting::Assignment program, Start /*how*/, Done<void> opened
 }
 
 void Runner::reload(hosting::Assignment program, Keep keep, Done<void> done) {
-  if (const std::shared_ptr<ProgramRun> run = find(program.id))
-    run->reload(program.source, std::move(keep), std::move(done));
+  if (const std::shared_ptr<ProgramRun> run = find(program.id)) run->reload(program, std::move(keep), std::move(done));
   else done(Error(ErrorCode::unavailable, "it does not run"));
 }
 

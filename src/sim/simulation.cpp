@@ -55,19 +55,20 @@ void Simulation::write_at_once(const tenancy::Command& command) {
 
 void Simulation::deploy(const Deployment& deployment) {
   programs_.push_back(deployment.program);
-  add_program(deployment, source_of(1));
+  deploy_unchecked(deployment, source_of(1));
 }
 
-void Simulation::open_shop(bool is_replicated) {
-  add_program({.program = Shop::program, .is_replicated = is_replicated}, Shop::source);
+void Simulation::open_shop(bool is_replicated, std::uint32_t partitions) {
+  deploy_unchecked({.program = Shop::program, .is_replicated = is_replicated, .partitions = partitions}, Shop::source);
   shop_.emplace(clients_);
 }
 
-void Simulation::add_program(const Deployment& deployment, std::string source) {
+void Simulation::deploy_unchecked(const Deployment& deployment, std::string source) {
   tenancy::Program program;
   program.id = program.name = deployment.program;
   program.tenant = only_tenant;
   program.source = std::move(source);
+  program.partitioning.count = deployment.partitions;
   receiver_of(program.id).is_table = deployment.writes_to_table;
   world().trace("operator", "deploys {}: survives its {}, writes to a {}", program.id,
                 deployment.is_replicated ? "machine" : "process", deployment.writes_to_table ? "table" : "webhook");

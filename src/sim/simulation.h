@@ -30,10 +30,13 @@ class Simulation {
     std::string program;
     bool is_replicated = true;
     bool writes_to_table = true;  // as in Receiver
+    std::uint32_t partitions = 1;
   };
   void deploy(const Deployment& deployment);
+  /// Deploys a pipeline that programs() does not list. The caller checks its rows.
+  void deploy_unchecked(const Deployment& deployment, std::string source);
   /// Deploys the pipeline of shop.h, which programs() does not list, and starts its producer.
-  void open_shop(bool is_replicated);
+  void open_shop(bool is_replicated, std::uint32_t partitions = 1);
   /// Has `work` done on a thread of the leader, unless there is none.
   void operate(std::function<void(Leader& coordinator)> work);
   void write(tenancy::Command command);
@@ -57,6 +60,7 @@ class Simulation {
   void run_for(std::int64_t time);
   /// False: it has not come about within some minutes.
   bool run_until(const std::function<bool()>& is_done);
+  void end_faults();
   /// Ends all faults, lets all settle, checks what has come out, and ends all processes. It must be called.
   [[nodiscard]] Outcome finish();
 
@@ -79,9 +83,7 @@ class Simulation {
   void open_etcd(const Options& options);
   [[nodiscard]] bool is_coordinator(const std::string& machine) const { return !folders_.contains(machine); }
   void write_at_once(const tenancy::Command& command);
-  void add_program(const Deployment& deployment, std::string source);
   // settling.cpp
-  void end_faults();
   /// Empty: it runs where the directory says, and no other machine has anything of it.
   [[nodiscard]] std::string unrest_of(const std::string& program) const;
   [[nodiscard]] bool settle();

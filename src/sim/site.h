@@ -32,6 +32,7 @@ struct Site {
   StreamServer stream{world, network};
   std::map<std::string, Objects> checkpoints = {};  // by state
   bool is_stream_nearly_full = false;
+  bool has_idle_clock = true;        // false: only events advance the time of pipelines
   tenancy::Contents directory = {};  // on the disk of the only coordinator; with several, as far as it is acknowledged
   std::unique_ptr<Etcd> etcd = nullptr;
   Leader* leader = nullptr;  // of the last term, which may have ended; null: there has been none

@@ -9,6 +9,7 @@ WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder
       endpoint_{.url = machine, .token = Secret(std::move(token))},
       ending_(process_.signal()),
       connections_(site, process_),
+      tasks_(site, process_, connections_, std::string(endpoint_.token.reveal())),
       gateway_(site, process_),
       disk_(disk_of(folder, process_)) {
   process_.spawn([this] { live(); });
@@ -53,7 +54,9 @@ Result<void> WorkerProcess::open_folder() {
                              .journal = *journal_,
                              .shared = shared_.emplace(*journal_),
                              .plans = site_.plans,
-                             .leader_watch = leader_watch_});
+                             .leader_watch = leader_watch_,
+                             .tasks = tasks_,
+                             .has_idle_clock = site_.has_idle_clock});
   }
   auto store =
       store_over(site_.world, folder_.ledger, [this](bool writes) { return reach(folder_, process_, writes); });
@@ -142,6 +145,7 @@ void WorkerProcess::serve(std::string_view name, std::string_view bytes, const c
   const auto answer = [this, reply](std::string outcome) {
     if (process_.touch(Edge::network)) process_.post([reply, outcome = std::move(outcome)] { reply(outcome); });
   };
+  if (tasks_.serve(name, bytes, answer)) return;
   if (name == cluster::PullCall::name) {
     cluster::serve_call<cluster::PullCall>(
         bytes, answer, [this](cluster::PullCall call, const auto& done) { agent_->pull(std::move(call), done); });

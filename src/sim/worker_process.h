@@ -20,6 +20,7 @@ class WorkerProcess final : cluster::Uplink {
 
   [[nodiscard]] Process& process() { return process_; }
   [[nodiscard]] const cluster::Endpoint& endpoint() const { return endpoint_; }
+  [[nodiscard]] const WorkerTasks& tasks() const { return tasks_; }
   [[nodiscard]] bool ends() const { return ends_; }
   /// The coordinator whose answer with a workload it waits for; empty: none.
   [[nodiscard]] const std::string& listens_to() const { return listens_to_; }
@@ -48,6 +49,7 @@ class WorkerProcess final : cluster::Uplink {
   const std::shared_ptr<cluster::Signal> ending_;
   bool ends_ = false;
   Connections connections_;
+  WorkerTasks tasks_;
   Gateway gateway_;
   std::string listens_to_;
   live::InputWatch leader_watch_;

@@ -10,4 +10,4 @@ if [ "${1:-}" = --fleet ]; then
   exec "$(directory "$preset")/src/sim/varpulis_fleet"
 fi
 build "$preset" varpulis_sim_test
-exec "$(directory "$preset")/src/sim/varpulis_sim_test" --gtest_filter=Chaos.violates_nothing "${options[@]}"
+exec "$(directory "$preset")/src/sim/varpulis_sim_test" --gtest_filter='Chaos.violates_nothing:Partitions.*' "${options[@]}"
