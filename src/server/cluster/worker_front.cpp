@@ -1,6 +1,7 @@
 #include "server/cluster/worker_front.h"
 
 #include "base/json_writer.h"
+#include "cluster/tasks/task_service.h"
 #include "cluster/transport/http_link.h"
 #include "net/post_and_wait.h"
 #include "server/cluster/data_path.h"
@@ -139,6 +140,7 @@ net::HttpAnswer WorkerFront::probe(const net::HttpRequest& request) const {
     return answer(200, text.set("uptime_seconds", (clock_.now() - started_at_) / ns_per_s)
                            .set("reaches_coordinator", is_heard)
                            .set("direct_ingestion", calls != nullptr && data_path_.load()->has_valid_snapshot())
+                           .set("remote_tasks", calls != nullptr ? calls->tasks->sessions() : 0)
                            .set("pipelines", worker_.report().size()));
   }
   hosting::Cause reason;
