@@ -47,10 +47,12 @@ catalog::ConnectorDescriptor file_connector() {
                      sink_only("topic", ParameterKind::text, "Accepted but ignored."),
                      sink_only("rotate", ParameterKind::text,
                                "When to rotate the file to a dated name: at a size, such as 100MB, or on each new "
-                               "`day` of event time."),
+                               "`day` of event time. Parquet, Arrow and Avro also accept `hour`, `minute` and both "
+                               "kinds: `hour, 100MB`."),
                      sink_only("keep", ParameterKind::integer, "Number of rotated files to retain. Default: all."),
                      setting("format", ParameterKind::text,
-                             "Data format. For `.to`: json, json-nested (fields in a `data` object) or csv. For "
+                             "Data format. For `.to`: json, json-nested (fields in a `data` object), csv, parquet, "
+                             "arrow or avro. For "
                              "`.from`: the message format of each line. Default: json."),
                      source_only("begin", ParameterKind::text,
                                  "Initial position of `.from` in the file: start or end. Default: start."),

@@ -11,6 +11,7 @@
 #include "connect/open_file.h"
 #include "connect/rotation.h"
 #include "connect/row_format.h"
+#include "connect/table_file_sink.h"
 #include "data/xxh3.h"
 #include "os/file_system.h"
 
@@ -558,6 +559,7 @@ std::string target_of_file(const catalog::ConnectorSettings& settings) {
 }
 
 Result<void> check_file_sink(const catalog::ConnectorSettings& settings) {
+  if (table_sink_format(settings, path_of_sink(settings)) != nullptr) return check_table_file_sink(settings);
   VARPULIS_CHECK(RotationRules::of(settings));
   VARPULIS_CHECK(line_writer(settings));
   return {};
@@ -565,6 +567,7 @@ Result<void> check_file_sink(const catalog::ConnectorSettings& settings) {
 
 Result<std::unique_ptr<catalog::Sink>> open_file_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {
   std::string path = path_of_sink(settings);
+  if (table_sink_format(settings, path) != nullptr) return open_table_file_sink(settings, host);
   VARPULIS_TRY(const std::optional<RotationRules> rules, RotationRules::of(settings));
   VARPULIS_TRY(std::unique_ptr<codec::OutputWriter> writer, line_writer(settings));
   const bool follows_links = host.permissions == nullptr;

@@ -54,10 +54,11 @@ class LoadedSink final : public catalog::Sink {
     if (sink_ != nullptr) client_.close(sink_);
   }
   /// Errors: what is wrong with the settings.
-  [[nodiscard]] Result<void> open() {
+  [[nodiscard]] Result<void> open(const std::function<void(void*)>& configure) {
     std::string cause;
     sink_ = client_.open(settings_.all().data(), &settings_.host(), &take_into, &cause);
     if (sink_ == nullptr) return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}", connector_, cause));
+    if (configure) configure(sink_);
     return {};
   }
 
@@ -293,11 +294,14 @@ class LoadedSink final : public catalog::Sink {
 
 }  // namespace
 
-Result<std::unique_ptr<catalog::Sink>> make_loaded_sink(const varpulis_sink_client& client, const catalog::ConnectorSettings& settings, const catalog::SinkHost& host,
-                                                        std::unique_ptr<codec::OutputWriter> writer) {
+Result<std::unique_ptr<catalog::Sink>> make_loaded_sink(const varpulis_sink_client& client,
+                                                        const catalog::ConnectorSettings& settings,
+                                                        const catalog::SinkHost& host,
+                                                        std::unique_ptr<codec::OutputWriter> writer,
+                                                        const std::function<void(void*)>& configure) {
   if (writer == nullptr) { VARPULIS_TRY(writer, row_writer(settings)); }
   auto sink = std::make_unique<LoadedSink>(client, settings, host, std::move(writer));
-  VARPULIS_CHECK(sink->open());
+  VARPULIS_CHECK(sink->open(configure));
   return std::unique_ptr<catalog::Sink>(std::move(sink));
 }
 

@@ -10,8 +10,10 @@ namespace varpulis::connect {
 [[nodiscard]] Result<std::unique_ptr<catalog::Sink>> open_loaded_sink(std::string_view part, const catalog::ConnectorSettings& settings, const catalog::SinkHost& host,
                                                                       std::unique_ptr<codec::OutputWriter> writer = nullptr);
 /// The same for a part that is there already. `client` outlives the sink.
-[[nodiscard]] Result<std::unique_ptr<catalog::Sink>> make_loaded_sink(const varpulis_sink_client& client, const catalog::ConnectorSettings& settings, const catalog::SinkHost& host,
-                                                                      std::unique_ptr<codec::OutputWriter> writer = nullptr);
+/// `configure` gets the handle of a built-in client, to pass it what settings cannot carry.
+[[nodiscard]] Result<std::unique_ptr<catalog::Sink>> make_loaded_sink(
+    const varpulis_sink_client& client, const catalog::ConnectorSettings& settings, const catalog::SinkHost& host,
+    std::unique_ptr<codec::OutputWriter> writer = nullptr, const std::function<void(void*)>& configure = nullptr);
 
 /// As in catalog::SinkSupport. Sinks with the same settings are one.
 [[nodiscard]] std::string target_of_loaded(const catalog::ConnectorSettings& settings);

@@ -20,8 +20,9 @@ bool is_day(std::string_view text) {
   return true;
 }
 
-/// `100MB`, `500 kB`, `1GB`, `2G`; a KB is 1,024 bytes. 0: it is no size.
-std::uint64_t bytes_in(std::string_view text) {
+}  // namespace
+
+std::uint64_t rotation_bytes(std::string_view text) {
   std::uint64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   std::string unit(end, text.data() + text.size());
@@ -35,8 +36,6 @@ std::uint64_t bytes_in(std::string_view text) {
   return number << (10 * power);
 }
 
-}  // namespace
-
 Result<std::optional<RotationRules>> RotationRules::of(const catalog::ConnectorSettings& settings) {
   const std::string_view when = text_of(settings, "rotate");
   const data::Value* const keep = settings.find("keep");
@@ -46,7 +45,7 @@ Result<std::optional<RotationRules>> RotationRules::of(const catalog::ConnectorS
                  "or a size such as \"100MB\"");
   if (when.empty()) return std::optional<RotationRules>();
   RotationRules rules{.by_day = when == "day" || when == "daily"};
-  if (!rules.by_day) rules.bytes_max = bytes_in(when);
+  if (!rules.by_day) rules.bytes_max = rotation_bytes(when);
   if (!rules.by_day && rules.bytes_max == 0)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("`rotate` must be \"day\" or a size such as \"100MB\", got \"{}\"", when));

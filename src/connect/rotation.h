@@ -13,6 +13,9 @@
 
 namespace varpulis::connect {
 
+/// `100MB`, `500 kB`, `1GB`, `2G`; a KB is 1,024 bytes. 0: not a size.
+[[nodiscard]] std::uint64_t rotation_bytes(std::string_view text);
+
 struct RotationRules {
   std::uint64_t bytes_max = 0;  // 0: whatever its size
   bool by_day = false;          // with the first row of another day, by the time of the rows

@@ -96,9 +96,10 @@ Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::Connector
 Result<std::unique_ptr<codec::OutputWriter>> line_writer(const catalog::ConnectorSettings& settings) {
   const codec::FormatDescriptor* const format = is_csv(settings) ? &codec::json_format() : row_format(settings);
   if (format == &codec::json_format() || format == &codec::nested_json_format()) return format->make_writer({});
-  return Error(ErrorCode::invalid_argument,
-               fmt::format(R"(`format` must be "json", "json-nested" or "csv" for a file, got "{}")",
-                           text_of(settings, "format")));
+  return Error(
+      ErrorCode::invalid_argument,
+      fmt::format(R"(`format` must be "json", "json-nested", "csv", "parquet", "arrow" or "avro" for a file, got "{}")",
+                  text_of(settings, "format")));
 }
 
 bool is_csv(const catalog::ConnectorSettings& settings) { return row_format(settings) == &codec::csv_format(); }

@@ -39,7 +39,8 @@ catalog::ConnectorDescriptor s3_connector() {
                      setting("region", ParameterKind::text,
                              "AWS region. Default: AWS_REGION, or us-east-1 if that is not set."),
                      setting("format", ParameterKind::text,
-                             "Object format: json (JSON Lines) or csv (with a header). `.from` also accepts the "
+                             "Object format: json (JSON Lines), csv (with a header), parquet, arrow or avro. `.from` "
+                             "also accepts the "
                              "other message formats, one message per line. Default: json."),
                      sink_only("compression", ParameterKind::text,
                                "Compression codec: none, gzip or zstd. `.from` detects compression "

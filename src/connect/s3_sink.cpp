@@ -4,12 +4,14 @@
 #include <charconv>
 
 #include "codec/compressed_text.h"
+#include "codec/staged_rows.h"
 #include "connect/csv_table.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
 #include "connect/own_client.h"
 #include "connect/s3_store.h"
+#include "connect/table_file_sink.h"
 
 namespace varpulis::connect {
 namespace {
@@ -38,6 +40,12 @@ class S3Rows {
     packing_ = compression == "gzip" ? Packing::gzip : compression == "zstd" ? Packing::zstd : Packing::none;
   }
 
+  /// The records are staged rows, and each object is a file of this format.
+  void use_format(const codec::FormatDescriptor& format, std::function<void(std::string_view)> tell) {
+    format_ = &format;
+    tell_ = std::move(tell);
+  }
+
   /// `last` comes with the number that the program knows. An object that was written and not counted is behind that.
   varpulis_result find_last(std::string_view run, std::uint64_t& last, std::string& cause) {
     run_ = run;
@@ -62,6 +70,10 @@ class S3Rows {
       std::string content;
       const std::size_t size = fill(records + taken, count - taken, first + taken, content);
       const std::uint64_t begin = first + taken, end = begin + size - 1;
+      if (const Result<void> converted = convert(content, key(begin, end)); !converted) {
+        cause = converted.error().message();
+        return varpulis_never;
+      }
       S3Store::Failure failure;
       if (!store_->write(key(begin, end), packed(std::move(content)), media_type(), failure)) {
         // It may arrive all the same: the next attempt is for the same object.
@@ -76,12 +88,35 @@ class S3Rows {
   }
 
  private:
+  [[nodiscard]] Result<void> convert(std::string& content, std::string_view name) const {
+    if (format_ == nullptr) return {};
+    const std::string staged = std::exchange(content, {});
+    const auto lines = [&](const codec::TakeBytes& take) -> Result<void> {
+      for (std::string_view rest = staged; !rest.empty(); rest.remove_prefix(rest.find('\n') + 1))
+        VARPULIS_CHECK(take(rest.substr(0, rest.find('\n'))));
+      return {};
+    };
+    const auto append = [&](std::string_view bytes) {
+      content += bytes;
+      return Result<void>();
+    };
+    VARPULIS_TRY(const std::uint64_t non_finite, codec::write_table(lines, *format_, append));
+    if (non_finite > 0 && tell_) tell_(codec::non_finite_note(non_finite, name));
+    return {};
+  }
+
   [[nodiscard]] std::string key_begin() const { return fmt::format("{}{}/", folder_, run_); }
   [[nodiscard]] std::string key(std::uint64_t first, std::uint64_t last) const {
-    return fmt::format("{}{:0{}}-{:0{}}.{}{}", key_begin(), first, digits_of_number, last, digits_of_number, is_table_ ? "csv" : "jsonl",
-                       packing_ == Packing::gzip ? ".gz" : packing_ == Packing::zstd ? ".zst" : "");
+    return fmt::format("{}{:0{}}-{:0{}}.{}{}", key_begin(), first, digits_of_number, last, digits_of_number,
+                       format_ != nullptr ? format_->name
+                       : is_table_        ? "csv"
+                                          : "jsonl",
+                       packing_ == Packing::gzip   ? ".gz"
+                       : packing_ == Packing::zstd ? ".zst"
+                                                   : "");
   }
   [[nodiscard]] std::string_view media_type() const {
+    if (format_ != nullptr) return "application/octet-stream";
     return packing_ == Packing::gzip ? "application/gzip" : packing_ == Packing::zstd ? "application/zstd" : is_table_ ? "text/csv; charset=utf-8" : "application/x-ndjson";
   }
   [[nodiscard]] std::string packed(std::string content) const {
@@ -112,6 +147,8 @@ class S3Rows {
   std::unique_ptr<S3Store> store_;
   std::string folder_, run_;
   bool is_table_;
+  const codec::FormatDescriptor* format_ = nullptr;  // null: text
+  std::function<void(std::string_view)> tell_;
   std::size_t object_bytes_;
   Packing packing_ = Packing::none;
   std::uint64_t repeated_from_ = 0, repeated_to_ = 0;  // rows of an object of which it is not known whether it is there
@@ -148,7 +185,11 @@ Result<void> check_s3_sink(const catalog::ConnectorSettings& settings) {
     return Error(ErrorCode::invalid_argument,
                  fmt::format("`{}` must be one of {}, got \"{}\"", name, fmt::join(words, ", "), word));
   };
-  VARPULIS_CHECK(check("format", {"json", "jsonl", "csv"}));
+  VARPULIS_CHECK(check("format", {"json", "jsonl", "csv", "parquet", "arrow", "avro"}));
+  if (table_sink_format(settings) != nullptr && !text_of(settings, "compression").empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`compression` does not apply to format {}. Hint: remove `compression`",
+                             text_of(settings, "format")));
   VARPULIS_CHECK(check("compression", {"none", "gzip", "zstd"}));
   if (text_of(settings, "bucket").empty())
     return Error(ErrorCode::invalid_argument, "missing parameter `bucket`. Hint: set it to the name of the S3 bucket");
@@ -169,7 +210,11 @@ Result<std::unique_ptr<catalog::Sink>> open_s3_sink(const catalog::ConnectorSett
   for (auto& [name, value] : own.parameters) {
     if (name == "format") name = "object_format";
   }
-  return make_loaded_sink(s3_sink_client, own, host);
+  const codec::FormatDescriptor* const format = table_sink_format(settings);
+  if (format == nullptr) return make_loaded_sink(s3_sink_client, own, host);
+  VARPULIS_CHECK(check_s3_sink(settings));
+  return make_loaded_sink(s3_sink_client, own, host, codec::make_staging_writer(),
+                          [&](void* rows) { static_cast<S3Rows*>(rows)->use_format(*format, host.tell); });
 }
 
 }  // namespace varpulis::connect

@@ -395,7 +395,10 @@ Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
 Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits) {
   const auto checkpoint = std::make_shared<Checkpoint>(Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}});
   VARPULIS_CHECK(add_outputs(*checkpoint, true));
-  const Saved what{.position = engine().next_position(), .begun = surroundings_.clock->now(), .inputs = checkpoint->inputs};
+  const Saved what{.position = engine().next_position(),
+                   .begun = surroundings_.clock->now(),
+                   .inputs = checkpoint->inputs,
+                   .outputs = checkpoint->outputs};
   const auto save = [&]() -> Result<void> {
     checkpoint->engine = engine().save();
     return surroundings_.checkpoints->save(*checkpoint);
@@ -439,7 +442,7 @@ Result<void> Deployment::note_saved(codec::EventReader& reader, const Saved& sav
   // The newest checkpoint may turn out to be damaged; then the one before it counts.
   if (!saved_inputs_.empty()) VARPULIS_CHECK(reader.forget_before(saved_inputs_));
   saved_inputs_ = saved.inputs;
-  return {};
+  return surroundings_.outlets == nullptr ? Result<void>() : surroundings_.outlets->commit(saved.outputs);
 }
 
 Result<void> Deployment::end(const codec::EventReader& reader, bool ends_input) {

@@ -21,6 +21,8 @@ void SinkPorts::change_to(SinkPorts next) {
   }
   for (Named& old : ports_) {
     if (!old.port) continue;
+    if (const Result<void> committed = old.port->sink().commit({}); !committed && tell_)
+      tell_(fmt::format("{}: rows remain staged: {}", old.connector, committed.error().message()));
     const std::string unsent = old.port->unsent();
     Port* const successor = next.find(old.target);
     if (!unsent.empty() && successor == nullptr) {

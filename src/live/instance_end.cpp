@@ -22,6 +22,8 @@ Result<Instance::Closed> Instance::close(bool saves) {
   // Without a last checkpoint the next run goes on from an older one, and makes the rows again.
   const bool is_kept = deployment_->keeps_state() && is_saved && *is_saved;
   Closed closed{.is_saved = is_saved && *is_saved};
+  const bool is_final = (saves && is_kept) || !deployment_->keeps_state();
+  const Result<void> committed = ports_ && is_final ? ports_->commit_all() : Result<void>();
   std::vector<std::string> lost;
   if (ports_) {
     for (SinkPorts::Undelivered& each : ports_->undelivered(is_kept)) {
@@ -35,6 +37,7 @@ Result<Instance::Closed> Instance::close(bool saves) {
   const Result<void> are_written = letters == nullptr ? Result<void>() : letters->close();
   if (!is_saved) return is_saved.error();
   if (!lost.empty()) return Error(ErrorCode::unavailable, fmt::format("{}", fmt::join(lost, "; ")));
+  VARPULIS_CHECK(committed);
   VARPULIS_CHECK(are_written);
   return closed;
 }

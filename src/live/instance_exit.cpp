@@ -97,6 +97,10 @@ Result<void> Instance::Exit::go_back(const std::vector<OutputPlace>& places) {
   return instance_.ports_ ? instance_.ports_->go_back(places) : Result<void>();
 }
 
+Result<void> Instance::Exit::commit(const std::vector<OutputPlace>& places) {
+  return instance_.ports_ ? instance_.ports_->commit(places) : Result<void>();
+}
+
 std::vector<OutputPlace> Instance::Exit::unsent() {
   if (!instance_.ports_) return {};
   std::vector<OutputPlace> rows = instance_.ports_->unsent();

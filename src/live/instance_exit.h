@@ -37,6 +37,7 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
   void note_checkpoint() override;
   [[nodiscard]] Result<std::vector<OutputPlace>> places() override;
   [[nodiscard]] Result<void> go_back(const std::vector<OutputPlace>& places) override;
+  [[nodiscard]] Result<void> commit(const std::vector<OutputPlace>& places) override;
   [[nodiscard]] std::vector<OutputPlace> unsent() override;
   void take_up(const std::vector<OutputPlace>& unsent) override;
   void repeat(const std::vector<OutputPlace>& places) override;

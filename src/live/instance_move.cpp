@@ -38,6 +38,7 @@ Result<Handover> Instance::hand_over(std::int64_t patience) {
   if (exit_->awaits_checkpoint()) return full;
   // Rows arrive while the sources close.
   VARPULIS_CHECK(ports_->settle());
+  VARPULIS_CHECK(ports_->commit_all());  // staged files do not move with the state
   VARPULIS_TRY(const bool is_kept, intake_->hand_over());
   const Result<void> delivered = is_kept ? ports_->deliver_within(patience) : full;
   Result<Handover> handover = delivered ? deployment_->hand_over(input_) : delivered.error();

@@ -36,6 +36,7 @@ class RedactedSink final : public catalog::Sink {
   Result<std::uint64_t> make_durable() override { return redacted(sink_->make_durable(), *secrets_); }
   Result<std::string> place() override { return redacted(sink_->place(), *secrets_); }
   Result<void> go_back(std::string_view place) override { return redacted(sink_->go_back(place), *secrets_); }
+  Result<void> commit(std::string_view place) override { return redacted(sink_->commit(place), *secrets_); }
 
   void encode(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& lines) override {
     sink_->encode(rows, begin, count, lines);

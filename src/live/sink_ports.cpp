@@ -231,7 +231,8 @@ SinkStatistics SinkPort::statistics() {
 
 void forget_row_numbers(std::vector<OutputPlace>& places) {
   std::erase_if(places, [](const OutputPlace& place) {
-    return !place.sink.starts_with(unsent_mark) && !place.sink.starts_with("file ");
+    const bool is_file_offset = place.sink.starts_with("file ") && !place.text.starts_with("rows ");
+    return !place.sink.starts_with(unsent_mark) && !is_file_offset;
   });
 }
 
@@ -394,6 +395,18 @@ Result<void> SinkPorts::go_back(const std::vector<OutputPlace>& places) {
     if (port == nullptr) port = find_moved(place, places);
     if (port != nullptr) VARPULIS_CHECK(port->sink().go_back(place.text));
   }
+  return {};
+}
+
+Result<void> SinkPorts::commit(const std::vector<OutputPlace>& places) {
+  for (const OutputPlace& place : places) {
+    if (Port* const port = find_stored(place.sink)) VARPULIS_CHECK(port->sink().commit(place.text));
+  }
+  return {};
+}
+
+Result<void> SinkPorts::commit_all() {
+  for (const Named& each : ports_) VARPULIS_CHECK(each.port->sink().commit({}));
   return {};
 }
 

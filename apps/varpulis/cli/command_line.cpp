@@ -108,6 +108,11 @@ Result<void> check_value(const Option& option, std::string_view value, std::stri
     case ValueKind::choice:
       if (std::ranges::find(option.choices, value) == option.choices.end()) {
         const bool is_output_path = option.name == "output" && value.find_first_of("./") != std::string_view::npos;
+        // The choice `FILE.parquet` stands for any path with that extension.
+        const auto is_path = [&](std::string_view choice) {
+          return choice.starts_with("FILE.") && value.ends_with(choice.substr(4));
+        };
+        if (std::ranges::any_of(option.choices, is_path)) return {};
         return usage(fmt::format(
             "{} must be one of {}, got '{}'{}", origin, fmt::join(option.choices, ", "), value,
             is_output_path ? ". Hint: this option selects a format; to write a file, append `> FILE`" : ""));

@@ -1,5 +1,6 @@
 #pragma once
 #include "apps/varpulis/run/result_sink.h"
+#include "apps/varpulis/run/table_output.h"
 #include "base/assert.h"
 #include "live/outlets.h"
 
@@ -12,6 +13,7 @@ class ConsoleOutlets final : public live::Outlets {
   ConsoleOutlets(ResultSink& sink, Session& session) : sink_(sink), session_(session) {}
 
   [[nodiscard]] Result<bool> pass_on(bool at_once) override {
+    if (sink_.table() != nullptr) VARPULIS_CHECK(sink_.table()->check());
     if (at_once) session_.out.flush();
     return session_.out.is_open();
   }

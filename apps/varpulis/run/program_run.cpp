@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/statistics_table.h"
 
 namespace varpulis::app {
@@ -57,6 +58,8 @@ int ProgramRun::go() {
 }
 
 Result<void> ProgramRun::open() {
+  ResultSink::Options sink_options = shown();
+  VARPULIS_TRY(sink_options.table, TableOutput::open(invocation_));
   if (is_live(invocation_) && session_.catch_question != nullptr) questioned_ = &session_.catch_question();
   if (has_sources_) hung_up_ = watch_reload_requests(session_);
   if (invocation_.has("metrics")) {
@@ -69,7 +72,7 @@ Result<void> ProgramRun::open() {
     dead_letters_.emplace(dead_letter_path(invocation_), dead_letter_options(invocation_));
   VARPULIS_TRY(state_, open_state(invocation_, program_, has_sources_, clock_, session_));
   VARPULIS_CHECK(begin_version());
-  sink_.emplace(shown(), *plan_, session_);
+  sink_.emplace(sink_options, *plan_, session_);
   console_.emplace(*sink_, session_);
   live::Instance::Options options = instance_options(*plan_, *sink_);
   engine::OutputSink& results = add_observers(options);

@@ -1,5 +1,6 @@
 #include "apps/varpulis/run/result_sink.h"
 
+#include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/readable_times.h"
 #include "codec/json_pieces.h"
@@ -64,6 +65,7 @@ void ResultSink::match(const catalog::MatchRecord& record) {
 }
 
 void ResultSink::show(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  if (options_.table) return options_.table->add(rows, begin, count);
   buffer_.clear();
   switch (options_.style) {
     case OutputStyle::json_lines:

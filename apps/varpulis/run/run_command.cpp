@@ -88,8 +88,8 @@ Command run_command() {
        .default_value = "auto",
        .summary = "Output format: JSON Lines, one readable line per row, tables, OUTPUT EVENT lines or match "
                   "timelines. auto selects text on a "
-                  "terminal and json in a pipe",
-       .choices = {"auto", "json", "text", "table", "listing", "timeline"}},
+                  "terminal and json in a pipe. A file name writes a table",
+       .choices = {"auto", "json", "text", "table", "listing", "timeline", "FILE.parquet", "FILE.arrow", "FILE.avro"}},
       {.name = "json", .summary = "Same as --output json"},
       {.name = "order",
        .kind = ValueKind::choice,

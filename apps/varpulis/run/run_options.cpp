@@ -5,6 +5,7 @@
 #include "apps/varpulis/cli/credentials.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/written_files.h"
+#include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/forecast_table.h"
 #include "apps/varpulis/text/statistics_table.h"
 #include "engine/loss_report.h"
@@ -291,6 +292,9 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
   if (result && delivered && closed)
     summary.losses.insert(summary.losses.end(), closed->kept.begin(), closed->kept.end());
   for (std::string& line : run.sink.losses()) summary.losses.push_back(std::move(line));
+  // Like printed output, the file has the rows that precede an error.
+  const bool writes_table = run.sink.table() != nullptr && (result || statistics.outputs > 0);
+  const Result<void> written = writes_table ? run.sink.table()->finish(summary.losses) : Result<void>();
   for (std::string& line : summary.losses) line = without_secrets(line);
   if (session.error.is_terminal() || run.invocation.has("stats")) summary.seconds = run.seconds;
   Result<void> reported;
@@ -336,9 +340,9 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
     if (run.invocation.has("stats")) session.error.write("\n" + statistics_table(statistics));
     if (live) session.error.write("\n" + live_statistics_text(*live));
   }
-  for (const Error* error :
-       {result ? nullptr : &result.error(), delivered ? nullptr : &delivered.error(),
-        closed ? nullptr : &closed.error(), reported ? nullptr : &reported.error(), drawn ? nullptr : &drawn.error()}) {
+  for (const Error* error : {result ? nullptr : &result.error(), delivered ? nullptr : &delivered.error(),
+                             closed ? nullptr : &closed.error(), written ? nullptr : &written.error(),
+                             reported ? nullptr : &reported.error(), drawn ? nullptr : &drawn.error()}) {
     if (error != nullptr) return fail(session, *error);
   }
   return exit_fine;

@@ -7,6 +7,7 @@
 #include "apps/varpulis/input/reading_ahead.h"
 #include "apps/varpulis/run/console_outlets.h"
 #include "apps/varpulis/run/run_options.h"
+#include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/run/trace_printer.h"
 #include "apps/varpulis/text/listing.h"
 #include "codec/ordering.h"
@@ -133,6 +134,9 @@ int simulate(const Invocation& invocation, Session& session) {
                                    .shows_origins = invocation.has("provenance"),
                                    .drawings_max = drawings_max_of(invocation),
                                    .has_readable_times = invocation.text("times") == "text"};
+  Result<std::shared_ptr<TableOutput>> table = TableOutput::open(invocation);
+  if (!table) return fail(session, table.error());
+  sink_options.table = std::move(*table);
   TracePrinter trace(as_text ? session.out : session.error, traced ? count_events(invocation) : std::nullopt);
   if (traced) {
     options.engine.stage_observer = &trace;
@@ -256,8 +260,9 @@ Command simulate_command() {
        .kind = ValueKind::choice,
        .value_name = "STYLE",
        .default_value = "listing",
-       .summary = "Output format: a listing with a header and a summary, JSON Lines only, or match timelines only",
-       .choices = {"listing", "json", "timeline"}},
+       .summary = "Output format: a listing with a header and a summary, JSON Lines only, match timelines only, or a "
+                  "table file",
+       .choices = {"listing", "json", "timeline", "FILE.parquet", "FILE.arrow", "FILE.avro"}},
       {.name = "json", .summary = "Same as --output json: print only the outputs, as JSON Lines, on standard output"},
       {.name = "timed",
        .summary = "Replay in real time, with the delays between the events. Default: as fast as possible"},

@@ -1,0 +1,18 @@
+#pragma once
+// `.to` a series of Parquet, Arrow or Avro files, with a two-phase commit.
+//
+// Rows are numbered and appended to segments in a hidden staging directory. A checkpoint syncs the open segment and
+// records the row count. Once it is stored, each closed segment that it covers is converted and renamed into place.
+#include "catalog/sink.h"
+#include "codec/format.h"
+
+namespace varpulis::connect {
+
+/// The format that `format` names, or else the extension of `path`. Null: it is not written as whole files.
+[[nodiscard]] const codec::FormatDescriptor* table_sink_format(const catalog::ConnectorSettings& settings,
+                                                               std::string_view path = {});
+[[nodiscard]] Result<void> check_table_file_sink(const catalog::ConnectorSettings& settings);
+[[nodiscard]] Result<std::unique_ptr<catalog::Sink>> open_table_file_sink(const catalog::ConnectorSettings& settings,
+                                                                          const catalog::SinkHost& host);
+
+}  // namespace varpulis::connect
