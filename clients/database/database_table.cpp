@@ -12,7 +12,7 @@ constexpr std::string_view time_mark = "$time";
 /// Takes fields that have no column, as JSON. Tables that are made here have it.
 constexpr std::string_view rest_column = "_more";
 /// What the engine notes about a result, beside its fields.
-constexpr std::string_view marks[] = {"_inferred", "_truncated", "_rounded", "_early", "_partial"};
+constexpr std::string_view marks[] = {"_inferred", "_truncated", "_rounded", "_early", "_partial", "_backfill"};
 
 bool is_time(const Json& value) { return value.is_object() && value.size() == 1 && value.begin().key() == time_mark; }
 

@@ -323,7 +323,7 @@ Result<std::unique_ptr<catalog::Sink>> open_table_file_sink(const catalog::Conne
   VARPULIS_TRY(const RollingPolicy policy, RollingPolicy::of(settings));
   std::filesystem::path path = path_of_sink(settings);
   const codec::FormatDescriptor& format = *table_sink_format(settings, path.string());
-  if (!path.has_filename()) path /= settings.connector;
+  if (!path.has_filename() || os::status(path.string()).value.is_directory) path /= settings.connector;
   if (path.extension() == ".jsonl") path.replace_extension();  // of the default path
   auto sink = std::make_unique<TableFileSink>(path, format, policy, host);
   VARPULIS_CHECK(sink->open());

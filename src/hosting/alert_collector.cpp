@@ -67,6 +67,7 @@ Finding* AlertCollector::add(Finding finding) {
     return nullptr;
   }
   Finding& added = findings_.emplace_back(std::move(finding));
+  added.is_backfill = is_history_;
   by_root_.emplace(added.root, &added);
   return &added;
 }

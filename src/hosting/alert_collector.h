@@ -47,7 +47,10 @@ class AlertCollector {
   void use(std::shared_ptr<const plan::Plan> plan);
 
   /// `epoch` lives until end_epoch().
-  void begin_epoch(const data::Epoch& epoch) { epoch_ = &epoch; }
+  void begin_epoch(const data::Epoch& epoch, bool is_history = false) {
+    epoch_ = &epoch;
+    is_history_ = is_history;
+  }
   void match(const catalog::MatchRecord& record);
   void alert(std::string_view stream, const catalog::AlertOrigin& origin, std::string_view message);
   /// Rows [begin, end) that go to `sink`; none: they are outputs.
@@ -78,6 +81,7 @@ class AlertCollector {
   bool may_alert_after_rows_ = false;
 
   const data::Epoch* epoch_ = nullptr;
+  bool is_history_ = false;
   std::unordered_map<std::uint64_t, MatchPtr> matches_;  // by root
   std::deque<std::uint64_t> match_order_;
   ForgottenRoots forgotten_;  // a result of one of them is an alert that is missed

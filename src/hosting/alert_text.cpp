@@ -37,6 +37,7 @@ std::string summary_of(const Finding& finding) {
                              : finding.event ? 1
                                              : 0;
   JsonObject json = JsonObject().set("severity", finding.level.name()).set("event_count", events);
+  if (finding.is_backfill) json.set("backfill", true);
   if (!finding.messages.empty()) {
     const std::string& message = finding.messages.front();
     std::size_t end = std::min(message.size(), listed_bytes_max);

@@ -25,6 +25,7 @@ struct Finding {
   std::vector<std::string> told = {};  // connectors
   std::uint64_t left_out = 0;          // results and messages
   catalog::SeverityLevel level = {};
+  bool is_backfill = false;
 };
 
 /// The members `pattern`, `within_ms` and `steps` of a match. `described` is what its operator says of itself.

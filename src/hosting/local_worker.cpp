@@ -218,11 +218,13 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
   if (program.plan) plan = plan_of(program);
   else VARPULIS_CHECK(host_.prepare(program.id, [&] { plan = plan_of(program); }));
   if (!plan) return plan.error();
-  VARPULIS_TRY(
-      std::shared_ptr<Program> started,
-      host_.start(program.owner, program.id, program.name, program.number, *plan,
-                  how == Start::new_attempt ? Opening::sources_first : Opening::plain,
-                  {.generation = program.generation, .replica = program.replica, .tasks = host_.tasks_of(program)}));
+  VARPULIS_TRY(std::shared_ptr<Program> started,
+               host_.start(program.owner, program.id, program.name, program.number, *plan,
+                           how == Start::new_attempt ? Opening::sources_first : Opening::plain,
+                           {.generation = program.generation,
+                            .replica = program.replica,
+                            .awaits_backfill = program.awaits_backfill,
+                            .tasks = host_.tasks_of(program)}));
   add_run(program, **plan, started);
   return started;
 }

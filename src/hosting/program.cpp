@@ -6,6 +6,7 @@
 #include "hosting/crash_watch.h"
 #include "hosting/program_sink.h"
 #include "hosting/replicated_checkpoints.h"
+#include "live/backfill.h"
 #include "live/identity.h"
 #include "os/file_system.h"
 #include "os/signals.h"
@@ -130,6 +131,7 @@ live::Instance::Options Program::instance_options() {
                                   .is_standby = surroundings_.opening == Opening::as_standby,
                                   .must_go_on = [this] { return must_answer(); }};
   options.partitions = {.count = surroundings_.tenure.tasks.count, .linker = tasks_};
+  options.backfill = std::make_shared<live::Backfill>(surroundings_.tenure.awaits_backfill);
   options.engine.seed = live::seed_of(who_.state_id);
   options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
@@ -151,7 +153,7 @@ live::Instance::Options Program::instance_options() {
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
             samples_.look_at(epoch);
-            if (alerts_) alerts_->begin_epoch(epoch);
+            if (alerts_) alerts_->begin_epoch(epoch, instance_->backfill().is_history());
           },
       .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
       .may_save = [this] { return may_save(); }};
@@ -321,6 +323,9 @@ Result<Program::Next> Program::step() {
 
 /// Until when its quota lets it take nothing; none: it goes on. Time stands still for it, so that nothing seems to be missing that only waits.
 Program::Next Program::throttle() {
+  // History can produce alerts faster than they are stored, and can wait.
+  if (alerts_ && instance_->backfill().is_active() && !surroundings_.alerts->has_room())
+    return surroundings_.clock.now() + claim_interval;
   if (!surroundings_.allow || plan_->sources.empty()) return {};
   const std::int64_t now = surroundings_.clock.now();
   if (now >= throttled_until_) {

@@ -1,6 +1,7 @@
 // Events that clients hand over, and the answers that they get.
 #include "hosting/crash_watch.h"
 #include "hosting/program_sink.h"
+#include "live/backfill.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -32,6 +33,12 @@ void Program::take(const std::vector<std::string_view>& events, std::function<vo
     if (const std::optional<Error> refused = refusal()) {
       lock.unlock();
       return done(*refused);
+    }
+    if (instance_->backfill().is_active() && !live::HistoryPart::of(keys.request)) {
+      lock.unlock();
+      return done(
+          Error(ErrorCode::unavailable,
+                fmt::format("pipeline {} accepts live events only after its backfill. Hint: retry later", who_.name)));
     }
     requests_.push_back({.last = instance_->intake()->take(events, keys), .answer = {}, .done = std::move(done)});
   }

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "hosting/program.h"
+#include "live/backfill.h"
 #include "os/text_file.h"
 
 namespace varpulis::hosting {
@@ -149,6 +150,7 @@ void Program::estimate_state(bool is_at_rest) {
     bytes = most = scale_.bytes();
   }
   add("the cache of idempotency keys", instance_->intake()->key_bytes());
+  add("the end of the backfill", instance_->backfill().bytes());
   {
     const MutexLock lock(mutex_);
     if (!requests_.empty()) add("the response to one request", answer_factor * requests_.front().answer.results.size());

@@ -1,5 +1,6 @@
 // When a program is cut off from its input: what it reports, and whether its idle clock is held.
 #include "hosting/program.h"
+#include "live/backfill.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -41,6 +42,9 @@ Cause Program::stall() const {
     return {"worker_unreachable", "the leader cannot reach the pipeline's worker"};
   const MutexLock lock(mutex_);
   if (state_ != State::running || failure_ || is_replaced_ || is_closing_) return {};
+  if (instance_->backfill().is_active())
+    return {"backlog",
+            "the backfill is incomplete. Hint: if the upload has stopped, repeat `varpulis deploy --backfill`"};
   const std::string source = instance_->intake()->unreachable_source(stall_reported_after);
   if (source.empty()) return {};
   return {

@@ -186,6 +186,7 @@ class LocalImport final : public StateImport {
                                                program_.plan, Opening::as_standby,
                                                {.generation = program_.generation,
                                                 .replica = program_.replica,
+                                                .awaits_backfill = program_.awaits_backfill,
                                                 .tasks = place_.host.tasks_of(program_)}));
     }
     standby_->follow(position_ = position);

@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "data/fingerprint.h"
+#include "live/backfill.h"
 #include "live/route_records.h"
 
 namespace varpulis::live {
@@ -198,7 +199,10 @@ Result<void> Deployment::resume_outputs(const codec::EventReader& reader) {
   is_open_ = !found_->outputs.empty() && !found_->has_ended;
   // What events set off that do not come again stays. Pipes that begin alike are not the same for that.
   constexpr std::size_t telling_bytes = 1024;
-  const bool is_clear = !options_.is_live || resumed_.inputs.comes_again || std::ranges::all_of(found_->inputs, [](const codec::InputPlace& place) { return place.front.size() >= telling_bytes; });
+  const bool is_clear = !options_.is_live || resumed_.inputs.comes_again ||
+                        std::ranges::all_of(found_->inputs, [](const codec::InputPlace& place) {
+                          return place.front.size() >= telling_bytes || place.front == Backfill::place_name;
+                        });
   const bool all_come_again = is_clear && begin_.size() - resumed_.inputs.other_inputs.size() == found_->inputs.size();
   if (is_open_ && all_come_again) VARPULIS_CHECK(surroundings_.outlets->go_back(found_->outputs));
   VARPULIS_TRY(const std::vector<OutputPlace> now, surroundings_.outlets->places());

@@ -1,5 +1,6 @@
 #include "live/instance.h"
 
+#include "live/backfill.h"
 #include "live/input_declarations.h"
 #include "live/instance_exit.h"
 
@@ -18,6 +19,9 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   std::unique_ptr<Instance> made(new Instance(std::move(plan), std::move(surroundings), std::move(options)));
   const Surroundings& around = made->surroundings_;
   Options& how = made->options_;
+  if (!how.backfill) how.backfill = std::make_shared<Backfill>();
+  how.steps.filter = std::bind_front(&Backfill::filter, how.backfill.get());
+  made->input_.forward_to(how.backfill.get());
   if (around.journal != nullptr && how.intake && how.opens_sinks) {
     const bool keeps = how.intake->keeps;
     how.engine.answers = &made->answers_.emplace(
@@ -37,7 +41,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   if (around.tell) how.engine.late_observer = &made->late_events_;
   if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();
   if (how.intake) { VARPULIS_TRY(made->intake_, made->open_intake(*made->plan_)); }
-  made->input_.forward_to(made->intake_ ? made->intake_.get() : how.reader.get());
+  how.backfill->forward_to(made->intake_ ? made->intake_.get() : how.reader.get());
   VARPULIS_TRY(made->ports_, made->open_ports(*made->plan_));
   made->deployment_.emplace(
       made->make_engine(made->plan_, how.engine.owns_saved_state, how.partitions),
@@ -57,6 +61,7 @@ Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
   options.answers = answers_ ? &*answers_ : nullptr;
   options.routes = surroundings_.routes;
   options.taking = &taking_;
+  options.backfill = options_.backfill.get();
   return Intake::open(plan, *surroundings_.catalog, *surroundings_.clock, std::move(options));
 }
 
@@ -120,7 +125,12 @@ std::vector<SinkStatistics> Instance::sink_statistics() {
   return ports_ ? ports_->statistics() : std::vector<SinkStatistics>();
 }
 
-std::vector<std::string> Instance::losses() const { return ports_ ? ports_->losses() : std::vector<std::string>(); }
+std::vector<std::string> Instance::losses() const {
+  std::vector<std::string> lines = ports_ ? ports_->losses() : std::vector<std::string>();
+  if (backfill().skipped() > 0)
+    lines.push_back(fmt::format("{} live events were skipped because the backfill covers them", backfill().skipped()));
+  return lines;
+}
 
 void Instance::write_dead_letters(bool to_disk) {
   codec::DeadLetters* const file = surroundings_.dead_letters;
@@ -138,6 +148,7 @@ void Instance::tell(std::string_view text, Severity severity) const {
 
 /// After each step.
 void Instance::tell_news() {
+  for (const std::string& note : backfill().take_notes()) tell(note);
   if (intake_) {
     for (const std::string& news : intake_->news()) tell(news);
   }

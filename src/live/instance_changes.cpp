@@ -1,5 +1,6 @@
 // Another version of a program, or another state, takes the place of the one that runs.
 #include "base/assert.h"
+#include "live/backfill.h"
 #include "live/instance.h"
 
 namespace varpulis::live {
@@ -52,7 +53,7 @@ Instance::Changes Instance::commit() {
   if (next.intake) {
     tell_news();
     intake_ = std::move(next.intake);
-    input_.forward_to(intake_.get());
+    backfill().forward_to(intake_.get());
   } else if (intake_) {
     intake_->use(*next.plan);
   }

@@ -1,5 +1,8 @@
 #include "live/instance_exit.h"
 
+#include "data/result_marks.h"
+#include "live/sink_target.h"
+
 namespace varpulis::live {
 
 engine::OutputSink& Instance::Exit::results() {
@@ -13,11 +16,33 @@ engine::OutputSink& Instance::Exit::results() {
   return instance_.surroundings_.results;
 }
 
+const data::Rows& Instance::Exit::marked(const data::Rows& rows) {
+  if (!instance_.backfill().is_history()) return rows;
+  data::KeysPtr& known = marked_[rows.keys];
+  if (!known) {
+    auto keys = std::make_shared<data::Keys>(*rows.keys);
+    while (keys->flags.size() < keys->time.size()) keys->flags.push_back(0);
+    for (std::uint8_t& flags : keys->flags) flags |= data::backfill_result;
+    known = std::move(keys);
+  }
+  marked_rows_ = rows;
+  marked_rows_.keys = known;
+  return marked_rows_;
+}
+
+/// History causes notifications only on request.
+bool Instance::Exit::is_muted(std::size_t sink) const {
+  if (!instance_.backfill().is_history() || instance_.backfill().sends_alerts() || !instance_.ports_) return false;
+  const sema::BoundSink& bound = instance_.plan_->sinks[sink];
+  return !is_awaited(bound, *instance_.surroundings_.catalog->connector(bound.type));
+}
+
 void Instance::Exit::write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
+  if (is_muted(sink)) return;
   results().write(sink, rows, begin, count);
   if (!instance_.ports_) return;
-  if (!instance_.options_.rows_for_sinks) return instance_.ports_->write(sink, rows, begin, count);
-  const data::Rows own = instance_.options_.rows_for_sinks(rows, begin, count);
+  if (!instance_.options_.rows_for_sinks) return instance_.ports_->write(sink, marked(rows), begin, count);
+  const data::Rows own = instance_.options_.rows_for_sinks(marked(rows), begin, count);
   instance_.ports_->write(sink, own, 0, own.size());
 }
 
@@ -30,6 +55,7 @@ void Instance::Exit::begin_epoch(const data::Epoch& epoch) {
 }
 
 void Instance::Exit::end_epoch(const engine::HandedOut& so_far) {
+  marked_.clear();
   instance_.surroundings_.results.end_epoch(so_far);
   if (routes_ && instance_.ports_) routes_->end_epoch(*instance_.ports_);
 }

@@ -1,6 +1,7 @@
 #pragma once
 // All that leaves an instance passes here: to its driver, to sinks, to the file of dead letters, into checkpoints.
 #include "engine/silent_sink.h"
+#include "live/backfill.h"
 #include "live/instance.h"
 #include "live/route_output.h"
 
@@ -11,7 +12,7 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
   explicit Exit(Instance& instance) : instance_(instance) {}
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
-    results().output(rows, begin, count);
+    results().output(marked(rows), begin, count);
     if (routes_ && instance_.ports_) routes_->write(rows, begin, count, *instance_.ports_);
   }
   void print(std::string_view line) override { results().print(line); }
@@ -19,6 +20,8 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
     results().log(level, stream, line);
   }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override {
+    if (instance_.backfill().is_history())
+      return results().alert(stream, fmt::format("[backfill] {}", message), webhook);
     results().alert(stream, message, webhook);
   }
   void alert_origin(const catalog::AlertOrigin& origin) override { results().alert_origin(origin); }
@@ -46,8 +49,14 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
   /// The driver's sink, once the answers are safe on which the next result may depend.
   [[nodiscard]] engine::OutputSink& results();
   [[nodiscard]] Result<void> check() const;
+  /// With `_backfill` if the rows result from history. Valid until the next call.
+  [[nodiscard]] const data::Rows& marked(const data::Rows& rows);
+  [[nodiscard]] bool is_muted(std::size_t sink) const;
 
   Instance& instance_;
+  std::unordered_map<data::KeysPtr, data::KeysPtr> marked_;  // of this epoch, whose rows may leave one by one
+  data::Rows marked_rows_;
+
   std::shared_ptr<const plan::Plan> routed_plan_;
   std::unique_ptr<RouteOutput> routes_;  // of that plan; null if it has none
   engine::SilentSink discarded_;  // for a standby

@@ -28,7 +28,7 @@ Result<void> Instance::renew_intake(const std::vector<codec::InputPlace>& places
   VARPULIS_TRY(std::unique_ptr<Intake> next, open_intake(*plan_));
   VARPULIS_CHECK(next->take_over_from(*intake_, places));
   intake_ = std::move(next);
-  input_.forward_to(intake_.get());
+  backfill().forward_to(intake_.get());
   return {};
 }
 
@@ -60,6 +60,8 @@ Result<void> Instance::take_over(const Handover& handover) {
   options_.is_standby = false;
   // The program has told of them where it ran.
   static_cast<void>(late_events_.take_notes([](std::uint64_t /*position*/) { return std::string(); }));
+  VARPULIS_CHECK(backfill().take_over(handover.places.inputs));
+  static_cast<void>(backfill().take_notes());
   VARPULIS_CHECK(renew_intake(handover.places.inputs));
   // One that has handed over itself has read all that it needs.
   if (!std::exchange(has_handed_over_, false)) VARPULIS_CHECK(answers_->read_on());

@@ -7,6 +7,7 @@
 #include "base/time.h"
 #include "codec/record_source.h"
 #include "data/text.h"
+#include "live/history_part.h"
 #include "live/redacted_connectors.h"
 #include "live/route_plan.h"
 #include "live/route_records.h"
@@ -260,17 +261,19 @@ Result<bool> Intake::read_events(data::EpochBuilder& builder, std::size_t positi
   decoded_.clear();
   VARPULIS_CHECK(begin());
   const std::size_t before = builder.positions();
-  bool was_alone = false;
+  bool was_alone = false, was_history = false;
   guests_.parts.clear();
   // While it goes to the disk, what has come there is read.
   if (has_started_ && !open_records_.empty()) note_silence(false);
   if (has_started_) VARPULIS_CHECK(take_waiting());
   while (builder.positions() < positions_max && !builder.full()) {
     const bool is_alone = is_taken_alone(lines_.empty() ? number_ + 1 : lines_.front().number);
-    if (builder.positions() > before && (is_alone || was_alone)) break;
+    const bool is_history = !lines_.empty() && lines_.front().history;
+    if (builder.positions() > before && (is_alone || was_alone || is_history != was_history)) break;
+    was_history = is_history;
     was_alone = is_alone;
     if (!lines_.empty()) {
-      VARPULIS_CHECK(decode(builder, positions_max));
+      VARPULIS_CHECK(is_history ? decode_history(builder, positions_max) : decode(builder, positions_max));
       continue;
     }
     if (journalled_) {
@@ -346,6 +349,7 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
 
 std::uint64_t Intake::take(std::span<const std::string_view> events, const RequestKeys& keys) {
   KeyWriter writer(keys, events);
+  const std::optional<HistoryPart> history = HistoryPart::of(keys.request);
   // In pieces, since all programs share the journal: a large one would hold up what others wait for.
   std::vector<catalog::SourceMessage> piece;
   std::uint64_t last = 0;
@@ -356,7 +360,14 @@ std::uint64_t Intake::take(std::span<const std::string_view> events, const Reque
       if (bytes > guest_bytes_max && !piece.empty()) break;
       piece.push_back({.payload = events.front(), .topic = {}});
     }
-    last = origins_.back()->port->add(piece, {.part = {}, .text = writer.next(piece.size())}, events.size());
+    catalog::SourcePlace place;
+    if (std::optional<HistoryPart> part = history) {
+      part->end -= events.size();
+      place.part = part->key();
+    } else {
+      place.text = writer.next(piece.size());
+    }
+    last = origins_.back()->port->add(piece, place, events.size());
   } while (!events.empty());
   came_.notify_one();
   return last;

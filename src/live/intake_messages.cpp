@@ -4,6 +4,7 @@
 #include "codec/json_member.h"
 #include "codec/padding.h"
 #include "data/text.h"
+#include "live/history_part.h"
 #include "live/intake.h"
 #include "live/message_lines.h"
 #include "live/message_members.h"
@@ -60,6 +61,10 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   // Guests have no connector, and their keys where others have a place.
   TakenKeys::Verdict verdict;
   if (batch.connector.empty()) {
+    if (std::optional<HistoryPart> part = HistoryPart::of(batch.part)) {
+      open_history(batch, std::move(*part), number);
+      return {};
+    }
     if (lines_.empty()) keys_.forget_old();
     verdict = keys_.take(batch.place, number);
   } else if (batch.connector != silence_connector) {

@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "live/backfill.h"
+
 namespace varpulis::live {
 namespace {
 
@@ -81,7 +83,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       VARPULIS_CHECK(open_records_.load(place.verdict));
     } else if (front == repairs_place) {
       repairs = place.events;
-    } else {
+    } else if (front != Backfill::place_name) {
       resumption.other_inputs.emplace_back("the program's connectors");
     }
   }
@@ -125,7 +127,7 @@ std::vector<codec::InputPlace> Intake::places() const {
     places.push_back({.front = fmt::format("{}{}\n{}", source_place, source.first, source.second), .verdict = place});
   }
   for (const Lines& lines : lines_) {
-    if (lines.number > 0 || lines.text.empty()) continue;
+    if (lines.number > 0 || lines.text.empty() || lines.history) continue;
     places.push_back(
         {.front = fmt::format("{}{}", lines_place, lines.type->key()),
          .events = static_cast<std::uint64_t>(lines.arrival.ns),

@@ -1,6 +1,7 @@
 // Starting and closing the sources of an intake, also while another intake tries to take its place.
 #include <algorithm>
 
+#include "live/backfill.h"
 #include "live/calendar.h"
 #include "live/intake.h"
 #include "live/redacted_connectors.h"
@@ -8,6 +9,21 @@
 #include "live/route_plan.h"
 
 namespace varpulis::live {
+namespace {
+
+/// Makes the oldest retained message the default initial position. False: the settings are unchanged.
+bool default_to_oldest(catalog::ConnectorSettings& settings, const catalog::ConnectorDescriptor& type) {
+  for (const auto& parameter : type.parameters) {
+    const bool is_position = parameter.name == "begin" || parameter.name == "auto_offset_reset";
+    if (!is_position || settings.find(parameter.name) != nullptr) continue;
+    settings.parameters.emplace_back(parameter.name,
+                                     data::Value::text(parameter.name == "begin" ? "start" : "earliest"));
+    return true;
+  }
+  return false;
+}
+
+}  // namespace
 
 void Intake::Origin::confirm(const Safe& safe) const {
   if (source && safe.message > before) source->confirm(safe.message - before);
@@ -26,7 +42,7 @@ Result<void> Intake::begin_new_messages() {
 }
 
 Result<void> Intake::start() {
-  if (sources_run_) return {};
+  if (sources_run_ || is_backfilling()) return {};
   VARPULIS_CHECK(begin());
   VARPULIS_TRY(const SourcePlaces places, places_behind_journal());
   {
@@ -69,6 +85,10 @@ Result<Intake::SourcePlaces> Intake::places_behind_journal() {
 }
 
 Result<void> Intake::start_source(Origin& origin, const SourcePlaces& all) {
+  for (std::size_t i = 0; options_.backfill != nullptr && i < origin.subscriptions.size(); ++i) {
+    const bool follows_history = options_.backfill->continues(types_[origin.types[i]]->name);
+    if (follows_history && default_to_oldest(origin.subscriptions[i], *origin.type)) origin.source.reset();
+  }
   if (origin.type == &route_descriptor()) origin.source = options_.routes->open_source(origin.subscriptions.front());
   if (!origin.source) { VARPULIS_TRY(origin.source, open_source(*origin.type, origin.subscriptions, options_.host)); }
   std::vector<catalog::SourcePlace> places;

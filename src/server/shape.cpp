@@ -257,7 +257,7 @@ const std::vector<NamedShape>& named_shapes() {
       {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any}",
        "An `.alert` message, with the fields of the related result if they are known."},
       {"StoredAlert",
-       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int})",
+       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int, backfill?: bool})",
        "An `.alert` message, or a match that produced output. `version` is the pipeline version and `key` the "
        "partition key. `severity` comes "
        "from the `.alert` argument, or else from the row's `severity` field (default: medium). `fields` comes from the "

@@ -1,6 +1,8 @@
 #include <filesystem>
 
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/remote/history_upload.h"
 #include "apps/varpulis/remote/partition_options.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_text.h"
@@ -8,22 +10,54 @@
 namespace varpulis::app {
 namespace {
 
-Result<Deployed> deploy(const Invocation& invocation, const std::string& path, Session& session) {
-  VARPULIS_TRY(const RemoteText text, RemoteText::read(path, session));
-  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, const Remote& remote,
+                        HistoryUpload* history, Session& session) {
   std::string name = invocation.has("name") ? invocation.text("name") : remote.program;
-  if (name.empty()) name = std::filesystem::path(path).stem().string();
-  const JsonObject settings = partition_settings(invocation);
+  if (name.empty()) name = std::filesystem::path(text.path()).stem().string();
+  JsonObject settings = partition_settings(invocation);
+  if (history != nullptr) settings.set("backfill", true);
   if (invocation.has("new")) return deploy_text(*remote.server, name, text, nullptr, session, settings);
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote.server));
   const Result<Pipeline> former = choose_pipeline(programs, name);
   if (!former && former.error().code() != ErrorCode::not_found) return former.error();
   if (!former) return deploy_text(*remote.server, name, text, nullptr, session, settings);
+  if (history != nullptr) VARPULIS_CHECK(history->query(*remote.server, *former));
   VARPULIS_TRY(Deployed deployed, deploy_text(*remote.server, name, text, &*former, session));
   const Result<void> scaled = apply_partition_options(*remote.server, *former, invocation);
   if (scaled) return deployed;
   return Error(scaled.error().code(),
                "the new version was deployed, but its partitions are unchanged: " + scaled.error().message());
+}
+
+/// `history_summary` is set with --backfill.
+Result<Deployed> deploy_file(const Invocation& invocation, const std::string& path, std::string& history_summary,
+                             Session& session) {
+  VARPULIS_TRY(const RemoteText text, RemoteText::read(path, session));
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  if (!invocation.has("backfill")) return deploy(invocation, text, remote, nullptr, session);
+  // The declarations determine how the files are read.
+  const auto plan =
+      text.plan() ? text.plan() : load({.name = path, .text = text.text()}, sema::Purpose::simulate, session);
+  if (!plan)
+    return Error(ErrorCode::invalid_data,
+                 path + " must compile on this host for --backfill. Hint: fix the errors above");
+  HistoryUpload history(invocation, session);
+  VARPULIS_CHECK(history.open(*plan));
+  VARPULIS_TRY(Deployed deployed, deploy(invocation, text, remote, &history, session));
+  const Result<std::string> sent = history.send(*remote.server, deployed.program);
+  if (!sent)
+    return Error(sent.error().code(), fmt::format("{}\nThe pipeline is deployed and waits for the rest of its history. "
+                                                  "Hint: repeat the command, without --new, to resume",
+                                                  sent.error().message()));
+  history_summary = *sent;
+  return deployed;
+}
+
+/// The input options apply to the files of --backfill.
+std::vector<Option> with_history_options(std::vector<Option> own) {
+  own = with_backfill_options(std::move(own));
+  for (Option& option : input_options()) own.push_back(std::move(option));
+  return own;
 }
 
 int run(const Invocation& invocation, Session& session) {
@@ -33,13 +67,20 @@ int run(const Invocation& invocation, Session& session) {
   const std::string path = *invocation.argument_or("file");
   if (path == "-" && !invocation.has("name"))
     return usage_error(session, "--name is required when the program is read from standard input");
-  const Result<Deployed> deployed = deploy(invocation, path, session);
+  if (const std::string_view wrong = backfill_misuse(invocation); !wrong.empty()) return usage_error(session, wrong);
+  for (const Option& option : input_options()) {
+    if (invocation.gave(option.name) && !invocation.has("backfill"))
+      return usage_error(session, fmt::format("--{} requires --backfill", option.name));
+  }
+  std::string history;
+  const Result<Deployed> deployed = deploy_file(invocation, path, history, session);
   if (!deployed) return fail(session, fmt::format("Deploy failed: {}", deployed.error().message()));
   const Pipeline& program = deployed->program;
   session.out.write(fmt::format("Pipeline deployed successfully!\n  ID:     {}\n  Name:   {}\n  Status: {}\n",
                                 one_line(program.id), one_line(program.name),
                                 program.is_paused() ? "paused" : "running"));
   if (deployed->is_reloaded) session.out.write("  State:  preserved from the previous version\n");
+  if (!history.empty()) session.out.write(fmt::format("  Backfill: {}\n", history));
   return exit_fine;
 }
 
@@ -52,17 +93,17 @@ Command deploy_command() {
       .description =
           "If a pipeline with the same name exists, the new version replaces it and preserves all compatible state. "
           "Imported files are uploaded "
-          "with the program.",
+          "with the program. The options from --format on describe the files of --backfill.",
       .examples = {{"deploy or update a program", "varpulis deploy rules.vpl"},
                    {"deploy under a different name", "varpulis deploy -f rules.vpl -n plant"}},
       .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "Program file, or - for standard input"}},
-      .options = with_remote_options(with_partition_options(
+      .options = with_history_options(with_remote_options(with_partition_options(
           {{.name = "file",
             .letter = 'f',
             .kind = ValueKind::file,
             .summary = "Program file, as an alternative to the argument"},
            text_option("name", "NAME", "Pipeline name. Default: the file name without .vpl").or_letter('n'),
-           {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"}})),
+           {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"}}))),
       .failure = "the program has errors, or the server rejected it",
       .run = &run};
 }

@@ -18,6 +18,8 @@ class RemoteText {
 
   [[nodiscard]] const std::string& text() const { return text_; }
   [[nodiscard]] const std::string& path() const { return path_; }
+  /// Null unless the program passes `check` on this host.
+  [[nodiscard]] const std::shared_ptr<const plan::Plan>& plan() const { return compilation_.plan; }
   /// Whether there is anything in it that runs; files that only others import have constants and functions alone.
   [[nodiscard]] bool has_streams() const;
 

@@ -5,11 +5,10 @@
 
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/input/input_findings.h"
+#include "apps/varpulis/input/progress_line.h"
 #include "live/deployment.h"
 
 namespace varpulis::app {
-
-class ProgressLine;
 
 struct LoopOptions {
   const live::CheckpointFolder* checkpoints = nullptr;  // of the deployment
@@ -36,26 +35,5 @@ struct LoopResult {
 /// end of the input unless there is a folder: then what is open stays open for the run that goes on from there. The last checkpoint is saved by
 /// live::Deployment::close().
 [[nodiscard]] Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& reader, const LoopOptions& options, Session& session);
-
-/// `[#####     ] 52 %  1,234,567 events, 2,345,678 a second`; without a share only the numbers.
-[[nodiscard]] std::string progress_text(std::uint64_t events, double seconds, std::optional<double> share);
-
-/// That line on standard error while a run takes more than a second, if that is a terminal.
-class ProgressLine {
- public:
-  explicit ProgressLine(Output& output);
-  /// Cheap; draws at most every tenth of a second. `share`: of the input, where it is known.
-  void update(std::uint64_t events, std::optional<double> share);
-  void update(const std::function<std::string()>& text);
-  void clear();
-
- private:
-  using Clock = std::chrono::steady_clock;
-  Output& output_;
-  Clock::time_point start_ = Clock::now();
-  Clock::time_point next_;
-  std::string drawn_;              // the text that stands there
-  std::size_t drawn_columns_ = 0;
-};
 
 }  // namespace varpulis::app

@@ -2,9 +2,11 @@
 
 #include <filesystem>
 
+#include "apps/varpulis/input/history_files.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/statistics_table.h"
+#include "live/backfill.h"
 
 namespace varpulis::app {
 namespace {
@@ -98,6 +100,13 @@ Result<void> ProgramRun::open_input_into(live::Instance::Options& options) {
     recording_->listen(*plan_);
     options.intake->recording = &recording_->events();
   }
+  if (invocation_.has("backfill")) {
+    const auto history = [this] {
+      return open_history(invocation_, *plan_, dead_letters_ ? &*dead_letters_ : nullptr, session_);
+    };
+    options.backfill = std::make_shared<live::Backfill>(live::Backfill::Files{
+        .open = history, .sends_alerts = invocation_.has("backfill-alerts"), .has_intake = has_sources_});
+  }
   if (has_sources_) return {};
   if (!plan_->sources.empty())
     session_.error.write("note: reading events from the specified files; the .from connectors are not opened\n");
@@ -179,7 +188,13 @@ Result<LoopResult> ProgramRun::loop() {
   if (screen_ != nullptr) {
     options.line = &screen_->line();
     status_.emplace(*instance_, *last_result_);
-    if (is_live(invocation_)) options.status = [this] { return status_->text(); };
+    const auto status = [this, start = std::chrono::steady_clock::now()] {
+      if (!instance_->backfill().is_active()) return status_->text();
+      const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
+      return "backfill " +
+             progress_text(instance_->deployment().events(), elapsed.count(), instance_->input().progress());
+    };
+    if (is_live(invocation_)) options.status = status;
   }
   Result<LoopResult> result = run_loop(instance_->deployment(), instance_->input(), options, session_);
   if (!result && state_ && has_sources_) result = state_->with_remedy(result.error(), *instance_->intake());
@@ -190,6 +205,8 @@ Result<LoopResult> ProgramRun::loop() {
 }
 
 Result<void> ProgramRun::between_steps() {
+  // The history has just ended. After this checkpoint, recovery does not need its files.
+  if (instance_->backfill().is_history() && !instance_->backfill().is_active()) VARPULIS_CHECK(instance_->save());
   if (has_sources_) std::ranges::for_each(clock_news(), [this](const std::string& news) { tell(news); });
   if (meter_) meter_->end_step();
   if (metrics_ && metrics_->is_asked()) metrics_->give(numbers());

@@ -1,6 +1,7 @@
 
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/input/history_files.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/run/program_run.h"
 #include "os/terminal.h"
@@ -21,6 +22,13 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
   if (invocation.gave("tie-order") && invocation.text("order") != "time")
     return misused("--tie-order requires --order time");
   if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return misused(wrong);
+  if (const std::string_view wrong = backfill_misuse(invocation); !wrong.empty()) return misused(wrong);
+  if (invocation.has("backfill") && invocation.has("record"))
+    return misused("--backfill and --record cannot be used together");
+  if (invocation.has("backfill") && !is_live(invocation))
+    return misused(
+        "--backfill requires live input, not event files or --order time. Hint: for several history files, quote the "
+        "glob or repeat --backfill");
   if (invocation.has("metrics")) {
     if (const Result<void> address = MetricsServer::check_address(invocation.text("metrics")); !address)
       return misused(address.error().message());
@@ -134,7 +142,7 @@ Command run_command() {
                                       "the first file is the program if "
                                       "its name ends in .vpl",
                            .repeated = true}},
-          .options = with_run_options(std::move(options)),
+          .options = with_run_options(with_backfill_options(std::move(options))),
           .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",
           .run = &run};
 }

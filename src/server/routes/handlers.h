@@ -66,6 +66,9 @@ Handler begin_backup, read_backup, end_backup, begin_restore, take_restored_byte
 // global_programs.cpp
 Handler list_global_programs, add_global_program, change_global_program, remove_global_program;
 
+// backfill.cpp
+ProgramHandler take_history;
+
 // events.cpp
 /// As program_of(); null also where it is paused or the worker does not have it.
 [[nodiscard]] ProgramPtr running_program(Services& services, const Call& call);

@@ -105,6 +105,8 @@ void deploy_program(Services& services, const CallPtr& call) {
   if (!source) return call->refuse(source.error());
   const Result<tenancy::Partitioning> partitioning = requested_partitioning(*body);
   if (!partitioning) return call->refuse(partitioning.error());
+  const Result<std::optional<bool>> backfill = body->truth_if_given("backfill");
+  if (!backfill) return call->refuse(backfill.error());
   const auto answer = [call](const Programs::Deployed& deployed) {
     std::string text;
     if (deployed.program)
@@ -115,7 +117,7 @@ void deploy_program(Services& services, const CallPtr& call) {
                  .text();
     answer_deployed(call, deployed, 201, std::move(text));
   };
-  services.programs.deploy(call->caller.tenant, *name, *source, answer, {}, *partitioning);
+  services.programs.deploy(call->caller.tenant, *name, *source, answer, {}, *partitioning, backfill->value_or(false));
 }
 
 void list_programs_of(const Services& services, const Call& call, const std::string& tenant) {
