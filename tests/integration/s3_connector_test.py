@@ -11,6 +11,7 @@ import amazon
 from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
 from relay import Relay
+from written_tables import require_readers, table_rows
 
 
 def setUpModule() -> None:
@@ -173,6 +174,24 @@ class Sink(Bucket, SinkConformance, Program):
         self.assertEqual(run.stop(), 0, run.said())
         rows = [row for content in self.contents("out/").values() for row in csv.DictReader(io.StringIO(gzip.decompress(content).decode(), newline=""))]
         self.assertEqual([(row["id"], row["name"]) for row in rows], [(str(i), f'"{i}"\tæ\n') for i in range(5)])
+
+
+class ParquetSink(Bucket, SinkConformance, Program):
+    destination = 'prefix: "out"'
+    sink_kills = 3
+
+    def setUp(self) -> None:
+        require_readers()
+        super().setUp()
+        self.make()
+
+    def declaration(self, **changes: str) -> str:
+        return super().declaration(format='"parquet"', **changes)
+
+    def received(self) -> list[Row]:
+        objects = self.contents("out/")
+        self.assertTrue(all(key.endswith(".parquet") for key in objects), list(objects))
+        return [row for content in objects.values() for row in table_rows(content)]
 
 
 if __name__ == "__main__":
