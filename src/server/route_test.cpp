@@ -58,6 +58,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
   // Events and checkpoints are what programs live on. A move and a restore are noted once, not with each request.
   const std::set<std::string_view> others = {"/api/v1/pipelines/{id}/events",
                                              "/api/v1/pipelines/{id}/events-batch",
+                                             "/api/v1/pipelines/{id}/backfill",
                                              "/api/v1/pipelines/{id}/checkpoint",
                                              "/api/v1/moves/incoming/state",
                                              "/api/v1/moves/incoming/decision",

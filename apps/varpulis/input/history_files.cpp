@@ -9,8 +9,22 @@
 namespace varpulis::app {
 namespace {
 
-/// Owns the span, which has to outlive the ordered reader.
+/// Measures progress in event time, because sorted and merged input has no file offset.
 struct SortedHistory final : codec::ForwardingReader {
+  Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
+    Result<bool> has_more = reader->read(builder, positions_max);
+    reached = builder.clock();
+    return has_more;
+  }
+  [[nodiscard]] std::optional<double> progress() const override {
+    const auto elapsed = [this](EventTime time) {
+      return static_cast<double>(time.ns) - static_cast<double>(span.first.ns);
+    };
+    if (elapsed(span.last) <= 0) return reader->progress();
+    return std::clamp(elapsed(reached) / elapsed(span.last), 0.0, 1.0);
+  }
+
+  EventTime reached = EventTime::min();
   codec::TimeSpan span;
   std::unique_ptr<codec::EventReader> reader;
 };
