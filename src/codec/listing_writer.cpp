@@ -89,7 +89,7 @@ class TerminalWriter final : public OutputWriter {
   std::map<std::string, std::vector<std::size_t>> widths_;  // by type, of each column
 };
 
-class TableWriter final : public OutputWriter {
+class TextTableWriter final : public OutputWriter {
  public:
   void write(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& out) override {
     for (std::size_t i = begin; i < begin + count; ++i) {
@@ -171,6 +171,6 @@ std::unique_ptr<OutputWriter> make_terminal_writer(bool has_colour) {
   return std::make_unique<TerminalWriter>(has_colour);
 }
 
-std::unique_ptr<OutputWriter> make_table_writer() { return std::make_unique<TableWriter>(); }
+std::unique_ptr<OutputWriter> make_table_writer() { return std::make_unique<TextTableWriter>(); }
 
 }  // namespace varpulis::codec
