@@ -6,10 +6,10 @@
 
 #include <gtest/gtest.h>
 
-#include "data/text.h"
 #include "engine/compile.h"
 #include "engine/engine.h"
 #include "engine/testing/random_programs.h"
+#include "engine/testing/transcript.h"
 #include "library/builtin_catalog.h"
 
 namespace varpulis::partitioning_test {
@@ -17,26 +17,9 @@ namespace {
 
 using engine::random_programs::add_event;
 using engine::random_programs::Event;
+using engine::random_programs::first_difference;
 using engine::random_programs::Generator;
-
-class Transcript final : public engine::OutputSink {
- public:
-  void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
-    for (std::size_t i = begin; i < begin + count; ++i) {
-      lines.push_back(fmt::format("{} {} {} ", rows.type_of(i), rows.time(i).ns / ns_per_ms, rows.flags(i)));
-      data::append_debug(lines.back(), data::Value::map(data::row_as_map(*rows.batch, rows.row(i))));
-    }
-  }
-  void print(std::string_view line) override { lines.emplace_back(line); }
-  void log(catalog::LogLevel, std::string_view, std::string_view line) override { lines.emplace_back(line); }
-  void alert(std::string_view, std::string_view line, std::string_view) override { lines.emplace_back(line); }
-  void alert_origin(const catalog::AlertOrigin& origin) override { lines.emplace_back(origin.severity.text()); }
-  void warning(std::string_view stream, std::string_view) override { ++warnings[std::string(stream)]; }
-  void write(std::size_t, const data::Rows&, std::size_t, std::size_t) override {}
-
-  std::vector<std::string> lines;
-  std::map<std::string, int> warnings;
-};
+using engine::random_programs::Transcript;
 
 using PlanPtr = std::shared_ptr<const plan::Plan>;
 
@@ -63,23 +46,8 @@ std::vector<std::string> run(const PlanPtr& plan, const std::vector<Event>& even
     }
   }
   engine->finish();
-  const engine::Statistics statistics = engine->statistics();
-  for (const engine::StreamStatistics& stream : statistics.streams) {
-    sink.lines.push_back(fmt::format("{}: {} in, {} out, {} warnings, time {}, counters {}", stream.name,
-                                     stream.rows_in, stream.rows_out, sink.warnings[stream.name],
-                                     stream.time.value_or(EventTime()).ns, fmt::join(stream.counters, ",")));
-    for (const engine::OperatorStatistics& each : stream.operators)
-      sink.lines.push_back(fmt::format("{}: {} in, {} out", each.text, each.rows_in, each.rows_out));
-  }
+  sink.add_counters(engine->statistics());
   return std::move(sink.lines);
-}
-
-std::string first_difference(const std::vector<std::string>& actual, const std::vector<std::string>& expected) {
-  if (actual == expected) return {};
-  const auto [found, wanted] = std::ranges::mismatch(actual, expected);
-  return fmt::format("line {} of {}{}: {} instead of {}", found - actual.begin(), expected.size(),
-                     std::ranges::is_permutation(actual, expected) ? " (order only)" : "",
-                     found == actual.end() ? "the end" : *found, wanted == expected.end() ? "the end" : *wanted);
 }
 
 bool chains_time_windows(const plan::Plan& plan) {

@@ -62,7 +62,57 @@ class Generator {
     return text;
   }
 
+  /// Likewise, with streams or operators that need all keys or another key.
+  std::string merging_program() {
+    std::string text = below(3) == 0 ? cut_stream() : program();
+    if (text.find(".watermark") == std::string::npos && below(4) == 0) {
+      for (std::size_t at = 0; (at = text.find('B', at)) != std::string::npos;) text[at] = 'F';
+      text = fmt::format("stream F = B {}\n{}",
+                         pick({".throttle(200ms, per: k)", ".distinct([k, v], within: 1s)", ".limit(30)"}), text);
+    }
+    const std::string last = text.substr(text.rfind("stream S") + std::string_view("stream ").size(), 2);
+    if (below(6) > 0) text += merging_stream("M0", last);
+    if (below(4) == 0) text += merging_stream("M1", below(2) == 0 ? "S0" : "M0");
+    return text;
+  }
+
  private:
+  static constexpr std::string_view emitted = " .emit(k: k, j: j, v: v, n: n, at: now())\n";
+
+  std::string cut_stream() {
+    std::string text = "stream S0 = " + source("A");
+    if (below(4) == 0) text += watermark();
+    if (below(3) == 0) text += pick({" .where(v > 2)", " .where(v > 7)", " .distinct(v, per: k)"});
+    if (text.find(".select") != std::string::npos) {
+      text += pick({" .limit(12)", " .distinct(v)", " .throttle(200ms)"});
+    } else if (below(4) == 0) {
+      text += window() + " .throttle(200ms)";
+    } else {
+      text += fmt::format(
+          " .partition_by(k) .window({}, align: true) .aggregate(j: last(j), v: count(), n: last(n))"
+          " .top(2, by: v desc)",
+          pick({"100ms", "400ms", "600ms, sliding: 200ms", "250ms, sliding: 100ms"}));
+    }
+    return text + std::string(emitted);
+  }
+
+  std::string merging_stream(std::string_view name, const std::string& input) {
+    std::string text = fmt::format("stream {} = ", name);
+    switch (below(8)) {
+      case 0: return text + input + pick({" .limit(20)", " .distinct(v)", " .throttle(300ms)"}) + std::string(emitted);
+      case 1:
+        return text + input + " as a -> " + pick({"C", "NOT C"}) +
+               " .within(400ms) .emit(k: a.k, j: 0, v: 1, n: a.n)\n";
+      case 2: text += fmt::format("merge({}, C)", input); break;
+      case 3: text = fmt::format("stream T{0} = timer(2s)\n{1}merge({2}, T{0})", name, text, input); break;
+      default: text += input;
+    }
+    text += pick({"", "", "", " .partition_by(v)", " .watermark(out_of_order: 300ms)"});
+    text += fmt::format(" .window({})", pick({"700ms", "400ms, align: true", "1s, align: true", "session: 300ms", "3",
+                                              "900ms, sliding: 300ms", "600ms, sliding: 200ms, align: true"}));
+    return text + " .aggregate(k: first(k), j: last(j), v: count(), n: sum(n))" + std::string(emitted);
+  }
+
   std::int64_t below(std::int64_t end) {
     return static_cast<std::int64_t>(engine_() % static_cast<std::uint64_t>(end));
   }

@@ -38,14 +38,33 @@ class Check(Program):
             (f"A as a -> NOT C {{}} -> B .partition_by(k) {WATERMARK}", "", "where k == a.k", "negated", "compare the key"),
             (f"A .partition_by(k) .window(2m, align: true) {COUNT}\nstream T = S .partition_by(k) .window({{}}, align: true) {COUNT}",
              "5m", "6m", ".window(5m", "multiple"),
-            ("A .distinct(k) .emit()\nstream T = A .distinct({})", "j", "k", "`.distinct(j)` of T", "one key"),
+            ("A .distinct(k) .emit()\nstream T = S .distinct({})", "j", "k", "`.distinct(j)` of T", "one key"),
         ):
             with self.subTest(template):
                 report = self.check(template.format(before))
-                self.assertIn("Cannot be partitioned\n", report)
+                self.assertIn("Merging:    T\n" if "stream T" in template else "Cannot be partitioned\n", report)
                 assert_names(report, "Cause:", "p.vpl:", cause)
                 assert_names(report, "Hint:", hint)
-                assert_names(self.check(template.format(after)), "Key:", "A by k")
+                report = self.check(template.format(after))
+                assert_names(report, "Key:", "A by k")
+                self.assertNotIn("Merging:", report)
+
+    def test_the_report_says_where_a_stream_is_cut(self):
+        report = self.check(f"A .partition_by(k) .window(1m, align: true) {COUNT} .top(3, by: n desc)")
+        self.assertIn("   Tasks:      S (before .top)\n   Merging:    S (from .top)\n", report)
+
+    def test_the_cookbook(self):
+        """The scenario suite compares the results under tests/configs/partitions_3.json."""
+        refused = set()
+        for scenario in (STORED.parent / "scenarios/cookbook").glob("*.scn"):
+            self.path("p.vpl", scenario.read_text(encoding="utf-8").split("--- program\n")[1].split("\n--- ")[0])
+            if "Can be partitioned" not in self.run_program("check", "--partitioning", "p.vpl").stdout:
+                refused.add(scenario.stem)
+        without_key = {"contiguity", "esper", "every", "every_start", "names_from_a_table", "repetition", "top_of_each_window",
+                       "totals_by_local_day"}
+        with_timer = {"reminders", "standstill_by_shift"}
+        needs_watermark = {"duplicates", "one_alert_an_hour"}
+        self.assertEqual(refused, without_key | with_timer | needs_watermark)
 
     def test_the_report_needs_the_option_a_valid_program_and_text(self):
         self.check("A")
