@@ -532,7 +532,7 @@ class EventTimeWindowSpec final : public OperatorSpec {
     if (plan_->window.windows.empty.retained > 0)
       return {.hint = "`empty: true` combines all keys; remove it, or use it in a later stream"};
     if (!plan_->partition)
-      return {.hint = "add `.partition_by` before the window, and combine the keys in a separate program"};
+      return {.hint = "add `.partition_by` before the window, and combine the keys in a later stream"};
     const bool tumbles =
         plan_->under_watermark && plan_->window.gap == 0 && grid().is_from_epoch() && grid().size == grid().slide;
     return {.rows = StateScope::Rows::of_one_key,

@@ -18,7 +18,7 @@ std::string WindowPlan::describe() const {
 }
 
 StateScope WindowPlan::state_scope() const {
-  if (!partition) return {.hint = "add `.partition_by` before the window, and combine the keys in a separate program"};
+  if (!partition) return {.hint = "add `.partition_by` before the window, and combine the keys in a later stream"};
   const AlignedWindows* const aligned = event_time ? event_time->aligned() : nullptr;
   const bool tumbles = aligned != nullptr && aligned->grid.is_from_epoch() && !policy->gives_early_results();
   return {.rows = StateScope::Rows::of_one_key,
