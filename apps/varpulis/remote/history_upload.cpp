@@ -7,6 +7,7 @@
 #include "apps/varpulis/input/progress_line.h"
 #include "apps/varpulis/text/readable_times.h"
 #include "base/digits.h"
+#include "base/json_writer.h"
 #include "data/fingerprint.h"
 #include "data/members.h"
 #include "data/text.h"
@@ -65,7 +66,7 @@ Result<std::uint64_t> HistoryUpload::post(api_client::Client& server, const api_
                                           std::string_view events, bool completes) {
   const std::string path = pipeline.path(fmt::format("/backfill?upload={}&offset={}&alerts={}&complete={}", name_,
                                                      offset_, invocation_.has("backfill-alerts"), completes));
-  const std::string body = fmt::format(R"({{"events": [{}]}})", events);
+  const std::string body = JsonObject().set_json("events", fmt::format("[{}]", events)).text();
   for (const auto deadline = std::chrono::steady_clock::now() + upload_outage_max;;) {
     const api_client::ApiResult<data::Map> answer = server.ask("POST", path, body);
     if (answer) {

@@ -185,7 +185,7 @@ class OnServer(Backfill):
                           upload(server, 4, [], "upload=a&complete=true")}, {"backfill_conflict"})
         self.assertEqual(server.post("events", event(9, 9)).status, 503)
         self.assertIn("backfill", server.cause()["message"])
-        time.sleep(0.5)
+        time.sleep(0.5)  # no tick may occur, however long this takes
         self.assertEqual(upload(server, 5, [], "upload=a&complete=true"), 5)
         self.assert_copied(5, 5)
         self.assertEqual([row["id"] for row in outputs(server, events(3, 7))], [5, 6])
