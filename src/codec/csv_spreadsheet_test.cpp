@@ -292,7 +292,7 @@ TEST(CsvSpreadsheet, says_when_there_are_no_names) {
 
 TEST(CsvSpreadsheet, says_what_to_do_with_files_that_are_no_texts) {
   EXPECT_EQ(read(csv_options(std::string("PK\x03\x04\x14\0\0\0\0\0[Content_Types].xml ... xl/workbook.xml", 50))).error,
-            "Excel workbooks are not supported while reading <text>. Hint: save the sheet as CSV");
+            "an Excel workbook cannot be read as text while reading <text>. Hint: use the format xlsx");
 }
 
 TEST(CsvSpreadsheet, judges_by_what_is_there_when_the_input_pauses) {

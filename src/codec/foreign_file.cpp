@@ -3,7 +3,9 @@
 namespace varpulis::codec {
 namespace {
 
-constexpr std::string_view workbook = "Excel workbooks are not supported. Hint: save the sheet as CSV";
+constexpr std::string_view workbook = "an Excel workbook cannot be read as text. Hint: use the format xlsx";
+constexpr std::string_view binary_table =
+    "a Parquet, Arrow or Avro file cannot be read as text. Hint: do not specify a format";
 constexpr std::string_view packed =
     "file archives are not supported. Hint: extract the archive and pass the files it contains";
 constexpr std::string_view other_compression =
@@ -15,15 +17,16 @@ struct Kind {
 };
 using namespace std::string_view_literals;
 constexpr Kind kinds[] = {
-    {"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", workbook},
+    {"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1",
+     ".xls and password-protected workbooks are not supported. Hint: save the file as .xlsx without a password"},
+    {"PAR1\x15", binary_table},
+    {"ARROW1\0\0"sv, binary_table},
+    {"Obj\x01", binary_table},
     {"%PDF-", "PDF files are not supported. Hint: export the original data as CSV or JSON Lines"},
     {"SQLite format 3\0"sv,
      "an SQLite database cannot be read as an event file. Hint: export a table with sqlite3 -header -csv FILE 'select "
      "* "
      "from ...'"},
-    {"PAR1\x15", "Parquet files are not supported. Hint: export the data as CSV or JSON Lines"},
-    {"ARROW1\0\0"sv, "Arrow files are not supported. Hint: export the data as CSV or JSON Lines"},
-    {"Obj\x01", "Avro files are not supported. Hint: export the data as CSV or JSON Lines"},
     {"ElfFile\0"sv, "binary Windows event logs are not supported. Hint: export the events as CSV or JSON Lines"},
     {"\xd4\xc3\xb2\xa1",
      "packet captures are not supported. Hint: export the packets as CSV or JSON, for example with tshark"},

@@ -1,5 +1,9 @@
 #include "codec/ordering.h"
 
+#include <queue>
+
+#include "codec/file_set.h"
+#include "codec/merge.h"
 #include "codec/record_copier.h"
 #include "codec/record_source.h"
 #include "codec/sorted_records.h"
@@ -80,6 +84,19 @@ Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource>
   }
 }
 
+/// Checking a table costs only its time column, and merging tables builds no rows.
+Result<bool> are_sorted_tables(std::span<const ReaderOptions> inputs, TimeSpan* span) {
+  for (const ReaderOptions& options : inputs) {
+    if (!can_be_read_twice(options) || options.equal_times == EqualTimes::reverse) return false;
+    VARPULIS_TRY(const auto source, RecordSource::open(options));
+    VARPULIS_TRY(const TableDecoder* const table, source->table_decoder());
+    if (table == nullptr) return false;
+    VARPULIS_TRY(const Order order, order_of(options, nullptr, span));
+    if (order == Order::unsorted) return false;
+  }
+  return true;
+}
+
 /// One input with its records sorted.
 class SortedInput {
  public:
@@ -137,6 +154,7 @@ class SortedInput {
     if (const auto& stop = source_->faults().stop()) return *stop;
     return {};
   }
+  [[nodiscard]] Result<void> project(const data::Projection& projection) { return source_->project(projection); }
   void add_to(InputTimeParser& parser) const { source_->add_to(parser); }
   [[nodiscard]] const Faults& faults() const { return source_->faults(); }
   [[nodiscard]] InputPlace place() const {
@@ -187,20 +205,19 @@ class SortingReader final : public EventReader {
   }
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
-    for (const auto& input : inputs_) VARPULIS_CHECK(input->sort());
+    for (; started_ < inputs_.size(); ++started_) {
+      VARPULIS_CHECK(inputs_[started_]->project(builder.projection()));
+      VARPULIS_CHECK(inputs_[started_]->sort());
+      VARPULIS_CHECK(add_head(started_));
+    }
     builder.set_time_parser(time_parser_.current());
     const std::size_t before = builder.positions();
     while (builder.positions() < positions_max && !builder.full()) {
-      SortedInput* first = nullptr;
-      EventTime time;
-      for (const auto& input : inputs_) {
-        VARPULIS_TRY(const Record* const record, input->head());
-        if (record == nullptr || (first != nullptr && record->time >= time)) continue;
-        first = input.get();
-        time = record->time;
-      }
-      if (first == nullptr) return builder.positions() > before;
-      VARPULIS_CHECK(first->decode(builder));
+      if (heads_.empty()) return builder.positions() > before;
+      const std::size_t first = heads_.top().second;
+      heads_.pop();
+      VARPULIS_CHECK(inputs_[first]->decode(builder));
+      VARPULIS_CHECK(add_head(first));
     }
     return true;
   }
@@ -226,7 +243,16 @@ class SortingReader final : public EventReader {
   }
 
  private:
+  using Head = std::pair<EventTime, std::size_t>;  // with its input
+  Result<void> add_head(std::size_t input) {
+    VARPULIS_TRY(const Record* const record, inputs_[input]->head());
+    if (record != nullptr) heads_.emplace(record->time, input);
+    return {};
+  }
+
   std::vector<std::unique_ptr<SortedInput>> inputs_;
+  std::size_t started_ = 0;
+  std::priority_queue<Head, std::vector<Head>, std::greater<>> heads_;
   InputTimeParser time_parser_;
 };
 
@@ -234,6 +260,7 @@ class SortingReader final : public EventReader {
 
 Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& options,
                                                          const OrderingOptions& ordering) {
+  if (is_file_set(options)) return open_ordered_reader(std::span(&options, 1), ordering);
   std::unique_ptr<ByteSource> again;
   Order order = Order::unsorted;
   if (can_be_read_twice(options)) {
@@ -262,7 +289,11 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
 
 Result<std::unique_ptr<EventReader>> open_ordered_reader(std::span<const ReaderOptions> inputs,
                                                          const OrderingOptions& ordering) {
+  VARPULIS_TRY(const std::vector<ReaderOptions> files, expand_file_sets(inputs));
+  inputs = files;
   if (inputs.size() == 1) return open_ordered_reader(inputs[0], ordering);
+  VARPULIS_TRY(const bool needs_no_sorting, are_sorted_tables(inputs, ordering.span));
+  if (needs_no_sorting) return open_merged_reader(inputs);
   auto reader = std::make_unique<SortingReader>();
   for (const ReaderOptions& options : inputs) {
     VARPULIS_TRY(auto source, RecordSource::open(options));

@@ -1,5 +1,7 @@
 #include "codec/reader.h"
 
+#include "codec/file_set.h"
+#include "codec/merge.h"
 #include "codec/record_source.h"
 #include "codec/work_offer.h"
 
@@ -47,6 +49,7 @@ std::unique_ptr<EventReader> make_arrival_reader(std::unique_ptr<RecordSource> s
 }
 
 Result<std::unique_ptr<EventReader>> open_reader(const ReaderOptions& options) {
+  if (is_file_set(options)) return open_merged_reader({&options, 1});
   VARPULIS_TRY(auto source, RecordSource::open(options));
   return make_arrival_reader(std::move(source));
 }

@@ -1,10 +1,13 @@
 #include "codec/record_source.h"
 
 #include "codec/event_list.h"
+#include "codec/file_set.h"
 #include "codec/format_guess.h"
 #include "codec/json_list.h"
 #include "codec/log_decoder.h"
+#include "codec/opened_input.h"
 #include "codec/second_decoder.h"
+#include "codec/table/table_decoder.h"
 #include "codec/text_decoder.h"
 #include "os/file_system.h"
 
@@ -68,38 +71,23 @@ Result<DecodeOptions> RecordSource::compiled(const ReaderOptions& options) {
 }
 
 Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& options,
-                                                         std::unique_ptr<ByteSource> source) {
+                                                         std::unique_ptr<ByteSource> source,
+                                                         std::shared_ptr<RandomAccessFile> file) {
   VARPULIS_TRY(DecodeOptions decode, compiled(options));
-  if (!source) {
-    if (options.text) {
-      source = memory_source(*options.text);
-    } else if (options.path == "-") {
-      source = standard_input();
-    } else {
-      VARPULIS_TRY(source, open_file(options.path));
-    }
-  }
-  VARPULIS_TRY(source, decompressed(std::move(source)));
-  const FormatDescriptor* format =
-      options.format != nullptr ? options.format : options.formats->find_by_path(options.path);
-  if (format != nullptr && format->is_binary && !options.encoding.empty())
-    return Error(
-        ErrorCode::invalid_argument,
-        fmt::format("--encoding does not apply to the binary format {}. Hint: remove the option", format->name));
-  Result<PlainText> text = plain_text(std::move(source), options.encoding, [&](std::string_view head) {
-    if (format == nullptr && options.encoding.empty()) format = options.formats->detect(DetectionStage::bytes, head);
-    return format != nullptr && format->is_binary;
-  });
-  if (!text) return std::move(text).error().during("reading " + source_name(options));
-  std::unique_ptr<RecordSource> result(new RecordSource(options, std::move(text->source)));
-  result->format_by_name_ = format;
+  const bool has_path = !options.text && options.path != "-" && !file;
+  VARPULIS_TRY(OpenedInput input, open_input_bytes(options, std::move(source), std::move(file)));
+  std::unique_ptr<RecordSource> result(new RecordSource(options, std::move(input.text.source)));
+  result->format_by_name_ = input.format;
+  result->options_.table.file = std::move(input.table);
   result->options_.decode = std::move(decode);
-  result->options_.decode.is_utf8 = text->is_utf8;
-  const os::FileStatus file = options.text || options.path == "-" ? os::FileStatus() : os::status(options.path).value;
-  if (file.is_regular) result->faults_.times.written_before = EventTime{file.modified / ns_per_s * ns_per_s};
+  result->options_.decode.is_utf8 = input.text.is_utf8;
+  if (!input.note.empty())
+    result->faults_.tell(input.note, fmt::format("{}: {}", result->name(), input.note), Severity::note);
+  const os::FileStatus status = has_path ? os::status(options.path).value : os::FileStatus();
+  if (status.is_regular) result->faults_.times.written_before = EventTime{status.modified / ns_per_s * ns_per_s};
   else result->faults_.times.written_before = options.now;
   result->faults_.times.reads_zone_names = result->options_.decode.finds_time;
-  if (auto begun = result->begin(); !begun.ok())
+  if (auto begun = input.is_table ? result->begin_table() : result->begin(); !begun.ok())
     return std::move(begun).error().during("reading " + source_name(options));
   return result;
 }
@@ -133,6 +121,35 @@ Result<void> RecordSource::begin() {
   }
   if (options_.format == &json_lines_format() && !is_told && !options_.decode.records) VARPULIS_CHECK(look_for_list());
   return renew_decoder();
+}
+
+Result<void> RecordSource::begin_table() {
+  options_.format = format_by_name_;
+  options_.csv.delimiter = ',';
+  if (std::exchange(names_type_by_path_, false)) options_.decode.event_type = event_type_of_table(options_);
+  VARPULIS_TRY(const std::string_view first_row, read_front(1, -1));
+  // Unlike in JSON, `type` is an ordinary column.
+  if (options_.format == &json_lines_format() && first_row.find("\"event_type\":") == std::string_view::npos)
+    options_.decode.ignores_type_members = true;
+  if (options_.format != &csv_format() && !options_.csv.column_types.empty())
+    faults_.tell("columns-unused",
+                 fmt::format("{}: --columns has no effect, because the file declares its types", name()));
+  return begin();
+}
+
+Result<TableDecoder*> RecordSource::table_decoder() {
+  if (table_decoder_ != nullptr) VARPULIS_CHECK(look_for_times(-1));
+  return table_decoder_;
+}
+
+Result<void> RecordSource::project(const data::Projection& projection) {
+  VARPULIS_TRY(TableDecoder* const table, table_decoder());
+  if (table != nullptr && !options_.table.may_change_projection) table->project(projection);
+  return {};
+}
+
+std::optional<double> RecordSource::progress() const {
+  return table_decoder_ != nullptr ? table_decoder_->progress() : input_.progress();
 }
 
 Result<std::string_view> RecordSource::read_front(std::size_t lines, int wait_ms) {
@@ -207,6 +224,14 @@ void RecordSource::report_unused_options() {
 
 Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions& options, Faults& faults) const {
   const FormatDescriptor& format = *options_.format;
+  if (options_.table.file) {
+    // A sample must not take a partition such as date=2026-03-02 for the time of its rows.
+    const bool is_searching = &faults != &faults_ && options.time_field.empty();
+    VARPULIS_TRY(TableInput table,
+                 TableInput::of(options_.table.file, is_searching ? data::Map() : hive_partitions(options_.path)));
+    const RowFilters* const filters = options_.strict ? nullptr : options_.table.filters.get();
+    return std::unique_ptr<Decoder>(std::make_unique<TableDecoder>(std::move(table), options, faults, filters));
+  }
   if (format.make_decoder != nullptr)
     return format.make_decoder({.options = options, .csv = options_.csv, .faults = faults, .front = input_.bytes()});
   return std::unique_ptr<Decoder>(std::make_unique<LogDecoder>(format.make_parser(options), options, faults));
@@ -217,6 +242,7 @@ Result<void> RecordSource::renew_decoder() {
     options_.decode.event_type = options_.format == &csv_format() ? event_type_of_path(options_.path) : std::string();
   VARPULIS_TRY(decoder_, make_decoder(options_.decode, faults_));
   text_decoder_ = dynamic_cast<TextDecoder*>(decoder_.get());
+  table_decoder_ = dynamic_cast<TableDecoder*>(decoder_.get());
   if (!verdict_.of_decoder.empty()) decoder_->follow(verdict_.of_decoder);
   return {};
 }
@@ -228,6 +254,19 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
   const bool may_find = decode.finds_time && decode.time_field.empty();
   const bool is_settled = verdict_.found && !verdict_.found->empty();
   if (!decode.finds_time || is_settled || (!may_find && decode.time_use.empty())) return knows_times_ = true;
+  if (table_decoder_ != nullptr && table_decoder_->has_timestamp_column()) return knows_times_ = true;
+  if (const std::string column = table_decoder_ != nullptr && may_find && decode.declared_times.empty()
+                                     ? obvious_time_column(*options_.table.file)
+                                     : "";
+      !column.empty()) {
+    faults_.tell("time-field " + column,
+                 fmt::format("{}: reading event time from `{}`. Use --time-field to select another field, or none",
+                             name(), column),
+                 Severity::note);
+    verdict_.found.emplace(FoundTimes{.field = column}).tell_decoders(options_.decode);
+    VARPULIS_CHECK(renew_decoder());
+    return knows_times_ = true;
+  }
   if (!sample_) {
     const auto make = [this](const DecodeOptions& options, Faults& faults) { return make_decoder(options, faults); };
     VARPULIS_TRY(sample_, EventSample::open(decode, faults_, options_.format->is_plain_text, make));
@@ -367,7 +406,8 @@ void RecordSource::tell_emptiness() {
   if (has_given || options_.path.empty() || options_.path == "-" || !faults_.wants(topic)) return;
   faults_.tell(topic,
                fmt::format("{}: {}", faults_.source(),
-                           input_.consumed() == 0 ? "the file is empty" : "the file contains no events"),
+                           input_.consumed() == 0 && table_decoder_ == nullptr ? "the file is empty"
+                                                                               : "the file contains no events"),
                Severity::note);
 }
 
@@ -437,7 +477,10 @@ InputPlace RecordSource::place() const {
   InputVerdict verdict = verdict_;
   verdict.times = faults_.times.save();
   verdict.of_decoder = decoder_->verdict();
-  return {.front = input_.front(), .events = passed_over_ + faults_.counts.events, .bytes = input_.consumed(), .verdict = to_text(verdict)};
+  return {.front = input_.front(),
+          .events = passed_over_ + faults_.counts.events,
+          .bytes = table_decoder_ != nullptr ? table_decoder_->rows_read() : input_.consumed(),
+          .verdict = to_text(verdict)};
 }
 
 Result<void> RecordSource::follow(std::string_view verdict) {
@@ -502,8 +545,8 @@ Result<bool> RecordSource::skip_known() {
     static constexpr std::uint64_t records_per_scan = 1024;
     records.clear();
     const std::uint64_t left = is_by_bytes ? records_per_scan : *to_pass_over_ - passed_over_;
-    const std::size_t used =
-        decoder_->scan(chunk(), records, static_cast<std::size_t>(std::min(left, records_per_scan)), false);
+    const std::size_t used = decoder_->scan(
+        chunk(), records, static_cast<std::size_t>(std::min(left, records_per_scan)), table_decoder_ != nullptr);
     input_.consume(used);
     if (faults_.stop()) return *faults_.stop();
     passed_over_ += records.size();

@@ -7,15 +7,17 @@
 namespace varpulis::codec {
 
 class SecondDecoder;
+class TableDecoder;
 class TextDecoder;
 class WorkOffer;
 
 /// One input with its decoder: the part that all readers share.
 class RecordSource {
  public:
-  /// Of `options` only what concerns one input is used. Opens the input unless `source` is given.
+  /// Of `options` only what concerns one input is used. Opens the input unless `source` or `file` is given.
   [[nodiscard]] static Result<std::unique_ptr<RecordSource>> open(const ReaderOptions& options,
-                                                                  std::unique_ptr<ByteSource> source = nullptr);
+                                                                  std::unique_ptr<ByteSource> source = nullptr,
+                                                                  std::shared_ptr<RandomAccessFile> file = nullptr);
 
   /// What the options say to decoders.
   [[nodiscard]] static Result<DecodeOptions> compiled(const ReaderOptions& options);
@@ -48,15 +50,20 @@ class RecordSource {
   [[nodiscard]] std::string name() const { return faults_.source(); }
   void add_to(InputTimeParser& parser) const { parser.add_input(options_.decode, faults_.times); }
   [[nodiscard]] Decoder& decoder() { return *decoder_; }
+  /// Null unless the input has typed columns. Settles where the times are.
+  [[nodiscard]] Result<TableDecoder*> table_decoder();
+  /// Lets scan() of a table leave out the columns that are not read.
+  [[nodiscard]] Result<void> project(const data::Projection& projection);
   [[nodiscard]] Faults& faults() { return faults_; }
   [[nodiscard]] const Faults& faults() const { return faults_; }
   [[nodiscard]] const std::shared_ptr<const void>& owner() const { return input_.owner(); }
   /// The share of the input that was read, where its size is known.
-  [[nodiscard]] std::optional<double> progress() const { return input_.progress(); }
+  [[nodiscard]] std::optional<double> progress() const;
 
  private:
   RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source);
   [[nodiscard]] Result<void> begin();
+  [[nodiscard]] Result<void> begin_table();
   [[nodiscard]] Result<void> guess_format();
   /// Reads what is available of the first lines, waiting up to `wait_ms` for each part.
   [[nodiscard]] Result<std::string_view> read_front(std::size_t lines, int wait_ms);
@@ -104,6 +111,7 @@ class RecordSource {
   std::unique_ptr<EventSample> sample_;  // while it is taken
   std::unique_ptr<Decoder> decoder_;
   TextDecoder* text_decoder_ = nullptr;             // the same, if it is one
+  TableDecoder* table_decoder_ = nullptr;           // likewise
   std::unique_ptr<SecondDecoder> second_;           // null: one thread decodes
   const data::EpochBuilder* builder_ = nullptr;     // for which that works
   std::optional<std::uint64_t> to_pass_over_;  // known once the input is recognised

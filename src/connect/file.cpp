@@ -56,9 +56,12 @@ catalog::ConnectorDescriptor file_connector() {
                              "`.from`: the message format of each line. Default: json."),
                      source_only("begin", ParameterKind::text,
                                  "Initial position of `.from` in the file: start or end. Default: start."),
+                     setting(
+                         "sheet", ParameterKind::text,
+                         "Sheet of an Excel workbook, for `.from` and `.enrich`. Default: the first visible sheet."),
                      setting("key", ParameterKind::text,
                              "Key column for `.enrich`. Default: the column with the same name as the key.")},
-      .plain_texts = {"rotate", "begin", "key"},
+      .plain_texts = {"rotate", "begin", "sheet", "key"},
       .summary =
           "Local files: appends events as JSON Lines or CSV, tails a growing file, or provides a lookup table (CSV, "
           "JSON Lines) for "

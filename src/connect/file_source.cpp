@@ -7,6 +7,7 @@
 
 #include "base/mutex.h"
 #include "connect/followed_file.h"
+#include "connect/followed_table.h"
 #include "connect/loaded_lookup.h"
 
 namespace varpulis::connect {
@@ -40,10 +41,12 @@ class FileSource final : public catalog::Source {
   struct Wanted {
     std::string path;
     bool begins_at_end = false;
+    TableSubscription tables = {};
   };
   FileSource(const std::vector<Wanted>& wanted, bool is_of_tenant) : is_of_tenant_(is_of_tenant) {
     for (const Wanted& each : wanted) {
       files_.push_back(std::make_unique<FollowedFile>(each.path, !is_of_tenant));
+      tables_.push_back(std::make_unique<FollowedTable>(each.path, !is_of_tenant, each.tables));
       begins_at_end_.push_back(each.begins_at_end);
     }
   }
@@ -59,17 +62,14 @@ class FileSource final : public catalog::Source {
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
     for (std::size_t i = 0; i < files_.size(); ++i) {
       VARPULIS_CHECK(files_[i]->check());
-      const auto place = std::ranges::find(places, files_[i]->path(), &catalog::SourcePlace::part);
-      if (place != places.end()) {
-        files_[i]->go_on_from(place->text);
-        continue;
-      }
-      const catalog::SourcePlace* const before =
-          is_of_tenant_ ? place_before_restore(places, files_[i]->path()) : nullptr;
-      if (before != nullptr) files_[i]->go_on_from(before->text);
-      else files_[i]->begin(begins_at_end_[i]);
+      const auto same = std::ranges::find(places, files_[i]->path(), &catalog::SourcePlace::part);
+      const catalog::SourcePlace* place = same != places.end() ? &*same : nullptr;
+      if (place == nullptr && is_of_tenant_) place = place_before_restore(places, files_[i]->path());
+      VARPULIS_CHECK(begin(i, place));
+      if (same != places.end()) continue;
       // A run that is killed early is to begin here, too, whatever the file is called by then.
-      static_cast<void>(port.take({}, {.part = files_[i]->path(), .text = files_[i]->place()}));
+      static_cast<void>(port.take({}, {.part = files_[i]->path(),
+                                       .text = tables_[i]->is_detected() ? tables_[i]->place() : files_[i]->place()}));
     }
     thread_ = std::thread([this, &port] { follow(port); });
     return {};
@@ -82,13 +82,40 @@ class FileSource final : public catalog::Source {
   void confirm(std::uint64_t /*number*/) override {}  // the lines stay where they are
 
  private:
+  Result<void> begin(std::size_t i, const catalog::SourcePlace* place) {
+    if (place == nullptr && tables_[i]->detect()) return begins_at_end_[i] ? tables_[i]->skip() : Result<void>();
+    if (place == nullptr) files_[i]->begin(begins_at_end_[i]);
+    else if (!tables_[i]->go_on_from(place->text)) files_[i]->go_on_from(place->text);
+    return {};
+  }
+  void hand_over(const std::vector<std::string_view>& lines, const catalog::SourcePlace& place,
+                 catalog::SourcePort& port) {
+    messages_.clear();
+    for (const std::string_view line : lines) messages_.push_back({.payload = line, .topic = place.part});
+    wait_for_room();
+    if (is_stopped() || port.take(messages_, place)) return;
+    const MutexLock lock(mutex_);
+    has_room_ = false;
+  }
+  /// True: more rows follow.
+  bool follow_table(std::size_t i, catalog::SourcePort& port) {
+    std::vector<std::string> rows, notes;
+    const bool has_more = tables_[i]->read(rows, notes);
+    for (const std::string& note : notes) port.tell(note);
+    if (!rows.empty())
+      hand_over({rows.begin(), rows.end()}, {.part = files_[i]->path(), .text = tables_[i]->place()}, port);
+    return has_more;
+  }
   void follow(catalog::SourcePort& port) {
     std::vector<std::string_view> lines;
-    std::vector<catalog::SourceMessage> messages;
-    std::vector<bool> is_missing(files_.size());
+    std::vector<bool> is_missing(files_.size()), is_text(files_.size());
     while (!is_stopped()) {
       bool came = false;
       for (std::size_t i = 0; i < files_.size() && !is_stopped(); ++i) {
+        if (tables_[i]->is_detected()) {
+          came = follow_table(i, port) || came;
+          continue;
+        }
         FollowedFile& file = *files_[i];
         const Result<FollowedFile::Found> found = file.read(lines);
         if (!found) return port.end(found.error());
@@ -97,16 +124,11 @@ class FileSource final : public catalog::Source {
         if (missing && !is_missing[i])
           port.tell(fmt::format("file {} does not exist yet; waiting for it to be created", file.path()));
         is_missing[i] = missing;
-        if (lines.empty()) continue;
+        // Checked after reading, so that a table that has just appeared is never taken for lines.
+        if ((!is_text[i] && tables_[i]->detect()) || lines.empty()) continue;
+        is_text[i] = true;
         came = true;
-        messages.clear();
-        for (const std::string_view line : lines) messages.push_back({.payload = line, .topic = file.path()});
-        wait_for_room();
-        if (is_stopped()) return;
-        if (!port.take(messages, {.part = file.path(), .text = file.place()})) {
-          const MutexLock lock(mutex_);
-          has_room_ = false;
-        }
+        hand_over(lines, {.part = file.path(), .text = file.place()}, port);
       }
       if (came) continue;
       MutexLock lock(mutex_);
@@ -124,6 +146,8 @@ class FileSource final : public catalog::Source {
 
   const bool is_of_tenant_;
   std::vector<std::unique_ptr<FollowedFile>> files_;
+  std::vector<std::unique_ptr<FollowedTable>> tables_;  // for the same paths
+  std::vector<catalog::SourceMessage> messages_;
   std::vector<bool> begins_at_end_;
   Mutex mutex_;
   std::condition_variable changed_;
@@ -143,6 +167,7 @@ Result<std::unique_ptr<catalog::Source>> open_file_source(const std::vector<cata
           ErrorCode::invalid_argument,
           fmt::format("connector {}: missing parameter `path`. Hint: set it to the file to read", each.connector));
     if (std::ranges::find(wanted, path, &FileSource::Wanted::path) == wanted.end()) wanted.push_back({.path = std::string(path), .begins_at_end = begins_at_end(each)});
+    std::ranges::find(wanted, path, &FileSource::Wanted::path)->tables.add(each);
   }
   return std::unique_ptr<catalog::Source>(std::make_unique<FileSource>(wanted, host.permissions != nullptr));
 }

@@ -76,7 +76,7 @@ void FollowedFile::go_on_from(std::string_view place) {
 
 std::uint64_t FollowedFile::offset_of(std::string_view place) {
   std::uint64_t offset = 0;
-  if (place.starts_with("1 ")) std::from_chars(place.data() + 2, place.data() + place.size(), offset);
+  std::from_chars(place.data() + (place.find(' ') + 1), place.data() + place.size(), offset);
   return offset;
 }
 

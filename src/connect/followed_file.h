@@ -17,7 +17,7 @@ class FollowedFile {
 
   /// Goes on behind a place(). Of a file that was replaced since, first the rest is read, if it is still there as PATH.1.
   void go_on_from(std::string_view place);
-  /// How many bytes were read before a place().
+  /// How many bytes were read before a place(); of a table, how many rows.
   [[nodiscard]] static std::uint64_t offset_of(std::string_view place);
   /// Opens the file, if there is one. At its end: with what is written from now on.
   void begin(bool at_end);

@@ -21,8 +21,9 @@ constexpr std::chrono::seconds look_interval(1);  // while there is no room
 
 class LoadedSource final : public catalog::Source {
  public:
-  LoadedSource(const varpulis_source_client& client, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host)
-      : client_(client), settings_(subscriptions, host.identity, host.permissions) {}
+  LoadedSource(const varpulis_source_client& client, const std::vector<catalog::ConnectorSettings>& subscriptions,
+               const catalog::SourceHost& host, std::function<void(void*)> on_open)
+      : client_(client), on_open_(std::move(on_open)), settings_(subscriptions, host.identity, host.permissions) {}
   ~LoadedSource() override {
     {
       const MutexLock lock(mutex_);
@@ -44,6 +45,7 @@ class LoadedSource final : public catalog::Source {
     std::string cause;
     source_ = client_.open(settings_.all().data(), settings_.all().size(), &settings_.host(), known.data(), known.size(), &take_into, &cause);
     if (source_ == nullptr) return Error(ErrorCode::invalid_argument, cause);
+    if (on_open_) on_open_(source_);
     port_ = &port;
     liveness_.start(port);
     thread_ = std::thread([this] { work(); });
@@ -137,6 +139,7 @@ class LoadedSource final : public catalog::Source {
   }
 
   const varpulis_source_client& client_;
+  const std::function<void(void*)> on_open_;
   const PartSettings settings_;
   void* source_ = nullptr;
   catalog::SourcePort* port_ = nullptr;
@@ -159,8 +162,11 @@ class LoadedSource final : public catalog::Source {
 
 }  // namespace
 
-std::unique_ptr<catalog::Source> make_loaded_source(const varpulis_source_client& client, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
-  return std::make_unique<LoadedSource>(client, subscriptions, host);
+std::unique_ptr<catalog::Source> make_loaded_source(const varpulis_source_client& client,
+                                                    const std::vector<catalog::ConnectorSettings>& subscriptions,
+                                                    const catalog::SourceHost& host,
+                                                    std::function<void(void*)> on_open) {
+  return std::make_unique<LoadedSource>(client, subscriptions, host, std::move(on_open));
 }
 
 Result<std::unique_ptr<catalog::Source>> open_loaded_source(std::string_view part, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {

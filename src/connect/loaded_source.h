@@ -1,4 +1,6 @@
 #pragma once
+#include <functional>
+
 #include "catalog/source.h"
 #include "client/connector_abi.h"
 
@@ -6,7 +8,10 @@ namespace varpulis::connect {
 
 /// Events by a loadable part, which a thread of its own asks for them.
 [[nodiscard]] Result<std::unique_ptr<catalog::Source>> open_loaded_source(std::string_view part, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host);
-/// The same for a part that is there already. `client` outlives the source.
-[[nodiscard]] std::unique_ptr<catalog::Source> make_loaded_source(const varpulis_source_client& client, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host);
+/// The same for a part that is there already. `client` outlives the source. `on_open` receives what its open() returns, and can
+/// give a built-in client what the C interface cannot carry.
+[[nodiscard]] std::unique_ptr<catalog::Source> make_loaded_source(
+    const varpulis_source_client& client, const std::vector<catalog::ConnectorSettings>& subscriptions,
+    const catalog::SourceHost& host, std::function<void(void*)> on_open = {});
 
 }  // namespace varpulis::connect

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <span>
 #include <thread>
 
@@ -12,6 +13,7 @@
 #include "connect/own_client.h"
 #include "connect/s3_download.h"
 #include "connect/s3_store.h"
+#include "connect/table_messages.h"
 #include "connect/taken_objects.h"
 
 namespace varpulis::connect {
@@ -20,13 +22,10 @@ namespace {
 constexpr std::int64_t look_interval_ms = 10'000;
 constexpr std::size_t records_at_once = 2'000, bytes_at_once = std::size_t{1} << 20U, line_bytes_max = std::size_t{64} << 20U;
 
-/// The lines of an object, decompressed where it is compressed.
+/// The lines of an object.
 class ObjectLines {
  public:
-  [[nodiscard]] static Result<ObjectLines> open(std::unique_ptr<codec::ByteSource> bytes) {
-    VARPULIS_TRY(std::unique_ptr<codec::ByteSource> source, codec::decompressed(std::move(bytes)));
-    return ObjectLines(std::move(source));
-  }
+  explicit ObjectLines(std::unique_ptr<codec::ByteSource> source) : source_(std::move(source)) {}
   /// False: there are no more.
   [[nodiscard]] Result<bool> next(std::string_view& line) {
     for (std::size_t searched = at_;;) {
@@ -53,11 +52,35 @@ class ObjectLines {
   }
 
  private:
-  explicit ObjectLines(std::unique_ptr<codec::ByteSource> source) : source_(std::move(source)) {}
   std::unique_ptr<codec::ByteSource> source_;
   std::string text_;
   std::size_t at_ = 0;
   bool is_over_ = false;
+};
+
+/// A table has its schema at the end, so the object is copied to a temporary file first.
+struct ObjectTable {
+  std::unique_ptr<codec::ByteSource> rest;  // null: the copy is complete
+  os::File copy = {};
+  std::unique_ptr<TableMessages> rows = {};
+
+  Result<void> copy_piece() {
+    std::string piece(bytes_at_once, '\0');
+    VARPULIS_TRY(const std::size_t size, rest->read(piece.data(), piece.size()));
+    if (size == 0) rest.reset();
+    std::error_code error;
+    if (!copy.is_open()) {
+      const std::string folder = std::filesystem::temp_directory_path(error).string();
+      os::Attempt<os::File> created = error ? os::Attempt<os::File>{.error = error} : os::File::temporary(folder);
+      copy = std::move(created.value);
+      error = created.error;
+    }
+    if (!error) error = copy.write({piece.data(), size});
+    if (!error) return {};
+    return Error(ErrorCode::io,
+                 fmt::format("cannot write a temporary copy: {}. Hint: set TMPDIR to a folder with free space",
+                             error.message()));
+  }
 };
 
 /// Where one `.from` gets its objects.
@@ -67,6 +90,7 @@ class Prefix {
       : prefix_(text_of(settings, "prefix")), has_headers_(text_of(settings, "format") == "csv" && text_of(settings, "columns").empty()), interval_(number_of(settings, "poll_interval", look_interval_ms)) {}
 
   [[nodiscard]] const std::string& name() const { return prefix_; }
+  void subscribe(const catalog::ConnectorSettings& subscription) { tables_.add(subscription); }
   [[nodiscard]] bool restore(std::string_view place) { return taken_.restore(place); }
 
   /// Hands over the next records. False: it did not work.
@@ -81,6 +105,11 @@ class Prefix {
     if (download_->runs_low()) return download_->fetch() || take_failure(taker, cause);
     const Result<void> read = hand_over(taker);
     if (read) return true;
+    if (table_ && read.error().code() == ErrorCode::io) {  // of the local disk, so the object is tried again
+      cause = fmt::format("object {}: {}", objects_.front().key, read.error().message());
+      close();
+      return false;
+    }
     if (!download_->failure()) return pass_over(read.error().message(), taker), true;
     const bool is_settled = take_failure(taker, cause);
     close();
@@ -137,26 +166,54 @@ class Prefix {
     return true;
   }
 
-  /// The next lines of the object. After an error those before it are handed over.
-  Result<void> hand_over(const varpulis_taker& taker) {
-    const S3Store::Object object = objects_.front();
-    if (!lines_) {
-      VARPULIS_TRY(lines_, ObjectLines::open(download_->reader()));
-      header_.reset();
-      records_ = 0;
-      known_ = taken_.records_of(object.key, object.changed);
-      if (known_ == 0) taken_.begin(object.key, object.changed);
+  Result<void> open_object(const S3Store::Object& object) {
+    VARPULIS_TRY(std::unique_ptr<codec::ByteSource> source, codec::decompressed(download_->reader()));
+    std::string front(TableSubscription::front_bytes, '\0');
+    constexpr std::size_t magic_bytes = 16;
+    std::size_t size = 0;
+    for (std::size_t count = 1; count > 0 && size < magic_bytes; size += count) {
+      VARPULIS_TRY(count, source->read(front.data() + size, front.size() - size));
     }
-    texts_.clear();
-    Result<bool> is_there = true;
+    front.resize(size);
+    source = codec::prefixed(front, std::move(source));
+    if (tables_.is_table(front)) table_ = std::make_unique<ObjectTable>(ObjectTable{.rest = std::move(source)});
+    else lines_.emplace(std::move(source));
+    header_.reset();
+    records_ = 0;
+    known_ = taken_.records_of(object.key, object.changed);
+    if (known_ == 0) taken_.begin(object.key, object.changed);
+    return {};
+  }
+  /// Both fill texts_. False: the object has ended.
+  Result<bool> read_lines() {
     for (std::size_t bytes = 0; texts_.size() < records_at_once && bytes < bytes_at_once;) {
       std::string_view line;
-      is_there = lines_->next(line);
-      if (!is_there || !*is_there) break;
+      VARPULIS_TRY(const bool is_there, lines_->next(line));
+      if (!is_there) return false;
       bytes += line.size() + 1;
       if (has_headers_ && !header_) header_ = line;
       else if (++records_ > known_ && !line.empty()) texts_.push_back(header_ && !header_->empty() ? fmt::format("{}\n{}", *header_, line) : std::string(line));
     }
+    return true;
+  }
+  Result<bool> read_rows(const std::string& key, const varpulis_taker& taker) {
+    if (table_->rest) {
+      VARPULIS_CHECK(table_->copy_piece());
+      if (table_->rest) return true;
+      VARPULIS_TRY(table_->rows, TableMessages::open(tables_, key, table_->copy));
+    }
+    Result<bool> has_more = table_->rows->read(known_, texts_);
+    records_ = table_->rows->rows();
+    for (const std::string& note : table_->rows->take_notes()) taker.tell(taker.to, part_text(note));
+    return has_more;
+  }
+
+  /// The next records of the object. After an error those before it are handed over.
+  Result<void> hand_over(const varpulis_taker& taker) {
+    const S3Store::Object object = objects_.front();
+    if (!lines_ && !table_) VARPULIS_CHECK(open_object(object));
+    texts_.clear();
+    const Result<bool> is_there = table_ ? read_rows(object.key, taker) : read_lines();
     const bool is_over = is_there && !*is_there;
     if (!is_over && records_ <= known_) return is_there ? Result<void>() : is_there.error();
     taken_.set_records(records_);
@@ -172,6 +229,7 @@ class Prefix {
   }
   void close() {
     lines_.reset();
+    table_.reset();
     download_.reset();
   }
   void next() {
@@ -200,6 +258,7 @@ class Prefix {
   std::string prefix_;
   bool has_headers_;  // each object begins with the names of its columns
   std::int64_t interval_;
+  TableSubscription tables_;
   TakenObjects taken_;
   std::vector<S3Store::Object> objects_;  // that are new; the first one is being read
   std::chrono::steady_clock::time_point next_look_;
@@ -209,6 +268,7 @@ class Prefix {
   // Of the object that is being read.
   std::unique_ptr<S3Download> download_;
   std::optional<ObjectLines> lines_;  // of the download
+  std::unique_ptr<ObjectTable> table_;  // in their place
   std::optional<std::string> header_;
   std::uint64_t records_ = 0, known_ = 0;  // lines behind the header; of them those that were taken before
   std::vector<std::string> texts_;
@@ -265,6 +325,15 @@ const varpulis_source_client s3_source_client = {
 
 }  // namespace
 
-Result<std::unique_ptr<catalog::Source>> open_s3_source(const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) { return make_loaded_source(s3_source_client, subscriptions, host); }
+Result<std::unique_ptr<catalog::Source>> open_s3_source(const std::vector<catalog::ConnectorSettings>& subscriptions,
+                                                        const catalog::SourceHost& host) {
+  return make_loaded_source(s3_source_client, subscriptions, host, [subscriptions](void* source) {
+    for (Prefix& prefix : static_cast<S3Objects*>(source)->prefixes) {
+      for (const catalog::ConnectorSettings& each : subscriptions) {
+        if (text_of(each, "prefix") == prefix.name()) prefix.subscribe(each);
+      }
+    }
+  });
+}
 
 }  // namespace varpulis::connect

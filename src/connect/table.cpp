@@ -4,7 +4,7 @@
 
 #include "codec/byte_source.h"
 #include "codec/json_answer.h"
-#include "codec/reader.h"
+#include "codec/opened_input.h"
 #include "codec/utf8.h"
 #include "data/text.h"
 
@@ -35,19 +35,27 @@ void append_oddity(std::string& to, std::uint64_t count, std::string_view one, s
 
 }  // namespace
 
-Result<std::shared_ptr<const Table>> Table::read(std::string bytes) {
-  VARPULIS_TRY(std::string text, unpacked(std::move(bytes)));
+Result<std::shared_ptr<const Table>> Table::read(std::string bytes, const TablePath& file) {
   const auto table = std::make_shared<Table>();
+  if (const codec::FormatDescriptor* const format = codec::detect_table(*file.formats, bytes)) {
+    VARPULIS_CHECK(table->read_rows({.path = file.path,
+                                     .text = std::move(bytes),
+                                     .format = format,
+                                     .decode = {.ignores_type_members = true},
+                                     .table = {.sheet = file.sheet}}));
+    return std::shared_ptr<const Table>(table);
+  }
+  VARPULIS_TRY(std::string text, unpacked(std::move(bytes)));
   const std::size_t begin = text.find_first_not_of(" \t\r\n");
   if (begin == std::string::npos) return Error(ErrorCode::invalid_data, "the file is empty");
   const bool is_json = text[begin] == '{' || text[begin] == '[';
-  VARPULIS_CHECK(is_json ? table->read_json_lines(text) : table->read_csv(std::move(text)));
+  VARPULIS_CHECK(is_json ? table->read_json_lines(text)
+                         : table->read_rows({.path = {}, .text = std::move(text), .format = &codec::csv_format()}));
   return std::shared_ptr<const Table>(table);
 }
 
-Result<void> Table::read_csv(std::string text) {
+Result<void> Table::read_rows(codec::ReaderOptions options) {
   has_header_ = true;
-  codec::ReaderOptions options{.path = {}, .text = std::move(text), .format = &codec::csv_format()};
   options.decode.event_type = "row";
   options.decode.finds_time = false;
   options.csv.always_has_header = true;  // lookups refer to its columns by name
@@ -69,6 +77,10 @@ Result<void> Table::read_csv(std::string text) {
   const codec::ReadCounts counts = reader->counts();
   append_oddity(oddities_, counts.bad_records, "line is not a valid row", "lines are not valid rows");
   append_oddity(oddities_, counts.texts_cut, "string was truncated", "strings were truncated");
+  append_oddity(oddities_, counts.arrays_cut + counts.fields_dropped + counts.values_too_deep,
+                "nested value was truncated", "nested values were truncated");
+  if (options.format->open_table != nullptr)
+    append_oddity(oddities_, counts.cells_unfit, "time is out of range", "times are out of range");
   return {};
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Tables in files: CSV, or JSON Lines.
+// Tables in files: CSV, JSON Lines and the table formats.
 #include <map>
 #include <memory>
 #include <span>
@@ -9,9 +9,17 @@
 
 #include "base/mutex.h"
 #include "base/result.h"
+#include "codec/reader.h"
 #include "data/value.h"
 
 namespace varpulis::connect {
+
+/// Where a lookup table is, and how it is read.
+struct TablePath {
+  std::string path, sheet;
+  bool follows_links = true;
+  const codec::FormatRegistry* formats = &codec::FormatRegistry::core();
+};
 
 /// Rows with named columns. Immutable, apart from indexes that are made when they are asked for. Thread-safe.
 class Table {
@@ -23,7 +31,7 @@ class Table {
   };
 
   /// Reads a table from the bytes of a file, which may be compressed. Errors: there is none in them.
-  [[nodiscard]] static Result<std::shared_ptr<const Table>> read(std::string bytes);
+  [[nodiscard]] static Result<std::shared_ptr<const Table>> read(std::string bytes, const TablePath& file);
 
   /// Errors: a column is not there. Rows of JSON Lines have fields of their own, of which any but the key may be missing.
   [[nodiscard]] Result<void> check_columns(const std::string& key, std::span<const std::string> fields) const;
@@ -40,7 +48,7 @@ class Table {
     std::vector<data::Value> cells;  // by row; shorter where the last rows do not have the field
   };
 
-  Result<void> read_csv(std::string text);
+  Result<void> read_rows(codec::ReaderOptions options);
   Result<void> read_json_lines(std::string_view text);
   void add(std::string_view name, data::Value value);  // to the row number rows_
 

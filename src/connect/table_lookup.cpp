@@ -14,7 +14,11 @@ using catalog::LookupAnswer;
 class TableLookup final : public catalog::LocalSource {
  public:
   TableLookup(const ConnectorSettings& settings, bool follows_links)
-      : path_(text_of(settings, settings.find("path") == nullptr ? "url" : "path")), key_(text_of(settings, "key")), follows_links_(follows_links) {}
+      : source_{.path = std::string(text_of(settings, settings.find("path") == nullptr ? "url" : "path")),
+                .sheet = std::string(text_of(settings, "sheet")),
+                .follows_links = follows_links,
+                .formats = settings.formats},
+        key_(text_of(settings, "key")) {}
 
   Result<void> set_question(std::string_view key, std::span<const std::string> fields) override {
     fields_.assign(fields.begin(), fields.end());
@@ -23,12 +27,12 @@ class TableLookup final : public catalog::LocalSource {
       return Error(ErrorCode::invalid_argument,
                    fmt::format("cannot infer the key column. Hint: set `key`, as in file(\"{}\", "
                                "key: \"id\")",
-                               path_));
+                               source_.path));
     return {};
   }
 
   Result<void> try_out() override {
-    Result<std::shared_ptr<const Table>> table = WatchedTable::read(path_, follows_links_);
+    Result<std::shared_ptr<const Table>> table = WatchedTable::read(source_);
     // Whatever is wrong is wrong with the table.
     if (!table.ok()) return Error(ErrorCode::invalid_data, table.error().message());
     return (*table)->check_columns(key_, fields_);
@@ -36,7 +40,7 @@ class TableLookup final : public catalog::LocalSource {
 
   std::vector<News> begin_epoch(const void* run, std::uint64_t first_position) override {
     if (file_ == nullptr) {
-      file_ = WatchedTable::of(run, path_, follows_links_);
+      file_ = WatchedTable::of(run, source_);
       file_->need(key_, fields_);
     }
     const WatchedTable::Version version = file_->at(first_position);
@@ -45,15 +49,17 @@ class TableLookup final : public catalog::LocalSource {
     trouble_ = version.trouble;
     std::vector<News> news;
     if (!version.trouble.empty() && version.table != nullptr) {
-      news.push_back(
-          {.topic = fmt::format("file: {} {}: {}", path_, version.number, version.trouble),
-           .text = fmt::format("cannot reload {}: {}; the previous version stays in use", path_, version.trouble)});
+      news.push_back({.topic = fmt::format("file: {} {}: {}", source_.path, version.number, version.trouble),
+                      .text = fmt::format("cannot reload {}: {}; the previous version stays in use", source_.path,
+                                          version.trouble)});
     }
     if (version.table == table_) return news;
     table_ = version.table;
     index_ = &table_->index(key_);
     for (const std::string& oddities : {table_->oddities(), index_->oddities}) {
-      if (!oddities.empty()) news.push_back({.topic = fmt::format("file: {}: {}", path_, oddities), .text = fmt::format("{}: {}", path_, oddities)});
+      if (!oddities.empty())
+        news.push_back({.topic = fmt::format("file: {}: {}", source_.path, oddities),
+                        .text = fmt::format("{}: {}", source_.path, oddities)});
     }
     return news;
   }
@@ -74,8 +80,8 @@ class TableLookup final : public catalog::LocalSource {
   }
 
  private:
-  std::string path_, key_;
-  bool follows_links_;
+  TablePath source_;
+  std::string key_;
   std::vector<std::string> fields_;
   std::shared_ptr<WatchedTable> file_;
   std::uint64_t seen_ = 0;  // number of the version

@@ -28,14 +28,15 @@ Result<std::string> bytes_of(const std::string& path, bool follows_links) {
 
 }  // namespace
 
-std::shared_ptr<WatchedTable> WatchedTable::of(const void* run, const std::string& path, bool follows_links) {
+std::shared_ptr<WatchedTable> WatchedTable::of(const void* run, const TablePath& file) {
   static Mutex mutex;
-  static std::map<std::pair<const void*, std::string>, std::weak_ptr<WatchedTable>> all VARPULIS_GUARDED_BY(mutex);
+  static std::map<std::tuple<const void*, std::string, std::string>, std::weak_ptr<WatchedTable>> all
+      VARPULIS_GUARDED_BY(mutex);
   const MutexLock lock(mutex);
   std::erase_if(all, [](const auto& each) { return each.second.expired(); });
-  std::weak_ptr<WatchedTable>& place = all[{run, path}];
+  std::weak_ptr<WatchedTable>& place = all[{run, file.path, file.sheet}];
   std::shared_ptr<WatchedTable> table = place.lock();
-  if (table == nullptr) place = table = std::make_shared<WatchedTable>(path, follows_links);
+  if (table == nullptr) place = table = std::make_shared<WatchedTable>(file);
   return table;
 }
 
@@ -55,9 +56,9 @@ WatchedTable::Version WatchedTable::at(std::uint64_t first_position) {
   return later == versions_.begin() ? *later : *(later - 1);
 }
 
-Result<std::shared_ptr<const Table>> WatchedTable::read(const std::string& path, bool follows_links) {
-  VARPULIS_TRY(std::string bytes, bytes_of(path, follows_links));
-  return Table::read(std::move(bytes));
+Result<std::shared_ptr<const Table>> WatchedTable::read(const TablePath& file) {
+  VARPULIS_TRY(std::string bytes, bytes_of(file.path, file.follows_links));
+  return Table::read(std::move(bytes), file);
 }
 
 std::optional<WatchedTable::Stamp> WatchedTable::stamp(const std::string& path) {
@@ -67,13 +68,13 @@ std::optional<WatchedTable::Stamp> WatchedTable::stamp(const std::string& path) 
 }
 
 Result<std::shared_ptr<const Table>> WatchedTable::read_needed() const {
-  VARPULIS_TRY(std::shared_ptr<const Table> table, read(path_, follows_links_));
+  VARPULIS_TRY(std::shared_ptr<const Table> table, read(file_));
   for (const auto& [key, fields] : needed_) { VARPULIS_CHECK(table->check_columns(key, fields)); }
   return table;
 }
 
 void WatchedTable::look(std::uint64_t first_position) {
-  const std::optional<Stamp> now = stamp(path_);
+  const std::optional<Stamp> now = stamp(file_.path);
   const bool is_first = versions_.empty();
   if (!is_first && now == seen_) return;
   if (!is_first && now) {
@@ -81,7 +82,7 @@ void WatchedTable::look(std::uint64_t first_position) {
     if (age >= 0 && age < settled_after.count()) return;
   }
   Result<std::shared_ptr<const Table>> table = read_needed();
-  if (!is_first && stamp(path_) != now) return;  // it changed meanwhile: looked at again with the next epoch
+  if (!is_first && stamp(file_.path) != now) return;  // it changed meanwhile: looked at again with the next epoch
   seen_ = now;
   Version version{.first_position = first_position, .number = is_first ? 1 : versions_.back().number + 1, .table = {}, .trouble = {}};
   if (table.ok()) {

@@ -25,8 +25,8 @@ class WatchedTable {
 
   /// The one of this file in this run: all callers get the same as long as one of them keeps it. `run` is any address
   /// that only they share.
-  [[nodiscard]] static std::shared_ptr<WatchedTable> of(const void* run, const std::string& path, bool follows_links);
-  WatchedTable(std::string path, bool follows_links) : path_(std::move(path)), follows_links_(follows_links) {}
+  [[nodiscard]] static std::shared_ptr<WatchedTable> of(const void* run, const TablePath& file);
+  explicit WatchedTable(TablePath file) : file_(std::move(file)) {}
 
   /// Tables without these columns are of no use, and the one before stays.
   void need(const std::string& key, std::span<const std::string> fields);
@@ -34,7 +34,7 @@ class WatchedTable {
   [[nodiscard]] Version at(std::uint64_t first_position);
 
   /// Reads the file as it is. Errors: it cannot be read, or holds no table.
-  [[nodiscard]] static Result<std::shared_ptr<const Table>> read(const std::string& path, bool follows_links);
+  [[nodiscard]] static Result<std::shared_ptr<const Table>> read(const TablePath& file);
 
  private:
   /// What tells a changed file from the one before.
@@ -47,8 +47,7 @@ class WatchedTable {
   void look(std::uint64_t first_position) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] Result<std::shared_ptr<const Table>> read_needed() const VARPULIS_REQUIRES(mutex_);
 
-  const std::string path_;
-  const bool follows_links_;
+  const TablePath file_;
   Mutex mutex_;
   std::vector<std::pair<std::string, std::vector<std::string>>> needed_ VARPULIS_GUARDED_BY(mutex_);  // key and fields
   std::vector<Version> versions_ VARPULIS_GUARDED_BY(mutex_);                                         // ascending

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "catalog/table_formats.h"
 #include "codec/encoding.h"
 #include "codec/log_format.h"
 #include "codec/padding.h"
@@ -133,6 +134,8 @@ Result<void> use_record_parameters(const catalog::ConnectorSettings& subscriptio
 Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input, std::string_view usual_format) {
   auto reading = std::make_shared<MessageReading>();
   std::string given, format = text_of(subscription, "format");
+  if (catalog::reads_as_table(subscription.type, subscription.formats->find(format, codec::FormatUse::file)))
+    return std::shared_ptr<const MessageReading>();
   if (!usual_format.empty() && subscription.find("format") == nullptr) {
     data::append_bytes(given, "format");
     data::append_bytes(given, usual_format);

@@ -1,6 +1,7 @@
 #include "sema/bind_connector.h"
 
 #include "catalog/secret.h"
+#include "catalog/table_formats.h"
 #include "data/text.h"
 #include "sema/given_settings.h"
 #include "sema/lower_expression.h"
@@ -201,6 +202,11 @@ void check_words(Analysis& analysis, const ConnectorSymbol& connector, const Bou
   for (const auto& [name, value] : source.parameters) {
     std::vector<std::string_view> words;
     if (name == "format") words = analysis.catalog.formats().names(codec::FormatUse::source);
+    for (const codec::FormatDescriptor* format : analysis.catalog.formats().all()) {
+      if (name == "format" && catalog::reads_as_table(source.type, format) &&
+          !format->supports(codec::FormatUse::source))
+        words.push_back(format->name);
+    }
     if (name == "decimal") words = {"point", "comma"};
     const std::string word = data::display(value);
     const bool is_open = word.find("${") != std::string::npos;  // known when the program runs
@@ -242,6 +248,7 @@ bool is_asked(const Analysis& analysis) { return analysis.options.purpose != Pur
 std::shared_ptr<const catalog::BoundLookup> lookup_of(Analysis& analysis, const ConnectorDescriptor& descriptor, catalog::ConnectorSettings settings, bool is_complete,
                                                       SourceSpan at, std::optional<SourceSpan> declared_at) {
   const catalog::LookupSupport& support = *descriptor.lookups;
+  settings.formats = &analysis.catalog.formats();
   if (const Result<void> fit = is_complete ? support.check(settings) : Result<void>(); !fit.ok()) {
     Diagnostic& found =
         analysis.error(code::connector_unfit_for_lookups, at,

@@ -37,9 +37,9 @@ class Files(Program):
         self.assertEqual(self.outputs("-e", rule, log), [{"ip": "192.0.2.7", "app": "sshd", "pid": 7}])
         self.assertEqual(len(self.outputs("-e", "stream L = Line .emit(line: line)", "--format", "lines", "--event-type", "Line", log)), 2)
 
-    def test_workbooks_are_refused_with_a_remedy(self) -> None:
-        book = self.path("book.xlsx", b"PK\x03\x04\x14\0\x06\0\x08\0[Content_Types].xml xl/workbook.xml")
-        self.assertIn("save the sheet as CSV", self.run_program("run", "-e", READINGS, book, code=1).stderr)
+    def test_old_workbooks_are_refused_with_a_remedy(self) -> None:
+        book = self.path("book.xls", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
+        self.assertIn("save the file as .xlsx", self.run_program("run", "-e", READINGS, book, code=1).stderr)
 
     def test_a_later_run_goes_on_with_the_types_of_the_first(self) -> None:
         """The first run sees only whole numbers before its input pauses; the second one gets all at once."""

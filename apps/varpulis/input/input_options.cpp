@@ -1,6 +1,7 @@
 #include "apps/varpulis/input/input_options.h"
 
 #include <chrono>
+#include <filesystem>
 
 #include "codec/csv_column_names.h"
 #include "library/builtin_catalog.h"
@@ -79,6 +80,10 @@ std::vector<Option> input_options(std::string_view format_name) {
        .value_name = "N",
        .summary = "Line number of the CSV header. Default: detected automatically, skipping any lines before the table",
        .minimum = 1},
+      {.name = "sheet",
+       .kind = ValueKind::text,
+       .value_name = "NAME",
+       .summary = "Sheet of an Excel workbook, by name or by number from 1. Default: the first visible sheet"},
       {.name = "multiline",
        .summary = "Append log lines without a time, such as stack traces, to the record before them"},
       {.name = "encoding",
@@ -134,6 +139,11 @@ codec::ReaderOptions reader_options(const Invocation& invocation, const std::str
   codec::ReaderOptions options;
   options.csv.column_types = column_types(invocation.text("columns"));
   options.path = path;
+  options.expands_path = true;
+  options.table.sheet = invocation.text("sheet");
+  std::error_code error;
+  if (const auto folder = std::filesystem::temp_directory_path(error); !error)
+    options.table.temporary_directory = folder.string();
   options.formats = &builtin_formats();
   options.format = options.formats->find(invocation.text(format_name), codec::FormatUse::file);
   const std::string unit = invocation.text("time-unit");

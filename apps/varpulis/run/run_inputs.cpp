@@ -3,6 +3,7 @@
 #include "apps/varpulis/input/input_options.h"
 #include "codec/merge.h"
 #include "codec/ordering.h"
+#include "live/row_filters.h"
 
 namespace varpulis::app {
 namespace {
@@ -16,6 +17,13 @@ bool wait_for_input(const Session& session) {
     if (input->ready(idle_wait_ms)) return true;
   }
   return false;
+}
+
+/// These options count or show the events that a filter rejects, or may replace the filter.
+bool observes_all_events(const Invocation& invocation) {
+  static constexpr std::string_view observers[] = {"watch", "record", "metrics",    "stats",         "report",
+                                                   "html",  "svg",    "provenance", "checkpoint-dir"};
+  return std::ranges::any_of(observers, [&invocation](std::string_view option) { return invocation.has(option); });
 }
 
 }  // namespace
@@ -35,6 +43,8 @@ Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocat
     inputs.push_back(reader_options(invocation, path));
     use_declarations(inputs.back(), plan);
     inputs.back().bad_records = bad_records;
+    inputs.back().table.may_change_projection = invocation.has("watch");
+    if (!observes_all_events(invocation)) inputs.back().table.filters = live::row_filters(plan);
     if (path != "-") {
       // A program that takes over while files are read may read other fields of what was decoded ahead.
       inputs.back().decodes_in_two = invocation.integer("workers") > 1 && !invocation.has("watch");

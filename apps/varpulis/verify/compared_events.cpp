@@ -68,9 +68,7 @@ Result<void> ComparedEvents::add_file(const std::string& path) {
   input.bad_records = this;
   std::error_code error;
   // A pipe can be read only once.
-  if (path == "-" || (std::filesystem::exists(path, error) && !std::filesystem::is_regular_file(path, error))) {
-    VARPULIS_TRY(input.text, os::read_file(path));
-  }
+  if (path == "-" || std::filesystem::is_other(path, error)) { VARPULIS_TRY(input.text, os::read_file(path)); }
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "apps/varpulis/server/trials/trial_program.h"
 
+#include "base/base64.h"
 #include "data/epoch_builder.h"
 #include "engine/epoch_size.h"
 #include "live/input_declarations.h"
@@ -29,6 +30,10 @@ std::string Trial::given(std::string_view name) const {
 
 codec::ReaderOptions Trial::input(const plan::Plan& plan, codec::BadRecords& bad_records) const {
   codec::ReaderOptions options{.path = "events", .text = given("events"), .bad_records = &bad_records};
+  static constexpr std::string_view data_url = "data:application/octet-stream;base64,";
+  // Invalid base64 stays text, and is reported as a bad record.
+  if (options.text->starts_with(data_url))
+    options.text = from_base64(options.text->substr(data_url.size())).value_or(*options.text);
   const std::string format = given("format");
   options.formats = &catalog.formats();
   options.format = options.formats->find(format, codec::FormatUse::file);

@@ -1,0 +1,165 @@
+#include "codec/file_set.h"
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <set>
+
+#include "codec/format_guess.h"
+#include "codec/utf8.h"
+#include "os/file_system.h"
+
+namespace varpulis::codec {
+namespace {
+
+bool has_wildcard(std::string_view text) { return text.find_first_of("*?") != std::string_view::npos; }
+
+bool matches_wildcards(std::string_view pattern, std::string_view name) {
+  std::size_t at = 0, behind_star = 0, matched_by_star = 0;
+  for (std::size_t i = 0; i < name.size();) {
+    if (at < pattern.size() && pattern[at] == '*') {
+      behind_star = ++at;
+      matched_by_star = i;
+    } else if (at < pattern.size() && (pattern[at] == '?' || pattern[at] == name[i])) {
+      ++at;
+      ++i;
+    } else if (behind_star > 0) {
+      at = behind_star;
+      i = ++matched_by_star;
+    } else {
+      return false;
+    }
+  }
+  return pattern.find_first_not_of('*', at) == std::string_view::npos;
+}
+
+bool is_hive_partition(std::string_view name) {
+  return name.find('=') != std::string_view::npos && !name.starts_with('=');
+}
+
+class FileSearch {
+ public:
+  /// Adds the files below `base` that match `patterns`, one for each level. A matching folder stands for all its files.
+  Result<void> add(const std::filesystem::path& base, std::span<const std::string> patterns) {
+    static constexpr std::size_t files_max = 100'000;
+    if (!patterns.empty() && !has_wildcard(patterns[0])) return add(base / patterns[0], patterns.subspan(1));
+    const std::string path = base.empty() ? "." : base.generic_string();
+    const auto [status, error] = os::status(path);
+    if (error && !os::is_missing(error) && error != std::errc::not_a_directory)
+      return os::file_error("read", path, error);
+    if (status.is_regular && patterns.empty()) files.insert(path);
+    if (files.size() > files_max)
+      return Error(ErrorCode::limit_exceeded,
+                   fmt::format("the input has more than {} files. Hint: select fewer with a glob", files_max));
+    if (!status.is_directory || std::ranges::count(ancestors_, status.id) > 0) return {};
+    if (!patterns.empty() && patterns[0] == "**") VARPULIS_CHECK(add(base, patterns.subspan(1)));
+    ancestors_.push_back(status.id);
+    VARPULIS_CHECK(add_entries(base, path, patterns));
+    ancestors_.pop_back();
+    return {};
+  }
+
+  std::set<std::string> files;
+
+ private:
+  Result<void> add_entries(const std::filesystem::path& base, const std::string& path,
+                           std::span<const std::string> patterns) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error)) {
+      const std::string name = entry->path().filename().string();
+      if (patterns.empty() && (name == "_delta_log" || name == ".hoodie" || name.ends_with(".metadata.json")))
+        return Error(ErrorCode::unsupported,
+                     fmt::format("{} belongs to a Delta Lake, Hudi or Iceberg table, whose files may contain deleted "
+                                 "rows. Hint: export the table, or select files with a glob",
+                                 path));
+      if (name.starts_with('.') || (name.starts_with('_') && !is_hive_partition(name))) continue;
+      if (patterns.empty() || patterns[0] == "**") VARPULIS_CHECK(add(base / name, patterns));
+      else if (matches_wildcards(patterns[0], name)) VARPULIS_CHECK(add(base / name, patterns.subspan(1)));
+    }
+    return error ? os::file_error("list", path, error) : Result<void>();
+  }
+
+  std::vector<os::FileId> ancestors_;  // against cycles of links
+};
+
+std::string hive_unescaped(std::string_view text) {
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    unsigned byte = 0;
+    const char* const digits = &text[i] + 1;
+    const bool is_escape =
+        text[i] == '%' && i + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+    result += is_escape ? static_cast<char>(byte) : text[i];
+    if (is_escape) i += 2;
+  }
+  return is_utf8(result) ? result : std::string(text);
+}
+
+data::Value hive_value(const std::string& text) {
+  if (text == "__HIVE_DEFAULT_PARTITION__") return data::Value::null();
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size() ? data::Value::integer(number)
+                                                                  : data::Value::text(text);
+}
+
+}  // namespace
+
+bool is_file_set(const ReaderOptions& input) {
+  if (!input.expands_path || input.text || input.path == "-") return false;
+  const auto [status, error] = os::status(input.path);
+  return error ? has_wildcard(input.path) : status.is_directory;
+}
+
+Result<std::vector<ReaderOptions>> expand_file_sets(std::span<const ReaderOptions> inputs) {
+  static constexpr std::size_t chunk_bytes_of_many = 64U << 10U;
+  std::vector<ReaderOptions> result;
+  for (const ReaderOptions& input : inputs) {
+    if (!is_file_set(input)) {
+      result.push_back(input);
+      continue;
+    }
+    const bool is_folder = os::exists(input.path);
+    std::vector<std::string> patterns;
+    for (const std::filesystem::path& part : std::filesystem::path(input.path)) patterns.push_back(part.string());
+    FileSearch search;
+    VARPULIS_CHECK(is_folder ? search.add(input.path, {}) : search.add({}, patterns));
+    if (search.files.empty())
+      return Error(ErrorCode::not_found, fmt::format("no files found in {}. Hint: check the path", input.path));
+    for (const std::string& path : search.files) {
+      ReaderOptions& file = result.emplace_back(input);
+      file.path = path;
+      file.expands_path = false;
+      file.chunk_bytes = std::min(input.chunk_bytes, chunk_bytes_of_many);
+      if (is_folder) file.table.folder = input.path;
+    }
+  }
+  return result;
+}
+
+data::Map hive_partitions(std::string_view path) {
+  data::Map fields;
+  for (const std::filesystem::path& part : std::filesystem::path(path).parent_path()) {
+    const std::string name = part.string();
+    const std::size_t equals = name.find('=');
+    if (is_hive_partition(name) && is_utf8(name))
+      fields.set(hive_unescaped(name.substr(0, equals)), hive_value(hive_unescaped(name.substr(equals + 1))));
+    else fields = {};
+  }
+  return fields;
+}
+
+std::string event_type_of_table(const ReaderOptions& input) {
+  std::string of_file = event_type_of_path(input.path);
+  const bool is_part = of_file.starts_with("part-") || hive_partitions(input.path).size() > 0;
+  if (input.table.folder.empty() && !is_part) return of_file;
+  std::error_code error;
+  std::filesystem::path folder =
+      std::filesystem::absolute(input.table.folder.empty() ? input.path : input.table.folder + "/", error);
+  if (error) return of_file;
+  folder = folder.lexically_normal().parent_path();
+  while (is_hive_partition(folder.filename().string())) folder = folder.parent_path();
+  return event_type_of_path(folder.generic_string());
+}
+
+}  // namespace varpulis::codec

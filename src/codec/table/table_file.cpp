@@ -1,0 +1,75 @@
+#include "codec/table/table_file.h"
+
+#include "codec/time_sample.h"
+
+namespace varpulis::codec {
+namespace {
+
+ArrowData shared_array(const ArrowArray& array, const ArrowBatchPtr& owner) {
+  ArrowData shared{.length = static_cast<std::size_t>(array.length),
+                   .offset = static_cast<std::size_t>(array.offset),
+                   .null_count = array.null_count};
+  shared.buffers.assign(array.buffers, array.buffers + array.n_buffers);
+  shared.owners.push_back(owner);
+  for (std::int64_t i = 0; i < array.n_children; ++i)
+    shared.children.push_back(shared_array(*array.children[i], owner));
+  if (array.dictionary != nullptr) shared.dictionary.push_back(shared_array(*array.dictionary, owner));
+  return shared;
+}
+
+template <typename T>
+std::vector<T> selected_elements(const std::vector<T>& all, std::span<const std::size_t> selected) {
+  std::vector<T> result;
+  result.reserve(selected.size());
+  for (const std::size_t index : selected) result.push_back(all[index]);
+  return result;
+}
+
+class StreamedTable final : public TableFile {
+ public:
+  explicit StreamedTable(ArrowArrayStream stream) : stream_(stream) {}
+
+  Result<void> open() {
+    VARPULIS_TRY(columns_, stream_.columns());
+    return {};
+  }
+  [[nodiscard]] const std::vector<ArrowField>& columns() const override { return columns_; }
+  Result<ArrowArrayStream> read(std::size_t /*group*/, std::span<const std::size_t> selected) override {
+    auto next = [this, kept = std::vector(selected.begin(), selected.end()),
+                 index = std::size_t{0}]() mutable -> Result<std::optional<ArrowData>> {
+      VARPULIS_TRY(const ArrowBatchPtr batch, batch_at(index++));
+      if (!batch) return std::optional<ArrowData>();
+      std::optional<ArrowData> shared = shared_array(*batch, batch);
+      shared->children = selected_elements(shared->children, kept);
+      return shared;
+    };
+    return export_arrow_stream(selected_elements(columns_, selected), std::move(next));
+  }
+
+ private:
+  Result<ArrowBatchPtr> batch_at(std::size_t index) {
+    if (index < first_batches_.size()) return first_batches_[index];
+    if (index != batches_)
+      return Error(ErrorCode::unsupported, "an Arrow stream cannot be read twice. Hint: write it to a file");
+    VARPULIS_TRY(ArrowBatchPtr batch, stream_.next());
+    ++batches_;
+    if (rows_ < TimeSample::records_max) first_batches_.push_back(batch);
+    if (batch) rows_ += static_cast<std::size_t>(batch->length);
+    return batch;
+  }
+
+  ArrowStream stream_;
+  std::vector<ArrowField> columns_;
+  std::vector<ArrowBatchPtr> first_batches_;  // which the search for the time field reads, too
+  std::size_t batches_ = 0, rows_ = 0;
+};
+
+}  // namespace
+
+Result<std::shared_ptr<TableFile>> table_of_stream(ArrowArrayStream stream) {
+  const auto table = std::make_shared<StreamedTable>(stream);
+  VARPULIS_CHECK(table->open());
+  return std::shared_ptr<TableFile>(table);
+}
+
+}  // namespace varpulis::codec

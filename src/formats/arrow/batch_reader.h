@@ -1,0 +1,40 @@
+#pragma once
+#include <map>
+
+#include "codec/table/arrow_stream.h"
+#include "codec/table/random_access_file.h"
+#include "formats/arrow/flat_table.h"
+
+namespace varpulis::formats::arrow {
+
+/// By the field that holds the indexes: fields that share an id may still declare different types.
+using Dictionaries = std::map<const codec::ArrowField*, codec::ArrowData>;
+
+/// Reads the arrays of one `RecordBatch` of Message.fbs in their order, and validates their sizes and offsets.
+class BatchReader {
+ public:
+  /// `file` and `dictionaries` outlive it. `body` is the offset of the buffers.
+  BatchReader(const codec::RandomAccessFile& file, FlatTable batch, std::uint64_t body,
+              const Dictionaries& dictionaries);
+
+  [[nodiscard]] Result<std::size_t> rows() const;
+  [[nodiscard]] Result<codec::ArrowData> read(const codec::ArrowField& field);
+  [[nodiscard]] Result<void> skip(const codec::ArrowField& field);
+
+ private:
+  [[nodiscard]] Result<std::size_t> buffer_count(const codec::ArrowField& field);
+  [[nodiscard]] Result<std::string> read_buffer();
+
+  const codec::RandomAccessFile& file_;
+  FlatTable batch_, compression_;
+  std::uint64_t body_, stored_bytes_ = 0;
+  const Dictionaries& dictionaries_;
+  std::string_view nodes_, buffers_, variadic_counts_;  // what is left of these vectors of batch_
+};
+
+/// Appends a delta to a dictionary of strings. Errors: it has another type or nulls, or becomes too large.
+[[nodiscard]] Result<codec::ArrowData> extended_dictionary(const codec::ArrowField& field,
+                                                           const codec::ArrowData& first,
+                                                           const codec::ArrowData& delta);
+
+}  // namespace varpulis::formats::arrow

@@ -1,0 +1,10 @@
+#pragma once
+#include "codec/table/arrow_field.h"
+#include "formats/arrow/flat_table.h"
+
+namespace varpulis::formats::arrow {
+
+/// The columns of a `Schema` table of Schema.fbs.
+[[nodiscard]] Result<std::vector<codec::ArrowField>> parse_schema(const FlatTable& schema);
+
+}  // namespace varpulis::formats::arrow

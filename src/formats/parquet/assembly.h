@@ -1,0 +1,11 @@
+#pragma once
+#include "codec/table/arrow_stream.h"
+#include "formats/parquet/column_reader.h"
+
+namespace varpulis::formats::parquet {
+
+/// The Arrow array of a node, whose type is `field`. `leaves` begin with the first one of the node and lose their values.
+[[nodiscard]] Result<codec::ArrowData> assemble(const SchemaNode& node, const codec::ArrowField& field,
+                                                std::span<LeafBatch> leaves);
+
+}  // namespace varpulis::formats::parquet

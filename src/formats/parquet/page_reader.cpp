@@ -1,0 +1,100 @@
+#include "formats/parquet/page_reader.h"
+
+#include <zlib.h>
+
+#include "codec/block_compression.h"
+#include "codec/table/arrow_values.h"
+
+namespace varpulis::formats::parquet {
+namespace {
+
+/// Hadoop puts both sizes, big-endian, before each block.
+bool decompress_hadoop_lz4(ByteCursor in, std::span<char> out) {
+  while (!out.empty()) {
+    const std::size_t size = __builtin_bswap32(in.fixed(4));
+    const std::string_view block = in.take(__builtin_bswap32(in.fixed(4)));
+    if (!in.ok() || size > out.size() || !codec::decompress_block(codec::BlockCodec::lz4_block, block, out.first(size)))
+      return false;
+    out = out.subspan(size);
+  }
+  return true;
+}
+
+Result<void> decompress_page(Compression compression, std::string_view block, std::span<char> out) {
+  using C = codec::BlockCodec;
+  static constexpr std::optional<C> codecs[] = {C::none,   C::snappy,    C::gzip, std::nullopt,
+                                                C::brotli, C::lz4_block, C::zstd, C::lz4_block};
+  // Some writers use this number for plain blocks.
+  if (compression == Compression::lz4_hadoop && decompress_hadoop_lz4(ByteCursor(block), out)) return {};
+  const auto number = static_cast<std::uint64_t>(compression);
+  if (number < std::size(codecs) && codecs[number]) return codec::decompress_block(*codecs[number], block, out);
+  return Error(ErrorCode::unsupported, fmt::format("Parquet compression {} is not supported. Hint: use Snappy or zstd",
+                                                   compression == Compression::lzo ? "LZO" : std::to_string(number)));
+}
+
+std::uint64_t first_page_offset(const ColumnChunk& chunk) {
+  return chunk.dictionary_offset > 0 ? std::min(chunk.dictionary_offset, chunk.data_offset) : chunk.data_offset;
+}
+
+}  // namespace
+
+PageReader::PageReader(const codec::RandomAccessFile& file, const ColumnChunk& chunk)
+    : file_(file),
+      chunk_(chunk),
+      offset_(first_page_offset(chunk)),
+      end_(std::min(offset_ + chunk.bytes, file.size())) {}
+
+Result<std::string_view> PageReader::peek(std::uint64_t size) {
+  constexpr std::uint64_t window_bytes_min = 128U << 10U, next_header_bytes = 1024;
+  VARPULIS_CHECK(file_.check_range(offset_, size));
+  const std::uint64_t window_end = window_offset_ + window_.size();
+  if (offset_ + size > window_end) {
+    const std::size_t kept = window_end - std::min(window_end, offset_);
+    if (kept > 0) std::memmove(window_.data(), window_.end() - kept, kept);
+    window_.resize(
+        std::max(size, std::min(std::max(size + next_header_bytes, window_bytes_min), end_ - std::min(end_, offset_))));
+    window_offset_ = offset_;
+    VARPULIS_CHECK(file_.read(offset_ + kept, {window_.data() + kept, window_.size() - kept}));
+  }
+  return std::string_view(window_.data(), window_.size()).substr(offset_ - window_offset_);
+}
+
+Result<PageHeader> PageReader::next_header() {
+  constexpr std::uint64_t page_header_bytes_max = 16U << 20U;
+  for (std::uint64_t size = 1;;) {
+    VARPULIS_TRY(const std::string_view bytes, peek(size));
+    ByteCursor in(bytes);
+    const PageHeader header = parse_page_header(in);
+    if (in.ok()) {
+      offset_ += bytes.size() - in.rest().size();
+      return header;
+    }
+    size = std::min<std::uint64_t>({8 * bytes.size(), file_.size() - offset_, page_header_bytes_max});
+    if (size <= bytes.size()) return codec::corrupt_file(fmt::format("invalid page header at offset {}", offset_));
+  }
+}
+
+Result<Page> PageReader::next() {
+  if (chunk_.is_encrypted)
+    return Error(ErrorCode::unsupported, "encrypted Parquet columns are not supported. Hint: decrypt the file first");
+  if (chunk_.is_external)
+    return Error(ErrorCode::unsupported,
+                 "Parquet summary files are not supported. Hint: pass the folder with the data files");
+  VARPULIS_TRY(const PageHeader header, next_header());
+  VARPULIS_CHECK(codec::check_block_size(header.compressed_bytes, header.bytes));
+  if (header.values > codec::batch_values_max) return codec::too_many_values();
+  VARPULIS_TRY(std::string_view block, peek(header.compressed_bytes));
+  block = block.substr(0, header.compressed_bytes);
+  if (header.checksum && *header.checksum != crc32_z(0, reinterpret_cast<const Bytef*>(block.data()), block.size()))
+    return codec::corrupt_file(fmt::format("the page at offset {} has a wrong checksum", offset_));
+  offset_ += block.size();
+  const std::uint64_t levels = header.repetition_bytes + header.definition_bytes;
+  if (levels > block.size() || levels > header.bytes) return malformed_page();
+  Page page{header, std::make_shared<PageBuffer>(header.bytes)};
+  block.copy(page.bytes->data(), levels);
+  VARPULIS_CHECK(decompress_page(header.is_compressed ? chunk_.compression : Compression::none, block.substr(levels),
+                                 {page.bytes->data() + levels, header.bytes - levels}));
+  return page;
+}
+
+}  // namespace varpulis::formats::parquet

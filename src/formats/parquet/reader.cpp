@@ -1,0 +1,147 @@
+#include "formats/parquet/reader.h"
+
+#include "codec/table/arrow_scalar.h"
+#include "codec/table/arrow_values.h"
+#include "formats/parquet/assembly.h"
+
+namespace varpulis::formats::parquet {
+namespace {
+
+/// Reads some columns of one row group in batches.
+class GroupReader {
+ public:
+  GroupReader(const codec::RandomAccessFile& file, const RowGroup& group)
+      : file_(file), group_(group), rows_left_(group.rows) {}
+
+  /// Returns the type of its arrays.
+  codec::ArrowField add_column(const SchemaNode& node, codec::ArrowField field) {
+    if (field.type == codec::ArrowType::bytes_view && group_.chunks[node.first_leaf].is_all_dictionary) {
+      codec::ArrowField indexes = codec::ArrowField::of(field.name, "i");
+      indexes.dictionary.push_back(field);
+      field = std::move(indexes);
+    }
+    columns_.push_back({&node, field, {}});
+    add_leaves(node, columns_.back());
+    if (!node.children.empty()) batch_rows_ = codec::nested_batch_rows;
+    return field;
+  }
+
+  Result<std::optional<codec::ArrowData>> next() {
+    if (rows_left_ == 0) return std::optional<codec::ArrowData>();
+    codec::ArrowData batch{.length = std::min(rows_left_, batch_rows_), .buffers = {nullptr}};
+    rows_left_ -= batch.length;
+    for (Column& column : columns_) {
+      Result<codec::ArrowData> array = read(column, batch.length);
+      if (!array)
+        return Error(array.error().code(), fmt::format("column `{}`: {}", column.field.name, array.error().message()));
+      batch.children.push_back(std::move(*array));
+    }
+    return std::optional(std::move(batch));
+  }
+
+ private:
+  struct Column {
+    const SchemaNode* node;
+    codec::ArrowField field;
+    std::vector<ColumnReader> leaves;
+  };
+
+  void add_leaves(const SchemaNode& node, Column& column) {
+    if (node.children.empty())
+      column.leaves.emplace_back(file_, group_.chunks[node.first_leaf], node, !column.field.dictionary.empty());
+    for (const SchemaNode& child : node.children) add_leaves(child, column);
+  }
+
+  static Result<codec::ArrowData> read(Column& column, std::size_t rows) {
+    std::vector<LeafBatch> batches;
+    for (ColumnReader& leaf : column.leaves) { VARPULIS_TRY(batches.emplace_back(), leaf.read(rows)); }
+    return assemble(*column.node, column.field, batches);
+  }
+
+  const codec::RandomAccessFile& file_;
+  const RowGroup& group_;
+  std::uint64_t rows_left_, batch_rows_ = 8192;  // the usual epoch
+  std::vector<Column> columns_;
+};
+
+/// Missing for the types whose order in Parquet may differ from that of their values in the engine.
+data::Value statistics_bound(const codec::ArrowField& field, PhysicalType type, std::optional<std::string_view> bytes) {
+  if (!bytes || field.type == codec::ArrowType::unsupported || field.type == codec::ArrowType::time) return {};
+  if (field.format == "vu") return data::Value::text(*bytes);
+  const bool is_number = type == PhysicalType::int32 || type == PhysicalType::int64 || type == PhysicalType::float32 ||
+                         type == PhysicalType::float64;
+  return is_number && bytes->size() == field.width ? codec::arrow_scalar(field, &bytes->front(), 0) : data::Value();
+}
+
+Result<std::string> read_footer(const codec::RandomAccessFile& file) {
+  constexpr std::size_t trailer_bytes = 8, footer_bytes_max = 128U << 20U;
+  if (file.size() < trailer_bytes) return codec::corrupt_file("it has no Parquet footer");
+  const std::uint64_t end = file.size() - trailer_bytes;
+  VARPULIS_TRY(const std::string trailer, file.read(end, trailer_bytes));
+  if (trailer.ends_with("PARE"))
+    return Error(ErrorCode::unsupported, "encrypted Parquet files are not supported. Hint: decrypt the file first");
+  const auto size = codec::load_element<std::uint32_t>(trailer.data());
+  if (!trailer.ends_with("PAR1") || size > end) return codec::corrupt_file("it has no Parquet footer");
+  if (size > footer_bytes_max)
+    return Error(ErrorCode::limit_exceeded, fmt::format("the Parquet footer has {} bytes, which exceeds the limit of "
+                                                        "{}. Hint: write larger row groups or smaller files",
+                                                        size, footer_bytes_max));
+  return file.read(end - size, size);
+}
+
+class ParquetFile final : public codec::TableFile {
+ public:
+  explicit ParquetFile(codec::RandomAccessPtr file) : file_(std::move(file)) {}
+
+  Result<void> open() {
+    VARPULIS_TRY(footer_, read_footer(*file_));
+    ByteCursor bytes(footer_);
+    metadata_ = parse_file_metadata(bytes);
+    if (!bytes.ok()) return codec::corrupt_file("the Parquet footer is invalid");
+    std::erase_if(metadata_.groups, [](const RowGroup& group) { return group.rows == 0; });
+    VARPULIS_TRY(nodes_, schema_columns(metadata_));
+    for (const SchemaNode& node : nodes_) columns_.push_back(arrow_field(node));
+    return {};
+  }
+
+  [[nodiscard]] const std::vector<codec::ArrowField>& columns() const override { return columns_; }
+  [[nodiscard]] std::size_t group_count() const override { return metadata_.groups.size(); }
+  [[nodiscard]] std::optional<std::uint64_t> group_rows(std::size_t group) const override {
+    return metadata_.groups[group].rows;
+  }
+
+  [[nodiscard]] codec::ColumnStatistics statistics(std::size_t group, std::size_t column) const override {
+    const SchemaNode& node = nodes_[column];
+    const std::vector<bool>& is_ordered = metadata_.has_type_order;
+    if (!node.children.empty() || node.first_leaf >= is_ordered.size() || !is_ordered[node.first_leaf]) return {};
+    const ColumnChunk& chunk = metadata_.groups[group].chunks[node.first_leaf];
+    return {.min = statistics_bound(columns_[column], *node.element.type, chunk.min),
+            .max = statistics_bound(columns_[column], *node.element.type, chunk.max),
+            .may_have_nulls = chunk.may_have_nulls && node.levels.definition > 0};
+  }
+
+  Result<ArrowArrayStream> read(std::size_t group, std::span<const std::size_t> selected) override {
+    const auto reader = std::make_shared<GroupReader>(*file_, metadata_.groups[group]);
+    std::vector<codec::ArrowField> fields;
+    fields.reserve(selected.size());
+    for (const std::size_t column : selected) fields.push_back(reader->add_column(nodes_[column], columns_[column]));
+    return codec::export_arrow_stream(std::move(fields), [reader] { return reader->next(); });
+  }
+
+ private:
+  codec::RandomAccessPtr file_;
+  std::string footer_;  // owns the views of the metadata
+  FileMetadata metadata_;
+  std::vector<SchemaNode> nodes_;
+  std::vector<codec::ArrowField> columns_;
+};
+
+}  // namespace
+
+Result<std::shared_ptr<codec::TableFile>> open_table(codec::RandomAccessPtr file) {
+  const auto table = std::make_shared<ParquetFile>(std::move(file));
+  VARPULIS_CHECK(table->open());
+  return std::shared_ptr<codec::TableFile>(table);
+}
+
+}  // namespace varpulis::formats::parquet

@@ -1,0 +1,10 @@
+#pragma once
+#include "codec/table/random_access_file.h"
+
+namespace varpulis::formats::xlsx {
+
+/// One sheet as CSV with a line for each row. `sheet` is a name or a number from 1; empty: the first visible one.
+[[nodiscard]] Result<std::unique_ptr<codec::ByteSource>> sheet_as_csv(codec::RandomAccessPtr file,
+                                                                      std::string_view sheet, std::string& note);
+
+}  // namespace varpulis::formats::xlsx
