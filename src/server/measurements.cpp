@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "live/route_plan.h"
 #include "server/cluster/condition.h"
 #include "server/cluster/peers.h"
 #include "server/services.h"
@@ -23,6 +24,12 @@ void add_numbers(telemetry::ProgramNumbers& to, const hosting::Numbers& numbers)
   to.queue_pressure = numbers.queue_pressure;
   for (const sema::BoundSource& source : numbers.plan->sources) to.connector_types[source.connector] = source.type;
   for (const sema::BoundSink& sink : numbers.plan->sinks) to.connector_types[sink.connector] = sink.type;
+  // The plan that a coordinator compiles has no routes.
+  const auto note_route = [&to](const std::string& name) {
+    if (name.starts_with(live::route_connector_name({}))) to.connector_types[name] = live::route_type;
+  };
+  for (const auto& source : numbers.input.connectors) note_route(source.name);
+  for (const live::SinkStatistics& sink : numbers.sinks) note_route(sink.connector);
 }
 
 /// Of programs of one tenant with the same name, the oldest has it alone.

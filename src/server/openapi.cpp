@@ -188,7 +188,8 @@ std::string routes_page() {
       "`x-admin-key`. Errors have the form "
       "`{\"error\": ..., \"code\": ...}`. In the schemas, `?` marks an optional field, `text` is a string, and "
       "`count(1000)` is an integer from 0 "
-      "to 1000. Routes under `/api/v1/cluster` are available only in a [cluster](../guide/cluster.md).\n";
+      "to 1000. Routes under `/api/v1/cluster` are available only in a [cluster](../guide/cluster.md), except for "
+      "`pipeline-groups` and `topology`.\n";
   for (const Route* const each : all_routes(true)) {
     const Route& route = *each;
     page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| requires | {} |\n", route.method, route.path,

@@ -33,7 +33,7 @@ std::vector<const Route*> joined_tables(bool is_coordinator) {
   for (const std::span<const Route> table :
        {route_tables::program_routes(), route_tables::history_routes(), route_tables::trial_routes(),
         route_tables::transfer_routes(), route_tables::user_routes(), route_tables::tenant_routes(),
-        route_tables::visitor_routes(), route_tables::console_routes(),
+        route_tables::visitor_routes(), route_tables::console_routes(), route_tables::group_routes(),
         is_coordinator ? route_tables::cluster_routes() : std::span<const Route>()}) {
     for (const Route& route : table) all.push_back(&route);
   }

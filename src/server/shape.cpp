@@ -169,9 +169,13 @@ const std::vector<NamedShape>& named_shapes() {
        "A cluster worker. `unhealthy` means that the worker is unresponsive. `takes_no_pipelines` is the reason why "
        "the worker is unschedulable, "
        "or empty."},
+      {"GroupRoute",
+       R"({group_id: text, group_name: text, route_type: "inter-pipeline", source_pipeline: text, source_worker: text, target_pipeline: text, target_worker: text, event_types: [text], transport: "direct" | "nats" | "mqtt", topic?: text, status: "connecting" | "up" | "down", lag_rows?: int, rows_delivered?: int, error?: text})",
+       "The routes from one pipeline of a group to another. `lag_rows` counts the rows that the receiver has not "
+       "acknowledged, and `rows_delivered` those acknowledged since the sender started."},
       {"Group",
-       R"({id: text, name: text, status: "deploying" | "running" | "partially_running" | "failed", pipeline_count: int, placements: [{pipeline_name: text, worker_id: text, worker_address: text, pipeline_id: text, status: "Deploying" | "Running" | "Failed" | "Stopped", error?: text}], sources: any})",
-       "Cluster pipelines that were deployed together. Each is also available as an ordinary pipeline under its "
+       R"({id: text, name: text, status: "deploying" | "running" | "partially_running" | "failed", pipeline_count: int, routes: [GroupRoute], placements: [{pipeline_name: text, worker_id: text, worker_address: text, pipeline_id: text, status: "Deploying" | "Running" | "Failed" | "Stopped", error?: text}], sources: any})",
+       "Pipelines that were deployed together. Each is also available as an ordinary pipeline under its "
        "`pipeline_id`."},
       {"Migration",
        R"({id: text, pipeline_name: text, pipeline_id: text, group_id: text, source_worker: text, target_worker: text, status: text, reason: "failover" | "drain" | "rebalance" | "manual", elapsed_ms: int})",
@@ -288,8 +292,9 @@ const std::vector<NamedShape>& named_shapes() {
       {"TopologyNode",
        R"({id: int, name: text, node_type: "Source" | "Stream" | "Join" | "Merge" | "Timer" | "Sink", operation_count: int, operation_summary: text, metrics: {events_received: int, events_emitted: int, events_filtered: int, processing_time_ns: int}})",
        "An event type, stream or sink. Only streams have metrics."},
-      {"TopologyEdge", R"({from: int, to: int, edge_type: "EventType" | "StreamOutput" | "MergeInput", label: text})",
-       "An input of a stream, as a pair of node ids."},
+      {"TopologyEdge",
+       R"({from: int, to: int, edge_type: "EventType" | "StreamOutput" | "MergeInput" | "Route", label: text})",
+       "An input of a stream, or a link to or from a route, as a pair of node ids."},
       {"DeadLetter",
        R"({id: text, timestamp?: time, kind: "refused" | "unreadable", connector: text, from?: any, line?: int, offset?: int, error: text, event?: any, record?: text, record_base64?: text, truncated?: bool, record_bytes?: int})",
        "A record that could not be parsed, or a row that a sink rejected permanently. `from` is the origin of the "

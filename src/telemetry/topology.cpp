@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "live/route_plan.h"
+
 namespace varpulis::telemetry {
 namespace {
 
@@ -15,7 +17,9 @@ class Topology {
   Topology(const plan::Plan& plan, const engine::Statistics& statistics) : plan_(plan), statistics_(statistics) {
     for (const plan::Stage& stage : plan.stages) nodes_of_streams_[stage.name] = add_stage(stage);
     for (const plan::Stage& stage : plan.stages) connect(stage);
-    for (const sema::BoundSink& sink : plan.sinks) sinks_.push_back(add(sink.connector, "Sink", 0, sink.type, nullptr));
+    for (const sema::BoundSink& sink : plan.sinks) {
+      if (sink.type != live::route_type) sinks_.push_back(add(sink.connector, "Sink", 0, sink.type, nullptr));
+    }
   }
   Json take() { return {{"nodes", std::move(nodes_)}, {"edges", std::move(edges_)}, {"sources", std::move(sources_)}, {"sinks", std::move(sinks_)}}; }
 

@@ -39,7 +39,7 @@ ArchiveWriter::ArchiveWriter(ArchiveSource source, const tenancy::Contents& reco
   if (std::erase(tenants, tenancy::administration) > 0) tenants.emplace_back(tenancy::administration);
   if (tenant.empty()) tenants.emplace_back();
   add_frame(ArchiveKind::head, record_bytes(source_.head));
-  if (!source_.cluster.empty())
+  if (!source_.cluster.empty() || !records.groups.all().empty())
     add_frame(ArchiveKind::cluster, record_bytes(cluster_records(source_.cluster, records, tenants)));
   for (const std::string& each : tenants) add_tenant(records, each);
   add_frame(ArchiveKind::end, {});

@@ -72,7 +72,20 @@ std::vector<std::string> troubles_in(const data::Map& status, bool counts_missin
   return troubles;
 }
 
+std::string route_label(const data::Map& route) {
+  return fmt::format("{}: {} -> {}", text_member(route, "group_name"), text_member(route, "source_pipeline"),
+                     text_member(route, "target_pipeline"));
+}
+
+std::string route_lag(const data::Map& route) {
+  return route.find("lag_rows") == nullptr ? "unknown" : std::to_string(number_member(route, "lag_rows"));
+}
+
 void add_pipeline_troubles(const data::Map& status, std::vector<std::string>& troubles) {
+  for (const data::Map& each : objects_member(status, "routes")) {
+    if (const std::string error = text_member(each, "error"); !error.empty())
+      troubles.push_back(fmt::format("route {}: {}", route_label(each), error));
+  }
   for (const data::Map& each : objects_member(status, "pipelines"))
     add_trouble(troubles, text_member(each, "name"), each);
   for (const data::Map& each : objects_member(status, "pipelines")) {
@@ -130,11 +143,15 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
                             {"pipelines", number("pipelines_running")},
                             {"version", text("version")},
                             {"address", text("address")}});
-  return out + table_of(pipelines, {{"pipeline", text("name")},
-                                    {"status", text("status")},
-                                    {"worker", place},
-                                    {"durability", durability},
-                                    {"events", events}});
+  out += table_of(pipelines, {{"pipeline", text("name")},
+                              {"status", text("status")},
+                              {"worker", place},
+                              {"durability", durability},
+                              {"events", events}});
+  return out + table_of(objects_member(status, "routes"), {{"route", route_label},
+                                                           {"status", text("status")},
+                                                           {"transport", text("transport")},
+                                                           {"lag (rows)", route_lag}});
 }
 
 Result<int> show_cluster(api_client::Client& server, bool is_json, Session& session) {

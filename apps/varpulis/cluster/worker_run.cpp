@@ -139,6 +139,7 @@ Result<void> WorkerRun::open_host(bool is_local) {
   hosting::Host::Options options = host_options_of(invocation_, folder_, permissions);
   options.leader_watch = &leader_watch_;
   options.link_tasks = [this](const hosting::Assignment& pipeline) { return task_client_->group_for(pipeline); };
+  options.routes = &routes_.emplace(route_options_of(permissions));
   options.allow = [this](const std::string& tenant, std::uint64_t events) {
     return allowances_.allow(std::string(tenancy::family_of(tenant)), events, program_clock_.now());
   };
@@ -228,6 +229,7 @@ Result<void> WorkerRun::open_storage(const cluster::Welcome& welcome) {
   VARPULIS_TRY(storage_, node::ClusterStorage::open(loop_, threads_, access, welcome.cluster,
                                                     fmt::format("{}/{}", folder_, worker_folder),
                                                     coordinator.server.host, &open_checkpoint_store));
+  routes_->set_nats_servers(storage_->nats_servers());
   // So that the first report has it.
   for (const std::int64_t end = threads_.now() + ns_per_s; threads_.now() < end && !storage_->stream().is_reachable();)
     threads_.pause(5 * ns_per_ms);
@@ -295,6 +297,7 @@ Result<void> WorkerRun::join() {
                 if (const Result<void> renewed = storage_ ? storage_->renew(access) : Result<void>(); !renewed)
                   tell("cannot update the JetStream connection settings; the previous ones remain in use: " +
                        renewed.error().message());
+                if (storage_) routes_->set_nats_servers(storage_->nats_servers());
               },
           .restored = [this] { is_restored_ = true; },
           .leader_watch = leader_watch_});
@@ -305,6 +308,7 @@ Result<void> WorkerRun::join() {
       .restart = [](const cluster::RestartCall& call) { return node::request_restart(call.is_dry_run); },
       .exchange = &exchange_.emplace(*worker_, threads_, link_, registration.endpoint),
       .tasks = &*task_service_});
+  calls_->routes = &*routes_;
   VARPULIS_CHECK(open_data_path(calls, registration.endpoint));
   agent_->start();
   tell(fmt::format("started: {} has registered as {}", registration.endpoint.url, id_), telemetry::LogLevel::info);

@@ -2,6 +2,7 @@
 // One `varpulis server --coordinator URL`: it runs what the coordinator places on it, and keeps no directory.
 #include "apps/varpulis/server/server_settings.h"
 #include "apps/varpulis/server/server_telemetry.h"
+#include "cluster/routes/route_network.h"
 #include "cluster/tasks/task_client.h"
 #include "cluster/tasks/task_service.h"
 #include "cluster/threads.h"
@@ -72,6 +73,7 @@ class WorkerRun {
   std::unique_ptr<cluster::Ledger> ledger_;
   cluster::Allowances allowances_;
   live::InputWatch leader_watch_;
+  std::optional<cluster::RouteNetwork> routes_;
   const server::TenantFiles files_;
   std::optional<server::Compiler> compiler_;
   cluster::RoutingTable routing_table_;

@@ -2,6 +2,7 @@
 
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/remote/group_file.h"
 #include "apps/varpulis/remote/history_upload.h"
 #include "apps/varpulis/remote/partition_options.h"
 #include "apps/varpulis/remote/remote_options.h"
@@ -60,6 +61,17 @@ std::vector<Option> with_history_options(std::vector<Option> own) {
   return own;
 }
 
+int deploy_as_group(const Invocation& invocation, const std::string& path, Session& session) {
+  if (invocation.has("backfill"))
+    return usage_error(session, "--backfill does not apply to a group. Hint: send the history as events");
+  if (!partition_settings(invocation).empty())
+    return usage_error(session, "partition options do not apply to a group. Hint: set `replicas` in the group file");
+  const Result<std::string> report = deploy_group_file(invocation, path, session);
+  if (!report) return fail(session, fmt::format("Deploy failed: {}", report.error().message()));
+  session.out.write(*report);
+  return exit_fine;
+}
+
 int run(const Invocation& invocation, Session& session) {
   if (!invocation.argument_or("file"))
     return usage_error(session,
@@ -72,6 +84,7 @@ int run(const Invocation& invocation, Session& session) {
     if (invocation.gave(option.name) && !invocation.has("backfill"))
       return usage_error(session, fmt::format("--{} requires --backfill", option.name));
   }
+  if (is_group_file(path)) return deploy_as_group(invocation, path, session);
   std::string history;
   const Result<Deployed> deployed = deploy_file(invocation, path, history, session);
   if (!deployed) return fail(session, fmt::format("Deploy failed: {}", deployed.error().message()));
@@ -93,7 +106,8 @@ Command deploy_command() {
       .description =
           "If a pipeline with the same name exists, the new version replaces it and preserves all compatible state. "
           "Imported files are uploaded "
-          "with the program. The options from --format on describe the files of --backfill.",
+          "with the program. A .yaml, .yml or .json file describes a group of pipelines and their routes. "
+          "The options from --format on describe the files of --backfill.",
       .examples = {{"deploy or update a program", "varpulis deploy rules.vpl"},
                    {"deploy under a different name", "varpulis deploy -f rules.vpl -n plant"}},
       .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "Program file, or - for standard input"}},

@@ -8,6 +8,7 @@
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_settings.h"
+#include "connect/mqtt_settings.h"
 #include "net/egress.h"
 #include "os/memory.h"
 #include "os/text_file.h"
@@ -49,6 +50,15 @@ hosting::Host::Options host_options_of(const Invocation& invocation, std::string
           .permissions = std::move(permissions),
           .release = std::string(version()),
           .recent_input_bytes = static_cast<std::size_t>(invocation.integer("max-recording")) << 20U};
+}
+
+cluster::RouteNetwork::Options route_options_of(const catalog::PermissionsPtr& permissions) {
+  const auto mqtt_options = [permissions](const catalog::ConnectorSettings& settings) {
+    Result<mqtt::ClientOptions> options = connect::mqtt_options(settings, {});
+    if (options) options->egress = catalog::egress_of(permissions);
+    return options;
+  };
+  return {.unique_word = [] { return random_digits(8); }, .mqtt_options = mqtt_options};
 }
 
 Result<void> prepare_state_folder(const std::string& folder, Role role) {

@@ -4,6 +4,7 @@
 
 #include "apps/varpulis/cli/command_line.h"
 #include "apps/varpulis/cli/session.h"
+#include "cluster/routes/route_network.h"
 #include "hosting/host.h"
 #include "node/directory.h"
 #include "node/random.h"
@@ -21,6 +22,7 @@ using node::random_digits;
 /// Without what is called back.
 [[nodiscard]] hosting::Host::Options host_options_of(const Invocation& invocation, std::string folder,
                                                      catalog::PermissionsPtr permissions);
+[[nodiscard]] cluster::RouteNetwork::Options route_options_of(const catalog::PermissionsPtr& permissions);
 
 enum class Role : std::uint8_t { server, coordinator, worker };
 /// In the folder of each.

@@ -8,6 +8,7 @@
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_sign_in.h"
 #include "apps/varpulis/server/trial.h"
+#include "cluster/routes/member_routes.h"
 #include "hosting/crash_watch.h"
 #include "net/egress.h"
 #include "net/listener.h"
@@ -257,6 +258,7 @@ Result<void> ServerRun::open() {
 
 Result<void> ServerRun::open_host(const std::string& folder, catalog::PermissionsPtr permissions) {
   hosting::Host::Options options = host_options_of(invocation_, folder, std::move(permissions));
+  options.routes = &routes_.emplace(route_options_of(options.permissions));
   options.stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); };
   options.allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); };
   if (alerts_->options().days > 0) options.alerts = &*alerts_;
@@ -268,6 +270,9 @@ Result<void> ServerRun::open_host(const std::string& folder, catalog::Permission
         const server::Quotas::Answer answer = quotas_->take(tenant, 1);
         return answer.refusal ? Error(ErrorCode::limit_exceeded, answer.refusal->sentence) : Result<void>();
       }};
+  local.routes_of = [this](const hosting::Assignment& program) {
+    return cluster::routes_of_member(*directory_, program.owner, program.id);
+  };
   worker_ = std::make_unique<hosting::LocalWorker>(*host_, program_clock_, std::move(local));
   return {};
 }

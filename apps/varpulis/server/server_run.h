@@ -95,6 +95,7 @@ class ServerRun {
   std::optional<alerts::AlertStore> alerts_;    // which programs use as long as they run
   std::optional<server::TenantFiles> tenant_files_;
   std::optional<server::Compiler> compiler_;
+  std::optional<cluster::RouteNetwork> routes_;
   // A coordinator has the last one, and a server the two others.
   std::unique_ptr<hosting::Host> host_;
   std::unique_ptr<hosting::LocalWorker> worker_;

@@ -100,10 +100,14 @@ class RestorePlanner {
       Record record = stored;
       record.tenant = plan.ids.here(record.tenant);
       if constexpr (!std::same_as<Record, tenancy::Group>) record.id = tenancy::named_id(record.tenant, record.name);
-      if (cluster_ == nullptr) {
+      bool exists = false;
+      directory_.read([&](const tenancy::Contents& now) {
+        exists = tenancy::Contents::table_of<Record>(now).find(record.id) != nullptr;
+      });
+      if (cluster_ == nullptr && !std::same_as<Record, tenancy::Group>) {
         plan.notes.push_back(fmt::format("the {0} {1} is omitted{2}: only a cluster has {0}s", kind, record.name,
                                          is_model ? ", except for its file" : ""));
-      } else if (!plan.replaces_files && cluster_->record<Record>(record.id)) {
+      } else if (!plan.replaces_files && exists) {
         plan.notes.push_back(fmt::format("the {} {} already exists, and is unchanged", kind, record.name));
       } else {
         if (is_model && contents_.models.contains(stored.id)) plan.models[record.id] = contents_.models.at(stored.id);

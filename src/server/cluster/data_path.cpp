@@ -1,5 +1,6 @@
 #include "server/cluster/data_path.h"
 
+#include "cluster/routes/route_network.h"
 #include "net/credentials.h"
 #include "net/post_and_wait.h"
 #include "node/random.h"
@@ -31,6 +32,7 @@ DataPath::DataPath(const Parts& parts, Options options)
 }
 
 void DataPath::start() {
+  parts_.calls.routes->set_forward(std::bind_front(&cluster::Router::forward, &router_));
   polling_.start([this] { poll_snapshots(); });
   maintenance_.start([this] { maintain(); });
 }
@@ -41,6 +43,7 @@ void DataPath::finish(std::int64_t limit) {
 }
 
 void DataPath::close() {
+  parts_.calls.routes->set_forward(nullptr);
   polling_.join();
   maintenance_.join();
   router_.close();

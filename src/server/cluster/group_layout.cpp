@@ -2,9 +2,48 @@
 
 #include <nlohmann/json.hpp>
 
+#include "live/route_plan.h"
 #include "server/cluster/json_members.h"
 
 namespace varpulis::server {
+namespace {
+
+/// A depth-first search along the routes.
+struct RouteWalk {
+  explicit RouteWalk(const GroupLayout& layout) {
+    for (const GroupLayout::Member& each : layout.members) visit(layout, each);
+  }
+
+  void visit(const GroupLayout& layout, const GroupLayout::Member& from) {
+    if (std::ranges::find(order, &from) != order.end()) return;
+    if (const auto first = std::ranges::find(path, from.name); first != path.end()) {
+      cycle = fmt::format("{} -> {}", fmt::join(first, path.end(), " -> "), from.name);
+      return;
+    }
+    path.push_back(from.name);
+    for (const GroupLayout::Route& route : layout.routes) {
+      if (route.from == from.name) visit(layout, *layout.member_named(route.to));
+    }
+    path.pop_back();
+    order.push_back(&from);
+  }
+
+  std::vector<const GroupLayout::Member*> order;
+  std::vector<std::string> path;
+  std::string cycle;
+};
+
+Result<void> check_event_types(const GroupLayout::Route& route) {
+  const auto is_valid = [](const std::string& pattern) {
+    return !pattern.empty() && pattern.find('*') >= pattern.size() - 1;
+  };
+  if (!route.event_types.empty() && std::ranges::all_of(route.event_types, is_valid)) return {};
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("route from `{}` to `{}`: invalid `event_types` [{}]. Hint: list names, `prefix*` or `*`",
+                           route.from, route.to, fmt::join(route.event_types, ", ")));
+}
+
+}  // namespace
 
 GroupLayout GroupLayout::stored(std::string_view json) {
   const Json all = json_in(json);
@@ -21,7 +60,11 @@ GroupLayout GroupLayout::stored(std::string_view json) {
   for (const Json& each : list_member(all, "routes")) {
     Route route{.from = text_member(each, "from_pipeline"),
                 .to = text_member(each, "to_pipeline"),
-                .subject = text_member(each, "nats_subject")};
+                .subject = text_member(each, "nats_subject"),
+                .transport = text_member(each, "transport"),
+                .topic = text_member(each, "mqtt_topic"),
+                .broker = text_member(each, "mqtt_broker"),
+                .profile = text_member(each, "mqtt_profile")};
     for (const Json& type : list_member(each, "event_types")) {
       if (type.is_string()) route.event_types.push_back(type.get<std::string>());
     }
@@ -43,11 +86,24 @@ Result<GroupLayout> GroupLayout::asked_for(std::string_view json) {
     each.program.clear();
     each.failure.clear();
   }
+  if (layout.routes.size() > routes_max)
+    return wrong(fmt::format("a group may have {} routes, got {}. Hint: list several event types in one route",
+                             routes_max, layout.routes.size()));
   for (const Route& route : layout.routes) {
     if (layout.member_named(route.to) == nullptr)
       return wrong(fmt::format(
           "route target `{}` is not in the group. Hint: set `to_pipeline` to a name from `pipelines`", route.to));
+    if (!layout.is_external(route)) {
+      VARPULIS_CHECK(check_event_types(route));
+    } else if (!route.transport.empty() || !route.broker.empty() || !route.profile.empty()) {
+      return wrong(
+          fmt::format("route source `{}` is not in the group, so the route cannot have a transport. Hint: set "
+                      "`from_pipeline` to a name from `pipelines`",
+                      route.from));
+    }
   }
+  if (const std::string cycle = RouteWalk(layout).cycle; !cycle.empty())
+    return wrong(fmt::format("the routes form the cycle {}. Hint: remove one of them", cycle));
   return layout;
 }
 
@@ -66,7 +122,10 @@ std::string GroupLayout::json() const {
     all["routes"].push_back({{"from_pipeline", each.from},
                              {"to_pipeline", each.to},
                              {"event_types", each.event_types},
-                             {"nats_subject", each.subject}});
+                             {"nats_subject", each.subject},
+                             {"transport", each.transport},
+                             {"mqtt_topic", each.topic},
+                             {"broker_source", each.broker_source}});
   return json_text(all);
 }
 
@@ -76,35 +135,21 @@ const GroupLayout::Member* GroupLayout::member_named(std::string_view name) cons
 }
 
 const GroupLayout::Member& GroupLayout::receiver_of(std::string_view event_type) const {
-  const auto matches = [event_type](std::string_view pattern) {
-    return pattern.ends_with('*') ? event_type.starts_with(pattern.substr(0, pattern.size() - 1))
-                                  : pattern == event_type;
-  };
   for (const Route& route : routes) {
+    std::vector<std::string> patterns = route.event_types;
+    // Between two pipelines, `*` means all output of the first, which must still get its input.
+    if (!is_external(route)) std::erase(patterns, "*");
     const Member* const receiver = member_named(route.to);
-    if (receiver != nullptr && std::ranges::any_of(route.event_types, matches)) return *receiver;
+    if (receiver != nullptr && live::matches_event_type(patterns, event_type)) return *receiver;
   }
   return members.front();
 }
 
-std::string GroupLayout::unsupported() const {
-  for (const Member& each : members) {
-    if (each.replicas > 1)
-      return fmt::format(
-          "`{}` requests {} replicas, but splitting a pipeline across nodes is not supported; the group is stored but "
-          "not running. Hint: deploy "
-          "it with `replicas` set to 1",
-          each.name, each.replicas);
-  }
-  for (const Route& route : routes) {
-    if (member_named(route.from) != nullptr)
-      return fmt::format(
-          "routes between pipelines (`{}` to `{}`) are not supported; the group is stored but not running. Hint: link "
-          "the two pipelines through a "
-          "connector",
-          route.from, route.to);
-  }
-  return {};
+const GroupLayout::Route& GroupLayout::first_like(const Route& route) const {
+  return *std::ranges::find_if(routes,
+                               [&route](const Route& each) { return each.from == route.from && each.to == route.to; });
 }
+
+std::vector<const GroupLayout::Member*> GroupLayout::receivers_first() const { return RouteWalk(*this).order; }
 
 }  // namespace varpulis::server

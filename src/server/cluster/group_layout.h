@@ -9,7 +9,7 @@
 namespace varpulis::server {
 
 struct GroupLayout {
-  static constexpr std::size_t members_max = 100;
+  static constexpr std::size_t members_max = 100, routes_max = 200;
 
   struct Member {
     std::string name, source;
@@ -22,6 +22,9 @@ struct GroupLayout {
     std::string from, to;
     std::vector<std::string> event_types;  // names, `prefix*` or `*`
     std::string subject = {};
+    std::string transport = {};  // as in live::RouteSpec; empty: the route only directs events from outside
+    std::string topic = {}, broker = {}, profile = {};  // for MQTT
+    std::string broker_source = {};                     // as live::RouteSpec::broker
   };
   std::vector<Member> members;
   std::vector<Route> routes;
@@ -35,8 +38,11 @@ struct GroupLayout {
   [[nodiscard]] const Member* member_named(std::string_view name) const;
   /// Which one gets an event from outside: that of the first route with its type, else the first one.
   [[nodiscard]] const Member& receiver_of(std::string_view event_type) const;
-  /// Why none of it may run, although it is kept; empty: it may.
-  [[nodiscard]] std::string unsupported() const;
+  [[nodiscard]] bool is_external(const Route& route) const { return member_named(route.from) == nullptr; }
+  /// The first route with the same two ends as one of `routes`.
+  [[nodiscard]] const Route& first_like(const Route& route) const;
+  /// All members, each after those that it sends to.
+  [[nodiscard]] std::vector<const Member*> receivers_first() const;
 };
 
 }  // namespace varpulis::server

@@ -9,7 +9,8 @@ namespace varpulis::server {
 
 /// Has a thread of Cluster::waiting() do it, or refuses the call.
 inline void answer_later(Services& services, const CallPtr& call, std::function<void()> work) {
-  if (!services.cluster->waiting().try_add(call->caller.tenant, std::move(work)))
+  hosting::WorkQueue& queue = services.cluster == nullptr ? services.waiting : services.cluster->waiting();
+  if (!queue.try_add(call->caller.tenant, std::move(work)))
     call->refuse(503, "unavailable", "too many of your requests are queued. Hint: retry with backoff",
                  "Retry-After: 1\r\n");
 }
@@ -18,6 +19,17 @@ inline void answer_later(Services& services, const CallPtr& call, std::function<
 template <Handler* Handle>
 void waiting(Services& services, const CallPtr& call) {
   answer_later(services, call, [&services, call] { Handle(services, call); });
+}
+
+/// As Cluster::records(), also on a single server.
+template <typename Record>
+[[nodiscard]] std::vector<std::shared_ptr<const Record>> records_of(const Services& services, std::string_view tenant) {
+  std::vector<std::shared_ptr<const Record>> all;
+  services.directory.read([&](const tenancy::Contents& contents) {
+    const auto& table = tenancy::Contents::table_of<Record>(contents);
+    all = tenant.empty() ? table.all() : table.of(tenant);
+  });
+  return all;
 }
 
 using GroupPtr = std::shared_ptr<const tenancy::Group>;
@@ -32,13 +44,27 @@ Handler list_workers, show_worker, forget_worker, drain_worker, restart_worker, 
 [[nodiscard]] JsonObject worker_json(Cluster& cluster, const cluster::MachineView& machine);
 void refuse_unknown_worker(const Call& call, std::string_view id);
 
+// routes/group_deployment.cpp
+Handler deploy_group;
+GroupHandler remove_group;
+
 // routes/groups.cpp
-Handler deploy_group, list_groups, validate_source;
-GroupHandler show_group, remove_group;
+Handler list_groups, validate_source;
+GroupHandler show_group;
+/// The worker id that a single server reports.
+inline constexpr std::string_view local_worker_id = "local";
+struct MemberState {
+  std::string_view status = "Failed";
+  std::string trouble = {}, machine = {}, address = {};
+};
+/// Of a pipeline, or in a cluster also of a task.
+[[nodiscard]] MemberState member_state(Services& services, const std::string& id);
+/// Null if there is none.
+[[nodiscard]] GroupPtr find_group(const Services& services, std::string_view id);
 /// The one that the path names; null: it is none of the caller's, and the call was refused.
 [[nodiscard]] GroupPtr group_of(Services& services, const Call& call);
 [[nodiscard]] JsonObject group_json(Services& services, const Call& call, const tenancy::Group& group);
-[[nodiscard]] std::string_view group_status(Cluster& cluster, const GroupLayout& layout);
+[[nodiscard]] std::string_view group_status(Services& services, const GroupLayout& layout);
 /// The ids of groups, by those of their programs.
 [[nodiscard]] std::map<std::string, std::string> groups_by_program(const Cluster& cluster);
 [[nodiscard]] std::string validation_json(const Cluster& cluster, const std::string& tenant, const std::string& source);

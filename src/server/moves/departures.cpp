@@ -1,5 +1,6 @@
 #include "server/moves/departures.h"
 
+#include "cluster/routes/member_routes.h"
 #include "tenancy/contents.h"
 
 namespace varpulis::server {
@@ -38,6 +39,11 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
     return Error(ErrorCode::invalid_argument,
                  fmt::format("cannot move {}: its tasks read their own input partitions. Hint: pause it, then use "
                              "`varpulis backup` and `varpulis restore`",
+                             now->name));
+  if (!cluster::routes_of_member(parts_.directory, now->tenant, now->id).empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("cannot move {}: the pipeline has routes within its group. Hint: transfer the whole group "
+                             "with `varpulis backup` and `varpulis restore`",
                              now->name));
   const Compiler::Compiled compiled = parts_.compiler.compile(now->tenant, now->name, now->source);
   if (!compiled.files.empty())

@@ -19,6 +19,7 @@ inline constexpr std::string_view paged = "{limit?: count(1000), offset?: count}
 [[nodiscard]] std::span<const Route> tenant_routes();
 [[nodiscard]] std::span<const Route> visitor_routes();
 [[nodiscard]] std::span<const Route> console_routes();
+[[nodiscard]] std::span<const Route> group_routes();
 /// Of a coordinator alone.
 [[nodiscard]] std::span<const Route> cluster_routes();
 

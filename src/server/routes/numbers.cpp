@@ -1,10 +1,9 @@
 // What programs have done, and how their streams hang together.
-#include <nlohmann/json.hpp>
-
 #include "base/json_writer.h"
+#include "cluster/routes/member_routes.h"
+#include "server/cluster/route_reports.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
-#include "telemetry/topology.h"
 
 namespace varpulis::server {
 
@@ -21,9 +20,10 @@ void show_numbers(Services& services, const CallPtr& call) {
 }
 
 void show_topology(Services& services, const CallPtr& call, const ProgramPtr& running) {
-  services.worker.call(hosting::NumbersCall{running->id}, [call](const Result<hosting::Numbers>& numbers) {
+  const auto routes = cluster::routes_of_member(services.directory, running->tenant, running->id);
+  services.worker.call(hosting::NumbersCall{running->id}, [call, routes](const Result<hosting::Numbers>& numbers) {
     if (!numbers) return call->refuse(numbers.error());
-    call->answer(200, telemetry::topology(*numbers->plan, numbers->engine).dump());
+    call->answer(200, routed_topology(*numbers, routes));
   });
 }
 

@@ -2,6 +2,7 @@
 #include "server/cluster/condition.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/peers.h"
+#include "server/cluster/route_reports.h"
 #include "server/overview_json.h"
 #include "telemetry/metrics.h"
 
@@ -56,7 +57,8 @@ void show_cluster_status(Services& services, const CallPtr& call) {
   JsonObject text;
   text.set("id", services.cluster->coordinator().options().welcome.cluster)
       .set("workers", workers)
-      .set("pipelines", pipelines);
+      .set("pipelines", pipelines)
+      .set("routes", routes_json(services, route_reports(services, records_of<tenancy::Group>(services, {}))));
   if (const node::PeerWatch* const peers = services.cluster->parts().peers) add_coordinators(peers->standing(), text);
   else if (const std::string error = services.cluster->health().local; !error.empty()) text.set("trouble", error);
   if (const auto& tls = services.cluster->parts().member_tls) text.set("member_tls", net::mode_name(tls->mode()));
@@ -80,7 +82,7 @@ void show_summary(Services& services, const CallPtr& call) {
   const WorkerCounts counts = count_workers(view);
   const auto groups = services.cluster->records<tenancy::Group>({});
   const auto is_active = [&services](const auto& group) {
-    return group_status(*services.cluster, GroupLayout::stored(group->layout)).ends_with("running");
+    return group_status(services, GroupLayout::stored(group->layout)).ends_with("running");
   };
   std::uint64_t events = 0;
   double rate = 0;
@@ -99,21 +101,19 @@ void show_summary(Services& services, const CallPtr& call) {
   call->answer(200, text.set("total_events_processed", events).set("events_per_second", rate));
 }
 
-/// The flat list of routes is that of routes between pipelines, of which none runs.
 void show_cluster_topology(Services& services, const CallPtr& call) {
   std::map<std::string, JsonList> groups_on;  // by machine
   JsonList groups, workers;
-  for (const auto& group : services.cluster->records<tenancy::Group>({})) {
+  const std::vector<GroupPtr> all = records_of<tenancy::Group>(services, {});
+  for (const GroupPtr& group : all) {
     const GroupLayout layout = GroupLayout::stored(group->layout);
     JsonList pipelines, routes;
     for (const GroupLayout::Member& each : layout.members) {
-      const std::optional<cluster::Coordinator::Located> located = services.cluster->coordinator().locate(each.program);
-      if (!located || !located->machine) continue;
-      pipelines.add(JsonObject()
-                        .set("name", each.name)
-                        .set("worker_id", located->machine->id())
-                        .set("worker_address", located->machine->record->address));
-      groups_on[located->machine->id()].add(group->name);
+      const MemberState state = member_state(services, each.program);
+      if (state.machine.empty()) continue;
+      pipelines.add(
+          JsonObject().set("name", each.name).set("worker_id", state.machine).set("worker_address", state.address));
+      groups_on[state.machine].add(group->name);
     }
     for (const GroupLayout::Route& each : layout.routes) {
       routes.add(JsonObject()
@@ -127,13 +127,18 @@ void show_cluster_topology(Services& services, const CallPtr& call) {
                    .set("pipelines", pipelines)
                    .set("routes", routes));
   }
-  for (const cluster::MachineView& each : services.cluster->coordinator().machines().machines)
-    workers.add(JsonObject()
-                    .set("id", each.id())
-                    .set("address", each.record->address)
-                    .set("status", status_word(each))
-                    .set("pipeline_groups", groups_on[each.id()]));
-  call->answer(200, JsonObject().set("workers", workers).set("routes", JsonList()).set("groups", groups));
+  const auto add_worker = [&](const std::string& id, std::string_view address, std::string_view status) {
+    workers.add(
+        JsonObject().set("id", id).set("address", address).set("status", status).set("pipeline_groups", groups_on[id]));
+  };
+  if (services.cluster == nullptr) {
+    add_worker(std::string(local_worker_id), services.own_url, "ready");
+  } else {
+    for (const cluster::MachineView& each : services.cluster->coordinator().machines().machines)
+      add_worker(each.id(), each.record->address, status_word(each));
+  }
+  const JsonList between = routes_json(services, route_reports(services, all));
+  call->answer(200, JsonObject().set("workers", workers).set("routes", between).set("groups", groups));
 }
 
 std::string pipeline_metrics_json(Services& services) {

@@ -118,9 +118,8 @@ void inject_event(Services& services, const CallPtr& call, const GroupPtr& group
             if (taken->bad_records > 0)
               return call->refuse(400, "invalid_request",
                                   "cannot parse the event. Hint: see the pipeline's dead-letter queue for the cause");
-            const std::optional<cluster::Coordinator::Located> located = services.cluster->coordinator().locate(id);
             JsonObject text;
-            text.set("routed_to", name).set("worker_id", located ? located->placement.record->machine : std::string());
+            text.set("routed_to", name).set("worker_id", member_state(services, id).machine);
             text.set("worker_response",
                      JsonObject().set("accepted", true).set_json("output_events", outputs_json(taken->results)));
             call->answer(200, text.text(), *headers);

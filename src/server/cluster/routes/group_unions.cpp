@@ -1,10 +1,12 @@
 // What a pipeline has, for all of a group together: its graph, and its dead letters.
 #include <nlohmann/json.hpp>
 
+#include "cluster/routes/member_routes.h"
+#include "live/route_plan.h"
 #include "server/awaited.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
-#include "telemetry/topology.h"
+#include "server/cluster/route_reports.h"
 
 namespace varpulis::server {
 namespace {
@@ -48,16 +50,33 @@ void add_graph(Json& all, const Json& graph, const std::string& pipeline) {
   }
 }
 
+/// From the route's sink in one pipeline to its source in the other.
+void add_route_edge(Json& all, const RouteReport& report) {
+  Json edge{{"edge_type", "Route"}, {"label", report.route.transport}, {"status", report.status}};
+  if (report.rows) edge["lag_rows"] = report.rows->waiting;
+  for (const Json& node : all["nodes"]) {
+    const std::string pipeline = text_member(node, "pipeline_name"), name = text_member(node, "name");
+    if (pipeline == report.route.from && name == live::route_connector_name(report.route.to)) edge["from"] = node["id"];
+    if (pipeline == report.route.to && name == live::route_connector_name(report.route.from)) edge["to"] = node["id"];
+  }
+  if (edge.contains("from") && edge.contains("to")) all["edges"].push_back(std::move(edge));
+}
+
 }  // namespace
 
 void show_group_topology(Services& services, const CallPtr& call) {
   Json all{{"nodes", Json::array()}, {"edges", Json::array()}, {"sources", Json::array()}, {"sinks", Json::array()}};
   const Visit add = [&](const GroupLayout::Member& each) -> Result<void> {
     VARPULIS_TRY(const hosting::Numbers numbers, ask_worker(services, hosting::NumbersCall{each.program}));
-    add_graph(all, json_in(telemetry::topology(*numbers.plan, numbers.engine).dump()), each.name);
+    const auto routes = cluster::routes_of_member(services.directory, call->caller.tenant, each.program);
+    add_graph(all, json_in(routed_topology(numbers, routes)), each.name);
     return {};
   };
-  if (visit_members(services, *call, add)) call->answer(200, json_text(all));
+  if (!visit_members(services, *call, add)) return;
+  if (const GroupPtr group = find_group(services, call->parameters.front())) {
+    for (const RouteReport& report : route_reports(services, {group})) add_route_edge(all, report);
+  }
+  call->answer(200, json_text(all));
 }
 
 void list_group_letters(Services& services, const CallPtr& call) {

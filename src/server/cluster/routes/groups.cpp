@@ -1,13 +1,12 @@
 // `/api/v1/cluster/pipeline-groups`: pipelines that are deployed and removed together.
 #include <nlohmann/json.hpp>
 
-#include "server/awaited.h"
 #include "server/cluster/declarations.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
+#include "server/cluster/route_reports.h"
 #include "server/list_answer.h"
 #include "server/shown_source.h"
-#include "tenancy/make_command.h"
 
 namespace varpulis::server {
 namespace {
@@ -18,62 +17,63 @@ DeclaredSource declared(const Cluster& cluster, const std::string& tenant, const
                            cluster.parts().compiler.catalog());
 }
 
-struct MemberState {
-  std::string_view status = "Failed";
-  std::string trouble = {}, machine = {}, address = {};
-};
-
-MemberState state_of(Cluster& cluster, const GroupLayout::Member& member) {
-  using State = hosting::Status::State;
-  if (member.program.empty()) return {.trouble = member.failure};
-  const std::optional<cluster::Coordinator::Located> located = cluster.coordinator().locate(member.program);
-  if (!located) return {.status = "Stopped", .trouble = "the pipeline has been removed"};
-  const hosting::Status status = cluster::status_of(located->placement, located->owner());
-  return {.status = status.state == State::running    ? "Running"
-                    : status.state == State::starting ? "Deploying"
-                    : status.state == State::paused   ? "Stopped"
-                                                      : "Failed",
-          .trouble = status.trouble().message,
-          .machine = located->placement.record->machine,
-          .address = located->machine ? located->machine->record->address : std::string()};
+MemberState placed_state(const hosting::Status& status, std::string machine, std::string address) {
+  constexpr std::array<std::string_view, 4> words{"Deploying", "Running", "Failed", "Stopped"};
+  return {words.at(static_cast<std::size_t>(status.state)), status.trouble().message, std::move(machine),
+          std::move(address)};
 }
 
-Result<void> remove_members(Services& services, const GroupLayout& layout) {
-  for (const GroupLayout::Member& member : layout.members) {
-    if (const auto program = services.directory.program(member.program))
-      VARPULIS_CHECK(services.programs.remove(program));
-  }
-  return {};
+/// Earlier releases stored groups with members that were never deployed.
+MemberState state_of(Services& services, const GroupLayout::Member& member) {
+  return member.program.empty() ? MemberState{.trouble = member.failure} : member_state(services, member.program);
 }
 
-/// The group is stored before its first pipeline, so that one that was interrupted can be seen and removed.
-Result<void> deploy_members(Services& services, tenancy::Group& group, GroupLayout& layout) {
-  const auto store = [&](bool is_new) {
-    group.layout = layout.json();
-    return services.directory.apply_and_wait(tenancy::Put<tenancy::Group>{.record = group, .must_be_there = !is_new});
-  };
-  const std::string unsupported = layout.unsupported();
-  for (GroupLayout::Member& member : layout.members)
-    member.failure = unsupported.empty() ? "the pipeline has not been deployed yet" : unsupported;
-  VARPULIS_CHECK(store(true));
-  if (!unsupported.empty()) return {};
-  for (GroupLayout::Member& member : layout.members) {
-    const std::string source = declared(*services.cluster, group.tenant, member.source, member.name).text;
-    const auto deployed = awaited<Programs::Deployed>(
-        [&](const auto& done) { services.programs.deploy(group.tenant, member.name, source, done, member.affinity); });
-    member.program = deployed.program ? deployed.program->id : std::string();
-    member.failure = deployed.error      ? deployed.error->message()
-                     : deployed.mistakes ? deployed.mistakes->message
-                                         : std::string();
-    VARPULIS_CHECK(store(false));
+/// A partitioned pipeline has one placement for each task.
+void add_member_placements(Services& services, const GroupLayout::Member& member, JsonList& placements) {
+  const MemberState whole = state_of(services, member);
+  const ProgramPtr program = services.directory.program(member.program);
+  const std::uint32_t tasks = program ? program->partitioning.count : 1;
+  for (std::uint32_t i = 0; i < tasks; ++i) {
+    const bool is_placed = tasks > 1 && services.cluster != nullptr && whole.status == "Running";
+    const MemberState state = is_placed ? member_state(services, hosting::task_id(member.program, i)) : whole;
+    JsonObject text;
+    text.set("pipeline_name", tasks > 1 ? hosting::task_id(member.name, i) : member.name)
+        .set("worker_id", state.machine)
+        .set("worker_address", state.address)
+        .set("pipeline_id", member.program)
+        .set("status", state.status);
+    if (!state.trouble.empty()) text.set("error", state.trouble);
+    placements.add(text);
   }
-  return {};
 }
 
 }  // namespace
 
+MemberState member_state(Services& services, const std::string& id) {
+  const ProgramPtr program = services.directory.program(tenancy::pipeline_of(id));
+  if (!program) return {.status = "Stopped", .trouble = "the pipeline has been removed, or has not been deployed yet"};
+  if (services.cluster == nullptr) {
+    using State = hosting::Status::State;
+    const hosting::Status stored{.state = program->is_stopped       ? State::paused
+                                          : program->reason.empty() ? State::starting
+                                                                    : State::stopped,
+                                 .failure = {"error", program->reason}};
+    return placed_state(services.worker.status(id).value_or(stored), std::string(local_worker_id), services.own_url);
+  }
+  const std::optional<cluster::Coordinator::Located> located = services.cluster->coordinator().locate(id);
+  if (!located) return {.status = "Deploying"};
+  return placed_state(cluster::status_of(located->placement, located->owner()), located->placement.record->machine,
+                      located->machine ? located->machine->record->address : std::string());
+}
+
+GroupPtr find_group(const Services& services, std::string_view id) {
+  GroupPtr found;
+  services.directory.read([&](const tenancy::Contents& contents) { found = contents.groups.find(id); });
+  return found;
+}
+
 std::shared_ptr<const tenancy::Group> group_of(Services& services, const Call& call) {
-  std::shared_ptr<const tenancy::Group> group = services.cluster->record<tenancy::Group>(call.parameters.front());
+  std::shared_ptr<const tenancy::Group> group = find_group(services, call.parameters.front());
   if (group && group->tenant == call.caller.tenant) return group;
   call.refuse(404, "group_not_found",
               fmt::format("Pipeline group not found: {}. Hint: GET /api/v1/cluster/pipeline-groups lists the ids",
@@ -81,10 +81,10 @@ std::shared_ptr<const tenancy::Group> group_of(Services& services, const Call& c
   return nullptr;
 }
 
-std::string_view group_status(Cluster& cluster, const GroupLayout& layout) {
+std::string_view group_status(Services& services, const GroupLayout& layout) {
   std::size_t running = 0, deploying = 0;
   for (const GroupLayout::Member& member : layout.members) {
-    const std::string_view status = state_of(cluster, member).status;
+    const std::string_view status = state_of(services, member).status;
     running += status == "Running" ? 1U : 0U;
     deploying += status == "Deploying" ? 1U : 0U;
   }
@@ -95,27 +95,19 @@ std::string_view group_status(Cluster& cluster, const GroupLayout& layout) {
 }
 
 JsonObject group_json(Services& services, const Call& call, const tenancy::Group& group) {
-  Cluster& cluster = *services.cluster;
   const GroupLayout layout = GroupLayout::stored(group.layout);
   JsonList placements;
   JsonObject sources;
   for (const GroupLayout::Member& member : layout.members) {
-    const MemberState state = state_of(cluster, member);
-    JsonObject text;
-    text.set("pipeline_name", member.name)
-        .set("worker_id", state.machine)
-        .set("worker_address", state.address)
-        .set("pipeline_id", member.program)
-        .set("status", state.status);
-    if (!state.trouble.empty()) text.set("error", state.trouble);
-    placements.add(text);
+    add_member_placements(services, member, placements);
     sources.set(member.name, shown_source(services, member.source, sees_secrets(call, member.program)));
   }
   JsonObject text;
   text.set("id", group.id)
       .set("name", group.name)
-      .set("status", group_status(cluster, layout))
+      .set("status", group_status(services, layout))
       .set("pipeline_count", layout.members.size());
+  text.set("routes", routes_json(services, route_reports(services, {std::make_shared<const tenancy::Group>(group)})));
   return text.set("placements", placements).set("sources", sources);
 }
 
@@ -128,35 +120,13 @@ std::map<std::string, std::string> groups_by_program(const Cluster& cluster) {
   return groups;
 }
 
-void deploy_group(Services& services, const CallPtr& call) {
-  Result<GroupLayout> layout = GroupLayout::asked_for(call->body);
-  if (!layout) return call->refuse(layout.error());
-  if (const std::optional<Error> lack = cluster::lack_of_machines(services.cluster->coordinator().machines(), false))
-    return call->refuse(503, "no_workers_available", lack->message(), "Retry-After: 1\r\n");
-  tenancy::Group group{.id = tenancy::new_id(services.chance),
-                       .tenant = call->caller.tenant,
-                       .name = text_member(json_in(call->body), "name"),
-                       .created_at = services.clock.date()};
-  const Result<void> stored = deploy_members(services, group, *layout);
-  if (stored) return call->answer(201, group_json(services, *call, group));
-  const Result<void> removed = remove_members(services, *layout);
-  call->refuse(removed ? stored.error() : removed.error());
-}
-
 void list_groups(Services& services, const CallPtr& call) {
-  answer_list(*call, "pipeline_groups", services.cluster->records<tenancy::Group>(call->caller.tenant),
+  answer_list(*call, "pipeline_groups", records_of<tenancy::Group>(services, call->caller.tenant),
               [&](const tenancy::Group& group) { return group_json(services, *call, group); });
 }
 
 void show_group(Services& services, const CallPtr& call, const GroupPtr& group) {
   call->answer(200, group_json(services, *call, *group));
-}
-
-void remove_group(Services& services, const CallPtr& call, const GroupPtr& group) {
-  if (const Result<void> removed = remove_members(services, GroupLayout::stored(group->layout)); !removed)
-    return call->refuse(removed.error());
-  services.change(call, tenancy::Remove<tenancy::Group>{.id = group->id},
-                  [call] { call->answer(200, R"({"torn_down": true})"); });
 }
 
 std::string validation_json(const Cluster& cluster, const std::string& tenant, const std::string& source) {
