@@ -72,7 +72,10 @@ Result<void> decode_route_record(std::string_view record, data::EpochBuilder& bu
     parsed->type.insert(0, plan::time_mark_prefix);
     // A reader of all events, such as the list of recent input, has no use for marks.
     const data::Projection::Type* const wanted = builder.projection().find(parsed->type);
-    if (wanted == nullptr || wanted->everything) return {};
+    if (wanted == nullptr || wanted->everything) {
+      builder.tick(parsed->time);  // a new position lets a checkpoint release the journal entry
+      return {};
+    }
   }
   data::TypeBuilder& type = builder.type(parsed->type);
   if (!type.wanted()) parsed->fields.clear();

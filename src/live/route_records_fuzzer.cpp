@@ -13,6 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
   for (const std::string& record : {input, "R" + to_base64(input), "T" + to_base64(input)}) {
     if (live::decode_route_record(record, builder) && live::is_route_row(record)) ++rows;
   }
-  VARPULIS_ASSERT(builder.finish().positions == rows);
+  const data::Epoch epoch = builder.finish();
+  VARPULIS_ASSERT(epoch.positions - epoch.ticks == rows);
   return 0;
 }
