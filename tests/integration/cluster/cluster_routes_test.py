@@ -173,18 +173,16 @@ class Groups(Program):
         self.assertEqual([cluster.ask("POST", "rescale", {"target_workers": count}).json["action"] for count in (2, 3, 1)], ["none", "scale_up", "scale_down"])
         wait_until(lambda: [each["pipelines_running"] for each in cluster.status()["workers"]] == [2, 0], "one empty worker")
 
-    def test_what_is_not_built_is_stored_and_refused_with_the_reason(self) -> None:
-        cluster = Cluster(self, workers=1, survives=False)
-        divided = group(cluster, {"name": "hot", "source": HOT, "replicas": 2, "partition_key": "id"})
-        chained = group(cluster, {"name": "hot", "source": HOT}, {"name": "wet", "source": WET}, routes=[{"from_pipeline": "hot", "to_pipeline": "wet", "event_types": ["*"]}])
-        cluster.restart()
-        for made, reason in ((divided, "requests 2 replicas"), (chained, "routes between pipelines (`hot` to `wet`) are not supported")):
-            stored = cluster.ask("GET", f"pipeline-groups/{made['id']}").json
-            self.assertEqual(stored["status"], "failed")
-            self.assertIn(reason, stored["placements"][0]["error"])
-            refused = cluster.ask("POST", f"pipeline-groups/{made['id']}/inject", {"event_type": "T"})
-            self.assertEqual((refusal(refused), reason in refused.json["error"]), ((502, "routing_failed"), True))
-        self.assertEqual(cluster.pipelines(), {})
+    def test_replicas_are_tasks_of_one_pipeline_that_routes_reach(self) -> None:
+        cluster = Cluster(self, survives=False)
+        sums = "stream Sums = Hot .partition_by(value) .window(1s) .aggregate(n: count()) .emit(n: n)"
+        made = group(cluster, {"name": "hot", "source": HOT}, {"name": "sums", "source": sums, "replicas": 2, "partition_key": "value"},
+                     routes=[{"from_pipeline": "hot", "to_pipeline": "sums", "event_types": ["*"]}])
+        self.assertEqual([each["pipeline_name"] for each in made["placements"]], ["hot", "sums#0", "sums#1"])
+        self.assertEqual((made["status"], made["routes"][0]["transport"]), ("running", "direct"))
+        text = "@1s Temperature { value: 31 }\n@1s Temperature { value: 32 }\n@5s Temperature { value: 0 }\n"
+        cluster.ask("POST", f"pipeline-groups/{made['id']}/inject-batch", {"events_text": text})
+        wait_until(lambda: cluster.call("GET", "/api/v1/pipelines/sums/metrics").json["output_events_emitted"] == 2, "both windows")
 
     @tries("--credentials")
     def test_connectors_are_declared_for_pipelines_and_name_their_secrets(self) -> None:

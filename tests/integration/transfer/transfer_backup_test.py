@@ -140,7 +140,8 @@ class Omissions(Program):
         cluster.command("restore", "saved")
         self.assertEqual([cluster.ask("GET", path).status for path in paths[1:]], [200] * 2)
         self.assertEqual(cluster.ask("GET", "models/line/download").json["data_base64"], MODEL["data_base64"])
-        self.assertLessEqual({"line", "Broker", "plant"}, set(server.command("restore", "saved").stderr.split()))
+        self.assertLessEqual({"line", "Broker"}, set(server.command("restore", "saved").stderr.split()))
+        self.assertEqual(server.call("GET", f"/api/v1/cluster/{paths[2]}").json["name"], "plant")
         self.assertEqual([each.read_bytes() for each in pathlib.Path(self.path("server")).glob("tenants/*/files/models/*")], [b"line"])
 
     def test_files_and_states_on_workers_are_named(self) -> None:
