@@ -25,7 +25,8 @@ std::vector<std::string> time_marked_types(const Plan& plan) {
 }
 
 bool has_time_marks(const Stage& stage) {
-  return std::ranges::any_of(stage.raw_types, [](const std::string& type) { return type.starts_with(time_mark_prefix); });
+  return std::ranges::any_of(stage.raw_types,
+                             [](const std::string& type) { return type.starts_with(time_mark_prefix); });
 }
 
 }  // namespace varpulis::plan

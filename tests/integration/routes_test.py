@@ -24,6 +24,7 @@ WITHOUT_PROVIDER = {f"GET /auth/{provider}{path}": 503 for provider in ("oidc", 
 WITHOUT_CONTENT = {"POST /api/v1/moves/incoming": 400, "POST /api/v1/restores/{id}/apply": 400}
 # There is no such file, and no such dead letter: console_routes_test.py has both.
 WITHOUT_THE_THING = {"GET /console/{rest}": 404, "POST /api/v1/pipelines/{id}/dlq/resubmit": 404}
+FOR_THE_DEFAULT_TENANT = {"GET /api/v1/cluster/topology"}
 QUERIES = {"GET /api/v1/pipelines/{id}/sample": "?stream=S"}
 NOBODY_HAS_IT = "00000000-0000-4000-8000-000000000000"
 MARK = "kestrel"  # stands in all that the first tenant has
@@ -87,11 +88,16 @@ def new_global_program(tenant: Tenant) -> str:
     return str(administer(tenant.api, "POST", "/api/v1/admin/global-pipelines", {"name": new_name(), "vpl_source": SOURCE}).json["id"])
 
 
+def new_group(tenant: Tenant) -> str:
+    return str(tenant.call("POST", "/cluster/pipeline-groups", {"name": tenant.name, "pipelines": [{"name": new_name(), "source": SOURCE}]}).json["id"])
+
+
 # What the parameters of paths name. Each call gets a thing of its own, which it may change and remove.
 NAMED: dict[str, Callable[[Tenant], str]] = {
     "/api/v1/pipelines/{id}": new_program,
     "/api/v1/overview/{id}": new_program,
     "/api/v1/alerts/{id}": new_alert,
+    "/api/v1/cluster/pipeline-groups/{id}": new_group,
     "/api/v1/moves/{id}": new_move,
     "/api/v1/backups/{id}": new_backup,
     "/api/v1/restores/{id}": lambda tenant: str(administer(tenant.api, "POST", "/api/v1/restores").json["id"]),
@@ -129,6 +135,8 @@ class Caller(NamedTuple):
             return 0
         if not self.is_known or self.way not in route.ways:
             return 401
+        if route.name in FOR_THE_DEFAULT_TENANT and self.way != "administrator" and self.tenant.name != "default":
+            return 403
         return 0 if set(route.ways[self.way]) <= set(self.rights) else 403
 
     def call(self, route: Route, path: str, body: Any) -> Reply:
