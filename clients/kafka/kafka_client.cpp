@@ -31,6 +31,9 @@ constexpr std::array<std::string_view, 12> ours = {"accept_loss",
                                                    "topic",
                                                    "transactional_id",
                                                    client::TaskShare::setting};
+/// Those of message formats, which the host applies.
+constexpr std::array<std::string_view, 8> of_formats = {"columns", "decimal",    "encoding",    "multiline",
+                                                        "records", "time_field", "time_format", "time_zone"};
 /// The others that belong to every program. What librdkafka knows beyond them reads files, loads code and starts commands.
 constexpr std::array<std::string_view, 6> of_everybody = {"batch_size", "compression_type", "linger_ms", "message_timeout_ms", "sasl_mechanism", "security_protocol"};
 /// What we decide, so that nothing is lost.
@@ -99,8 +102,9 @@ bool add_sign_in(rd_kafka_conf_t& configuration, const Settings& settings, std::
 
 bool is_allowed(const Settings& settings, std::string& cause) {
   for (const auto& [parameter, value] : settings.all()) {
-    const bool is_known = contains(ours, parameter) || contains(of_everybody, parameter) ||
-                          std::any_of(renamed.begin(), renamed.end(), [&](const Names& names) { return names.first == parameter; });
+    const bool is_known =
+        contains(ours, parameter) || contains(of_formats, parameter) || contains(of_everybody, parameter) ||
+        std::any_of(renamed.begin(), renamed.end(), [&](const Names& names) { return names.first == parameter; });
     if (!is_known) {
       cause = "this server does not allow pipelines to set the Kafka option `" + parameter + "`";
       return false;
@@ -128,7 +132,9 @@ bool add_settings(rd_kafka_conf_t& configuration, const Settings& settings, Clie
     if (!set(configuration, option, option, value, cause)) return false;
   }
   for (const auto& [parameter, value] : settings.all()) {
-    if (contains(ours, parameter) || parameter == "security_protocol" || parameter == "sasl_mechanism") continue;
+    if (contains(ours, parameter) || contains(of_formats, parameter) || parameter == "security_protocol" ||
+        parameter == "sasl_mechanism")
+      continue;
     const std::string option = option_of(parameter);
     if (contains(decided, option)) {
       cause = "`" + parameter + "` cannot be overridden, because messages could be lost. Hint: remove the parameter";
