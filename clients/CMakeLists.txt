@@ -127,6 +127,16 @@ else()
   message(STATUS "varpulis_kafka.so is left out: install librdkafka-dev, 2.0 or newer, for connectors of type kafka")
 endif()
 
+# packages clients: libprotobuf-dev libprotoc-dev
+option(VARPULIS_PROTOBUF "Build the plugin that parses Protobuf schemas, if libprotobuf is installed" ON)
+varpulis_find(PROTOBUF google/protobuf/compiler/parser.h VARPULIS_PROTOBUF_LIBRARY protobuf)
+# Versions after 3.21 lack this header and have another API.
+if(VARPULIS_PROTOBUF AND VARPULIS_PROTOBUF_LIBRARY AND EXISTS ${VARPULIS_PROTOBUF_INCLUDE}/google/protobuf/stubs/logging.h)
+  varpulis_client(protobuf INCLUDES ${VARPULIS_PROTOBUF_INCLUDE} LINKS ${VARPULIS_PROTOBUF_LIBRARY} BASE base64.cpp json_text.cpp code_point.cpp)
+else()
+  message(STATUS "varpulis_protobuf.so is left out: install libprotobuf-dev and libprotoc-dev 3.21 for the format protobuf")
+endif()
+
 option(VARPULIS_ONNX "Build the part for models, if ONNX Runtime is installed" ON)
 set(VARPULIS_ONNX_ROOT "" CACHE PATH "Folder with include/ and lib/ of ONNX Runtime, where it is not in the system's places")
 find_path(VARPULIS_ONNX_INCLUDE onnxruntime_c_api.h HINTS ${VARPULIS_ONNX_ROOT} PATH_SUFFIXES include include/onnxruntime onnxruntime include/onnxruntime/core/session)

@@ -8,6 +8,7 @@
 namespace varpulis::codec {
 
 bool FormatDescriptor::supports(FormatUse use) const {
+  if (use != FormatUse::file && schemas != nullptr) return true;
   if (use == FormatUse::sink) return make_writer != nullptr;
   if (use == FormatUse::file)
     return make_parser != nullptr || make_decoder != nullptr || open_table != nullptr || sheet_as_csv != nullptr ||

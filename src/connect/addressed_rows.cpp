@@ -61,6 +61,14 @@ void AddressedRows::write(const data::Rows& rows, std::size_t begin, std::size_t
   }
 }
 
+void AddressedRows::append(const Record& record, std::string& lines) {
+  for (const std::string_view text : {record.topic, record.key}) {
+    append_escaped(lines, text);
+    lines += separator;
+  }
+  append_payload(lines, record.text);
+}
+
 AddressedRows::Record AddressedRows::read(std::string_view line, std::deque<std::string>& unescaped) const {
   const std::size_t topic_end = line.find(separator);
   const std::size_t key_end = topic_end == std::string_view::npos ? topic_end : line.find(separator, topic_end + 1);

@@ -24,6 +24,8 @@ class AddressedRows {
   /// `line` without its end. `unescaped` keeps what cannot be a view into it. A line without topic and key, as a dead letter has
   /// the row that a broker refused, goes to the topic of the parameter, without a key. Any thread.
   [[nodiscard]] Record read(std::string_view line, std::deque<std::string>& unescaped) const;
+  /// The reverse of read().
+  static void append(const Record& record, std::string& lines);
 
  private:
   std::string topic_, key_field_;  // the topic is escaped

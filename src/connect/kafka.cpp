@@ -7,6 +7,7 @@
 #include "connect/loaded_source.h"
 #include "connect/parameters.h"
 #include "connect/row_format.h"
+#include "connect/schemas/schema_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -66,7 +67,7 @@ constexpr catalog::SinkSupport sinks = {
 using catalog::ParameterKind;
 
 catalog::ConnectorDescriptor kafka_connector() {
-  return {
+  catalog::ConnectorDescriptor descriptor = {
       .name = "kafka",
       .parameters =
           {required(
@@ -119,11 +120,10 @@ catalog::ConnectorDescriptor kafka_connector() {
                       "security_protocol", "sasl_mechanism", "*"},
       .summary = "Kafka topics: events as JSON records.",
       .example = "connector Log = kafka(brokers: [\"a:9092\", \"b:9092\"], topic: \"readings\")",
-      .sources = &sources,
-      .sinks = &sinks,
       .test = [](const catalog::ConnectorSettings& settings,
-                 catalog::ConnectorUse /*use*/) { return reach_by_part(part, settings); },
+                 catalog::ConnectorUse /*use*/) { return reach_by_part(part, without_schema_parameters(settings)); },
   };
+  return with_schema_formats<sources, sinks>(std::move(descriptor));
 }
 
 }  // namespace varpulis::connect

@@ -5,6 +5,7 @@
 #include "connect/loaded_sink.h"
 #include "connect/parameters.h"
 #include "connect/row_format.h"
+#include "connect/schemas/schema_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -34,7 +35,7 @@ constexpr catalog::SinkSupport sinks = {
 using catalog::ParameterKind;
 
 catalog::ConnectorDescriptor kinesis_connector() {
-  return {
+  catalog::ConnectorDescriptor descriptor = {
       .name = "kinesis",
       .parameters =
           {anywhere("stream", ParameterKind::text, "Name of the stream."),
@@ -55,10 +56,9 @@ catalog::ConnectorDescriptor kinesis_connector() {
       .plain_texts = {"stream", "region", "partition_key", "begin", "access_key", "secret_key", "session_token"},
       .summary = "Amazon Kinesis data streams.",
       .example = "connector Feed = kinesis(url: \"http://localhost:4566\", stream: \"events\")",
-      .sources = &sources,
-      .sinks = &sinks,
       .test = &reach_kinesis,
   };
+  return with_schema_formats<sources, sinks>(std::move(descriptor));
 }
 
 }  // namespace varpulis::connect

@@ -5,6 +5,7 @@
 #include "connect/parameters.h"
 #include "connect/reach.h"
 #include "connect/row_format.h"
+#include "connect/schemas/schema_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -39,7 +40,7 @@ constexpr catalog::SinkSupport sinks = {
 using catalog::ParameterKind;
 
 catalog::ConnectorDescriptor mqtt_connector() {
-  return {
+  catalog::ConnectorDescriptor descriptor = {
       .name = "mqtt",
       .parameters = {setting("host", ParameterKind::text, "Host name or IP address of the broker. Default: localhost."),
                      setting("port", ParameterKind::integer, "Port. Default: 1883, or 8883 with TLS."),
@@ -66,10 +67,9 @@ catalog::ConnectorDescriptor mqtt_connector() {
       .plain_texts = {"client_id"},
       .summary = "MQTT topics: events as JSON messages.",
       .example = "connector Bus = mqtt(host: \"localhost\", port: 1883)",
-      .sources = &sources,
-      .sinks = &sinks,
       .test = &reach_mqtt,
   };
+  return with_schema_formats<sources, sinks>(std::move(descriptor));
 }
 
 }  // namespace varpulis::connect

@@ -7,6 +7,7 @@
 #include "connect/loaded_source.h"
 #include "connect/parameters.h"
 #include "connect/row_format.h"
+#include "connect/schemas/schema_formats.h"
 #include "data/text.h"
 
 namespace varpulis::connect {
@@ -96,7 +97,7 @@ constexpr catalog::SinkSupport sinks = {
 using catalog::ParameterKind;
 
 catalog::ConnectorDescriptor nats_connector() {
-  return {
+  catalog::ConnectorDescriptor descriptor = {
       .name = "nats",
       .parameters = {setting("url", ParameterKind::text,
                              "Server URL: `nats://user:password@host:port`, `nats://token@host`, `tls://...`. "
@@ -133,11 +134,10 @@ catalog::ConnectorDescriptor nats_connector() {
       .plain_texts = {"queue_group", "stream", "durable", "begin", "partitioned_by", "token"},
       .summary = "NATS subjects and JetStream streams.",
       .example = "connector Bus = nats(url: \"nats://localhost:4222\")",
-      .sources = &sources,
-      .sinks = &sinks,
       .test = [](const ConnectorSettings& settings,
                  catalog::ConnectorUse /*use*/) { return reach_by_part("nats", in_part(settings)); },
   };
+  return with_schema_formats<sources, sinks>(std::move(descriptor));
 }
 
 }  // namespace varpulis::connect

@@ -15,6 +15,7 @@
 #include "connect/reach.h"
 #include "connect/s3_sink.h"
 #include "connect/s3_source.h"
+#include "connect/schemas/schema_formats.h"
 #include "connect/syslog_sink.h"
 #include "connect/syslog_source.h"
 #include "connect/websocket_link.h"
@@ -44,6 +45,14 @@ OpenedSource open_syslog_source(const Subscriptions& subscriptions, const Source
 OpenedSource open_loaded_source(std::string_view /*part*/, const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
 OpenedSource open_mqtt_source(const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
 OpenedSource open_websocket_source(const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
+OpenedSource open_schema_source(const catalog::SourceSupport& /*inner*/, const Subscriptions& subscriptions,
+                                const SourceHost& /*host*/) {
+  return no_network(subscriptions.front().connector);
+}
+OpenedSink open_schema_sink(const catalog::SinkSupport& /*inner*/, const ConnectorSettings& settings,
+                            const SinkHost& /*host*/) {
+  return no_network(settings.connector);
+}
 bool is_http_topic_of(const ConnectorSettings& /*subscription*/, std::string_view /*topic*/) { return true; }
 catalog::Recurrence recurrence_of_http(const ConnectorSettings& /*settings*/) { return catalog::Recurrence::never; }
 bool is_mqtt_topic_of(const ConnectorSettings& /*subscription*/, std::string_view /*topic*/) { return true; }

@@ -34,8 +34,8 @@ const std::map<std::string_view, std::string_view> addresses = {
     {"mqtt.host", "127.0.0.1"}, {"s3.url", "http://127.0.0.1:{}/"},
     {"mqtt.url", "mqtt://127.0.0.1:{}"}, {"slack.webhook_url", "http://127.0.0.1:{}/"}, {"syslog.host", "127.0.0.1"}, {"websocket.url", "ws://127.0.0.1:{}/"}};
 /// The names of parameters with an address. tests/integration/connectors/unopened_connectors_test.py tries those of every type.
-const std::set<std::string_view> address_names = {"base_url", "bind", "brokers",    "host",
-                                                  "servers",  "url",  "webhook_url"};
+const std::set<std::string_view> address_names = {"base_url", "bind", "brokers",     "host",
+                                                  "servers",  "url",  "webhook_url", "schema_registry"};
 /// Texts that many types share, and that name neither a file nor an address.
 const std::set<std::string_view> common_texts = {"columns",     "decimal",   "encoding", "format",
                                                  "password",    "profile",   "records",  "time_field",

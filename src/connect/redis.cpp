@@ -6,6 +6,7 @@
 #include "connect/loaded_source.h"
 #include "connect/parameters.h"
 #include "connect/row_format.h"
+#include "connect/schemas/schema_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -73,7 +74,7 @@ constexpr catalog::SinkSupport sinks = {
 using catalog::ParameterKind;
 
 catalog::ConnectorDescriptor redis_connector() {
-  return {
+  catalog::ConnectorDescriptor descriptor = {
       .name = "redis",
       .parameters = {setting("url", ParameterKind::text,
                              "Server URL: `redis://user:password@host:port/db`. Default: `redis://localhost:6379`."),
@@ -91,11 +92,10 @@ catalog::ConnectorDescriptor redis_connector() {
       .summary = "Redis Pub/Sub channels, lists as queues, and key lookups.",
       .example = "connector Cache = redis(url: \"redis://localhost:6379\")",
       .lookups = &lookups,
-      .sources = &sources,
-      .sinks = &sinks,
       .test = [](const ConnectorSettings& settings,
                  catalog::ConnectorUse /*use*/) { return reach_by_part("redis", in_part(settings)); },
   };
+  return with_schema_formats<sources, sinks>(std::move(descriptor));
 }
 
 }  // namespace varpulis::connect

@@ -5,6 +5,7 @@
 #include "connect/loaded_source.h"
 #include "connect/parameters.h"
 #include "connect/row_format.h"
+#include "connect/schemas/schema_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -38,7 +39,7 @@ constexpr catalog::SinkSupport sinks = {
 using catalog::ParameterKind;
 
 catalog::ConnectorDescriptor redis_stream_connector() {
-  return {
+  catalog::ConnectorDescriptor descriptor = {
       .name = "redis_stream",
       .parameters = {setting("url", ParameterKind::text,
                              "Server URL: `redis://user:password@host:port/db`. Default: `redis://localhost:6379`."),
@@ -63,11 +64,10 @@ catalog::ConnectorDescriptor redis_stream_connector() {
       .plain_texts = {"stream_key", "begin", "group", "consumer"},
       .summary = "Redis Streams, read from an offset or through a consumer group.",
       .example = "connector Log = redis_stream(url: \"redis://localhost:6379\", stream_key: \"events\")",
-      .sources = &sources,
-      .sinks = &sinks,
       .test = [](const ConnectorSettings& settings,
                  catalog::ConnectorUse /*use*/) { return reach_by_part("redis", settings); },
   };
+  return with_schema_formats<sources, sinks>(std::move(descriptor));
 }
 
 }  // namespace varpulis::connect

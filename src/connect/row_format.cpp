@@ -12,16 +12,6 @@ namespace {
 /// In front of a line whose payload has line feeds, or begins like this.
 constexpr char escaped_mark = '\x1f';
 
-void append_payload(std::string& lines, std::string_view payload) {
-  if (payload.find('\n') == std::string_view::npos && !payload.starts_with(escaped_mark)) {
-    lines += payload;
-  } else {
-    lines += escaped_mark;
-    data::append_on_one_line(lines, payload);
-  }
-  lines += '\n';
-}
-
 /// Makes a line of each row of a format that does not write lines.
 class EscapedRows final : public codec::OutputWriter {
  public:
@@ -60,6 +50,16 @@ std::vector<std::string> columns_of(const catalog::ConnectorSettings& settings) 
 
 }  // namespace
 
+void append_payload(std::string& lines, std::string_view payload) {
+  if (payload.find('\n') == std::string_view::npos && !payload.starts_with(escaped_mark)) {
+    lines += payload;
+  } else {
+    lines += escaped_mark;
+    data::append_on_one_line(lines, payload);
+  }
+  lines += '\n';
+}
+
 std::string_view payload_of(std::string_view line, std::deque<std::string>& unescaped) {
   return line.starts_with(escaped_mark) ? unescaped.emplace_back(data::from_one_line(line.substr(1))) : line;
 }
@@ -82,6 +82,11 @@ Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::Connector
                              codec::alternatives_text(settings.formats->names(codec::FormatUse::sink)),
                              text_of(settings, "format")));
   }
+  if (format->make_writer == nullptr)
+    return Error(
+        ErrorCode::unsupported,
+        fmt::format("this connector type cannot write the format {}. Hint: use json, or a message broker such as kafka",
+                    format->name));
   const std::vector<std::string> columns = columns_of(settings);
   if (columns.empty() && format->supports(codec::FormatOption::columns))
     return Error(

@@ -17,6 +17,8 @@ namespace varpulis::connect {
 [[nodiscard]] Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::ConnectorSettings& settings);
 /// The bytes that stand for a row. `unescaped` keeps what cannot be a view into the line.
 [[nodiscard]] std::string_view payload_of(std::string_view line, std::deque<std::string>& unescaped);
+/// The reverse: appends the line of a payload.
+void append_payload(std::string& lines, std::string_view payload);
 /// What web servers call it.
 [[nodiscard]] std::string_view media_type(const catalog::ConnectorSettings& settings);
 /// For files: `json`, `json-nested` or `csv`, of which the file makes a table (csv_table.h) out of JSON lines.

@@ -8,6 +8,7 @@
 #include "codec/record_source.h"
 #include "data/text.h"
 #include "live/history_part.h"
+#include "live/message_schemas.h"
 #include "live/redacted_connectors.h"
 #include "live/route_plan.h"
 #include "live/route_records.h"
@@ -148,6 +149,12 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
     // Sources that know what a message is can name it.
     (*origin)->subscriptions.back().parameters.emplace_back("event_type", data::Value::text(source.event));
     VARPULIS_TRY(const MessageReadingPtr reading, MessageReading::of((*origin)->subscriptions.back(), options_.input, type->sources->format));
+    if (reading && reading->schemas && (reading->schemas->is_framed || reading->format->schemas != nullptr) &&
+        std::ranges::count(type->parameters, "schema", &catalog::ConnectorParameter::name) == 0)
+      return Error(
+          ErrorCode::unsupported,
+          fmt::format("connector {}: the type {} does not support schemas. Hint: use a message broker, such as kafka",
+                      source.connector, source.type));
     (*origin)->readings.push_back(reading);
     (*origin)->types.push_back(type_of_source(source.event, reading));
   }
@@ -192,6 +199,9 @@ std::size_t Intake::type_named(const std::string& name, const MessageReadingPtr&
   own.event_type = name;
   own.is_event_type_explicit = false;
   types_.push_back(std::make_unique<Type>(name, reading, options_, std::move(own)));
+  if (Type& type = *types_.back(); reading && reading->schemas)
+    type.schema_messages =
+        std::make_shared<SchemaMessages>(*reading->schemas, source_places_, type.reader, type.decoding, type.faults);
   return types_.size() - 1;
 }
 
@@ -477,6 +487,12 @@ std::size_t Intake::read_lines(Type& type, const Lines& lines, std::string_view 
     if (!decoded) type.faults.bad(type.faults.counts.events + 1, 0, decoded.error().message(), record);
     else if (is_route_row(record)) ++type.faults.counts.events;
     return record.size() + 1;
+  }
+  if (lines.parsed && type.schema_messages) {
+    const std::size_t first = builder.positions();
+    const std::size_t used = SchemaMessages::decode(text, *lines.parsed, builder, positions_max);
+    for (std::size_t i = first; i < builder.positions(); ++i) type.decoder.skip_line();
+    return used;
   }
   if (lines.parsed) {
     std::size_t used = 0;

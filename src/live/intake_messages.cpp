@@ -8,7 +8,9 @@
 #include "live/intake.h"
 #include "live/message_lines.h"
 #include "live/message_members.h"
+#include "live/message_schemas.h"
 #include "live/route_plan.h"
+#include "schema/framing.h"
 
 namespace varpulis::live {
 namespace {
@@ -69,6 +71,9 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
     verdict = keys_.take(batch.place, number);
   } else if (batch.connector != silence_connector) {
     source_places_[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
+    for (std::size_t i = 0; batch.part.starts_with(schema::part_prefix) && i < types_.size(); ++i) {
+      if (types_[i]->schema_messages) types_[i]->schema_messages->note_stored(batch.part);
+    }
   }
   Repeats repeats{.events = 0, .is_conflict = verdict.is_conflict};
   const auto is_repeat = [&](std::uint64_t at) {
@@ -113,7 +118,11 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
             *type, {.type = type->key(), .connector = origin->connector, .topic = std::string(topic)}, message.payload,
             {.text = {}, .members = members_of(message), .time = time, .arrival = batch.arrival, .is_alone = is_alone},
             lines);
+      } else if (type->schema_messages) {
+        type->schema_messages->append(lines.of(origin, type, time), lines.parsed, message.payload, members_of(message),
+                                      is_alone);
       } else {
+        type->reader.set_topic(topic);
         type->reader.append(lines.of(origin, type, time), lines.parsed, message.payload, members_of(message), is_alone);
       }
     }

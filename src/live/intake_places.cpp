@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "schema/framing.h"
+
 #include "live/backfill.h"
 
 namespace varpulis::live {
@@ -41,6 +43,7 @@ KnownPlaces known_places(const std::vector<codec::InputPlace>& places) {
     if (place.front == journal_place || place.front == unkept_place) known.next = {.entry = place.events, .left = place.bytes};
     else if (place.front.starts_with(source_place)) known.sources[source_of(place.front)] = place.verdict;
   }
+  std::erase_if(known.sources, [](const auto& each) { return each.first.second.starts_with(schema::part_prefix); });
   return known;
 }
 

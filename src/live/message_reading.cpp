@@ -12,6 +12,8 @@
 #include "data/one_line.h"
 #include "data/text.h"
 #include "live/message_lines.h"
+#include "live/message_schemas.h"
+#include "schema/framing.h"
 
 namespace varpulis::live {
 namespace {
@@ -150,7 +152,8 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
     data::append_bytes(given, name);
     data::append_bytes(given, data::display(*value));
   }
-  if (given.empty()) return std::shared_ptr<const MessageReading>();
+  if (given.empty() && subscription.find("schema_registry") == nullptr && subscription.find("envelope") == nullptr)
+    return std::shared_ptr<const MessageReading>();
   reading->mark = fmt::format("{}", data::fingerprint(given));
   reading->format =
       format.empty() ? &codec::json_format() : subscription.formats->find(format, codec::FormatUse::source);
@@ -158,6 +161,10 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
     return wrong(subscription,
                  fmt::format("unknown message format `{}`. Hint: use {}", format,
                              codec::alternatives_text(subscription.formats->names(codec::FormatUse::source))));
+  const auto schemas = SchemaReading::of(subscription, *reading->format);
+  if (!schemas) return wrong(subscription, schemas.error().message());
+  reading->schemas = *schemas;
+  if (reading->schemas) reading->mark += reading->schemas->mark();
   reading->words = {.columns = columns_of(subscription),
                     .decimal = text_of(subscription, "decimal") == "comma" ? ',' : '.'};
   VARPULIS_CHECK(use_record_parameters(subscription, *reading));
@@ -180,14 +187,14 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   reading->ignores_types = reading->decoding.ignores_type_members;
   // Other formats reach the decoder in envelopes of our own.
   if (reading->format->message_as_json == nullptr || reading->format == &codec::nested_json_format() ||
-      !reading->format->supports(codec::FormatOption::records))
+      !reading->format->supports(codec::FormatOption::records) || reading->schemas)
     reading->decoding.ignores_type_members = false;
   return std::shared_ptr<const MessageReading>(std::move(reading));
 }
 
 MessageReader::MessageReader(MessageReadingPtr reading, std::string type, const codec::DecodeOptions& decoding)
     : reading_(std::move(reading)), type_(std::move(type)) {
-  if (!reading_) return;
+  if (!reading_ || reading_->format->schemas != nullptr) return;
   const auto declared = std::ranges::find(decoding.declared, type_, &codec::DeclaredFields::event);
   codec::MessageOptions options = reading_->words;
   options.is_utf8 = !reading_->encoding.empty();
@@ -257,6 +264,11 @@ void MessageReader::append_records(std::string& lines, std::string_view json, st
 
 std::optional<std::string_view> MessageReader::json_of(std::string_view payload) {
   if (format_ || lists_) return std::nullopt;
+  if (reading_ && reading_->schemas) {
+    if (schema::framed_id(payload)) payload.remove_prefix(schema::frame_bytes);
+    const bool is_plain = !reading_->format->is_binary && !reading_->schemas->is_debezium && payload.starts_with('{');
+    return is_plain ? std::optional(payload) : std::nullopt;
+  }
   if (!reading_ || !reading_->format->is_binary) return payload;
   const Result<std::string_view> json = reading_->format->message_as_json(payload, json_);
   return json ? std::optional(*json) : std::nullopt;
@@ -272,6 +284,7 @@ std::string MessageReader::as_json(std::string_view lines, std::string_view pars
   std::string json;
   for (; !lines.empty(); lines.remove_prefix(lines.find('\n') + 1)) {
     if (lines.starts_with(parsed_mark)) codec::append_parsed_line(json, parsed_record(lines, parsed), {});
+    else if (lines.starts_with(SchemaMessages::mark)) SchemaMessages::append_json(json, lines, parsed);
     else json += lines.substr(0, lines.find('\n') + 1);
   }
   return json;

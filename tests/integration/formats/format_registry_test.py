@@ -45,7 +45,7 @@ class Formats(Program):
         self.assertGreaterEqual(len(rows), 13)
         for name, files, source, sink in rows:
             self.read("empty", b"", "--format", name, code=0 if files else 2)
-            connector = f'connector C = mqtt(host: "127.0.0.1", topic: "t", format: "{name}", columns: "v")\n'
+            connector = f'connector C = mqtt(host: "127.0.0.1", topic: "t", format: "{name}", columns: "v", schema: "v")\n'
             for stream, is_listed in (("T.from(C) .emit(v: v)", source), ("T .emit(v: v) .to(C)", sink)):
                 self.run_program("check", self.path("c.vpl", f"{connector}stream S = {stream}\n"), code=0 if is_listed else 1)
 

@@ -1,0 +1,1 @@
+varpulis_library(avro DEPS schema)

@@ -1,0 +1,48 @@
+#pragma once
+// A client of the Confluent Schema Registry API. Calls block, and one thread uses it at a time.
+#include <atomic>
+#include <map>
+
+#include "catalog/lookup.h"
+#include "connect/http_exchange.h"
+#include "connect/http_settings.h"
+#include "schema/language.h"
+
+namespace varpulis::connect {
+
+struct RegisteredSchema {
+  std::uint32_t id = 0;
+  std::string type;  // as Language::registry_type, or JSON
+  schema::SchemaSource source;
+};
+
+/// Errors: `unavailable` is worth a retry; `not_found` and `invalid_data` are the registry's final answer.
+class SchemaRegistry {
+ public:
+  /// Does not connect.
+  [[nodiscard]] static Result<std::unique_ptr<SchemaRegistry>> open(const catalog::ConnectorSettings& settings,
+                                                                    const catalog::PermissionsPtr& permissions);
+  explicit SchemaRegistry(HttpPeer peer) : peer_(std::move(peer)), exchange_(peer_.server, peer_.timeout) {}
+
+  [[nodiscard]] Result<RegisteredSchema> by_id(std::uint32_t id);
+  [[nodiscard]] Result<RegisteredSchema> latest(std::string_view subject);
+  /// Registers the last file under the subject, and the others under their names. Returns its ID.
+  [[nodiscard]] Result<std::uint32_t> add(std::string_view subject, std::string_view type,
+                                          std::span<const schema::SchemaFile> files);
+  /// Any thread. Calls fail within a second.
+  void cancel() { is_cancelled_ = true; }
+
+ private:
+  [[nodiscard]] Result<data::Value> ask(const std::string& path, std::string_view body = {});
+  [[nodiscard]] Result<RegisteredSchema> fetch(const std::string& path);
+  [[nodiscard]] Result<void> add_with_references(std::string name, const data::Value& answer,
+                                                 std::vector<schema::SchemaFile>& files, std::size_t depth);
+  [[nodiscard]] Result<std::uint32_t> number_in(const data::Value& answer, std::string_view name) const;
+  [[nodiscard]] Error unavailable(std::string_view cause) const;
+
+  HttpPeer peer_;
+  HttpExchange exchange_;
+  std::atomic<bool> is_cancelled_ = false;
+};
+
+}  // namespace varpulis::connect

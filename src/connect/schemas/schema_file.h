@@ -1,0 +1,11 @@
+#pragma once
+#include "catalog/lookup.h"
+#include "schema/language.h"
+
+namespace varpulis::connect {
+
+/// The definition of the file that `schema` names. Imports are relative to its directory.
+[[nodiscard]] Result<schema::Definition> read_schema_file(const catalog::ConnectorSettings& settings,
+                                                          const schema::Language& language, bool follows_links);
+
+}  // namespace varpulis::connect

@@ -1,0 +1,225 @@
+#include "live/message_schemas.h"
+
+#include "data/fingerprint.h"
+#include "data/text.h"
+#include "schema/debezium.h"
+#include "schema/document.h"
+#include "schema/framing.h"
+
+namespace varpulis::live {
+namespace {
+
+/// The mark, an offset in groups of 7 bits that cannot be line feeds, and a line feed.
+constexpr std::size_t reference_bytes = 7;
+
+void append_reference(std::string& lines, std::size_t offset) {
+  const auto group = [offset](unsigned i) { return static_cast<char>(offset >> (7 * i) | 0x80U); };
+  const char line[reference_bytes] = {SchemaMessages::mark, group(0), group(1), group(2), group(3), group(4), '\n'};
+  lines.append(line, sizeof line);
+}
+
+std::size_t referenced_offset(std::string_view line) {
+  const auto group = [line](unsigned i) {
+    return (static_cast<unsigned char>(line[i + 1]) & std::size_t{0x7f}) << (7 * i);
+  };
+  return group(0) | group(1) | group(2) | group(3) | group(4);
+}
+
+/// Kafka's source passes a record without a value as `null`.
+bool is_tombstone(std::string_view payload) { return payload.empty() || payload == "null"; }
+
+std::string corruption_cause(std::string_view title, std::string_view cause) {
+  return fmt::format("invalid {} message: {}. Hint: check that the producer writes this schema and framing", title,
+                     cause);
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const SchemaReading>> SchemaReading::of(const catalog::ConnectorSettings& subscription,
+                                                               const codec::FormatDescriptor& format) {
+  const auto has = [&](std::string_view name) { return subscription.find(name) != nullptr; };
+  const auto text = [&](std::string_view name) { return has(name) ? data::display(*subscription.find(name)) : ""; };
+  const auto invalid = [](std::string cause) { return Error(ErrorCode::invalid_argument, std::move(cause)); };
+  const bool is_binary = format.schemas != nullptr, is_json = &format == &codec::json_format();
+  if (is_binary && !has("schema") && !has("schema_registry"))
+    return invalid(
+        fmt::format("the format {} needs a schema. Hint: set `schema_registry` or `schema` on a kafka, mqtt, "
+                    "nats, redis, redis_stream or kinesis connector",
+                    format.name));
+  if (has("envelope") && (text("envelope") != "debezium" || (!is_binary && !is_json)))
+    return invalid(
+        fmt::format("invalid `envelope` \"{}\" for the format {}. Hint: use \"debezium\" with json, avro or protobuf",
+                    text("envelope"), format.name));
+  if (!is_binary && (!is_json || (!has("schema_registry") && !has("envelope"))))
+    return std::shared_ptr<const SchemaReading>();
+  return std::make_shared<const SchemaReading>(
+      SchemaReading{.connector = subscription.connector,
+                    .formats = subscription.formats,
+                    .format = has("format") ? &format : nullptr,
+                    .file_part = is_binary && has("schema") ? schema::file_part(text("event_type"), text("topic")) : "",
+                    .is_framed = has("schema_registry"),
+                    .is_debezium = has("envelope")});
+}
+
+std::string SchemaReading::mark() const {
+  return data::fingerprint(
+      fmt::format("{} {} {} {} {}", connector, format != nullptr, is_framed, is_debezium, file_part));
+}
+
+void SchemaMessages::note_stored(std::string_view part) {
+  if (part == reading_.file_part) by_part_.clear();
+  else by_part_.erase(std::string(part));
+  last_ = nullptr;
+}
+
+Result<std::string_view> SchemaMessages::definition_at(const std::string& part,
+                                                       const codec::FormatDescriptor*& format) const {
+  const auto stored = places_.find({reading_.connector, part});
+  if (stored == places_.end())
+    return Error(ErrorCode::not_found, "the connector did not load it before the message arrived");
+  const std::string_view text = stored->second, name = text.substr(0, text.find('\n'));
+  format = reading_.formats->find(name, codec::FormatUse::source);
+  if (format == nullptr || (reading_.format != nullptr && format != reading_.format))
+    return Error(ErrorCode::invalid_data, fmt::format("it is for the format {}", codec::excerpt(name)));
+  return text.substr(std::min(text.size(), name.size() + 1));
+}
+
+Result<void> SchemaMessages::open(const std::string& part, Known& into) const {
+  const codec::FormatDescriptor* format = nullptr;
+  std::string_view reader;
+  // A `schema` that was added to the program does not apply to what the journal already had.
+  if (reading_.is_framed && !reading_.file_part.empty() && places_.contains({reading_.connector, reading_.file_part})) {
+    VARPULIS_TRY(reader, definition_at(reading_.file_part, format));
+  }
+  VARPULIS_TRY(const std::string_view writer, definition_at(part, format));
+  if (format->schemas == nullptr) return {};
+  into.title = format->schemas->title;
+  VARPULIS_TRY(into.codec, format->schemas->open(writer, reader));
+  return {};
+}
+
+SchemaMessages::Known& SchemaMessages::known(std::optional<std::uint32_t> id) {
+  const std::string part = id ? schema::registry_part(*id) : reading_.file_part;
+  Known*& entry = by_part_[part];
+  if (entry == nullptr) {
+    entry = &all_.emplace_back();
+    if (const Result<void> opened = open(part, *entry); !opened)
+      entry->failure = fmt::format("cannot use {}: {}. Hint: check `format` and `schema`",
+                                   id ? fmt::format("schema ID {}", *id) : "the schema", opened.error().message());
+  }
+  last_id_ = id;
+  return *(last_ = entry);
+}
+
+void SchemaMessages::append(std::string& lines, std::string& parsed, std::string_view payload, std::string_view members,
+                            bool is_alone) {
+  // A tombstone follows a delete event and adds nothing to it.
+  if (reading_.is_debezium && is_tombstone(payload)) return;
+  const std::optional<std::uint32_t> id = reading_.is_framed ? schema::framed_id(payload) : std::nullopt;
+  if (!id && (reading_.is_framed || reading_.file_part.empty()))
+    return append_unframed(lines, payload, members, is_alone);
+  Known& entry = last_ != nullptr && last_id_ == id ? *last_ : known(id);
+  if (!entry.failure.empty()) return MessageReader::append_bad(lines, entry.failure, payload);
+  if (!entry.codec) return append_text(lines, payload, schema::frame_bytes, members, is_alone);
+  schema::Cursor from(payload.substr(id ? schema::frame_bytes : 0));
+  if (payload.size() > options_.limits.payload_bytes_max) from.fail("it exceeds the size limit of an event");
+  const schema::RecordType* const type = entry.codec->select(from, id.has_value());
+  if (from.error != nullptr)
+    return MessageReader::append_bad(lines, corruption_cause(entry.title, from.error), payload);
+  const Header header{.decoder = &entry.decoders.try_emplace(type, *type, *this, entry.title).first->second,
+                      .prefix_bytes = static_cast<std::uint32_t>(payload.size() - from.left()),
+                      .payload_bytes = static_cast<std::uint32_t>(payload.size())};
+  if (reading_.is_debezium || !members.empty()) return append_decoded(lines, header, payload, members);
+  if (parsed.empty()) parsed.reserve(2 * lines.capacity());  // which is the size of the batch
+  append_reference(lines, parsed.size());
+  parsed.append(reinterpret_cast<const char*>(&header), sizeof header).append(payload);
+}
+
+void SchemaMessages::append_unframed(std::string& lines, std::string_view payload, std::string_view members,
+                                     bool is_alone) {
+  if (payload.starts_with(schema::rejected_mark)) {
+    const std::string_view rest = payload.substr(schema::rejected_mark.size()), cause = rest.substr(0, rest.find('\n'));
+    if (cause.size() < rest.size() && codec::is_utf8(cause))
+      return MessageReader::append_bad(lines, cause, rest.substr(cause.size() + 1));
+  }
+  if (reading_.format == nullptr || reading_.format->schemas == nullptr)
+    return append_text(lines, payload, 0, members, is_alone);
+  if (is_tombstone(payload)) {
+    data::Map fields;
+    fields.set("value", data::Value::null());  // as in JSON
+    return schema::append_event_line(lines, options_.event_type, {}, members, fields);
+  }
+  MessageReader::append_bad(lines,
+                            "the message has no schema registry header. Hint: if the producer uses no registry, set "
+                            "`schema` instead of `schema_registry`",
+                            payload);
+}
+
+void SchemaMessages::append_text(std::string& lines, std::string_view payload, std::size_t prefix_bytes,
+                                 std::string_view members, bool is_alone) {
+  const std::string_view text = payload.substr(prefix_bytes);
+  std::string no_records;
+  if (!reading_.is_debezium) return json_.append(lines, no_records, text, members, is_alone);
+  const data::Value message = schema::parse_document(text);
+  const bool is_wrapped_tombstone =
+      schema::member_of(message, "payload").is_null() && schema::member_of(message, "schema").is_null();
+  if (!is_wrapped_tombstone) append_change(lines, message, payload, members);
+}
+
+void SchemaMessages::append_change(std::string& lines, const data::Value& message, std::string_view payload,
+                                   std::string_view members) const {
+  const Result<schema::Change> change = schema::debezium_change(message);
+  if (!change) return MessageReader::append_bad(lines, change.error().message(), payload);
+  const bool is_time_asked =
+      !options_.time_field.empty() ||
+      std::ranges::count(options_.declared_times, options_.event_type, &codec::DeclaredTime::event) > 0;
+  schema::append_event_line(lines, options_.event_type, is_time_asked ? data::Value() : change->time, members,
+                            change->fields);
+}
+
+void SchemaMessages::append_decoded(std::string& lines, const Header& header, std::string_view payload,
+                                    std::string_view members) const {
+  const schema::EventDecoder& events = header.decoder->events;
+  Result<data::Map> fields = events.fields_of(payload.substr(header.prefix_bytes));
+  if (!fields)
+    return MessageReader::append_bad(lines, corruption_cause(header.decoder->title, fields.error().message()), payload);
+  const std::size_t begin = lines.size();
+  if (reading_.is_debezium) append_change(lines, data::Value::map(std::move(*fields)), payload, members);
+  else schema::append_event_line(lines, options_.event_type, events.own_time_of(*fields), members, *fields);
+  const std::size_t size = lines.size() - begin, limit = options_.limits.payload_bytes_max;
+  if (size <= limit) return;
+  lines.resize(begin);
+  MessageReader::append_bad(
+      lines,
+      fmt::format("the event has {} bytes as JSON, and the limit is {}. Hint: send smaller messages", size, limit),
+      payload);
+}
+
+inline SchemaMessages::Header SchemaMessages::header_at(std::string_view line, std::string_view parsed,
+                                                        std::string_view& payload) {
+  const char* const at = parsed.data() + referenced_offset(line);
+  Header header{};
+  std::memcpy(&header, at, sizeof header);
+  payload = {at + sizeof header, header.payload_bytes};
+  return header;
+}
+
+std::size_t SchemaMessages::decode(std::string_view lines, std::string_view parsed, data::EpochBuilder& builder,
+                                   std::size_t positions_max) {
+  std::string_view rest = lines, payload;
+  for (const Decoder* last = nullptr; rest.starts_with(mark) && builder.positions() < positions_max && !builder.full();
+       rest.remove_prefix(reference_bytes)) {
+    const Header header = header_at(rest, parsed, payload);
+    if (std::exchange(last, header.decoder) != header.decoder) header.decoder->events.begin_run(builder);
+    if (!header.decoder->events.decode(payload.substr(header.prefix_bytes), builder)) break;
+  }
+  return lines.size() - rest.size();
+}
+
+void SchemaMessages::append_json(std::string& json, std::string_view line, std::string_view parsed) {
+  std::string_view payload;
+  const Header header = header_at(line, parsed, payload);
+  header.decoder->owner.append_decoded(json, header, payload, {});
+}
+
+}  // namespace varpulis::live

@@ -1,0 +1,1 @@
+varpulis_library(protobuf DEPS schema client)

@@ -1,0 +1,128 @@
+#pragma once
+// Reads the primitives of a binary record, and enforces its limits.
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <cstdint>
+#include <cstring>
+#include <string>
+#include <string_view>
+
+#include "codec/limits.h"
+#include "codec/utf8.h"
+
+namespace varpulis::schema {
+
+static_assert(std::endian::native == std::endian::little);
+
+inline constexpr std::size_t nesting_max = 100;
+/// An upper bound of the JSON of a scalar, with its punctuation.
+inline constexpr std::size_t scalar_cost = 48;
+
+/// After a failure the cursor is at its end and returns zeros, so callers test `error` only in loops and at the end.
+struct Cursor {
+  explicit Cursor(std::string_view bytes)
+      : at(bytes.data()),
+        end(bytes.data() + bytes.size()),
+        cost_max(std::min<std::size_t>(32U << 20U, (128U << 10U) + 2000 * bytes.size())) {}
+
+  [[nodiscard]] std::size_t left() const { return static_cast<std::size_t>(end - at); }
+  [[nodiscard]] std::string_view rest() const { return {at, left()}; }
+  void fail(const char* cause) {
+    if (error == nullptr) error = cause;
+    at = end;
+  }
+
+  [[gnu::always_inline]] std::uint64_t varint() {
+    if (at != end && static_cast<unsigned char>(*at) < 0x80) return static_cast<unsigned char>(*at++);
+    return long_varint();
+  }
+  [[gnu::always_inline]] std::string_view bytes(std::uint64_t size) {
+    if (size > left()) [[unlikely]] {
+      fail("a value extends beyond the end of the data");
+      return {at, 0};
+    }
+    at += size;
+    return {at - size, size};
+  }
+  template <typename Number>
+  Number fixed() {
+    Number number = 0;
+    if (const std::string_view from = bytes(sizeof number); !from.empty())
+      std::memcpy(&number, from.data(), sizeof number);
+    return number;
+  }
+  [[gnu::always_inline]] std::string_view checked_text(std::string_view text) {
+    if (!is_ascii(text) && !codec::is_utf8(text)) [[unlikely]]
+      fail("a string is not valid UTF-8");
+    return text;
+  }
+  double checked_real(double number) {
+    if (!std::isfinite(number)) [[unlikely]]
+      is_irregular = true;
+    return number;
+  }
+
+  /// Accounts for output that takes little or no input: names, nulls and defaults. False: the cursor has failed.
+  bool charge(std::size_t json_bytes) {
+    cost += json_bytes;
+    if (cost > cost_max) [[unlikely]]
+      fail("the record expands to more than 2000 times its size, or to more than 32 MB");
+    return error == nullptr;
+  }
+  /// To be called for each nested value. False: the cursor has failed.
+  bool enter(std::size_t depth) {
+    if (depth + 2 >= codec::EventLimits().depth_max) is_irregular = true;
+    if (depth > nesting_max) fail("the record is nested more than 100 levels deep");
+    return error == nullptr;
+  }
+
+  const char* at;
+  const char* end;
+  const char* error = nullptr;
+  std::size_t cost = 0, cost_max;
+  bool is_irregular = false;  // the record may have a value that events cannot hold, which the JSON decoder counts
+
+ private:
+  std::uint64_t long_varint() {
+    std::uint64_t number = 0;
+    const char* next = at;
+    for (unsigned shift = 0; shift < 64 && next != end; shift += 7) {
+      const std::uint64_t byte = static_cast<unsigned char>(*next++);
+      number |= (byte & 0x7fU) << shift;
+      if (byte >= 0x80) continue;
+      at = next;
+      return number;
+    }
+    fail("a number is truncated or too long");
+    return 0;
+  }
+  /// Most strings are short enough for two overlapping loads.
+  [[gnu::always_inline]] static bool is_ascii(std::string_view text) {
+    const auto both_ends = [text]<typename Word>(Word first) {
+      Word last = 0;
+      std::memcpy(&first, text.data(), sizeof first);
+      std::memcpy(&last, text.data() + text.size() - sizeof last, sizeof last);
+      return ((first | last) & 0x8080808080808080U) == 0;
+    };
+    if (text.size() < 4 || text.size() > 16) return codec::is_ascii(text);
+    return text.size() < 8 ? both_ends(std::uint32_t{0}) : both_ends(std::uint64_t{0});
+  }
+};
+
+[[nodiscard]] inline std::int64_t from_zigzag(std::uint64_t bits) {
+  return static_cast<std::int64_t>((bits >> 1U) ^ (0 - (bits & 1U)));
+}
+inline void append_varint(std::string& out, std::uint64_t number) {
+  for (; number >= 0x80; number >>= 7U) out += static_cast<char>(number | 0x80U);
+  out += static_cast<char>(number);
+}
+inline void append_zigzag(std::string& out, std::int64_t number) {
+  append_varint(out, (static_cast<std::uint64_t>(number) << 1U) ^ (number < 0 ? UINT64_MAX : 0));
+}
+template <typename Number>
+void append_fixed(std::string& out, Number number) {
+  out.append(reinterpret_cast<const char*>(&number), sizeof number);
+}
+
+}  // namespace varpulis::schema
