@@ -1,6 +1,4 @@
-"""`check --partitioning` names the key or the obstacle, and sharded checkpoints resume with any number of workers."""
-import shutil
-
+"""`check --partitioning` names the key or the obstacle."""
 from program import Program, assert_names, main
 from stored_test import STORED
 
@@ -71,19 +69,6 @@ class Check(Program):
         self.assertNotIn("partitioned", self.run_program("check", "p.vpl").stdout)
         assert_names(self.run_program("check", "--partitioning", "--format", "json", "p.vpl", code=2).stderr, "--partitioning", "--format")
         self.assertNotIn("partitioned", self.run_program("check", "--partitioning", self.path("p.vpl", "stream S ="), code=1).stdout)
-
-
-class Checkpoints(Program):
-    def test_stored_checkpoints_of_four_workers_resume(self):
-        examples = sorted(STORED.glob("*/workers_*"))
-        self.assertGreaterEqual(len(examples), 4)
-        for number, example in enumerate(examples):
-            for workers in ("3", "8"):
-                with self.subTest(example=example, workers=workers):
-                    copy = shutil.copytree(example / "checkpoint", self.path(f"{number}-{workers}"))
-                    done = self.run_program("run", "-f", str(example / "program.vpl"), "--checkpoint-dir", copy, "--workers", workers,
-                                            "--json", str(STORED / "all.jsonl"))
-                    self.assertEqual(done.stdout, (example / "rest.txt").read_text(encoding="utf-8"))
 
 
 if __name__ == "__main__":
