@@ -7,6 +7,7 @@
 #include "live/message_members.h"
 #include "replay/archive.h"
 #include "replay/pseudonyms.h"
+#include "schema/framing.h"
 
 namespace varpulis::replay {
 namespace {
@@ -47,6 +48,11 @@ Result<std::uint64_t> copy(journal::ProgramJournal& from, journal::ProgramJourna
     if (live::has_messages(kind)) {
       live::MessageBatchView batch = live::MessageBatchView::of(kind, entry->bytes);
       if (options.until && batch.arrival > *options.until) return copied;
+      if (names != nullptr && batch.part.starts_with(schema::part_prefix))
+        return Error(
+            ErrorCode::unsupported,
+            fmt::format("cannot apply --mask to the binary messages of connector {}. Hint: export without --mask",
+                        batch.connector));
       has_begun = has_begun || batch.arrival > *options.from;
       std::vector<std::string> payloads, masked_members;
       std::vector<catalog::SourceMessage> messages;
