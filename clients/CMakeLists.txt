@@ -128,6 +128,7 @@ else()
 endif()
 
 # packages clients: libprotobuf-dev libprotoc-dev
+# packages services: protobuf-compiler
 option(VARPULIS_PROTOBUF "Build the plugin that parses Protobuf schemas, if libprotobuf is installed" ON)
 varpulis_find(PROTOBUF google/protobuf/compiler/parser.h VARPULIS_PROTOBUF_LIBRARY protobuf)
 # Versions after 3.21 lack this header and have another API.

@@ -24,7 +24,9 @@ MEASURED = re.compile(r"\d[\d,.]*\s?(?:ns|us|µs|ms|s|KB|MB|GB|events/s|events/s
 UNTESTED = {
     "docs/guide/enrich.md": "ask a web server and a database",
     "docs/guide/explain-a-match.md": "gives out ids, which the sessions of the page show",
+    "docs/guide/schemas.md": "needs Kafka and a schema registry",
     "docs/guide/score.md": "needs a model",
+    "docs/guide/sparkplug.md": "needs binary messages from a broker",
 }
 # Their sessions go on in several terminals at once. By page: what runs them.
 SERVED = {"docs/guide/high-availability.md": "tests/integration/cluster/guide_three_machines_test.py",

@@ -114,9 +114,7 @@ Result<RegisteredSchema> SchemaRegistry::fetch(const std::string& path) {
   VARPULIS_TRY(const data::Value answer, ask(path));
   RegisteredSchema found{.type = std::string(schema::text_at(answer, "schemaType")), .source = {}};
   VARPULIS_CHECK(add_with_references("(registered).proto", answer, found.source.files, 0));
-  // The API omits the type of Avro schemas, and Apicurio omits that of every subject version.
-  if (found.type.empty())
-    found.type = schema::parse_document(found.source.files.back().text).is_missing() ? "PROTOBUF" : "AVRO";
+  if (found.type.empty()) found.type = "AVRO";
   if (path.starts_with("/subjects/")) { VARPULIS_TRY(found.id, number_in(answer, "id")); }
   return found;
 }

@@ -56,6 +56,15 @@ kafka_server() {
   from_pypi build/kafka/python confluent-kafka==2.16.1
 }
 
+# Apicurio Registry, and Confluent's serializers.
+schema_registry() {
+  local artifact=io.apicurio:apicurio-registry-app:2.3.1.Final:tar.gz:all
+  require java
+  install_once build/registry/server $artifact sh -c \
+    'cd "$0" && mvn --quiet --batch-mode dependency:copy -Dartifact="$1" -DoutputDirectory=. && tar -xzf ./*.tar.gz && rm ./*.tar.gz' build/registry/server $artifact
+  from_pypi build/registry/python 'confluent-kafka[avro,json,protobuf]==2.16.1'
+}
+
 editor_tools() {
   from_pypi build/tree-sitter-python tree-sitter==0.25.2
   require node
@@ -128,6 +137,7 @@ all_test_tools() {
   gate_tools
   api_fuzzer
   sql_engine
+  schema_registry
   assistant_clients
   editor_tools
 }
