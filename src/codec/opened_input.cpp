@@ -1,7 +1,9 @@
 #include "codec/opened_input.h"
 
+#include "codec/file_set.h"
 #include "codec/record_source.h"
 #include "codec/table/random_access_file.h"
+#include "data/text.h"
 
 namespace varpulis::codec {
 namespace {
@@ -22,7 +24,7 @@ const FormatDescriptor* format_by_name_or_magic(const ReaderOptions& options, st
 }
 
 /// `file` is null if the bytes can only be read in sequence.
-Result<void> open_table_input(const TableOptions& options, RandomAccessPtr file, OpenedInput& input) {
+Result<void> open_table_input(const ReaderOptions& options, RandomAccessPtr file, OpenedInput& input) {
   const FormatDescriptor& format = *input.format;
   input.is_table = input.text.is_utf8 = true;
   if (format.rows_as_json != nullptr) {
@@ -30,14 +32,15 @@ Result<void> open_table_input(const TableOptions& options, RandomAccessPtr file,
     VARPULIS_TRY(input.text.source, format.rows_as_json(std::move(input.text.source)));
     return {};
   }
-  if (!file) { VARPULIS_TRY(file, random_access_to_copy(*input.text.source, options.temporary_directory)); }
+  if (!file) { VARPULIS_TRY(file, random_access_to_copy(*input.text.source, options.table.temporary_directory)); }
   if (format.sheet_as_csv != nullptr) {
     input.format = &csv_format();
-    VARPULIS_TRY(input.text.source, format.sheet_as_csv(file, options.sheet, input.note));
+    VARPULIS_TRY(input.text.source, format.sheet_as_csv(file, options.table.sheet, input.note));
     return {};
   }
   VARPULIS_TRY(input.table, format.open_table(file));
   VARPULIS_TRY(std::string identity, file->identity());
+  data::append_display(identity, data::Value::map(hive_partitions(options.path)));
   input.text.source = memory_source(std::move(identity));
   return {};
 }
@@ -71,6 +74,7 @@ Result<OpenedInput> open_input_bytes(const ReaderOptions& options, std::unique_p
   OpenedInput input;
   Result<PlainText> text = plain_text(std::move(source), options.encoding, [&](std::string_view head) {
     input.format = format_by_name_or_magic(options, head);
+    if (head.empty() && input.format != nullptr && input.format->is_table) input.format = nullptr;  // reported as empty
     return input.format != nullptr && input.format->is_binary;
   });
   VARPULIS_CHECK(check_encoding(options, text ? input.format : format_by_name_or_magic(options, {})));
@@ -79,7 +83,7 @@ Result<OpenedInput> open_input_bytes(const ReaderOptions& options, std::unique_p
   if (!options.table.sheet.empty() && (input.format == nullptr || input.format->sheet_as_csv == nullptr))
     input.note = "--sheet has no effect, because the input is not a workbook";
   if (input.format == nullptr || !input.format->is_table) return input;
-  if (const Result<void> opened = open_table_input(options.table, std::move(file), input); !opened)
+  if (const Result<void> opened = open_table_input(options, std::move(file), input); !opened)
     return Error(opened.error().code(), fmt::format("{}: {}", source_name(options), opened.error().message()));
   return input;
 }

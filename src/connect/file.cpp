@@ -53,7 +53,8 @@ catalog::ConnectorDescriptor file_connector() {
                      setting("format", ParameterKind::text,
                              "Data format. For `.to`: json, json-nested (fields in a `data` object), csv, parquet, "
                              "arrow or avro. For "
-                             "`.from`: the message format of each line. Default: json."),
+                             "`.from`: the message format of each line, or parquet, arrow, avro or xlsx, which are "
+                             "also detected. Default: json."),
                      source_only("begin", ParameterKind::text,
                                  "Initial position of `.from` in the file: start or end. Default: start."),
                      setting(

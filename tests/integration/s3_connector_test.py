@@ -70,6 +70,19 @@ class Source(Bucket, SourceConformance, Program):
         self.assertEqual(run.stop(), 0, run.said())
         self.assertEqual([(row["id"], row["name"]) for row in self.rows()], [(0, "order, 0"), (1, "x")])
 
+    def test_parquet_objects_in_hive_partitions(self) -> None:
+        from arrow_tables import pa, pq
+
+        content = io.BytesIO()
+        pq.write_table(pa.table({"id": range(3000)}), content)
+        self.s3.put_object(Bucket=self.bucket, Key="in/name=a/cut", Body=content.getvalue()[:-9])
+        self.s3.put_object(Bucket=self.bucket, Key="in/name=b/whole", Body=content.getvalue())
+        run = self.begin(self.rules(), format='"parquet"')
+        self.wait_for(run, 2999)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual([(row["id"], row["name"]) for row in self.rows()], [(i, "b") for i in range(3000)])
+        self.assertIn("skipped object in/name=a/cut", run.said())
+
     def test_an_archived_object_is_passed_over_once(self) -> None:
         self.s3.put_object(Bucket=self.bucket, Key="in/0-cold.jsonl", Body=b'{"id": -1}\n', StorageClass="GLACIER")
         self.s3.put_object(Bucket=self.bucket, Key="in/0-empty.jsonl", Body=b"")

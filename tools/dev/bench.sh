@@ -1,5 +1,5 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: compare with Esper, Siddhi and Flink CEP (slow)
 if [ "${1:-}" = --peers ]; then
   shift
   require build
@@ -15,6 +15,16 @@ if [ "${1:-}" = live ]; then
   kafka_server
   build bench varpulis varpulis_client_kafka kafka_loop
   exec python3 bench/live.py "$@"
+fi
+
+if [ "${1:-}" = parquet ]; then
+  shift
+  require build test
+  . tools/dev/shared/test_tools.sh
+  format_oracles
+  sql_engine
+  build release varpulis
+  exec "$python" bench/parquet.py --program "$(program release)" "$@"
 fi
 
 if [ "${1:-}" = cluster ]; then

@@ -99,7 +99,11 @@ class SheetSource final : public codec::ByteSource {
     if (value.empty() || type_ == "e") return {};
     if (row_ > written_row_) move_to_row(row_);
     text_.append(column_ - std::exchange(written_column_, column_), ',');
-    if (const std::string text = cell_text(value); !text.empty()) codec::append_csv_cell(text_, text);
+    const std::string text = cell_text(value);
+    // CSV trims a cell unless it is quoted.
+    const bool is_padded = text.starts_with(' ') || text.ends_with(' ');
+    if (is_padded && text.find('"') == std::string::npos) text_ += fmt::format(R"("{}")", text);
+    else if (!text.empty()) codec::append_csv_cell(text_, text);
     return {};
   }
 

@@ -16,7 +16,8 @@ constexpr Route trial_table[] = {
                 "response lists the first `limit` "
                 "results and alerts (default: 1,000) and 100 bad records; `truncated` indicates more results or "
                 "alerts. `error` explains why a "
-                "valid program could not run, for example because it uses `.enrich`.",
+                "valid program could not run, for example because it uses `.enrich`. In all sandbox routes, "
+                "`events` can be a binary file as a data URL: `data:application/octet-stream;base64,...`.",
      .takes = R"({source: text, events?: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
               "limit?: count(10000)}",
      .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [OutputEvent], "

@@ -1,6 +1,7 @@
 """What authors ask a server about a program that is not deployed: a run, why not, a test, the plan, and the language server.
 
 usage: trials_test.py PROGRAM"""
+import base64
 import concurrent.futures
 import importlib.util
 import json
@@ -55,6 +56,15 @@ class Runs(Served):
         cut = self.ask("/sandbox/run", source=HOT, events=READINGS, limit=1)
         self.assertEqual((len(cut["results"]), cut["result_count"], len(cut["alerts"]), cut["alert_count"], cut["truncated"]), (1, 2, 1, 2, True))
         self.assertEqual(self.tenant.call("GET", "/pipelines").json["total"], 0)
+
+    def test_a_table_as_a_data_url(self) -> None:
+        from arrow_tables import pa, pq
+
+        file = pa.BufferOutputStream()
+        pq.write_table(pa.table({"machine": ["press"], "celsius": [95]}), file)
+        events = "data:application/octet-stream;base64," + base64.b64encode(file.getvalue()).decode()
+        done = self.ask("/sandbox/run", source=HOT, events=events, event_type="Reading")
+        self.assertEqual(done["results"][0]["fields"], {"machine": "press", "celsius": 95})
 
     def test_formats_and_bad_records(self) -> None:
         lines = '{"event_type": "Reading", "machine": "press", "celsius": 95}\n{broken\n'

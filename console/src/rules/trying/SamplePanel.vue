@@ -14,7 +14,7 @@ import { t } from '@/frame/texts';
 import { isoTime } from '@/frame/time';
 import { usePipelines } from '../pipelines';
 import RecordingNote from './RecordingNote.vue';
-import { formatOf, linesOf, sampleBytesMax, type Sample } from './sample';
+import { eventsOf, formatOf, isTable, linesOf, sampleBytesMax, type Sample } from './sample';
 
 const props = defineProps<{ own?: string }>();
 const emit = defineEmits<{ taken: [sample: Sample | undefined] }>();
@@ -33,6 +33,7 @@ const now = ref(Date.now());
 watch([origin, minutes], () => (now.value = Date.now()), { flush: 'sync' });
 
 const file = shallowRef<{ name: string; events: string }>();
+const hasTable = computed(() => isTable(file.value?.events ?? ''));
 const eventType = ref('');
 const refusal = ref('');
 const chooser = ref<HTMLInputElement>();
@@ -53,22 +54,23 @@ const sample = computed((): Sample | undefined => {
   if (!file.value) return recording.data?.count ? { events: recording.data.events, format: 'jsonl' } : undefined;
   return {
     events: file.value.events,
-    format: formatOf(file.value.name),
+    format: hasTable.value ? undefined : formatOf(file.value.name),
     event_type: eventType.value.trim() || undefined,
   };
 });
-const lines = computed(() => linesOf(sample.value?.events ?? ''));
+const lines = computed(() => (hasTable.value ? [] : linesOf(sample.value?.events ?? '')));
 watch(sample, (taken) => emit('taken', taken));
 
 async function take(given: File | undefined): Promise<void> {
   if (!given) return;
   const { name, size } = given;
   const isTooLarge = size > sampleBytesMax;
-  const events = isTooLarge ? undefined : await given.text().catch(() => undefined);
+  const events = isTooLarge ? undefined : await eventsOf(given).catch(() => undefined);
   const sizes = { size: formatBytes(size), most: formatBytes(sampleBytesMax) };
   refusal.value =
     events === undefined ? t(`rules.sample.${isTooLarge ? 'tooLarge' : 'unreadable'}`, { name, ...sizes }) : '';
   if (events !== undefined) file.value = { name, events };
+  if (events && isTable(events)) eventType.value = name.replace(/\.[^.]*$/, '');
   if (chooser.value) chooser.value.value = '';
 }
 defineExpose({ take });
@@ -88,7 +90,8 @@ defineExpose({ take });
     <div class="stack sample">
       <v-alert v-if="refusal" type="error"><Words :text="refusal" /></v-alert>
       <div v-if="file" class="row">
-        <Words class="grows" :text="t('rules.sample.file', { name: file.name, count: lines.length })" />
+        <Words v-if="hasTable" class="grows" :text="t('rules.sample.table', { name: file.name })" />
+        <Words v-else class="grows" :text="t('rules.sample.file', { name: file.name, count: lines.length })" />
         <v-text-field v-model="eventType" class="grows" :label="t('rules.sample.eventType')" />
         <v-btn variant="text" size="small" @click="file = undefined">{{ t('rules.sample.putAway') }}</v-btn>
       </div>

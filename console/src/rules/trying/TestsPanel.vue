@@ -8,7 +8,7 @@ import Trouble from '@/frame/components/Trouble.vue';
 import Words from '@/frame/components/Words.vue';
 import { confirm } from '@/frame/dialogs';
 import { t } from '@/frame/texts';
-import { linesOf, type Sample } from './sample';
+import { isTable, linesOf, type Sample } from './sample';
 import { emptyScenario, inputLinesMax, scenarioOf, testsMax } from './scenarios';
 import TestCard from './TestCard.vue';
 
@@ -61,7 +61,12 @@ const requestOf = (scenario: string) =>
       />
       <Trouble v-if="trouble" :error="trouble" />
       <div v-if="tests.length < testsMax" class="row">
-        <v-btn v-if="sample" variant="tonal" color="primary" @click="add(fromSample(sample))">
+        <v-btn
+          v-if="sample && !isTable(sample.events)"
+          variant="tonal"
+          color="primary"
+          @click="add(fromSample(sample))"
+        >
           {{ t('rules.tests.fromSample') }}
         </v-btn>
         <v-btn variant="tonal" @click="add(emptyScenario(t('rules.tests.untitled')))">{{
