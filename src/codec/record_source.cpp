@@ -238,7 +238,9 @@ Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions&
 }
 
 Result<void> RecordSource::renew_decoder() {
-  if (names_type_by_path_)
+  if (names_type_by_path_ && options_.format == &csv_format() && !options_.table.folder.empty())
+    options_.decode.event_type = event_type_of_table(options_);
+  else if (names_type_by_path_)
     options_.decode.event_type = options_.format == &csv_format() ? event_type_of_path(options_.path) : std::string();
   VARPULIS_TRY(decoder_, make_decoder(options_.decode, faults_));
   text_decoder_ = dynamic_cast<TextDecoder*>(decoder_.get());

@@ -27,6 +27,7 @@ void ColumnBuilder::append_filler(std::size_t count) {
 void ColumnBuilder::skip_to(std::size_t row) {
   if (shared_) [[unlikely]] {
     const ColumnPtr first = std::exchange(shared_, nullptr);
+    rows_ = 0;
     copy_rows(0, *first, 0, first->rows);
   }
   VARPULIS_DCHECK(row >= rows_);
@@ -166,8 +167,9 @@ void ColumnBuilder::value(std::size_t row, const Value& value) {
 }
 
 void ColumnBuilder::append(std::size_t row, const ColumnPtr& column, std::size_t begin, std::size_t count) {
-  if (row == 0 && !kind_ && count == column->rows) shared_ = column;
-  else copy_rows(row, *column, begin, count);
+  if (row > 0 || kind_ || count < column->rows) return copy_rows(row, *column, begin, count);
+  shared_ = column;
+  rows_ = count;
 }
 
 void ColumnBuilder::copy_rows(std::size_t row, const Column& column, std::size_t begin, std::size_t count) {
@@ -268,7 +270,10 @@ ColumnPtr ColumnBuilder::finish_small() {
 }
 
 ColumnPtr ColumnBuilder::finish(std::size_t rows) {
-  if (shared_ && shared_->rows == rows) return std::exchange(shared_, nullptr);
+  if (shared_ && shared_->rows == rows) {
+    rows_ = 0;
+    return std::exchange(shared_, nullptr);
+  }
   if (regular_ != Regular::no && rows == rows_ && rows <= recycled_rows_max && owners_.empty() && !arena_) return finish_small();
   skip_to(rows);
   auto column = std::make_shared<Column>();

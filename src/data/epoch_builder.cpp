@@ -150,7 +150,7 @@ void TypeBuilder::deviate() {
   deviated_ = true;
   order_.clear();
   for (std::size_t i = 0; i < cursor_; ++i) {
-    if (slots_[i].column != nullptr && is_filled(*slots_[i].column)) order_.push_back(slots_[i].index);
+    if (slots_[i].column != nullptr && slots_[i].column->rows() > row()) order_.push_back(slots_[i].index);
   }
 }
 

@@ -115,6 +115,13 @@ class FileSets(TableProgram):
         self.parquet("T/_delta_log/0.parquet", {"v": [9]})
         self.assertIn("Delta Lake", self.refusal("T"))
 
+    def test_files_with_different_columns(self):
+        orders = ["abc", "cba", "bd", "dab"]
+        for rows in (3, 600):
+            for n, names in enumerate(orders):
+                self.parquet(f"parts/T/part-{n}", {name: [f"a long value of {name}"] * rows for name in names})
+            self.assert_rows([{name: f"a long value of {name}" for name in names} for names in orders for _ in range(rows)], "parts/T/*")
+
     def test_a_later_run_reads_only_new_files(self):
         self.assertEqual(self.column("v", "T", "--state-dir", "state"), [0, 1, 2])
         self.parquet("T/site=0/month=5/x.parquet", {"ts": times([0, 2]), "v": [0, 2]})
