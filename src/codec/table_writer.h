@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "codec/arrow_abi.h"
+#include "codec/table/arrow_field.h"
 
 namespace varpulis::codec {
 
@@ -15,7 +16,7 @@ namespace varpulis::codec {
 enum class ExportedType : std::uint8_t { null, boolean, integer, real, text, json, timestamp, duration, list, record };
 
 /// The metadata of a `json` column: the canonical extension type.
-inline constexpr std::string_view arrow_extension_key = "ARROW:extension:name", arrow_json_extension = "arrow.json";
+inline constexpr std::string_view arrow_json_extension = "arrow.json";
 
 [[nodiscard]] inline ExportedType exported_type(const ArrowSchema& schema) {
   switch (schema.format[0]) {

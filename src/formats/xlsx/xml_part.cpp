@@ -1,5 +1,6 @@
 #include "formats/xlsx/xml_part.h"
 
+#define XML_DTD  // as in xml.cpp, which can share this translation unit
 #include <expat.h>
 
 #include <array>
