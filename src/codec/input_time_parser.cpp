@@ -128,6 +128,7 @@ class RuleParser final : public data::TimeParser {
 
   [[nodiscard]] data::Value as_value() const {
     data::Array all;
+    all.reserve(general_.size() + by_type_.size());
     for (const TimeRule& rule : general_) all.push_back(time_rule_value("", rule));
     for (const auto& [type, rules] : by_type_) {
       for (const TimeRule& rule : rules) all.push_back(time_rule_value(type, rule));
