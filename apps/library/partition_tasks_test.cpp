@@ -163,6 +163,22 @@ TEST(PartitionTasks, equal_one_process_for_random_programs_through_failures_and_
   for (const auto& [feature, count] : covered) EXPECT_GE(count, 20) << feature;
 }
 
+// Sparse rows leave windows empty, which a late row may still open unless another key has closed a later one.
+TEST(PartitionTasks, agree_on_the_late_rows_of_ranked_windows) {
+  for (const char* window : {"100ms", "400ms", "250ms, sliding: 100ms"}) {
+    const PlanPtr plan =
+        compile(fmt::format("stream S = merge(A, B) .where(v > 7) .partition_by(k) "
+                            ".window({}, align: true) .aggregate(n: sum(n)) .top(2, by: n % 2) .emit()",
+                            window));
+    for (std::uint32_t seed = 0; seed < 30; ++seed) {
+      SCOPED_TRACE(fmt::format("{}, seed {}", window, seed));
+      std::vector<Event> events = Generator(seed).events();
+      for (std::size_t n = 0; n < events.size(); n += 3) events[n].time_ms -= 300;
+      expect_one_process(plan, events, seed % 4 == 0 ? 7 : 1000);
+    }
+  }
+}
+
 /// Each with the streams that run in the tasks.
 const std::pair<const char*, const char*> nexmark_queries[] = {
     {R"(
@@ -257,6 +273,7 @@ TEST(PartitionTasks, run_the_keyed_nexmark_queries) {
     const plan::TaskSplit split = plan::task_split(*plan);
     ASSERT_EQ(split.regions.size(), 1U);
     std::vector<std::string> names;
+    names.reserve(plan->stages.size());
     for (const plan::TaskStage& stage : split.regions.front().stages) names.push_back(plan->stages[stage.rank].name);
     EXPECT_EQ(fmt::format("{}", fmt::join(names, " ")), in_tasks);
     const auto is_result = [](const std::string& line) { return line.starts_with('Q'); };
