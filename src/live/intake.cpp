@@ -324,7 +324,7 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
   const std::optional<std::uint64_t> left = std::exchange(lines_left_, std::nullopt);
   number_ = entry->number;
   if (!is_input(entry->kind)) return true;
-  if (!left || !is_first_recorded_) {
+  if (!left || (*left > 0 && !is_first_recorded_)) {
     VARPULIS_CHECK(record_left_out(number_));
     VARPULIS_CHECK(record(entry->kind, entry->bytes));
   }
