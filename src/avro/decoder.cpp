@@ -85,6 +85,7 @@ void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_
   if (cell.is_wanted) map.reserve(type.children.size());
   for (std::size_t i = 0; i < type.children.size(); ++i) {
     decode_value(*type.children[i], from, cell, depth + 1);
+    if (from.error != nullptr) return;  // the cell may still point into an earlier message
     if (cell.is_wanted) schema::set_entry(map, type.labels[i], cell.to_value());
   }
   if (map.size() > codec::EventLimits().fields_max) from.is_irregular = true;
