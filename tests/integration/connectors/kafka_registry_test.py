@@ -13,6 +13,7 @@ from connectors import wait_until
 from kafka_broker import IS_HERE, KafkaBroker, KafkaClient, KafkaReader
 from program import Row, main
 from random_schemas import avro_record, proto_class, proto_json
+
 from server import Server
 
 FOLDER = pathlib.Path(__file__).resolve().parents[3] / "build/registry"
@@ -80,7 +81,10 @@ class BothDirections(Pipeline):
 
     def test_avro(self) -> None:
         from confluent_kafka.schema_registry import Schema, SchemaReference
-        from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
+        from confluent_kafka.schema_registry.avro import (
+            AvroDeserializer,
+            AvroSerializer,
+        )
         self.registry.register_schema("place", Schema(json.dumps(avro_record("geo.Place", city="string")), "AVRO"))
         first = avro_record("Order", id="long", at="long", place="geo.Place")
         second = first | {"fields": [{"name": "price", "type": "double", "default": 0.0}, *first["fields"]]}
@@ -100,7 +104,10 @@ class BothDirections(Pipeline):
 
     def test_protobuf(self) -> None:
         from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
-        from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
+        from confluent_kafka.schema_registry.protobuf import (
+            ProtobufDeserializer,
+            ProtobufSerializer,
+        )
         source = 'syntax = "proto3"; message Place { string city = 1; } message Order { int64 id = 1; int64 at = 2; Place place = 3; '
         classes = [proto_class(self.compiled(source + rest), "Order") for rest in ("}", "double price = 4; }")]
         writers = [ProtobufSerializer(each, self.registry) for each in classes]

@@ -11,7 +11,16 @@ from typing import Any
 
 from binary_messages import BrokerPipeline, fields_of, varint
 from program import Program, Row, assert_names, main
-from random_schemas import AvroSchemas, ProtoSchemas, as_json, avro_bytes, avro_record, avro_value, proto_class, proto_json
+from random_schemas import (
+    AvroSchemas,
+    ProtoSchemas,
+    as_json,
+    avro_bytes,
+    avro_record,
+    avro_value,
+    proto_class,
+    proto_json,
+)
 from written_tables import require_readers
 
 SEEDS, COUNT = range(20), 12

@@ -6,12 +6,13 @@ import ssl
 import struct
 import subprocess
 
-from api import PROGRAMS, Api
+from api import Api
 from binary_messages import BrokerPipeline, Registry, fields_of, framed, raw_of, varint
 from connectors import wait_until
 from program import Row, assert_names, main
 from random_schemas import as_json, avro_bytes, avro_record, avro_value
 
+PROGRAMS = "/api/v1/pipelines"
 READ = 'stream S = T.from(Bus, topic: "in") .emit() .to(Out)'
 WRITE = 'stream S = T.from(Bus, topic: "in", format: "json") .emit() .to(Bus, topic: "out/s")'
 FIRST = avro_record("R", id="long")
@@ -80,12 +81,20 @@ class Sources(WithRegistry):
         self.live.kill()
         self.registry.add(FIRST)  # the ID that was unknown
         self.registry.requests.clear()
-        replayed = self.run_program("replay", "recording", "--json").stdout
+        replayed = self.run_program("replay", "recording", "-o", "json").stdout
         self.assertEqual([json.loads(line) for line in replayed.splitlines()], before)
         assert_names(self.run_program("replay", "recording", "--export", "a.tar.gz", "--mask", "id", code=1).stderr, "binary messages", "Bus")
         self.path("out.jsonl", "")
         self.connect(self.avro + ", qos: 0", rules)
         self.assertEqual(self.rows(5), before)
+        self.assertEqual(self.registry.requests, [])
+
+    def test_stored_schemas_and_births_are_read(self) -> None:
+        (example,) = pathlib.Path(__file__).resolve().parents[2].glob("stored/*/schemas.tar.gz")
+        subprocess.run(["tar", "-xzf", example, "-C", self.folder.name], check=True)
+        self.connect(self.registry.parameter, READ + '\nstream M = P.from(Bus, topic: "spBv1.0/#", format: "sparkplug") .emit(metric: metric) .to(Out)')
+        self.publish([("spBv1.0/g/NDATA/n", b"\x12\2\x10\1")])
+        self.assertEqual(self.events(4), [{"id": 1}, {"city": "Oslo"}, {"metric": "m"}, {"metric": "m"}])
         self.assertEqual(self.registry.requests, [])
 
     def test_a_local_schema_supplies_aliases_and_defaults(self) -> None:

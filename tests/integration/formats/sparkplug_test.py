@@ -76,7 +76,7 @@ class Sparkplug(BrokerPipeline):
         assert_names(unknown["cause"], "alias 1", data[0], "Hint")
         self.assertEqual((raw_of(unknown), raw_of(corrupt)), (data[1], data[1][:-4]))
         self.assertEqual(self.live.stop(), 0)
-        self.assertEqual([json.loads(line) for line in self.run_program("replay", "recording", "--json").stdout.splitlines()], self.rows(6)[4:])
+        self.assertEqual([json.loads(line) for line in self.run_program("replay", "recording", "-o", "json").stdout.splitlines()], self.rows(6)[4:])
 
 
 if __name__ == "__main__":

@@ -100,7 +100,13 @@ class AvroSchemas(Values):
 
 
 def proto_class(file: Any, name: str) -> Any:
-    from google.protobuf import descriptor_pool, message_factory, struct_pb2, timestamp_pb2, wrappers_pb2
+    from google.protobuf import (
+        descriptor_pool,
+        message_factory,
+        struct_pb2,
+        timestamp_pb2,
+        wrappers_pb2,
+    )
     pool = descriptor_pool.DescriptorPool()
     for module in (struct_pb2, timestamp_pb2, wrappers_pb2):
         pool.AddSerializedFile(module.DESCRIPTOR.serialized_pb)
