@@ -99,7 +99,7 @@ class Server(Scaling):
         self.assertEqual(report["busiest_task"], busiest["name"])
         self.assertAlmostEqual(report["busiest_task_share"], busiest["events"] / (USERS + 1000))
         self.assertIn("whale", busiest["top_keys"][0]["key"])
-        assert_names(server.command("scale", "rules").stdout, f"busiest task, {busiest['name']}", "whale")
+        assert_names(server.command("scale", "rules").stdout, busiest["name"], "whale")
         with urllib.request.urlopen(urllib.request.Request(f"{server.url}/metrics", headers={"x-api-key": server.key})) as answer:
             metrics = answer.read().decode()
         self.assertRegex(metrics, r"varpulis_busiest_task_ratio\{[^}]*\} 0\.9")
@@ -197,6 +197,14 @@ class Placement(Scaling):
         self.expect(cluster, 3, without=drained)
         cluster.command("undeploy", "rules")
         self.assertEqual(cluster.status()["pipelines"], [])
+
+    def test_an_atomic_restore_places_the_tasks_again(self):
+        cluster = Cluster(self, key="secret")
+        self.deploy(cluster, "--partitions", "4")
+        cluster.command("cluster", "backup", "backup")
+        cluster.command("scale", "rules", "--partitions", "2")
+        cluster.command("cluster", "restore", "backup", "--yes")
+        self.expect(cluster, 2, 2)
 
     def test_moves_and_backups_keep_the_partitions(self):
         server, cluster = Machine(self, "server", key="secret"), Cluster(self, key="secret", survives=False)

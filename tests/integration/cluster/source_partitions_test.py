@@ -48,7 +48,7 @@ class Assigned(Program):
         interrupt()
         send(range(5, 10))
         wait_until(lambda: len(rows()) >= 5 * USERS, "all rows")
-        pairs = sorted(((row["data"]["user"], row["data"]["a"], row["data"]["b"]) for row in rows()), key=lambda each: each[0])
+        pairs = sorted(((row["user"], row["a"], row["b"]) for row in rows()), key=lambda each: each[0])
         self.assertEqual(pairs, [(user, v, v + 1) for user in range(USERS) for v in range(0, 10, 2)])
         wait_until(lambda: processed(server) == 10 * USERS, "each event to count once")
         self.assertEqual(server.pipelines(), {"rules": "running"})
