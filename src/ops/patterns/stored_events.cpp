@@ -185,7 +185,8 @@ const std::vector<std::uint32_t>& StoredEvents::lacking(std::uint32_t item, std:
   known.emplace();
   for (std::uint32_t n = 0; n < names.size(); ++n) {
     const bool is_there = event != pattern::none && std::ranges::find(shapes_[shape], names[n]) != shapes_[shape].end();
-    if (!is_there && !names[n].starts_with('(') && plan_.keeps(item, names[n])) known->push_back(n);
+    if (!is_there && !names[n].starts_with('(') && names[n] != catalog::match_partition && plan_.keeps(item, names[n]))
+      known->push_back(n);
   }
   return *known;
 }
