@@ -100,9 +100,8 @@ class SheetSource final : public codec::ByteSource {
     if (row_ > written_row_) move_to_row(row_);
     text_.append(column_ - std::exchange(written_column_, column_), ',');
     const std::string text = cell_text(value);
-    // CSV trims a cell unless it is quoted.
-    const bool is_padded = text.starts_with(' ') || text.ends_with(' ');
-    if (is_padded && text.find('"') == std::string::npos) text_ += fmt::format(R"("{}")", text);
+    // Unquoted, a title that begins with # would pass for a commented header.
+    if (text.starts_with('#') && text.find('"') == std::string::npos) text_ += fmt::format(R"("{}")", text);
     else if (!text.empty()) codec::append_csv_cell(text_, text);
     return {};
   }

@@ -30,7 +30,7 @@ class Commands(TableProgram):
 
     def test_commands_agree_with_csv(self):
         rows = {2: 95, 0: 80, 1: 91}
-        self.parquet("T/a.parquet", {"timestamp": times(rows), "v": list(rows.values())})
+        self.parquet("T/a.parquet", {"timestamp": [f"2026-03-02T09:00:0{second}Z" for second in rows], "v": list(rows.values())})
         self.path("T.csv", "timestamp,v\n" + "".join(f"2026-03-02T09:00:0{second}Z,{v}\n" for second, v in rows.items()))
         self.path("incidents.csv", "start,end\n2026-03-02T09:00:01Z,2026-03-02T09:00:02Z\n")
         for name, limit in (("a.vpl", 90), ("b.vpl", 92)):

@@ -33,8 +33,8 @@ class Workbooks(TableProgram):
             chance = random.Random(seed)
             rows = [{"ts": START + datetime.timedelta(seconds=61 * i), "day": START.date() + datetime.timedelta(chance.randrange(9999)),
                      "n": chance.randint(-10**12, 10**12), "x": chance.choice([1e-20, 1.234, None]), "ok": chance.random() < 0.5,
-                     "text": chance.choice(["007", 'a,"b"\nc', "größe <&>", " padded ", None])} for i in range(200)]
-            title, margin = [["Report"], []] * (seed % 2), [None] * (seed // 2 * 30)
+                     "text": chance.choice(["007", 'a,"b"\nc', "größe <&>", "#7", None])} for i in range(200)]
+            title, margin = [["# Report"], []] * (seed % 2), [None] * (seed // 2 * 30)
             self.save({"a": [margin + list(row) for row in [*title, rows[0], *(each.values() for each in rows)]]},
                       datetime.datetime.fromisoformat("1904-01-01") if seed == 3 else None)
             self.assert_rows([row | {"ts": row["ts"].isoformat(), "day": row["day"].isoformat()} for row in rows], "T")
