@@ -30,6 +30,9 @@ class Planner {
     const MachineView* const owner = view_.machine(record.machine);
     if (!placement.program) return removal(placement, owner);
     if (owner == nullptr) {
+      // A new leader would put all tasks on the first worker that reports. The merging task runs them meanwhile.
+      const auto is_expected = [](const MachineView& each) { return !each.report && !each.is_lost(); };
+      if (record.is_stateless() && std::ranges::any_of(view_.machines, is_expected)) return std::nullopt;
       const bool is_new = record.generation == 0;
       return elsewhere(placement, is_new ? policy_.strategy : Strategy::least_loaded,
                        is_new ? Reason::deploy : Reason::failover);

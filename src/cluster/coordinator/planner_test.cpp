@@ -79,6 +79,10 @@ TEST_F(Planning, spreads_the_tasks_of_a_pipeline_despite_an_uneven_load) {
   for (int i = 0; i < 5; ++i) add("a", true);
   for (int i = 0; i < 3; ++i) add_shuffle_task("", i);
   EXPECT_THAT(planned(), ElementsAre("q#0-0 starts on b", "q#1-0 starts on c", "q#2-0 starts on a"));
+  machine("c").report = nullptr;
+  EXPECT_THAT(planned(), IsEmpty());
+  machine("c").is_silent = true;
+  EXPECT_EQ(planned().size(), 3U);
 }
 
 TEST_F(Planning, reassigns_shuffle_tasks_without_a_move_or_replicated_state) {
