@@ -41,7 +41,7 @@ class Shuffle(Program):
         answer = self.server.post("events-batch", {"events": events})
         self.assertEqual((answer.status, answer.json.get("accepted")), (200, len(events)), answer)
         self.events += events
-        self.rows += answer.json["output_events"]
+        self.rows += [{"event_type": row["event_type"]} | row["fields"] for row in answer.json["output_events"]]
 
     def send(self, batches: int = 5, padding: int = 0) -> None:
         """One event in ten is late."""
@@ -81,8 +81,8 @@ class Shuffle(Program):
         lines = [json.dumps({"event_type": "T", "timestamp": each["timestamp"]} | each["fields"]) + "\n" for each in self.events]
         done = self.run_program("run", self.path("rules.vpl", RULES), self.path("events.jsonl", "".join(lines)), "--json")
         expected = [json.loads(line) for line in done.stdout.splitlines()]
-        for row in expected + self.rows:
-            row.pop("timestamp", None)
+        for row in expected:
+            del row["timestamp"]
         self.assertEqual({row["event_type"] for row in expected}, {"Sums", "Rises", "Counts", "Overall"})
         for number, (row, wanted) in enumerate(zip(self.rows, expected, strict=True)):
             self.assertEqual(row, wanted, f"row {number}")
