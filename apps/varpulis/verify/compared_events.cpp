@@ -48,8 +48,9 @@ Result<std::unique_ptr<ComparedEvents>> ComparedEvents::open(const std::vector<s
                  "--tie-order has no effect unless events are sorted. Hint: add --order time");
   for (const std::string& path : paths) {
     std::error_code error;
-    const bool is_event_folder =
-        std::filesystem::is_directory(path, error) && !std::filesystem::exists(path + "/program/files", error);
+    const bool is_program = !invocation.positionals.empty() && path == invocation.positionals.front();
+    const bool is_event_folder = !is_program && std::filesystem::is_directory(path, error) &&
+                                 !std::filesystem::exists(path + "/program/files", error);
     if (is_event_folder || !replay::names_recording(path)) VARPULIS_CHECK(events->add_file(path));
     else if (paths.size() == 1) VARPULIS_CHECK(events->open_recording(path));
     else
