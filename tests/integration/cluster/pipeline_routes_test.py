@@ -109,7 +109,7 @@ class Equality(Routes):
     def setUp(self):
         super().setUp()
         self.transports = {"direct": {"transport": "direct"}, "nats": {}, "mqtt": {"mqtt_broker": self.mosquitto()}}
-        self.cluster = Cluster(self, workers=3, worker_options=("--checkpoint-interval", "1s"))
+        self.cluster = Cluster(self, workers=3, timeout=6, worker_options=("--checkpoint-interval", "1s"))
 
     def settle(self):
         for transport in self.transports:
@@ -125,7 +125,7 @@ class Equality(Routes):
     def inject_fault(self, fault, send):
         sender, receiver = self.cluster.workers["w1"], self.cluster.workers["w2"]
         if fault == "brokers":
-            self.broker.kill()
+            self.broker.crash()
             send()
             self.cluster.kill_engine()
             self.broker.start()
@@ -283,7 +283,7 @@ class Outages(Routes):
         self.deploy(server, {"a": "stream Step = T .emit(k: k, v: v)", "b": unpaid}, route("a", "b", mqtt_broker=self.mosquitto(), mqtt_topic="plant/steps"))
         self.send(server, "a", [event("T", 0, k=1, v=1), event("T", 0, k=2, v=1)])
         wait_until(lambda: routes_of(server)[0]["rows_delivered"] == 2, "the orders")
-        self.broker.kill()
+        self.broker.crash()
         self.send(server, "a", [event("T", 1000, k=1, v=2)])
         time.sleep(33)  # the outage outlasts the idle timeout
         self.assertEqual((self.rows(), routes_of(server)[0]["status"], server.cause("b")), ([], "down", {"code": "source_unreachable", "connector": "route:a"}))
