@@ -57,7 +57,6 @@ class BothDirections(Pipeline):
         from confluent_kafka.serialization import SerializationContext
         for name in (topic, f"{topic}-out"):
             self.kafka.make_topic(name)
-        self.registry.set_compatibility(level="BACKWARD" if sink_format == "avro" else "NONE")
         rules = (f'connector K = kafka(brokers: "127.0.0.1:{self.broker.port}", schema_registry: "{self.server.url}")\n'
                  f'stream Seen = Order.from(K, topic: "{topic}", format: "{topic}", time_field: "at", auto_offset_reset: "earliest") .emit() .to(Out)\n'
                  f'stream Copy = Order .emit() .to(K, topic: "{topic}-out", format: "{sink_format}", exactly_once: true)')
@@ -71,6 +70,8 @@ class BothDirections(Pipeline):
             self.wait(lambda end=end: len(reader.read()) > end - COUNT // 3)
             if end < COUNT:
                 self.live.kill()
+            if end == COUNT // 3:
+                self.registry.set_compatibility(f"{topic}-out-value", "BACKWARD")
         self.wait(lambda: len(reader.read()) >= COUNT)
         self.assertEqual(self.live.stop(), 0, self.live.said())
         self.assertEqual([fields_of(row) for row in self.rows(COUNT)], orders)
@@ -94,7 +95,8 @@ class BothDirections(Pipeline):
     def test_json(self) -> None:
         from confluent_kafka.schema_registry.avro import AvroDeserializer
         from confluent_kafka.schema_registry.json_schema import JSONSerializer
-        self.relay("json", "avro", JSONSerializer('{"title": "Order", "type": "object"}', self.registry), AvroDeserializer(self.registry))
+        schema = '{"$schema": "http://json-schema.org/draft-07/schema#", "title": "Order", "type": "object"}'
+        self.relay("json", "avro", JSONSerializer(schema, self.registry), AvroDeserializer(self.registry))
 
     def compiled(self, source: str) -> Any:
         from google.protobuf import descriptor_pb2
