@@ -58,7 +58,10 @@ void Holding::take_over(const Task& task) {
     journal()->begin(*claim);
   }
   std::exchange(arrival_, nullptr)->take_over();
+  // If the pipeline was rescaled during the move, the standby has the earlier count and needs a reload.
+  const std::uint32_t standby_partitions = held_->partitions;
   open(task);
+  held_->partitions = standby_partitions;
 }
 
 Result<PullCall::Answer> Holding::serve(const PullCall& call, const std::optional<Task>& task) {
