@@ -133,7 +133,7 @@ option(VARPULIS_PROTOBUF "Build the plugin that parses Protobuf schemas, if libp
 varpulis_find(PROTOBUF google/protobuf/compiler/parser.h VARPULIS_PROTOBUF_LIBRARY protobuf)
 # Versions after 3.21 lack this header and have another API.
 if(VARPULIS_PROTOBUF AND VARPULIS_PROTOBUF_LIBRARY AND EXISTS ${VARPULIS_PROTOBUF_INCLUDE}/google/protobuf/stubs/logging.h)
-  varpulis_client(protobuf INCLUDES ${VARPULIS_PROTOBUF_INCLUDE} LINKS ${VARPULIS_PROTOBUF_LIBRARY} BASE base64.cpp json_text.cpp code_point.cpp)
+  varpulis_client(protobuf INCLUDES ${VARPULIS_PROTOBUF_INCLUDE} LINKS ${VARPULIS_PROTOBUF_LIBRARY} BASE base64.cpp)
 else()
   message(STATUS "varpulis_protobuf.so is left out: install libprotobuf-dev and libprotoc-dev 3.21 for the format protobuf")
 endif()

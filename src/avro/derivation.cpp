@@ -1,5 +1,7 @@
 #include "avro/derivation.h"
 
+#include "base/json_writer.h"
+
 namespace varpulis::avro {
 namespace {
 
@@ -18,10 +20,10 @@ std::string nullable_schema(const RowType& type, const std::string& name) {
     case RowType::Kind::text: text = R"("string")"; break;
     case RowType::Kind::time: text = R"({"type":"long","logicalType":"timestamp-micros"})"; break;
     case RowType::Kind::list:
-      text = fmt::format(R"({{"type":"array","items":{}}})", nullable_schema(type.children.front(), name));
+      text = JsonObject().set("type", "array").set_json("items", nullable_schema(type.children.front(), name)).text();
       break;
     case RowType::Kind::map:
-      text = fmt::format(R"({{"type":"map","values":{}}})", nullable_schema(type.children.front(), name));
+      text = JsonObject().set("type", "map").set_json("values", nullable_schema(type.children.front(), name)).text();
       break;
     case RowType::Kind::record: text = record_schema(type, name); break;
   }
@@ -29,12 +31,12 @@ std::string nullable_schema(const RowType& type, const std::string& name) {
 }
 
 std::string record_schema(const RowType& type, const std::string& name) {
-  std::string fields;
+  JsonList fields;
   for (const RowType& field : type.children) {
-    fields += fmt::format(R"({}{{"name":"{}","type":{},"default":null}})", fields.empty() ? "" : ",", field.name,
-                          nullable_schema(field, fmt::format("{}_fields.{}_record", name, field.name)));
+    const std::string nullable = nullable_schema(field, fmt::format("{}_fields.{}_record", name, field.name));
+    fields.add(JsonObject().set("name", field.name).set_json("type", nullable).set("default", nullptr));
   }
-  return fmt::format(R"({{"type":"record","name":"{}","fields":[{}]}})", name, fields);
+  return JsonObject().set("type", "record").set("name", name).set("fields", fields).text();
 }
 
 bool recover_row_type(const Type& declared, RowType& row, std::size_t depth, std::size_t& nodes) {

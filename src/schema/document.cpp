@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/json_writer.h"
 #include "codec/json_scanner.h"
 #include "codec/padding.h"
 #include "codec/utf8.h"
@@ -65,12 +66,11 @@ void append_document(std::string& json, const data::Value& value, JsonStyle styl
       append_document(json += std::exchange(separator, ", "), item, style);
     json += ']';
   } else if (value.kind() == data::Kind::real && !std::isfinite(value.as_real())) {
-    json += style == JsonStyle::event ? "NaN" : fmt::format(R"({{"$float": "{}"}})", value.as_real());
+    json += style == JsonStyle::event ? "NaN" : JsonObject().set("$float", fmt::to_string(value.as_real())).text();
   } else if (value.kind() == data::Kind::timestamp && style == JsonStyle::tagged) {
-    append_time(json += R"({"$time": ")", value.as_time());
-    json += "\"}";
+    json += JsonObject().set("$time", format_time(value.as_time())).text();
   } else if (value.kind() == data::Kind::duration && style == JsonStyle::tagged) {
-    json += fmt::format(R"({{"$ns": {}}})", value.as_integer());
+    json += JsonObject().set("$ns", value.as_integer()).text();
   } else {
     data::JsonLosses none;
     data::append_json(json, value, none);

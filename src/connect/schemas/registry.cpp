@@ -1,6 +1,6 @@
 #include "connect/schemas/registry.h"
 
-#include "base/json_text.h"
+#include "base/json_writer.h"
 #include "connect/http_settings.h"
 #include "schema/document.h"
 #include "schema/logical_types.h"
@@ -21,18 +21,13 @@ std::string subject_path(std::string_view subject) {
 
 std::string registration_body(std::string_view type, const schema::SchemaFile& file,
                               const std::map<std::string, std::uint32_t>& versions) {
-  std::string body = fmt::format(R"({{"schemaType":"{}","schema":)", type);
-  append_json_text(body, file.text);
-  body += R"(,"references":[)";
+  JsonList references;
   for (const std::string& name : file.imports) {
     const auto version = versions.find(name);
     if (version == versions.end()) continue;  // built in
-    std::string quoted;
-    append_json_text(quoted, name);
-    body += fmt::format(R"({0}{{"name":{1},"subject":{1},"version":{2}}})", body.ends_with('[') ? "" : ",", quoted,
-                        version->second);
+    references.add(JsonObject().set("name", name).set("subject", name).set("version", version->second));
   }
-  return body + "]}";
+  return JsonObject().set("schemaType", type).set("schema", file.text).set("references", references).text();
 }
 
 Error schema_too_large() { return {ErrorCode::invalid_data, "the schema and its references exceed 4 MB or 100 files"}; }

@@ -1,5 +1,6 @@
 // Encodes tagged rows as Avro or Protobuf on their way into the connector's own sink.
 #include "base/base64.h"
+#include "base/json_writer.h"
 #include "connect/addressed_rows.h"
 #include "connect/http_settings.h"
 #include "connect/loaded_lookup.h"
@@ -13,8 +14,8 @@
 namespace varpulis::connect {
 namespace {
 
-/// Begins the dead letter of a message that the broker rejected, which `dlq replay` sends as it is.
-constexpr std::string_view encoded_row_prefix = R"({"$encoded": ")";
+/// The only member in the dead letter of a message that the broker rejected, which `dlq replay` sends as it is.
+constexpr std::string_view encoded_member = "$encoded";
 constexpr std::size_t encoded_piece_bytes = 64U << 10U;
 
 class SchemaSink final : public catalog::Sink {
@@ -59,7 +60,7 @@ class SchemaSink final : public catalog::Sink {
   }
   [[nodiscard]] std::vector<catalog::Refusal> take_refusals() override {
     for (const catalog::Refusal& each : inner_->take_refusals())
-      refusals_.push_back({fmt::format("{}{}\"}}", encoded_row_prefix, to_base64(each.record)), each.cause});
+      refusals_.push_back({JsonObject().set(encoded_member, to_base64(each.record)).text(), each.cause});
     return std::exchange(refusals_, {});
   }
   [[nodiscard]] std::string state() const override {
@@ -101,8 +102,8 @@ class SchemaSink final : public catalog::Sink {
   }
 
   Result<std::string> payload_for(const AddressedRows::Record& record) {
-    if (record.text.starts_with(encoded_row_prefix)) {
-      if (auto bytes = schema::bytes_in(schema::member_of(schema::parse_document(record.text), "$encoded")))
+    if (record.text.starts_with("{\"$")) {
+      if (auto bytes = schema::bytes_in(schema::member_of(schema::parse_document(record.text), encoded_member)))
         return *bytes;
     }
     VARPULIS_TRY(const data::Value row, read_tagged_row(record.text));
