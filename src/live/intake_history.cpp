@@ -21,23 +21,28 @@ void Intake::open_history(MessageBatchView batch, HistoryPart part, std::uint64_
 }
 
 Result<void> Intake::decode_history(data::EpochBuilder& builder, std::size_t positions_max) {
-  const std::shared_ptr<const HistoryPart> part = lines_.front().history;
-  const auto lines_left = [&]() -> std::uint64_t {
-    if (lines_.empty() || lines_.front().history != part) return 0;
-    return static_cast<std::uint64_t>(std::ranges::count(lines_.front().text, '\n'));
+  const auto lines_of = [](std::string_view text) {
+    return static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
   };
+  const Lines begin = lines_.front();  // keeps the text alive
+  // Counting the rest of a part for each small epoch would take quadratic time.
+  const bool is_counted = begin.number > 0 && next_record_.entry == begin.number;
+  const std::uint64_t count = is_counted ? next_record_.left : lines_of(begin.text);
   Backfill* const backfill = options_.backfill;
   const bool was_active = is_backfilling();
-  const std::uint64_t count = lines_left();
   const std::optional<std::uint64_t> known =
-      backfill == nullptr ? std::optional<std::uint64_t>(0) : backfill->admit(*part, count);
-  const std::uint64_t skipped = known && part->kind == HistoryPart::Kind::events ? *known : count;
+      backfill == nullptr ? std::optional<std::uint64_t>(0) : backfill->admit(*begin.history, count);
+  const std::uint64_t skipped = known && begin.history->kind == HistoryPart::Kind::events ? *known : count;
   Lines& lines = lines_.front();
   lines.repeats = {.events = known.value_or(0), .is_conflict = !known};
   for (std::uint64_t i = 0; i < skipped; ++i) lines.text.remove_prefix(lines.text.find('\n') + 1);
   const std::size_t before = builder.positions();
   VARPULIS_CHECK(decode(builder, positions_max));
-  if (backfill != nullptr) backfill->note_decoded(count - skipped - lines_left(), builder.positions() > before);
+  const bool has_rest = !lines_.empty() && lines_.front().history == begin.history;
+  const std::uint64_t used =
+      has_rest ? lines_of(begin.text.substr(0, begin.text.size() - lines_.front().text.size())) : count;
+  next_record_ = {.entry = begin.number, .left = count - used};
+  if (backfill != nullptr) backfill->note_decoded(used - skipped, builder.positions() > before);
   return was_active && has_started_ ? start() : Result<void>();
 }
 
