@@ -11,7 +11,7 @@ import amazon
 from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
 from relay import Relay
-from written_tables import require_readers, table_rows
+from written_tables import arrow_table, require_readers
 
 
 def setUpModule() -> None:
@@ -204,7 +204,7 @@ class ParquetSink(Bucket, SinkConformance, Program):
     def received(self) -> list[Row]:
         objects = self.contents("out/")
         self.assertTrue(all(key.endswith(".parquet") for key in objects), list(objects))
-        return [row for content in objects.values() for row in table_rows(content)]
+        return [row for content in objects.values() for row in arrow_table(content).drop_columns("timestamp").to_pylist()]
 
 
 if __name__ == "__main__":

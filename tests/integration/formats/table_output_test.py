@@ -119,7 +119,7 @@ class FileSink(Program):
         return sorted(pathlib.Path(self.folder.name).rglob("hits.*.parquet"))
 
     def ids(self) -> list[list[int]]:
-        return [[row["id"] for row in table_rows(file.read_bytes())] for file in self.files()]
+        return [arrow_table(file.read_bytes())["id"].to_pylist() for file in self.files()]
 
     def staged(self) -> int:
         """The number of the last staged row."""

@@ -19,6 +19,8 @@ from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from machines import Machine
 from program import Program, Row, assert_names, main
 from receiver import Receiver
+from stored_test import STORED, unpack
+from written_tables import require_readers, table_rows
 
 COPY = 'connector In = file(path: "live.jsonl")\nconnector Out = file(path: "out.jsonl")\nstream All = T .from(In) .emit(id: id) .to(Out)\n'
 STATE = ("--state-dir", "state", "--checkpoint-interval", "20ms")
@@ -38,12 +40,17 @@ def lines(rows: Iterable[Row]) -> str:
 
 
 class Backfill(Program):
+    def file(self, name: str) -> pathlib.Path:
+        """A server confines the paths of a program to its tenant's directory."""
+        folder = pathlib.Path(self.folder.name)
+        return next(folder.glob("state/tenants/*/files"), folder) / name
+
     def append(self, rows: Iterable[Row]) -> None:
-        with open(self.path("live.jsonl"), "a") as file:
+        with self.file("live.jsonl").open("a") as file:
             file.write(lines(rows))
 
     def written(self) -> str:
-        path = pathlib.Path(self.path("out.jsonl"))
+        path = self.file("out.jsonl")
         return path.read_text() if path.exists() else ""
 
     def wait_for(self, number: int) -> None:
@@ -96,7 +103,7 @@ class Local(Backfill):
         for options, expected in (([], ["hot 1"]), (["--backfill-alerts"], ["hot 0", "hot 1"])):
             desk, rules = self.alerting()
             _, said = self.piped(rules, [event(9, 1)], "--backfill", "history.jsonl", *options)
-            self.assertEqual([json.loads(body)["message"] for _, body, _ in desk.requests], expected)
+            self.assertEqual([json.loads(body)["text"] for _, body, _ in desk.requests], expected)
             self.assertIn("[backfill] hot 0", said)
             assert_names(said, "gap", "22:13:20", "22:13:29")
 
@@ -115,6 +122,16 @@ class Local(Backfill):
         self.append(events(40_003, 40_020))
         Run(self, *STATE)
         self.assert_copied(40_005, 40_020)
+
+    def test_a_stored_backfill_with_staged_rows_resumes(self) -> None:
+        """Its history is events(0, 15), and it was killed after the checkpoint at the end of the history."""
+        require_readers()
+        unpack(next(STORED.glob("*/backfill.tar.gz")), self.folder.name)
+        self.append(events(5, 20))
+        run = Run(self, *STATE)
+        self.assert_copied(15, 20)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual([row["id"] for row in table_rows(self.file("hits.000000000000020.parquet").read_bytes())], list(range(20)))
 
     def test_refusals(self) -> None:
         self.path("rules.vpl", COPY)
@@ -162,19 +179,19 @@ class OnServer(Backfill):
     def test_deploy_resumes_after_client_and_server_are_killed(self) -> None:
         server = Machine(self, "state")
         command = ["deploy", self.path("rules.vpl", COPY), "--backfill", self.path("history.jsonl", lines(events(0, 35_005)))]
-        self.append(events(34_000, 35_020))
         with subprocess.Popen([self.program, *command, "--server", server.url], cwd=self.folder.name, stdout=subprocess.DEVNULL) as client:
             try:
                 self.wait_for(100)
             finally:
                 client.kill()
+        self.append(events(34_000, 35_020))
         server.restart()
         assert_names(server.command(*command).stdout, "35,005", "sent earlier")
         self.assert_copied(35_005, 35_020)
         server.restart()
         self.append(events(35_020, 35_030))
         self.assert_copied(35_005, 35_030)
-        self.assertIn("live events", server.command("deploy", "rules.vpl", "--backfill", "live.jsonl", code=1).stderr)
+        self.assertIn("live events", server.command("deploy", "rules.vpl", "--backfill", str(self.file("live.jsonl")), code=1).stderr)
 
     def test_the_upload_is_idempotent_and_holds_live_events_and_the_clock(self) -> None:
         server = Machine(self, "state")
@@ -184,7 +201,7 @@ class OnServer(Backfill):
         self.assertEqual({upload(server, 6, events(6, 7)), upload(server, 5, events(5, 6), "upload=b"),
                           upload(server, 4, [], "upload=a&complete=true")}, {"backfill_conflict"})
         self.assertEqual(server.post("events", event(9, 9)).status, 503)
-        self.assertIn("backfill", server.cause()["message"])
+        wait_until(lambda: server.cause().get("code") == "backlog", "the cause")
         time.sleep(0.5)  # no tick may occur, however long this takes
         self.assertEqual(upload(server, 5, [], "upload=a&complete=true"), 5)
         self.assert_copied(5, 5)
@@ -197,7 +214,7 @@ class OnServer(Backfill):
         server.command("deploy", self.path("rules.vpl", rules), "--backfill", self.path("history.jsonl", lines(events(0, 1))))
         server.restart()
         outputs(server, events(0, 2))
-        self.assertEqual([json.loads(body)["message"] for _, body, _ in desk.wait_for(1)], ["hot 1"])
+        self.assertEqual([json.loads(body)["text"] for _, body, _ in desk.wait_for(1)], ["hot 1"])
         wait_until(lambda: len(server.call("GET", "/api/v1/alerts").json["alerts"]) == 2, "two alerts")
         self.assertEqual({each["message"]: each.get("backfill") for each in server.call("GET", "/api/v1/alerts").json["alerts"]},
                          {"[backfill] hot 0": True, "hot 1": None})
