@@ -240,6 +240,10 @@ void ScannedTrends::arrive_in_order(Partition& partition, const Edge& edge, std:
     ordered.collect(program_.layout, edge.order, own, found);
   } else {
     ordered.for_each(program_.layout, [&](double key, const Lane& trends) {
+      // Expired trends linger for a time that depends on the epochs, and must not show in counters.
+      Lane live = trends;
+      live.trim(program_.layout, partition.cohorts.base());
+      if (!live.any(program_.layout)) return;
       registers_[from.slots.front()] = Value::real(key);
       if (fits(edge, step, event, source)) found.add(program_.layout, trends);
     });
