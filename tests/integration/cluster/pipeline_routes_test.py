@@ -2,12 +2,14 @@
 
 usage: pipeline_routes_test.py PROGRAM
 """
+import contextlib
 import datetime
 import json
 import pathlib
 import random
 import re
 import signal
+import threading
 import time
 import urllib.request
 
@@ -40,11 +42,11 @@ TIMED = ["{m} {w} .partition_by(k) .window({t}ms) .aggregate(n: count(), s: sum(
 
 def random_programs(chance, pairs=12):
     """The sender, the receiver, and streams that write the receiver's output to `Out`."""
-    sender, receiver, ledger = ["stream MEnd = End .emit(v: v)"], ["stream OEnd = MEnd .emit(done: v)"], ["stream LEnd = OEnd .to(Out)"]
+    sender, receiver, ledger = ["stream MEnd = End .emit(v: v)", "stream MPing = Ping .emit(v: v)"], ["stream OEnd = MEnd .emit(done: v)"], ["stream LEnd = OEnd .to(Out)"]
     for i in range(pairs):
         first = chance.choice(IMMEDIATE * 2 + BUFFERING)
-        # The manual promises equality behind a buffering operator only under a watermark.
-        watermark = ".watermark(out_of_order: 150ms)" if first in BUFFERING or chance.random() < 0.2 else ""
+        # For buffered rows, and for several matches of one late event, the manual promises equality only under a watermark.
+        watermark = ".watermark(out_of_order: 150ms)" if first in BUFFERING or chance.random() < 0.2 or "->" in first else ""
         for streams, name, text in ((sender, "M", first), (receiver, "O", chance.choice(TIMED * 2 + UNTIMED))):
             streams.append(f"stream {name}{i} = " + text.format(m=f"M{i}", w=watermark, v=chance.randrange(20, 80), t=chance.randrange(50, 400)))
         ledger.append(f"stream L{i} = O{i} .to(Out)")
@@ -93,6 +95,11 @@ class Routes(Program):
         files = pathlib.Path(self.folder.name).glob(f"*/tenants/*/files/{name}.jsonl")
         return [json.loads(line) for file in files for line in file.read_text().split("\n")[:-1]]
 
+    def results(self, name):
+        """Of a random program, once it has ended."""
+        wait_until(lambda: any("done" in row for row in self.rows(name)), f"the end of {name}")
+        return by_stream(self.rows(name))
+
     def assert_values(self, expected, name="out"):
         wait_until(lambda: len(self.rows(name)) >= len(expected), f"the rows of {name}")
         self.assertEqual([row["v"] for row in self.rows(name)], expected)
@@ -110,6 +117,16 @@ class Equality(Routes):
         super().setUp()
         self.transports = {"direct": {"transport": "direct"}, "nats": {}, "mqtt": {"mqtt_broker": self.mosquitto()}}
         self.cluster = Cluster(self, workers=3, timeout=6, worker_options=("--checkpoint-interval", "1s"))
+        stopped = threading.Event()
+        self.addCleanup(stopped.set)
+        threading.Thread(target=self.keep_active, args=(stopped,), daemon=True).start()
+
+    def keep_active(self, stopped):
+        """On a busy host a fault can outlast the idle timeout, which would advance time beyond the remaining events."""
+        while not stopped.wait(3):
+            for transport in self.transports:
+                with contextlib.suppress(OSError):
+                    self.cluster.post("events", event("Ping", 0, v=0), f"first-{transport}")
 
     def settle(self):
         for transport in self.transports:
@@ -175,8 +192,7 @@ class Equality(Routes):
             self.assertEqual(self.finished(f"{transport}{seed}", group), expected, f"seed {seed}, {transport}, {faults}\n{sender}{receiver}")
 
     def finished(self, name, group):
-        wait_until(lambda: any("done" in row for row in self.rows(name)), f"the end of {name}")
-        rows = by_stream(self.rows(name))
+        rows = self.results(name)
         self.assertEqual(self.cluster.call("DELETE", f"{GROUPS}/{group['id']}").status, 200)
         return rows
 
@@ -193,6 +209,16 @@ class OneServer(Routes):
     def setUp(self):
         super().setUp()
         self.server = Machine(self, "server")
+
+    def test_random_programs_equal_one_program(self):
+        for seed in range(1, 4):
+            chance = random.Random(seed)
+            sender, receiver, ledger = random_programs(chance)
+            events, whole, first, second = random_events(chance), f"whole{seed}", f"first{seed}", f"second{seed}"
+            self.deploy(self.server, {whole: OUT.format(whole) + sender + receiver + ledger, first: sender, second: OUT.format(second) + receiver + ledger}, route(first, second))
+            self.send(self.server, whole, events)
+            self.send(self.server, first, events)
+            self.assertEqual(self.results(second), self.results(whole), f"seed {seed}\n{sender}{receiver}")
 
     def test_rows_keep_their_types_and_take_the_first_route(self):
         first = f"{HOT}\nstream Typed = T .where(v == 1) .emit(a: 1.0, b: timestamp, c: 5s, d: [1, 2s], e: null, f: \"1\")"
