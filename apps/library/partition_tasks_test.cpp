@@ -322,9 +322,9 @@ TEST(PartitionTasks, receive_the_same_amount_of_data_at_any_count) {
   EXPECT_LT(SkewedRun(16).linker.request_bytes, SkewedRun(2).linker.request_bytes * 11 / 10);
 }
 
-TEST(PartitionTasks, save_without_links_after_gathering) {
+TEST(PartitionTasks, a_repeated_save_uses_no_links) {
   SkewedRun four(4, 100);
-  four.running.gather_state();
+  ASSERT_FALSE(four.running.save().empty());
   const std::size_t requests = four.linker.requests;
   engine::Engine single(four.program, {}, four.sink);
   ASSERT_TRUE(single.load(four.running.save()).ok());

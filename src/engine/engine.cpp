@@ -200,10 +200,6 @@ void Engine::save(state::SavedStateWriter& to) const {
   to.add({.stream = {}, .part = std::string(outputs_part), .key = {}, .fingerprint = {}}, outputs.bytes());
 }
 
-void Engine::gather_state() const {
-  if (runtime::TaskSet* const tasks = implementation_->graph->tasks()) tasks->gather();
-}
-
 std::string Engine::save() const {
   std::string bytes;
   state::SavedStateWriter to([&](std::string_view more) { bytes += more; });

@@ -149,8 +149,6 @@ class Engine {
   void save(state::SavedStateWriter& to) const;
   /// The same alone.
   [[nodiscard]] std::string save() const;
-  /// Fetches the state of the tasks, so that save() uses no link until the next epoch. Call it before forking to save.
-  void gather_state() const;
   /// Goes on with what save() gave, of this program or another version of it, before anything was fed: tells what becomes of each stream. Reads what
   /// release 0.1 saved, too. On error the engine must not be used.
   [[nodiscard]] Result<std::vector<plan::StreamChange>> load(const state::SavedState& from);

@@ -185,7 +185,7 @@ class Generator {
                  " .limit(6, per: k)", " .order_by(n desc)"});
   }
 
-  std::mt19937 engine_;
+  std::mt19937 engine_{0};
 };
 
 inline void add_event(data::EpochBuilder& builder, const Event& event) {
