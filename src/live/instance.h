@@ -62,7 +62,7 @@ class Instance {
     /// While it says so, epochs begin although a sink has no room; their rows are held for the next checkpoint.
     std::function<bool()> must_go_on = nullptr;
     std::shared_ptr<Backfill> backfill = nullptr;  // null: only what the state has recorded of one
-    std::optional<Partitions> partitions = {};  // overrides those of `engine`
+    std::optional<Partitions> partitions = {};     // overrides those of `engine`
 
     /// The input is the rest of the journal, and no time passes. No sink holds it up: the version that follows may be the
     /// one that mends its address, and sees to the rows in the checkpoint.

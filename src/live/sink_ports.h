@@ -97,8 +97,8 @@ class SinkPorts {
   /// Opens the sinks through the descriptors of their connector types. `clock` and `receipts` outlive the ports; without the latter all rows since the last
   /// checkpoint are sent again after a crash.
   [[nodiscard]] static Result<SinkPorts> open(const plan::Plan& plan, const catalog::Catalog& catalog,
-                                              const catalog::SinkHost& host, Clock& clock,
-                                              Receipts* receipts = nullptr, const OpenRoute& open_route = nullptr);
+                                              const catalog::SinkHost& host, Clock& clock, Receipts* receipts = nullptr,
+                                              const OpenRoute& open_route = nullptr);
   /// Another version of the program takes over. Ports whose connector has not changed stay. So do those from which rows have not arrived yet, as
   /// former ports, for which the program does not wait.
   void change_to(SinkPorts next);
