@@ -111,7 +111,7 @@ class ColumnBuilder {
   std::shared_ptr<TextArena> arena_;
   std::vector<std::shared_ptr<const void>> owners_;
   std::size_t rows_expected_ = 0;  // of the previous column: this one is likely to get as many
-  ColumnPtr shared_;               // the first rows, which rows_ does not count yet
+  ColumnPtr shared_;               // the first rows, until another value makes a copy necessary
   Recycled<Column> small_;         // regular, without owners
 };
 
