@@ -28,19 +28,19 @@ Program::Next Program::release_changes() {
 }
 
 void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks) {
-  when_changeable([this, plan = std::move(plan), keep = std::move(keep), done = std::move(done),
-                   tasks = std::move(tasks)] {
-    if (const Result<void> prepared = prepare_reload(plan, tasks); !prepared) return done(prepared.error());
-    const auto stored = std::make_shared<Stored>(this);
-    reload_ = Reload{.stored = stored, .done = done, .tasks = tasks.group};
-    const auto kept = [stored](Result<void> result) {
-      const MutexLock lock(stored->mutex);
-      stored->result = std::move(result);
-      if (stored->program != nullptr) stored->program->wake();
-    };
-    if (keep) keep(kept);
-    else kept({});
-  });
+  when_changeable(
+      [this, plan = std::move(plan), keep = std::move(keep), done = std::move(done), tasks = std::move(tasks)] {
+        if (const Result<void> prepared = prepare_reload(plan, tasks); !prepared) return done(prepared.error());
+        const auto stored = std::make_shared<Stored>(this);
+        reload_ = Reload{.stored = stored, .done = done, .tasks = tasks.group};
+        const auto kept = [stored](Result<void> result) {
+          const MutexLock lock(stored->mutex);
+          stored->result = std::move(result);
+          if (stored->program != nullptr) stored->program->wake();
+        };
+        if (keep) keep(kept);
+        else kept({});
+      });
 }
 
 Result<void> Program::prepare_reload(const std::shared_ptr<const plan::Plan>& plan, const TaskSet& tasks) {

@@ -67,7 +67,7 @@ struct Status {
   bool is_taking_up = false;  // it still takes up what it had accepted before its start, and waits for no connector
   std::uint64_t events = 0, outputs = 0, bad_records = 0;
   std::shared_ptr<const std::vector<std::string>> streams = {};  // their names; never null
-  Cause stall = {};  // why it is cut off from its input or journal and holds its timers; empty: it is not
+  Cause stall = {};        // why it is cut off from its input or journal and holds its timers; empty: it is not
   Cause degradation = {};  // why one of its tasks does not run on its assigned worker
 
   [[nodiscard]] bool is_active() const { return state == State::starting || state == State::running; }

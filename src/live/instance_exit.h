@@ -59,8 +59,8 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
 
   std::shared_ptr<const plan::Plan> routed_plan_;
   std::unique_ptr<RouteOutput> routes_;  // of that plan; null if it has none
-  engine::SilentSink discarded_;  // for a standby
-  bool withholds_ = false;        // rows from sinks, because answers behind them are not safe
+  engine::SilentSink discarded_;         // for a standby
+  bool withholds_ = false;               // rows from sinks, because answers behind them are not safe
 };
 
 }  // namespace varpulis::live

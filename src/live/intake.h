@@ -252,7 +252,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     Repeats repeats = {};         // of their batch; where all are, there is no text
     bool has_legacy_rules = false;                             // of their batch
     std::shared_ptr<const OpenRecords> open_before = nullptr;  // when their batch was opened; null: none
-    std::shared_ptr<const std::string> parsed = nullptr;  // records that the text of the batch refers to; null: none
+    std::shared_ptr<const std::string> parsed = nullptr;   // records that the text of the batch refers to; null: none
     std::shared_ptr<const HistoryPart> history = nullptr;  // null: live events
   };
   /// The lines of one batch, in one text. Neighbours of one origin, type and time are read together.

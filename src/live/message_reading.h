@@ -28,7 +28,7 @@ struct MessageReading {
   const codec::FormatDescriptor* format = nullptr;
   codec::MessageOptions words;
   bool has_partial_lines = false;
-  bool ignores_types = false;  // that messages name
+  bool ignores_types = false;                    // that messages name
   std::shared_ptr<const SchemaReading> schemas;  // null: messages have neither a schema nor an envelope
   std::string encoding;
   codec::DecodeOptions decoding;

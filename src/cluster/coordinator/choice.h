@@ -28,7 +28,7 @@ class Choice {
   struct Kind {
     bool is_replicated = false;
     std::string affinity, release;
-    std::string owner;  // of Strategy::spread
+    std::string owner;     // of Strategy::spread
     std::string pipeline;  // of a task
 
     auto operator<=>(const Kind&) const = default;
@@ -47,8 +47,8 @@ class Choice {
 
   const View& view_;
   const bool looks_ahead_;
-  std::vector<MachineView> machines_;          // with the programs that have been given
-  std::map<std::string, View::Counts> given_;  // by tenant
+  std::vector<MachineView> machines_;                // with the programs that have been given
+  std::map<std::string, View::Counts> given_;        // by tenant
   std::map<std::string, View::Counts> given_tasks_;  // by pipeline
   std::map<Kind, Candidates> candidates_;
 };
