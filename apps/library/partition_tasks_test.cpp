@@ -246,8 +246,8 @@ stream Q18 = Bid
      "Q18"},
 };
 
-std::vector<Event> auction_events() {
-  std::mt19937 random(1);
+std::vector<Event> auction_events(std::uint32_t seed = 1) {
+  std::mt19937 random(seed);
   const auto below = [&](std::uint32_t end) { return static_cast<std::int64_t>(random() % end); };
   std::vector<Event> events;
   for (std::int64_t n = 0; n < 2000; ++n) {

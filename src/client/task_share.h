@@ -17,7 +17,7 @@ struct TaskShare {
   [[nodiscard]] static TaskShare parse(std::string_view text) {
     TaskShare share;
     if (const std::size_t slash = text.find('/'); slash != std::string_view::npos) {
-      std::from_chars(text.data(), text.data() + slash, share.index);
+      std::from_chars(text.data(), text.data() + text.size(), share.index);
       std::from_chars(text.data() + slash + 1, text.data() + text.size(), share.count);
     }
     return share;

@@ -559,7 +559,7 @@ std::string target_of_file(const catalog::ConnectorSettings& settings) {
 }
 
 Result<void> check_file_sink(const catalog::ConnectorSettings& settings) {
-  if (table_sink_format(settings, path_of_sink(settings)) != nullptr) return check_table_file_sink(settings);
+  if (table_sink_format(settings) != nullptr) return check_table_file_sink(settings);
   VARPULIS_CHECK(RotationRules::of(settings));
   VARPULIS_CHECK(line_writer(settings));
   return {};
@@ -567,7 +567,7 @@ Result<void> check_file_sink(const catalog::ConnectorSettings& settings) {
 
 Result<std::unique_ptr<catalog::Sink>> open_file_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {
   std::string path = path_of_sink(settings);
-  if (table_sink_format(settings, path) != nullptr) return open_table_file_sink(settings, host);
+  if (table_sink_format(settings) != nullptr) return open_table_file_sink(settings, host);
   VARPULIS_TRY(const std::optional<RotationRules> rules, RotationRules::of(settings));
   VARPULIS_TRY(std::unique_ptr<codec::OutputWriter> writer, line_writer(settings));
   const bool follows_links = host.permissions == nullptr;

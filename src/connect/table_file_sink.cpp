@@ -304,11 +304,10 @@ class TableFileSink final : public catalog::Sink {
 
 }  // namespace
 
-const codec::FormatDescriptor* table_sink_format(const catalog::ConnectorSettings& settings, std::string_view path) {
+const codec::FormatDescriptor* table_sink_format(const catalog::ConnectorSettings& settings) {
   const std::string_view name = text_of(settings, "format");
   for (const codec::FormatDescriptor* const format : settings.formats->all()) {
-    if (format->make_table_writer == nullptr) continue;
-    if (name.empty() ? path.ends_with(format->extensions.front()) : name == format->name) return format;
+    if (format->make_table_writer != nullptr && name == format->name) return format;
   }
   return nullptr;
 }
@@ -322,7 +321,7 @@ Result<std::unique_ptr<catalog::Sink>> open_table_file_sink(const catalog::Conne
                                                             const catalog::SinkHost& host) {
   VARPULIS_TRY(const RollingPolicy policy, RollingPolicy::of(settings));
   std::filesystem::path path = path_of_sink(settings);
-  const codec::FormatDescriptor& format = *table_sink_format(settings, path.string());
+  const codec::FormatDescriptor& format = *table_sink_format(settings);
   if (!path.has_filename() || os::status(path.string()).value.is_directory) path /= settings.connector;
   if (path.extension() == ".jsonl") path.replace_extension();  // of the default path
   auto sink = std::make_unique<TableFileSink>(path, format, policy, host);

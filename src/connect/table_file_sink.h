@@ -8,9 +8,8 @@
 
 namespace varpulis::connect {
 
-/// The format that `format` names, or else the extension of `path`. Null: it is not written as whole files.
-[[nodiscard]] const codec::FormatDescriptor* table_sink_format(const catalog::ConnectorSettings& settings,
-                                                               std::string_view path = {});
+/// The format that `format` names. Null: it is not written as whole files.
+[[nodiscard]] const codec::FormatDescriptor* table_sink_format(const catalog::ConnectorSettings& settings);
 [[nodiscard]] Result<void> check_table_file_sink(const catalog::ConnectorSettings& settings);
 [[nodiscard]] Result<std::unique_ptr<catalog::Sink>> open_table_file_sink(const catalog::ConnectorSettings& settings,
                                                                           const catalog::SinkHost& host);

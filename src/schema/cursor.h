@@ -40,7 +40,7 @@ struct Cursor {
   [[gnu::always_inline]] std::string_view bytes(std::uint64_t size) {
     if (size > left()) [[unlikely]] {
       fail("a value extends beyond the end of the data");
-      return {at, 0};
+      return {at, at};
     }
     at += size;
     return {at - size, size};
@@ -49,7 +49,7 @@ struct Cursor {
   Number fixed() {
     Number number = 0;
     if (const std::string_view from = bytes(sizeof number); !from.empty())
-      std::memcpy(&number, from.data(), sizeof number);
+      std::memcpy(&number, &from.front(), sizeof number);
     return number;
   }
   [[gnu::always_inline]] std::string_view checked_text(std::string_view text) {
@@ -101,7 +101,7 @@ struct Cursor {
   [[gnu::always_inline]] static bool is_ascii(std::string_view text) {
     const auto both_ends = [text]<typename Word>(Word first) {
       Word last = 0;
-      std::memcpy(&first, text.data(), sizeof first);
+      std::memcpy(&first, &text.front(), sizeof first);
       std::memcpy(&last, text.data() + text.size() - sizeof last, sizeof last);
       return ((first | last) & 0x8080808080808080U) == 0;
     };

@@ -89,7 +89,7 @@ class Services {
   [[nodiscard]] std::vector<std::string> look_after();
 
   tenancy::Directory& directory;
-  const std::unique_ptr<hosting::Worker> decorated_worker;
+  std::unique_ptr<hosting::Worker> decorated_worker;
   hosting::Worker& worker;
   hosting::Gateway& gateway;  // `worker`, except on a cluster worker, where it also reaches the other workers
   Clock& clock;

@@ -32,7 +32,7 @@ if [ "${1:-}" = cluster ]; then
   . tools/dev/shared/test_tools.sh
   cluster_servers
   build ci product
-  exec "$python" tests/integration/run.py bench/cluster/throughput.py "$PWD/$(program ci)"
+  exec "$python" tests/integration/run.py tests/integration/support/cluster_throughput.py "$PWD/$(program ci)"
 fi
 
 save=false

@@ -56,7 +56,7 @@ class RouteSender final : public live::RouteSink, RouteEnd {
     const MutexLock lock(mutex_);
     const std::size_t blank = text.find(' ');
     if (blank == std::string_view::npos ||
-        std::from_chars(text.data(), text.data() + blank, rows_before_).ec != std::errc())
+        std::from_chars(text.data(), text.data() + text.size(), rows_before_).ec != std::errc())
       return Error(ErrorCode::invalid_data,
                    fmt::format("corrupt route offset `{}` in the checkpoint. Hint: restore a backup", text));
     frame_.series = text.substr(blank + 1);

@@ -25,7 +25,7 @@ struct TaskService::Session {
     account.close();
   }
 
-  const std::string tenant;
+  std::string tenant;
   hosting::MemoryBudget::Account account;
   // Guarded by the mutex of the service.
   std::deque<std::function<void(Session&)>> jobs;

@@ -108,7 +108,7 @@ class Output(Program):
 
 class FileSink(Program):
     def rules(self, parameters: str = "") -> None:
-        self.path("rules.vpl", f'connector In = file(path: "in.jsonl")\nconnector Lake = file(path: "hits.parquet"{parameters})\n'
+        self.path("rules.vpl", f'connector In = file(path: "in.jsonl")\nconnector Lake = file(path: "hits.parquet", format: "parquet"{parameters})\n'
                                "stream Out = T .from(In) .emit(id: id) .to(Lake)\n")
 
     def append(self, ids: Iterable[int]) -> None:
@@ -172,7 +172,7 @@ class FileSink(Program):
 
     def test_a_server_publishes_after_a_kill_and_when_the_sink_is_removed(self) -> None:
         server = Machine(self, "state")
-        server.deploy('connector Lake = file(path: "hits.parquet", rotate: "1GB")\nstream Out = T .emit(id: id) .to(Lake)')
+        server.deploy('connector Lake = file(path: "hits.parquet", format: "parquet", rotate: "1GB")\nstream Out = T .emit(id: id) .to(Lake)')
         server.inject("rules", "T", id=0)
         server.restart()
         server.inject("rules", "T", id=1)
