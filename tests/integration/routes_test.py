@@ -25,7 +25,7 @@ WITHOUT_CONTENT = {"POST /api/v1/moves/incoming": 400, "POST /api/v1/restores/{i
 # There is no such file, and no such dead letter: console_routes_test.py has both.
 WITHOUT_THE_THING = {"GET /console/{rest}": 404, "POST /api/v1/pipelines/{id}/dlq/resubmit": 404}
 FOR_THE_DEFAULT_TENANT = {"GET /api/v1/cluster/topology"}
-QUERIES = {"GET /api/v1/pipelines/{id}/sample": "?stream=S"}
+QUERIES = {"GET /api/v1/pipelines/{id}/sample": "?stream=S", "POST /api/v1/pipelines/{id}/backfill": "?upload=history"}
 NOBODY_HAS_IT = "00000000-0000-4000-8000-000000000000"
 MARK = "kestrel"  # stands in all that the first tenant has
 
@@ -49,6 +49,11 @@ def new_program(tenant: Tenant) -> str:
     program = tenant.deploy(SOURCE)
     tenant.call("POST", f"/pipelines/{program}/reload", {"source": f"{SOURCE}\n"})
     return program
+
+
+def new_backfill(tenant: Tenant) -> str:
+    """A pipeline that waits for its history."""
+    return str(tenant.call("POST", "/pipelines", {"name": new_name(), "source": SOURCE, "backfill": True}).json["id"])
 
 
 def new_alert(tenant: Tenant) -> str:
@@ -162,6 +167,7 @@ class Routes(Program):
                        "POST /api/v1/sandbox/whynot": {"source": SOURCE, "events": "T {v: 1}", "rule": "S"},
                        "POST /api/v1/sandbox/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/sandbox/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
+                       "POST /api/v1/pipelines/{id}/scale": {"partitions": 2},
                        "POST /api/v1/pipelines/{id}/move": {"to": Routes.target.url}}
 
     def request(self, route: Route, tenant: Tenant, **more: str) -> tuple[str, Any]:
@@ -169,7 +175,8 @@ class Routes(Program):
         path = route.path
         for parameter in route.parameters:
             self.assertIn(parameter, NAMED, f"{route.name}: say in NAMED of routes_test.py what {parameter} names")
-            path = re.sub(r"\{\w+\}", NAMED[parameter](tenant), path, count=1)
+            make = new_backfill if route.path.endswith("/backfill") else NAMED[parameter]
+            path = re.sub(r"\{\w+\}", make(tenant), path, count=1)
         path += QUERIES.get(route.name, "")
         if route.body is None:
             return path, None
