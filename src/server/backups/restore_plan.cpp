@@ -1,6 +1,7 @@
 #include "server/backups/restore_plan.h"
 
 #include "server/cluster/cluster.h"
+#include "server/cluster/group_layout.h"
 
 namespace varpulis::server {
 namespace {
@@ -57,6 +58,8 @@ class RestorePlanner {
     if (request_.pipeline.empty()) {
       add_cluster_records("connector", contents_.cluster.connectors);
       add_cluster_records("group", contents_.cluster.groups);
+    } else {
+      for (const tenancy::Group& group : contents_.cluster.groups) note_omitted_routes(group);
     }
     return check_conflicts();
   }
@@ -80,6 +83,23 @@ class RestorePlanner {
     plan.file_tenants.insert(id);
     std::ranges::move(clashes_of(plan.accounts.back(), directory_), std::back_inserter(plan.notes));
     return {};
+  }
+
+  /// Routes are stored in the group, which the restore of a single pipeline omits.
+  void note_omitted_routes(const tenancy::Group& group) {
+    bool exists = false;
+    directory_.read([&](const tenancy::Contents& now) { exists = now.groups.find(group.id) != nullptr; });
+    if (exists) return;
+    const GroupLayout layout = GroupLayout::stored(group.layout);
+    for (const GroupLayout::Member& each : layout.members) {
+      const auto is_end = [&each](const GroupLayout::Route& route) {
+        return !route.transport.empty() && (route.from == each.name || route.to == each.name);
+      };
+      if (plan.programs.contains(each.program) && std::ranges::any_of(layout.routes, is_end))
+        plan.notes.push_back(fmt::format(
+            "the routes of {} are omitted: this server does not have the group {}. Hint: restore the whole tenant",
+            each.name, group.name));
+    }
   }
 
   void add_files() {
