@@ -11,17 +11,30 @@
 namespace varpulis::app {
 namespace {
 
+/// An earlier release ignores `settings`, and has no `/scaling`.
+Result<Deployed> deploy_new_pipeline(api_client::Client& server, const std::string& name, const RemoteText& text,
+                                     const JsonObject& settings, Session& session) {
+  VARPULIS_TRY(Deployed deployed, deploy_text(server, name, text, nullptr, session, settings));
+  if (settings.empty()) return deployed;
+  const auto scaling = server.ask("GET", deployed.program.path("/scaling"));
+  if (scaling || scaling.rejection().status != 404) return deployed;
+  return Error(ErrorCode::unsupported,
+               fmt::format("the server supports neither partitions nor backfill, so {} is running without them. Hint: "
+                           "undeploy it, upgrade the server, and deploy again",
+                           name));
+}
+
 Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, const Remote& remote,
                         HistoryUpload* history, Session& session) {
   std::string name = invocation.has("name") ? invocation.text("name") : remote.program;
   if (name.empty()) name = std::filesystem::path(text.path()).stem().string();
   JsonObject settings = partition_settings(invocation);
   if (history != nullptr) settings.set("backfill", true);
-  if (invocation.has("new")) return deploy_text(*remote.server, name, text, nullptr, session, settings);
+  if (invocation.has("new")) return deploy_new_pipeline(*remote.server, name, text, settings, session);
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote.server));
   const Result<Pipeline> former = choose_pipeline(programs, name);
   if (!former && former.error().code() != ErrorCode::not_found) return former.error();
-  if (!former) return deploy_text(*remote.server, name, text, nullptr, session, settings);
+  if (!former) return deploy_new_pipeline(*remote.server, name, text, settings, session);
   if (history != nullptr) VARPULIS_CHECK(history->query(*remote.server, *former));
   VARPULIS_TRY(Deployed deployed, deploy_text(*remote.server, name, text, &*former, session));
   const Result<void> scaled = apply_partition_options(*remote.server, *former, invocation);
