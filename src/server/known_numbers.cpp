@@ -81,13 +81,16 @@ ProgramFacts KnownNumbers::Known::facts(const tenancy::Program& program) const {
   hosting::Cause failure = Programs::failure_of(program, status);
   if (!status && failure.empty())
     failure.message = "the server could not start the pipeline. Hint: see the server's startup log for the cause";
+  hosting::Cause waits_for = status ? status->waits_for : hosting::Cause();
+  // The numbers do not show that a backfill keeps the sources closed.
+  if (status && waits_for.empty() && status->stall.code == "backlog") waits_for = status->stall;
   return {.name = program.name,
           .state = Programs::is_paused(program, status) ? State::paused : reported,
           .failure = std::move(failure),
           .numbers = numbers.get(),
           .unanswered = unanswered,
           .stalls = stalls,
-          .waits_for = status ? status->waits_for : hosting::Cause()};
+          .waits_for = std::move(waits_for)};
 }
 
 }  // namespace varpulis::server

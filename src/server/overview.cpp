@@ -114,7 +114,8 @@ Judgement judge(const ProgramFacts& facts, std::int64_t date) {
   if (facts.state == State::stopped)
     return {Health::failed, "Stopped with an error: " + facts.failure.message, facts.failure};
   if (hosting::Cause brief = facts.waits_for; !brief.empty()) {
-    brief.message = fmt::format("`{}` is waiting for a worker or for JetStream", facts.name);
+    brief.message = fmt::format("`{}` is waiting for {}", facts.name,
+                                brief.code == "backlog" ? "its backfill" : "a worker or for JetStream");
     return {Health::late, "Lagging: " + facts.waits_for.message, std::move(brief)};
   }
   if (facts.state == State::starting)

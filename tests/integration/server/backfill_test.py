@@ -202,6 +202,7 @@ class OnServer(Backfill):
                           upload(server, 4, [], "upload=a&complete=true")}, {"backfill_conflict"})
         self.assertEqual(server.post("events", event(9, 9)).status, 503)
         wait_until(lambda: server.cause().get("code") == "backlog", "the cause")
+        wait_until(lambda: "backfill is incomplete" in str(server.call("GET", "/api/v1/overview").json), "the overview")
         time.sleep(0.5)  # no tick may occur, however long this takes
         self.assertEqual(upload(server, 5, [], "upload=a&complete=true"), 5)
         self.assert_copied(5, 5)
