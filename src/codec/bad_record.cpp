@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hinted_message.h"
 #include "codec/json_scanner.h"
 #include "codec/padding.h"
 #include "codec/time_order.h"
@@ -27,13 +28,18 @@ std::string json_error_position(std::string_view cause, std::string_view raw) {
   return fmt::format(" (at byte {} of the record: `{}`)", offset + 1, excerpt(raw.substr(offset)));
 }
 
-/// Only for the warning: the cause that is stored with a dead letter has no hint.
+/// For a cause without a hint of its own. It is not stored with the dead letter.
 std::string bad_record_hint(std::string_view cause, std::string_view raw) {
   const std::string position = json_error_position(cause, raw);
   if (position.empty()) return ". Hint: correct the record, or check the input options, such as --format and --records";
   return position +
          ". Hint: JSON requires matching brackets, double quotes around names and strings, lowercase true, false and "
          "null, and no trailing comma";
+}
+
+std::string describe_bad_record(std::string_view cause, std::string_view raw) {
+  if (cause.find(hint_marker) != std::string_view::npos) return before_hint(std::string(cause), ": " + excerpt(raw));
+  return fmt::format("{}: {}{}", cause, excerpt(raw), bad_record_hint(cause, raw));
 }
 
 }  // namespace
@@ -76,10 +82,10 @@ void Faults::bad(std::uint64_t line, std::uint64_t offset, std::string_view caus
     options_.sink->add({.source = options_.source, .line = line, .offset = offset, .cause = cause, .raw = raw});
   }
   static constexpr std::string_view topic = "record";
-  if (options_.strict) stop_at(line, fmt::format("{}: {}{}", cause, excerpt(raw), bad_record_hint(cause, raw)));
+  if (options_.strict) stop_at(line, describe_bad_record(cause, raw));
   else if (wants(topic))
-    tell(topic, fmt::format("{}, line {} is not a valid event: {}: {}{}", options_.source, line, cause, excerpt(raw),
-                            bad_record_hint(cause, raw)));
+    tell(topic,
+         fmt::format("{}, line {} is not a valid event: {}", options_.source, line, describe_bad_record(cause, raw)));
 }
 
 bool Faults::wants(std::string_view topic) const {

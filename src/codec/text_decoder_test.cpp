@@ -252,6 +252,14 @@ TEST(TextDecoder, stops_at_the_first_bad_record_when_strict) {
   EXPECT_NE(error.find(". Hint: correct the record"), std::string::npos) << error;
 }
 
+TEST(Faults, keeps_the_hint_of_a_cause_as_the_only_one) {
+  Faults::Options options;
+  options.source = "topic";
+  Faults faults(options);
+  faults.bad(1, 0, "no header. Hint: set `schema`", "abc");
+  EXPECT_EQ(faults.findings().at(0).text, "topic, line 1 is not a valid event: no header: abc. Hint: set `schema`");
+}
+
 std::vector<std::string> texts(const std::vector<Finding>& findings) {
   std::vector<std::string> texts;
   for (const Finding& finding : findings) {

@@ -3,6 +3,7 @@
 #include <set>
 #include <thread>
 
+#include "base/hinted_message.h"
 #include "connect/retry_notice.h"
 #include "connect/schemas/registry.h"
 #include "connect/schemas/source_filter.h"
@@ -35,7 +36,7 @@ class RegistrySource final : public SourceFilter {
     if (count > 0)
       SourceFilter::tell(
           fmt::format("{} unacknowledged messages were still waiting for the schema registry, and are lost "
-                      "unless the broker delivers them again",
+                      "unless the broker delivers them again. Hint: restore the registry before you stop the pipeline",
                       count));
   }
 
@@ -160,14 +161,19 @@ class RegistrySource final : public SourceFilter {
     }
     if (text.error().code() != ErrorCode::not_found && text.error().code() != ErrorCode::invalid_data)
       return text.error();
-    rejected_[id] = fmt::format("cannot use schema ID {}: {}. Hint: check that the producer uses the same registry", id,
-                                text.error().message());
+    rejected_[id] = with_default_hint(fmt::format("cannot use schema ID {}: {}", id, text.error().message()),
+                                      text.error().code() == ErrorCode::not_found
+                                          ? "check that the producer uses the same registry"
+                                          : "correct or simplify the schema that the producer registers");
     std::ranges::replace(rejected_[id], '\n', ' ');
     return {};
   }
 
   Result<std::string> stored_form(std::uint32_t id) {
-    if (stored_bytes_ > stored_bytes_max) return Error(ErrorCode::invalid_data, "the connector's schemas exceed 64 MB");
+    if (stored_bytes_ > stored_bytes_max)
+      return Error(
+          ErrorCode::invalid_data,
+          "the connector's schemas exceed 64 MB. Hint: register fewer schema versions, then restart the pipeline");
     set_fetching(true);
     const Result<RegisteredSchema> found = ask_until_answered(id);
     set_fetching(false);

@@ -54,7 +54,7 @@ bool convert_decimal(std::string_view from, std::span<char> to) {
   while (from.size() > to.size() && from[0] == sign) from.remove_prefix(1);
   if (from.size() > to.size()) return false;
   std::fill(std::copy(from.rbegin(), from.rend(), to.begin()), to.end(), sign);
-  return true;
+  return (static_cast<unsigned char>(to.back()) >= 0x80) == (sign != '\0');
 }
 
 std::string_view viewed_bytes(const LeafBatch& leaf, const char* at) {

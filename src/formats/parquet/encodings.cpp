@@ -86,8 +86,10 @@ Result<PagePtr> plain_of_deltas(ByteCursor in, std::size_t width, std::size_t co
   return page;
 }
 
-Result<PagePtr> plain_of_delta_strings(std::string_view bytes, bool has_prefixes, std::size_t length_bytes,
+/// `fixed_width` is 0 for strings of any length.
+Result<PagePtr> plain_of_delta_strings(std::string_view bytes, bool has_prefixes, std::size_t fixed_width,
                                        std::size_t count) {
+  const std::size_t length_bytes = fixed_width == 0 ? 4 : 0;
   ByteCursor in(bytes);
   const data::Buffer<std::uint64_t> prefixes = has_prefixes ? read_deltas(in, count) : data::Buffer<std::uint64_t>();
   const data::Buffer<std::uint64_t> suffixes = read_deltas(in, count);
@@ -103,6 +105,7 @@ Result<PagePtr> plain_of_delta_strings(std::string_view bytes, bool has_prefixes
     const std::string_view suffix = in.take(suffixes[i] & UINT32_MAX);
     if (!in.ok() || prefix(i) > previous.size()) return malformed_page();
     const std::size_t length = prefix(i) + suffix.size();
+    if (fixed_width != 0 && length != fixed_width) return malformed_page();
     std::memcpy(out, &length, length_bytes);
     out += length_bytes;
     suffix.copy(out + previous.copy(out, prefix(i)), suffix.size());
@@ -175,7 +178,7 @@ Result<PagePtr> to_plain(std::string_view bytes, Encoding encoding, PhysicalType
   if (encoding == Encoding::delta && (type == PhysicalType::int32 || type == PhysicalType::int64))
     return plain_of_deltas(ByteCursor(bytes), width, count);
   if ((encoding == Encoding::delta_length || encoding == Encoding::delta_bytes) && type >= PhysicalType::byte_array)
-    return plain_of_delta_strings(bytes, encoding == Encoding::delta_bytes, is_variable ? 4 : 0, count);
+    return plain_of_delta_strings(bytes, encoding == Encoding::delta_bytes, is_variable ? 0 : width, count);
   if (encoding == Encoding::byte_stream_split && !is_variable) return plain_of_split(bytes, width, count);
   return Error(
       ErrorCode::unsupported,

@@ -150,6 +150,9 @@ Result<std::string> choose_sheet(const std::vector<Workbook::Sheet>& sheets, std
   if (const std::size_t number = index_of(wanted); std::to_string(number) == wanted && number - 1 < sheets.size())
     return sheets[number - 1].part;
   if (sheets.empty()) return codec::corrupt_file("the workbook has no sheets");
+  if (wanted.empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("all sheets of the workbook are hidden. Hint: select one of {} with --sheet", names));
   return Error(ErrorCode::invalid_argument,
                fmt::format("the workbook has no sheet `{}`. Hint: select one of {}", wanted, names));
 }
