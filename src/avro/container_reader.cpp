@@ -64,11 +64,17 @@ class ContainerRows final : public codec::ByteSource {
   }
 
  private:
-  [[nodiscard]] Error corrupt(std::string_view cause) const {
+  [[nodiscard]] Error refusal(std::string_view cause, std::string_view hint) const {
     return {ErrorCode::invalid_data,
-            fmt::format(
-                "cannot read the Avro file at row {}: {}. Hint: check that the file is complete, or export it again",
-                rows_read_ + 1, cause)};
+            fmt::format("cannot read the Avro file at row {}: {}. Hint: {}", rows_read_ + 1, cause, hint)};
+  }
+  [[nodiscard]] Error corrupt(std::string_view cause) const {
+    return refusal(cause, "check that the file is complete, or export it again");
+  }
+  [[nodiscard]] Error invalid_row(std::string_view cause) const {
+    const bool is_limit = cause.starts_with("the record expands") || cause.starts_with("the record is nested") ||
+                          cause.starts_with("a decimal is longer");
+    return is_limit ? refusal(cause, "write smaller or less deeply nested values") : corrupt(cause);
   }
 
   /// False: the file has ended.
@@ -102,8 +108,10 @@ class ContainerRows final : public codec::ByteSource {
   }
   Result<std::string> take_limited(std::string_view what, std::size_t bytes_max) {
     VARPULIS_TRY(const std::int64_t size, take_number());
+    if (size < 0) return corrupt(fmt::format("{} declares {} bytes", what, size));
     if (static_cast<std::uint64_t>(size) > bytes_max)
-      return corrupt(fmt::format("{} declares {} bytes, and the limit is {} MB", what, size, bytes_max >> 20U));
+      return refusal(fmt::format("{} declares {} bytes, and the limit is {} MB", what, size, bytes_max >> 20U),
+                     "write the file with smaller blocks or a smaller schema");
     return take(static_cast<std::size_t>(size));
   }
 
@@ -153,10 +161,10 @@ class ContainerRows final : public codec::ByteSource {
     if (type == nullptr) return corrupt(from.error);
     cells_.resize(type->names().size());
     type->decode(from, cells_);
-    if (from.error != nullptr) return corrupt(from.error);
+    if (from.error != nullptr) return invalid_row(from.error);
     // The size of the row, which limits its expansion, is known only now.
     schema::Cursor row(rows_.substr(0, rows_.size() - from.left()));
-    if (!row.charge(from.cost)) return corrupt(row.error);
+    if (!row.charge(from.cost)) return invalid_row(row.error);
     rows_ = from.rest();
     schema::append_members(json_ += '{', schema::map_of(type->names(), cells_), schema::JsonStyle::event);
     json_ += "}\n";

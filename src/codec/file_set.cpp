@@ -95,12 +95,19 @@ std::string hive_unescaped(std::string_view text) {
   return is_utf8(result) ? result : std::string(text);
 }
 
-data::Value hive_value(const std::string& text) {
+bool is_calendar_partition(std::string_view key) {
+  static constexpr std::string_view units[] = {"year", "quarter", "month", "week", "day", "hour", "minute", "second"};
+  return std::ranges::find(units, key) != std::end(units);
+}
+
+/// Leading zeros are padding in `month=03`, but part of the value in `id=007`.
+data::Value hive_value(std::string_view key, const std::string& text) {
   if (text == "__HIVE_DEFAULT_PARTITION__") return data::Value::null();
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? data::Value::integer(number)
-                                                                  : data::Value::text(text);
+  if (error != std::errc() || end != text.data() + text.size()) return data::Value::text(text);
+  return is_calendar_partition(key) || std::to_string(number) == text ? data::Value::integer(number)
+                                                                      : data::Value::text(text);
 }
 
 }  // namespace
@@ -143,7 +150,8 @@ data::Map hive_partitions(std::string_view path) {
     const std::string name = part.string();
     const std::size_t equals = name.find('=');
     if (is_hive_partition(name) && is_utf8(name))
-      fields.set(hive_unescaped(name.substr(0, equals)), hive_value(hive_unescaped(name.substr(equals + 1))));
+      fields.set(hive_unescaped(name.substr(0, equals)),
+                 hive_value(name.substr(0, equals), hive_unescaped(name.substr(equals + 1))));
     else fields = {};
   }
   return fields;

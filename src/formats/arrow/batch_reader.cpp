@@ -4,6 +4,7 @@
 
 #include "codec/block_compression.h"
 #include "codec/table/arrow_values.h"
+#include "codec/table/table_memory.h"
 
 namespace varpulis::formats::arrow {
 namespace {
@@ -66,11 +67,12 @@ bool is_valid(const codec::ArrowField& field, const codec::ArrowData& array, con
 }  // namespace
 
 BatchReader::BatchReader(const codec::RandomAccessFile& file, FlatTable batch, std::uint64_t body,
-                         const Dictionaries& dictionaries)
+                         const Dictionaries& dictionaries, std::uint64_t dictionary_bytes)
     : file_(file),
       batch_(std::move(batch)),
       compression_(batch_.table(3)),
       body_(body),
+      dictionary_bytes_(dictionary_bytes),
       dictionaries_(dictionaries),
       nodes_(batch_.bytes(1, 16)),
       buffers_(batch_.bytes(2, 16)),
@@ -99,18 +101,26 @@ Result<std::size_t> BatchReader::buffer_count(const codec::ArrowField& field) {
   return 2 + std::min<std::size_t>(count, buffers_.size());
 }
 
+Result<void> BatchReader::charge(std::uint64_t bytes) {
+  held_bytes_ += bytes;
+  return codec::check_table_memory(dictionary_bytes_ + held_bytes_, file_.size());
+}
+
 Result<std::string> BatchReader::read_buffer() {
   VARPULIS_TRY(const std::uint64_t offset, take_word(buffers_));
   VARPULIS_TRY(const std::uint64_t size, take_word(buffers_));
   VARPULIS_CHECK(
       file_.check_range(std::exchange(stored_bytes_, stored_bytes_ + size), size));  // buffers do not overlap
   VARPULIS_CHECK(codec::check_block_size(size, size));
+  VARPULIS_CHECK(charge(size));
   VARPULIS_TRY(std::string stored, file_.read(body_ + offset, size));
   if (!compression_.exists() || stored.empty()) return stored;
   std::string_view block = stored;
   VARPULIS_TRY(const std::uint64_t expanded, take_word(block));
   if (expanded == UINT64_MAX) return std::string(block);
   VARPULIS_CHECK(codec::check_block_size(size, expanded));
+  held_bytes_ -= size;
+  VARPULIS_CHECK(charge(expanded));
   std::string bytes(expanded, '\0');
   VARPULIS_CHECK(codec::decompress_block(
       compression_.number(0, 1) == 0 ? codec::BlockCodec::lz4_frame : codec::BlockCodec::zstd, block, bytes));

@@ -15,8 +15,10 @@ class BatchReader {
  public:
   /// `file` and `dictionaries` outlive it. `body` is the offset of the buffers.
   BatchReader(const codec::RandomAccessFile& file, FlatTable batch, std::uint64_t body,
-              const Dictionaries& dictionaries);
+              const Dictionaries& dictionaries, std::uint64_t dictionary_bytes);
 
+  /// The uncompressed size of the buffers read so far.
+  [[nodiscard]] std::uint64_t held_bytes() const { return held_bytes_; }
   [[nodiscard]] Result<std::size_t> rows() const;
   [[nodiscard]] Result<codec::ArrowData> read(const codec::ArrowField& field);
   [[nodiscard]] Result<void> skip(const codec::ArrowField& field);
@@ -24,10 +26,11 @@ class BatchReader {
  private:
   [[nodiscard]] Result<std::size_t> buffer_count(const codec::ArrowField& field);
   [[nodiscard]] Result<std::string> read_buffer();
+  [[nodiscard]] Result<void> charge(std::uint64_t bytes);
 
   const codec::RandomAccessFile& file_;
   FlatTable batch_, compression_;
-  std::uint64_t body_, stored_bytes_ = 0;
+  std::uint64_t body_, dictionary_bytes_, stored_bytes_ = 0, held_bytes_ = 0;
   const Dictionaries& dictionaries_;
   std::string_view nodes_, buffers_, variadic_counts_;  // what is left of these vectors of batch_
 };

@@ -82,7 +82,7 @@ class IpcScan {
 
  private:
   Result<std::optional<codec::ArrowData>> read_batch(const Message& message) {
-    BatchReader reader(*layout_.file, message.header, message.body, dictionaries_);
+    BatchReader reader(*layout_.file, message.header, message.body, dictionaries_, dictionary_bytes_);
     codec::ArrowData batch{.buffers = {nullptr}};
     VARPULIS_TRY(batch.length, reader.rows());
     std::size_t column = 0;
@@ -100,11 +100,15 @@ class IpcScan {
     for (const codec::ArrowField& child : field.dictionary.empty() ? field.children : field.dictionary)
       VARPULIS_CHECK(read_dictionary(message, child));
     if (field.dictionary.empty() || field.dictionary_id != message.header.number(0, 8)) return {};
-    BatchReader reader(*layout_.file, message.header.table(1), message.body, dictionaries_);
+    BatchReader reader(*layout_.file, message.header.table(1), message.body, dictionaries_, dictionary_bytes_);
     VARPULIS_TRY(codec::ArrowData values, reader.read(field.dictionary[0]));
     if (message.header.number(2, 1) != 0 && dictionaries_.contains(&field)) {
       VARPULIS_TRY(values, extended_dictionary(field.dictionary[0], dictionaries_[&field], values));
+    } else {
+      dictionary_bytes_ -= std::exchange(dictionary_sizes_[&field], std::uint64_t{0});
     }
+    dictionary_sizes_[&field] += reader.held_bytes();
+    dictionary_bytes_ += reader.held_bytes();
     dictionaries_[&field] = std::move(values);
     return {};
   }
@@ -114,6 +118,8 @@ class IpcScan {
   std::uint64_t offset_;
   std::size_t block_ = 0;
   Dictionaries dictionaries_;
+  std::map<const codec::ArrowField*, std::uint64_t> dictionary_sizes_;
+  std::uint64_t dictionary_bytes_ = 0;  // their sum
 };
 
 class IpcTable final : public codec::TableFile {

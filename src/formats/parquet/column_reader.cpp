@@ -67,7 +67,16 @@ Result<LeafBatch> ColumnReader::read(std::size_t rows) {
     return codec::corrupt_file("its first row begins inside a list");
   batch.pages[0] = dictionary_page_;
   if (keeps_indexes_) batch.dictionary = dictionary_;
+  held_bytes_ = bytes_with(batch);
   return batch;
+}
+
+std::uint64_t ColumnReader::bytes_with(const LeafBatch& batch) const {
+  const std::size_t own_page = page_ == nullptr || page_ == batch.pages.back() ? 0 : page_->size();
+  // Assembly gives nulls a slot too.
+  const std::size_t entries = batch.definitions.size() * (batch.width + 1) + batch.repetitions.size();
+  return entries + batch.page_bytes + own_page + pages_.held_bytes() + dictionary_page_->size() + dictionary_->size() +
+         definitions_.capacity() + repetitions_.capacity() + scratch_.capacity() * sizeof(std::uint32_t);
 }
 
 std::size_t ColumnReader::entries_for(std::size_t& rows) const {

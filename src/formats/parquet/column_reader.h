@@ -22,8 +22,12 @@ class ColumnReader {
                bool keeps_indexes);
 
   [[nodiscard]] Result<LeafBatch> read(std::size_t rows);
+  [[nodiscard]] bool has_more() const { return entry_ < definitions_.size() || entries_left_ > 0; }
+  /// The memory of this reader and of its last batch.
+  [[nodiscard]] std::uint64_t held_bytes() const { return held_bytes_; }
 
  private:
+  [[nodiscard]] std::uint64_t bytes_with(const LeafBatch& batch) const;
   [[nodiscard]] Result<void> load_page();
   [[nodiscard]] Result<void> load_data(const PageHeader& header);
   [[nodiscard]] Result<void> begin_plain(Encoding encoding, std::size_t count);
@@ -38,6 +42,7 @@ class ColumnReader {
   bool keeps_indexes_;
   std::size_t width_;
   std::uint64_t entries_left_;  // in the pages that follow
+  std::uint64_t held_bytes_ = 0;
   PagePtr dictionary_page_ = std::make_shared<PageBuffer>(0);
   std::shared_ptr<data::Buffer<char>> dictionary_ = std::make_shared<data::Buffer<char>>();
 

@@ -16,6 +16,7 @@ class PageReader {
   PageReader(const codec::RandomAccessFile& file, const ColumnChunk& chunk);
 
   [[nodiscard]] Result<Page> next();
+  [[nodiscard]] std::size_t held_bytes() const { return window_.capacity(); }
 
  private:
   /// At least `size` bytes from offset_ on.

@@ -2,10 +2,15 @@
 
 #include "codec/table/arrow_scalar.h"
 #include "codec/table/arrow_values.h"
+#include "codec/table/table_memory.h"
 #include "formats/parquet/assembly.h"
 
 namespace varpulis::formats::parquet {
 namespace {
+
+Error surplus_values(const RowGroup& group) {
+  return codec::corrupt_file(fmt::format("a row group has values beyond its {} declared rows", group.rows));
+}
 
 /// Reads some columns of one row group in batches.
 class GroupReader {
@@ -52,15 +57,22 @@ class GroupReader {
     for (const SchemaNode& child : node.children) add_leaves(child, column);
   }
 
-  static Result<codec::ArrowData> read(Column& column, std::size_t rows) {
+  Result<codec::ArrowData> read(Column& column, std::size_t rows) {
     std::vector<LeafBatch> batches;
-    for (ColumnReader& leaf : column.leaves) { VARPULIS_TRY(batches.emplace_back(), leaf.read(rows)); }
+    for (ColumnReader& leaf : column.leaves) {
+      held_bytes_ -= leaf.held_bytes();
+      VARPULIS_TRY(batches.emplace_back(), leaf.read(rows));
+      held_bytes_ += leaf.held_bytes();
+      VARPULIS_CHECK(codec::check_table_memory(held_bytes_, file_.size()));
+      if (rows_left_ == 0 && leaf.has_more()) return surplus_values(group_);
+    }
     return assemble(*column.node, column.field, batches);
   }
 
   const codec::RandomAccessFile& file_;
   const RowGroup& group_;
   std::uint64_t rows_left_, batch_rows_ = 8192;  // the usual epoch
+  std::uint64_t held_bytes_ = 0;
   std::vector<Column> columns_;
 };
 
@@ -98,6 +110,10 @@ class ParquetFile final : public codec::TableFile {
     ByteCursor bytes(footer_);
     metadata_ = parse_file_metadata(bytes);
     if (!bytes.ok()) return codec::corrupt_file("the Parquet footer is invalid");
+    const auto has_values = [](const ColumnChunk& chunk) { return chunk.values > 0; };
+    for (const RowGroup& group : metadata_.groups) {
+      if (group.rows == 0 && std::ranges::any_of(group.chunks, has_values)) return surplus_values(group);
+    }
     std::erase_if(metadata_.groups, [](const RowGroup& group) { return group.rows == 0; });
     VARPULIS_TRY(nodes_, schema_columns(metadata_));
     for (const SchemaNode& node : nodes_) columns_.push_back(arrow_field(node));

@@ -115,6 +115,11 @@ class FileSets(TableProgram):
         self.parquet("T/_delta_log/0.parquet", {"v": [9]})
         self.assertIn("Delta Lake", self.refusal("T"))
 
+    def test_leading_zeros_distinguish_partitions(self):
+        for second, name in enumerate(("007", "7", "0", "-7")):
+            self.parquet(f"ids/T/id={name}/x.parquet", {"ts": times([second]), "v": [0]})
+        self.assertEqual(self.column("id", "ids/T"), ["007", 7, 0, -7])
+
     def test_files_with_different_columns(self):
         orders = ["abc", "cba", "bd", "dab"]
         for rows in (3, 600):
@@ -144,6 +149,24 @@ class Limits(TableProgram):
         self.assertIn("more than 100 levels", self.refusal("T"))
         self.arrow("T", pa.table({"v": pa.repeat(0, 9_000_000)}), compression="zstd")
         self.assertIn("expands beyond the limit", self.refusal("T"))
+
+    def test_memory_of_all_columns_together(self):
+        columns = dict.fromkeys("abcdefghi", pa.array([bytes(60 << 20)]))
+        self.parquet("T", columns, compression="zstd", use_dictionary=False, write_statistics=False)
+        self.assertIn("the columns together need", self.refusal("T"))
+        self.arrow("T", pa.table(columns), compression="zstd")
+        self.assertIn("the columns together need", self.refusal("T"))
+
+    def test_values_beyond_the_declared_rows(self):
+        # The last Thrift i64 with the value 37 is the row count of the group.
+        before, _, after = self.parquet("T", {"v": range(37)}).read_bytes().rpartition(bytes([0x16, 2 * 37]))
+        for rows in (36, 0):
+            self.path("T", before + bytes([0x16, 2 * rows]) + after)
+            self.assertIn(f"beyond its {rows} declared rows", self.refusal("T"))
+
+    def test_hint_for_an_oversized_avro_header(self):
+        self.path("T.avro", b"Obj\x01\x02\x16avro.schema\x80\x80\x80\x08")
+        self.assertIn("Hint: write the file with smaller", self.refusal("T.avro"))
 
     def test_large_values_are_truncated_and_counted(self):
         self.parquet("T", {"text": ["x" * 300_000], "items": [[0] * 10_001]})
