@@ -52,9 +52,10 @@ ExpandedSize expand_zstd(std::string_view block, std::span<char> out) {
 
 ExpandedSize expand_lz4_block(std::string_view block, std::span<char> out) {
   const int bytes = static_cast<int>(block.size()), room = static_cast<int>(out.size());
-  const int size = LZ4_decompress_safe(block.data(), out.data(), bytes, room);
+  const char* const input = block.data();
+  const int size = LZ4_decompress_safe(input, out.data(), bytes, room);
   if (size >= 0) return static_cast<std::size_t>(size);
-  const bool is_full = LZ4_decompress_safe_partial(block.data(), out.data(), bytes, room, room) == room;
+  const bool is_full = LZ4_decompress_safe_partial(input, out.data(), bytes, room, room) == room;
   return is_full ? out.size() + 1 : ExpandedSize();
 }
 

@@ -125,9 +125,14 @@ Result<std::uint64_t> write_table_file(const StagedLines& lines, const FormatDes
     os::sync_parent_directory(path);
     return non_finite;
   };
-  os::remove_file(temporary);  // left by a crash
+  const auto remove_temporary = [&]() -> Result<void> {
+    const std::error_code error = os::remove_file(temporary);
+    if (error && error != std::errc::no_such_file_or_directory) return os::file_error("remove", temporary, error);
+    return {};
+  };
+  VARPULIS_CHECK(remove_temporary());  // left by a crash
   Result<std::uint64_t> written = write();
-  if (!written) os::remove_file(temporary);
+  if (!written) VARPULIS_CHECK(remove_temporary());
   return written;
 }
 

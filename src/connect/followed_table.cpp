@@ -73,7 +73,7 @@ bool FollowedTable::read(std::vector<std::string>& messages, std::vector<std::st
   if (has_more && *has_more) return true;
   if (!has_more) notes.push_back(fmt::format("waiting for a new version of {}: {}", path_, has_more.error().message()));
   table_.reset();
-  file_.close();
+  file_ = {};
   return false;
 }
 

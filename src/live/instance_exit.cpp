@@ -17,6 +17,7 @@ engine::OutputSink& Instance::Exit::results() {
 }
 
 const data::Rows& Instance::Exit::marked(const data::Rows& rows) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): callers pass their own parameter; a copy is too slow here
   if (!instance_.backfill().is_history()) return rows;
   data::KeysPtr& known = marked_[rows.keys];
   if (!known) {

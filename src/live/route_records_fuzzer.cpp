@@ -5,7 +5,9 @@
 #include "base/base64.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
-  using namespace varpulis;
+  namespace data = varpulis::data;
+  namespace live = varpulis::live;
+  using varpulis::to_base64;
   const std::string input(bytes, bytes + size);
   const data::Projection all = data::Projection::all();
   data::EpochBuilder builder(all);

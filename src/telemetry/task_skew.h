@@ -8,7 +8,7 @@ namespace varpulis::telemetry {
 /// How evenly the tasks of a pipeline share its events.
 struct TaskSkew {
   /// `tasks` outlive it.
-  explicit TaskSkew(std::span<const engine::TaskStatistics> tasks) {
+  explicit TaskSkew(std::span<const engine::TaskStatistics> tasks) noexcept {
     for (const engine::TaskStatistics& task : tasks) {
       total += task.events;
       if (task.events > (busiest == nullptr ? 0 : busiest->events)) busiest = &task;

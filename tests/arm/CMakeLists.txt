@@ -15,7 +15,7 @@ endif()
 # The same as it would be on a processor for which there is no vector code.
 get_target_property(sources varpulis_codec SOURCES)
 add_library(plain_codec STATIC ${sources})
-target_link_libraries(plain_codec PUBLIC varpulis_data external::zlib external::zstd external::snappy external::lz4 external::brotli)
+target_link_libraries(plain_codec PUBLIC varpulis_data varpulis_state external::zlib external::zstd external::snappy external::lz4 external::brotli)
 target_compile_options(plain_codec PUBLIC -U__ARM_NEON)
 target_compile_definitions(plain_codec PUBLIC VARPULIS_PLAIN)
 target_include_directories(plain_codec PRIVATE ${PROJECT_SOURCE_DIR}/cmake)

@@ -179,7 +179,7 @@ class SourceTasks final : public hosting::Worker {
         [this](auto& each) {
           const std::vector<std::string> ids = ids_of(each.first.program);
           if (ids.size() == 1) inner_.call(std::move(each.first), std::move(each.second));
-          else this->call_all(ids, std::move(each.first), std::move(each.second));
+          else this->call_all(ids, each.first, each.second);
         },
         pending);
   }
@@ -188,14 +188,16 @@ class SourceTasks final : public hosting::Worker {
   static constexpr bool is_one_of = (std::same_as<Request, Supported> || ...);
 
   template <typename Request>
-  void call_all(const std::vector<std::string>& ids, Request request, const Done<typename Request::Answer>& done) {
+  void call_all(const std::vector<std::string>& ids, const Request& request,
+                const Done<typename Request::Answer>& done) {
     if constexpr (is_one_of<Request, hosting::NumbersCall, hosting::RecentCall, hosting::RecentEventsCall,
                             hosting::SampleCall, hosting::ListCheckpointsCall, hosting::ReadLettersCall,
                             hosting::RemoveLettersCall, hosting::ReplayLettersCall>) {
       const auto answered = gather_total<typename Request::Answer>(ids.size(), done);
       for (std::size_t i = 0; i < ids.size(); ++i) {
-        request.program = ids[i];
-        inner_.call(request, answered[i]);
+        Request own = request;
+        own.program = ids[i];
+        inner_.call(std::move(own), answered[i]);
       }
     } else {
       done(Error(ErrorCode::invalid_argument,
@@ -209,7 +211,7 @@ class SourceTasks final : public hosting::Worker {
                 const Done<live::RecentEvents>& done) {
     request.stretch.events_max /= ids.size() - 1;
     request.stretch.bytes_max /= ids.size() - 1;
-    call_all<hosting::RecentEventsCall>(ids, std::move(request), done);
+    call_all<hosting::RecentEventsCall>(ids, request, done);
   }
 
   /// Any task may hold the whole page and all that precedes it.
