@@ -72,6 +72,14 @@ class Server(abc.ABC):
     def start(self) -> None:
         with open(os.path.join(self.home.name, "log"), "w") as log:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.home.name, **self.account())
+        try:
+            self.wait_for_ready_line()
+        except BaseException:  # the caller has not registered a cleanup yet
+            self.process.kill()
+            self.process.wait()
+            raise
+
+    def wait_for_ready_line(self) -> None:
         for _ in range(int(600 * SLOWDOWN)):
             if self.ready in pathlib.Path(self.home.name, "log").read_text(errors="replace"):
                 return
