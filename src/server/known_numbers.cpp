@@ -90,7 +90,8 @@ ProgramFacts KnownNumbers::Known::facts(const tenancy::Program& program) const {
           .numbers = numbers.get(),
           .unanswered = unanswered,
           .stalls = stalls,
-          .waits_for = std::move(waits_for)};
+          .waits_for = std::move(waits_for),
+          .degradation = status ? status->degradation : hosting::Cause()};
 }
 
 }  // namespace varpulis::server

@@ -126,9 +126,15 @@ Judgement judge(const ProgramFacts& facts, std::int64_t date) {
         fmt::format("Lagging: busy with one batch for {}, so these metrics are stale", lasting(facts.unanswered)),
         fmt::format("`{}` is busy with one batch", facts.name));
   }
+  if (facts.numbers != nullptr) {
+    if (std::optional<Judgement> sinks = judge_sinks(facts)) return *std::move(sinks);
+    if (std::optional<Judgement> sources = judge_sources(facts, date)) return *std::move(sources);
+  }
+  if (hosting::Cause brief = facts.degradation; !brief.empty()) {
+    brief.message = fmt::format("a task of `{}` is not on its assigned worker", facts.name);
+    return {Health::late, "Degraded: " + facts.degradation.message, std::move(brief)};
+  }
   if (facts.numbers == nullptr) return {.health = Health::fine, .status = "Running", .cause = {}};
-  if (std::optional<Judgement> sinks = judge_sinks(facts)) return *std::move(sinks);
-  if (std::optional<Judgement> sources = judge_sources(facts, date)) return *std::move(sources);
   return judge_input(facts.numbers->input, date);
 }
 

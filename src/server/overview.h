@@ -24,6 +24,7 @@ struct ProgramFacts {
   /// For each sink of the numbers, for how many ns no row has arrived although some wait.
   std::span<const std::int64_t> stalls = {};
   hosting::Cause waits_for = {};  // as in hosting::Status
+  hosting::Cause degradation = {};  // likewise
 };
 
 struct Judgement {

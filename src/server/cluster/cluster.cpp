@@ -1,5 +1,6 @@
 #include "server/cluster/cluster.h"
 
+#include "cluster/releases.h"
 #include "server/cluster/peers.h"
 
 namespace varpulis::server {
@@ -75,6 +76,32 @@ std::uint64_t events_of(const cluster::MachineView& machine) {
   if (!machine.report) return events;
   for (const cluster::TaskReport& task : machine.report->tasks) events += task.status ? task.status->events : 0;
   return events;
+}
+
+Result<void> check_upgraded(Cluster* nodes, std::string_view feature) {
+  if (nodes == nullptr) return {};
+  const auto check_node = [feature](const std::string& who, const std::string& release) -> Result<void> {
+    if (release.empty() || !cluster::is_later_release("0.3.0", release)) return {};
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} runs release {}, which does not support {}. Hint: finish the upgrade of all nodes, or "
+                             "remove this node if it is permanently down",
+                             who, release, feature));
+  };
+  const cluster::View view = nodes->coordinator().machines();
+  for (const cluster::MachineView& each : view.machines) {
+    VARPULIS_CHECK(check_node("worker " + each.id(), each.record->release));
+  }
+  if (nodes->parts().peers == nullptr) return {};
+  const node::PeerStanding standing = nodes->parts().peers->standing();
+  for (const node::CoordinatorView& each : standing.all) {
+    VARPULIS_CHECK(check_node("coordinator " + each.name, each.release));
+  }
+  return {};
+}
+
+Result<void> check_upgraded_for(Cluster* nodes, const tenancy::Partitioning& partitioning) {
+  if (partitioning.count <= 1 && !partitioning.is_automatic()) return {};
+  return check_upgraded(nodes, "partitioned pipelines");
 }
 
 }  // namespace varpulis::server

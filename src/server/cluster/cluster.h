@@ -140,4 +140,9 @@ class Cluster {
 /// Of the programs that a machine has reported.
 [[nodiscard]] std::uint64_t events_of(const cluster::MachineView& machine);
 
+/// Fails if a node predates release 0.3, and would therefore ignore `feature`. Null is a single server.
+[[nodiscard]] Result<void> check_upgraded(Cluster* nodes, std::string_view feature);
+/// The same, if `partitioning` allows more than one task.
+[[nodiscard]] Result<void> check_upgraded_for(Cluster* nodes, const tenancy::Partitioning& partitioning);
+
 }  // namespace varpulis::server

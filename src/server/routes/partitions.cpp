@@ -85,6 +85,8 @@ void scale_program(Services& services, const CallPtr& call, const ProgramPtr& pr
     return call->refuse(
         400, "invalid_request",
         "the number of partitions is missing. Hint: set `partitions`, or `max_partitions` for automatic scaling");
+  if (const Result<void> upgraded = check_upgraded_for(services.cluster, *wanted); !upgraded)
+    return call->refuse(upgraded.error());
   call->entry->detail = fmt::format("from {} to {} partitions", program->partitioning.count, wanted->count);
   if (wanted->is_automatic())
     call->entry->detail += fmt::format(", automatic from {} to {}", wanted->count_min, wanted->count_max);

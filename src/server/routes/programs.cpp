@@ -1,6 +1,7 @@
 // `/api/v1/pipelines`: programs of a tenant.
 #include "net/credentials.h"
 #include "server/body.h"
+#include "server/cluster/cluster.h"
 #include "server/cluster/condition.h"
 #include "server/list_answer.h"
 #include "server/overview_json.h"
@@ -107,6 +108,9 @@ void deploy_program(Services& services, const CallPtr& call) {
   if (!partitioning) return call->refuse(partitioning.error());
   const Result<std::optional<bool>> backfill = body->truth_if_given("backfill");
   if (!backfill) return call->refuse(backfill.error());
+  const Result<void> upgraded = backfill->value_or(false) ? check_upgraded(services.cluster, "backfill")
+                                                          : check_upgraded_for(services.cluster, *partitioning);
+  if (!upgraded) return call->refuse(upgraded.error());
   const auto answer = [call](const Programs::Deployed& deployed) {
     std::string text;
     if (deployed.program)

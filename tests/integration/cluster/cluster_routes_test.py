@@ -76,10 +76,11 @@ class Workers(Program):
     def test_what_a_worker_says_of_itself_counts(self) -> None:
         cluster = Cluster(self, workers=1, survives=False, worker_options=("--max-pipelines", "1"))
         cluster.add_worker("--labels", "zone=b, gpu=yes")
-        placed = group(cluster, {"name": "a", "source": HOT, "worker_affinity": "gpu=yes"}, {"name": "b", "source": HOT}, {"name": "c", "source": HOT})
-        self.assertEqual([(each["worker_id"], each["status"]) for each in placed["placements"]], [("w2", "Running"), ("w1", "Running"), ("", "Failed")])
-        self.assertIn("--max-pipelines", placed["placements"][2]["error"])
-        self.assertEqual(placed["status"], "partially_running")
+        placed = group(cluster, {"name": "a", "source": HOT, "worker_affinity": "gpu=yes"}, {"name": "b", "source": HOT})
+        self.assertEqual([(each["worker_id"], each["status"]) for each in placed["placements"]], [("w2", "Running"), ("w1", "Running")])
+        excess = cluster.ask("POST", "pipeline-groups", {"name": "g", "pipelines": [{"name": "c", "source": HOT}]})
+        self.assertEqual(refusal(excess), (503, "no_workers_available"))
+        self.assertIn("--max-pipelines", excess.json["error"])
         cluster.add_worker("--advertise-address", "localhost:1")
         self.assertEqual(cluster.ask("GET", "workers/w3").json["address"], "http://localhost:1")
 
@@ -94,6 +95,30 @@ class Workers(Program):
                           worker_options=(*shown, "--cluster-ca-cert", authority.certificate))
         cluster.deploy(SUMS)
         self.assertEqual(cluster.workers["w1"].sums(1, 2, 3), [6])
+
+    def test_a_group_member_without_a_worker_is_a_temporary_error(self) -> None:
+        cluster = Cluster(self, workers=1, survives=False, worker_options=("--max-pipelines", "1"))
+        answer = cluster.ask("POST", "pipeline-groups", {"name": "g", "pipelines": [{"name": name, "source": HOT} for name in "ab"]})
+        self.assertEqual((refusal(answer), cluster.ask("GET", "pipeline-groups").json["total"]), ((503, "unavailable"), 0))
+
+    def test_an_unfinished_upgrade_blocks_partitions_backfill_and_routes(self) -> None:
+        cluster = Cluster(self, workers=1, survives=False)
+        keyed = {"name": "keyed", "source": "stream S = T .partition_by(k) .window(2) .aggregate(s: sum(v)) .emit(s: s)"}
+        scale = f"/api/v1/pipelines/{cluster.call('POST', '/api/v1/pipelines', keyed).json['id']}/scale"
+        old = {"worker_id": "old", "address": "http://127.0.0.1:1", "api_key": "k", "release": "0.2.0",
+               "capacity": {"cpu_cores": 1, "pipelines_running": 0, "max_pipelines": 1}}
+        self.assertEqual(cluster.ask("POST", "workers/register", old).status, 201)
+        routed = {"name": "g", "pipelines": [{"name": "a", "source": HOT}, {"name": "b", "source": WET}],
+                  "routes": [{"from_pipeline": "a", "to_pipeline": "b", "event_types": ["*"]}]}
+        for answer in (cluster.call("POST", "/api/v1/pipelines", {**keyed, "partitions": 2}),
+                       cluster.call("POST", "/api/v1/pipelines", {**keyed, "backfill": True}),
+                       cluster.call("POST", scale, {"partitions": 2}),
+                       cluster.ask("POST", "pipeline-groups", {"name": "g", "pipelines": [{**keyed, "replicas": 2}]}),
+                       cluster.ask("POST", "pipeline-groups", routed)):
+            self.assertEqual(answer.status, 400, answer)
+            self.assertRegex(answer.json["error"], "worker old runs release 0.2.0.*finish the upgrade")
+        self.assertEqual(cluster.ask("DELETE", "workers/old").json, {"deleted": True})
+        self.assertEqual(cluster.call("POST", scale, {"partitions": 2}).status, 200)
 
     def test_placement_by_load_and_by_tenant(self) -> None:
         for placement, expected in (("round-robin", "w2"), ("least-loaded", "w1"), ("spread", "w2")):

@@ -313,6 +313,7 @@ class Outages(Routes):
         self.send(server, "a", [event("T", 1000, k=1, v=2)])
         time.sleep(33)  # the outage outlasts the idle timeout
         self.assertEqual((self.rows(), routes_of(server)[0]["status"], server.cause("b")), ([], "down", {"code": "source_unreachable", "connector": "route:a"}))
+        self.assertEqual(server.call("GET", GROUPS).json["pipeline_groups"][0]["status"], "partially_running")
         self.broker.start()
         wait_until(self.rows, "the idle clock to resume", 90)
         self.assert_values([2])

@@ -126,6 +126,8 @@ class Shuffle(Program):
         self.send()
         wait_until(lambda: cluster.cause() == {"code": "task_unavailable", "worker_id": victim.name}, "the degradation")
         wait_until(lambda: self.metric("varpulis_tasks_displaced") > 0, "the displaced task")
+        wait_until(lambda: "task_unavailable" in str(cluster.call("GET", "/api/v1/overview").json), "the overview")
+        wait_until(lambda: cluster.call("GET", "/health").json["components"]["pipelines"]["degraded"] == 1, "the component health")
         victim.process.send_signal(signal.SIGCONT)
         wait_until(lambda: not cluster.cause(), "the task to return")
         self.send(padding=10_000)

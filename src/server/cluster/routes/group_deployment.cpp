@@ -34,6 +34,10 @@ class GroupDeployment {
     for (const GroupLayout::Member& each : layout_.members) {
       if (const Result<void> valid = check_member(each); !valid) return refused(each, valid.error());
     }
+    const auto is_internal = [this](const GroupLayout::Route& route) { return !layout_.is_external(route); };
+    if (std::ranges::any_of(layout_.routes, is_internal)) {
+      VARPULIS_CHECK(check_upgraded(services_.cluster, "routes between pipelines"));
+    }
     return choose_transports(services_, group_, layout_);
   }
 
@@ -68,7 +72,8 @@ class GroupDeployment {
   }
 
   [[nodiscard]] static Error refused(const GroupLayout::Member& each, const Error& cause) {
-    const bool keeps_code = cause.code() == ErrorCode::limit_exceeded || cause.code() == ErrorCode::permission_denied;
+    const bool keeps_code = cause.code() == ErrorCode::limit_exceeded || cause.code() == ErrorCode::permission_denied ||
+                            cause.code() == ErrorCode::unavailable;
     return {keeps_code ? cause.code() : ErrorCode::invalid_argument,
             fmt::format("pipeline `{}`: {}", each.name, cause.message())};
   }
@@ -77,6 +82,7 @@ class GroupDeployment {
     VARPULIS_TRY(
         const tenancy::Partitioning chosen,
         services_.programs.check_partitioning(group_.tenant, each.name, source_of(each), partitioning_of(each)));
+    VARPULIS_CHECK(check_upgraded_for(services_.cluster, chosen));
     const auto is_end = [&each](const GroupLayout::Route& route) {
       return route.from == each.name || route.to == each.name;
     };

@@ -102,12 +102,14 @@ JsonObject group_json(Services& services, const Call& call, const tenancy::Group
     add_member_placements(services, member, placements);
     sources.set(member.name, shown_source(services, member.source, sees_secrets(call, member.program)));
   }
+  const std::vector<RouteReport> routes = route_reports(services, {std::make_shared<const tenancy::Group>(group)});
+  // A route that is still `connecting` does not count, so that the status does not flap at startup.
+  const auto is_down = [](const RouteReport& each) { return each.status == "down"; };
+  std::string_view status = group_status(services, layout);
+  if (status == "running" && std::ranges::any_of(routes, is_down)) status = "partially_running";
   JsonObject text;
-  text.set("id", group.id)
-      .set("name", group.name)
-      .set("status", group_status(services, layout))
-      .set("pipeline_count", layout.members.size());
-  text.set("routes", routes_json(services, route_reports(services, {std::make_shared<const tenancy::Group>(group)})));
+  text.set("id", group.id).set("name", group.name).set("status", status).set("pipeline_count", layout.members.size());
+  text.set("routes", routes_json(services, routes));
   return text.set("placements", placements).set("sources", sources);
 }
 
