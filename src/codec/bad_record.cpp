@@ -28,10 +28,21 @@ std::string json_error_position(std::string_view cause, std::string_view raw) {
   return fmt::format(" (at byte {} of the record: `{}`)", offset + 1, excerpt(raw.substr(offset)));
 }
 
+std::string_view bad_record_remedy(std::string_view cause) {
+  if (cause.starts_with("Invalid event format") || cause.starts_with("Invalid field"))
+    return R"(correct the record to the form `Type { id: "a", v: 1 }` or `{"event_type": "Type", "v": 1}`, )"
+           "or select another format with --format";
+  if (cause.starts_with("Invalid BATCH")) return "write the time in milliseconds, as in `BATCH 1000`";
+  if (cause.starts_with("missing closing quote")) return "close the quoted cell, and double each quote inside it";
+  if (cause.find("but the header has") != std::string_view::npos)
+    return "write one cell for each column, and quote cells that contain the separator";
+  return "correct the record, or check the input options, such as --format and --records";
+}
+
 /// For a cause without a hint of its own. It is not stored with the dead letter.
 std::string bad_record_hint(std::string_view cause, std::string_view raw) {
   const std::string position = json_error_position(cause, raw);
-  if (position.empty()) return ". Hint: correct the record, or check the input options, such as --format and --records";
+  if (position.empty()) return fmt::format("{}{}", hint_marker, bad_record_remedy(cause));
   return position +
          ". Hint: JSON requires matching brackets, double quotes around names and strings, lowercase true, false and "
          "null, and no trailing comma";

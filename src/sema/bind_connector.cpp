@@ -50,11 +50,21 @@ bool passes_on_others(const ConnectorDescriptor& descriptor) {
   return std::ranges::find(descriptor.parameters, "*", &ConnectorParameter::name) != descriptor.parameters.end();
 }
 
+std::string unnamed_parameter_help(const ConnectorDescriptor& descriptor, Place place) {
+  std::vector<std::string_view> names;
+  for (const ConnectorParameter& each : descriptor.parameters) {
+    if (allowed(each, place) && each.name != "*") names.push_back(each.name);
+  }
+  if (names.empty()) return fmt::format("remove the parameter; none are allowed in {}", describe(place));
+  return fmt::format("put the parameter name before the value, as in `{}: ...`; valid parameters in {}: {}",
+                     names.front(), describe(place), fmt::join(names, ", "));
+}
+
 void check_parameter(Analysis& analysis, const ConnectorDescriptor& descriptor, const vpl::Argument& argument,
                      Place place) {
   if (!argument.name) {
     analysis.error(code::operator_argument, argument.at, "missing name for this connector parameter").help =
-        "write `name: value`";
+        unnamed_parameter_help(descriptor, place);
     return;
   }
   const auto parameter = std::ranges::find(descriptor.parameters, argument.name->text, &ConnectorParameter::name);

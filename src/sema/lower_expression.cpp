@@ -169,7 +169,8 @@ class Lowering {
       case Op::not_in:
         result.type.kind = StaticKind::boolean;
         if (is_known(b) && b != StaticKind::array && b != StaticKind::map && b != StaticKind::text) {
-          never(fmt::format("the right operand of `in` must be an array, a map or a string, found {}", describe(b)));
+          never(fmt::format("the right operand of `in` must be an array, a map or a string, found {}", describe(b)))
+              .help = "put a range in parentheses, as in `x in (1..=9)`, or list the values, as in `x in [1, 2]`";
         }
         break;
       case Op::range:

@@ -227,6 +227,10 @@ Statement::Node Parser::expression_statement(bool top_level) {
               fmt::format("expected {}, found {}", top_level ? "a declaration" : "a statement", found()));
     if (source_is_program_path(text_)) diagnostic.help = program_path_help;
     else if (at(Kind::dot) || at(Kind::arrow)) diagnostic.help = "attach the operator to a `stream` declaration";
+    else if (top_level && !first.first_on_line && (text(first) == "," || text(first) == "=>"))
+      diagnostic.help =
+          "write `A -> B` for a sequence of events, or `merge(A, B)` to combine streams; declarations need no "
+          "separator";
     else if (const std::string_view word = word_with_colons(); !word.empty())
       diagnostic.help = fmt::format("enclose names with special characters in backticks: `` `{}` ``", word);
     panicking_ = true;
@@ -246,6 +250,7 @@ Statement::Node Parser::expression_statement(bool top_level) {
   };
   const bool is_sql = is_sql_word(first) || (position_ > 0 && is_sql_word(tokens_[position_ - 1])) ||
                       (position_ > 1 && is_sql_word(tokens_[position_ - 2]));
+  const std::size_t first_position = position_;
   std::string found_text = found();
   Expression value = expression();
   if (top_level && !panicking_ && !std::holds_alternative<CallExpression>(value.node) &&
@@ -261,6 +266,13 @@ Statement::Node Parser::expression_statement(bool top_level) {
       diagnostic.help = program_path_help;
     } else if (is_sql) {
       diagnostic.help = "VPL is not SQL; write a query as `stream S = T .where(v > 1) .emit(v: v)`";
+    } else if (text(first) == "within") {
+      diagnostic.help = "in a stream, write the timeout as an operator: `.within(5m)`";
+    } else if (first.kind == Kind::name && !first.first_on_line && first_position > 0 &&
+               position_ == first_position + 1) {
+      diagnostic.help =
+          "the declaration ends before this word; write `A -> B` for a sequence of events, `A as a` for an alias, or "
+          "`.name(...)` for an operator";
     } else if (first.kind == Kind::name) {
       std::string meant(meant_by(text(first)));
       if (meant.empty()) meant = nearest_name(text(first), declaration_words()).value_or("");

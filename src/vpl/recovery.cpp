@@ -36,6 +36,8 @@ Diagnostic& Parser::unexpected(std::string_view expected) {
       diagnostic.help = fmt::format("remove the space before the unit: `{}{}`", text(number), unit);
       errors_.fix(diagnostic, number.end, here.end, std::string(unit), "join number and unit");
     }
+  } else if (at(Kind::question) && at(Kind::question, 1)) {
+    diagnostic.help = "there is no `??` operator; write `coalesce(x, default)`";
   } else if (at(Kind::question)) {
     diagnostic.help = "`c ? a : b` is not supported; write `if c then a else b`";
   } else if (at(Kind::equals)) {
@@ -56,6 +58,10 @@ Diagnostic& Parser::unexpected(std::string_view expected) {
   } else if (text(here) == "-" && position_ > 0 && tokens_[position_ - 1].kind == Kind::name &&
              tokens_[position_ - 1].end == here.begin) {
     diagnostic.help = "an unquoted name cannot contain `-`; use `_` instead";
+  } else if (at_word("as") && expected == "`,` or `)`") {
+    diagnostic.help = "to name a value, write `name: value` instead of `value as name`";
+  } else if (expected == "`else`") {
+    diagnostic.help = "an `if` expression requires both branches: `if c then a else b`";
   }
   return diagnostic;
 }

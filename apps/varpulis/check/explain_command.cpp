@@ -1,6 +1,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/text/promises.h"
+#include "os/file_system.h"
 #include "plan/plan.h"
 #include "sema/codes.h"
 
@@ -13,9 +14,14 @@ bool is_code(std::string_view text) {
          std::string_view("EWNewn").find(text[0]) != std::string_view::npos;
 }
 
+/// Digits after an optional letter, such as E9999 or 101, unless a file has that name.
+bool is_mistyped_code(const std::string& text) {
+  return text.size() > 1 && text.find_first_not_of("0123456789", 1) == std::string::npos && !os::exists(text);
+}
+
 Result<int> run(const Invocation& invocation, Session& session) {
   const std::string what = invocation.positionals[0];
-  if (is_code(what)) {
+  if (is_code(what) || is_mistyped_code(what)) {
     std::string code = what;
     code[0] = code[0] >= 'a' ? static_cast<char>(code[0] - 'a' + 'A') : code[0];
     const std::optional<std::string> explanation = sema::explain_code(code);

@@ -155,6 +155,11 @@ class Parser {
     if (result_.command == nullptr) {
       result_.command = find_command(word);
       if (result_.command != nullptr) return {};
+      if (word == "help")
+        return usage("unknown command 'help'. Hint: use `varpulis --help` or `varpulis COMMAND --help`");
+      if (word.ends_with(".vpl"))
+        return usage(
+            fmt::format("unknown command '{0}'. Hint: to run the program, use `varpulis run {0} EVENTS`", word));
       std::vector<std::string> known;
       for (const Command& command : command_table()) known.emplace_back(command.name);
       const auto near = nearest_name(word, known);

@@ -20,6 +20,9 @@ class Hints(Program):
             ("run -e ok.vpl e.jsonl", 1, ["file name", "-f FILE"]),
             ("run -e ./ok.vpl e.jsonl", 1, ["E116"]),
             ("run -e ./ok.vpl e.jsonl", 1, ["file name", "-f FILE"]),
+            ("explain E9999", 1, ["unknown diagnostic code E9999"]),
+            ("help", 2, ["COMMAND --help"]),
+            ("ok.vpl", 2, ["varpulis run ok.vpl"]),
             ("state saved", 2, ["ACTION", "show, skip, repair"]),
             ("run absent.vpl e.jsonl", 1, ["absent.vpl", "check the path"]),
             ("run ok.vpl e.jsonl --state-dir e.jsonl", 1, ["a directory is required"]),
@@ -41,12 +44,34 @@ class Hints(Program):
             ("stream S = T .where(v between 1 and 2)", ">= low"),
             ("stream S = T .where(v in (1, 2))", "[1, 2]"),
             ("stream S = T .window(1m) .aggregate(n: count(*))", "count()"),
+            ('connector C = file("a")', "`path: ...`"),
+            ("pattern P = A B", "`A -> B`"),
+            ("pattern P = A, B", "`A -> B`"),
+            ("stream S = A -> B within 5m", "`.within(5m)`"),
+            ("stream S = T .emit(v as a)", "`name: value`"),
+            ("stream S = T .emit(a: v ?? 0)", "coalesce"),
+            ("stream S = T .emit(a: if v > 1 then 1)", "both branches"),
             ("stream my-stream = T", "`_`"),
             ('stream S = T .to("out.jsonl")', "connector C = file("),
         ):
             with self.subTest(source):
                 done = self.run_program("check", self.path("bad.vpl", source + "\n"), code=1)
                 assert_names(done.stdout + done.stderr, "help:", remedy)
+
+    def test_failed_evaluations(self) -> None:
+        events = self.path("mixed.jsonl", '{"event_type":"T","v":3,"s":"a"}\n')
+        for condition, remedy in (
+            ("s > 9", "to_float(x)"),
+            ("pressure > 9", "coalesce"),
+            ("v / 0 > 1", "divisor"),
+            ("v", "comparison"),
+            ("v in 16..=31", "parentheses"),
+        ):
+            with self.subTest(condition):
+                assert_names(self.run_program("run", "-e", f"stream S = T .where({condition}) .emit()", events).stderr, remedy)
+
+    def test_invalid_event_shows_the_syntax(self) -> None:
+        assert_names(self.run_program("run", "ok.vpl", self.path("bad.evt", "T { v: 1\n")).stderr, 'Type { id: "a", v: 1 }')
 
     def test_invalid_json_has_a_position(self) -> None:
         record = '{"event_type":"T","v":True}'

@@ -32,7 +32,7 @@ class MissingField(Program):
 
     def test_another_name_gets_no_suggestion(self) -> None:
         for said in self.warnings(".where(pressure > 1) .emit(n: 1)"):
-            self.assertIn("field `pressure` is missing\n", said)
+            self.assertIn("field `pressure` is missing. Hint: check the field name", said)
 
     def test_the_similar_field_is_no_part_of_results(self) -> None:
         rows = '{"user_agent": "x", "user": "ada"}\n{"user": "bob", "user_agent": "y"}\n{"user_agent": "z", "user": "cyd"}\n'
