@@ -35,7 +35,7 @@ const std::map<std::string_view, std::string_view> addresses = {
     {"mqtt.url", "mqtt://127.0.0.1:{}"}, {"slack.webhook_url", "http://127.0.0.1:{}/"}, {"syslog.host", "127.0.0.1"}, {"websocket.url", "ws://127.0.0.1:{}/"}};
 /// The names of parameters with an address. tests/integration/connectors/unopened_connectors_test.py tries those of every type.
 constexpr std::array<std::string_view, 8> address_names = {"base_url", "bind", "brokers",     "host",
-                                                  "servers",  "url",  "webhook_url", "schema_registry"};
+                                                           "servers",  "url",  "webhook_url", "schema_registry"};
 /// Texts that many types share, and that name neither a file nor an address.
 const std::set<std::string_view> common_texts = {"columns",     "decimal",   "encoding", "format",
                                                  "password",    "profile",   "records",  "time_field",
@@ -45,7 +45,8 @@ TEST(Permissions, every_text_is_known_to_name_a_file_or_an_address_or_neither) {
   for (const ConnectorDescriptor* const type : all().connectors()) {
     for (const ConnectorParameter& parameter : type->parameters) {
       if (parameter.kind != ParameterKind::text && parameter.kind != ParameterKind::names) continue;
-      const bool needs_permission = parameter.with_files != nullptr || std::ranges::count(address_names, parameter.name) > 0;
+      const bool needs_permission =
+          parameter.with_files != nullptr || std::ranges::count(address_names, parameter.name) > 0;
       const bool is_plain =
           common_texts.contains(parameter.name) || std::ranges::count(type->plain_texts, parameter.name) > 0;
       EXPECT_NE(needs_permission, is_plain)

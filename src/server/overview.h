@@ -23,7 +23,7 @@ struct ProgramFacts {
   std::int64_t unanswered = 0;                           // ns since it was asked for newer ones; 0: it has answered
   /// For each sink of the numbers, for how many ns no row has arrived although some wait.
   std::span<const std::int64_t> stalls = {};
-  hosting::Cause waits_for = {};  // as in hosting::Status
+  hosting::Cause waits_for = {};    // as in hosting::Status
   hosting::Cause degradation = {};  // likewise
 };
 
