@@ -190,7 +190,10 @@ void LanguageServer::take(std::string_view text) {
       answer(id, std::move(done));
     } else if (is_request) {
       const auto known = std::ranges::find(methods(), method, &Method::name);
-      if (known == methods().end()) return refuse(id, method_not_found, fmt::format("unsupported method {}", method));
+      if (known == methods().end())
+        return refuse(
+            id, method_not_found,
+            fmt::format("unsupported method {}. Hint: use only the capabilities that `initialize` announces", method));
       const ProgramView* program = workspace_.program(uri_in(parameters));
       answer(id, program == nullptr ? Result<Json>(Json()) : known->run(*this, *program, parameters));
     }

@@ -1,5 +1,7 @@
 #include "cluster/tasks/placed_task.h"
 
+#include "base/hinted_message.h"
+
 namespace varpulis::cluster {
 namespace {
 
@@ -91,10 +93,12 @@ void PlacedTask::fall_back(const Error& cause) {
   const bool was_probe = local_.has_value();
   const bool is_repeated = session_->address() == failed_address_ && scheduler.now() - retry_at_ < task_backoff_max;
   failed_address_ = session_->address();
-  const std::string_view hint =
-      cause.code() == ErrorCode::io ? ". Hint: check that worker and the network between the workers" : "";
-  set_displaced(failed_address_.worker,
-                fmt::format("worker {} cannot run it: {}{}", failed_address_.worker, cause.message(), hint));
+  const std::string_view hint = cause.code() == ErrorCode::io
+                                    ? "check that worker and the network between the workers"
+                                    : "the task is retried automatically; if this persists, check that worker's log";
+  set_displaced(
+      failed_address_.worker,
+      with_default_hint(fmt::format("worker {} cannot run it: {}", failed_address_.worker, cause.message()), hint));
   run_locally();
   // A failed probe costs nothing, but each rebuild stalls the pipeline.
   if (!was_probe) {

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::int64_t mirror_interval = ns_per_s;
 constexpr std::string_view lacks_copy =
-    "etcd no longer retains the missing entries; waiting for a full copy from another coordinator";
+    "etcd no longer retains the missing entries; waiting for a full copy from another coordinator. Hint: check that "
+    "another coordinator is running";
 
 }  // namespace
 
@@ -231,9 +232,10 @@ Result<void> Mirror::found() {
 
 Result<void> Mirror::catch_up() {
   constexpr std::int64_t patience = 5 * ns_per_s;  // callers have better things to do than to wait for a long way
-  const Result<Standing> standing = busy_since_ < scheduler_.now() - patience
-                                        ? Error(ErrorCode::unavailable, "still catching up on missed entries")
-                                        : follow();
+  const Result<Standing> standing =
+      busy_since_ < scheduler_.now() - patience
+          ? Error(ErrorCode::unavailable, "still catching up on missed entries. Hint: retry in a few seconds")
+          : follow();
   if (standing && !standing->needs_copy) return {};
   return Error(ErrorCode::unavailable, fmt::format("this coordinator's replica of {} is out of date: {}",
                                                    subject_.title, standing ? lacks_copy : standing.error().message()));
