@@ -15,18 +15,18 @@ constexpr std::string_view subscribed_types = "*";  // the type of rows that nam
 
 /// Unlike data::append_json(), it writes timestamps as text, and leaves NaN for the decoder to count.
 void append_table_cell(std::string& out, const data::Value& value) {
-  std::string_view separator;
+  std::string_view comma;
   if (value.kind() == data::Kind::map) {
     out += '{';
     for (const auto& [name, member] : value.as_map().entries()) {
-      append_json_text(out += std::exchange(separator, ","), name);
+      append_json_text(out += std::exchange(comma, ","), name);
       append_table_cell(out += ':', member);
     }
     out += '}';
   } else if (value.kind() == data::Kind::array) {
     out += '[';
     for (const data::Value& element : value.as_array())
-      append_table_cell(out += std::exchange(separator, ","), element);
+      append_table_cell(out += std::exchange(comma, ","), element);
     out += ']';
   } else if (value.kind() == data::Kind::timestamp) {
     append_json_text(out, format_time(value.as_time()));
