@@ -108,7 +108,10 @@ Result<ArchiveWriter::Step> ArchiveWriter::find_files(const std::string& tenant)
   for (fs::recursive_directory_iterator at(folder_, error); !error && at != fs::end(at); at.increment(error)) {
     if (std::error_code gone; at->is_regular_file(gone)) files_.push_back(at->path().lexically_relative(folder_));
   }
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read the files in {}: {}", folder_, error.message()));
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot read the files in {}: {}. Hint: check that the server can read the "
+                                            "directory, then repeat the backup",
+                                            folder_, error.message()));
   std::ranges::sort(files_, std::greater<>());
   return Step::done;
 }

@@ -1,5 +1,6 @@
 #include "cluster/coordinator/coordinator.h"
 
+#include "base/hinted_message.h"
 #include "cluster/storage/takeover.h"
 
 namespace varpulis::cluster {
@@ -108,9 +109,10 @@ Result<std::map<std::string, std::uint64_t>> Coordinator::hear(const std::string
 void Coordinator::await_workload(const std::string& machine, const std::string& known,
                                  Done<std::optional<Workload>> done) {
   if (!roster_.knows(machine))
-    return done(
-        Error(ErrorCode::not_found,
-              fmt::format("worker {} is not registered with this coordinator and must register again", machine)));
+    return done(Error(ErrorCode::not_found,
+                      fmt::format("worker {} is not registered with this coordinator and must register again. Hint: a "
+                                  "running worker does so automatically; if this persists, restart it",
+                                  machine)));
   workloads_.await(machine, known, scheduler_.now() + options_.welcome.report_interval, std::move(done));
   wake();
 }
@@ -255,7 +257,9 @@ void Coordinator::remove(const tenancy::Placement& placement) {
     if (!removed && removed.error().code() != ErrorCode::not_found && !ends_) {
       note_failure(id, removed.error().message(), false);
       options_.tell(true,
-                    fmt::format("cannot delete state {} of a removed pipeline: {}", id, removed.error().message()));
+                    with_default_hint(
+                        fmt::format("cannot delete state {} of a removed pipeline: {}", id, removed.error().message()),
+                        "the deletion is retried automatically; if this persists, check `varpulis cluster status`"));
     }
     const MutexLock lock(mutex_);
     removing_.erase(id);

@@ -1,5 +1,7 @@
 #include "cluster/coordinator/deliveries.h"
 
+#include "base/hinted_message.h"
+
 namespace varpulis::cluster {
 
 Deliveries::Deliveries(Coordinator& coordinator, std::string run)
@@ -100,12 +102,14 @@ void Deliveries::refuse(Queue& queue, std::int64_t moment, const Error& cause, A
   const auto first = queue.waiting.begin() + static_cast<std::ptrdiff_t>(queue.sent);
   auto each = first;
   for (; each != queue.waiting.end() && each->since < moment; ++each) {
-    const std::string_view fate =
-        each->may_be_taken ? "the events were not acknowledged but may have been processed. Hint: resend them with "
-                             "their original Idempotency-Key; without one, they may be duplicated"
-                           : "the events were not accepted and can be sent again";
+    const std::string cause_text(cause.message());
+    std::string message =
+        each->may_be_taken
+            ? add_to_hint(before_hint(cause_text, "; the events were not acknowledged but may have been processed"),
+                          "resend the events with their original Idempotency-Key; without one, they may be duplicated")
+            : before_hint(cause_text, "; the events were not accepted and can be sent again");
     queue.bytes -= each->request.size();
-    answers.emplace_back(std::move(each->done), Error(cause.code(), fmt::format("{}; {}", cause.message(), fate)));
+    answers.emplace_back(std::move(each->done), Error(cause.code(), std::move(message)));
   }
   queue.waiting.erase(first, each);
 }

@@ -1,5 +1,6 @@
 #include "cluster/coordinator/planner.h"
 
+#include "base/hinted_message.h"
 #include "cluster/coordinator/choice.h"
 
 namespace varpulis::cluster {
@@ -207,7 +208,9 @@ std::optional<Error> lack_of_machines(const View& view, bool is_replicated, cons
   }
   if (causes.empty())
     causes.emplace_back("no worker is registered. Hint: start one with `varpulis server --coordinator URL`");
-  return Error(ErrorCode::unavailable, fmt::format("no worker can accept a pipeline: {}", fmt::join(causes, "; ")));
+  return Error(ErrorCode::unavailable,
+               with_default_hint(fmt::format("no worker can accept a pipeline: {}", fmt::join(causes, "; ")),
+                                 "check the workers with `varpulis cluster status` or add a worker, then retry"));
 }
 
 }  // namespace varpulis::cluster

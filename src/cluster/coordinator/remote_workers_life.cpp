@@ -1,4 +1,5 @@
 // Starting, changing, pausing and removing a program of a cluster.
+#include "base/hinted_message.h"
 #include "cluster/coordinator/remote_workers.h"
 #include "live/source_partitions.h"
 
@@ -31,7 +32,9 @@ Error is_gone() {
 Error too_slow(const Located& located, std::string_view what) {
   const std::string trouble = trouble_of(located.placement, located.owner()).message;
   return {ErrorCode::unavailable,
-          fmt::format("timed out waiting for the worker to {}{}{}", what, trouble.empty() ? "" : ": ", trouble)};
+          with_default_hint(
+              fmt::format("timed out waiting for the worker to {}{}{}", what, trouble.empty() ? "" : ": ", trouble),
+              "check `varpulis cluster status` and the worker's log, then retry")};
 }
 
 }  // namespace
@@ -71,7 +74,8 @@ Result<void> RemoteWorkers::add_placement(const hosting::Assignment& program, bo
   const bool is_replicated = !has_files && coordinator_.options().storage != nullptr;
   const auto& lack_of_storage = coordinator_.options().lack_of_storage;
   if (const std::string lack = is_replicated && lack_of_storage ? lack_of_storage() : std::string(); !lack.empty())
-    return Error(ErrorCode::unavailable, "JetStream is not ready for new pipelines: " + lack);
+    return Error(ErrorCode::unavailable, with_default_hint("JetStream is not ready for new pipelines: " + lack,
+                                                           "retry when `varpulis cluster status` reports no problems"));
   if (const std::optional<Error> lack = await_usable_worker(coordinator_, is_replicated)) return *lack;
   const tenancy::AddPlacement command{
       .program = program.id, .is_replicated = is_replicated, .has_files = has_files, .affinity = program.affinity};

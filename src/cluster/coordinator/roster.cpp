@@ -26,7 +26,9 @@ Result<std::map<std::string, std::uint64_t>> Roster::hear(const std::string& mac
   const auto found = heard_.find(machine);
   if (found == heard_.end() || (report && report->token != found->second.endpoint.token))
     return Error(ErrorCode::not_found,
-                 fmt::format("worker {} is not registered with this coordinator and must register again", machine));
+                 fmt::format("worker {} is not registered with this coordinator and must register again. Hint: a "
+                             "running worker does so automatically; if this persists, restart it",
+                             machine));
   Heard& heard = found->second;
   heard.at = now;
   std::map<std::string, std::uint64_t> events;

@@ -47,8 +47,11 @@ Result<Value> row_value(const KeyValues::Row& row) {
     if (read) read = transfer::read_trailing(from, value);
   }
   if (read && from.at_end()) return value;
-  return Error(ErrorCode::invalid_data,
-               fmt::format("metadata key {} in etcd is corrupt. Hint: restore a backup", row.key));
+  return Error(
+      ErrorCode::invalid_data,
+      fmt::format("metadata key {} in etcd is corrupt. Hint: restore a backup into a new cluster with `varpulis "
+                  "cluster restore DIR`; without a backup, deploy the pipelines again on a new cluster",
+                  row.key));
 }
 
 template <typename Record, typename... Others>

@@ -58,7 +58,10 @@ class RouteSender final : public live::RouteSink, RouteEnd {
     if (blank == std::string_view::npos ||
         std::from_chars(text.data(), text.data() + text.size(), rows_before_).ec != std::errc())
       return Error(ErrorCode::invalid_data,
-                   fmt::format("corrupt route offset `{}` in the checkpoint. Hint: restore a backup", text));
+                   fmt::format("corrupt route offset `{}` in the checkpoint. Hint: restore a backup with `varpulis "
+                               "restore BACKUP --pipeline PIPELINE --replace`; without a backup, remove the pipeline "
+                               "and deploy it again, which loses its state",
+                               text));
     frame_.series = text.substr(blank + 1);
     return {};
   }

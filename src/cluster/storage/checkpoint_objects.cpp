@@ -57,7 +57,9 @@ Result<void> read_checkpoint(journal::ObjectStore& store, const NamedCheckpoint&
   if (!has_ended) VARPULIS_CHECK(store.read(object_name(checkpoint), take));
   if (!has_ended)
     return Error(ErrorCode::invalid_data,
-                 "the checkpoint is truncated. Hint: restore the pipeline from another backup");
+                 "the checkpoint is truncated. Hint: restore the pipeline from another backup with `varpulis restore "
+                 "BACKUP --pipeline PIPELINE --replace`; without a backup, remove the pipeline and deploy it again, "
+                 "which loses its state");
   VARPULIS_CHECK(into.add(PieceKind::journal, std::to_string(checkpoint.first_entry)));
   return letters.empty() ? Result<void>() : into.add(PieceKind::letters, letters);
 }

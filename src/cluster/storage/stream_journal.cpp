@@ -1,5 +1,6 @@
 #include "cluster/storage/stream_journal.h"
 
+#include "base/hinted_message.h"
 #include "cluster/storage/checkpoint_objects.h"
 
 namespace varpulis::cluster {
@@ -165,8 +166,11 @@ void StreamJournal::take_answer(const Result<std::uint64_t>& sequence) {
   if (!is_fenced && storage_.scheduler.now() - flight_->since < repetition_time) return publish();
   lock.unlock();
   fail(Error(ErrorCode::unavailable,
-             is_fenced ? "another worker has taken over the journal, so the pipeline stops on this worker"
-                       : "journal writes have been failing for a minute: " + sequence.error().message()));
+             is_fenced
+                 ? "another worker has taken over the journal, so the pipeline stops on this worker. Hint: run "
+                   "`varpulis cluster status` to see where the pipeline runs now"
+                 : with_default_hint("journal writes have been failing for a minute: " + sequence.error().message(),
+                                     "check JetStream in `varpulis cluster status`")));
 }
 
 void StreamJournal::note_stored(std::uint64_t sequence) {

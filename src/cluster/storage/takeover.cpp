@@ -159,11 +159,11 @@ Result<void> Takeover::import_entries(const Claim& claim, hosting::StateImport& 
   std::uint64_t next = claim.newest.first_entry;
   std::string entry;  // its kind and its bytes, as far as they have come
   const auto lacking = [&next] {
-    return Error(
-        ErrorCode::invalid_data,
-        fmt::format(
-            "journal entry {} is missing: JetStream has lost messages. Hint: restore the pipeline from a backup",
-            next));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("journal entry {} is missing: JetStream has lost messages. Hint: restore the pipeline "
+                             "from a backup with `varpulis restore BACKUP --pipeline PIPELINE --replace`; without a "
+                             "backup, remove the pipeline and deploy it again, which loses its state",
+                             next));
   };
   const Take take = [&](const JournalMessage& message) -> Result<void> {
     for (const Fragment& fragment : message.fragments) {

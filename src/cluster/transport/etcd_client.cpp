@@ -44,7 +44,10 @@ Error etcd_refusal(const std::string& url, const HttpPool::Answer& answer) {
             fmt::format("etcd at {} rejects client certificates with a common name while authentication is enabled. "
                         "Hint: use a --tls-client-cert without one",
                         url)};
-  if (words.ends_with("database space exceeded")) return {ErrorCode::limit_exceeded, sentence};
+  if (words.ends_with("database space exceeded"))
+    return {ErrorCode::limit_exceeded, sentence +
+                                           ". Hint: the built-in etcd is compacted automatically, so retry later; "
+                                           "compact and defragment an external etcd, then run `etcdctl alarm disarm`"};
   switch (given.is_number_integer() ? given.get<int>() : 0) {
     case not_found_code: return {ErrorCode::not_found, sentence};
     case permission_denied_code:

@@ -43,9 +43,11 @@ class JetStreamStore final : public journal::ObjectStore {
         heard_at = scheduler_.now();
         VARPULIS_TRY(const ObjectPart part, wire_value<ObjectPart>(each.bytes));
         if (part.number > next)
-          return Error(
-              ErrorCode::invalid_data,
-              fmt::format("chunk {} is missing from JetStream. Hint: restore the pipeline from another backup", next));
+          return Error(ErrorCode::invalid_data,
+                       fmt::format("chunk {} is missing from JetStream. Hint: restore the pipeline from another backup "
+                                   "with `varpulis restore BACKUP --pipeline PIPELINE --replace`; without a backup, "
+                                   "remove the pipeline and deploy it again, which loses its state",
+                                   next));
         if (part.number < next || next > head.parts) continue;
         VARPULIS_CHECK(sink(part.bytes));
         ++next;

@@ -1,5 +1,7 @@
 #include "cluster/worker/agent.h"
 
+#include "base/hinted_message.h"
+
 namespace varpulis::cluster {
 namespace {
 
@@ -82,8 +84,12 @@ void Agent::note_trouble(const std::string& trouble) {
     const MutexLock lock(mutex_);
     if (std::exchange(trouble_, trouble) == trouble || is_frozen_) return;
   }
-  parts_.tell(trouble.empty() ? "reconnected to the coordinator"
-                              : "lost contact with the coordinator; local pipelines keep running: " + trouble);
+  parts_.tell(
+      trouble.empty()
+          ? "reconnected to the coordinator"
+          : with_default_hint(
+                "lost contact with the coordinator; local pipelines keep running: " + trouble,
+                "the worker reconnects automatically; if this persists, check the coordinator and the network"));
 }
 
 Report Agent::report() {
@@ -179,7 +185,9 @@ bool Agent::is_current(std::uint64_t term) {
   term_ = term;
   // With a full disk the workload counts all the same: it is what empties the machine.
   const Result<void> kept = parts_.ledger.change([term](Ledger::Contents& contents) { contents.term = term; });
-  if (!kept) parts_.tell("cannot persist the coordinator's term for the next start: " + kept.error().message());
+  if (!kept)
+    parts_.tell(with_default_hint("cannot persist the coordinator's term for the next start: " + kept.error().message(),
+                                  "the worker keeps running; check the free space and permissions of --state-dir"));
   return true;
 }
 

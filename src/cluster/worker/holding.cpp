@@ -1,5 +1,6 @@
 #include "cluster/worker/holding.h"
 
+#include "base/hinted_message.h"
 #include "tenancy/records.h"
 
 namespace varpulis::cluster {
@@ -90,8 +91,10 @@ void Holding::work() {
     const Result<void> dropped = task ? Result<void>() : drop_state();
     const Result<bool> has_stepped = !dropped ? dropped.error() : task ? step(*task) : false;
     if (!has_stepped) {
-      parts_.tell(
-          fmt::format("cannot remove the state of pipeline {} yet: {}", program_, has_stepped.error().message()));
+      parts_.tell(with_default_hint(
+          fmt::format("cannot remove the state of pipeline {} yet: {}", program_, has_stepped.error().message()),
+          "the removal is retried automatically; if this persists, check the free space and permissions of "
+          "--state-dir"));
       woken_->wait(step_retry_interval);
     }
     lock.lock();

@@ -23,9 +23,9 @@ Result<std::unique_ptr<Ledger>> Ledger::open(std::unique_ptr<journal::ObjectStor
   if (!contents || contents->form > Contents().form) {
     return Error(
         ErrorCode::invalid_data,
-        fmt::format(
-            "{} is corrupt or was written by a newer release. Hint: run the newer release, or use another --state-dir",
-            folder->place_of(ledger_name)));
+        fmt::format("{} is corrupt or was written by a newer release. Hint: after a downgrade, run the newer release; "
+                    "otherwise use another --state-dir, which loses any pipeline state that is not replicated",
+                    folder->place_of(ledger_name)));
   }
   std::unique_ptr<Ledger> ledger(new Ledger(std::move(folder), std::move(*contents)));
   if (!read) VARPULIS_CHECK(ledger->change([](const Contents& /*contents*/) {}));
