@@ -3,6 +3,7 @@
 #include <openssl/sha.h>
 
 #include "base/base64.h"
+#include "base/hinted_message.h"
 #include "net/credentials.h"
 
 namespace varpulis::identity {
@@ -93,7 +94,10 @@ Result<Callback> Callback::parse(std::string_view query) {
 Result<PendingSignIn> attempt_of(const Callback& callback, std::string_view cookie, PendingSignIns& pending, std::chrono::sys_seconds now) {
   VARPULIS_TRY(PendingSignIn attempt, pending.take(callback.state, cookie, now));
   if (!callback.refusal.empty())
-    return refused(fmt::format("the identity provider denied the login: {}", callback.refusal));
+    return refused(
+        fmt::format("the identity provider denied the login: {}. Hint: log in again, or ask its administrator for "
+                    "access to this application",
+                    callback.refusal));
   return attempt;
 }
 
@@ -118,7 +122,10 @@ WebRequest token_request(std::string_view endpoint, const ClientSettings& client
 Result<UntrustedJson> object_in(const Result<WebRequests::Answer>& answer, std::string_view asked) {
   constexpr int ok = 200;
   const auto failed = [&](std::string_view why) {
-    return Error(ErrorCode::unavailable, fmt::format("cannot fetch {} from the identity provider: {}", asked, why));
+    return Error(ErrorCode::unavailable,
+                 with_default_hint(fmt::format("cannot fetch {} from the identity provider: {}", asked, why),
+                                   "log in again; if the error persists, check that the provider is reachable, and "
+                                   "this server's provider URL, client id and client secret"));
   };
   if (!answer) return failed(answer.error().message());
   Result<UntrustedJson> object = UntrustedJson::parse(answer->body);

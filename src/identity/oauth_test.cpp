@@ -44,15 +44,19 @@ TEST(OAuth, SendsTheSecretWhereTheProviderWantsIt) {
 }
 
 TEST(OAuth, SaysWhatAProviderDidNotGive) {
+  const std::string hint =
+      ". Hint: log in again; if the error persists, check that the provider is reachable, and this server's provider "
+      "URL, client id and client secret";
   const auto refusal = [](int status, std::string body) { return object_in(WebRequests::Answer{.status = status, .body = std::move(body)}, "a token").error().message(); };
   EXPECT_EQ(refusal(400, R"({"error": "invalid_grant"})"),
-            "cannot fetch a token from the identity provider: invalid_grant");
+            "cannot fetch a token from the identity provider: invalid_grant" + hint);
   EXPECT_EQ(
       refusal(200, R"({"error": "bad_verification_code", "error_description": "The code is incorrect or expired."})"),
-      "cannot fetch a token from the identity provider: bad_verification_code (The code is incorrect or expired.)");
-  EXPECT_EQ(refusal(302, ""), "cannot fetch a token from the identity provider: HTTP status 302");
+      "cannot fetch a token from the identity provider: bad_verification_code (The code is incorrect or expired.)" +
+          hint);
+  EXPECT_EQ(refusal(302, ""), "cannot fetch a token from the identity provider: HTTP status 302" + hint);
   EXPECT_EQ(refusal(200, "<html>"),
-            "cannot fetch a token from the identity provider: invalid response: not valid JSON");
+            "cannot fetch a token from the identity provider: invalid response: not valid JSON" + hint);
 }
 
 TEST(ProtectedUrl, DoesNotSendSecretsInTheClear) {

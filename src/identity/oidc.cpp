@@ -1,5 +1,6 @@
 #include "identity/oidc.h"
 
+#include "base/hinted_message.h"
 #include "identity/id_token.h"
 #include "identity/oidc_metadata.h"
 
@@ -79,7 +80,9 @@ struct OidcProvider::Work {
     Result<OidcMetadata> read = OidcMetadata::read(document, settings.issuer);
     if (!read)
       return Error(ErrorCode::unavailable,
-                   fmt::format("the identity provider's discovery document is invalid: {}", read.error().message()));
+                   with_default_hint(
+                       fmt::format("the identity provider's discovery document is invalid: {}", read.error().message()),
+                       "check that --oidc-issuer is the URL of an OpenID Connect provider"));
     metadata = std::move(read).value();
     metadata_read = now();
     return {};

@@ -146,7 +146,8 @@ class Oidc(unittest.TestCase):
     def test_says_what_the_provider_refuses(self) -> None:
         client = self.client()
         cookie, address = client.start()
-        self.assertEqual(client.refusal(cookie, visit(address + "&login_hint=nobody")), "the identity provider denied the login: access_denied (not today)")
+        self.assertEqual(client.refusal(cookie, visit(address + "&login_hint=nobody")), "the identity provider denied the login: access_denied (not today)"
+                         ". Hint: log in again, or ask its administrator for access to this application")
         cookie, address = client.start()
         self.assertIn("cannot fetch a token from the identity provider: invalid_grant", client.refusal(cookie, visit(address).replace("code=", "code=x")))
         client = self.client(client_secret="wrong")

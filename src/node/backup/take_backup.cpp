@@ -1,5 +1,6 @@
 #include "api_client/path.h"
 #include "base/display_width.h"
+#include "base/hinted_message.h"
 #include "cluster/backup/cluster_archive.h"
 #include "cluster/backup/legacy_backup.h"
 #include "journal/small_objects.h"
@@ -58,7 +59,9 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
       if (pieces) return pieces;
       const std::string name = one_line(saved.program_of(placement)->name);
       return Error(pieces.error().code(),
-                   fmt::format("cannot back up the state of pipeline {}: {}", name, pieces.error().message()));
+                   with_default_hint(
+                       fmt::format("cannot back up the state of pipeline {}: {}", name, pieces.error().message()),
+                       "check `varpulis cluster status` and that this host can read the checkpoint store, then retry"));
     };
     VARPULIS_TRY(const auto archive, cluster::archive_of(offer.copy, context.release, read));
     bool has_changed = false;

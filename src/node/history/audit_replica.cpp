@@ -92,9 +92,10 @@ Result<void> AuditReplica::write(const std::vector<std::string>& records, const 
     for (const std::string_view line : split_at(record, '\n')) {
       std::optional<tenancy::AuditEntry> entry = tenancy::audit_entry_of(line);
       if (!entry)
-        return Error(ErrorCode::invalid_data,
-                     "an audit log entry in etcd is corrupt. Hint: if the error persists, restore a backup "
-                     "into a new cluster");
+        return Error(
+            ErrorCode::invalid_data,
+            "an audit log entry in etcd is corrupt. Hint: if the error persists, restore a backup "
+            "into a new cluster with `varpulis cluster restore`; without a backup, deploy the pipelines there again");
       entries.push_back(std::move(*entry));
     }
   }

@@ -113,7 +113,8 @@ void HistoryTerm::look_after() {
   work_.add([this] {
     const Result<void> swept = models_.sweep(directory_, [this] { return add(std::vector<tenancy::AuditEntry>()); });
     if (!swept && goes_on_())
-      history_.options_.tell(true, "cannot delete the files of removed models from etcd: " + swept.error().message());
+      history_.options_.tell(true, "cannot delete the files of removed models from etcd (retrying every minute): " +
+                                       swept.error().message());
   });
 }
 

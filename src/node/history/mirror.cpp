@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/hinted_message.h"
 #include "node/directory.h"
 #include "node/random.h"
 
@@ -219,8 +220,11 @@ void Mirror::keep_giving() {
     Result<bool> given = giver.give(*letter, folder, fill);
     if (const Result<void> emptied = make_empty_folder(folder); given && !emptied) given = emptied.error();
     if (!given && !follower_.is_stopped())
-      options_.tell(true, fmt::format("cannot transfer a copy of {} to another coordinator: {}", subject_.title,
-                                      given.error().message()));
+      options_.tell(
+          true, with_default_hint(
+                    fmt::format("cannot transfer a copy of {} to another coordinator: {}", subject_.title,
+                                given.error().message()),
+                    "if this repeats, check `varpulis cluster status` and the free disk space of both coordinators"));
   }
 }
 

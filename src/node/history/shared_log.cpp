@@ -177,10 +177,9 @@ Result<std::string> unpacked_from_etcd(std::string_view packed) {
   const std::uint64_t size = ::ZSTD_getFrameContentSize(packed.data(), packed.size());
   std::string bytes(size > bytes_max ? 0 : size, '\0');
   if (size > bytes_max || ::ZSTD_decompress(bytes.data(), bytes.size(), packed.data(), packed.size()) != size)
-    return Error(
-        ErrorCode::invalid_data,
-        "an alert or audit log record in etcd is corrupt. Hint: if the error persists, restore a backup into a "
-        "new cluster");
+    return Error(ErrorCode::invalid_data,
+                 "an alert or audit log record in etcd is corrupt. Hint: if the error persists, restore a backup into "
+                 "a new cluster with `varpulis cluster restore`; without a backup, deploy the pipelines there again");
   return bytes;
 }
 

@@ -47,7 +47,7 @@ Result<void> MachineRun::go(std::atomic<bool>* restarts, const Announce& announc
       must_announce_ = !updated;
     }
     if (!updated && std::exchange(told, updated.error().message()) != updated.error().message())
-      tell("cannot update the state of this node: " + told);
+      tell("cannot update the state of this node (retrying automatically): " + told);
     process_.pause(machine_look_interval);
   }
   stop_children();

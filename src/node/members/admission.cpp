@@ -44,7 +44,8 @@ Result<std::vector<Member>> Admission::find_cluster(const MemberFile& file) {
   const std::string_view cause =
       exists ? "this coordinator has lost its etcd data, and no other coordinator has a copy. Hint: recover the data, "
                "or empty the state "
-               "directories of all coordinators and restore a backup"
+               "directories of all coordinators and restore a backup with `varpulis cluster restore`; without a "
+               "backup, deploy the pipelines again"
       : settings_.witnesses
           ? "node 1 initializes the cluster after a majority of the coordinators confirm that none exists yet"
           : "waiting for node 1 to initialize the cluster: no other coordinator has joined one yet";

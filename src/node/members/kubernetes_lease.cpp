@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/hinted_message.h"
 #include "cluster/transport/http_pool.h"
 #include "codec/json_answer.h"
 #include "os/text_file.h"
@@ -113,18 +114,20 @@ class KubernetesLease final : public cluster::Lease {
                                                                                 .body = std::move(body),
                                                                                 .timeout = kubernetes_patience});
     if (answer) return answer;
-    return Error(ErrorCode::unavailable, fmt::format("cannot reach the Kubernetes API server at {}: {}", access_.url,
-                                                     answer.error().message()));
+    return Error(ErrorCode::unavailable,
+                 with_default_hint(fmt::format("cannot reach the Kubernetes API server at {}: {}", access_.url,
+                                               answer.error().message()),
+                                   "check that it is running and that network policies allow this pod to reach it"));
   }
 
   [[nodiscard]] Error refused(const cluster::HttpPool::Answer& answer) const {
     const bool is_denied = answer.status == 401 || answer.status == 403;
     return {
         is_denied ? ErrorCode::permission_denied : ErrorCode::unavailable,
-        fmt::format(
-            "Kubernetes returned HTTP status {} for the Lease {}/{}: {}{}", answer.status, access_.space,
-            kubernetes_lease_name, lease_field<std::string>(kubernetes_json(answer.body), "message"),
-            is_denied ? ". Hint: grant the pod's service account a Role with get, create and update on leases" : "")};
+        fmt::format("Kubernetes returned HTTP status {} for the Lease {}/{}: {}{}", answer.status, access_.space,
+                    kubernetes_lease_name, lease_field<std::string>(kubernetes_json(answer.body), "message"),
+                    is_denied ? ". Hint: grant the pod's service account a Role with get, create and update on leases"
+                              : ". Hint: if the error persists, check the namespace and the health of the API server")};
   }
 
   cluster::Scheduler& scheduler_;

@@ -18,10 +18,10 @@ Result<void> check_store(const cluster::StorageAccess& access, const std::string
   if (!owner && owner.error().code() == ErrorCode::cancelled) return owner.error();
   return Error(
       ErrorCode::unavailable,
-      fmt::format("this node cannot use the coordinator's --checkpoint-store {}: {}. Hint: mount the shared directory "
-                  "at that path, or "
-                  "configure S3 credentials for this worker",
-                  access.checkpoints, owner ? "the store belongs to another cluster" : owner.error().message()));
+      fmt::format("this node cannot use the coordinator's --checkpoint-store {}: {}. Hint: {}", access.checkpoints,
+                  owner ? "the store belongs to another cluster" : owner.error().message(),
+                  owner ? "make that location refer to the same shared directory or S3 bucket as on the coordinator"
+                        : "mount the shared directory at that path, or configure S3 credentials for this worker"));
 }
 
 Result<std::vector<cluster::NatsServer>> servers_of(const cluster::StorageAccess& access, const std::string& folder,

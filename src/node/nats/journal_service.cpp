@@ -148,7 +148,8 @@ Result<JournalService::Measures> JournalService::look_at(cluster::JetStream& str
   VARPULIS_TRY(const bool was_made, has_object(parts_.marks, mark));
   if (!measures && was_made) {
     const std::string remedy =
-        parts_.member != nullptr ? "restore a backup into a new cluster"
+        parts_.member != nullptr ? "restore a backup into a new cluster with `varpulis cluster restore`; without a "
+                                   "backup, deploy the pipelines there again"
                                  : fmt::format("delete {} so that pipelines started from now on begin with empty state",
                                                parts_.marks.place_of(mark));
     return Error(ErrorCode::not_found,

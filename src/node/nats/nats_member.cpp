@@ -74,7 +74,7 @@ void NatsMember::keep_running() {
     condition_.restarts = process_ ? process_->restarts() : 0;
     if (process_) condition_.replica_error = process_->replica_error();
     lock.unlock();
-    if (is_news) context_.tell(true, "cannot configure nats-server: " + trouble);
+    if (is_news) context_.tell(true, "cannot configure nats-server (retrying automatically): " + trouble);
   } while (thread_.pause(nats_look_interval));
   system_.reset();
   process_.reset();

@@ -90,9 +90,11 @@ Result<Trust> trust_in(const data::Map& object) {
   const auto* const rotation = std::ranges::find(rotation_names, text_member(object, "rotation"));
   Secret secret(text_member(object, "secret"));
   if (number_member(object, "form") != trust_form || !mode || rotation == rotation_names.end() || secret.empty())
-    return Error(ErrorCode::invalid_data,
-                 "the security state of the cluster is corrupt or from a later release. Hint: install the release "
-                 "that the other nodes run");
+    return Error(
+        ErrorCode::invalid_data,
+        "the security state of the cluster is corrupt or from a later release. Hint: install the release "
+        "that the other nodes run. If it is already installed, join this node again with an empty --state-dir; if all "
+        "nodes report this, restore a backup into a new cluster with `varpulis cluster restore`");
   return Trust{.revision = number_member(object, "revision"),
                .cluster = text_member(object, "cluster"),
                .mode = *mode,

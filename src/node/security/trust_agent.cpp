@@ -52,7 +52,9 @@ void TrustAgent::run() {
     const std::string warning = outcome ? std::string() : outcome.error().message();
     if (std::exchange(last_warning, warning) == warning || outcome) continue;
     const Trust own = applied();
-    log(fmt::format("{}: {}", own.is_settled() ? "cannot update the security state" : own.description(), warning));
+    log(fmt::format("{}: {}",
+                    own.is_settled() ? "cannot update the security state (retrying automatically)" : own.description(),
+                    warning));
   } while (thread_.pause(trust_poll_interval));
 }
 
