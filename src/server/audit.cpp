@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/display_width.h"
+#include "base/hinted_message.h"
 #include "base/time.h"
 #include "node/history/history.h"
 
@@ -138,7 +139,11 @@ Result<tenancy::AuditPage> Audit::read_memory(const tenancy::AuditFilter& filter
 std::string Audit::take_trouble() {
   const MutexLock lock(mutex_);
   const std::uint64_t lost = std::exchange(lost_, 0);
-  return lost == 0 ? std::string() : fmt::format("failed to write {} audit log entries: {}", lost, trouble_);
+  return lost == 0
+             ? std::string()
+             : with_default_hint(
+                   fmt::format("failed to write {} audit log entries: {}", lost, trouble_),
+                   "these entries are lost; check that the storage of the audit log is writable and has free space");
 }
 
 }  // namespace varpulis::server

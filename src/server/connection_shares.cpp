@@ -84,8 +84,7 @@ std::optional<net::HttpAnswer> ConnectionShares::refusal_of(const Client& client
   const auto refuse = [&](Limit limit, int status, std::string_view code, const std::string& why) {
     const std::string whose = client.tenant.empty() ? std::string() : fmt::format(" (tenant {})", client.tenant);
     counts_.refused(limit, fmt::format("from {}{}: {}", client.address, whose, why));
-    net::HttpAnswer answer =
-        refusal(status, code, why + ". Hint: retry when other requests have completed", "Retry-After: 1\r\n");
+    net::HttpAnswer answer = refusal(status, code, why, "Retry-After: 1\r\n");
     answer.is_last = true;
     return answer;
   };

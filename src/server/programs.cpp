@@ -1,5 +1,6 @@
 #include "server/programs.h"
 
+#include "base/hinted_message.h"
 #include "codec/utf8.h"
 #include "server/awaited.h"
 #include "server/partitions/gather.h"
@@ -255,7 +256,8 @@ Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const 
   if (deployed.wait_for(copy_patience) == std::future_status::ready) return deployed.get();
   if (copying == Copying::for_good)
     return {.error = Error(ErrorCode::unavailable,
-                           "the pipeline is busy and will switch to the new version after its current batch")};
+                           "the pipeline is busy and will switch to the new version after its current batch. Hint: "
+                           "wait; the update needs no retry")};
   if (is_decided->exchange(true)) return deployed.get();
   return {.error =
               Error(ErrorCode::unavailable,
@@ -318,8 +320,9 @@ void Programs::replace_stopped(const tenancy::Program& before, const hosting::As
     if (result) return done({});
     directory_.apply(back, [this, done, error = result.error()](const Result<void>& undone) {
       if (!undone)
-        tell(fmt::format("cannot roll back a version that failed to start, so that version remains stored: {}",
-                         undone.error().message()));
+        tell(fmt::format(
+            "cannot roll back a version that failed to start, so that version remains stored: {}",
+            with_default_hint(undone.error().message(), "deploy a working version with `varpulis deploy`")));
       done(error);
     });
   };

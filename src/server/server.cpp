@@ -491,7 +491,8 @@ void Server::end_outdated() {
   };
   const MutexLock lock(mutex_);
   for (const auto& [number, stream] : streams_) {
-    if (!is_valid(stream.caller)) end(number, 1008, "the API key or session is no longer valid");
+    if (!is_valid(stream.caller))
+      end(number, 1008, "the API key or session is no longer valid; log in again or use another key");
   }
 }
 

@@ -12,7 +12,9 @@ constexpr std::int64_t keep_interval = ns_per_minute;  // for the times when ses
 constexpr std::size_t hash_digits = 64;
 
 Error wrong_password() {
-  return {ErrorCode::permission_denied, "incorrect username or password, or the account is disabled"};
+  return {ErrorCode::permission_denied,
+          "incorrect username or password, or the account is disabled. Hint: try again, or ask an administrator to "
+          "check the account"};
 }
 
 Result<void> check_name(std::string_view name) {

@@ -11,7 +11,10 @@ namespace {
 Result<void> make_folder(const std::filesystem::path& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot create the file's parent directory: {}", error.message()));
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot create the file's parent directory: {}. Hint: check the file's "
+                                            "path, and the permissions and free space of the server's --state-dir",
+                                            error.message()));
   return {};
 }
 
@@ -41,7 +44,10 @@ Result<void> TenantFiles::remove(std::string_view tenant) const {
   const std::string folder = folder_of(tenant);
   std::error_code error;
   std::filesystem::remove_all(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot remove {}: {}", folder, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot remove {}: {}. Hint: check its permissions, and delete the directory manually",
+                             folder, error.message()));
   return {};
 }
 

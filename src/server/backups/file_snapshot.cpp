@@ -39,9 +39,16 @@ Result<void> snapshot_files(const std::string& from, const std::string& to) {
     }
     // A program may have removed an old file of its own meanwhile.
     if (failure && failure != std::errc::no_such_file_or_directory)
-      return Error(ErrorCode::io, fmt::format("cannot read {}: {}", at->path().string(), failure.message()));
+      return Error(
+          ErrorCode::io,
+          fmt::format(
+              "cannot read {}: {}. Hint: check the permissions and free space of the server's --state-dir, then retry",
+              at->path().string(), failure.message()));
   }
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read the files in {}: {}", from, error.message()));
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot read the files in {}: {}. Hint: check the permissions and free "
+                                            "space of the server's --state-dir, then retry",
+                                            from, error.message()));
   return {};
 }
 

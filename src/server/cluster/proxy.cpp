@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "base/hinted_message.h"
 #include "net/member_tls.h"
 #include "net/post_and_wait.h"
 #include "net/websocket.h"
@@ -135,7 +136,9 @@ void Proxy::discard(std::shared_ptr<void> connection) {
 }
 
 void Proxy::refuse(std::uint64_t number, std::string_view cause) {
-  http_.answer(number, refusal(503, "unavailable", fmt::format("this {} cannot reach {}: {}", role_, target_, cause),
+  http_.answer(number, refusal(503, "unavailable",
+                               with_default_hint(fmt::format("this {} cannot reach {}: {}", role_, target_, cause),
+                                                 "retry; if the error persists, check `varpulis cluster status`"),
                                "Retry-After: 1\r\n"));
 }
 

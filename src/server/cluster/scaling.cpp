@@ -55,9 +55,10 @@ void Scaling::look_after(const cluster::Coordinator& coordinator, std::int64_t d
               .body = given.json(coordinator.scheduler().date()).text()},
              [tell = tell_](const Result<cluster::HttpPool::Answer>& answer) {
                if (answer && answer->status / 100 == 2) return;
-               tell(true,
-                    fmt::format("cannot deliver the scaling recommendation to --scaling-webhook-url: {}",
-                                answer ? fmt::format("HTTP status {}", answer->status) : answer.error().message()));
+               tell(true, fmt::format("cannot deliver the scaling recommendation to --scaling-webhook-url: {}",
+                                      answer ? fmt::format("HTTP status {}. Hint: check the URL and the receiver's log",
+                                                           answer->status)
+                                             : answer.error().message()));
              });
 }
 

@@ -87,7 +87,10 @@ Result<void> ConsoleFiles::read_folder(const std::string& folder) {
     file.own_gzip = codec::gzip_of(text);
     file.gzip = file.own_gzip;
   }
-  if (failure) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", folder, failure.message()));
+  if (failure)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot read {}: {}. Hint: check that --console-dir is a readable directory", folder,
+                             failure.message()));
   return {};
 }
 

@@ -159,8 +159,9 @@ Result<void> Departures::settle(MovePtr move) {
   if (parts_.network.ends_soon || parts_.directory.move(move->id) != move) return {};
   if (move->state == MoveState::leaving) {
     VARPULIS_TRY(move, parts_.change(*move, MoveState::called_off));
-    parts_.programs.note(move->program,
-                         fmt::format("failed to move to {}: the server stopped during the move", move->target));
+    parts_.programs.note(move->program, fmt::format("failed to move to {}: the server stopped during the move. Hint: "
+                                                    "the pipeline remains here; run `varpulis move` again",
+                                                    move->target));
   }
   VARPULIS_TRY(const std::unique_ptr<Peer> peer, Peer::open(parts_.network, *move));
   // Only the address of a cluster changes, with its leader. A single server keeps the one given by --from.

@@ -1,4 +1,5 @@
 // Events that clients send, and what comes of them.
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "net/credentials.h"
 #include "server/event_json.h"
@@ -10,10 +11,11 @@ namespace varpulis::server {
 namespace {
 
 void refuse_absent(const Call& call, const tenancy::Program& program) {
-  call.refuse(
-      503, "unavailable",
-      fmt::format("pipeline {} is not running{}{}", program.name, program.reason.empty() ? "" : ": ", program.reason),
-      "Retry-After: 1\r\n");
+  call.refuse(503, "unavailable",
+              with_default_hint(fmt::format("pipeline {} is not running{}{}", program.name,
+                                            program.reason.empty() ? "" : ": ", program.reason),
+                                "check `varpulis status` and the server log, and retry when the pipeline is running"),
+              "Retry-After: 1\r\n");
 }
 
 /// The answer with the member `output_events` behind those of `before`, and open for more. Results are written into it

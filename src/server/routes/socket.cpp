@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "cluster/wire.h"
 #include "os/resources.h"
@@ -93,7 +94,9 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
       const std::shared_ptr<Conversation> own = weak.lock();
       if (!own) return;
       if (reply) own->say(std::move(*reply));
-      else own->fail(fmt::format("this message needs the leader: {}. Hint: retry later", reply.error().message()));
+      else
+        own->fail(with_default_hint(fmt::format("this message needs the leader: {}", reply.error().message()),
+                                    "retry later"));
       own->finish_relay();
     });
   }

@@ -66,9 +66,16 @@ std::string why_not_to(const cluster::PlacementView& placement, const cluster::M
                        const cluster::View& view) {
   const tenancy::Placement& record = *placement.record;
   const cluster::MachineView* const owner = view.machine(record.machine);
-  if (record.has_files) return "the pipeline uses local files, so it is pinned to its node";
-  if (record.machine == target.id()) return "the pipeline is already on that worker";
-  if (!record.target.empty()) return fmt::format("a migration to {} is already in progress", record.target);
+  if (record.has_files)
+    return "the pipeline uses local files, so it is pinned to its node. Hint: deploy a version without local files as "
+           "a new pipeline";
+  if (record.machine == target.id())
+    return "the pipeline is already on that worker. Hint: choose another worker from `varpulis cluster status`";
+  if (!record.target.empty())
+    return fmt::format(
+        "a migration to {} is already in progress. Hint: retry when GET /api/v1/cluster/migrations shows that it has "
+        "finished",
+        record.target);
   if (owner == nullptr || owner->is_silent)
     return "the pipeline's worker is not responding. Hint: check `varpulis cluster status`";
   const std::string refusal = target.refusal(record.is_replicated, owner).message;
