@@ -51,7 +51,10 @@ Result<std::vector<std::string>> rule_files_at(const std::string& path) {
     const std::string file = entry->path().string();
     if (file.ends_with(rule_extension) && entry->is_regular_file()) found.push_back(file);
   }
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", path, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot read {}: {}. Hint: check the permissions of the directory and its contents", path,
+                             error.message()));
   std::ranges::sort(found);
   return found;
 }

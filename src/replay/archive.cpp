@@ -177,7 +177,10 @@ Result<void> pack(const std::string& folder, std::string_view name, const std::s
     files.push_back({.path = entry.path().string(), .name = fmt::format("{}/{}", name, inside), .size = entry.file_size()});
     VARPULIS_ASSERT(is_plain(files.back().name) && files.back().name.size() < sizeof(Header::name));
   }
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", folder, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot read {}: {}. Hint: check the permissions of the directory and its contents",
+                             folder, error.message()));
   std::ranges::sort(files, {}, &File::name);
   Result<void> outcome;
   const os::TextPieces pieces = [&](const std::function<void(std::string_view)>& write) {

@@ -115,7 +115,9 @@ Result<void> run_over(journal::ProgramJournal& journal, live::CheckpointStore* s
                live::Instance::open(plan, surroundings, std::move(options)));
   VARPULIS_CHECK(instance->resume());  // a journal never pauses
   for (auto step = live::Deployment::Step::went_on; step == live::Deployment::Step::went_on;) {
-    if (context.interrupted) return Error(ErrorCode::unavailable, "interrupted: nothing was written");
+    if (context.interrupted)
+      return Error(ErrorCode::unavailable,
+                   "interrupted: nothing was written. Hint: repeat the command to export the recording");
     VARPULIS_TRY(step, instance->step());
   }
   instance->deployment().drain();

@@ -53,7 +53,12 @@ Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, c
                  fmt::format("{} already contains a recording. Hint: use a new directory for each recording", folder));
   }
   std::filesystem::create_directories(folder + "/program", error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot create directory {}: {}", folder, error.message()));
+  if (error)
+    return Error(
+        ErrorCode::io,
+        fmt::format(
+            "cannot create directory {}: {}. Hint: check the permissions and free space, or choose another location",
+            folder, error.message()));
   std::unique_ptr<Recording> recording(new Recording);
   recording->folder_ = folder;
   const live::ProgramFiles kept = version.without_secrets(catalog);

@@ -28,7 +28,10 @@ Result<std::vector<std::string>> files_below(const std::string& folder, bool (*i
        entry.increment(error)) {
     if (entry->is_regular_file() && is_wanted(entry->path().string())) found.push_back(entry->path().string());
   }
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", folder, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot read {}: {}. Hint: check the permissions of the directory and its contents",
+                             folder, error.message()));
   std::ranges::sort(found);
   return found;
 }
@@ -150,8 +153,9 @@ Result<int> run(const Invocation& invocation, Session& session) {
   VARPULIS_TRY(std::vector<std::string> tests, find_tests(invocation.positionals));
   // An editor asks for the tests of one file, and reads from the report that there are none.
   if (tests.empty() && !(invocation.has("only") && invocation.text("format") == "json"))
-    return fail(session, fmt::format("no tests found: expected files that end with {} or {}", scenario_extension,
-                                     fixture_extension));
+    return fail(session, fmt::format("no tests found: expected files that end with {} or {}. Hint: pass a test file, "
+                                     "or a directory that contains some",
+                                     scenario_extension, fixture_extension));
   if (invocation.has("only")) {
     coverage::Suite asked = suite_for(invocation);
     for (const std::string& path : tests) add_test(asked, path, run_options(path, configuration, session));

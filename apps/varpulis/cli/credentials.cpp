@@ -77,7 +77,8 @@ auto guarded(const Work& work) -> decltype(work()) {
     return work();
   } catch (const YAML::Exception& exception) {
     return Error(ErrorCode::invalid_data,
-                 fmt::format("invalid YAML at line {}: {}", exception.mark.line + 1, exception.msg));
+                 fmt::format("invalid YAML at line {}: {}. Hint: check the indentation and quotes near that line",
+                             exception.mark.line + 1, exception.msg));
   }
 }
 

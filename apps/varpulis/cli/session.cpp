@@ -123,7 +123,9 @@ int run_program(std::span<const std::string> arguments, Session& session) {
   int code = ended ? *ended : fail(session, ended.error());
   session.out.flush();
   if (const auto failure = session.out.failure(); failure && code == exit_fine) {
-    code = fail(session, fmt::format("cannot write to standard output: {}", *failure));
+    code = fail(session, fmt::format("cannot write to standard output: {}. Hint: the output is incomplete; check the "
+                                     "free space of its file or the reader of its pipe",
+                                     *failure));
   }
   session.error.flush();
   return code;

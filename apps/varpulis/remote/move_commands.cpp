@@ -64,7 +64,7 @@ Result<std::string> move_pipeline(const Invocation& invocation, const std::strin
                                                      wanted, target, why));
   }
   if (state != "confirmed" && state != "released") {
-    if (why.empty()) why = "the server stopped before the move completed";
+    if (why.empty()) why = "the server stopped before the move completed. Hint: repeat the command";
     return Error(ErrorCode::unavailable,
                  fmt::format("cannot move pipeline {}, which remains on the source server: {}", wanted, why));
   }

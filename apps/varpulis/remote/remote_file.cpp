@@ -50,8 +50,10 @@ Result<RemoteFile> RemoteFile::parse(std::string_view text) {
     }
     return file;
   } catch (const toml::parse_error& error) {
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("invalid TOML at line {}: {}", error.source().begin.line, error.description()));
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format("invalid TOML at line {}: {}. Hint: correct that line, or delete the file and run `varpulis init`",
+                    error.source().begin.line, error.description()));
   }
 }
 

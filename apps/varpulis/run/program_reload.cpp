@@ -27,7 +27,9 @@ Result<void> ProgramRun::take_over_changes() {
 
 Result<void> ProgramRun::take_over(const ProgramText& next) {
   const auto plan = load(next, sema::Purpose::run, session_, nullptr, wants_matches(invocation_));
-  if (!plan) return Error(ErrorCode::invalid_argument, "the new version has errors, which are listed above");
+  if (!plan)
+    return Error(ErrorCode::invalid_argument,
+                 "the new version has errors, which are listed above. Hint: fix them and save the file again");
   if (has_sources_ && plan->sources.empty())
     return Error(ErrorCode::unsupported,
                  "the new version has no .from source. Hint: restart the command to read from standard input");

@@ -72,7 +72,9 @@ Result<tenancy::Tiers> parse_quotas(const std::string& text) {
   try {
     return tiers_in(YAML::Load(text));
   } catch (const YAML::Exception& exception) {
-    return wrong(exception.mark, fmt::format("invalid YAML: {}", exception.msg));
+    return wrong(
+        exception.mark,
+        fmt::format("invalid YAML: {}. Hint: check the indentation and brackets near that line", exception.msg));
   }
 }
 

@@ -147,7 +147,8 @@ int run(const Invocation& invocation, Session& session) {
         session,
         fmt::format(
             "cannot repair {}: this is a server's state directory, and a repair would retain the events of only one "
-            "pipeline. Nothing was changed. Hint: restore a backup",
+            "pipeline. Nothing was changed. Hint: start the server with a new --state-dir, then load a backup with "
+            "`varpulis restore`; without a backup, deploy the programs again, with empty state",
             folder));
   }
   if (action == "skip") return skip(folder, session);

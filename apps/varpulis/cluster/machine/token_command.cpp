@@ -24,7 +24,8 @@ std::string join_instructions(const LocalNode& node, const node::JoinToken& toke
 Result<void> print_legacy_token(const LocalNode& node, const Invocation& invocation) {
   if (invocation.positionals.size() > 1 || invocation.has("ttl"))
     return Error(ErrorCode::unsupported,
-                 "expiring tokens need a cluster that has switched to mutual TLS. Hint: upgrade all nodes");
+                 "expiring tokens need a cluster that has switched to mutual TLS. Hint: upgrade all nodes to this "
+                 "release, then retry");
   node.session.error.write(
       "warning: this token contains the root API key and does not expire, because the cluster has not switched to "
       "mutual TLS. Hint: upgrade all nodes\n");
