@@ -20,7 +20,7 @@ TEST(CorruptState, is_reported_with_one_remedy) {
     const auto loaded = fresh.load(corrupt);
     ASSERT_FALSE(loaded.ok());
     const std::string& message = loaded.error().message();
-    EXPECT_TRUE(message.ends_with(". Hint: restore a backup, or start with empty state")) << message;
+    EXPECT_TRUE(message.ends_with("use a new state directory, or delete and redeploy the pipeline")) << message;
     EXPECT_EQ(message.find("Hint:"), message.rfind("Hint:")) << message;
   }
 }

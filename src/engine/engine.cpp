@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hinted_message.h"
 #include "engine/linked_tasks.h"
 #include "plan/shown_operator.h"
 #include "runtime/graph.h"
@@ -13,11 +14,18 @@ namespace {
 constexpr std::string_view outputs_part = "outputs";
 
 /// Operators report only what is wrong with their state; the remedy is the same for all of them.
+Error corrupt_state_error(const std::string& fault) {
+  return Error(
+      ErrorCode::invalid_data,
+      with_default_hint(fault,
+                        "restore the state from a backup (on a server: `varpulis restore`); without one, start with "
+                        "empty state: use a new state directory, or delete and redeploy the pipeline"));
+}
+
 template <typename T>
 Result<T> with_restore_hint(Result<T> loaded) {
   if (loaded.ok() || loaded.error().code() != ErrorCode::invalid_data) return loaded;
-  return Error(ErrorCode::invalid_data,
-               loaded.error().message() + ". Hint: restore a backup, or start with empty state");
+  return corrupt_state_error(loaded.error().message());
 }
 
 std::vector<TaskStatistics> statistics_of_tasks(const runtime::TaskSet& tasks) {
@@ -216,14 +224,12 @@ Result<std::vector<plan::StreamChange>> Engine::load(const state::SavedState& fr
       std::ranges::all_of(changes,
                           [&](const auto& each) { return is(Fate::is_gone)(each) || is(Fate::is_new)(each); })) {
     return Error(ErrorCode::version_mismatch,
-                 "the saved state belongs to a different program: none of its streams match (use the original "
-                 "program, or start with empty state)");
+                 "the saved state belongs to a different program: none of its streams match. Hint: use the original "
+                 "program, or start with empty state in a new state directory");
   }
   std::uint64_t outputs = 0;
   const state::Blob* const blob = from.find({}, outputs_part);
-  if (blob == nullptr)
-    return Error(ErrorCode::invalid_data,
-                 "the saved state is corrupt: the output count is missing (restore it from a backup)");
+  if (blob == nullptr) return corrupt_state_error("the saved state is corrupt: the output count is missing");
   VARPULIS_CHECK(with_restore_hint(state::SnapshotReader(blob->bytes).get(outputs)));
   implementation_->go_on(outputs);
   return changes;
@@ -236,8 +242,7 @@ Result<std::vector<plan::StreamChange>> Engine::load(std::string_view snapshot) 
   }
   state::SnapshotReader reader(snapshot);
   VARPULIS_CHECK(with_restore_hint(implementation_->graph->load_release_0_1(reader)));
-  if (!reader.at_end())
-    return Error(ErrorCode::invalid_data, "corrupt snapshot: unexpected trailing data (restore it from a backup)");
+  if (!reader.at_end()) return corrupt_state_error("corrupt snapshot: unexpected trailing data");
   implementation_->go_on(implementation_->outputs_of_streams());
   return std::vector<plan::StreamChange>();
 }

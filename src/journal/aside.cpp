@@ -32,7 +32,8 @@ Result<void> for_each_entry(const Segment& segment, std::uint64_t end, const See
     if (!bytes)
       return Error(ErrorCode::invalid_data,
                    fmt::format("journal segment {} is corrupt at byte {}. Hint: check the disk, then restore a "
-                               "backup or run `varpulis state repair`",
+                               "backup (on a server: `varpulis restore`); for the state directory of `varpulis run`, "
+                               "use `varpulis state repair DIR`",
                                segment.path, offset));
     if (header->type == RecordType::entry) VARPULIS_CHECK(see(offset, *header, *bytes));
     offset += record_bytes(header->length);

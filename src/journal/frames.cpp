@@ -21,10 +21,10 @@ std::uint32_t frame_number(std::string_view head, std::size_t at) {
 
 Result<void> FrameWriter::append(std::string& to, const Frame& frame) {
   if (frame.bytes.size() > Frame::bytes_max) {
-    return Error(
-        ErrorCode::limit_exceeded,
-        fmt::format("a state frame of {} bytes exceeds the limit of {} bytes. Hint: reduce the pipeline's state",
-                    frame.bytes.size(), Frame::bytes_max));
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("a state frame of {} bytes exceeds the limit of {} bytes. Hint: reduce the pipeline's "
+                             "state, for example with shorter windows or fewer keys",
+                             frame.bytes.size(), Frame::bytes_max));
   }
   std::string head(frame_head_bytes, static_cast<char>(frame.kind));
   const auto size = static_cast<std::uint32_t>(frame.bytes.size());

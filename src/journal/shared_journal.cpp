@@ -76,7 +76,8 @@ class SharedJournal::Part final : public ProgramJournal {
 
   [[nodiscard]] static Error fenced() {
     return {ErrorCode::unavailable,
-            "another instance of the pipeline took over the journal; this instance is stopping"};
+            "another instance of the pipeline took over the journal; this instance is stopping. Hint: this is expected "
+            "after a restart or move; check with `varpulis status` that the pipeline is running"};
   }
   void note_durable() VARPULIS_REQUIRES(mutex_) {
     for (; !unsynced_.empty() && unsynced_.front().place < journal_.durable(); unsynced_.pop_front())

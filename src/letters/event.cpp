@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/hinted_message.h"
 #include "codec/reader.h"
 #include "data/text.h"
 #include "live/input_declarations.h"
@@ -51,7 +52,9 @@ Result<std::string> event_of(const Letter& letter, const plan::Plan& plan) {
     events += builder.finish().positions;
   }
   if (!cause.text.empty())
-    return Error(ErrorCode::invalid_data, fmt::format("the record is still not a valid event: {}", cause.text));
+    return Error(ErrorCode::invalid_data,
+                 with_default_hint(fmt::format("the record is still not a valid event: {}", cause.text),
+                                   "correct the record and resubmit it, or remove it with `varpulis dlq drop`"));
   if (events != 1)
     return Error(ErrorCode::invalid_data, fmt::format("the record must contain exactly one event, got {}", events));
   return event;

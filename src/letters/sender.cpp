@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/hinted_message.h"
 #include "data/text.h"
 #include "live/redacted_connectors.h"
 #include "live/sink_target.h"
@@ -73,7 +74,8 @@ std::vector<Fate> Sender::send(const std::vector<Letter>& letters) {
   for (std::size_t i = 0; i < letters.size(); ++i) {
     if (!letters[i].is_refused()) {
       fates[i].cause =
-          "the dead letter is a malformed input record, not a rejected row, so it cannot be sent to a sink";
+          "the dead letter is a malformed input record, not a rejected row, so it cannot be sent to a sink. Hint: send "
+          "the corrected record as input, then remove the dead letter with `varpulis dlq drop`";
       continue;
     }
     if (const Result<Way*> way = way_of(letters[i])) chosen[*way].push_back(i);
@@ -101,7 +103,8 @@ void Sender::send(Way& way, const std::vector<Letter>& letters, const std::vecto
     way.taken += count;
     if (answer->outcome == Outcome::refused) fates[chosen[next++]].cause = answer->cause;
     if (answer->outcome != Outcome::try_again || pause_()) continue;
-    trouble = fmt::format("{} is not ready: {}", way.sink->connector, answer->cause);
+    trouble = add_to_hint(fmt::format("{} is not ready: {}", way.sink->connector, answer->cause),
+                          "the dead letter is kept, so replay it when the destination is available");
     break;
   }
   for (; next < chosen.size(); ++next) fates[chosen[next]].cause = trouble;
@@ -117,8 +120,9 @@ void Sender::send(Way& way, const std::vector<Letter>& letters, const std::vecto
     open = std::min<std::uint64_t>(way.taken - std::min(way.taken, *durable), taken.size());
     if (open == 0) break;
     if (pause_()) continue;
-    trouble = fmt::format("{} did not respond in time{}{}", way.sink->connector,
-                          way.opened->state().empty() ? "" : ": ", way.opened->state());
+    trouble = add_to_hint(fmt::format("{} did not respond in time{}{}", way.sink->connector,
+                                      way.opened->state().empty() ? "" : ": ", way.opened->state()),
+                          "the dead letter is kept, so replay it if the row did not arrive");
     break;
   }
   const std::size_t answered = taken.size() - static_cast<std::size_t>(open);

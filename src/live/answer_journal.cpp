@@ -72,7 +72,9 @@ Result<void> AnswerJournal::read_entry(std::string_view bytes) {
     std::memcpy(&row, rows.data() + at, sizeof row);
     if (row.answer >= texts.size())
       return Error(ErrorCode::invalid_data,
-                   "the lookup results in the journal are corrupt. Hint: restore the state from a backup");
+                   "the lookup results in the journal are corrupt. Hint: restore the state from a backup (on a server: "
+                   "`varpulis restore`); without one, start with empty state: use a new state directory, or delete and "
+                   "redeploy the pipeline");
     earlier_.emplace(Question{.position = read_epoch_ + row.position, .hash = row.hash}, texts[row.answer]);
   }
   return {};

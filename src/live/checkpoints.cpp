@@ -103,7 +103,10 @@ Result<std::vector<std::uint64_t>> CheckpointFolder::numbers() const {
   std::error_code error;
   if (!std::filesystem::exists(folder_, error)) return found;
   std::filesystem::directory_iterator entries(folder_, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", folder_, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot read {}: {}. Hint: check that it is a directory that this user can read", folder_,
+                             error.message()));
   for (const auto& entry : entries) {
     const std::string name = entry.path().filename().string();
     if (!name.starts_with(name_prefix)) continue;
@@ -118,7 +121,10 @@ Result<std::vector<std::uint64_t>> CheckpointFolder::numbers() const {
 Result<void> CheckpointFolder::save(const Checkpoint& checkpoint) {
   std::error_code error;
   std::filesystem::create_directories(folder_, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot create {}: {}", folder_, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot create {}: {}. Hint: choose a writable directory for the checkpoints", folder_,
+                             error.message()));
   os::remove_unfinished(folder_);
   VARPULIS_TRY(std::vector<std::uint64_t> existing, numbers());
   const std::uint64_t number = existing.empty() ? 1 : existing.back() + 1;

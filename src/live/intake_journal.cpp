@@ -149,7 +149,9 @@ Result<void> Intake::record(std::uint8_t kind, std::string_view bytes) {
   VARPULIS_TRY(const std::optional<std::uint64_t> appended, options_.recording->append(kind, bytes));
   if (!appended) {
     const MutexLock lock(mutex_);
-    news_.emplace_back("no space left for the recording; recording has stopped, and the pipeline continues");
+    news_.emplace_back(
+        "no space left for the recording; recording has stopped, and the pipeline continues. Hint: free disk space, "
+        "then start a new recording");
     options_.recording = nullptr;
     return {};
   }

@@ -76,7 +76,9 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
     } else if (front.starts_with(lines_place)) {
       if (!place.verdict.ends_with('\n'))
         return Error(ErrorCode::invalid_data,
-                     "the messages in the checkpoint are corrupt. Hint: restore the state from a backup");
+                     "the messages in the checkpoint are corrupt. Hint: restore the state from a backup (on a server: "
+                     "`varpulis restore`); without one, start with empty state: use a new state directory, or delete "
+                     "and redeploy the pipeline");
       front.remove_prefix(lines_place.size());
       const auto time = static_cast<std::int64_t>(place.bytes);
       add_lines(*types_[type_of_key(std::string(front))], place.verdict, EventTime{time}, EventTime{std::max(time, static_cast<std::int64_t>(place.events))});

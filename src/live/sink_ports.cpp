@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hinted_message.h"
 #include "base/time.h"
 #include "live/alert_port.h"
 #include "live/redacted_connectors.h"
@@ -86,8 +87,11 @@ Result<void> SinkPort::deliver() {
     if (!on_the_way_.empty() && !retry_at_) delay_ = std::min(delay_, delay_on_the_way_max);
     if (!clock_.wait_until(retry_at_.value_or(clock_.now() + delay_))) {
       const std::string state = sink_->state();
-      failure_ = Error(ErrorCode::cancelled, fmt::format("connector {} was not ready when the pipeline was stopped: {}",
-                                                         connector_, state.empty() ? cause : std::string_view(state)));
+      failure_ = Error(ErrorCode::cancelled,
+                       add_to_hint(fmt::format("connector {} was not ready when the pipeline was stopped: {}",
+                                               connector_, state.empty() ? cause : std::string_view(state)),
+                                   "check that the destination is reachable, then restart the pipeline; undelivered "
+                                   "rows are resent only if the pipeline resumes from saved state"));
       return *failure_;
     }
     if (!retry_at_) delay_ = std::min(delay_ * 2, delay_max);

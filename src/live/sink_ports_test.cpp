@@ -137,7 +137,10 @@ TEST(SinkPort, does_not_wait_for_ever_when_the_program_is_to_stop) {
   std::string got;
   SinkPort port("Bus", std::make_unique<Scripted>(std::vector<SinkAnswer>(100, {.outcome = Outcome::try_again, .taken = 0, .cause = "no route"}), got), 1000, clock);
   port.add({}, 0, 1);
-  EXPECT_EQ(port.deliver().error().message(), "connector Bus was not ready when the pipeline was stopped: no route");
+  EXPECT_EQ(port.deliver().error().message(),
+            "connector Bus was not ready when the pipeline was stopped: no route. Hint: check that the destination is "
+            "reachable, then restart the pipeline; undelivered rows are resent only if the pipeline resumes from saved "
+            "state");
 }
 
 }  // namespace

@@ -83,10 +83,10 @@ Result<GivenUp> read_given_up(const std::string& folder) {
     if (what == "repairs" && from >> given_up.repairs) continue;
     if (what == "record" && from >> record.entry >> record.left) given_up.records.push_back(record);
     else
-      return Error(
-          ErrorCode::invalid_data,
-          fmt::format("cannot read {}: unknown entry `{}`. Hint: if a newer release wrote the file, use that release",
-                      path, what));
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("cannot read {}: unknown entry `{}`. Hint: if a newer release wrote the file, use that "
+                               "release; otherwise correct or remove that line",
+                               path, what));
   }
   return given_up;
 }
