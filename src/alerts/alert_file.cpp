@@ -57,8 +57,10 @@ Result<void> AlertFile::open() {
     std::error_code ignored;
     for (const char* const end : {"", "-wal"})
       std::filesystem::rename(path() + end, path() + ".damaged" + end, ignored);
-    tell_(fmt::format("{}; the file was renamed to {}.damaged, and new alerts go to an empty store",
-                      table.error().message(), path()));
+    tell_(
+        fmt::format("{}; the file was renamed to {}.damaged, and new alerts go to an empty store. Hint: check the disk "
+                    "for errors; earlier alerts are no longer listed",
+                    table.error().message(), path()));
     table = AlertTable::open(path());
   }
   VARPULIS_TRY(table_, std::move(table));

@@ -26,7 +26,7 @@ bool DiskRoom::look(std::vector<std::string>& news) {
   const Result<bool> has_room = get_journal_room();
   if (!has_room && has_room.error().message() != told_failure_) {
     told_failure_ = has_room.error().message();
-    news.push_back(fmt::format("cannot reclaim journal space: {}", told_failure_));
+    news.push_back(fmt::format("cannot reclaim journal space, and will retry automatically: {}", told_failure_));
   }
   if (has_room && *has_room) lacks_since_.reset();
   else if (!lacks_since_) lacks_since_ = clock_.now();
@@ -38,7 +38,7 @@ bool DiskRoom::look(std::vector<std::string>& news) {
   if (is_full_ && !was_full) {
     news.push_back(
         fmt::format("the disk of {} is full ({} MB free): events and deployments are rejected until {} MB are free. No "
-                    "acknowledged data is lost",
+                    "acknowledged data is lost. Hint: free up disk space; the server resumes automatically",
                     journal_.folder(), free_bytes_ >> 20U, free_bytes_min / 2 * 3 >> 20U));
   } else if (was_full && !is_full_) {
     news.push_back(fmt::format("the disk of {} is no longer full ({} MB free): accepting events and deployments again",

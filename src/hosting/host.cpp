@@ -172,10 +172,11 @@ std::vector<std::string> Host::look_after() {
   if (!disk_room_ || !disk_room_->is_full()) process_watch_.confirm(clock_.now());
   memory_->look();
   if (const bool is_short = memory_->is_short(); is_short != std::exchange(was_short_of_memory_, is_short)) {
-    news.push_back(fmt::format(
-        "the server is using {} of {} MB of memory (--max-memory): {}", memory_->used() >> 20U,
-        options_.memory.server >> 20U,
-        is_short ? "events and deployments are rejected until usage drops" : "accepting events and deployments again"));
+    news.push_back(fmt::format("the server is using {} of {} MB of memory (--max-memory): {}", memory_->used() >> 20U,
+                               options_.memory.server >> 20U,
+                               is_short ? "events and deployments are rejected until usage drops. Hint: if this "
+                                          "persists, increase --max-memory or remove a pipeline"
+                                        : "accepting events and deployments again"));
   }
   return news;
 }
@@ -210,7 +211,11 @@ Result<void> Host::remove(std::string_view id, std::uint32_t number) {
   VARPULIS_CHECK(journal_->release(number, journal_->next_number(number)));
   std::error_code error;
   std::filesystem::remove_all(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot remove {}: {}", folder, error.message()));
+  if (error)
+    return Error(
+        ErrorCode::io,
+        fmt::format("cannot remove {}: {}. Hint: check the permissions of the directory, and the disk for errors",
+                    folder, error.message()));
   return {};
 }
 

@@ -25,7 +25,9 @@ Error paused_error(const Program& program) {
 }  // namespace
 
 Error LocalWorker::not_here(std::string_view id) {
-  return {ErrorCode::unavailable, fmt::format("pipeline {} is not running. Hint: check its status for the cause", id)};
+  return {
+      ErrorCode::unavailable,
+      fmt::format("pipeline {} is not running. Hint: check its status for the cause with `varpulis pipelines`", id)};
 }
 
 /// Counts the requests that a program has not answered yet. A pause lets them finish: the journal may have their events

@@ -18,12 +18,13 @@ Result<void> Program::save_last() {
   if (!wait_to_save_last()) {
     return Error(ErrorCode::limit_exceeded,
                  "not enough memory for the final checkpoint; the pipeline will resume from an older one, and no "
-                 "accepted event is lost");
+                 "accepted event is lost. Hint: if this recurs, increase --max-memory");
   }
   VARPULIS_TRY(live::Instance::Closed closed, instance_->stop());
   if (!closed.is_saved)
     return Error(ErrorCode::unavailable,
-                 "the final checkpoint was not saved; the pipeline will resume from an older one");
+                 "the final checkpoint was not saved; the pipeline will resume from an older one. Hint: check the "
+                 "server log for the cause");
   const MutexLock lock(mutex_);
   undelivered_ = std::move(closed.kept);
   undelivered_.insert(undelivered_.end(), closed.kept_alerts.begin(), closed.kept_alerts.end());

@@ -36,10 +36,13 @@ void Program::hold_clock_after_failover() {
 
 Cause Program::stall() const {
   if (surroundings_.disk != nullptr && surroundings_.disk->is_full())
-    return {"disk_full", "the disk of the journal is full"};
+    return {"disk_full",
+            "the disk of the journal is full. Hint: free up disk space; the pipeline resumes automatically"};
   if (const live::InputWatch* const leader = leader_watch();
       leader != nullptr && leader->is_interrupted(surroundings_.clock.now()))
-    return {"worker_unreachable", "the leader cannot reach the pipeline's worker"};
+    return {"worker_unreachable",
+            "the leader cannot reach the pipeline's worker. Hint: check the network and firewalls "
+            "between the nodes"};
   const MutexLock lock(mutex_);
   if (state_ != State::running || failure_ || is_replaced_ || is_closing_) return {};
   if (instance_->backfill().is_active())
@@ -47,8 +50,11 @@ Cause Program::stall() const {
             "the backfill is incomplete. Hint: if the upload has stopped, repeat `varpulis deploy --backfill`"};
   const std::string source = instance_->intake()->unreachable_source(stall_reported_after);
   if (source.empty()) return {};
-  return {
-      .code = "source_unreachable", .message = fmt::format("source `{}` is unreachable", source), .connector = source};
+  return {.code = "source_unreachable",
+          .message = fmt::format("source `{}` is unreachable. Hint: check the connector's settings and that its server "
+                                 "is running; it reconnects automatically",
+                                 source),
+          .connector = source};
 }
 
 }  // namespace varpulis::hosting

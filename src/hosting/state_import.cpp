@@ -110,7 +110,10 @@ class LocalImport final : public StateImport {
     std::error_code error;
     std::filesystem::remove_all(checkpoints_.path(), error);
     if (!error) std::filesystem::remove(letters_path(), error);
-    if (error) return Error(ErrorCode::io, fmt::format("cannot empty {}: {}", folder_, error.message()));
+    if (error)
+      return Error(ErrorCode::io,
+                   fmt::format("cannot empty {}: {}. Hint: check the permissions of the directory, then retry", folder_,
+                               error.message()));
     return {};
   }
 

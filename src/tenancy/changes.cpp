@@ -15,7 +15,8 @@ namespace {
 using Changes = std::vector<Change>;
 
 Error no_such(std::string_view what, std::string_view id) {
-  return {ErrorCode::not_found, fmt::format("{} '{}' not found", what, id)};
+  return {ErrorCode::not_found,
+          fmt::format("{} '{}' not found. Hint: check the name or id; it may have been removed", what, id)};
 }
 
 /// Ids also name folders.

@@ -27,10 +27,18 @@ Error database_error(sqlite3* database, int code) {
                           name, text)};
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
-      return {ErrorCode::invalid_data, fmt::format("{} is corrupt or is not a Varpulis database: {}", name, text)};
+      // A corrupt alert store is replaced automatically.
+      return {ErrorCode::invalid_data,
+              fmt::format("{} is corrupt or is not a Varpulis database: {}{}", name, text,
+                          name.ends_with("/tenancy.db")
+                              ? ". Hint: keep this state directory, start with an empty --state-dir, and run `varpulis "
+                                "restore`; without a backup, deploy the pipelines again"
+                              : "")};
     case SQLITE_CONSTRAINT:
     case SQLITE_ERROR: return {ErrorCode::internal, fmt::format("{}: {}", name, text)};
-    default: return {ErrorCode::io, fmt::format("cannot read or write {}: {}", name, text)};
+    default:
+      return {ErrorCode::io,
+              fmt::format("cannot read or write {}: {}. Hint: check the disk and the file's permissions", name, text)};
   }
 }
 
@@ -140,7 +148,11 @@ Result<void> copy_database(const std::string& from, const std::string& to) {
     ::sqlite3_backup_finish(backup);
   }
   if (code == SQLITE_DONE) return {};
-  return Error(ErrorCode::io, fmt::format("cannot copy the database {}: {}", from, ::sqlite3_errstr(code)));
+  return Error(
+      ErrorCode::io,
+      fmt::format(
+          "cannot copy the database {}: {}. Hint: check the free space and permissions of --state-dir, then retry",
+          from, ::sqlite3_errstr(code)));
 }
 
 }  // namespace varpulis::tenancy

@@ -184,7 +184,8 @@ std::uint64_t Directory::events_of(std::string_view tenant, std::int64_t month) 
 }
 
 void Directory::apply(Command command, std::function<void(Result<void>)> done) {
-  if (!state_->writer) return done(Error(ErrorCode::internal, "a replica of the metadata store is read-only"));
+  if (!state_->writer)
+    return done(Error(ErrorCode::internal, "a replica of the metadata store is read-only. Hint: report this as a bug"));
   state_->writer->add(std::move(command), std::move(done));
 }
 

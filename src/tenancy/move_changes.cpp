@@ -35,7 +35,10 @@ void forget_earlier_moves(const Move& arrival, const Contents& now, std::vector<
 
 Result<std::vector<Change>> departure_changes(Move move, const Contents& now) {
   const std::shared_ptr<const Program> program = now.programs.find(move.program.id);
-  if (!program) return Error(ErrorCode::not_found, fmt::format("pipeline '{}' not found", move.program.id));
+  if (!program)
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("pipeline '{}' not found. Hint: `varpulis pipelines` lists the pipelines", move.program.id));
   move.tenant = program->tenant;
   move.program = *program;
   move.program.source.clear();

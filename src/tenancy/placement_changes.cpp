@@ -16,7 +16,10 @@ Error outdated() {
 
 Result<Placement> placement_named(const std::string& id, const Contents& now) {
   if (const std::shared_ptr<const Placement> placement = now.placements.find(id)) return *placement;
-  return Error(ErrorCode::not_found, fmt::format("placement '{}' not found; the pipeline may have been removed", id));
+  return Error(
+      ErrorCode::not_found,
+      fmt::format("placement '{}' not found; the pipeline may have been removed. Hint: check with `varpulis pipelines`",
+                  id));
 }
 
 /// States share the numbers of programs.
@@ -59,7 +62,10 @@ Result<std::vector<Change>> placement_changes(const DrainMachine& command, const
 
 Result<std::vector<Change>> placement_changes(const AddPlacement& command, const Contents& now) {
   const std::shared_ptr<const Program> program = now.program_with_state(command.program);
-  if (!program) return Error(ErrorCode::not_found, fmt::format("pipeline '{}' not found", command.program));
+  if (!program)
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("pipeline '{}' not found. Hint: `varpulis pipelines` lists the pipelines", command.program));
   const std::string id = placement_id(program->id, program->number);
   std::vector<Change> changes;
   std::shared_ptr<const Placement> placement = now.placements.find(id);

@@ -1,4 +1,5 @@
 // The contents of a directory in SQLite.
+#include "base/hinted_message.h"
 #include "tenancy/database.h"
 #include "tenancy/migrations.h"
 #include "tenancy/store.h"
@@ -53,9 +54,12 @@ Result<void> read_table(Database& database, Contents& into) {
     VARPULIS_CHECK(get_field(columns, rows));
     if constexpr (requires { record->tenant; }) {
       if (!record->tenant.empty() && !into.tenants.find(record->tenant)) {
-        return Error(ErrorCode::invalid_data, fmt::format("the metadata store is inconsistent: table {} refers to the "
-                                                          "missing tenant '{}'. Hint: restore a backup",
-                                                          table_of<Record>(), record->tenant));
+        return Error(
+            ErrorCode::invalid_data,
+            fmt::format("the metadata store is inconsistent: table {} refers to the "
+                        "missing tenant '{}'. Hint: keep this state directory, start with an empty --state-dir, and "
+                        "run `varpulis restore`; without a backup, deploy the pipelines again",
+                        table_of<Record>(), record->tenant));
       }
     }
     if constexpr (std::same_as<Record, Usage>) into.take(std::move(*record));
@@ -156,9 +160,9 @@ Result<void> SqliteStore::write(const std::vector<Change>& changes) {
   // SQLite has perhaps done so already.
   (void)database_.execute("ROLLBACK");
   if (done.error().code() == ErrorCode::io) {
-    broken_ = Error(ErrorCode::io,
-                    done.error().message() +
-                        "; the metadata store is now read-only. Hint: check the disk, then restart the server");
+    broken_ =
+        Error(ErrorCode::io, add_to_hint(before_hint(done.error().message(), "; the metadata store is now read-only"),
+                                         "then restart the server"));
   }
   return done;
 }
