@@ -133,7 +133,9 @@ Outcome DatabaseSink::send(std::span<const varpulis_record> records, std::uint64
   if (ran.changed != 1) {
     static_cast<void>(give_up(ran));
     if (generation_ > 0)
-      return not_now("the node that previously ran the pipeline has already written some of these rows");
+      return not_now(
+          "the node that previously ran the pipeline has already written some of these rows; the remaining rows are "
+          "retried automatically");
     return never(
         "another pipeline is writing with the same state. Hint: stop one of them, or use a separate `--state-dir` for "
         "each");

@@ -106,7 +106,8 @@ bool is_allowed(const Settings& settings, std::string& cause) {
         contains(ours, parameter) || contains(of_formats, parameter) || contains(of_everybody, parameter) ||
         std::any_of(renamed.begin(), renamed.end(), [&](const Names& names) { return names.first == parameter; });
     if (!is_known) {
-      cause = "this server does not allow pipelines to set the Kafka option `" + parameter + "`";
+      cause = "this server does not allow pipelines to set the Kafka option `" + parameter +
+              "`. Hint: remove the parameter";
       return false;
     }
   }

@@ -42,7 +42,8 @@ std::string why_silent(Client& client, std::string_view topic) {
     if (each.topic != topic || each.err == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
     return each.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART
                ? "unknown topic " + std::string(topic) + ". Hint: create the topic, or correct `topic`"
-               : "topic " + std::string(topic) + " is not writable: " + rd_kafka_err2str(each.err);
+               : "topic " + std::string(topic) + " is not writable: " + rd_kafka_err2str(each.err) +
+                     ". Hint: check that the topic is available and that this user may write to it";
   }
   return "the broker has not acknowledged all rows yet";
 }

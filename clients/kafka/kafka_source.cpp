@@ -74,7 +74,9 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
   for (const Place& place : places) {
     std::int64_t offset = 0;
     if (!read_number(place.place, offset)) {
-      cause = "the checkpoint contains `" + place.place + "` for " + place.part + ", which is not a valid Kafka offset";
+      cause = "the checkpoint contains `" + place.place + "` for " + place.part +
+              ", which is not a valid Kafka offset. Hint: restore the previous connector type if you changed it, or "
+              "start with empty state in another `--state-dir`";
       return nullptr;
     }
     source->places_[place.part] = offset;
@@ -199,10 +201,13 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
     std::string trouble;
     if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
       trouble = "unknown topic " + topic->name + ". Hint: create the topic, or correct `topic`";
-    else if (count == 0) trouble = "topic " + topic->name + " cannot be read: " + rd_kafka_err2str(error);
+    else if (count == 0)
+      trouble = "topic " + topic->name + " cannot be read: " + rd_kafka_err2str(error) +
+                ". Hint: check that the topic is available and that this user may read it";
     else if (topic->only >= count)
       trouble = "topic " + topic->name + " has " + count_of(count, "partition") +
-                " (numbered from 0), but `partition` is " + std::to_string(topic->only);
+                " (numbered from 0), but `partition` is " + std::to_string(topic->only) +
+                ". Hint: lower `partition`, or remove it to read all partitions";
     if (!trouble.empty()) {
       // What it will have is new.
       topic->is_known = topic->is_known || error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;

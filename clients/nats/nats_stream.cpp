@@ -259,7 +259,9 @@ class StreamSource {
       consumer.wanted = std::max<std::int64_t>(consumer.wanted - 1, 0);
       if (consumer.durable.empty()) {
         if (mark->consumer_sequence != ++consumer.last_of_consumer)
-          outcome = not_now("messages of stream " + consumer.stream + " are missing from the delivery sequence");
+          outcome = not_now("messages of stream " + consumer.stream +
+                            " are missing from the delivery sequence. Hint: if this recurs, check the network and the "
+                            "NATS server log for slow consumers");
         if (outcome.result != varpulis_fine) break;
         if (consumer.last > 0 && mark->sequence > consumer.last + 1) look_into_gap(consumer, mark->sequence, taker);
         consumer.last = mark->sequence;

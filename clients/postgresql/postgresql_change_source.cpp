@@ -83,7 +83,9 @@ std::unique_ptr<ChangeSource> ChangeSource::open(const std::vector<Settings>& su
   source->knows_place_ = read_log_place(place.substr(0, blank), source->place_) && read_number(place.substr(std::min(blank + 1, place.size())), source->changes_taken_);
   if (source->knows_place_ && source->changes_taken_ == 0) source->safe_ = source->place_;
   if (source->knows_place_) return source;
-  cause = "the saved state contains `" + known->place + "`, which is not a valid PostgreSQL WAL position";
+  cause = "the saved state contains `" + known->place +
+          "`, which is not a valid PostgreSQL WAL position. Hint: restore the previous connector type if you changed "
+          "it, or start with empty state in another `--state-dir`";
   return nullptr;
 }
 

@@ -41,7 +41,8 @@ class Lookup {
     if (text->type == REDIS_REPLY_NIL) return varpulis_missing;
     if (text->type != REDIS_REPLY_STRING)
       return answer.failed(is_error(*text) ? text_of(*text)
-                                           : "unexpected Redis reply type for the lookup key; expected a string");
+                                           : "unexpected Redis reply type for the lookup key; expected a string. Hint: "
+                                             "store lookup values with SET");
     return answer.found(text_of(*text));
   }
 

@@ -70,13 +70,15 @@ Outcome RedisNumberedSink::refused(std::string_view error) {
   const std::string cause = connection_.place() + ": " + std::string(error);
   if (error.find(outdated) != std::string_view::npos) return superseded();
   if (error.find(ahead) != std::string_view::npos && generation_ != "0")
-    return not_now("the node that previously ran the pipeline has already sent some of these rows");
+    return not_now(
+        "the node that previously ran the pipeline has already sent some of these rows; the remaining rows are retried "
+        "automatically");
   if (error.find(ahead) != std::string_view::npos)
     return never("another process has sent rows of this pipeline to `" + key_ +
                  "`. Hint: run only one process per --state-dir");
   if (error.find(behind) != std::string_view::npos)
     return not_now(connection_.place() + " has lost the most recent rows, or the deduplication key " + number_key_ +
-                   " was deleted");
+                   " was deleted. Hint: set `appendonly yes` in Redis, and do not delete or evict that key");
   if (error.find("WRONGTYPE") != std::string_view::npos)
     return never("the key `" + key_ + "` has the wrong type; delete it or use another key (" + cause + ")");
   return not_now(cause);

@@ -5,6 +5,7 @@
 
 #include <deque>
 
+#include "base/hinted_message.h"
 #include "base/time.h"
 #include "connect/csv_table.h"
 #include "connect/loaded_lookup.h"
@@ -203,8 +204,8 @@ class FileSink final : public catalog::Sink {
 
   Result<void> go_back(std::string_view text) override {
     const std::optional<Place> place = Place::read(text);
-    if (!place) return refused("a newer release wrote the checkpoint");
-    if (!readable_.is_open()) return refused("the file is not readable");
+    if (!place) return refused("a newer release wrote the checkpoint", "use that release");
+    if (!readable_.is_open()) return refused("the file is not readable", "grant read permission");
     if (place->is_rotated) VARPULIS_CHECK(bring_back(*place));
     VARPULIS_TRY(const Place end, end_of_file());
     if (end.length < place->length) {
@@ -281,7 +282,9 @@ class FileSink final : public catalog::Sink {
 
   [[nodiscard]] Result<void> append(std::string_view bytes) {
     if (const auto error = file_.write(bytes))
-      return failed(error == std::errc::broken_pipe ? "the reader closed the pipe" : error.message());
+      return failed(error == std::errc::broken_pipe
+                        ? "the reader closed the pipe. Hint: restart the reading process, then the pipeline"
+                        : error.message());
     length_ += bytes.size();
     return {};
   }
@@ -442,11 +445,15 @@ class FileSink final : public catalog::Sink {
       os::remove_file(files_.path_of(files[i]));
   }
 
-  [[nodiscard]] Error failed(std::string_view why) const { return Error(ErrorCode::io, fmt::format("cannot write {}: {}", options_.path, why)); }
+  [[nodiscard]] Error failed(std::string_view why) const {
+    return Error(ErrorCode::io,
+                 with_default_hint(fmt::format("cannot write {}: {}", options_.path, why),
+                                   "check disk space, file size limits and permissions, then restart the pipeline"));
+  }
   [[nodiscard]] Error refused(std::string_view why, std::string_view remedy = {}) const {
     return Error(ErrorCode::invalid_data,
                  fmt::format("cannot roll back {} to the last checkpoint: {}. Hint: {}{}start with empty state in "
-                             "another checkpoint directory",
+                             "another `--state-dir` or `--checkpoint-dir`",
                              options_.path, why, remedy, remedy.empty() ? "" : ", or "));
   }
   [[nodiscard]] Result<Place> end_of_file() const {
@@ -573,8 +580,11 @@ Result<std::unique_ptr<catalog::Sink>> open_file_sink(const catalog::ConnectorSe
   const bool follows_links = host.permissions == nullptr;
   auto [file, error] = open_to_append(path, follows_links);
   if (error) {
-    return Error(ErrorCode::io, fmt::format("cannot open {} for connector {}: {}", path, settings.connector,
-                                            why_not_open(error, follows_links)));
+    return Error(
+        ErrorCode::io,
+        fmt::format(
+            "cannot open {} for connector {}: {}. Hint: check that the directory exists and that the file is writable",
+            path, settings.connector, why_not_open(error, follows_links)));
   }
   if (rules && !file.status().value.is_regular)
     return Error(ErrorCode::invalid_argument,

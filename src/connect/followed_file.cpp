@@ -38,7 +38,8 @@ std::error_code FollowedFile::open(const std::string& path) {
 
 Result<void> FollowedFile::unless_absent(std::error_code error) const {
   if (!error || os::is_missing(error) || error == std::errc::not_a_directory) return {};
-  return Error(ErrorCode::io, fmt::format("cannot read {}: {}", path_, why_not_open(error, follows_links_)));
+  return Error(ErrorCode::io, fmt::format("cannot read {}: {}. Hint: check that `path` is a readable file", path_,
+                                          why_not_open(error, follows_links_)));
 }
 
 std::optional<std::uint64_t> FollowedFile::hash_of_front(std::uint64_t size) const {
@@ -133,7 +134,9 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
   buffer_.resize(begin + piece_bytes);
   const auto [got, error] = file_.read_at(offset_ + begin, {buffer_.data() + begin, piece_bytes});
   buffer_.resize(begin + got);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", path_, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot read {}: {}. Hint: check that `path` is a readable file", path_, error.message()));
   note_front();
   std::string_view rest = buffer_;
   for (;;) {

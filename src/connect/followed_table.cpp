@@ -36,7 +36,9 @@ bool FollowedTable::go_on_from(std::string_view place) {
 
 Result<std::string> FollowedTable::open() {
   auto [file, error] = os::File::open(path_, {.follows_links = follows_links_, .blocks = false});
-  if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", path_, why_not_open(error, follows_links_)));
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot read {}: {}. Hint: check that `path` is a readable file", path_,
+                                            why_not_open(error, follows_links_)));
   file_ = std::move(file);
   return codec::random_access_to_file(file_)->identity();
 }

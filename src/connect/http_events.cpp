@@ -45,7 +45,8 @@ class ObjectReader {
     if (!scanner_.skip_value()) return wrong(scanner_.error());
     const std::string_view event(begin, static_cast<std::size_t>(scanner_.at - begin));
     if (event.size() >= limits_.line_bytes_max)
-      return wrong(fmt::format("exceeds the size limit of {} KiB", limits_.line_bytes_max >> 10U));
+      return wrong(
+          fmt::format("exceeds the size limit of {} KiB. Hint: send smaller events", limits_.line_bytes_max >> 10U));
     events_.push_back(event);
     return {};
   }

@@ -228,7 +228,7 @@ class HttpSink final : public catalog::Sink {
       return Error(
           ErrorCode::invalid_data,
           fmt::format("the checkpoint contains the invalid position `{}` for this connector. Hint: restore the "
-                      "state from a backup, or use a new state directory",
+                      "previous connector type if you changed it, or start with empty state in another `--state-dir`",
                       place));
     }
     poster_.go_on_from(std::string(place.substr(0, end)), number);

@@ -72,8 +72,9 @@ class EventStream final : public catalog::Source, net::HttpClient::Events {
     found_.clear();
     events_.read(body, found_);
     if (body.size() > event_bytes_max)
-      return client_->give_up(fmt::format("{} sent an event that exceeds the limit of {} MiB", peer_.server.text(),
-                                          event_bytes_max >> 20U));
+      return client_->give_up(fmt::format(
+          "{} sent an event that exceeds the limit of {} MiB. Hint: configure the server to send smaller events",
+          peer_.server.text(), event_bytes_max >> 20U));
     if (found_.empty()) return;
     messages_.clear();
     for (const ServerSentEvent& event : found_) messages_.push_back({.payload = event.data, .topic = event.name});

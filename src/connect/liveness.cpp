@@ -59,7 +59,9 @@ bool Liveness::count_second() {
     is_connected_ = false;
     has_timed_out_ = true;
     port_->set_connected(false);
-    port_->tell(fmt::format("no response from the server for {} s; still waiting", silent_seconds_));
+    port_->tell(fmt::format(
+        "no response from the server for {} s; still waiting. Hint: check the server and the network path to it",
+        silent_seconds_));
   }
   return ping_ && silent_seconds_ == idle_seconds_before_ping;
 }

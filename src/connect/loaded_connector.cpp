@@ -8,7 +8,12 @@
 namespace varpulis::connect {
 
 Result<const varpulis_connector*> load_connector(std::string_view part, std::string_view type) {
-  VARPULIS_TRY(void* const entry, client::load_part(part, client::connector_symbol));
+  const Result<void*> loaded = client::load_part(part, client::connector_symbol);
+  if (!loaded)
+    return Error(loaded.error().code(), fmt::format("{}. Hint: put this release's plugin next to the executable or in "
+                                                    "../lib/varpulis, and install its client library",
+                                                    loaded.error().message()));
+  void* const entry = *loaded;
   const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_2)>(entry)(part_text(type));
   if (connector == nullptr)
     return Error(ErrorCode::unsupported,

@@ -107,10 +107,11 @@ class LoadedSink final : public catalog::Sink {
     const std::string_view digits = place.substr(std::min(end + 1, place.size()));
     std::uint64_t number = 0;
     if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc()) {
-      return Error(ErrorCode::invalid_data,
-                   fmt::format("the checkpoint contains the invalid position `{}` for connector {}. Hint: restore the "
-                               "state from a backup, or use a new state directory",
-                               place, connector_));
+      return Error(
+          ErrorCode::invalid_data,
+          fmt::format("the checkpoint contains the invalid position `{}` for connector {}. Hint: restore the previous "
+                      "connector type if you changed it, or start with empty state in another `--state-dir`",
+                      place, connector_));
     }
     const MutexLock lock(mutex_);
     run_ = place.substr(0, end);
@@ -177,7 +178,8 @@ class LoadedSink final : public catalog::Sink {
     if (last < next && tell_)
       tell_(
           fmt::format("{}: the destination has {} rows from this pipeline but previously had {}. The destination was "
-                      "restored to an older state, and the later rows are missing from it",
+                      "restored to an older state, and the later rows are missing from it. Hint: they are not resent; "
+                      "recover them from a newer backup of the destination, if there is one",
                       connector_, last, next));
     return varpulis_fine;
   }

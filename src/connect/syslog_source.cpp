@@ -97,9 +97,11 @@ class SyslogSource final : public catalog::Source {
       rest_ = bytes.substr(used);
       if (!messages.empty()) source_.take(messages, connection_.host());
       if (const std::size_t count = frames_.take_too_long(); count > 0) {
-        source_.port_->tell(fmt::format("{} {} skipped because {} exceeded the message size limit of {} KB", count,
-                                        count == 1 ? "message was" : "messages were", connection_.host(),
-                                        SyslogFrames::message_bytes_max >> 10U));
+        source_.port_->tell(
+            fmt::format("{} {} skipped because {} exceeded the message size limit of {} KB. Hint: configure the sender "
+                        "to send shorter messages, each with a length prefix or a final line feed",
+                        count, count == 1 ? "message was" : "messages were", connection_.host(),
+                        SyslogFrames::message_bytes_max >> 10U));
       }
       return used;
     }

@@ -147,7 +147,8 @@ class TableFileSink final : public catalog::Sink {
     if (rows_ < rows) {
       tell(
           fmt::format("the checkpoint counts {} rows for {}, but only {} were found; the other rows were written on "
-                      "another host or have been deleted",
+                      "another host or have been deleted. Hint: they are not written again; look for them on the host "
+                      "that previously ran the pipeline",
                       rows, name_, rows_));
       VARPULIS_CHECK(begin_segment(rows));
     } else if (rows_ > rows) {
@@ -272,7 +273,9 @@ class TableFileSink final : public catalog::Sink {
   }
   [[nodiscard]] bool follows_links() const { return host_.permissions == nullptr; }
   [[nodiscard]] Error not_open(const std::string& path, std::error_code error) const {
-    return {ErrorCode::io, fmt::format("cannot open {}: {}", path, why_not_open(error, follows_links()))};
+    return {ErrorCode::io,
+            fmt::format("cannot open {}: {}. Hint: check the path, and that its directory exists and is writable", path,
+                        why_not_open(error, follows_links()))};
   }
   Result<void> write_result(std::error_code error) const {
     if (error) return os::file_error("write", name_, error);

@@ -127,7 +127,7 @@ class Kill(Program):
         done = subprocess.run(self.command(), cwd=self.folder.name, capture_output=True, text=True, timeout=60, check=False,
                               preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (limit, limit)))
         self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertIn("Error: cannot write out.jsonl: File too large\n", done.stderr)
+        self.assertIn("Error: cannot write out.jsonl: File too large. Hint: check disk space", done.stderr)
         self.assertEqual(len(self.written()), limit)
         subprocess.run(self.command(), cwd=self.folder.name, check=True, stderr=subprocess.DEVNULL, timeout=60)
         self.assertEqual(self.written(), expected)
