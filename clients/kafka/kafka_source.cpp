@@ -387,8 +387,11 @@ Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
   const std::string where = "partition " + std::to_string(partition.id) + " of topic " + partition.topic->name;
   const std::string next = std::to_string(partition.next);
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR)
-    return never(where + " does not contain offset " + next +
-                 ", where the pipeline must resume: " + client_->why(error));
+    return never(
+        where + " does not contain offset " + next +
+        ", where the pipeline must resume, and the request for its first offset failed: " + client_->why(error) +
+        ". Hint: check the broker and restart the pipeline; if the messages were deleted, set `accept_loss: true` in "
+        "`.from` to skip them");
   const std::string what = begin > partition.next
                                ? where + " now starts at offset " + std::to_string(begin) +
                                      ", but the pipeline must resume at " + next + ": " +

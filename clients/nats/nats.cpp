@@ -19,8 +19,12 @@ varpulis_result reach_nats(const varpulis_settings* settings, const varpulis_hos
   const Handle<jsCtx, &jsCtx_Destroy> streams(made);
   if (status == NATS_OK) status = js_GetStreamInfo(&info, made, stream.c_str(), nullptr, &error);
   if (status != NATS_OK)
-    return detail::give(not_now(found + ", but stream " + stream + " is not accessible: " + cause_of(status)), take,
-                        to);
+    return detail::give(
+        not_now(found + ", but stream " + stream + " is not accessible: " + cause_of(status) +
+                (status == NATS_NOT_FOUND
+                     ? ". Hint: create the stream, or correct `stream`"
+                     : ". Hint: check that JetStream is enabled and that this user may access the stream")),
+        take, to);
   found += ", whose stream " + stream + " has " + std::to_string(info->State.Msgs) + " messages";
   jsStreamInfo_Destroy(info);
   return detail::give({.text = found}, take, to);

@@ -36,7 +36,8 @@ std::string_view bad_record_remedy(std::string_view cause) {
   if (cause.starts_with("missing closing quote")) return "close the quoted cell, and double each quote inside it";
   if (cause.find("but the header has") != std::string_view::npos)
     return "write one cell for each column, and quote cells that contain the separator";
-  return "correct the record, or check the input options, such as --format and --records";
+  return "correct the record, or select the format that the input really has: --format for a file, `format` for a "
+         "connector";
 }
 
 /// For a cause without a hint of its own. It is not stored with the dead letter.

@@ -96,10 +96,10 @@ class CsvDecoder final : public Decoder {
     if (!may_be_enough && !may_be_told) return false;
     const std::size_t whole_lines = chunk.is_last ? chunk.bytes.size() : chunk.bytes.rfind('\n') + 1;
     if (chunk.bytes.size() > 2 * sample_bytes_max) {
-      faults_.fail(Error(
-          ErrorCode::invalid_data,
-          fmt::format("{}: no CSV header found in the first {} bytes. Hint: specify the input format with --format",
-                      faults_.source(), chunk.bytes.size())));
+      faults_.fail(Error(ErrorCode::invalid_data,
+                         fmt::format("{}: no CSV header found in the first {} bytes. Hint: check the file for missing "
+                                     "line breaks or an unclosed quote; if it is not CSV, set --format",
+                                     faults_.source(), chunk.bytes.size())));
     }
     if (whole_lines == 0 || faults_.stop()) return false;
     layout_ = find_layout(chunk.bytes.substr(0, whole_lines));
