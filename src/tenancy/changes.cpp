@@ -472,8 +472,8 @@ struct Decision {
   }
 
   static Result<void> check_program(const Program& program) {
-    const std::size_t name_end = is_task(program.id) ? program.name.rfind('#') : std::string::npos;
-    VARPULIS_CHECK(check_name("the pipeline name", program.name.substr(0, name_end)));
+    const std::size_t task_suffix = is_task(program.id) ? program.name.rfind('#') : std::string::npos;
+    VARPULIS_CHECK(check_name("the pipeline name", program.name.substr(0, task_suffix)));
     VARPULIS_CHECK(check_line("the partition key", program.partitioning.key));
     VARPULIS_CHECK(check_partition_counts(program.partitioning));
     VARPULIS_CHECK(check_text("the program", program.source));

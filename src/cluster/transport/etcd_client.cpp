@@ -220,9 +220,10 @@ void EtcdClient::call(std::string path, std::string body, Done<std::string> done
   const std::string url = urls_.empty() ? std::string() : urls_[current_];
   lock.unlock();
   if (url.empty())
-    return done(Error(ErrorCode::unavailable,
-                      "this coordinator has not found an etcd member yet. Hint: check that the other "
-                      "coordinators are running and reachable"));
+    return done(
+        Error(ErrorCode::unavailable,
+              "this coordinator has not found an etcd member yet. Hint: this is normal during startup and is retried; "
+              "etcd runs with the coordinators, so if it persists, check that those in --raft-peers are reachable"));
   const auto answered = [this, url, done = std::move(done)](Result<std::string> answer) {
     if (!answer && answer.error().code() == ErrorCode::unavailable) leave_member(url);
     done(std::move(answer));
