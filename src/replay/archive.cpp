@@ -178,9 +178,9 @@ Result<void> pack(const std::string& folder, std::string_view name, const std::s
     VARPULIS_ASSERT(is_plain(files.back().name) && files.back().name.size() < sizeof(Header::name));
   }
   if (error)
-    return Error(ErrorCode::io,
-                 fmt::format("cannot read {}: {}. Hint: check the permissions of the directory and its contents",
-                             folder, error.message()));
+    return Error(ErrorCode::io, fmt::format("cannot read the temporary directory {} to create the archive: {}. Hint: "
+                                            "set TMPDIR to a directory that you can read and write, and export again",
+                                            folder, error.message()));
   std::ranges::sort(files, {}, &File::name);
   Result<void> outcome;
   const os::TextPieces pieces = [&](const std::function<void(std::string_view)>& write) {

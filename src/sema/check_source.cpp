@@ -62,7 +62,7 @@ BoundTimer check_timer(Analysis& analysis, const vpl::TimerSource& source) {
   }
   if (!has_period)
     analysis.error(code::operator_argument, source.keyword.at, "missing argument: `timer` requires a period").help =
-        "write `timer(...)`, with the interval between ticks";
+        "pass the period as the first, unnamed argument: a duration such as `30s` or `5m`";
   return {.period = period.value_or(second), .delay = delay.value_or(period.value_or(second))};
 }
 

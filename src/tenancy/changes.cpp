@@ -313,7 +313,8 @@ struct Decision {
       if (!now.tenants.find(record.tenant)) return no_such("tenant", record.tenant);
       if (!before && table.of(record.tenant).size() >= cluster_records_max)
         return Error(ErrorCode::limit_exceeded,
-                     fmt::format("the tenant has reached its limit of {} objects of this kind. Hint: remove one",
+                     fmt::format("the tenant has reached its limit of {} each for groups, connectors and models. Hint: "
+                                 "remove one of the kind that you are adding",
                                  cluster_records_max));
     }
     return Changes{std::make_shared<const Record>(std::move(record))};
@@ -383,9 +384,10 @@ struct Decision {
     }
     if (now.next_program + (program.partitioning.is_by_source ? program.partitioning.count : 0) >
         std::numeric_limits<std::uint32_t>::max()) {
-      return Error(ErrorCode::limit_exceeded,
-                   "the server has run out of journal ids for new pipelines. Hint: back up the server and restore into "
-                   "a new --state-dir");
+      return Error(
+          ErrorCode::limit_exceeded,
+          "the server has used up its internal ids for new pipelines. Hint: back up the server and restore into "
+          "a new --state-dir");
     }
     program.number = static_cast<std::uint32_t>(now.next_program);
     if (!is_new_task) return program;

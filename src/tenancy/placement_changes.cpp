@@ -26,7 +26,7 @@ Result<Placement> placement_named(const std::string& id, const Contents& now) {
 Result<std::uint32_t> take_state_number(const Contents& now, std::vector<Change>& changes) {
   if (now.next_program > std::numeric_limits<std::uint32_t>::max())
     return Error(ErrorCode::limit_exceeded,
-                 "the cluster has run out of journal ids for placements. Hint: use `varpulis backup` and `varpulis "
+                 "the cluster has used up its internal ids for placements. Hint: use `varpulis backup` and `varpulis "
                  "restore` to migrate to a new cluster");
   changes.emplace_back(NextProgram{now.next_program + 1});
   return static_cast<std::uint32_t>(now.next_program);

@@ -159,8 +159,9 @@ Result<RestorePlan> plan_restore(ClusterCopy backup, const Contents& now, std::i
   const auto programs = contents.programs.all();
   if (number + programs.size() > std::numeric_limits<std::uint32_t>::max() - unknown_starts_max)
     return Error(ErrorCode::limit_exceeded,
-                 "cannot restore: the cluster has run out of journal ids. Hint: restore into a new cluster with "
-                 "`varpulis restore`");
+                 "cannot restore: this cluster has used up its internal ids for pipelines; the backup is intact. Hint: "
+                 "create a new cluster with `varpulis cluster init`, and import the backup there with `varpulis "
+                 "restore`, which assigns new ids");
   std::vector<Change> placements;
   for (const auto& saved : programs) {
     const auto before = contents.placements.find(tenancy::placement_id(saved->id, saved->number));
