@@ -53,7 +53,10 @@ void TrustAgent::run() {
     if (std::exchange(last_warning, warning) == warning || outcome) continue;
     const Trust own = applied();
     log(fmt::format("{}: {}",
-                    own.is_settled() ? "cannot update the security state (retrying automatically)" : own.description(),
+                    own.is_settled()
+                        ? "cannot renew or rotate the cluster certificates and secrets yet (retrying automatically; if "
+                          "this persists, check that all nodes are up in `varpulis cluster status`)"
+                        : own.description(),
                     warning));
   } while (thread_.pause(trust_poll_interval));
 }

@@ -47,7 +47,9 @@ Result<void> Restores::receive(const std::string& id, std::uint64_t offset, std:
   const MutexLock lock(mutex_);
   VARPULIS_CHECK(check(id));
   if (!session_->file)
-    return Error(ErrorCode::invalid_argument, "this restore no longer accepts data. Hint: start a new restore");
+    return Error(ErrorCode::invalid_argument,
+                 "this restore no longer accepts data, because it has already been applied or is being applied. Hint: "
+                 "check the result with `varpulis pipelines`; start a new restore only to restore again");
   session_->heard_at = parts_.moves.clock.now();
   if (offset != session_->received) {
     if (offset + bytes.size() == session_->received) return {};  // the last request once more
