@@ -50,7 +50,8 @@ std::string bad_record_hint(std::string_view cause, std::string_view raw) {
 }
 
 std::string describe_bad_record(std::string_view cause, std::string_view raw) {
-  if (cause.find(hint_marker) != std::string_view::npos) return before_hint(std::string(cause), ": " + excerpt(raw));
+  if (cause.find(hint_marker) != std::string_view::npos)
+    return before_hint(std::string(cause), is_utf8(raw) ? ": " + excerpt(raw) : "");
   return fmt::format("{}: {}{}", cause, excerpt(raw), bad_record_hint(cause, raw));
 }
 

@@ -76,11 +76,15 @@ Result<std::string_view> SchemaMessages::definition_at(const std::string& part,
                                                        const codec::FormatDescriptor*& format) const {
   const auto stored = places_.find({reading_.connector, part});
   if (stored == places_.end())
-    return Error(ErrorCode::not_found, "the connector did not load it before the message arrived");
+    return Error(ErrorCode::not_found,
+                 "the message was journaled without it, probably under other connector settings. Hint: check `format`, "
+                 "`schema` and `schema_registry`, and publish the message again");
   const std::string_view text = stored->second, name = text.substr(0, text.find('\n'));
   format = reading_.formats->find(name, codec::FormatUse::source);
   if (format == nullptr || (reading_.format != nullptr && format != reading_.format))
-    return Error(ErrorCode::invalid_data, fmt::format("it is for the format {}", codec::excerpt(name)));
+    return Error(ErrorCode::invalid_data, fmt::format("it is for the format {0}, which is not the connector's "
+                                                      "`format`. Hint: set `format: \"{0}\"`, or correct the producer",
+                                                      codec::excerpt(name)));
   return text.substr(std::min(text.size(), name.size() + 1));
 }
 
@@ -104,8 +108,10 @@ SchemaMessages::Known& SchemaMessages::known(std::optional<std::uint32_t> id) {
   if (entry == nullptr) {
     entry = &all_.emplace_back();
     if (const Result<void> opened = open(part, *entry); !opened)
-      entry->failure = fmt::format("cannot use {}: {}. Hint: check `format` and `schema`",
-                                   id ? fmt::format("schema ID {}", *id) : "the schema", opened.error().message());
+      entry->failure =
+          with_default_hint(fmt::format("cannot use {}: {}", id ? fmt::format("schema ID {}", *id) : "the schema",
+                                        opened.error().message()),
+                            "check `format` and `schema`");
   }
   last_id_ = id;
   return *(last_ = entry);

@@ -95,7 +95,8 @@ void PlacedTask::fall_back(const Error& cause) {
   failed_address_ = session_->address();
   const std::string_view hint = cause.code() == ErrorCode::io
                                     ? "check that worker and the network between the workers"
-                                    : "the task is retried automatically; if this persists, check that worker's log";
+                                    : "no events are lost, and the task returns automatically; if this persists, check "
+                                      "the log of the worker that cannot run it";
   set_displaced(
       failed_address_.worker,
       with_default_hint(fmt::format("worker {} cannot run it: {}", failed_address_.worker, cause.message()), hint));
