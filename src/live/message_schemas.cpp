@@ -2,6 +2,7 @@
 
 #include "data/fingerprint.h"
 #include "data/text.h"
+#include "base/hinted_message.h"
 #include "schema/debezium.h"
 #include "schema/document.h"
 #include "schema/framing.h"
