@@ -4,7 +4,7 @@ target_include_directories(varpulis_builtins PUBLIC ${PROJECT_SOURCE_DIR}/apps)
 target_link_libraries(varpulis_builtins PUBLIC varpulis_functions varpulis_formats varpulis_ops varpulis_connect varpulis_live)
 target_precompile_headers(varpulis_builtins REUSE_FROM varpulis_base)
 if(VARPULIS_TESTS)
-  varpulis_test(varpulis_builtins_test SOURCES catalog_test.cpp event_time_test.cpp partition_tasks_test.cpp partitioning_test.cpp reload_test.cpp shards_test.cpp DEPS builtins engine sema)
+  varpulis_test(varpulis_builtins_test SOURCES catalog_test.cpp event_time_test.cpp partition_tasks_test.cpp partitioning_test.cpp reload_test.cpp shards_test.cpp DEPS builtins engine sema APART event_time_test.cpp)
 endif()
 
 set(parts base os ${connections} journal data codec schema avro protobuf vpl state sums regex pattern trend forecast catalog expr functions formats sema ops connect plan runtime engine live)

@@ -1,8 +1,8 @@
 #include "live/message_schemas.h"
 
+#include "base/hinted_message.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
-#include "base/hinted_message.h"
 #include "schema/debezium.h"
 #include "schema/document.h"
 #include "schema/framing.h"

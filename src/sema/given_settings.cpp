@@ -122,7 +122,10 @@ void GivenSettings::add_profile() {
     analysis_
         .error(code::credential_profile, at,
                fmt::format("cannot load credentials profile `{}`: {}", name, profile.error().message()))
-        .help = "check the profile in the file specified by `--credentials` or VARPULIS_CREDENTIALS";
+        .help = profile.error().code() == ErrorCode::permission_denied
+                    ? "remove `profile` and set the credentials as parameters of the connector, or ask the "
+                      "administrator for access"
+                    : "check the profile in the file specified by `--credentials` or VARPULIS_CREDENTIALS";
     return;
   }
   if (type_ == nullptr) return;

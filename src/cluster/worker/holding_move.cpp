@@ -17,7 +17,9 @@ Result<void> Holding::receive(const Task& task) {
                  "the target worker was restarted during the migration. Hint: retry the move when `varpulis cluster "
                  "status` shows the pipeline as running");
   if (task.is_replicated && parts_.storage == nullptr)
-    return Error(ErrorCode::unavailable, "the target worker was started without JetStream. Hint: restart that worker");
+    return Error(ErrorCode::unavailable,
+                 "the target worker was started without JetStream. Hint: restart that worker, which then gets the "
+                 "JetStream settings from the coordinator, and retry the move");
   if (parts_.prepare) VARPULIS_CHECK(parts_.prepare(task));
   VARPULIS_CHECK(note_in_ledger(task));
   if (task.is_replicated) make_journal(task);
