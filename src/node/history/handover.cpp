@@ -17,9 +17,9 @@ constexpr std::int64_t filling_patience = 10 * ns_per_minute;  // for the first 
 constexpr std::int64_t letter_interval = 60 * ns_per_ms;       // twice for each piece: 4 MB a second at most
 
 Error broken_off() {
-  return {
-      ErrorCode::not_found,
-      "the peer coordinator aborted the transfer. Hint: retry when `varpulis cluster status` shows a stable leader"};
+  return {ErrorCode::not_found,
+          "the peer coordinator aborted the transfer. Hint: the coordinators recover automatically; if this persists, "
+          "check their connections with `varpulis cluster status`"};
 }
 
 }  // namespace

@@ -127,8 +127,8 @@ Result<void> Mirror::adopt(SharedLog::Head& head, std::uint64_t number) {
   VARPULIS_TRY(const std::optional<std::int64_t> revision, log_.write(head));
   if (!revision)
     return Error(ErrorCode::unavailable,
-                 "another coordinator wrote to etcd concurrently. Hint: retry when `varpulis cluster status` shows a "
-                 "stable leader");
+                 "another coordinator wrote to etcd concurrently. Hint: the coordinators recover automatically; if "
+                 "this persists, check their connections with `varpulis cluster status`");
   head.revision = *revision;
   return {};
 }

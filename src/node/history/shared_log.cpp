@@ -202,13 +202,13 @@ Result<void> LogWriter::append_part(const std::string& part, bool is_empty) {
     if (written && *written) return {};
     if (head_ && head_->term > term_)
       return Error(ErrorCode::unavailable,
-                   "another coordinator has become the leader. Hint: retry when `varpulis cluster status` shows a "
-                   "stable leader");
+                   "another coordinator has become the leader. Hint: the coordinators recover automatically; if this "
+                   "persists, check their connections with `varpulis cluster status`");
     if (!written && written.error().code() != ErrorCode::unavailable) return written.error();
     if (!goes_on_())
-      return Error(
-          ErrorCode::unavailable,
-          "this coordinator is no longer the leader. Hint: retry when `varpulis cluster status` shows a stable leader");
+      return Error(ErrorCode::unavailable,
+                   "this coordinator is no longer the leader. Hint: the coordinators recover automatically; if this "
+                   "persists, check their connections with `varpulis cluster status`");
     if (scheduler_.now() > end)
       return written
                  ? Error(ErrorCode::unavailable, "a write to etcd timed out after repeated attempts. Hint: retry later")

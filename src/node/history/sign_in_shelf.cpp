@@ -41,9 +41,9 @@ Result<void> SignInShelf::keep_sessions(std::string text) {
     if (name < own) static_cast<void>(objects_.remove(name));
   }
   if (!names.empty() && names.back() > own)
-    return Error(
-        ErrorCode::unavailable,
-        "another coordinator has become the leader. Hint: retry when `varpulis cluster status` shows a stable leader");
+    return Error(ErrorCode::unavailable,
+                 "another coordinator has become the leader. Hint: the coordinators recover automatically; if this "
+                 "persists, check their connections with `varpulis cluster status`");
   return {};
 }
 
