@@ -32,7 +32,8 @@ std::string_view bad_record_remedy(std::string_view cause) {
   if (cause.starts_with("Invalid event format") || cause.starts_with("Invalid field"))
     return R"(correct the record to the form `Type { id: "a", v: 1 }` or `{"event_type": "Type", "v": 1}`, )"
            "or select another format with --format";
-  if (cause.ends_with("is too long")) return "a record is limited to 1 MB; split it, or remove its large fields";
+  if (cause == "event payload is too long" || cause == "record is too long" || cause == "line is too long")
+    return "a record is limited to 1 MB; split it, or remove its large fields";
   if (cause.starts_with("Invalid BATCH")) return "write the time in milliseconds, as in `BATCH 1000`";
   if (cause.starts_with("missing closing quote")) return "close the quoted cell, and double each quote inside it";
   if (cause.find("but the header has") != std::string_view::npos)

@@ -122,9 +122,9 @@ Result<void> CheckpointFolder::save(const Checkpoint& checkpoint) {
   std::error_code error;
   std::filesystem::create_directories(folder_, error);
   if (error)
-    return Error(ErrorCode::io,
-                 fmt::format("cannot create {}: {}. Hint: choose a writable directory for the checkpoints", folder_,
-                             error.message()));
+    return Error(ErrorCode::io, fmt::format("cannot create {}: {}. Hint: a directory is required for the checkpoints, "
+                                            "and it must be writable; choose another path",
+                                            folder_, error.message()));
   os::remove_unfinished(folder_);
   VARPULIS_TRY(std::vector<std::uint64_t> existing, numbers());
   const std::uint64_t number = existing.empty() ? 1 : existing.back() + 1;

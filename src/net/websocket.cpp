@@ -113,8 +113,9 @@ struct WebSocket::Work final : Connection::Events {
       case Kind::close: return fail(fmt::format("{} closed the connection{}{}", server.text(), event.payload.empty() ? "" : ": ", event.payload)), gone;
       case Kind::broken:
         if (event.code == websocket_code::too_large) {
-          return fail(fmt::format("{} sent a message that exceeds the limit of {} MiB", server.text(),
-                                  message_bytes_max >> 20U)),
+          return fail(fmt::format(
+                     "{} sent a message that exceeds the limit of {} MiB and was discarded (the sender must split it)",
+                     server.text(), message_bytes_max >> 20U)),
                  gone;
         }
         return fail(fmt::format(

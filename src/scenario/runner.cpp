@@ -190,9 +190,9 @@ class ScenarioRun {
     VARPULIS_TRY(const ScenarioFile other, parse_scenario(name, text));
     const Section& program = *other.find("program");
     if (program.option("file").empty()) return program.text;
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("{}:{}: {} itself reads its program from {}. Hint: refer to that file directly",
-                             file_.path, section.line, name, program.option("file")));
+    return Error(ErrorCode::invalid_data, fmt::format("{0}:{1}: {2} itself reads its program from {3}, and references "
+                                                      "cannot be chained. Hint: refer to {3} instead of {2}",
+                                                      file_.path, section.line, name, program.option("file")));
   }
 
   std::string rendered(const engine::Compilation& compilation, Severity severity) const {

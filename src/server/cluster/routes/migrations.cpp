@@ -54,10 +54,10 @@ std::string program_to_migrate(Services& services, const Call& call) {
         fmt::format("Pipeline group not found: {}. Hint: GET /api/v1/cluster/pipeline-groups lists the ids", group_id));
     return {};
   }
-  call.refuse(
-      404, "pipeline_not_found",
-      fmt::format("pipeline not found, or the name is ambiguous: {}. Hint: use the pipeline id with the group `-`",
-                  name));
+  call.refuse(404, "pipeline_not_found",
+              fmt::format("pipeline not found, or the name is ambiguous: {}. Hint: find its id with `varpulis "
+                          "pipelines`, and use that instead of the name",
+                          name));
   return {};
 }
 
