@@ -47,7 +47,9 @@ class EtcdObjects final : public journal::ObjectStore {
       VARPULIS_TRY(const KeyValues::Page piece, fetch({.begin = piece_key(entry, number)}));
       if (piece.rows.empty())
         return Error(ErrorCode::unavailable,
-                     fmt::format("{} was replaced while being read. Hint: retry", place_of(name)));
+                     fmt::format("{} was replaced by another coordinator while being read. Hint: if a command failed, "
+                                 "repeat it; elections are retried automatically",
+                                 place_of(name)));
       VARPULIS_CHECK(sink(piece.rows.front().value));
     }
     return {};

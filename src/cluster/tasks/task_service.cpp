@@ -130,7 +130,8 @@ Result<TaskReplies> TaskService::run_once(Session& session, const RunTaskCall& c
   if (!session.last_response || call.sequence + 1 == session.next_sequence) return session.last_response;
   if (call.sequence != session.next_sequence)
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("the task expected call {}, but received call {}", session.next_sequence, call.sequence));
+                 fmt::format("a request between the two workers was lost or reordered (expected number {}, got {})",
+                             session.next_sequence, call.sequence));
   ++session.next_sequence;
   Result<TaskReplies> response = execute(session, call);
   if (response) session.last_response = response;
