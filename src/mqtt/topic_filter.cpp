@@ -30,7 +30,11 @@ class Levels {
 };
 
 Result<void> check_text(std::string_view text, std::string_view what) {
-  if (text.empty()) return Error(ErrorCode::invalid_argument, fmt::format("the {} is empty. Hint: set `topic`", what));
+  if (text.empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the {} is empty. Hint: set `topic`; if it is computed from a field, supply a default "
+                             "with coalesce() or filter out rows in which it is empty",
+                             what));
   if (text.size() > topic_bytes_max)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("the {} has {} bytes, which exceeds the limit of 65535", what, text.size()));
