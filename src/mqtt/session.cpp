@@ -272,10 +272,11 @@ Result<void> Session::take_suback(const Frame& frame) {
     const Subscription& subscription = subscriptions_[first + i];
     const auto reason = static_cast<std::uint8_t>(packet->reasons[i]);
     if (reason >= first_failure) {
-      return Error(ErrorCode::permission_denied,
-                   fmt::format("{} rejected the subscription to '{}': {}", server_, subscription.filter,
-                               options_.version >= 5 ? words(reason, packet->properties)
-                                                     : "check this user's permission to read the topic"));
+      return Error(
+          ErrorCode::permission_denied,
+          fmt::format("{} rejected the subscription to '{}': {}. Hint: check this user's permission to read the topic",
+                      server_, subscription.filter,
+                      options_.version >= 5 ? words(reason, packet->properties) : "no reason given"));
     }
     if (reason < subscription.qos) {
       events_.warned(fmt::format(

@@ -411,10 +411,10 @@ TEST(Session, SaysWhichSubscriptionIsRefused) {
     write(bytes, PacketType::suback, Answers{.id = 60'001, .reasons = reasons}, version);
     const Result<std::size_t> taken = client.session.receive(bytes);
     ASSERT_FALSE(taken.ok());
-    EXPECT_EQ(taken.error().message(),
-              version >= 5
-                  ? "broker:1883 rejected the subscription to 'in': not authorized"
-                  : "broker:1883 rejected the subscription to 'in': check this user's permission to read the topic");
+    EXPECT_EQ(taken.error().message(), version >= 5 ? "broker:1883 rejected the subscription to 'in': not authorized. "
+                                                      "Hint: check this user's permission to read the topic"
+                                                    : "broker:1883 rejected the subscription to 'in': no reason given. "
+                                                      "Hint: check this user's permission to read the topic");
   }
 }
 

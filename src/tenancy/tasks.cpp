@@ -45,10 +45,10 @@ Result<void> check_source_task(const Program& task, const Contents& now) {
   if (pipeline && pipeline->tenant == task.tenant && pipeline->partitioning == task.partitioning &&
       task.partitioning.is_by_source && task_index(task.id).value_or(partitions_max) < task.partitioning.count)
     return {};
-  return Error(
-      ErrorCode::invalid_argument,
-      fmt::format("task {} does not belong to a partitioned pipeline on this server. Hint: restore the whole pipeline",
-                  task.name));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("task {} does not belong to a partitioned pipeline on this server. Hint: a task cannot be "
+                           "restored alone, so name its pipeline, without the `#` suffix",
+                           task.name));
 }
 
 std::uint32_t shuffle_task_count(const Program& pipeline) {

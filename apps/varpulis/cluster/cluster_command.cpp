@@ -178,10 +178,12 @@ Result<int> drain_machine(api_client::Client& server, const std::string& worker,
     for (const data::Map& each : left)
       session.error.write(fmt::format("pipeline {} was not moved: {}\n", one_line(text_member(each, "pipeline_name")),
                                       one_line(text_member(each, "reason"))));
-    return Error(ErrorCode::unavailable, fmt::format("drain incomplete: {} pipelines moved, {} remain on {}. Hint: "
-                                                     "resolve the causes listed above; the remaining "
-                                                     "pipelines then move automatically",
-                                                     moved, left.size(), worker));
+    return Error(ErrorCode::unavailable,
+                 fmt::format("drain incomplete: {} pipelines moved, {} remain on {}. Hint: "
+                             "resolve the causes listed above (for local files, redeploy the pipeline with network "
+                             "connectors instead of files); the remaining "
+                             "pipelines then move automatically",
+                             moved, left.size(), worker));
   }
 }
 

@@ -21,7 +21,7 @@ Result<void> check_engines_in_sync(const data::Map& status) {
   const std::vector<data::Map> coordinators = objects_member(status, "coordinators");
   for (const data::Map& each : coordinators) {
     if (const std::string issue = text_member(each, "trouble"); !issue.empty())
-      return Error(ErrorCode::unavailable, fmt::format("waiting for coordinator {}, which is not healthy (normal "
+      return Error(ErrorCode::unavailable, fmt::format("coordinator {} is not healthy (waiting; this is normal "
                                                        "during its restart; if this persists, check its log): {}",
                                                        text_member(each, "name"), issue));
   }
@@ -30,7 +30,7 @@ Result<void> check_engines_in_sync(const data::Map& status) {
   const std::string issue = text_member(object_member(status, "jetstream").value_or(data::Map()), "trouble");
   return issue.empty() ? Result<void>()
                        : Error(ErrorCode::unavailable,
-                               "waiting for JetStream, which is not healthy (normal during a restart; if this "
+                               "JetStream is not healthy (waiting; this is normal during a restart; if this "
                                "persists, run `varpulis cluster status`): " +
                                    issue);
 }
