@@ -20,7 +20,7 @@ struct Event {
 /// Each expression draws at most one number, so that a seed means the same with every compiler.
 class Generator {
  public:
-  explicit Generator(std::uint32_t seed) : engine_(seed) {}
+  explicit Generator(std::uint32_t seed) : seed_(seed) {}
 
   /// With equal timestamps, late events, idle periods and unusual keys.
   std::vector<Event> events() {
@@ -185,7 +185,8 @@ class Generator {
                  " .limit(6, per: k)", " .order_by(n desc)"});
   }
 
-  std::mt19937 engine_{0};
+  std::uint32_t seed_;
+  std::mt19937 engine_{seed_};
 };
 
 inline void add_event(data::EpochBuilder& builder, const Event& event) {

@@ -44,8 +44,9 @@ Result<std::vector<Member>> read_members(cluster::KeyValues& keys, cluster::Sche
     const Result<data::Map> object = codec::read_answer(row.value);
     if (!object)
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("etcd key {} is not a valid coordinator record: {}. Hint: delete the key", row.key,
-                               object.error().message()));
+                   fmt::format("etcd key {} is not a valid coordinator record: {}. Hint: check that no other "
+                               "application or newer release writes under --etcd-prefix",
+                               row.key, object.error().message()));
     members.push_back(member_from(*object));
   }
   std::ranges::sort(members, {}, &Member::node);

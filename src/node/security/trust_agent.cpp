@@ -103,14 +103,16 @@ Result<void> TrustAgent::check_own_engines(const Trust& target) {
   const bool has_nats = os::exists(engines_ + "/nats/nats.conf");
   if (!engine_has_revision(engines_, target.revision) ||
       (has_nats && !engine_has_revision(engines_ + "/nats", target.revision)))
-    return Error(ErrorCode::unavailable, "waiting for etcd and nats-server on this node");
+    return Error(ErrorCode::unavailable,
+                 "waiting for etcd and nats-server on this node to restart; if this persists, check their logs");
   if (!has_nats || target.rotation != Trust::Rotation::retire) return {};
   VARPULIS_TRY(const data::Map status, client_.status());
   VARPULIS_CHECK(check_engines_in_sync(status));
   const std::int64_t now = client_.threads().now();
   in_sync_since_ = since.value_or(now);
   if (now - *in_sync_since_ >= replica_settle_time) return {};
-  return Error(ErrorCode::unavailable, "waiting for the JetStream replica on this node");
+  return Error(ErrorCode::unavailable,
+               "waiting for the JetStream replica on this node to stay in sync; this is normal and needs no action");
 }
 
 Result<void> TrustAgent::advance(const SecurityStore::Target& target) {
