@@ -102,7 +102,7 @@ void Deliveries::refuse(Queue& queue, std::int64_t moment, const Error& cause, A
   const auto first = queue.waiting.begin() + static_cast<std::ptrdiff_t>(queue.sent);
   auto each = first;
   for (; each != queue.waiting.end() && each->since < moment; ++each) {
-    const std::string cause_text(cause.message());
+    const std::string& cause_text = cause.message();
     std::string message =
         each->may_be_taken
             ? add_to_hint(before_hint(cause_text, "; the events were not acknowledged but may have been processed"),
