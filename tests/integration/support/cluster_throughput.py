@@ -126,7 +126,7 @@ class Benchmark(Program):
         return measurement
 
     def test_measure(self) -> None:
-        single = Member(self, "single", "server", "--durability", "sync", key=KEY)
+        single = Member(self, "single", "server", key=KEY)  # with a state directory, a server syncs before every response
         hosts = self.start_cluster()
         members = [pid for host in hosts for pid in process_tree(host.process.pid)]
         runs: dict[str, list[Measurement]] = collections.defaultdict(list)
