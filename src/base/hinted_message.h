@@ -8,6 +8,10 @@ namespace varpulis {
 
 inline constexpr std::string_view hint_marker = ". Hint: ";
 
+[[nodiscard]] inline std::string without_hint(std::string_view message) {
+  return std::string(message.substr(0, message.find(hint_marker)));
+}
+
 /// Appends `text` to the description of the fault.
 [[nodiscard]] inline std::string before_hint(std::string message, std::string_view text) {
   message.insert(std::min(message.find(hint_marker), message.size()), text);

@@ -35,7 +35,9 @@ Result<void> for_each_staged(const StagedLines& lines, const std::function<Resul
     ++number;
     if (row.get(time) && row.get(record) && record.kind() == data::Kind::map) return take(record.as_map());
     return Error(ErrorCode::invalid_data,
-                 fmt::format("staged row {} is corrupt or nested too deeply. Hint: check the disk for errors", number));
+                 fmt::format("staged row {} is corrupt or nested too deeply. Hint: check the disk for errors, or "
+                             "flatten the emitted values; then run the program again",
+                             number));
   });
 }
 

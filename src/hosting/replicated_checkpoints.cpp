@@ -9,9 +9,9 @@ Result<void> ReplicatedCheckpoints::save(const live::Checkpoint& checkpoint) {
   VARPULIS_CHECK(local_.save(checkpoint));
   VARPULIS_TRY(const std::optional<live::CheckpointFolder::Stored> stored, local_.latest_stored());
   if (!stored)
-    return Error(ErrorCode::io,
-                 fmt::format("cannot read back the checkpoint just written to {}. Hint: check the disk for errors",
-                             local_.path()));
+    return Error(ErrorCode::io, fmt::format("cannot read back the checkpoint just written to {}. Hint: check the disk "
+                                            "for errors, then restart the worker",
+                                            local_.path()));
   const auto text_of = [this](std::string_view name) {
     Result<std::string> text = os::read_file(folder_ + std::string(name));
     if (!text && text.error().code() == ErrorCode::not_found) text = std::string();

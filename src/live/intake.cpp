@@ -129,11 +129,10 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
     const catalog::ConnectorDescriptor* const type =
         source.type == route_type ? &route_descriptor() : catalog.connector(source.type);
     if (type == nullptr || type->sources == nullptr) {
-      return Error(
-          ErrorCode::unsupported,
-          fmt::format("connector {} has type {}, which this release cannot use as a source. Hint: choose another "
-                      "connector type",
-                      source.connector, source.type));
+      return Error(ErrorCode::unsupported,
+                   fmt::format("connector {} has type {}, which this release cannot use as a source. Hint: `varpulis "
+                               "connector list` shows which types can read",
+                               source.connector, source.type));
     }
     auto origin = std::ranges::find(origins_, source.connector, [](const std::unique_ptr<Origin>& each) -> const std::string& { return each->connector; });
     if (origin == origins_.end()) {

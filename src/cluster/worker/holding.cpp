@@ -268,7 +268,10 @@ Result<void> Holding::fetch_state(const Task& task) {
     return Error(ErrorCode::unavailable,
                  "this worker was started before JetStream was enabled in the cluster. Hint: restart the worker");
   // An earlier process had this number, and its entries may be more than the stream has.
-  if (kept_ && kept_->number == task.number) return Error(ErrorCode::unavailable, "the worker was restarted");
+  if (kept_ && kept_->number == task.number)
+    return Error(
+        ErrorCode::unavailable,
+        "the worker was restarted. Hint: no action is needed, because the coordinator assigns the pipeline again");
   hosting::Assignment program = assignment_of(task);
   program.former_number = kept_ ? kept_->number : 0;
   Takeover takeover = takeover_of(task);

@@ -115,7 +115,8 @@ Result<void> EventsReader::begin(const catalog::PatternDescription& pattern) {
     VARPULIS_CHECK(from_.get(name));
     if (steps != pattern.steps.size() || name != step_name(pattern, step)) {
       return Error(ErrorCode::version_mismatch,
-                   "the snapshot contains partial matches of a pattern with different steps");
+                   "the pattern's steps have changed since its partial matches were saved. Hint: resume with the "
+                   "previous program, or rename the stream so that it starts with empty state");
     }
     VARPULIS_CHECK(get(captured_.emplace_back()));
   }

@@ -54,10 +54,10 @@ Result<void> Arrivals::read_at_source(const tenancy::Move& move, tenancy::Move::
   VARPULIS_TRY(const Body body, Body::parse(*answer));
   VARPULIS_TRY(const std::string state, body.text("state"));
   if (state == name(expected) && body.json("generation") == std::to_string(move.generation)) return {};
-  return Error(
-      ErrorCode::unavailable,
-      fmt::format("source server {} reports a different outcome for this move. Hint: check `varpulis moves` there",
-                  move.target));
+  return Error(ErrorCode::unavailable,
+               fmt::format("source server {} reports a different outcome for this move. Hint: check `varpulis moves` "
+                           "there to see which server runs the pipeline, and retry only if the move was aborted",
+                           move.target));
 }
 
 Result<std::vector<std::string>> Arrivals::take_offer(Offer offer, const std::string& tenant, bool is_trusted) {

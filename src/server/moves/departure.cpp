@@ -101,7 +101,9 @@ Result<void> Departure::migrate() {
   migration.target_name = move_->target;
   migration.now = [this] { return parts_.clock.now(); };
   migration.check = [this]() -> Result<void> {
-    if (progress_.is_cancelled) return Error(ErrorCode::cancelled, "the move was canceled");
+    if (progress_.is_cancelled)
+      return Error(ErrorCode::cancelled,
+                   "the move was canceled. Hint: the pipeline stays on this server; `varpulis move` starts a new move");
     return parts_.network.ends_soon
                ? Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted")
                : Result<void>();
