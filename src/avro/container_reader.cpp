@@ -71,10 +71,8 @@ class ContainerRows final : public codec::ByteSource {
   [[nodiscard]] Error corrupt(std::string_view cause) const {
     return refusal(cause, "check that the file is complete, or export it again");
   }
-  [[nodiscard]] Error invalid_row(std::string_view cause) const {
-    const bool is_limit = cause.starts_with("the record expands") || cause.starts_with("the record is nested") ||
-                          cause.starts_with("a decimal is longer");
-    return is_limit ? refusal(cause, "write smaller or less deeply nested values") : corrupt(cause);
+  [[nodiscard]] Error invalid_row(const schema::Cursor& row) const {
+    return row.exceeds_limit ? refusal(row.error, "write smaller or less deeply nested values") : corrupt(row.error);
   }
 
   /// False: the file has ended.
@@ -161,10 +159,10 @@ class ContainerRows final : public codec::ByteSource {
     if (type == nullptr) return corrupt(from.error);
     cells_.resize(type->names().size());
     type->decode(from, cells_);
-    if (from.error != nullptr) return invalid_row(from.error);
+    if (from.error != nullptr) return invalid_row(from);
     // The size of the row, which limits its expansion, is known only now.
     schema::Cursor row(rows_.substr(0, rows_.size() - from.left()));
-    if (!row.charge(from.cost)) return invalid_row(row.error);
+    if (!row.charge(from.cost)) return invalid_row(row);
     rows_ = from.rest();
     schema::append_members(json_ += '{', schema::map_of(type->names(), cells_), schema::JsonStyle::event);
     json_ += "}\n";

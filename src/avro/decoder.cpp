@@ -45,7 +45,7 @@ data::Value value_of_bytes(const Type& type, std::string_view bytes) {
 void decode_bytes(const Type& type, Cursor& from, Cell& cell) {
   const std::string_view bytes = type.kind == Kind::fixed ? from.bytes(type.size) : take_sized(from);
   if (type.logical == Logical::decimal && bytes.size() > schema::decimal_bytes_max)
-    return from.fail("a decimal is longer than 64 bytes");
+    return from.exceed("a decimal is longer than 64 bytes");
   if (cell.is_wanted) cell.set_value(value_of_bytes(type, bytes));
 }
 

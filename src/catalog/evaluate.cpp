@@ -53,8 +53,7 @@ void report_errors(const BoundExpression& expression, const data::Column& column
     effects.count(Counter::type_error);
     if (std::exchange(warned, why.cause) == why.cause) return;
     const std::string what = fmt::format("{} `{}`", role, shown.empty() ? expression.text() : std::string(shown));
-    effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)),
-                      fmt::format("{} has no value: {}", what, why.text));
+    effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)), no_value_warning(what, why, rows));
   });
 }
 
@@ -104,7 +103,7 @@ void report_missing(const BoundExpression& expression, const data::Column& colum
     }
     if (why.cause == warned) return;
     warned = why.cause;
-    effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)), fmt::format("{} has no value: {}", what, with_field_hint(why, rows)));
+    effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)), no_value_warning(what, why, rows));
   });
   if (errors > 0) effects.count(Counter::type_error, errors);
 }
@@ -124,7 +123,7 @@ data::Bitmap only_true(const BoundExpression& condition, const data::Column& col
       effects.count(Counter::type_error);
       effects.failed(rows, i);
       effects.warn_once(rows, i, fmt::format("condition is {}: {}", kind, condition.text()),
-                        fmt::format("condition `{}` must be true or false, found {}", condition.text(), kind));
+                        non_boolean_warning(condition.text(), kind));
     }
   }
   return result;

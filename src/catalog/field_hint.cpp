@@ -1,8 +1,23 @@
 #include "catalog/field_hint.h"
 
+#include "base/hinted_message.h"
 #include "base/similar_name.h"
 
 namespace varpulis::catalog {
+namespace {
+
+std::string_view no_value_remedy(const NoValue& why) {
+  if (why.cause == NoValueCause::missing_field)
+    return "check the field name; if the field is optional, give it a default with `coalesce(field, default)`";
+  if (why.is_expected)
+    return "skip such events with an earlier `.where`, or supply a default with `coalesce(x, default)`";
+  if (why.cause == NoValueCause::division_by_zero) return "test the divisor first, as in `if b != 0 then a / b else 0`";
+  if (why.cause == NoValueCause::type_error)
+    return "correct the input or convert the operand; `varpulis infer FILE` shows the types in the input";
+  return "correct the expression or the input, or skip such events with an earlier `.where`";
+}
+
+}  // namespace
 
 std::string field_hint(std::string_view missing, const data::Rows& rows) {
   if (rows.batch == nullptr) return {};
@@ -24,6 +39,17 @@ std::string with_field_hint(const NoValue& why, const data::Rows& rows) {
     hint = field_hint(name.substr(dot + 1), rows);
   }
   return why.text + hint;
+}
+
+std::string no_value_warning(std::string_view subject, const NoValue& why, const data::Rows& rows) {
+  const std::string suggested = with_field_hint(why, rows);
+  return fmt::format("{} has no value: {}", subject,
+                     suggested == why.text ? with_default_hint(why.text, no_value_remedy(why)) : suggested);
+}
+
+std::string non_boolean_warning(std::string_view condition, std::string_view found) {
+  return fmt::format("condition `{}` must be true or false, found {}. Hint: write a comparison, such as `x > 0`",
+                     condition, found);
 }
 
 }  // namespace varpulis::catalog

@@ -5,6 +5,7 @@
 #include "base/hinted_message.h"
 #include "codec/json_scanner.h"
 #include "codec/padding.h"
+#include "codec/record_faults.h"
 #include "codec/time_order.h"
 #include "codec/utf8.h"
 
@@ -29,15 +30,13 @@ std::string json_error_position(std::string_view cause, std::string_view raw) {
 }
 
 std::string_view bad_record_remedy(std::string_view cause) {
-  if (cause.starts_with("Invalid event format") || cause.starts_with("Invalid field"))
+  if (cause == record_fault::event_syntax || cause == record_fault::field_syntax)
     return R"(correct the record to the form `Type { id: "a", v: 1 }` or `{"event_type": "Type", "v": 1}`, )"
            "or select another format with --format";
-  if (cause == "event payload is too long" || cause == "record is too long" || cause == "line is too long")
+  if (cause == record_fault::long_payload || cause == record_fault::long_record || cause == record_fault::long_line)
     return "a record is limited to 1 MB; split it, or remove its large fields";
-  if (cause.starts_with("Invalid BATCH")) return "write the time in milliseconds, as in `BATCH 1000`";
-  if (cause.starts_with("missing closing quote")) return "close the quoted cell, and double each quote inside it";
-  if (cause.find("but the header has") != std::string_view::npos)
-    return "write one cell for each column, and quote cells that contain the separator";
+  if (cause == record_fault::batch_time) return "write the time in milliseconds, as in `BATCH 1000`";
+  if (cause == record_fault::open_quote) return "close the quoted cell, and double each quote inside it";
   return "correct the record, or select the format that the input really has: --format for a file, `format` for a "
          "connector";
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "codec/record_faults.h"
 #include "codec/utf8.h"
 
 namespace varpulis::codec {
@@ -54,7 +55,7 @@ bool CsvRecords::next(const Chunk& chunk, std::size_t& used, CsvPlace& place, Cs
       const auto* const line_end = static_cast<const char*>(std::memchr(begin, '\n', static_cast<std::size_t>(limit - begin)));
       const bool is_long = left > size_max;
       const char* const raw_end = line_end != nullptr ? line_end : is_long ? begin + size_max : chunk_end;
-      report(place, is_long ? "record is too long" : "missing closing quote", {begin, raw_end});
+      report(place, is_long ? record_fault::long_record : record_fault::open_quote, {begin, raw_end});
       place.discards = line_end == nullptr && is_long;
       take({begin, line_end != nullptr ? line_end + 1 : raw_end});
       continue;

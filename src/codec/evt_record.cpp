@@ -2,6 +2,7 @@
 
 #include "codec/evt_text.h"
 #include "codec/json_scanner.h"
+#include "codec/record_faults.h"
 #include "codec/same_bytes.h"
 #include "codec/utf8.h"
 #include "data/text.h"
@@ -16,7 +17,7 @@ bool EvtRecordDecoder::read(const char* begin, const char* end, const std::share
   time_ = {};
   fields_ = 0;
   while (at_ < end_ && *at_ != '{' && *at_ != '(') ++at_;
-  if (at_ == end_) return fail("Invalid event format");
+  if (at_ == end_) return fail(record_fault::event_syntax);
   const std::string_view name = trimmed({begin, static_cast<std::size_t>(at_ - begin)});
   if (builder != nullptr) type_ = &builder->type(name);
   counts_before_ = faults_.counts;
@@ -41,13 +42,13 @@ bool EvtRecordDecoder::behind_event() {
   while (at_ < end_ && *at_ == ';') ++at_;
   while (at_ < end_ && is_space(*at_)) ++at_;
   const bool is_comment = at_ < end_ && (*at_ == '#' || (*at_ == '/' && at_ + 1 < end_ && at_[1] == '/'));
-  return at_ == end_ || is_comment || fail("Invalid event format");
+  return at_ == end_ || is_comment || fail(record_fault::event_syntax);
 }
 
 bool EvtRecordDecoder::named_fields() {
   for (;;) {
     skip_space();
-    if (at_ >= end_) return fail("Invalid event format");
+    if (at_ >= end_) return fail(record_fault::event_syntax);
     if (*at_ == '}') return ++at_, true;
     data::ColumnBuilder* column = nullptr;
     const std::string_view predicted = type_ == nullptr ? std::string_view() : type_->predicted();
@@ -69,7 +70,7 @@ bool EvtRecordDecoder::named_fields() {
 bool EvtRecordDecoder::positional_fields() {
   for (;;) {
     skip_space();
-    if (at_ >= end_) return fail("Invalid event format");
+    if (at_ >= end_) return fail(record_fault::event_syntax);
     if (*at_ == ')') return ++at_, true;
     const std::size_t index = fields_++;
     while (positional_names_.size() <= std::min(index, options_.limits.fields_max)) {
@@ -86,7 +87,7 @@ bool EvtRecordDecoder::positional_fields() {
 bool EvtRecordDecoder::field_name(char close, std::string_view& name) {
   const char* const begin = at_;
   while (at_ < end_ && *at_ != ':' && *at_ != ',' && *at_ != close) ++at_;
-  if (at_ >= end_ || *at_ != ':') return fail("Invalid field (no ':')");
+  if (at_ >= end_ || *at_ != ':') return fail(record_fault::field_syntax);
   name = trimmed({begin, static_cast<std::size_t>(at_ - begin)});
   while (!name.empty() && name.front() == '"') name.remove_prefix(1);
   while (!name.empty() && name.back() == '"') name.remove_suffix(1);
@@ -137,7 +138,7 @@ bool EvtRecordDecoder::field_value(data::ColumnBuilder* column, std::string_view
         parsed.kind == data::Kind::text ? parsed.text : std::string_view(begin, static_cast<std::size_t>(at_ - begin));
   }
   skip_space();
-  if (at_ >= end_) return fail("Invalid event format");
+  if (at_ >= end_) return fail(record_fault::event_syntax);
   if (*at_ == ',') ++at_;
   if (column == nullptr) return true;
   const std::size_t row = type_->row();
@@ -331,7 +332,7 @@ bool EvtRecordDecoder::parse_map(data::Value& out, std::size_t depth) {
   data::Map map;
   for (;;) {
     skip_space();
-    if (at_ >= end_) return fail("Invalid event format");
+    if (at_ >= end_) return fail(record_fault::event_syntax);
     if (*at_ == '}') break;
     std::string_view name;
     Parsed parsed;

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "codec/json_special.h"
+#include "codec/record_faults.h"
 #include "codec/same_bytes.h"
 #include "codec/value_span.h"
 
@@ -53,7 +54,7 @@ void JsonRecordDecoder::start(const char* begin, data::EpochBuilder* builder) {
 bool JsonRecordDecoder::read(const char* begin, const char* end, const std::shared_ptr<const void>* owner,
                              data::EpochBuilder* builder) {
   if (static_cast<std::size_t>(end - begin) > options_.limits.payload_bytes_max)
-    return scanner_.fail("event payload is too long");
+    return scanner_.fail(record_fault::long_payload);
   owner_ = owner;
   end_ = end;
   counts_before_ = faults_.counts;

@@ -1,5 +1,6 @@
 #include "codec/log_decoder.h"
 
+#include "codec/record_faults.h"
 #include "codec/time_sample.h"
 #include "codec/utf8.h"
 #include "codec/zone_name.h"
@@ -46,7 +47,7 @@ bool LogDecoder::next_line(const Chunk& chunk, std::size_t& used, std::string_vi
     line = rest.substr(0, end);
     if (line.size() > size_max) {
       discards_line_ = !is_whole;
-      faults_.bad(line_, offset_, "line is too long", line.substr(0, size_max));
+      faults_.bad(line_, offset_, record_fault::long_line, line.substr(0, size_max));
       if (faults_.stop()) return false;
       continue;
     }

@@ -9,6 +9,7 @@
 #include "codec/log_format.h"
 #include "codec/own_time.h"
 #include "codec/parsed_message.h"
+#include "codec/record_faults.h"
 #include "codec/utf8.h"
 #include "data/to_json.h"
 
@@ -167,7 +168,7 @@ class CsvMessages final : public MessageFormat {
       const std::string_view record = without_end(rest.substr(0, end == nullptr ? rest.size() : static_cast<std::size_t>(end - begin)), "\r");
       rest.remove_prefix(end == nullptr ? rest.size() : static_cast<std::size_t>(end - begin) + 1);
       if (record.empty()) continue;
-      if (end == nullptr && is_open) return records.bad("missing closing quote", record);
+      if (end == nullptr && is_open) return records.bad(record_fault::open_quote, record);
       if (!has_header) {
         take_header(record);
         has_header = true;

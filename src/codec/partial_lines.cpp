@@ -1,5 +1,7 @@
 #include "codec/partial_lines.h"
 
+#include "codec/record_faults.h"
+
 #include <utility>
 
 namespace varpulis::codec {
@@ -14,7 +16,7 @@ std::optional<std::string_view> PartialLines::add(std::string_view line, std::ui
     parts = {.first_prefix = std::string(part->prefix), .text = {}, .number = number, .offset = offset};
   }
   if (!parts.is_too_long && parts.text.size() + line.size() > bytes_max_) {
-    report(parts, "line is too long");
+    report(parts, record_fault::long_line);
     parts.is_too_long = true;
   }
   if (part->is_partial) {

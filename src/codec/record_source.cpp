@@ -244,7 +244,7 @@ Result<void> RecordSource::renew_decoder() {
     options_.decode.event_type = options_.format == &csv_format() ? event_type_of_path(options_.path) : std::string();
   VARPULIS_TRY(decoder_, make_decoder(options_.decode, faults_));
   text_decoder_ = dynamic_cast<TextDecoder*>(decoder_.get());
-  table_decoder_ = dynamic_cast<TableDecoder*>(decoder_.get());
+  table_decoder_ = options_.table.file ? static_cast<TableDecoder*>(decoder_.get()) : nullptr;
   if (!verdict_.of_decoder.empty()) decoder_->follow(verdict_.of_decoder);
   return {};
 }

@@ -1,6 +1,7 @@
 #include "codec/text_decoder.h"
 
 #include "codec/evt_text.h"
+#include "codec/record_faults.h"
 #include "codec/time_sample.h"
 #include "codec/utf8.h"
 
@@ -57,7 +58,7 @@ bool TextDecoder::next_line(const Chunk& chunk, std::size_t& used, Line& line) {
     line = {begin, begin + size};
     if (size > line_bytes_max) {
       discards_line_ = end == nullptr;
-      bad("line is too long", {begin, begin + line_bytes_max});
+      bad(record_fault::long_line, {begin, begin + line_bytes_max});
       continue;
     }
     if (line_number_ == 1) {
@@ -116,7 +117,7 @@ TextDecoder::Event TextDecoder::timing(Line& line) {
     EventTime time;
     if (!is_digit(*at) || error != std::errc() || (end != line.end && !is_space(*end)) ||
         __builtin_mul_overflow(ms, ns_per_ms, &time.ns)) {
-      bad("Invalid BATCH time", line);
+      bad(record_fault::batch_time, line);
       return Event::none;
     }
     batch_time_ = time;

@@ -25,8 +25,7 @@ void append_table_cell(std::string& out, const data::Value& value) {
     out += '}';
   } else if (value.kind() == data::Kind::array) {
     out += '[';
-    for (const data::Value& element : value.as_array())
-      append_table_cell(out += std::exchange(comma, ","), element);
+    for (const data::Value& element : value.as_array()) append_table_cell(out += std::exchange(comma, ","), element);
     out += ']';
   } else if (value.kind() == data::Kind::timestamp) {
     append_json_text(out, format_time(value.as_time()));

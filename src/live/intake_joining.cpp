@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "codec/log_format.h"
+#include "codec/record_faults.h"
 #include "live/intake.h"
 
 namespace varpulis::live {
@@ -18,7 +19,8 @@ OpenRecords::Close Intake::closing_into(BatchLines& lines) {
     if (ending == too_long || ending == abandoned) {
       if (record.is_alone)
         MessageReader::append_bad(
-            text, ending == too_long ? "line is too long" : "this partial line was never completed", record.text);
+            text, ending == too_long ? codec::record_fault::long_line : "this partial line was never completed",
+            record.text);
       return;
     }
     type.reader.append_text(text, lines.parsed, record.text, record.members, record.is_alone);

@@ -61,7 +61,11 @@ TEST(Emit, counts_fields_that_fail) {
   EXPECT_EQ(record.passed, (Lines{R"(S@0.0 {"w": Int(1)})", R"(S@1.0 {"d": Int(4)})"}));
   EXPECT_EQ(record.failed, Lines{"0.0"});
   EXPECT_EQ(record.counters, (std::map<std::string, std::uint64_t>{{"evaluations that failed", 1}, {"fields omitted because they had no value", 2}}));
-  EXPECT_EQ(record.warnings, (Lines{"field `d` of .emit has no value: cannot multiply", "field `w` of .emit has no value: field `w` is missing"}));
+  EXPECT_EQ(record.warnings,
+            (Lines{"field `d` of .emit has no value: cannot multiply. Hint: correct the input or convert the operand; "
+                   "`varpulis infer FILE` shows the types in the input",
+                   "field `w` of .emit has no value: field `w` is missing. Hint: check the field name; if the field is "
+                   "optional, give it a default with `coalesce(field, default)`"}));
 }
 
 TEST(Emit, the_later_of_two_fields_of_one_name_wins) {

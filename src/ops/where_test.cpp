@@ -32,7 +32,8 @@ TEST(Where, counts_and_warns_once_where_the_condition_has_no_value) {
   const Recorded record = run(spec, {event({}), event({{"v", number(3)}}), event({{"w", number(1)}})});
   EXPECT_EQ(record.passed, Lines{"T@1.0 {\"v\": Int(3)}"});
   EXPECT_EQ(record.counters, (std::map<std::string, std::uint64_t>{{"rows dropped because a condition had no value", 2}}));
-  EXPECT_EQ(record.warnings, Lines{"condition `v > 2` has no value: field `v` is missing"});
+  EXPECT_EQ(record.warnings, Lines{"condition `v > 2` has no value: field `v` is missing. Hint: check the field name; "
+                                   "if the field is optional, give it a default with `coalesce(field, default)`"});
   EXPECT_TRUE(record.failed.empty());
 }
 

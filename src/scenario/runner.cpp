@@ -1,5 +1,6 @@
 #include "scenario/runner.h"
 
+#include "base/hinted_message.h"
 #include "base/split.h"
 #include "codec/csv_column_names.h"
 #include "codec/ordering.h"
@@ -115,6 +116,11 @@ void reconcile_wording(std::vector<OutputLine>& expected, std::vector<OutputLine
   for (OutputLine& line : expected) {
     const bool is_outdated = line.kind() == "warning" && std::ranges::count(actual, line.text, &OutputLine::text) == 0;
     if (is_outdated) line.text = in_current_wording(std::move(line.text));
+  }
+  for (OutputLine& line : actual) {
+    const bool is_unexpected =
+        line.kind() == "warning" && std::ranges::count(expected, line.text, &OutputLine::text) == 0;
+    if (is_unexpected) line.text = without_hint(line.text);
   }
   const auto names_topic = [](const OutputLine& line) { return without_topic(line.text) != line.text; };
   if (std::ranges::any_of(expected, names_topic)) return;

@@ -32,6 +32,11 @@ struct Cursor {
     if (error == nullptr) error = cause;
     at = end;
   }
+  /// Fails on data that is valid, but beyond a limit.
+  void exceed(const char* cause) {
+    if (error == nullptr) exceeds_limit = true;
+    fail(cause);
+  }
 
   [[gnu::always_inline]] std::uint64_t varint() {
     if (at != end && static_cast<unsigned char>(*at) < 0x80) return static_cast<unsigned char>(*at++);
@@ -67,13 +72,13 @@ struct Cursor {
   bool charge(std::size_t json_bytes) {
     cost += json_bytes;
     if (cost > cost_max) [[unlikely]]
-      fail("the record expands to more than 2000 times its size, or to more than 32 MB");
+      exceed("the record expands to more than 2000 times its size, or to more than 32 MB");
     return error == nullptr;
   }
   /// To be called for each nested value. False: the cursor has failed.
   bool enter(std::size_t depth) {
     if (depth + 2 >= codec::EventLimits().depth_max) is_irregular = true;
-    if (depth > nesting_max) fail("the record is nested more than 100 levels deep");
+    if (depth > nesting_max) exceed("the record is nested more than 100 levels deep");
     return error == nullptr;
   }
 
@@ -81,6 +86,7 @@ struct Cursor {
   const char* end;
   const char* error = nullptr;
   std::size_t cost = 0, cost_max;
+  bool exceeds_limit = false;
   bool is_irregular = false;  // the record may have a value that events cannot hold, which the JSON decoder counts
 
  private:

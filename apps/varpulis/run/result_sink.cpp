@@ -3,38 +3,12 @@
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/readable_times.h"
-#include "base/hinted_message.h"
 #include "codec/json_pieces.h"
 #include "data/text.h"
 #include "report/match_timeline.h"
 
 namespace varpulis::app {
 namespace {
-
-/// Empty if the warning is not about a failed evaluation, or already has a remedy. The engine does not add these hints,
-/// because scenario files compare its warnings.
-std::string_view evaluation_remedy(std::string_view message) {
-  const auto has = [&message](std::string_view part) { return message.find(part) != std::string_view::npos; };
-  if (has("did you mean")) return {};
-  if (has("must be true or false, found")) return "write a comparison, such as `x > 0`";
-  const std::size_t cause = message.find(" has no value");
-  if (cause == std::string_view::npos) return {};
-  message.remove_prefix(cause);
-  if (has("float(") || has("write `")) return {};
-  if (has("is missing") || has("for an event of type"))
-    return "check the field name; if the field is optional, give it a default with `coalesce(field, default)`";
-  if (has("by zero")) return "test the divisor first, as in `if b != 0 then a / b else 0`";
-  if (has(" null")) return "skip null values with `.where(x is not null)`, or replace them with `coalesce(x, default)`";
-  if (has("requires booleans")) return "write a comparison, such as `x > 0`";
-  if (has("cannot index") || has("requires a map"))
-    return "use `x[0]` for an array and `x.name` for a map; `varpulis infer FILE` shows the types in the input";
-  if (has(": cannot "))
-    return "correct the value in the input, or convert an operand with `to_float(x)` or `to_string(x)`; `varpulis "
-           "infer FILE` shows the types in the input";
-  if (has("` has no value for "))
-    return "check the types and values of the arguments; `varpulis list functions` describes each function";
-  return "correct the expression or the input, or skip such events with an earlier `.where`";
-}
 
 /// What turns rows into text as they come; null for JSON Lines, and for styles that collect or only count.
 std::unique_ptr<codec::OutputWriter> make_writer(OutputStyle style, const Session& session) {
@@ -147,9 +121,7 @@ void ResultSink::alert(std::string_view stream, std::string_view message, std::s
 }
 
 void ResultSink::warning(std::string_view stream, std::string_view message) {
-  const std::string_view remedy = evaluation_remedy(message);
-  const std::string hinted = remedy.empty() ? std::string(message) : with_default_hint(std::string(message), remedy);
-  session_.error.write(fmt::format("warning: {}: {}\n", stream, session_.error.shown(hinted)));
+  session_.error.write(fmt::format("warning: {}: {}\n", stream, session_.error.shown(message)));
 }
 
 void ResultSink::write(std::size_t sink, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t count) {

@@ -216,7 +216,7 @@ bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::Bo
   if (!value.is_missing()) {
     effects.count(catalog::Counter::type_error);
     effects.warn_once(rows, at, fmt::format("condition is {}: {}", data::name(value.kind()), expression.text()),
-                      fmt::format("condition `{}` must be true or false, found {}", expression.text(), data::name(value.kind())));
+                      catalog::non_boolean_warning(expression.text(), data::name(value.kind())));
     return false;
   }
   const catalog::NoValue why = evaluation.explain(row, captured);
@@ -225,7 +225,7 @@ bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::Bo
     if (cause.is_row()) effects.failed(rows, at);
   }
   effects.warn_once(rows, at, fmt::format("condition `{}`: {}", expression.text(), catalog::name(why.cause)),
-                    fmt::format("condition `{}` has no value: {}", expression.text(), catalog::with_field_hint(why, rows)));
+                    catalog::no_value_warning(fmt::format("condition `{}`", expression.text()), why, rows));
   return false;
 }
 
