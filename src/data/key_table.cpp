@@ -240,6 +240,18 @@ KeyTable::Found KeyTable::find_or_add(std::span<const Value> key) {
       [&](Value* to) { std::ranges::copy(key, to); });
 }
 
+void KeyTable::reserve(std::size_t keys) {
+  VARPULIS_DCHECK(used_ == 0);
+  if (keys == 0) return;
+  slots_.assign(std::bit_ceil(std::max<std::size_t>(16, 2 * keys)), 0);
+  hash_of_.reserve(2 * keys);
+  values_.reserve(2 * keys * width_);
+}
+
+void KeyTable::prefetch(std::span<const Value> key) const {
+  if (!slots_.empty()) __builtin_prefetch(&slots_[home(hash(key), slots_.size() - 1)]);
+}
+
 void KeyTable::restore(std::uint32_t id, std::span<const Value> key) {
   VARPULIS_DCHECK(id >= hash_of_.size());
   std::vector<std::uint32_t> passed_over = std::move(free_);

@@ -129,6 +129,7 @@ void WindowedOperator::finish(OperatorContext& context, Emitter& out) {
 
 void WindowedOperator::save(state::SnapshotWriter& to) const {
   std::vector<std::uint32_t> in_use;
+  in_use.reserve(keys_.size());
   for (std::uint32_t slot = 0; slot < keys_.slot_end(); ++slot) {
     if (policy_->rows(slot) > 0) in_use.push_back(slot);
   }
