@@ -23,20 +23,6 @@ std::uint64_t number_in(std::string_view text) {
   return number;
 }
 
-std::uint64_t newest_checkpoint_bytes(const std::string& folder) {
-  std::uint64_t newest = 0, bytes = 0;
-  std::error_code error;
-  for (const auto& file : std::filesystem::directory_iterator(folder, error)) {
-    const std::string name = file.path().filename().string();
-    const std::uint64_t number = number_in(std::string_view(name).substr(name.find('-') + 1)),
-                        size = file.file_size(error);
-    if (error || name.ends_with(".new") || number <= newest) continue;
-    newest = number;
-    bytes = size;
-  }
-  return bytes;
-}
-
 }  // namespace
 
 /// Why no events are taken now. Any thread.
@@ -67,7 +53,7 @@ Result<void> Program::write_checkpoint(const std::function<Result<void>()>& writ
                                      "worker to the coordinator");
   account_->release();
   if (!written || who_.folder.empty()) return written;
-  const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
+  const std::uint64_t file_bytes = checkpoints_->newest_state_bytes();
   scale_.set(file_bytes);
   // Without the file, or with an older one, the next start estimates less well.
   const std::string path = who_.folder + std::string(state_size_name);
@@ -105,7 +91,7 @@ bool Program::may_load() {
     }
     MemoryWatch::remove_note(who_.folder);
   }
-  const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
+  const std::uint64_t file_bytes = checkpoints_->newest_state_bytes();
   if (file_bytes == 0) return true;
   scale_.set(file_bytes);
   const Result<std::string> noted = os::read_file(who_.folder + std::string(state_size_name));

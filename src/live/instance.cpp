@@ -30,6 +30,8 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
     how.steps.answers_at_once = true;
     if (keeps) made->receipts_.emplace(*around.journal, *around.clock, around.dead_letters);
   }
+  if (around.journal != nullptr)
+    how.steps.journaled_bytes = [own = made.get()] { return own->intake_ ? own->intake_->bytes_read() : 0; };
   // A forked process has neither the threads nor the connections of the tasks.
   if (how.partitions || how.engine.task_linker != nullptr) how.steps.saves_aside = false;
   if (around.routes != nullptr) {
