@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "data/fingerprint.h"
+#include "data/member_paths.h"
 #include "live/backfill.h"
 #include "live/route_records.h"
 
@@ -22,6 +23,16 @@ data::Projection united(const Deployment::Engines& engines) {
   data::Projection all;
   for (const std::unique_ptr<engine::Engine>& engine : engines) all.add(engine->projection());
   return all;
+}
+
+void remove_member_paths(data::Projection& projection) {
+  data::Projection whole;
+  for (const std::string& type : projection.types()) {
+    for (const std::string& name : projection.find(type)->fields) {
+      if (data::is_member_path(name)) whole.add_field(type, data::field_of_member_path(name));
+    }
+  }
+  projection.add(whole);
 }
 
 /// Empty for none.
@@ -70,6 +81,7 @@ void Deployment::make_builder() {
   types_before_ = types_occurred();
   builder_.reset();
   projection_ = options_.reads_everything ? data::Projection::all() : united(engines_);
+  if (options_.reads_whole_objects) remove_member_paths(projection_);
   builder_ = std::make_unique<data::EpochBuilder>(projection_);
 }
 

@@ -42,6 +42,7 @@ class Deployment {
     bool is_paced = false;           // each event when its time has come, counted from the first one's
     bool is_live = false;            // while the input pauses, timers and deadlines that wait follow the clock
     bool reads_everything = false;   // also fields that no engine reads: an observer shows the events
+    bool reads_whole_objects = false;  // no projection of nested members: an observer shows the fields that are read
     std::int64_t checkpoint_interval = 60 * ns_per_s;
     bool saves_aside = false;        // a copy of the process writes checkpoints while this one goes on; for an engine without threads
     Writer writer = nullptr;         // likewise, on another thread, with the state as it is now

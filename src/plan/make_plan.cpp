@@ -13,6 +13,7 @@
 #include "plan/column_extras.h"
 #include "plan/components.h"
 #include "plan/division.h"
+#include "plan/nested_projection.h"
 #include "plan/plan.h"
 
 namespace varpulis::plan {
@@ -155,6 +156,7 @@ data::Projection make_projection(std::vector<Stage>& stages, bool fast_paths) {
   }
   for (const auto& [type, use] : wanted) add_to(projection, type, use);
   if (fast_paths) add_extras(projection, wanted, stages);
+  if (fast_paths) add_member_paths(projection, stages);
   return projection;
 }
 
