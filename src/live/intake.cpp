@@ -492,7 +492,7 @@ std::size_t Intake::read_lines(Type& type, const Lines& lines, std::string_view 
   }
   if (lines.parsed && type.schema_messages) {
     const std::size_t first = builder.positions();
-    const std::size_t used = SchemaMessages::decode(text, *lines.parsed, builder, positions_max);
+    const std::size_t used = SchemaMessages::decode(text, lines.parsed, builder, positions_max);
     for (std::size_t i = first; i < builder.positions(); ++i) type.decoder.skip_line();
     return used;
   }
