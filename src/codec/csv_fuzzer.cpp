@@ -1,5 +1,7 @@
 #include "base/assert.h"
 #include "codec/testing/check_any_chunks.h"
+#include "codec/testing/check_csv_index.h"
+#include "codec/testing/check_decompression.h"
 #include "codec/testing/told_of.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
@@ -8,5 +10,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
   VARPULIS_ASSERT(testing::difference_of_ways(std::string(reinterpret_cast<const char*>(bytes), size),
                                               {.format = &csv_format()}, 7, true)
                       .empty());
+  const std::string text(reinterpret_cast<const char*>(bytes), size);
+  VARPULIS_ASSERT(testing::csv_index_difference(text, size % 4 == 0 ? '\t' : ',').empty());
+  VARPULIS_ASSERT(testing::gzip_libraries_agree(text));
   return 0;
 }
