@@ -45,6 +45,8 @@ void WindowKeys::look_for_spellings(const data::Column& column) {
   for (std::size_t i = 0; i < slots_.size() && !spellings_differ_; ++i) {
     const data::Value& key = keys_.key(slots_[i])[0];
     if (integers) spellings_differ_ = key.kind() == data::Kind::real;
+    else if (column.kind == data::ColumnKind::dynamic && !column.is_absent(i))
+      spellings_differ_ = !same_spelling(key, column.values[i]);
     else spellings_differ_ = !same_spelling(key, column.value(i));
   }
 }
