@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "pattern/chain/serial_order.h"
+
 namespace varpulis::pattern {
 
 /// A run that was never in use.
@@ -31,8 +33,7 @@ std::vector<std::uint32_t> ChainRuns::in_order() const {
   for (std::uint32_t run = 0; run < runs_.size(); ++run) {
     if (runs_[run].step != 0) runs.push_back(run);
   }
-  const auto serial_of = [this](std::uint32_t run) { return runs_[run].serial; };
-  if (!std::ranges::is_sorted(runs, {}, serial_of)) std::ranges::sort(runs, {}, serial_of);
+  sort_by_serial(runs, [this](std::uint32_t run) { return runs_[run].serial; });
   return runs;
 }
 
