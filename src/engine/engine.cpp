@@ -208,12 +208,6 @@ void Engine::save(state::SavedStateWriter& to) const {
   to.add({.stream = {}, .part = std::string(outputs_part), .key = {}, .fingerprint = {}}, outputs.bytes());
 }
 
-void Engine::save(state::ByteSink& sink) const {
-  state::SavedStateWriter to([&sink](std::string_view block) { sink.write(block); });
-  save(to);
-  to.finish();
-}
-
 std::string Engine::save() const {
   std::string bytes;
   state::SavedStateWriter to([&](std::string_view more) { bytes += more; });

@@ -16,7 +16,6 @@
 #include "plan/plan.h"
 #include "plan/state_parts.h"
 #include "runtime/stage_observer.h"
-#include "state/byte_sink.h"
 
 namespace varpulis::engine {
 
@@ -149,7 +148,6 @@ class Engine {
   /// The whole state, between epochs: operators, counters, warnings already given, clock. `to` may hold more than that.
   void save(state::SavedStateWriter& to) const;
   /// The same alone.
-  void save(state::ByteSink& sink) const;
   [[nodiscard]] std::string save() const;
   /// Goes on with what save() gave, of this program or another version of it, before anything was fed: tells what becomes of each stream. Reads what
   /// release 0.1 saved, too. On error the engine must not be used.

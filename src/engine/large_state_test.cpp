@@ -2,6 +2,8 @@
 #include <unordered_set>
 
 #include "engine/testing/program_run.h"
+#include "state/byte_sink.h"
+#include "state/saved_state.h"
 
 namespace varpulis::engine {
 namespace {
@@ -36,19 +38,18 @@ class LargeState : public ::testing::TestWithParam<const char*> {
 };
 
 TEST_P(LargeState, is_restored_from_bounded_blocks) {
-  struct Collected final : state::ByteSink {
-    void write(std::string_view block) override {
-      EXPECT_LE(block.size(), state::block_bytes_max);
-      bytes += block;
-    }
-    std::string bytes;
-  } sink;
-  engine_.save(sink);
-  ASSERT_GT(sink.bytes.size(), 2 * state::block_bytes_max);
+  std::string bytes;
+  state::SavedStateWriter to([&bytes](std::string_view block) {
+    EXPECT_LE(block.size(), state::block_bytes_max);
+    bytes += block;
+  });
+  engine_.save(to);
+  to.finish();
+  ASSERT_GT(bytes.size(), 2 * state::block_bytes_max);
   testing::Record outputs;
   Engine restored(compiled_.plan, {}, outputs);
-  ASSERT_TRUE(restored.load(sink.bytes).ok());
-  EXPECT_TRUE(restored.save() == sink.bytes);
+  ASSERT_TRUE(restored.load(bytes).ok());
+  EXPECT_TRUE(restored.save() == bytes);
   feed({&engine_, &restored}, "C", 1);
   engine_.finish();
   restored.finish();

@@ -3,7 +3,7 @@
 
 namespace varpulis::state {
 
-/// The greatest size of a block that a ByteSink receives from Engine::save().
+/// The greatest size of a block that a SavedStateWriter passes on.
 inline constexpr std::size_t block_bytes_max = std::size_t{1} << 16U;
 
 /// Receives a saved state sequentially. A sink remembers its own failure, which its owner checks after the last block.
