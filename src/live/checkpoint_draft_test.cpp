@@ -12,6 +12,7 @@
 #include "live/deployment.h"
 #include "live/testing/clock.h"
 #include "live/testing/written.h"
+#include "os/process.h"
 #include "os/text_file.h"
 
 namespace varpulis::live {
@@ -105,6 +106,14 @@ TEST_F(IncrementalCheckpoints, a_draft_counts_only_when_saved_and_may_outlive_it
   EXPECT_TRUE(restored() == expected);
 }
 
+TEST_F(IncrementalCheckpoints, the_draft_of_a_killed_process_with_the_same_id_is_removed) {
+  content.resize(100);
+  save();
+  ASSERT_TRUE(os::write_file(fmt::format("{}.{}-0.new", store.path(2), os::process_id()), "half").ok());
+  for (int i = 0; i < 4; ++i) save();
+  EXPECT_EQ(files(), 3);
+}
+
 TEST_F(IncrementalCheckpoints, saving_reports_an_error_of_staging) {
   ASSERT_TRUE(os::write_file(folder / "state", "not a directory").ok());
   const Checkpoint checkpoint = staged();
@@ -147,6 +156,16 @@ TEST_F(IncrementalCheckpoints, only_full_ones_release_the_journal) {
     ASSERT_TRUE(deployment.step(reader).ok());
   }
   EXPECT_EQ(reader.released, (std::vector<std::uint64_t>{1, 2, 3, 4, 14, 17}));
+
+  // A corrupt base must not lead back to the state that a restore has replaced.
+  reader.is_full = false;
+  const std::string snapshot = deployment.engine().save();
+  ASSERT_TRUE(
+      deployment.restore(std::make_unique<engine::Engine>(plan, engine::EngineOptions{}, outputs), snapshot).ok());
+  for (const bool is_full : {true, true, false}) {
+    ASSERT_TRUE(deployment.step(reader).ok());
+    EXPECT_EQ(store.is_newest_full(), is_full);
+  }
 }
 
 }  // namespace

@@ -48,6 +48,18 @@ Result<CheckpointFolder::Stored> open_for_copy(const std::string& path) {
   return CheckpointFolder::Stored{.blocks = std::move(blocks), .inputs = std::move(places.inputs)};
 }
 
+/// os::remove_unfinished() spares the drafts of a killed process whose id is in use again, as in a container.
+void remove_drafts_before(const std::string& folder, std::uint64_t first_kept) {
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+    const std::string name = entry.path().filename().string();
+    if (!name.starts_with(checkpoint_prefix) || !name.ends_with(".new")) continue;
+    std::uint64_t number = first_kept;
+    std::from_chars(name.data() + checkpoint_prefix.size(), name.data() + name.size(), number);
+    if (number < first_kept) std::filesystem::remove(entry, error);
+  }
+}
+
 }  // namespace
 
 bool is_offsets_part(const state::BlobName& name) {
@@ -197,6 +209,7 @@ Result<void> CheckpointFolder::remove_unneeded() const {
   VARPULIS_TRY(const std::vector<std::uint64_t> existing, numbers());
   if (existing.size() <= kept) return {};
   std::vector<std::uint64_t> needed(existing.end() - kept, existing.end());
+  remove_drafts_before(folder_, needed.front());
   VARPULIS_TRY(const std::uint64_t newest_full, base_of(existing.back()));
   if (const auto found = std::ranges::lower_bound(existing, newest_full); found != existing.begin())
     needed.push_back(*std::prev(found));

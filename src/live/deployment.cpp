@@ -167,6 +167,7 @@ void Deployment::replace(std::unique_ptr<engine::Engine> engine, std::size_t whi
   const EventTime clock = builder_->clock();
   VARPULIS_ASSERT(engine->next_position() == next_position);
   engines_[which] = std::move(engine);
+  renew_fallback();
   make_builder();
   go_on_from(next_position, clock);
 }
@@ -182,6 +183,7 @@ Result<void> Deployment::restore(std::unique_ptr<engine::Engine> engine, std::st
   make_builder();
   go_on_from(this->engine().next_position(), this->engine().clock());
   saved_at_ = UINT64_MAX;  // the newest checkpoint is of another state
+  renew_fallback();
   return {};
 }
 
@@ -189,6 +191,7 @@ Result<bool> Deployment::resume(codec::EventReader& reader) {
   if (surroundings_.checkpoints == nullptr) return true;
   if (!found_) {
     VARPULIS_TRY(found_, surroundings_.checkpoints->latest(resumed_.damaged));
+    if (!resumed_.damaged.empty()) renew_fallback();
     if (found_) {
       if (Result<void> loaded = load(found_->engine); !loaded) return std::move(loaded).error().during("restoring the checkpoint");
       std::string().swap(found_->engine);  // an assignment would keep its memory
@@ -355,7 +358,8 @@ Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
 }
 
 std::uint64_t Deployment::backlog_bytes(const codec::EventReader& reader) const {
-  return reader.needs_checkpoint() ? CheckpointStore::requires_full : journaled_bytes() - journaled_at_full_;
+  if (full_checkpoints_due_ > 0 || reader.needs_checkpoint()) return CheckpointStore::requires_full;
+  return journaled_bytes() - journaled_at_full_;
 }
 
 void Deployment::stage(Checkpoint& checkpoint, std::uint64_t backlog) {
@@ -472,6 +476,7 @@ Result<void> Deployment::note_saved(codec::EventReader& reader, const Saved& sav
   if (is_newest_full_) journaled_at_full_ = saved.journaled_bytes;
   if (is_newest_full_ && !saved_inputs_.empty()) VARPULIS_CHECK(reader.forget_before(saved_inputs_));
   saved_inputs_ = saved.inputs;
+  if (full_checkpoints_due_ > 0) --full_checkpoints_due_;
   return surroundings_.outlets == nullptr ? Result<void>() : surroundings_.outlets->commit(saved.outputs);
 }
 

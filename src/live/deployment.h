@@ -171,6 +171,8 @@ class Deployment {
   [[nodiscard]] std::uint64_t journaled_bytes() const {
     return options_.journaled_bytes ? options_.journaled_bytes() : 0;
   }
+  /// Makes the next two checkpoints full, a fallback and a base, because the existing ones are no usable fallback.
+  void renew_fallback() { full_checkpoints_due_ = saving_ ? 3 : 2; }
   /// As in CheckpointStore::stage().
   [[nodiscard]] std::uint64_t backlog_bytes(const codec::EventReader& reader) const;
   void stage(Checkpoint& checkpoint, std::uint64_t backlog);
@@ -217,6 +219,7 @@ class Deployment {
   std::optional<std::int64_t> unsaved_since_;
   std::vector<codec::InputPlace> saved_inputs_;  // in the newest checkpoint
   bool is_newest_full_ = true;
+  int full_checkpoints_due_ = 0;
   std::uint64_t journaled_at_full_ = 0;  // journaled_bytes() at the newest full checkpoint
   /// A checkpoint that is being written aside.
   struct Saving {
