@@ -2,6 +2,7 @@
 
 #include "codec/table/row_filters.h"
 #include "codec/testing/check_csv_index.h"
+#include "codec/testing/check_late_conversion.h"
 #include "codec/testing/told_of.h"
 
 namespace varpulis::codec {
@@ -59,6 +60,16 @@ TEST(CsvRowFilter, changes_only_rejected_rows_and_no_counter) {
   EXPECT_GT(full_unfit, 0U);
   EXPECT_EQ(late_unfit, full_unfit);
   for (std::size_t i = 0; i < passes.size(); ++i) EXPECT_TRUE(!passes[i] || late[i] == full[i]) << late[i];
+}
+
+TEST(CsvRowFilter, preserves_filter_columns_and_messages) {
+  const std::string records = "miss,7,3,2.5,t,u\nhit,4.5,4,2,t,u\nhit,5,4,2,t,u\nmiss,1,x,NA,,\nhit,,1,2,t,u\nmiss,1\n";
+  for (const bool has_given_types : {false, true}) {
+    const testing::FilteredCsv late = testing::read_filtered_csv(records, has_given_types, true);
+    const testing::FilteredCsv full = testing::read_filtered_csv(records, has_given_types, false);
+    EXPECT_EQ(late.visible, full.visible);
+    EXPECT_NE(late.hidden, full.hidden);
+  }
 }
 
 }  // namespace
