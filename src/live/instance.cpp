@@ -19,6 +19,9 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   std::unique_ptr<Instance> made(new Instance(std::move(plan), std::move(surroundings), std::move(options)));
   const Surroundings& around = made->surroundings_;
   Options& how = made->options_;
+  // A backfill compares whole objects to recognize events. A checkpoint or a recording may contain a backfill.
+  if (how.backfill || around.checkpoints != nullptr || (how.intake && how.intake->is_replay))
+    how.steps.reads_whole_objects = true;
   if (!how.backfill) how.backfill = std::make_shared<Backfill>();
   how.steps.filter = std::bind_front(&Backfill::filter, how.backfill.get());
   made->input_.forward_to(how.backfill.get());
