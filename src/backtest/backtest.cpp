@@ -143,7 +143,8 @@ Result<void> read_events(Question& question, const History& history, const Pass&
     VARPULIS_TRY(const bool more, history.reader.read(builder, events_max));
     if (!more && is_first)
       return Error(ErrorCode::invalid_data,
-                   "the input contains no events. Hint: check the event files and their format");
+                   "the input contains no events. Hint: check that the event files are not empty and have a supported "
+                   "format, such as JSON Lines or CSV");
     if (!more) break;
     if (builder.positions() == 0) continue;
     const data::Epoch epoch = builder.finish();
