@@ -114,10 +114,12 @@ class Throttle final : public Operator {
       if ((tells || !plan_->expires_keys) && !budget_.is_exceeded(context.evaluation)) return;
       if (tells) {
         context.effects.count(Counter::forgotten_key);
-        context.effects.warn_once(rows, i, "throttle forgets",
-                                  fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
-                                              "keys, whose next events lack `_suppressed`",
-                                              context.evaluation.memory_budget / 1'000'000));
+        context.effects.warn_once(
+            rows, i, "throttle forgets",
+            fmt::format(
+                ".throttle reached its memory budget of {} MB and evicts the oldest idle "
+                "keys, whose next events lack `_suppressed`. Hint: throttle by fewer keys, or raise --max-state-memory",
+                context.evaluation.memory_budget / 1'000'000));
       }
       budget_.remove(keys_.key(order_.oldest()));
       keys_.erase(order_.take_oldest());

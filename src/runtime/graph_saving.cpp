@@ -151,17 +151,18 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
       const state::Blob& blob = from.blobs()[number];
       if (blob.name.part != part) continue;
       if (blob.name.version > stage.operators[op].spec->state_version()) {
-        return Error(ErrorCode::version_mismatch,
-                     fmt::format("the state of {} in stream {} was saved by a newer release. Hint: upgrade Varpulis "
-                                 "to that release or a later one",
-                                 part, stage.name));
+        return Error(
+            ErrorCode::version_mismatch,
+            fmt::format("the state of operator `{}` in stream {} was saved by a newer release. Hint: upgrade Varpulis "
+                        "to that release or a later one",
+                        part, stage.name));
       }
       saved.push_back({.bytes = blob.bytes, .version = blob.name.version});
     }
     if (saved.empty()) continue;
     if (Result<void> loaded = load_operator(rank, op, saved, same_key); !loaded)
       return std::move(loaded).error().during(
-          fmt::format("reading the saved state of {} in stream {}", part, stage.name));
+          fmt::format("reading the saved state of operator `{}` in stream {}", part, stage.name));
   }
   return {};
 }

@@ -26,7 +26,7 @@ std::uint64_t number_at(std::string_view bytes, std::size_t at) {
 }
 
 Error damaged(std::string_view why) {
-  return {ErrorCode::invalid_data, fmt::format("the saved state is corrupt: {} (restore it from a backup)", why)};
+  return {ErrorCode::invalid_data, fmt::format("the saved state is corrupt: {}. Hint: restore it from a backup", why)};
 }
 
 }  // namespace
@@ -102,7 +102,7 @@ Result<SavedState> SavedState::open(std::string_view bytes) {
   if (!bytes.starts_with(magic)) {
     if (!bytes.starts_with(any_magic)) return damaged("invalid header, or not a checkpoint file");
     return Error(ErrorCode::version_mismatch,
-                 "the saved state was written by a newer release (upgrade varpulis to read it)");
+                 "the saved state was written by a newer release. Hint: upgrade Varpulis to read it");
   }
   if (bytes.size() < magic.size() + trailer_bytes || !bytes.ends_with(end_mark))
     return damaged("the data is truncated");
