@@ -117,13 +117,12 @@ class GroupDeployment {
       const auto broken = std::ranges::find_if(reports, [](const RouteReport& each) { return each.status != "up"; });
       if (broken == reports.end()) return {};
       if (clock.now() < end && clock.wait_until(clock.now() + 50 * ns_per_ms)) continue;
-      return Error(
-          ErrorCode::invalid_argument,
-          fmt::format("the route from `{}` to `{}` did not connect within {} s: {}", broken->route.from,
-                      broken->route.to, route_connect_timeout / ns_per_s,
-                      broken->error.empty() ? "the sender has not reported. Hint: check the route's broker and the "
-                                              "workers in `varpulis cluster status`, then deploy the group again"
-                                            : broken->error));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("the route from `{}` to `{}` did not connect within {} s: {}", broken->route.from,
+                               broken->route.to, route_connect_timeout / ns_per_s,
+                               with_default_hint(broken->error.empty() ? "the sender has not reported" : broken->error,
+                                                 "check that the route's broker is reachable and the workers are up "
+                                                 "(`varpulis cluster status`), then deploy the group again")));
     }
   }
 
