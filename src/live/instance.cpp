@@ -1,5 +1,6 @@
 #include "live/instance.h"
 
+#include "base/hinted_message.h"
 #include "live/backfill.h"
 #include "live/input_declarations.h"
 #include "live/instance_exit.h"
@@ -143,7 +144,8 @@ void Instance::write_dead_letters(bool to_disk) {
   if (file == nullptr) return;
   // Those that cannot be kept are no reason to stop: they are counted, and that is told once.
   if (const Result<void> written = ports_ ? ports_->flush_letters(*file, to_disk) : file->flush(to_disk); !written)
-    tell(fmt::format("{}; further bad records are counted but not stored", written.error().message()),
+    tell(with_default_hint(before_hint(written.error().message(), "; further bad records are counted but not stored"),
+                           "check the free space and permissions of that location, then restart the pipeline"),
          Severity::warning);
 }
 

@@ -79,8 +79,8 @@ Result<std::string_view> SchemaMessages::definition_at(const std::string& part,
   const auto stored = places_.find({reading_.connector, part});
   if (stored == places_.end())
     return Error(ErrorCode::not_found,
-                 "the message was journaled without it, probably under other connector settings. Hint: check `format`, "
-                 "`schema` and `schema_registry`, and publish the message again");
+                 "it was not loaded when the message arrived, probably because the connector had other settings then. "
+                 "Hint: publish the message again, so that it is read with the current `schema` or `schema_registry`");
   const std::string_view text = stored->second, name = text.substr(0, text.find('\n'));
   format = reading_.formats->find(name, codec::FormatUse::source);
   if (format == nullptr || (reading_.format != nullptr && format != reading_.format))

@@ -87,11 +87,9 @@ Result<void> run_for_machine(std::string command, const std::string& machine) {
                              shell.program, error.message()));
   const auto [code, signal] = child.wait();
   if (code == 0 && signal == 0) return {};
-  return Error(
-      ErrorCode::io,
-      fmt::format(
-          "--run: `{}` failed with {} {}. Hint: check that the command works from this host, then repeat the upgrade",
-          command, signal == 0 ? "code" : "signal", signal == 0 ? code : signal));
+  return Error(ErrorCode::io,
+               fmt::format("--run: `{}` failed with {} {}. Hint: check that the command works from this host", command,
+                           signal == 0 ? "code" : "signal", signal == 0 ? code : signal));
 }
 
 constexpr std::int64_t upgrade_look_interval = 200 * ns_per_ms;
