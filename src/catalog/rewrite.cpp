@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "catalog/row_limit.h"
-
 namespace varpulis::catalog {
 
 std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const PartitionKey* outer) {
@@ -64,10 +62,7 @@ std::vector<BoundOperator> rewrite(std::vector<BoundOperator> operators, StreamS
   operators = partition(std::move(operators), nullptr);
   if (settings.event_time) apply_event_time(operators, *settings.event_time);
   operators = fuse_neighbours(std::move(operators), !fast_paths);
-  if (fast_paths) {
-    push_down_limits(operators);
-    return operators;
-  }
+  if (fast_paths) return operators;
   for (BoundOperator& each : operators) {
     if (OperatorSpecPtr general = each.spec->without_fast_paths()) each.spec = std::move(general);
   }

@@ -58,7 +58,8 @@ TEST(RankedWindows, give_the_results_of_whole_windows) {
 
 /// One open window that has received the values 0 to 99.
 struct OpenRanking {
-  explicit OpenRanking(std::string_view ranking) : engine(plan_of(ranking), {}, record) {
+  explicit OpenRanking(std::string_view ranking, const CompileOptions& options = {})
+      : engine(plan_of(ranking, options), {}, record) {
     data::EpochBuilder builder(engine.projection());
     for (std::int64_t v = 0; v < 100; ++v) {
       data::TypeBuilder& type = builder.type("T");
@@ -67,9 +68,9 @@ struct OpenRanking {
     }
     engine.feed(builder.finish());
   }
-  static std::shared_ptr<const plan::Plan> plan_of(std::string_view ranking) {
+  static std::shared_ptr<const plan::Plan> plan_of(std::string_view ranking, const CompileOptions& options = {}) {
     const std::string program = fmt::format("stream S = T .window(1h) {} .emit(v: v)", ranking);
-    return compile("main.vpl", program, testing::every_extension(), {}).plan;
+    return compile("main.vpl", program, testing::every_extension(), options).plan;
   }
   [[nodiscard]] std::uint64_t rows() const { return engine.statistics().streams[0].operators[0].state.rows; }
 
@@ -80,6 +81,13 @@ struct OpenRanking {
 TEST(RankedWindows, keep_n_rows) {
   EXPECT_EQ(OpenRanking(".order_by(v desc) .limit(3)").rows(), 3U);
   EXPECT_EQ(OpenRanking(".top(5, by: v)").rows(), 5U);
+}
+
+TEST(RankedWindows, keep_all_rows_for_explanations) {
+  CompileOptions options;
+  options.explains = true;
+  EXPECT_EQ(OpenRanking(".order_by(v desc) .limit(3)", options).rows(), 100U);
+  EXPECT_EQ(OpenRanking(".top(5, by: v)", options).rows(), 100U);
 }
 
 TEST(RankedWindows, continue_from_state_that_has_the_needed_rows) {
