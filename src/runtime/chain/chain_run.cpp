@@ -22,6 +22,14 @@ bool delays_others(const ChainShard& chain, std::uint32_t rank, std::uint32_t op
          });
 }
 
+/// Whether a window may emit far more rows than it receives. A batch would hold all of them in memory at once.
+bool may_multiply_rows(const catalog::BoundOperator& bound) {
+  constexpr std::int64_t overlap_max = 16;
+  if (const catalog::AlignedWindows* const aligned = bound.spec->aligned_windows())
+    return aligned->empty.retained > 0 || aligned->grid.size / overlap_max > aligned->grid.slide;
+  return bound.name == "window" && bound.spec->passes_event() && bound.spec->lineage().several;
+}
+
 /// Counts and outputs rows that have passed all operators.
 Produced leave_stage(StageRunner& runner, data::Rows rows, const StageCall& call) {
   runner.resume_at(static_cast<std::uint32_t>(runner.operator_count()), {});
@@ -234,6 +242,7 @@ bool can_chain_stage(const ChainShard& chain, std::uint32_t rank) {
   if (event_time && (!stage.upstream.empty() || !event_time->late_to.empty())) return false;
   for (std::uint32_t op = 0; op < stage.operators.size(); ++op) {
     if (stage.operators[op].name == "fork" || stage.operators[op].name == "on_error") return false;
+    if (may_multiply_rows(stage.operators[op])) return false;
     // Its lower bound would cost a call per row, whereas stepping takes all rows between two deadlines at once.
     if (!chain.component.one_by_one && delays_others(chain, rank, op) && as_stepwise(runner.operator_at(op)) == nullptr)
       return false;
@@ -255,6 +264,7 @@ void run_chain(const ChainShard& chain, const EpochTask& task, std::span<const d
 bool can_batch_last_rows(StageRunner& runner) {
   std::size_t windows = 0;
   for (std::size_t op = 0; op < runner.operator_count(); ++op) {
+    if (may_multiply_rows(runner.stage().operators[op])) return false;
     const catalog::StateScope scope = runner.stage().operators[op].spec->state_scope();
     if (as_stepwise(runner.operator_at(op)) != nullptr) ++windows;
     else if (scope.rows != catalog::StateScope::Rows::none || !scope.keeps_lists) return false;
