@@ -219,7 +219,8 @@ class WindowBinding {
 
   void error(const BoundArgument& argument, std::string message) {
     diagnostics_.error("E154", argument.at, std::move(message)).help =
-        "specify a duration (a number with s, m, h or d) or an event count, optionally with a `sliding:` step; or "
+        "specify a duration without quotes (5s, 10m, 2h or 1d) or an event count, optionally with a `sliding:` step; "
+        "or "
         "specify `session:` with an "
         "inactivity gap";
     failed_ = true;
