@@ -13,7 +13,8 @@ std::string_view no_value_remedy(const NoValue& why) {
     return "skip such events with an earlier `.where`, or supply a default with `coalesce(x, default)`";
   if (why.cause == NoValueCause::division_by_zero) return "test the divisor first, as in `if b != 0 then a / b else 0`";
   if (why.cause == NoValueCause::type_error)
-    return "correct the input or convert the operand; `varpulis infer FILE` shows the types in the input";
+    return "correct the input or convert the operand with `to_float(x)` or `to_string(x)`; `varpulis infer FILE` shows "
+           "the types in the input";
   return "correct the expression or the input, or skip such events with an earlier `.where`";
 }
 

@@ -62,7 +62,8 @@ TEST(Emit, counts_fields_that_fail) {
   EXPECT_EQ(record.failed, Lines{"0.0"});
   EXPECT_EQ(record.counters, (std::map<std::string, std::uint64_t>{{"evaluations that failed", 1}, {"fields omitted because they had no value", 2}}));
   EXPECT_EQ(record.warnings,
-            (Lines{"field `d` of .emit has no value: cannot multiply. Hint: correct the input or convert the operand; "
+            (Lines{"field `d` of .emit has no value: cannot multiply. Hint: correct the input or convert the operand "
+                   "with `to_float(x)` or `to_string(x)`; "
                    "`varpulis infer FILE` shows the types in the input",
                    "field `w` of .emit has no value: field `w` is missing. Hint: check the field name; if the field is "
                    "optional, give it a default with `coalesce(field, default)`"}));
