@@ -25,7 +25,6 @@ class RandomAccessFile;
 class TableFile;
 class TableWriter;
 struct CsvOptions;
-struct RowFilters;
 struct DecodeOptions;
 struct MessageOptions;
 
@@ -54,7 +53,6 @@ struct DecoderContext {
   const CsvOptions& csv;
   Faults& faults;
   std::string_view front;  // the bytes read so far
-  const RowFilters* filters = nullptr;  // rows that fail them need not be converted
 };
 
 struct FormatDescriptor {

@@ -97,11 +97,9 @@ struct OidcProvider::Work {
     VARPULIS_CHECK(object_in(answer, "the signing keys"));
     Result<KeySet> read = KeySet::parse(answer->body);
     if (!read)
-      return Error(ErrorCode::unavailable,
-                   fmt::format("the identity provider's key set (JWKS) is invalid: {}",
-                               with_default_hint(
-                                   read.error().message(),
-                                   "check that the provider's `jwks_uri` returns a JSON object with a `keys` array")));
+      return Error(ErrorCode::unavailable, fmt::format("the identity provider's key set (JWKS) is invalid: {}. Hint: "
+                                                       "check the document at the provider's `jwks_uri`",
+                                                       read.error().message()));
     keys = std::move(read).value();
     keys_read = now();
     return {};
@@ -160,10 +158,9 @@ struct OidcProvider::Work {
                const Result<UntrustedJson> more = object_in(answer, "the user profile");
                if (!more) return attempt->done(more.error());
                if (more->text_if_any("sub") != claims.text_if_any("sub"))
-                 return attempt->done(
-                     Error(ErrorCode::permission_denied,
-                           "the ID token and the user profile identify different users (`sub`). Hint: "
-                           "log in again, or configure the identity provider to send the same `sub` in both"));
+                 return attempt->done(Error(ErrorCode::permission_denied,
+                                            "the ID token and the user profile identify different users (`sub`). Hint: "
+                                            "log in again, or check the identity provider's configuration"));
                attempt->done(user_of(claims, *more));
              });
   }

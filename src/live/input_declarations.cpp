@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "data/member_paths.h"
 #include "plan/time_use.h"
 
 namespace varpulis::live {
@@ -34,7 +33,7 @@ void use_declarations(codec::ReaderOptions& options, const plan::Plan& plan) {
   for (const std::string& type : plan.projection.types()) {
     const data::Projection::Type& read = *plan.projection.find(type);
     names.push_back(type);
-    std::ranges::remove_copy_if(read.fields, std::back_inserter(names), data::is_member_path);
+    names.insert(names.end(), read.fields.begin(), read.fields.end());
     options.decode.reads_parent |= std::ranges::binary_search(read.fields, "_parent");
   }
 }

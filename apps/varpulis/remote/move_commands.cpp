@@ -4,7 +4,6 @@
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
-#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "data/members.h"
 #include "library/run_clock.h"
@@ -39,8 +38,8 @@ Result<data::Map> wait_for_move(api_client::Client& server, data::Map move, Sess
     if (clock.now() < end) continue;
     if (now) return move;
     return Error(ErrorCode::unavailable, fmt::format("{}. The move will complete or abort when the server is available "
-                                                     "again. Hint: check the outcome with `varpulis moves`",
-                                                     without_hint(now.error().message())));
+                                                     "again; check the outcome with `varpulis moves`",
+                                                     now.error().message()));
   }
   return move;
 }
@@ -62,13 +61,12 @@ Result<std::string> move_pipeline(const Invocation& invocation, const std::strin
                                                      "move: {2}. The pipeline starts there as soon as that server "
                                                      "responds. Hint: if that server is permanently lost, run "
                                                      "`varpulis moves --reclaim {0}` to resume the pipeline here",
-                                                     wanted, target, without_hint(why)));
+                                                     wanted, target, why));
   }
   if (state != "confirmed" && state != "released") {
     if (why.empty()) why = "the server stopped before the move completed. Hint: repeat the command";
     return Error(ErrorCode::unavailable,
-                 fmt::format("cannot move pipeline {}: {}", wanted,
-                             with_default_hint(why, "resolve this cause, then repeat the command")));
+                 fmt::format("cannot move pipeline {}, which remains on the source server: {}", wanted, why));
   }
   std::string line =
       fmt::format("Pipeline {} moved to {} (generation {}", wanted, target, number_member(move, "generation"));

@@ -32,8 +32,7 @@ Result<void> read_unchanged(const os::File& file, const os::FileStatus& before, 
   const os::FileStatus now = file.status().value;
   if (count == into.size() && now.id == before.id && now.size == before.size && now.modified == before.modified)
     return {};
-  return Error(ErrorCode::io,
-               "the file was modified. Hint: wait until its writer has finished, then run the command again");
+  return Error(ErrorCode::io, "the file was modified. Hint: wait until its writer has finished");
 }
 
 class SequentialSource final : public ByteSource {

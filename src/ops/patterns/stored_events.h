@@ -10,8 +10,7 @@
 namespace varpulis::ops {
 
 /// Of what every pattern operator saves. Version 1, that of release 0.1, was another one for each matcher.
-/// Version 3 adds relative references (pattern::ReferenceCoder).
-inline constexpr std::uint32_t pattern_state_version = 3;
+inline constexpr std::uint32_t pattern_state_version = 2;
 
 /// What a pattern calls the values that its matchers know by number.
 class PatternNames final : public pattern::EventNames {

@@ -1,1 +1,0 @@
-"""The workloads of bench/real_data.py."""
