@@ -15,7 +15,6 @@ FEW = "stream Hot = Reading .where(celsius > 98) .emit(machine: machine, celsius
 EACH = "stream All = Reading .emit(machine: machine, celsius: celsius)\n"
 KEY = "bench"
 MILLION, BATCH = 1_000_000, 40_000
-QUOTA = 500_000  # events a second that a tenant may send
 LENGTH = re.compile(rb"Content-Length: (\d+)\r\n")
 ACCEPTED = b'{"accepted": true'
 
@@ -70,6 +69,12 @@ class Connection:
             rest = received[1 - len(answer):]
 
 
+def processor_seconds(pid: int) -> float:
+    clock = ctypes.c_int()
+    assert ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) == 0
+    return time.clock_gettime(clock.value)
+
+
 class Server:
     def __init__(self, process: "subprocess.Popen[str]") -> None:
         assert process.stdout is not None
@@ -84,9 +89,7 @@ class Server:
         return f"/api/v1/pipelines/{json.loads(answer)['id']}"
 
     def processor_seconds(self) -> float:
-        clock = ctypes.c_int()
-        assert ctypes.CDLL(None).clock_getcpuclockid(self.pid, ctypes.byref(clock)) == 0
-        return time.clock_gettime(clock.value)
+        return processor_seconds(self.pid)
 
 
 @contextlib.contextmanager
@@ -130,7 +133,6 @@ def batches(program: str, folder: pathlib.Path, repeat: int) -> dict[str, float]
                 came = 0
                 for _ in range(MILLION // BATCH):
                     came += ours.connection.call(asked).count(b'"fields"')
-                    time.sleep(BATCH / QUOTA)
                 keep_least(best, f"batch_{name}_us", ours.processor_seconds() - before)
                 assert came == results, came
     return best

@@ -5,7 +5,7 @@ import sys
 import tempfile
 import time
 
-from live_server import BATCH, FEW, QUOTA, Server, keep_least, request, server
+from live_server import BATCH, FEW, Server, keep_least, request, server
 
 PAIRS = "stream Pairs = Open as a -> Close as b .within(1m) .partition_by(id) .emit(id: a.id)\n"
 REQUESTS, REPEAT = 10, 3
@@ -27,7 +27,7 @@ def microseconds(ours: Server, source: str, events: list[dict[str, object]]) -> 
     before = ours.processor_seconds()
     for _ in range(REQUESTS):
         ours.connection.call(asked)
-        time.sleep(BATCH / QUOTA)
+        time.sleep(0.08)  # lets the alert store keep up
     assert json.loads(ours.connection.call(request("GET", "/api/v1/alerts?limit=1")))["kept"]["missed"] == 0
     used = ours.processor_seconds() - before
     ours.connection.call(request("DELETE", path))

@@ -40,4 +40,6 @@ if(CPACK_GENERATOR STREQUAL "DEB")
       set(CPACK_DEBIAN_PROGRAM_PACKAGE_${name} "${CMAKE_MATCH_1}")
     endif()
   endforeach()
+  # Loaded at run time, so dpkg-shlibdeps does not find it.
+  string(JOIN ", " CPACK_DEBIAN_PROGRAM_PACKAGE_RECOMMENDS ${CPACK_DEBIAN_PROGRAM_PACKAGE_RECOMMENDS} libisal2)
 endif()

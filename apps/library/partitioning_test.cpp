@@ -166,6 +166,18 @@ TEST(Resharding, preserves_the_state_of_other_operators) {
     expect_resharding_is_invisible(fmt::format("stream S = {} .emit()", stream), 10);
 }
 
+TEST(Partitioning, keys_expire_as_in_one_worker_without_a_watermark) {
+  for (const char* stream : {
+           "A .distinct(k, within: 300ms)",
+           "merge(A, B) .distinct(j, per: k, within: 1s)",
+           "A .where(v > 2)\nstream T = S .distinct(k, within: 200ms)",
+           "A .distinct(k, within: 200ms) .partition_by(k) .window(400ms, align: true) .aggregate(n: sum(n))",
+           "A as a .distinct(k, within: 200ms) -> B .partition_by(k) .within(1s)",
+           "A .where(v > 2) .throttle(300ms, per: k)",
+       })
+    expect_resharding_is_invisible(fmt::format("stream S = {} .emit()", stream), 20);
+}
+
 TEST(Partitioning, equalities_are_the_key_of_a_pattern) {
   for (const char* stream : {
            "A as a -> NOT B where id == a.k .within(1s)",
@@ -219,7 +231,7 @@ void expect_reload_preserves_state(const std::string& before, const std::string&
 
 TEST(Resharding, preserves_state_when_the_key_or_the_obstacle_changes) {
   const std::string program = "stream S = A .distinct([k, j]) .emit(k: k, j: j)\n";
-  for (const char* addition : {".limit(3, per: k)", ".limit(3, per: j)", ".throttle(1s, per: k)"}) {
+  for (const char* addition : {".limit(3, per: k)", ".limit(3, per: j)", ".throttle(1s, per: k)", ".throttle(1s)"}) {
     const std::string extended = program + "stream T = S " + addition;
     expect_reload_preserves_state(program, extended);
     expect_reload_preserves_state(extended, program);

@@ -173,10 +173,10 @@ Outcome CursorReader::read(DatabaseSession& session, const Taker& taker) {
   if (!ran.is_fine()) return not_now(subject_ + ": " + ran.cause);
   std::vector<std::size_t> places;
   for (const std::string& column : cursor_) places.push_back(static_cast<std::size_t>(std::ranges::find(rows.columns, column, &DatabaseColumn::name) - rows.columns.begin()));
-  if (std::ranges::find(places, rows.columns.size()) != places.end())
-    return not_now(subject_ +
-                   ": a `cursor` column is missing from the result. "
-                   "Hint: column names in `cursor` are case-sensitive");
+  if (const auto missing = std::ranges::find(places, rows.columns.size()); missing != places.end())
+    return not_now(subject_ + ": the result has no column `" +
+                   cursor_[static_cast<std::size_t>(missing - places.begin())] +
+                   "`. Hint: spell the name in `cursor` as the database does, including its case");
 
   std::vector<std::string> payloads;
   std::vector<varpulis_message> messages;

@@ -75,7 +75,8 @@ Outcome RedisNumberedSink::refused(std::string_view error) {
         "automatically");
   if (error.find(ahead) != std::string_view::npos)
     return never("another process has sent rows of this pipeline to `" + key_ +
-                 "`. Hint: run only one process per --state-dir");
+                 "`. Hint: this process stops so that no row is sent twice; keep the other one running, or stop it and "
+                 "restart this one");
   if (error.find(behind) != std::string_view::npos)
     return not_now(connection_.place() + " has lost the most recent rows, or the deduplication key " + number_key_ +
                    " was deleted. Hint: set `appendonly yes` in Redis, and do not delete or evict that key");

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "base/hinted_message.h"
 #include "base/time.h"
 #include "data/fingerprint.h"
 
@@ -79,7 +80,9 @@ Result<void> AlertStore::take(std::vector<hosting::Alerts> all) {
     if (std::optional<Waiting> next = addition_of(std::move(alerts))) change.additions.push_back(std::move(*next));
   }
   Result<void> made = change.additions.empty() ? Result<void>() : make(change);
-  if (!made) tell(fmt::format("cannot store alerts, so the workers keep them buffered: {}", made.error().message()));
+  if (!made)
+    tell(fmt::format("cannot store alerts, so the workers keep them buffered: {}",
+                     with_default_hint(made.error().message(), "check the free space and permissions of --state-dir")));
   return made;
 }
 
@@ -103,7 +106,9 @@ void AlertStore::write() {
   for (auto& [tenant, counted] : std::exchange(unwritten_, {}))
     change.additions.push_back({.tenant = tenant, .alerts = std::move(counted)});
   if (const Result<void> written = make(change); !written) {
-    tell(fmt::format("cannot store alerts, so they are only counted: {}", written.error().message()));
+    tell(fmt::format(
+        "cannot store alerts, so they are only counted: {}",
+        with_default_hint(written.error().message(), "check the free space and permissions of --state-dir")));
     for (const Waiting& each : change.additions) {
       hosting::Alerts& counted = unwritten_[each.tenant];
       counted.program = each.alerts.program;
@@ -116,8 +121,9 @@ void AlertStore::write() {
 bool AlertStore::secure() {
   write();
   if (const Result<void> synced = file_.sync(); !synced)
-    tell(fmt::format("cannot sync the latest alerts to disk, so a host crash may lose them: {}",
-                     synced.error().message()));
+    tell(fmt::format(
+        "cannot sync the latest alerts to disk, so a host crash may lose them: {}",
+        with_default_hint(synced.error().message(), "check the free space and permissions of --state-dir")));
   return true;
 }
 
@@ -154,7 +160,9 @@ std::string AlertStore::look_after() {
   if (!is_sweeping_.exchange(true)) {
     work_.add([this] {
       if (const Result<void> swept = sweep(); !swept)
-        tell(fmt::format("cannot remove expired alerts: {}", swept.error().message()));
+        tell(fmt::format(
+            "cannot remove expired alerts: {}",
+            with_default_hint(swept.error().message(), "check the free space and permissions of --state-dir")));
       is_sweeping_ = false;
     });
   }

@@ -92,26 +92,31 @@ void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_
   if (cell.is_wanted) cell.set_value(data::Value::map(std::move(map)));
 }
 
+[[gnu::always_inline]] inline void decode_integer(const Type& type, Cursor& from, Cell& cell) {
+  const std::int64_t number = schema::from_zigzag(from.varint());
+  if (type.logical == Logical::none || !cell.is_wanted) return cell.set_integer(number);
+  if (type.logical == Logical::timestamp) return schema::set_time(cell, number, type.unit_ns);
+  set_logical_number(type, number, cell);
+}
+
 [[gnu::always_inline]] inline void decode_inline(const Type* type, Cursor& from, Cell& cell, std::size_t depth) {
   if (type->kind == Kind::choice) type = take_branch(*type, from);
   if (type == nullptr) return;
+  // The most common types avoid the indirect jump.
+  if (type->kind == Kind::string) return cell.set_text(from.checked_text(take_sized(from)));
+  if (type->kind == Kind::int32 || type->kind == Kind::int64) return decode_integer(*type, from, cell);
   switch (type->kind) {
+    case Kind::string:
+    case Kind::int32:
+    case Kind::int64:
     case Kind::choice:  // never a branch
     case Kind::null: return cell.set(Cell::Kind::null, 0);
     case Kind::boolean:
       cell.set(Cell::Kind::boolean, from.fixed<std::uint8_t>());
       if (cell.bits > 1) from.fail("a boolean is neither 0 nor 1");
       return;
-    case Kind::int32:
-    case Kind::int64: {
-      const std::int64_t number = schema::from_zigzag(from.varint());
-      if (type->logical == Logical::none || !cell.is_wanted) return cell.set_integer(number);
-      if (type->logical == Logical::timestamp) return schema::set_time(cell, number, type->unit_ns);
-      return set_logical_number(*type, number, cell);
-    }
     case Kind::float32: return cell.set_real(from.checked_real(static_cast<double>(from.fixed<float>())));
     case Kind::float64: return cell.set_real(from.checked_real(from.fixed<double>()));
-    case Kind::string: return cell.set_text(from.checked_text(take_sized(from)));
     case Kind::bytes:
     case Kind::fixed: return decode_bytes(*type, from, cell);
     case Kind::enumeration: {

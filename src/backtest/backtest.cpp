@@ -137,11 +137,14 @@ Result<void> read_events(Question& question, const History& history, const Pass&
   data::EpochBuilder builder(pass.projection);
   const std::size_t events_max = std::min(epoch_events, engine::epoch_events_max(*question.written));
   for (bool is_first = true;;) {
-    if (!history.goes_on()) return Error(ErrorCode::cancelled, "interrupted before the end of the events");
+    if (!history.goes_on())
+      return Error(ErrorCode::cancelled,
+                   "interrupted before the end of the events. Hint: repeat the command to get the scores");
     VARPULIS_TRY(const bool more, history.reader.read(builder, events_max));
     if (!more && is_first)
       return Error(ErrorCode::invalid_data,
-                   "the input contains no events. Hint: check the event files and their format");
+                   "the input contains no events. Hint: check that the event files are not empty and have a supported "
+                   "format, such as JSON Lines or CSV");
     if (!more) break;
     if (builder.positions() == 0) continue;
     const data::Epoch epoch = builder.finish();

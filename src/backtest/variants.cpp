@@ -1,6 +1,7 @@
 #include "backtest/variants.h"
 
 #include "backtest/parameters.h"
+#include "plan/make_plan.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::backtest {
@@ -87,7 +88,7 @@ Result<std::shared_ptr<const plan::Plan>> Variants::plan(std::size_t combination
                  fmt::format("the program is invalid with {}. Hint: remove the offending value from --vary\n{}",
                              combination_text(grid_, combination), text));
   }
-  std::shared_ptr<const plan::Plan> made = plan::make_plan(std::move(bound));
+  std::shared_ptr<const plan::Plan> made = plan::make_plan(std::move(bound), plan::PlanOptions{.explains = explains_});
   if (plans_.empty()) outline_ = outline_of(*made);
   else are_alike_ = are_alike_ && outline_ == outline_of(*made);
   return plans_[combination] = std::move(made);

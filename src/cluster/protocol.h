@@ -82,6 +82,7 @@ struct Task {
   bool is_source_partitioned = false;
   bool awaits_backfill = false;
   std::vector<live::RouteSpec> routes = {};
+  bool allows_increments = false;  // every registered worker can read incremental checkpoints
 };
 
 /// All that a machine ought to run.
@@ -166,7 +167,8 @@ auto members(Wire /*wire*/, A<ModelFile> auto& of) { return std::tie(of.name, of
 auto members(Wire /*wire*/, A<Task> auto& of) {
   return std::tie(of.program, of.name, of.owner, of.source, of.state, of.is_replicated, of.generation, of.number,
                   of.wish, of.is_new_attempt, of.leaves_as, of.comes_from, of.proposal, of.proposed_source, of.models,
-                  of.partitions, of.proposed_partitions, of.is_source_partitioned, of.awaits_backfill, of.routes);
+                  of.partitions, of.proposed_partitions, of.is_source_partitioned, of.awaits_backfill, of.routes,
+                  of.allows_increments);
 }
 auto members(Wire /*wire*/, A<Workload> auto& of) {
   return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term, of.welcome);

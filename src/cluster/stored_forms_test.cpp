@@ -78,6 +78,14 @@ TEST(StoredForms, of_a_journal_message_open) {
   EXPECT_EQ(entries_subject("p-1"), "journal.p-1.e");
 }
 
+TEST(StoredForms, of_a_journal_message_with_an_increment_open) {
+  const JournalMessage message =
+      stored_value<JournalMessage>(bytes_of("170000000205020500000003020704010500000000000101000900")).value();
+  EXPECT_EQ(message.newest, (NamedCheckpoint{.generation = 3, .count = 2, .first_entry = 7, .sequence = 4, .base = 1}));
+  EXPECT_EQ(form_naming(message.newest, message.before), 2U);
+  EXPECT_EQ(form_naming(message.newest.full(), message.before), 1U);
+}
+
 TEST(StoredForms, of_a_checkpoint_open_only_as_a_whole) {
   const std::string name = "varpulis-checkpoint-0000000000000000003-0000000002", bytes = bytes_of(checkpoint_object_1);
   const NamedCheckpoint named{.generation = 3, .count = 2, .first_entry = 7};

@@ -51,9 +51,9 @@ std::string bad_record_hint(std::string_view cause, std::string_view raw) {
 }
 
 std::string describe_bad_record(std::string_view cause, std::string_view raw) {
-  if (cause.find(hint_marker) != std::string_view::npos)
-    return before_hint(std::string(cause), is_utf8(raw) ? ": " + excerpt(raw) : "");
-  return fmt::format("{}: {}{}", cause, excerpt(raw), bad_record_hint(cause, raw));
+  const std::string quote = is_utf8(raw) ? ": " + excerpt(raw) : "";
+  if (cause.find(hint_marker) != std::string_view::npos) return before_hint(std::string(cause), quote);
+  return fmt::format("{}{}{}", cause, quote, bad_record_hint(cause, raw));
 }
 
 }  // namespace

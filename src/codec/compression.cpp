@@ -1,64 +1,14 @@
 // Gzip and zstd: a ByteSource that decompresses another one.
-#include <zlib.h>
 #include <zstd.h>
 
 #include "base/assert.h"
 #include "codec/byte_source.h"
+#include "codec/gzip_source.h"
 
 namespace varpulis::codec {
 namespace {
 
 constexpr std::size_t compressed_chunk_bytes = 256u << 10;
-
-class GzipSource final : public ByteSource {
- public:
-  explicit GzipSource(std::unique_ptr<ByteSource> source)
-      : source_(std::move(source)), buffer_(compressed_chunk_bytes, '\0') {
-    constexpr int gzip_only = 16;
-    VARPULIS_ASSERT(inflateInit2(&stream_, MAX_WBITS + gzip_only) == Z_OK);
-  }
-  GzipSource(const GzipSource&) = delete;
-  GzipSource& operator=(const GzipSource&) = delete;
-  ~GzipSource() override { inflateEnd(&stream_); }
-
-  Result<std::size_t> read(char* to, std::size_t size) override {
-    stream_.next_out = reinterpret_cast<Bytef*>(to);
-    stream_.avail_out = static_cast<uInt>(std::min<std::size_t>(size, 1u << 30));
-    const uInt room = stream_.avail_out;
-    while (stream_.avail_out == room) {
-      if (stream_.avail_in == 0) {
-        VARPULIS_TRY(const std::size_t count, source_->read(buffer_.data(), buffer_.size()));
-        if (count == 0) {
-          if (in_member_)
-            return Error(ErrorCode::invalid_data,
-                         "truncated gzip data. Hint: check that the file was written or copied completely");
-          return std::size_t{0};
-        }
-        stream_.next_in = reinterpret_cast<Bytef*>(buffer_.data());
-        stream_.avail_in = static_cast<uInt>(count);
-      }
-      if (!in_member_) {
-        // Tapes and some archivers fill up with zeros behind the last member; no member begins with one.
-        for (; stream_.avail_in > 0 && *stream_.next_in == 0; --stream_.avail_in) ++stream_.next_in;
-        if (stream_.avail_in == 0) continue;
-        inflateReset(&stream_);
-        in_member_ = true;
-      }
-      const int status = inflate(&stream_, Z_NO_FLUSH);
-      if (status == Z_STREAM_END) in_member_ = false;
-      else if (status != Z_OK && status != Z_BUF_ERROR)
-        return Error(ErrorCode::invalid_data, "corrupt gzip data. Hint: replace the file with an intact copy");
-    }
-    return std::size_t{room - stream_.avail_out};
-  }
-  bool ready(int wait_ms) override { return stream_.avail_in > 0 || source_->ready(wait_ms); }
-
- private:
-  std::unique_ptr<ByteSource> source_;
-  std::string buffer_;
-  z_stream stream_{};
-  bool in_member_ = true;
-};
 
 class ZstdSource final : public ByteSource {
  public:
@@ -127,7 +77,7 @@ Result<std::unique_ptr<ByteSource>> decompressed(std::unique_ptr<ByteSource> sou
   }
   const bool is_gzip = head == gzip_magic, is_zstd = head.size() == zstd_magic.size() && begins_like_zstd(head);
   std::unique_ptr<ByteSource> whole = prefixed(std::move(head), std::move(source));
-  if (is_gzip) return std::unique_ptr<ByteSource>(std::make_unique<GzipSource>(std::move(whole)));
+  if (is_gzip) return gzip_source(std::move(whole), fastest_gzip_library());
   if (is_zstd) return std::unique_ptr<ByteSource>(std::make_unique<ZstdSource>(std::move(whole)));
   return whole;
 }

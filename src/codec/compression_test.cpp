@@ -4,6 +4,7 @@
 #include <zstd.h>
 
 #include "codec/byte_source.h"
+#include "codec/testing/check_decompression.h"
 
 namespace varpulis::codec {
 namespace {
@@ -75,6 +76,33 @@ TEST(Compression, takes_gzip_data_filled_up_with_zeros) {
     EXPECT_EQ(read_all(gzip(text) + std::string(zeros, '\0') + gzip("more"), 100), text + "more") << zeros;
   }
   EXPECT_EQ(read_all(gzip(text) + "garbage", 100), "corrupt gzip data. Hint: replace the file with an intact copy");
+}
+
+TEST(Compression, gzip_libraries_agree_at_every_split_and_truncation) {
+  const std::string text = some_text(700);
+  std::string named = gzip(text);
+  named[3] = 0x0c;  // an extra field and a name
+  named.insert(10, "\2\0xyname\0", 9);
+  const std::string packed = named + gzip("") + gzip("short") + named, expected = text + "short" + text;
+  for (std::size_t at = 0; at <= packed.size(); ++at) {
+    for (const GzipLibrary library : {GzipLibrary::zlib, fastest_gzip_library()})
+      ASSERT_EQ(testing::gunzip(packed, library, at, 1 + at % 97), (testing::Gunzipped{expected, ""})) << at;
+    const auto fast = testing::gunzip(packed.substr(0, at), fastest_gzip_library(), 0, 100);
+    const auto reference = testing::gunzip(packed.substr(0, at), GzipLibrary::zlib, 0, 100);
+    ASSERT_EQ(fast.error, reference.error) << at;
+    ASSERT_EQ(fast.text, reference.text) << at;
+  }
+}
+
+TEST(Compression, gzip_libraries_detect_the_same_corruption) {
+  const std::string intact = gzip(some_text(700));
+  for (std::size_t bit = 0; bit < 8 * intact.size(); ++bit) {
+    std::string packed = intact;
+    packed[bit / 8] = static_cast<char>(packed[bit / 8] ^ 1 << bit % 8);
+    EXPECT_EQ(testing::gunzip(packed, fastest_gzip_library(), 0, 4096).error,
+              testing::gunzip(packed, GzipLibrary::zlib, 0, 4096).error)
+        << bit;
+  }
 }
 
 }  // namespace

@@ -7,10 +7,11 @@
 #include "codec/csv_header.h"
 #include "codec/csv_number.h"
 #include "codec/csv_records.h"
+#include "codec/csv_row_filter.h"
 #include "codec/csv_spellings.h"
 #include "codec/csv_types.h"
 #include "codec/csv_verdict.h"
-#include "codec/known_fields.h"
+#include "codec/minute_times.h"
 #include "codec/time_sample.h"
 
 namespace varpulis::codec {
@@ -18,13 +19,15 @@ namespace {
 
 constexpr std::size_t rows_sampled = 1000;
 constexpr std::size_t sample_bytes_max = 16u << 20;  // the sample ends here even if it has fewer rows
+constexpr std::ptrdiff_t deferred_columns_min = 4;   // with fewer, testing a row costs more than converting it
 
 class CsvDecoder final : public Decoder {
  public:
-  CsvDecoder(const DecodeOptions& options, CsvOptions csv, Faults& faults)
+  CsvDecoder(const DecodeOptions& options, CsvOptions csv, Faults& faults, const RowFilters* filters)
       : options_(options),
         csv_(std::move(csv)),
         faults_(faults),
+        filters_(filters),
         records_(options, faults),
         writer_(options.time_spelling(), faults.times),
         asked_times_(options, faults),
@@ -33,7 +36,10 @@ class CsvDecoder final : public Decoder {
   std::size_t decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override {
     std::size_t used = 0;
     if (!begin(chunk, used) || (faults_.is_halted() && !judge_times(chunk, used))) return used;
-    fields_.forget_type();
+    bound_type_ = nullptr;
+    // The first epoch is converted in full, because diagnostics quote its values.
+    if (filters_ != nullptr && !type_column_ && !has_no_value_text_ && builder.next_position() > builder.positions())
+      filter_ = CsvRowFilter(*filters_, options_.event_type, columns_);
     CsvSpan record;
     while (builder.positions() < positions_max && !builder.full() && next_event(chunk, used, record)) {
       const std::optional<EventTime> event_time = time(record);
@@ -69,7 +75,7 @@ class CsvDecoder final : public Decoder {
     std::string_view cause;
     VARPULIS_ASSERT(records_.split({record.body.data(), record.body.data() + record.body.size()}, record.line, cause) &&
                     fits_columns());
-    fields_.forget_type();
+    bound_type_ = nullptr;
     write(owner, builder, record.time, record.line);
   }
 
@@ -87,6 +93,13 @@ class CsvDecoder final : public Decoder {
   }
 
  private:
+  /// A column that the program reads.
+  struct Output {
+    std::size_t column;
+    data::ColumnBuilder* values;
+    bool is_deferred;  // converted only if the row may pass filter_
+  };
+
   /// Finds the header and judges the columns by the first records. False: more input is needed.
   bool begin(const Chunk& chunk, std::size_t& used) {
     if (has_types_) return true;
@@ -321,6 +334,7 @@ class CsvDecoder final : public Decoder {
       if (column != columns_.end()) time_columns_.push_back(static_cast<std::size_t>(column - columns_.begin()));
     };
     if (!options_.time_field.empty()) add_time_column(options_.time_field);
+    asked_time_column_ = time_columns_.empty() ? std::nullopt : std::optional(time_columns_.front());
     for (const std::string_view name : own_time_fields) add_time_column(name);
     return std::nullopt;
   }
@@ -361,7 +375,7 @@ class CsvDecoder final : public Decoder {
   bool next_event(const Chunk& chunk, std::size_t& used, CsvSpan& record) {
     while (!faults_.stop()) {
       std::string_view cause;
-      bool is_split = records_.next_split(chunk, used, place_, columns_.size(), record);
+      bool is_split = records_.next_indexed(chunk, used, place_, columns_.size(), record);
       if (!is_split) {
         if (!records_.next(chunk, used, place_, record)) return false;
         is_split = records_.split(record, place_.line, cause);
@@ -374,7 +388,7 @@ class CsvDecoder final : public Decoder {
 
   /// Of cells().
   bool can_be_event(std::string_view& cause) {
-    if (!fits_columns()) {
+    if (!records_.is_indexed() && !fits_columns()) {
       cause_ = fmt::format("the record has {} cells, but the header has {}", cells().size(), columns_.size());
       cause = cause_;
       return false;
@@ -441,21 +455,29 @@ class CsvDecoder final : public Decoder {
     return time_keeper_.time_of(own, place_.line);
   }
 
+  [[nodiscard, gnu::always_inline]] std::optional<EventTime> time_in(const CsvCell& cell) {
+    if (EventTime known; cell.in_input && minute_times_.read(cell.text, known)) return known;
+    const std::optional<EventTime> parsed = writer_.time(cell);
+    if (parsed && cell.in_input && options_.fast_paths && !options_.time_format && options_.time_zone == nullptr)
+      minute_times_.note(cell.text, *parsed);
+    return parsed;
+  }
+
   [[nodiscard]] OwnTime own_time() {
     OwnTime own;
     for (const std::size_t column : time_columns_) {
-      const bool is_asked = columns_[column].name == options_.time_field;
-      own.time = writer_.time(cells()[column]);
+      const bool is_asked = column == asked_time_column_;
+      own.time = time_in(records_.cell(column));
       own.is_asked = is_asked && own.time;
       if (own.time) break;
       if (own.field.data() != nullptr || (!is_asked && !options_.time_field.empty())) continue;
       own.field = columns_[column].name;
-      own.text = cells()[column].text;
+      own.text = records_.cell(column).text;
     }
     if (!asked_times_.empty()) {
       const auto append_text = [this](std::string_view name, std::string& text) {
         const auto column = std::ranges::find(columns_, name, &CsvColumn::name);
-        if (column != columns_.end()) text += cells()[static_cast<std::size_t>(column - columns_.begin())].text;
+        if (column != columns_.end()) text += records_.cell(static_cast<std::size_t>(column - columns_.begin())).text;
         return column != columns_.end();
       };
       asked_times_.find(event_type(), append_text, own);
@@ -464,20 +486,18 @@ class CsvDecoder final : public Decoder {
   }
 
   /// Of cells(): the column event_type says it, as in JSON.
-  [[nodiscard]] std::string_view event_type() const {
-    if (type_column_ && !cells()[*type_column_].text.empty()) return cells()[*type_column_].text;
-    return options_.event_type;
+  [[nodiscard]] std::string_view event_type() {
+    const std::string_view own = type_column_ ? records_.cell(*type_column_).text : std::string_view();
+    return own.empty() ? options_.event_type : own;
   }
 
   /// Makes an event of cells(), which are from line `line`.
   void write(const std::shared_ptr<const void>& owner, data::EpochBuilder& builder, EventTime time,
              std::uint64_t line) {
-    data::TypeBuilder& type = builder.type(event_type());
+    data::TypeBuilder& type = bound_type_ != nullptr && !type_column_ ? *bound_type_ : builder.type(event_type());
     if (type.wanted()) {
-      if (fields_.type() != &type || is_anything_watched_) fields_.set_type(type, columns_.size());
-      fields_.write_row([this](std::uint32_t i) { return is_field(i) ? &columns_[i].name : nullptr; },
-                        [&](data::ColumnBuilder& values, std::uint32_t i) { write_cell(owner, type.row(), values, i, line); });
-      if (is_anything_watched_) is_anything_watched_ = std::ranges::any_of(columns_, &CsvColumn::is_watched);
+      if (is_bound_to(type)) write_outputs(owner, type.row(), line);
+      else bind_and_write(owner, type, line);
       if (faults_.stop()) [[unlikely]] {
         type.abandon_row();
         return;
@@ -490,13 +510,46 @@ class CsvDecoder final : public Decoder {
     ++faults_.counts.events;
   }
 
-  [[nodiscard]] bool is_field(std::size_t i) const {
-    return type_column_ != i && !(columns_[i].is_watched && columns_[i].is_spare && cells()[i].is_null());
+  /// A column without name and values is not a field.
+  [[nodiscard]] bool is_absent(std::size_t i) {
+    return columns_[i].is_watched && columns_[i].is_spare && records_.cell(i).is_null();
+  }
+
+  [[nodiscard]] bool is_bound_to(const data::TypeBuilder& type) {
+    return bound_type_ == &type && options_.fast_paths &&
+           std::ranges::all_of(absent_columns_, [this](std::size_t i) { return is_absent(i); });
+  }
+
+  /// Looks up the fields of the current record. Later rows with the same or fewer fields need no lookups.
+  void bind_and_write(const std::shared_ptr<const void>& owner, data::TypeBuilder& type, std::uint64_t line) {
+    bound_type_ = &type;
+    outputs_.clear();
+    absent_columns_.clear();
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      if (type_column_ == i) continue;
+      if (is_absent(i)) {
+        absent_columns_.push_back(i);
+      } else if (data::ColumnBuilder* const values = type.field(columns_[i].name)) {
+        outputs_.push_back({i, values, filter_.is_active() && !filter_.reads(i)});
+        write_cell(owner, type.row(), *values, i, line);
+      }
+    }
+    if (filter_.is_active() && std::ranges::count(outputs_, true, &Output::is_deferred) < deferred_columns_min)
+      filter_ = {};
+  }
+
+  void write_outputs(const std::shared_ptr<const void>& owner, std::size_t row, std::uint64_t line) {
+    const bool is_rejected = filter_.is_active() && records_.is_indexed() && filter_.rejects(records_);
+    for (const auto& [i, values, is_deferred] : outputs_) {
+      if (is_rejected && is_deferred && write_csv_placeholder(records_.raw_cell(i), columns_[i], *values, row))
+        continue;
+      if (!is_absent(i)) write_cell(owner, row, *values, i, line);
+    }
   }
 
   void write_cell(const std::shared_ptr<const void>& owner, std::size_t row, data::ColumnBuilder& values, std::size_t i, std::uint64_t line) {
     CsvColumn& column = columns_[i];
-    const CsvCell& cell = cells()[i];
+    const CsvCell cell = records_.cell(i);
     if (column.is_watched) [[unlikely]]
       column.look_at(cell, faults_);
     if (has_no_value_text_ && cell.text == layout_.no_value) values.null(row);
@@ -521,17 +574,21 @@ class CsvDecoder final : public Decoder {
   const DecodeOptions& options_;
   CsvOptions csv_;
   Faults& faults_;
+  const RowFilters* filters_;
   CsvRecords records_;
   CsvCellWriter writer_;
+  MinuteTimes minute_times_;
   AskedTimes asked_times_;
   TimeKeeper time_keeper_;
   CsvPlace place_;
   CsvLayout layout_;
   std::vector<CsvColumn> columns_;
-  bool is_anything_watched_ = true;  // some of them
-  KnownFields fields_;               // of the type of the last record
+  data::TypeBuilder* bound_type_ = nullptr;  // which the next two refer to
+  std::vector<Output> outputs_;
+  std::vector<std::size_t> absent_columns_;
+  CsvRowFilter filter_;
   std::vector<std::size_t> time_columns_;
-  std::optional<std::size_t> type_column_;
+  std::optional<std::size_t> type_column_, asked_time_column_;
   std::optional<CsvVerdict> restored_;
   bool has_types_ = false;
   bool has_no_value_text_ = false;
@@ -540,7 +597,8 @@ class CsvDecoder final : public Decoder {
 
 }  // namespace
 
-Result<std::unique_ptr<Decoder>> make_csv_decoder(const DecodeOptions& options, CsvOptions csv, Faults& faults) {
+Result<std::unique_ptr<Decoder>> make_csv_decoder(const DecodeOptions& options, CsvOptions csv, Faults& faults,
+                                                  const RowFilters* filters) {
   for (const auto& [column, type] : csv.column_types) {
     if (!csv_type(type)) {
       return Error(ErrorCode::invalid_argument,
@@ -548,7 +606,7 @@ Result<std::unique_ptr<Decoder>> make_csv_decoder(const DecodeOptions& options, 
                                column, type));
     }
   }
-  return std::unique_ptr<Decoder>(std::make_unique<CsvDecoder>(options, std::move(csv), faults));
+  return std::unique_ptr<Decoder>(std::make_unique<CsvDecoder>(options, std::move(csv), faults, filters));
 }
 
 }  // namespace varpulis::codec

@@ -12,6 +12,8 @@
 
 namespace varpulis::codec {
 
+struct RowFilters;
+
 struct CsvOptions {
   char delimiter = '\0';  // NUL: the most frequent of `,` `;` tab and `|` in the header
   /// Column and `int`, `float`, `str`, `bool` or `timestamp`. Other columns take their type from the first rows: what all cells are.
@@ -35,8 +37,8 @@ struct CsvOptions {
 /// The first events come out when the rows that decide the types are there, or the input pauses, unless all types are given.
 /// A record of more or fewer cells than the header is bad, as is one with a word for its time where others have a time; a cell that is not of
 /// its column's type keeps its own and is counted.
-/// Errors: an unknown type name; when reading: no event type. `options` and `faults` outlive the decoder.
+/// Errors: an unknown type name; when reading: no event type. `options`, `faults` and `filters` outlive the decoder.
 [[nodiscard]] Result<std::unique_ptr<Decoder>> make_csv_decoder(const DecodeOptions& options, CsvOptions csv,
-                                                                Faults& faults);
+                                                                Faults& faults, const RowFilters* filters = nullptr);
 
 }  // namespace varpulis::codec

@@ -60,7 +60,9 @@ const FormatDescriptor& csv_format() {
       .extensions = {".csv", ".tsv"},
       .options = {FormatOption::columns, FormatOption::decimal},
       .make_decoder =
-          [](const DecoderContext& input) { return make_csv_decoder(input.options, input.csv, input.faults); },
+          [](const DecoderContext& input) {
+            return make_csv_decoder(input.options, input.csv, input.faults, input.filters);
+          },
       .make_message_reader = &make_csv_messages,
       .make_writer = [](auto columns) -> std::unique_ptr<OutputWriter> {
         return std::make_unique<CsvRowWriter>(columns);

@@ -36,6 +36,7 @@ std::optional<Number> local_cell_number(std::string_view text, char decimal) {
   static constexpr std::size_t size_max = 64;
   static constexpr std::string_view minus = "\u2212";
   if (text.empty() || text.size() > size_max) return std::nullopt;
+  if (std::ranges::all_of(text, is_digit)) return plain_cell_number(text);
   std::string plain;
   if (text.starts_with(minus)) {
     plain = "-";

@@ -1,7 +1,6 @@
 // Records of CSV that are taken apart without a look at each byte are read the same as any others: each input is read twice, once the general way only.
 #include <gtest/gtest.h>
 
-#include "codec/csv_record.h"
 #include "codec/testing/chance.h"
 #include "codec/testing/told_of.h"
 
@@ -54,27 +53,6 @@ TEST(CsvPlainRecord, reads_the_same_as_the_general_way) {
     if (chance.one_in(6)) options.csv.column_types = {{"price", "float"}, {"volume", "int"}, {"symbol", "str"}, {"a", "int"}};
     ASSERT_EQ(testing::difference_of_ways(text, options, chance, 8), "") << "seed " << seed;
   }
-}
-
-TEST(CsvPlainRecord, is_split_at_once) {
-  CsvSplitter splitter(',', 20);
-  std::uint64_t offset = 0;
-  const auto texts_of = [&](std::string_view record, std::size_t cells) -> std::optional<std::vector<std::string>> {
-    const std::string text = std::string(record) + "\n" + std::string(Input::padding, '\0');
-    const char* const end = splitter.split_plain({text.data(), record.size() + 1}, offset += 10'000, cells);
-    if (end == nullptr) return std::nullopt;
-    EXPECT_EQ(end, text.data() + record.size() + 1);
-    std::vector<std::string> result;
-    for (const CsvCell& cell : splitter.cells()) result.push_back(std::string(cell.text) + (cell.is_quoted ? "*" : ""));
-    return result;
-  };
-  EXPECT_EQ(texts_of("a, b ,\"c d\",,5\"\r", 5), (std::vector<std::string>{"a", "b", "c d*", "", "5\""}));
-  EXPECT_EQ(texts_of("x", 1), (std::vector<std::string>{"x"}));
-  EXPECT_FALSE(texts_of("a,b", 3));
-  EXPECT_FALSE(texts_of("a,b,c,d", 3));
-  EXPECT_FALSE(texts_of("\"a,b\",c", 3));
-  EXPECT_FALSE(texts_of("\"a\"\"b\",c", 2));
-  EXPECT_FALSE(texts_of("a text of more than 20 bytes,c", 2));
 }
 
 }  // namespace

@@ -3,7 +3,6 @@
 #include <cstring>
 
 #include "codec/utf8.h"
-#include "codec/value_span.h"
 
 namespace varpulis::codec {
 
@@ -46,8 +45,7 @@ void take_formula_off(CsvCell& cell) {
 
 bool CsvSplitter::split(std::string_view record) {
   cells_.clear();
-  decoded_.clear();
-  texts_cut_ = 0;
+  begin_record();
   const char* at = record.data();
   const char* const record_end = at + record.size();
   for (;;) {
@@ -76,32 +74,15 @@ bool CsvSplitter::split(std::string_view record) {
   }
 }
 
-const char* CsvSplitter::split_plain(std::string_view text, std::uint64_t offset, std::size_t cells) {
-  const std::uint32_t* const marks = marks_.from(offset, text, cells);
-  if (marks == nullptr) return nullptr;
-  texts_cut_ = 0;
-  cells_.resize(cells);
-  const char* begin = text.data();
-  for (std::size_t i = 0; i < cells; ++i) {
-    const char* const mark = marks_.base() + marks[i];
-    if (*mark != (i + 1 < cells ? delimiter_ : '\n')) return nullptr;
-    const char* end = mark;
-    while (begin < end && is_csv_blank(*begin)) ++begin;
-    while (begin < end && is_csv_blank(end[-1])) --end;
-    if (begin < end && *begin == '=') return nullptr;  // a formula
-    const bool is_quoted = begin < end && *begin == '"';
-    if (is_quoted) {
-      if (shape_of(begin, end) != ValueSpan::Shape::text) return nullptr;
-      ++begin;
-      --end;
-    }
-    const auto size = static_cast<std::size_t>(end - begin);
-    if (size > cell_bytes_max_) return nullptr;
-    cells_[i] = {.text = {begin, size}, .is_quoted = is_quoted};
-    begin = mark + 1;
-  }
-  marks_.pass(cells);
-  return begin;
+CsvCell CsvSplitter::unwrapped(std::string_view raw) {
+  const char* begin = raw.data();
+  const char* end = begin + raw.size();
+  while (begin < end && is_csv_blank(*begin)) ++begin;
+  while (begin < end && is_csv_blank(end[-1])) --end;
+  CsvCell cell{.text = {begin, end}};
+  if (cell.text.starts_with('"')) quoted_cell(begin, end, cell);
+  if (cell.text.starts_with('=')) take_formula_off(cell);
+  return cell;
 }
 
 bool CsvSplitter::quoted_cell(const char*& at, const char* end, CsvCell& cell) {

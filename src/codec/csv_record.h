@@ -6,8 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "codec/line_marks.h"
-
 namespace varpulis::codec {
 
 struct CsvCell {
@@ -28,19 +26,28 @@ class CsvSplitter {
  public:
   /// Cells of more than `cell_bytes_max` bytes are cut.
   explicit CsvSplitter(char delimiter = ',', std::size_t cell_bytes_max = SIZE_MAX)
-      : delimiter_(delimiter), cell_bytes_max_(cell_bytes_max), marks_(delimiter) {}
+      : delimiter_(delimiter), cell_bytes_max_(cell_bytes_max) {}
   [[nodiscard]] char delimiter() const { return delimiter_; }
 
   /// False: text stands behind a closing quote.
   bool split(std::string_view record);
-  /// Takes the record at the front of `text`, which is at `offset` of the input, apart without a look at each byte. Returns its end, behind the line
-  /// feed; null: it has another number of cells, or some that are too long or in quotes with more than plain ASCII in them.
-  const char* split_plain(std::string_view text, std::uint64_t offset, std::size_t cells);
+  /// Invalidates the cells of the previous record.
+  void begin_record() {
+    if (!decoded_.empty()) decoded_.clear();
+    texts_cut_ = 0;
+  }
+  /// Removes the blanks and quotes of a cell that CsvIndex has validated. Does not truncate it.
+  [[nodiscard, gnu::always_inline]] CsvCell cell_of(std::string_view raw) {
+    const auto is_ordinary = [](char c) { return static_cast<unsigned char>(c) > '"'; };
+    if (raw.empty() || (is_ordinary(raw.front()) && is_ordinary(raw.back()))) return {.text = raw};
+    return unwrapped(raw);
+  }
   [[nodiscard]] const std::vector<CsvCell>& cells() const { return cells_; }
   [[nodiscard]] std::vector<CsvCell>& cells() { return cells_; }
   [[nodiscard]] std::uint64_t texts_cut() const { return texts_cut_; }
 
  private:
+  CsvCell unwrapped(std::string_view raw);
   bool quoted_cell(const char*& at, const char* end, CsvCell& cell);
 
   char delimiter_;
@@ -48,7 +55,6 @@ class CsvSplitter {
   std::vector<CsvCell> cells_;       // of the last record
   std::deque<std::string> decoded_;  // texts of cells with doubled quotes
   std::uint64_t texts_cut_ = 0;
-  LineMarks marks_;
 };
 
 }  // namespace varpulis::codec

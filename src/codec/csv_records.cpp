@@ -17,6 +17,7 @@ void CsvPlace::pass(std::string_view bytes) {
 void CsvRecords::set_layout(const CsvLayout& layout) {
   layout_ = layout;
   splitter_ = CsvSplitter(layout.delimiter, options_.limits.text_bytes_max);
+  index_ = CsvIndex(layout.delimiter);
 }
 
 void CsvRecords::trim_end(CsvSpan& record) const {
@@ -76,21 +77,37 @@ bool CsvRecords::next(const Chunk& chunk, std::size_t& used, CsvPlace& place, Cs
   }
 }
 
-bool CsvRecords::next_split(const Chunk& chunk, std::size_t& used, CsvPlace& place, std::size_t cells, CsvSpan& record) {
-  if (!options_.fast_paths || place.discards || used == chunk.bytes.size()) return false;
-  const char* const begin = chunk.bytes.data() + used;
-  const char* const end = splitter_.split_plain({begin, chunk.bytes.size() - used}, place.next_offset, cells);
-  if (end == nullptr) return false;
-  record = {begin, end - 1};
+bool CsvRecords::has_only_delimiters(CsvSpan record) const {
+  return std::ranges::all_of(record.view(), [this](char c) { return c == layout_.delimiter || is_csv_blank(c); });
+}
+
+/// Whether an indexed record needs no conversion, and does not decide the encoding of the input.
+inline bool CsvRecords::has_expected_encoding(CsvSpan record) const {
+  if (index_.encoding() == CsvIndex::Encoding::ascii) return true;
+  if (!characters_.is_utf8()) return is_ascii(record.view());
+  return index_.encoding() == CsvIndex::Encoding::utf8 || is_utf8(record.view());
+}
+
+bool CsvRecords::next_indexed(const Chunk& chunk, std::size_t& used, CsvPlace& place, std::size_t cells,
+                              CsvSpan& record) {
+  // The first line may have a byte order mark.
+  if (!options_.fast_paths || place.discards || place.next_line == 1 || used == chunk.bytes.size()) return false;
+  if (!index_.find(chunk.bytes.substr(used), place.next_offset, indexed_) || indexed_.cells != cells) return false;
+  const std::size_t size = indexed_.text().size() + 1;
+  if (size > std::min(options_.limits.line_bytes_max, options_.limits.text_bytes_max)) return false;
+  record = {chunk.bytes.data() + used, chunk.bytes.data() + used + size - 1};
   trim_end(record);
-  const auto size = static_cast<std::size_t>(end - begin);
-  if (size > options_.limits.line_bytes_max || record.begin == record.end || may_be_beside_table(place, record)) return false;
-  if (!is_ascii(record.view()) && !(characters_.is_utf8() && is_utf8(record.view()))) return false;
-  place.line = place.next_line++;
+  if (record.begin == record.end || !has_expected_encoding(record)) return false;
+  if (may_be_beside_table(place, record) &&
+      (layout_.has_comments || record.view() == header_ || has_only_delimiters(record)))
+    return false;
+  splitter_.begin_record();
+  place.line = place.next_line;
+  place.next_line += indexed_.lines;
   place.offset = place.next_offset;
   place.next_offset += size;
   used += size;
-  return true;
+  return is_indexed_ = true;
 }
 
 /// is_beside_table(), as far as the first character and the size tell.
@@ -103,8 +120,7 @@ bool CsvRecords::may_be_beside_table(const CsvPlace& place, CsvSpan record) cons
 bool CsvRecords::is_beside_table(CsvPlace& place, CsvSpan record) {
   if (options_.counts_like_0_1) return false;
   const std::string_view text = record.view();
-  const auto is_blank = [this](char c) { return c == layout_.delimiter || is_csv_blank(c); };
-  if (is_blank(*record.begin) && std::ranges::all_of(text, is_blank)) return true;
+  if (has_only_delimiters(record)) return true;
   if (text == header_) {
     place.is_new_table = false;
     return true;
@@ -125,6 +141,7 @@ bool CsvRecords::is_beside_table(CsvPlace& place, CsvSpan record) {
 
 bool CsvRecords::split(CsvSpan record, std::uint64_t line, std::string_view& cause) {
   std::string_view text = record.view();
+  is_indexed_ = false;
   const bool is_plain = is_ascii(text);
   if (!is_plain && !characters_.to_utf8(text, line)) return cause = "not valid UTF-8", false;
   if (!splitter_.split(text)) return cause = "unexpected text after a closing quote", false;

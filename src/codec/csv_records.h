@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "codec/character_set.h"
+#include "codec/csv_index.h"
 #include "codec/csv_layout.h"
 #include "codec/csv_record.h"
 
@@ -46,16 +47,24 @@ class CsvRecords {
 
   /// The record at `used`, behind what is none. False: there is no whole one in the chunk.
   [[nodiscard]] bool next(const Chunk& chunk, std::size_t& used, CsvPlace& place, CsvSpan& record);
-  /// Does what next() and split() do, without a look at each byte, for a record of `cells` cells of which nothing else can be said. False: it is for
-  /// them.
-  [[nodiscard]] bool next_split(const Chunk& chunk, std::size_t& used, CsvPlace& place, std::size_t cells, CsvSpan& record);
+  /// Takes the next record from the index if it is valid and has `cells` cells. False: use next() and split().
+  [[nodiscard]] bool next_indexed(const Chunk& chunk, std::size_t& used, CsvPlace& place, std::size_t cells,
+                                  CsvSpan& record);
   /// Fills cells(). False: it is bad, for this cause.
   [[nodiscard]] bool split(CsvSpan record, std::uint64_t line, std::string_view& cause);
   void report(const CsvPlace& place, std::string_view cause, CsvSpan raw) {
     if (!is_sampling_) faults_.bad(place.line, place.offset, cause, raw.view());
   }
 
-  /// Of the record that was taken apart last.
+  /// Whether the current record came from next_indexed().
+  [[nodiscard]] bool is_indexed() const { return is_indexed_; }
+  /// Requires is_indexed().
+  [[nodiscard]] std::string_view raw_cell(std::size_t i) const { return indexed_.raw_cell(i); }
+  /// A cell of the current record. The cells of an indexed record cost nothing until they are requested.
+  [[nodiscard, gnu::always_inline]] CsvCell cell(std::size_t i) {
+    return is_indexed_ ? splitter_.cell_of(raw_cell(i)) : cells()[i];
+  }
+  /// The result of split().
   [[nodiscard]] std::vector<CsvCell>& cells() { return splitter_.cells(); }
   [[nodiscard]] const std::vector<CsvCell>& cells() const { return splitter_.cells(); }
   [[nodiscard]] std::uint64_t texts_cut() const { return splitter_.texts_cut(); }
@@ -63,12 +72,17 @@ class CsvRecords {
  private:
   void trim_end(CsvSpan& record) const;
   [[nodiscard]] bool may_be_beside_table(const CsvPlace& place, CsvSpan record) const;
+  [[nodiscard]] bool has_only_delimiters(CsvSpan record) const;
+  [[nodiscard]] bool has_expected_encoding(CsvSpan record) const;
   bool is_beside_table(CsvPlace& place, CsvSpan record);
 
   const DecodeOptions& options_;
   Faults& faults_;
   CharacterSet characters_;
   CsvSplitter splitter_;
+  CsvIndex index_;
+  IndexedCsvRecord indexed_;
+  bool is_indexed_ = false;
   CsvLayout layout_;
   std::string header_;
   bool is_sampling_ = false;

@@ -42,7 +42,7 @@ void CsvSpellings::add(std::span<const CsvCell> cells, std::uint64_t line) {
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     Column& column = columns_[i];
     if (is_no_value(cells[i].text)) continue;
-    if (asks_for_commas) column.with_commas.add(cells[i], line);
+    if (asks_for_commas && !column.with_commas.is_text()) column.with_commas.add(cells[i], line);
     if (!column.has_others) column.add_amount(cells[i].text, line);
   }
 }

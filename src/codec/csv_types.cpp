@@ -75,8 +75,9 @@ CsvTypeGuess::Kind CsvTypeGuess::kind_of(const CsvCell& cell, std::uint64_t line
   if (is_no_value(cell.text)) return Kind::none;
   if (boolean(cell.text)) return Kind::boolean;
   const auto plain = plain_cell_number(cell.text);
+  if (const char first = cell.text.front(); !plain && first >= 'A' && first <= 'z') return Kind::text;
   const auto by_point = plain ? plain : local_cell_number(cell.text, '.');
-  const auto by_comma = allows_comma_ ? local_cell_number(cell.text, ',') : std::nullopt;
+  const auto by_comma = (by_point ? fits_comma_ : allows_comma_) ? local_cell_number(cell.text, ',') : std::nullopt;
   if (!by_point && !by_comma) return Kind::text;
   fits_point_ = fits_point_ && by_point;
   fits_comma_ = fits_comma_ && by_comma;

@@ -56,6 +56,8 @@ class CsvTypeGuess {
   [[nodiscard]] NotedCell doubtful() const { return mark() == DecimalMark::open ? doubtful_ : NotedCell(); }
   /// All numbers are written as programs write them: `1234.5`.
   [[nodiscard]] bool is_plain() const { return is_plain_; }
+  /// No further cell can change the type.
+  [[nodiscard]] bool is_text() const { return kind_ == Kind::text; }
   [[nodiscard]] bool has_fractions() const { return has_plain_reals_; }
   /// The cell because of which a column is text although at least half of its cells are something else.
   [[nodiscard]] NotedCell odd_cell() const;

@@ -42,7 +42,10 @@ DeadLetterFile::~DeadLetterFile() { static_cast<void>(close()); }
 
 bool DeadLetterFile::succeeds(std::string_view what, std::error_code error) {
   if (!error) return true;
-  error_ = Error(ErrorCode::io, fmt::format("cannot {} the dead-letter file {}: {}", what, path_, error.message()));
+  error_ = Error(
+      ErrorCode::io,
+      fmt::format("cannot {} the dead-letter file {}: {}. Hint: check the free space and permissions of its directory",
+                  what, path_, error.message()));
   file_.close();
   return false;
 }

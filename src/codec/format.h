@@ -25,6 +25,7 @@ class RandomAccessFile;
 class TableFile;
 class TableWriter;
 struct CsvOptions;
+struct RowFilters;
 struct DecodeOptions;
 struct MessageOptions;
 
@@ -53,6 +54,7 @@ struct DecoderContext {
   const CsvOptions& csv;
   Faults& faults;
   std::string_view front;  // the bytes read so far
+  const RowFilters* filters = nullptr;  // rows that fail them need not be converted
 };
 
 struct FormatDescriptor {

@@ -150,6 +150,7 @@ bool JsonDocumentDecoder::judge(const Chunk& chunk, std::size_t used) {
 }
 
 std::size_t JsonDocumentDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) {
+  json_.forget_types();
   std::size_t used = 0;
   if (holds_back() && !judge(chunk, used)) return used;
   Record object;
@@ -191,6 +192,7 @@ std::size_t JsonDocumentDecoder::scan(const Chunk& chunk, std::vector<Record>& r
 
 void JsonDocumentDecoder::decode_record(const Record& record, const std::shared_ptr<const void>& /*owner*/,
                                         data::EpochBuilder& builder) {
+  json_.forget_types();
   if (!read(record, &builder)) return;
   builder.end_event(*json_.type(), record.time);
   ++faults_.counts.events;

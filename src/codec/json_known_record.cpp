@@ -1,6 +1,7 @@
 // Records that are laid out like earlier ones: the same events as read() makes of them, without looking at each byte.
 #include <algorithm>
 
+#include "codec/json_indexed_record.h"
 #include "codec/json_layouts.h"
 #include "codec/json_record.h"
 #include "codec/json_special.h"
@@ -19,6 +20,7 @@ JsonRecordDecoder::~JsonRecordDecoder() = default;
 
 void JsonRecordDecoder::forget_types() {
   if (layouts_) layouts_->forget_types();
+  if (indexed_) indexed_->forget_type();
 }
 
 bool JsonRecordDecoder::recognise(std::string_view text, std::uint64_t offset, bool takes_utf8) {
@@ -120,12 +122,17 @@ void JsonRecordDecoder::write_span(data::ColumnBuilder& column, std::uint32_t va
 }
 
 void JsonRecordDecoder::learn(std::string_view line) {
-  static constexpr std::size_t records_before = 8;  // an input of so few is read before it would pay
-  if (!options_.fast_paths || ++records_seen_ <= records_before || !asked_times_.empty() || (layouts_ && !layouts_->wants_more())) return;
+  if (records_before_learning_ > 0) {
+    --records_before_learning_;
+    return;
+  }
+  if (!options_.fast_paths || !asked_times_.empty() || (layouts_ && !layouts_->wants_more())) return;
   if (!layouts_) layouts_ = std::make_unique<JsonLayouts>();
   KnownJsonLayout known;
   LineValues values;
-  if (known.layout.learn(line, has_data_, values) && find_uses(known, values)) layouts_->add(std::move(known));
+  if (known.layout.learn(line, has_data_, values) && find_uses(known, values)) return layouts_->add(std::move(known));
+  // Nested records never have a layout. The pause varies, so that it cannot hide a periodic record that has one.
+  records_before_learning_ = static_cast<std::uint8_t>(++failures_to_learn_ / 4);
 }
 
 /// Does what member() would do, where that does not depend on more of a line than its names.

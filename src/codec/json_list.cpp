@@ -167,6 +167,7 @@ void JsonListDecoder::judge() {
 }
 
 std::size_t JsonListDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) {
+  json_.forget_types();
   if (owners_.size() > 1) owners_.erase(owners_.begin(), owners_.end() - 1);
   std::size_t used = 0;
   while (builder.positions() < positions_max && !builder.full() && !faults_.stop() && next_record(chunk, used)) {
@@ -217,6 +218,7 @@ std::size_t JsonListDecoder::scan(const Chunk& chunk, std::vector<Record>& recor
 
 void JsonListDecoder::decode_record(const Record& record, const std::shared_ptr<const void>& /*owner*/,
                                     data::EpochBuilder& builder) {
+  json_.forget_types();
   const Record line = copier_.copy(record);
   if (!json_.read(line.body.data(), line.body.data() + line.body.size(), &copier_.owner(), &builder)) {
     faults_.bad(record.line, record.offset, json_.error(), record.body);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "codec/json_indexed_record.h"
 #include "codec/json_special.h"
 #include "codec/record_faults.h"
 #include "codec/same_bytes.h"
@@ -33,6 +34,12 @@ std::string type_of_windows_record(std::int64_t id, bool is_sysmon) {
   }
 }
 
+/// A view pins its input chunk. Copying small parts of a large batch lets the reader reuse chunks that are in the cache.
+bool is_worth_copying(std::string_view text, std::string_view record, std::size_t row) {
+  static constexpr std::size_t rows_min = 256, ratio_min = 8;
+  return row >= rows_min && text.size() * ratio_min <= record.size();
+}
+
 }  // namespace
 
 void JsonRecordDecoder::start(const char* begin, data::EpochBuilder* builder) {
@@ -57,6 +64,20 @@ bool JsonRecordDecoder::read(const char* begin, const char* end, const std::shar
     return scanner_.fail(record_fault::long_payload);
   owner_ = owner;
   end_ = end;
+  is_indexed_ = build_index({begin, end});
+  const bool is_event = read_record(begin, builder);
+  if (std::exchange(is_indexed_, false)) indexed_->finish();
+  return is_event;
+}
+
+inline bool JsonRecordDecoder::build_index(std::string_view record) {
+  static constexpr std::size_t bytes_min = 128;  // the scanner is as fast on shorter records
+  if (record.size() < bytes_min || !options_.fast_paths) return false;
+  if (!indexed_) indexed_ = std::make_unique<IndexedJsonRecord>();
+  return indexed_->start(record, options_.limits);
+}
+
+inline bool JsonRecordDecoder::read_record(const char* begin, data::EpochBuilder* builder) {
   counts_before_ = faults_.counts;
   start(begin, builder);
   switch (read_in_one_pass()) {
@@ -86,10 +107,13 @@ void JsonRecordDecoder::note_type() {
 }
 
 void JsonRecordDecoder::find_asked_time(const char* begin) {
+  const auto find = [this](const char* object, std::string_view path) {
+    return is_indexed_ ? indexed_->index().find(object, path) : members_of_text_.find(object, path);
+  };
   const auto append_text = [&](std::string_view field, std::string& text) {
-    const char* value = members_of_text_.find(begin, field);
-    const char* const data = value == nullptr && form_ == Form::envelope ? members_of_text_.find(begin, "data") : nullptr;
-    if (data != nullptr) value = members_of_text_.find(data, field);
+    const char* value = find(begin, field);
+    const char* const data = value == nullptr && form_ == Form::envelope ? find(begin, "data") : nullptr;
+    if (data != nullptr) value = find(data, field);
     return value != nullptr && members_of_text_.append_text(value, text);
   };
   asked_times_.find(event_type_, append_text, time_);
@@ -151,39 +175,56 @@ void JsonRecordDecoder::enter_object(bool& more) {
 }
 
 bool JsonRecordDecoder::at_end() {
+  if (is_indexed_) return true;
   scanner_.skip_space();
   return scanner_.at >= end_ || scanner_.fail("invalid JSON: unexpected text after the object");
 }
 
-JsonRecordDecoder::Outcome JsonRecordDecoder::read_in_one_pass() {
-  if (expected_form_ == Form::option && set_form(Form::option, options_.event_type) != Outcome::done)
-    return Outcome::failed;
+[[gnu::always_inline]] inline bool JsonRecordDecoder::is_known_unread(std::string_view key) const {
+  return is_indexed_ && form_ != Form::unknown && indexed_->unread().contains(key);
+}
+
+template <class Visit>
+JsonRecordDecoder::Outcome JsonRecordDecoder::for_each_member(Visit visit) {
+  if (is_indexed_) {
+    Outcome outcome = Outcome::done;
+    indexed_->index().for_each_name(scanner_.at, [&](std::string_view key) {
+      if (is_known_unread(key)) return true;
+      scanner_.at = JsonIndex::value_after(key);
+      outcome = visit(key, false);
+      return outcome == Outcome::done;
+    });
+    return outcome;
+  }
   bool more = false;
   enter_object(more);
   while (more) {
     bool is_predicted = false;
     const std::string_view key = next_member(is_predicted);
     if (key.data() == nullptr) return Outcome::failed;
-    const Outcome outcome = member(key, is_predicted);
-    if (outcome != Outcome::done) return outcome;
+    if (const Outcome outcome = visit(key, is_predicted); outcome != Outcome::done) return outcome;
     if (!after_member(more)) return Outcome::failed;
   }
+  return Outcome::done;
+}
+
+JsonRecordDecoder::Outcome JsonRecordDecoder::read_in_one_pass() {
+  if (expected_form_ == Form::option && set_form(Form::option, options_.event_type) != Outcome::done)
+    return Outcome::failed;
+  const Outcome outcome =
+      for_each_member([this](std::string_view key, bool is_predicted) { return member(key, is_predicted); });
+  if (outcome != Outcome::done) return outcome;
   if (!at_end()) return Outcome::failed;
   if (form_ != Form::unknown) return Outcome::done;
   return resolve_form() && replay() ? Outcome::done : Outcome::failed;  // nothing is written yet
 }
 
 bool JsonRecordDecoder::read_in_two_passes() {
-  bool more = false;
-  enter_object(more);
-  while (more) {
-    bool is_predicted = false;
-    const std::string_view key = next_member(is_predicted);
-    if (key.data() == nullptr) return false;
+  const Outcome outcome = for_each_member([this](std::string_view key, bool /*is_predicted*/) {
     members_.push_back({key, scanner_.at});
-    if (!scanner_.skip_value() || !after_member(more)) return false;
-  }
-  return at_end() && resolve_form() && replay();
+    return skip_value() ? Outcome::done : Outcome::failed;
+  });
+  return outcome == Outcome::done && at_end() && resolve_form() && replay();
 }
 
 bool JsonRecordDecoder::resolve_form() {
@@ -238,15 +279,17 @@ bool JsonRecordDecoder::resolve_form() {
 
 bool JsonRecordDecoder::replay() {
   for (const Member& entry : members_) {
+    if (is_known_unread(entry.key)) continue;
     scanner_.at = entry.value;
     if (member(entry.key, false) != Outcome::done) return false;
   }
   return true;
 }
 
-inline void JsonRecordDecoder::begin_type(Form form, std::string_view type) {
+void JsonRecordDecoder::begin_type(Form form, std::string_view type) {
   form_ = form;
   type_ = builder_ == nullptr ? nullptr : &builder_->type(type);
+  if (is_indexed_) indexed_->set_type(builder_, type_);
   if (!asked_times_.empty()) [[unlikely]]
     event_type_ = type;
   if (!options_.declared.empty() && (declared_ == nullptr || declared_->event != type)) {
@@ -259,6 +302,7 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::set_form(Form form, std::string_vi
   begin_type(form, type);
   const char* const at = scanner_.at;
   for (std::size_t i = 0; i < members_.size(); ++i) {
+    if (is_known_unread(members_[i].key)) continue;
     scanner_.at = members_[i].value;
     const Outcome outcome = member(members_[i].key, false);
     if (outcome != Outcome::done) return outcome;
@@ -278,7 +322,7 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member_before_form(std::string_vie
     return set_form(is_envelope ? Form::envelope : Form::record, text.view);
   }
   members_.push_back({key, scanner_.at});
-  return scanner_.skip_value() ? Outcome::done : Outcome::failed;
+  return skip_value() ? Outcome::done : Outcome::failed;
 }
 
 JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool is_predicted) {
@@ -338,7 +382,9 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool 
     }
     rank = rank_of(special);
   }
-  if (!options_.time_field.empty() && key == options_.time_field) rank = rank_of_time_field;
+  if (!options_.time_field.empty() && key.size() == options_.time_field.size() &&
+      same_bytes(key.data(), options_.time_field))
+    rank = rank_of_time_field;
   const bool is_beside_data = !holds_fields && is_field_beside_data(key);
   if (rank >= 0) {
     bool is_time = false;
@@ -350,7 +396,7 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool 
     }
   }
   if (is_beside_data) return field_beside_data(key) ? Outcome::done : Outcome::failed;
-  const bool ok = is_field ? field(key, is_predicted, converts_integers) : scanner_.skip_value();
+  const bool ok = is_field ? field(key, is_predicted, converts_integers) : skip_value();
   return ok ? Outcome::done : Outcome::failed;
 }
 
@@ -417,30 +463,22 @@ bool JsonRecordDecoder::data_object() {
     if (has_written_ && !members_before_data()) return false;
   }
   fields_ = 0;
-  bool more = false;
-  enter_object(more);
-  while (more) {
-    bool is_predicted = false;
-    const std::string_view key = next_member(is_predicted);
-    if (key.data() == nullptr) return false;
+  const Outcome outcome = for_each_member([this](std::string_view key, bool is_predicted) {
     bool is_time = false;
     if (!options_.time_field.empty() && key == options_.time_field) time_candidate(key, rank_of_time_field, is_time);
-    if (!field(key, is_predicted, false) || !after_member(more)) return false;
-  }
-  return true;
+    return field(key, is_predicted, false) ? Outcome::done : Outcome::failed;
+  });
+  return outcome == Outcome::done;
 }
 
 /// Writes those of them that remain fields, and returns to `data`.
 bool JsonRecordDecoder::members_before_data() {
-  scanner_.at = begin_ + 1;
-  for (;;) {
-    bool is_predicted = false, more = false;
-    const std::string_view key = next_member(is_predicted);
-    if (key.data() == nullptr) return false;
-    if (scanner_.at == data_value_) return true;
-    if (!(is_field_beside_data(key) ? field_beside_data(key) : scanner_.skip_value()) || !after_member(more))
-      return false;
-  }
+  scanner_.at = begin_;
+  const Outcome outcome = for_each_member([this](std::string_view key, bool /*is_predicted*/) {
+    if (scanner_.at == data_value_) return Outcome::surprised;  // ends the loop
+    return (is_field_beside_data(key) ? field_beside_data(key) : skip_value()) ? Outcome::done : Outcome::failed;
+  });
+  return outcome != Outcome::failed;
 }
 
 bool JsonRecordDecoder::is_named_by_program(std::string_view key) const {
@@ -459,7 +497,13 @@ bool JsonRecordDecoder::is_field_beside_data(std::string_view key) {
 
 bool JsonRecordDecoder::field_beside_data(std::string_view key) {
   data::ColumnBuilder* const column = type_->field(key);
-  return column == nullptr ? scanner_.skip_value() : write(*column, key, false);
+  return column == nullptr ? skip_value() : write(*column, key, false);
+}
+
+inline bool JsonRecordDecoder::skip_unread_field(std::string_view key) {
+  if (!is_indexed_) return scanner_.skip_value();
+  if (classify(key) == Special::none && key != options_.time_field) indexed_->unread().add(key);
+  return true;
 }
 
 bool JsonRecordDecoder::field(std::string_view key, bool is_predicted, bool converts_integers) {
@@ -467,10 +511,11 @@ bool JsonRecordDecoder::field(std::string_view key, bool is_predicted, bool conv
     ++faults_.counts.fields_dropped;
     return scanner_.skip_value();
   }
-  if (type_ == nullptr) return scanner_.skip_value();
+  if (type_ == nullptr) return skip_unread_field(key);
   data::ColumnBuilder* const column = is_predicted ? type_->predicted_field() : type_->field(key);
-  if (column == nullptr) return scanner_.skip_value();
+  if (column == nullptr) return skip_unread_field(key);
   has_written_ = true;
+  if (is_indexed_) indexed_->count_read();
   return write(*column, key, converts_integers);
 }
 
@@ -504,6 +549,7 @@ bool JsonRecordDecoder::write(data::ColumnBuilder& column, std::string_view key,
       if ((converts_integers || declared_ != nullptr) && may_begin_number(*begin)) {
         if (const auto number = number_of_text(key, text, converts_integers)) return write_number(column, row, *number), true;
       }
+      if (is_indexed_ && is_worth_copying(text, {begin_, end_}, row)) return column.text(row, text), true;
       column.text_view(row, text);
       if (size > data::TextView::inline_max) column.keep(*owner_);
       return true;
@@ -514,7 +560,7 @@ bool JsonRecordDecoder::write(data::ColumnBuilder& column, std::string_view key,
     case '{':
     case '[': {
       data::Value value;
-      if (!scanner_.value(value, 1)) return false;
+      if (!(is_indexed_ ? indexed_->read_container(scanner_, key, value) : scanner_.value(value, 1))) return false;
       column.value(row, value);
       return true;
     }

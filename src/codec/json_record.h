@@ -11,6 +11,7 @@
 
 namespace varpulis::codec {
 
+class IndexedJsonRecord;
 class JsonLayouts;
 struct KnownJsonLayout;
 struct ValueSpan;
@@ -28,6 +29,9 @@ struct LineValues;
 ///
 /// One pass, on the assumption that the object is like the one before; when it turns out otherwise (`_event_type` behind other fields,
 /// `data` twice, ...) the object is read again in two passes: members first, then their meaning.
+///
+/// Both passes take the members from a structural index where that pays (json_indexed_record.h), and otherwise from the
+/// scanner, which also diagnoses every malformed record.
 ///
 /// Lines that are laid out like earlier ones need neither (json_known_record.cpp): recognise() and read_recognised() do the same at once.
 class JsonRecordDecoder {
@@ -78,6 +82,15 @@ class JsonRecordDecoder {
   };
 
   void start(const char* begin, data::EpochBuilder* builder);
+  bool build_index(std::string_view record);
+  bool read_record(const char* begin, data::EpochBuilder* builder);
+  /// Calls `visit(key, is_predicted)` for the members of the object at the scanner, with the scanner at their values.
+  /// Members that are known to be unread may be left out.
+  template <class Visit>
+  Outcome for_each_member(Visit visit);
+  [[nodiscard]] bool is_known_unread(std::string_view key) const;
+  bool skip_value() { return is_indexed_ || scanner_.skip_value(); }
+  bool skip_unread_field(std::string_view key);
   Outcome read_in_one_pass();
   bool read_in_two_passes();
   bool resolve_form();
@@ -133,10 +146,12 @@ class JsonRecordDecoder {
   AskedTimes asked_times_;
   JsonMembers members_of_text_;
   Form expected_form_ = Form::unknown;         // of the record before
+  std::uint8_t records_before_learning_ = 8;   // a shorter input ends before a layout pays
+  std::uint16_t failures_to_learn_ = 0;
   const DeclaredFields* declared_ = nullptr;   // of the last type; null: it has no fields that texts depend on
 
   std::unique_ptr<JsonLayouts> layouts_;       // null while there are none
-  std::size_t records_seen_ = 0;               // by learn()
+  std::unique_ptr<IndexedJsonRecord> indexed_;  // null before the first long record
   KnownJsonLayout* known_ = nullptr;           // of the line that recognise() has found
 
   /// Times as numbers that begin with the same eight digits.
@@ -163,6 +178,7 @@ class JsonRecordDecoder {
   const char* data_value_ = nullptr;  // the `data` that counts; in one pass only once it is reached
   bool has_written_ = false;          // a field that the program reads
   bool is_typed_by_id_ = false;       // by `EventID`
+  bool is_indexed_ = false;           // it is valid, and the scanner need not move past values
   std::size_t fields_ = 0;
   std::vector<Member> members_;  // not yet written
   std::deque<std::string> decoded_keys_;

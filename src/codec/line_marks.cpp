@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "codec/byte_block.h"
+#include "codec/wide_block.h"
 #include "data/neon_bits.h"
 
 // Vectors look at a line of the cache at a time. That takes AVX2, which not every x86-64 machine has: chosen when running.
@@ -17,7 +18,7 @@
 namespace varpulis::codec {
 namespace {
 
-/// Whether a byte is marked: in JSON Lines, and in CSV.
+/// Whether a byte is marked in JSON Lines.
 struct JsonMark {
   [[nodiscard]] bool operator()(const char* at) const { return *at == '\n' || (*at == '"' && at[1] == ':'); }
 #if defined(__x86_64__) && defined(__GNUC__)
@@ -31,22 +32,6 @@ struct JsonMark {
   [[nodiscard]] block::Bytes of_16(const char* at) const {
     const block::Bytes bytes = block::load(at);
     return (block::is(bytes, '"') & block::is(block::load(at + 1), ':')) | block::is(bytes, '\n');
-  }
-#endif
-};
-struct CsvMark {
-  char delimiter;
-  [[nodiscard]] bool operator()(const char* at) const { return *at == '\n' || *at == delimiter; }
-#if defined(__x86_64__) && defined(__GNUC__)
-  [[nodiscard, VARPULIS_BY_VECTORS]] std::uint32_t of_32(const char* at) const {
-    const __m256i block = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(at));
-    const __m256i delimiters = _mm256_cmpeq_epi8(block, _mm256_set1_epi8(delimiter));
-    return static_cast<std::uint32_t>(_mm256_movemask_epi8(_mm256_or_si256(delimiters, _mm256_cmpeq_epi8(block, _mm256_set1_epi8('\n')))));
-  }
-#elif defined(__ARM_NEON)
-  [[nodiscard]] block::Bytes of_16(const char* at) const {
-    const block::Bytes bytes = block::load(at);
-    return block::is(bytes, delimiter) | block::is(bytes, '\n');
   }
 #endif
 };
@@ -105,11 +90,10 @@ template <class Mark>
 [[VARPULIS_BY_VECTORS]] std::size_t find_ends_by_vectors(std::string_view text, std::size_t lines_max,
                                                          std::uint32_t* ends) {
   constexpr std::size_t line_of_cache = 64, bytes_ahead = 2048;
-  const CsvMark line_feed{'\n'};
   std::size_t count = 0;
   for (std::size_t i = 0; i < text.size() && count < lines_max; i += line_of_cache) {
     __builtin_prefetch(text.data() + i + bytes_ahead);
-    std::uint64_t bits = of_64(line_feed, text.data() + i);
+    std::uint64_t bits = wide::equal_bits(text.data() + i, '\n');
     // The first one is written whether it is there or not; few lines are so short that there is a second.
     ends[count] = static_cast<std::uint32_t>(i + 1) + static_cast<std::uint32_t>(std::countr_zero(bits));
     count += bits != 0 ? 1 : 0;
@@ -141,7 +125,6 @@ std::size_t find_marks(std::string_view text, Mark mark, std::uint32_t* places) 
 }  // namespace
 
 std::size_t find_json_marks(std::string_view text, std::uint32_t* marks) { return find_marks(text, JsonMark{}, marks); }
-std::size_t find_csv_marks(std::string_view text, char delimiter, std::uint32_t* marks) { return find_marks(text, CsvMark{delimiter}, marks); }
 
 std::size_t find_line_starts(std::string_view text, std::size_t lines_max, std::uint32_t* starts) {
   starts[0] = 0;
@@ -158,7 +141,7 @@ const std::uint32_t* LineMarks::look_at(std::uint64_t offset, std::string_view t
     begin_ = offset;
     size_ = near.size();
     if (marks_.size() < line_marks_max(size_)) marks_.resize(line_marks_max(size_));
-    count_ = delimiter_ == '\0' ? find_json_marks(near, marks_.data()) : find_csv_marks(near, delimiter_, marks_.data());
+    count_ = find_json_marks(near, marks_.data());
   }
   next_ = 0;
   base_ = text.data();

@@ -9,8 +9,6 @@ namespace varpulis::codec {
 /// Writes the place of each line feed, and of each quote that a colon follows, to `marks`, and returns how many there are. Reads up to 64 bytes
 /// behind the text; `marks` has room for line_marks_max(text.size()).
 std::size_t find_json_marks(std::string_view text, std::uint32_t* marks);
-/// The same for each line feed and delimiter.
-std::size_t find_csv_marks(std::string_view text, char delimiter, std::uint32_t* marks);
 constexpr std::size_t line_marks_max(std::size_t bytes) { return bytes + 8; }
 
 /// Writes where the first whole lines of the text begin, and behind them where the last one ends, to `starts`, and
@@ -23,9 +21,6 @@ constexpr std::size_t line_starts_max(std::size_t lines) { return lines + 66; }
 class LineMarks {
  public:
   static constexpr std::size_t bytes_max = 8192;
-
-  /// Of JSON Lines, unless they are told by a delimiter.
-  explicit LineMarks(char delimiter = '\0') : delimiter_(delimiter) {}
 
   /// The marks from `text` on, which is at `offset` of the input, counted from base(): at least `wanted`, or null where the next bytes_max bytes have
   /// fewer.
@@ -47,7 +42,6 @@ class LineMarks {
  private:
   const std::uint32_t* look_at(std::uint64_t offset, std::string_view text, std::size_t wanted);
 
-  char delimiter_;
   std::uint64_t begin_ = 0;  // of what was looked at, in the input
   std::size_t size_ = 0;
   std::size_t count_ = 0, next_ = 0;  // in marks_

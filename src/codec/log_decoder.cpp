@@ -86,8 +86,10 @@ bool LogDecoder::next_framed_record(const Chunk& chunk, std::size_t& used, std::
     frame_place_ = next_frame_place_;
     const Frame frame = take_frame(chunk, used, next_frame_place_);
     if (!frame.error.empty())
-      faults_.fail(Error(ErrorCode::invalid_data,
-                         fmt::format("{}, offset {}: {}", faults_.source(), next_offset_, frame.error)));
+      faults_.fail(
+          Error(ErrorCode::invalid_data,
+                fmt::format("{}, offset {}: {}. Hint: check that the file is complete, and that --format matches it",
+                            faults_.source(), next_offset_, frame.error)));
     if (frame.bytes == 0 && frame.fault.empty()) break;
     record = chunk.bytes.substr(used, frame.bytes);
     used += frame.bytes;

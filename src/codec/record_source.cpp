@@ -224,16 +224,20 @@ void RecordSource::report_unused_options() {
 
 Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions& options, Faults& faults) const {
   const FormatDescriptor& format = *options_.format;
+  const RowFilters* const filters = options_.strict ? nullptr : options_.table.filters.get();
   if (options_.table.file) {
     // A sample must not take a partition such as date=2026-03-02 for the time of its rows.
     const bool is_searching = &faults != &faults_ && options.time_field.empty();
     VARPULIS_TRY(TableInput table,
                  TableInput::of(options_.table.file, is_searching ? data::Map() : hive_partitions(options_.path)));
-    const RowFilters* const filters = options_.strict ? nullptr : options_.table.filters.get();
     return std::unique_ptr<Decoder>(std::make_unique<TableDecoder>(std::move(table), options, faults, filters));
   }
   if (format.make_decoder != nullptr)
-    return format.make_decoder({.options = options, .csv = options_.csv, .faults = faults, .front = input_.bytes()});
+    return format.make_decoder({.options = options,
+                                .csv = options_.csv,
+                                .faults = faults,
+                                .front = input_.bytes(),
+                                .filters = &faults == &faults_ ? filters : nullptr});
   return std::unique_ptr<Decoder>(std::make_unique<LogDecoder>(format.make_parser(options), options, faults));
 }
 

@@ -34,8 +34,12 @@ Result<void> for_each_staged(const StagedLines& lines, const std::function<Resul
     data::Value record;
     ++number;
     if (row.get(time) && row.get(record) && record.kind() == data::Kind::map) return take(record.as_map());
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("staged row {} is corrupt or nested too deeply. Hint: check the disk for errors", number));
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format(
+            "cannot read output row {} back from its temporary file. Hint: run the program again; if the same row "
+            "fails, its values are nested too deeply and must be flattened, otherwise check the disk for errors",
+            number));
   });
 }
 

@@ -98,7 +98,9 @@ TextDecoder::Event TextDecoder::classify(Line& line) {
   }
   const std::string_view event(line.begin, static_cast<std::size_t>(line.end - line.begin));
   text_ = event;
-  if (!is_ascii(event) && !characters_.to_utf8(text_, line_number_)) {
+  static constexpr std::size_t long_line_bytes = 256;  // from here on, validation is as fast as the test for ASCII
+  const bool needs_validation = (event.size() >= long_line_bytes && characters_.is_utf8()) || !is_ascii(event);
+  if (needs_validation && !characters_.to_utf8(text_, line_number_)) {
     bad("not valid UTF-8", line);
     return Event::none;
   }
@@ -342,6 +344,7 @@ std::size_t TextDecoder::scan(const Chunk& chunk, std::vector<Record>& records, 
 
 void TextDecoder::decode_record(const Record& record, const std::shared_ptr<const void>& owner,
                                 data::EpochBuilder& builder) {
+  json_.forget_types();
   std::string_view text = record.body;
   if (characters_.converts() && !is_ascii(text)) static_cast<void>(characters_.to_utf8(text, record.line));
   const std::shared_ptr<const void>& text_owner = text.data() == record.body.data() ? owner : characters_.owner();

@@ -1,5 +1,7 @@
 #include "codec/utf8.h"
 
+#include "codec/utf8_validator.h"
+
 namespace varpulis::codec {
 
 bool is_ascii(std::string_view text) {
@@ -19,7 +21,9 @@ bool is_ascii(std::string_view text) {
   return (all & 0x8080808080808080U) == 0;
 }
 
-bool is_utf8(std::string_view text) {
+namespace {
+
+bool is_utf8_scalar(std::string_view text) {
   const auto byte = [&text](std::size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0U; };
   const auto continues = [&byte](std::size_t i) { return (byte(i) & 0xc0U) == 0x80U; };
   for (std::size_t i = 0; i < text.size();) {
@@ -40,6 +44,28 @@ bool is_utf8(std::string_view text) {
     }
   }
   return true;
+}
+
+#ifdef VARPULIS_WIDE
+[[VARPULIS_WIDE]] bool is_utf8_vectorized(std::string_view text) {
+  constexpr std::size_t step = wide::Utf8Validator::block_bytes;
+  wide::Utf8Validator validator;
+  for (; text.size() >= step; text.remove_prefix(step)) validator.add(text.data());
+  char tail[step] = {};  // the zeros expose a truncated last character
+  std::memcpy(tail, text.data(), text.size());
+  validator.add(tail);
+  return validator.is_valid();
+}
+#endif
+
+}  // namespace
+
+bool is_utf8(std::string_view text) {
+#ifdef VARPULIS_WIDE
+  constexpr std::size_t vectorized_bytes_min = 16;
+  if (text.size() >= vectorized_bytes_min && wide::is_supported()) return is_utf8_vectorized(text);
+#endif
+  return is_ascii(text) || is_utf8_scalar(text);
 }
 
 std::string_view without_byte_order_mark(std::string_view text) {

@@ -311,9 +311,10 @@ Result<std::unique_ptr<catalog::Sink>> open_loaded_sink(std::string_view part, c
                                                         std::unique_ptr<codec::OutputWriter> writer) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, settings.type));
   if (connector->sink == nullptr)
-    return Error(ErrorCode::unsupported, fmt::format("connector {}: plugin varpulis_{}.so provides no sink for this "
-                                                     "type. Hint: use another connector type with `.to`",
-                                                     settings.connector, part));
+    return Error(ErrorCode::unsupported,
+                 fmt::format("connector {}: this connector type (plugin varpulis_{}.so) cannot be used with `.to`. "
+                             "Hint: `varpulis connector list` shows which types can write",
+                             settings.connector, part));
   return make_loaded_sink(*connector->sink, settings, host, std::move(writer));
 }
 

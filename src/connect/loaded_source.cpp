@@ -172,9 +172,10 @@ std::unique_ptr<catalog::Source> make_loaded_source(const varpulis_source_client
 Result<std::unique_ptr<catalog::Source>> open_loaded_source(std::string_view part, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, subscriptions.front().type));
   if (connector->source == nullptr)
-    return Error(ErrorCode::unsupported, fmt::format("connector {}: plugin varpulis_{}.so provides no source for "
-                                                     "this type. Hint: use another connector type with `.from`",
-                                                     subscriptions.front().connector, part));
+    return Error(ErrorCode::unsupported,
+                 fmt::format("connector {}: this connector type (plugin varpulis_{}.so) cannot be used with `.from`. "
+                             "Hint: `varpulis connector list` shows which types can read",
+                             subscriptions.front().connector, part));
   return make_loaded_source(*connector->source, subscriptions, host);
 }
 

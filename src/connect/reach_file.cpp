@@ -11,7 +11,8 @@ Result<std::string> reach_to_read(const std::string& path) {
   if (!std::filesystem::exists(path, error))
     return Error(ErrorCode::not_found, fmt::format("file {} does not exist. Hint: check the path", path));
   if (const auto denied = os::check_permission(path, os::Permission::read))
-    return Error(ErrorCode::permission_denied, fmt::format("cannot read {}: {}", path, denied.message()));
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("cannot read {}: {}. Hint: grant this user read access", path, denied.message()));
   return fmt::format("can read {}", path);
 }
 
@@ -23,7 +24,9 @@ Result<std::string> reach_file(const catalog::ConnectorSettings& settings, catal
   const std::string folder = std::filesystem::path(path).parent_path().string();
   const std::string asked = is_there ? path : folder.empty() ? std::string(".") : folder;
   if (const auto denied = os::check_permission(asked, os::Permission::write))
-    return Error(ErrorCode::permission_denied, fmt::format("cannot write {}: {}: {}", path, asked, denied.message()));
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("cannot write {}: {}: {}. Hint: create the directory, or grant this user write access",
+                             path, asked, denied.message()));
   return fmt::format("can write {}", path);
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <vector>
 
@@ -23,7 +24,7 @@ class DeadlineQueue {
 
   void push(const Entry& entry) {
     if (waiting_ == 0 || fifo_[(first_ + waiting_ - 1) & mask()] < entry) {
-      if (waiting_ == fifo_.size()) grow();
+      if (waiting_ == fifo_.size()) grow(fifo_.size() * 2);
       fifo_[(first_ + waiting_++) & mask()] = entry;
     } else {
       heap_.push_back(entry);
@@ -46,6 +47,22 @@ class DeadlineQueue {
   [[nodiscard]] const Entry* ahead(std::size_t places) const {
     return places < waiting_ ? &fifo_[(first_ + places) & mask()] : nullptr;
   }
+  /// Calls use(entry) for all entries, earliest first, without copying them.
+  template <typename Use>
+  void for_each(Use use) const {
+    std::vector<const Entry*> sorted;
+    sorted.reserve(heap_.size());
+    for (const Entry& entry : heap_) sorted.push_back(&entry);
+    std::sort(sorted.begin(), sorted.end(), [](const Entry* a, const Entry* b) { return *a < *b; });
+    std::size_t in_fifo = 0, in_heap = 0;
+    while (in_fifo < waiting_ || in_heap < sorted.size()) {
+      const bool is_in_heap = in_heap < sorted.size() && (in_fifo == waiting_ || *sorted[in_heap] < *ahead(in_fifo));
+      use(is_in_heap ? *sorted[in_heap++] : *ahead(in_fifo++));
+    }
+  }
+  void reserve(std::size_t entries) {
+    if (entries > fifo_.size()) grow(std::bit_ceil(entries));
+  }
   void clear() {
     first_ = waiting_ = 0;
     heap_.clear();
@@ -55,8 +72,8 @@ class DeadlineQueue {
   static bool later(const Entry& a, const Entry& b) { return b < a; }
   [[nodiscard]] bool front_is_in_heap() const { return !heap_.empty() && (waiting_ == 0 || heap_.front() < fifo_[first_]); }
   [[nodiscard]] std::size_t mask() const { return fifo_.size() - 1; }
-  void grow() {
-    data::Buffer<Entry> bigger(std::max<std::size_t>(16, fifo_.size() * 2));
+  void grow(std::size_t capacity) {
+    data::Buffer<Entry> bigger(std::max<std::size_t>(16, capacity));
     for (std::size_t i = 0; i < waiting_; ++i) bigger[i] = fifo_[(first_ + i) & mask()];
     fifo_ = std::move(bigger);
     first_ = 0;

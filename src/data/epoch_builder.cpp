@@ -5,8 +5,26 @@
 
 #include "base/assert.h"
 #include "base/similar_name.h"
+#include "data/member_paths.h"
 
 namespace varpulis::data {
+namespace {
+
+/// A field that either side reads whole loses its member paths.
+std::vector<std::string> united_fields(const Projection::Type& left, const Projection::Type& right) {
+  std::vector<std::string> fields;
+  std::ranges::set_union(left.fields, right.fields, std::back_inserter(fields));
+  const auto reads_whole = [](const Projection::Type& type, std::string_view field) {
+    return type.wants(field) && MemberPaths(type.fields).below(field).empty();
+  };
+  std::erase_if(fields, [&](const std::string& name) {
+    if (!is_member_path(name)) return false;
+    return reads_whole(left, field_of_member_path(name)) || reads_whole(right, field_of_member_path(name));
+  });
+  return fields;
+}
+
+}  // namespace
 
 bool Projection::Type::wants(std::string_view field) const {
   return everything || std::ranges::binary_search(fields, field, std::less<>());
@@ -44,7 +62,7 @@ void Projection::add(const Projection& other) {
   for (const auto& [name, type] : other.types_) {
     add_type(name);
     if (type.everything) add_everything(name);
-    for (const std::string& field : type.fields) add_field(name, field);
+    types_[name].fields = united_fields(types_[name], type);
     add_extras(name, {}, type.extras_of_all);
     for (const auto& [field, extras] : type.extras) add_extras(name, field, extras);
   }
@@ -76,7 +94,8 @@ bool is_plain(std::string_view name) {
 constexpr std::size_t names_compared_max = 256;
 
 bool is_similar_to_read(std::string_view name, const Projection::Type& wanted) {
-  return std::ranges::any_of(wanted.fields, [&](const std::string& read) { return may_mean_field(read, name); });
+  return std::ranges::any_of(
+      wanted.fields, [&](const std::string& read) { return !is_member_path(read) && may_mean_field(read, name); });
 }
 
 /// Whether `order` names fields of the layout in the layout's order.

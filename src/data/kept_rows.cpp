@@ -159,6 +159,18 @@ std::uint32_t KeptRows::keep(const Map& fields, std::span<const std::string> ord
   return id;
 }
 
+std::uint32_t KeptRows::keep_like(std::uint32_t model, std::span<Value> values) {
+  const Shape& shape = shapes_[shape_of_[model]];
+  const std::uint32_t id = reserve();
+  for (std::size_t at = 0; at < shape.size(); ++at) columns_[shape[at]].put(std::move(values[at]), id, id_end_, true);
+  for (std::uint32_t f = 0; shape.size() < columns_.size() && f < columns_.size(); ++f) {
+    if (std::ranges::find(shape, f) == shape.end()) columns_[f].put(Value(), id, id_end_, true);
+  }
+  if (id == shape_of_.size()) shape_of_.push_back(shape_of_[model]);
+  else set_shape(id, shape_of_[model]);
+  return id;
+}
+
 Map KeptRows::map(std::uint32_t id) const {
   Map map;
   for_each_field(id, [&](std::uint32_t field, Value value) { map.set(fields_[field], std::move(value)); });

@@ -35,6 +35,8 @@ class KeptRows {
   std::uint32_t keep(const Map& fields);
   /// The same with fields beside those of its order, which `order` names.
   std::uint32_t keep(const Map& fields, std::span<const std::string> order);
+  /// Keeps a row with the same fields as `model`, a row from keep(const Map&). The values are moved from.
+  std::uint32_t keep_like(std::uint32_t model, std::span<Value> values);
   void erase(std::uint32_t id) {
     if (!is_of_epoch(id)) erased_.push_back(id);
   }

@@ -42,6 +42,7 @@ void hash_column(const Column& column, std::size_t rows, std::uint64_t* to) {
       return fill([&](std::size_t row) {
         return column.is_integer(row) ? hash_integer(column.as_integers()[row]) : hash_real(column.as_reals()[row]);
       });
+    case ColumnKind::dynamic: return fill([&](std::size_t row) { return hash(column.values[row]); });
     default: return fill([&](std::size_t row) { return hash(column.value(row)); });
   }
 }
@@ -60,6 +61,12 @@ void hash_column(const Column& column, std::size_t rows, std::uint64_t* to) {
   return key.as_amount() != nullptr && key.as_text() == view.view();
 }
 
+template <typename T>
+void append_default(LargeVector<T>& vector) {
+  if (vector.size() == vector.capacity()) vector.reserve(grown_capacity(vector.size() + 1, sizeof(T)));
+  vector.emplace_back();
+}
+
 }  // namespace
 
 bool same_key_at(const Column& column, std::size_t row, const Value& key) {
@@ -72,6 +79,7 @@ bool same_key_at(const Column& column, std::size_t row, const Value& key) {
   if (column.kind == ColumnKind::number && key.kind() == Kind::integer && column.is_integer(row)) {
     return key.as_integer() == column.as_integers()[row];
   }
+  if (column.kind == ColumnKind::dynamic) return same_key(key, column.values[row]);
   return same_key(key, column.value(row));
 }
 
@@ -116,8 +124,8 @@ inline KeyTable::Found KeyTable::insert(std::uint64_t hash, Matches matches, Sto
   std::uint32_t id = 0;
   if (free_.empty()) {
     id = static_cast<std::uint32_t>(hash_of_.size());
-    resize(hash_of_, id + 1);
-    resize(values_, values_.size() + width_);
+    append_default(hash_of_);
+    for (std::size_t c = 0; c < width_; ++c) append_default(values_);
     live_.push_back(true);
   } else {
     id = free_.back();
@@ -240,6 +248,18 @@ KeyTable::Found KeyTable::find_or_add(std::span<const Value> key) {
       [&](Value* to) { std::ranges::copy(key, to); });
 }
 
+void KeyTable::reserve(std::size_t keys) {
+  VARPULIS_DCHECK(used_ == 0);
+  if (keys == 0) return;
+  slots_.assign(std::bit_ceil(std::max<std::size_t>(16, 2 * keys)), 0);
+  hash_of_.reserve(2 * keys);
+  values_.reserve(2 * keys * width_);
+}
+
+void KeyTable::prefetch(std::span<const Value> key) const {
+  if (!slots_.empty()) __builtin_prefetch(&slots_[home(hash(key), slots_.size() - 1)]);
+}
+
 void KeyTable::restore(std::uint32_t id, std::span<const Value> key) {
   VARPULIS_DCHECK(id >= hash_of_.size());
   std::vector<std::uint32_t> passed_over = std::move(free_);
@@ -291,6 +311,8 @@ void KeyTable::grow() {
   slots_.assign(std::max<std::size_t>(16, slots_.size() * 2), 0);
   const std::size_t mask = slots_.size() - 1;
   for (std::uint32_t id = 0; id < hash_of_.size(); ++id) {
+    constexpr std::size_t ids_ahead = 32;
+    if (id + ids_ahead < hash_of_.size()) __builtin_prefetch(&slots_[hash_of_[id + ids_ahead] & mask], 1);
     if (!live_[id]) continue;
     std::size_t slot = hash_of_[id] & mask;
     while (slots_[slot] != 0) slot = (slot + 1) & mask;

@@ -41,6 +41,10 @@ class KeyTable {
   Found find_or_add(std::span<const Value> key);
   /// Adds a key under the id that it had when it was saved; ids ascend from call to call, those passed over are free.
   void restore(std::uint32_t id, std::span<const Value> key);
+  /// For loading: sizes an empty table for so many keys.
+  void reserve(std::size_t keys);
+  /// For loading: starts fetching the slot of a key that is about to be added.
+  void prefetch(std::span<const Value> key) const;
   void erase(std::uint32_t id);
   /// Erases those of the ids that the table holds.
   void erase(std::span<const std::uint32_t> ids);

@@ -1,5 +1,7 @@
 #include "data/value.h"
 
+#include <new>
+
 #include "data/amount.h"
 
 namespace varpulis::data {
@@ -39,27 +41,41 @@ void Map::set(std::string_view key, Value value) {
 
 /// What long texts, arrays and maps share. The count is atomic because outputs cross threads.
 struct Value::Block {
-  explicit Block(std::string from) : text(std::move(from)) {}
-  explicit Block(Array from) : array(std::move(from)) {}
-  explicit Block(Map from) : map(std::move(from)) {}
+  template <typename Content>
+  struct With;
+
+  /// Those of a plain text follow the block in the same allocation.
+  [[nodiscard]] char* characters() { return reinterpret_cast<char*>(this + 1); }
+
   std::atomic<std::uint32_t> references{1};
   bool is_amount = false;  // it is part of an AmountBlock
-  std::string text;
-  Array array;
-  Map map;
+  std::size_t text_size = 0;
+};
+
+template <typename Content>
+struct Value::Block::With : Block {
+  explicit With(Content from) : content(std::move(from)) {}
+  Content content;
 };
 
 struct Value::AmountBlock : Block {
-  AmountBlock(std::string_view from, Amount meant) : Block(std::string(from)), amount(std::move(meant)) { is_amount = true; }
+  AmountBlock(std::string_view from, Amount meant) : text(from), amount(std::move(meant)) { is_amount = true; }
+  std::string text;
   Amount amount;
 };
 
 void Value::retain() const noexcept { block()->references.fetch_add(1, std::memory_order_relaxed); }
 
-void Value::drop() noexcept {
-  if (block()->references.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
-  if (block()->is_amount) delete static_cast<AmountBlock*>(block());
-  else delete block();
+// Not inlined: GCC would take the release of one of several references for a use after free.
+[[gnu::noinline]] void Value::drop() noexcept {
+  // The only owner needs no atomic decrement, because no other thread can add a reference.
+  std::atomic<std::uint32_t>& references = block()->references;
+  if (references.load(std::memory_order_acquire) != 1 && references.fetch_sub(1, std::memory_order_acq_rel) != 1)
+    return;
+  if (kind_ == Kind::array) delete static_cast<Block::With<Array>*>(block());
+  else if (kind_ == Kind::map) delete static_cast<Block::With<Map>*>(block());
+  else if (block()->is_amount) delete static_cast<AmountBlock*>(block());
+  else ::operator delete(block());
 }
 
 Value Value::amount(std::string_view text, Amount amount) {
@@ -81,7 +97,8 @@ Value Value::text(std::string_view text) {
     if (!text.empty()) std::memcpy(value.inline_text(), text.data(), text.size());
     value.size_ = static_cast<std::uint8_t>(text.size());
   } else {
-    value.block_ = new Block(std::string(text));
+    value.block_ = new (::operator new(sizeof(Block) + text.size())) Block{.text_size = text.size()};
+    std::memcpy(value.block_->characters(), text.data(), text.size());
     value.size_ = on_heap;
   }
   return value;
@@ -90,7 +107,7 @@ Value Value::text(std::string_view text) {
 Value Value::array(Array elements) {
   Value value;
   value.kind_ = Kind::array;
-  value.block_ = new Block(std::move(elements));
+  value.block_ = new Block::With<Array>(std::move(elements));
   value.size_ = on_heap;
   return value;
 }
@@ -98,31 +115,38 @@ Value Value::array(Array elements) {
 Value Value::map(Map map) {
   Value value;
   value.kind_ = Kind::map;
-  value.block_ = new Block(std::move(map));
+  value.block_ = new Block::With<Map>(std::move(map));
   value.size_ = on_heap;
   return value;
 }
 
 std::string_view Value::as_text() const {
   VARPULIS_DCHECK(kind_ == Kind::text);
-  return size_ == on_heap ? std::string_view(block()->text) : std::string_view(inline_text(), size_);
+  if (size_ != on_heap) return {inline_text(), size_};
+  if (block()->is_amount) return static_cast<const AmountBlock*>(block())->text;
+  return {block()->characters(), block()->text_size};
 }
 
 const Array& Value::as_array() const {
   VARPULIS_DCHECK(kind_ == Kind::array);
-  return block()->array;
+  return static_cast<const Block::With<Array>*>(block())->content;
 }
 
 const Map& Value::as_map() const {
   VARPULIS_DCHECK(kind_ == Kind::map);
-  return block()->map;
+  return static_cast<const Block::With<Map>*>(block())->content;
 }
 
 std::size_t Value::heap_bytes() const {
   if (!is_shared()) return 0;
-  std::size_t bytes = (block()->is_amount ? sizeof(AmountBlock) : sizeof(Block)) + block()->text.capacity();
-  for (const Value& element : block()->array) bytes += sizeof(Value) + element.heap_bytes();
-  for (const auto& [key, value] : block()->map.entries()) {
+  if (kind_ == Kind::text) return (block()->is_amount ? sizeof(AmountBlock) : sizeof(Block)) + as_text().size();
+  if (kind_ == Kind::array) {
+    std::size_t bytes = sizeof(Block::With<Array>);
+    for (const Value& element : as_array()) bytes += sizeof(Value) + element.heap_bytes();
+    return bytes;
+  }
+  std::size_t bytes = sizeof(Block::With<Map>);
+  for (const auto& [key, value] : as_map().entries()) {
     bytes += sizeof(Map::Entry) + key.capacity() + value.heap_bytes();
   }
   return bytes;

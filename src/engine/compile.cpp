@@ -4,6 +4,7 @@
 #include <set>
 
 #include "plan/division.h"
+#include "plan/make_plan.h"
 #include "sema/check_outputs.h"
 #include "sema/parser_options.h"
 #include "sema/secret_places.h"
@@ -110,7 +111,8 @@ Compilation compile(std::string name, std::string text, const catalog::Catalog& 
                                              compilation.diagnostics);
   if (!compilation.diagnostics.has_errors()) {
     sema::check_outputs(compilation.program, catalog, compilation.diagnostics);
-    compilation.plan = plan::make_plan(std::move(program), options.fast_paths);
+    const plan::PlanOptions planning{.fast_paths = options.fast_paths, .explains = options.explains};
+    compilation.plan = plan::make_plan(std::move(program), planning);
     plan::report_division(*compilation.plan, compilation.diagnostics);
   }
   compilation.diagnostics.sort();

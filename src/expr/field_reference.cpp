@@ -1,6 +1,7 @@
 #include "expr/field_reference.h"
 
 #include "catalog/notice.h"
+#include "data/member_paths.h"
 #include "expr/arithmetic.h"
 
 namespace varpulis::expr {
@@ -33,7 +34,7 @@ void QualifiedReference::collect_fields(catalog::FieldUse& use) const {
   use.fields.insert(alias + "." + name);
   use.fields.insert(alias + "_" + name);
   use.fields.insert(name);
-  use.fields.insert(alias);
+  use.fields.insert(use.fields.contains(data::member_paths_request) ? data::member_path(alias, name) : alias);
 }
 
 Value BoundQualified::value(const data::Rows& rows, std::size_t i, bool& is_of_json) const {

@@ -1,4 +1,6 @@
 // Arrays, maps, elements, slices, members.
+#include "catalog/notice.h"
+#include "data/member_paths.h"
 #include "expr/arithmetic.h"
 #include "expr/by_row.h"
 #include "expr/code_writer.h"
@@ -250,6 +252,8 @@ class Member final : public Node {
   }
   Effort effort() const override { return effort_of({&object_}); }
   void collect_fields(catalog::FieldUse& use) const override {
+    if (use.fields.contains(data::member_paths_request) && !wants_times_ && is_dotted_name(*object_))
+      return collect_paths(use);
     object_->collect_fields(use);
     if (wants_times_) use.fields.emplace(catalog::FieldUse::times_of_elements);
   }
@@ -261,6 +265,24 @@ class Member final : public Node {
   }
 
  private:
+  /// Whether the expression has the form `a.b?.c`, so that its value is one of the fields or paths that it reports.
+  static bool is_dotted_name(const catalog::BoundExpression& expression) {
+    return std::ranges::all_of(expression.text(), [](char c) {
+      return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '.' ||
+             c == '?';
+    });
+  }
+  void collect_paths(catalog::FieldUse& use) const {
+    catalog::FieldUse parents;
+    parents.fields.emplace(data::member_paths_request);
+    object_->collect_fields(parents);
+    use.everything = use.everything || parents.everything;
+    for (const std::string& parent : parents.fields) {
+      const bool is_marker = parent.starts_with('#') || catalog::Notice::is_notice(parent);
+      use.fields.insert(is_marker ? parent : data::member_path(parent, name_));
+    }
+  }
+
   ExpressionPtr object_;
   std::string name_;
   bool null_safe_, wants_times_;

@@ -1,5 +1,6 @@
 #include "hosting/disk_room.h"
 
+#include "base/hinted_message.h"
 #include "base/time.h"
 
 namespace varpulis::hosting {
@@ -26,7 +27,9 @@ bool DiskRoom::look(std::vector<std::string>& news) {
   const Result<bool> has_room = get_journal_room();
   if (!has_room && has_room.error().message() != told_failure_) {
     told_failure_ = has_room.error().message();
-    news.push_back(fmt::format("cannot reclaim journal space, and will retry automatically: {}", told_failure_));
+    news.push_back(fmt::format(
+        "cannot reclaim journal space, and will retry automatically: {}",
+        with_default_hint(told_failure_, "if this persists, check the free space and permissions of --state-dir")));
   }
   if (has_room && *has_room) lacks_since_.reset();
   else if (!lacks_since_) lacks_since_ = clock_.now();

@@ -147,6 +147,7 @@ live::Instance::Options Program::instance_options() {
       .epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
       .answers_at_once = true,
       .is_live = true,
+      .reads_whole_objects = true,  // for samples and stored alerts
       .checkpoint_interval = surroundings_.checkpoint_interval,
       .writer = write_aside,
       .before_epoch =

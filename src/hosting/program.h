@@ -225,6 +225,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
                                               bool may_postpone);
   [[nodiscard]] bool wait_to_save_last();
   [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
+  [[nodiscard]] std::uint64_t saving_bytes() const;
   void estimate_state(bool is_at_rest = false);
   [[nodiscard]] Next look_when_at_rest();
   void answer_budget();

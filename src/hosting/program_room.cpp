@@ -10,8 +10,9 @@ namespace varpulis::hosting {
 namespace {
 
 constexpr std::int64_t look_interval = ns_per_s, asking_interval = 200 * ns_per_ms;
-// Saving takes the state up to three times more. Loading takes the file up to three times, or twice the state.
-constexpr std::uint64_t saving_factor = 3, file_factor = 3, loading_factor = 2;
+// The state of tasks is not streamed: saving takes it up to three times more.
+// Loading takes the file up to three times, or twice the state.
+constexpr std::uint64_t task_saving_factor = 3, file_factor = 3, loading_factor = 2;
 // An answer is copied so often on its way out.
 constexpr std::uint64_t answer_factor = 4;
 
@@ -23,20 +24,6 @@ std::uint64_t number_in(std::string_view text) {
   return number;
 }
 
-std::uint64_t newest_checkpoint_bytes(const std::string& folder) {
-  std::uint64_t newest = 0, bytes = 0;
-  std::error_code error;
-  for (const auto& file : std::filesystem::directory_iterator(folder, error)) {
-    const std::string name = file.path().filename().string();
-    const std::uint64_t number = number_in(std::string_view(name).substr(name.find('-') + 1)),
-                        size = file.file_size(error);
-    if (error || name.ends_with(".new") || number <= newest) continue;
-    newest = number;
-    bytes = size;
-  }
-  return bytes;
-}
-
 }  // namespace
 
 /// Why no events are taken now. Any thread.
@@ -46,12 +33,19 @@ std::optional<Error> Program::lack_of_room() const {
   return std::nullopt;
 }
 
+/// Streaming needs only indexes. The rest of the claim keeps a state from growing beyond what may_load() accepts.
+std::uint64_t Program::saving_bytes() const {
+  const std::uint64_t bytes = account_->bytes();
+  if (tasks_) return task_saving_factor * bytes;
+  return std::max(file_factor * std::min(scale_.bytes(), bytes), loading_factor * bytes) - bytes;
+}
+
 /// A checkpoint that is put off loses nothing: the journal has what it would have had.
 bool Program::may_save() {
   const std::int64_t now = surroundings_.clock.now();
   if (now < asks_to_save_at_ || (surroundings_.disk != nullptr && !surroundings_.disk->may_save())) return false;
   estimate_state();
-  if (account_->claim(saving_factor * account_->bytes())) return true;
+  if (account_->claim(saving_bytes())) return true;
   asks_to_save_at_ = now + asking_interval;
   return false;
 }
@@ -67,7 +61,7 @@ Result<void> Program::write_checkpoint(const std::function<Result<void>()>& writ
                                      "worker to the coordinator");
   account_->release();
   if (!written || who_.folder.empty()) return written;
-  const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
+  const std::uint64_t file_bytes = checkpoints_->newest_state_bytes();
   scale_.set(file_bytes);
   // Without the file, or with an older one, the next start estimates less well.
   const std::string path = who_.folder + std::string(state_size_name);
@@ -81,7 +75,7 @@ Result<void> Program::write_checkpoint(const std::function<Result<void>()>& writ
 bool Program::wait_to_save_last() {
   if (!checkpoints_) return true;
   const std::int64_t end = surroundings_.clock.now() + 10 * ns_per_s;
-  while (!account_->claim_if_free(saving_factor * account_->bytes())) {
+  while (!account_->claim_if_free(saving_bytes())) {
     if (surroundings_.clock.now() >= end ||
         !surroundings_.clock.wait_until(surroundings_.clock.now() + asking_interval / 10))
       return false;
@@ -105,7 +99,7 @@ bool Program::may_load() {
     }
     MemoryWatch::remove_note(who_.folder);
   }
-  const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
+  const std::uint64_t file_bytes = checkpoints_->newest_state_bytes();
   if (file_bytes == 0) return true;
   scale_.set(file_bytes);
   const Result<std::string> noted = os::read_file(who_.folder + std::string(state_size_name));
@@ -139,7 +133,7 @@ void Program::estimate_state(bool is_at_rest) {
   const engine::Engine& engine = instance_->engine();
   for (const engine::StreamStatistics& stream : engine.statistics().streams) add(stream.name, stream.state.bytes);
   const StateScale::Sizes now = sizes(bytes);
-  if (const std::uint64_t needed = saving_factor * scale_.bytes();
+  if (const std::uint64_t needed = (tasks_ ? task_saving_factor : 1) * scale_.bytes();
       (scale_.is_due(engine, now) || is_at_rest) && account_->claim_if_free(needed)) {
     scale_.weigh(engine, now);
     account_->release(needed);

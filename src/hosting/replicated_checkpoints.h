@@ -1,4 +1,6 @@
 #pragma once
+#include <atomic>
+
 #include "hosting/replica.h"
 #include "live/checkpoints.h"
 
@@ -11,6 +13,8 @@ class ReplicatedCheckpoints final : public live::CheckpointStore {
   ReplicatedCheckpoints(live::CheckpointFolder& local, Replica& replica, std::string folder)
       : local_(local), replica_(replica), folder_(std::move(folder)) {}
 
+  void stage(live::Checkpoint& checkpoint, const SaveState& save_state, std::uint64_t backlog_bytes) override;
+  [[nodiscard]] bool is_newest_full() const override { return local_.is_newest_full(); }
   [[nodiscard]] Result<void> save(const live::Checkpoint& checkpoint) override;
   [[nodiscard]] Result<std::optional<live::Checkpoint>> latest(std::vector<std::string>& damaged) override {
     return local_.latest(damaged);
@@ -20,6 +24,7 @@ class ReplicatedCheckpoints final : public live::CheckpointStore {
   live::CheckpointFolder& local_;
   Replica& replica_;
   const std::string folder_;
+  std::atomic<std::uint64_t> replicated_base_ = 0;  // the checksum of the replica's newest full checkpoint; 0: unknown
 };
 
 }  // namespace varpulis::hosting

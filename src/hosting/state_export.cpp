@@ -106,12 +106,10 @@ class LocalExport final : public StateExport {
     VARPULIS_TRY(auto stored, live::CheckpointFolder(folder_, checkpoints_name).latest_stored());
     if (stored) {
       next_entry_ = live::first_entry_of(stored->inputs);
-      parts_.emplace_back([file = std::make_shared<os::MappedFile>(std::move(stored->file)),
-                           at = std::size_t{0}]() mutable -> std::optional<Piece> {
-        const std::string_view bytes = file->bytes().substr(at, piece_bytes_max);
-        at += bytes.size();
-        if (bytes.empty()) return std::nullopt;
-        return Piece{.kind = PieceKind::checkpoint, .bytes = std::string(bytes)};
+      parts_.emplace_back([blocks = std::move(stored->blocks)]() -> Result<std::optional<Piece>> {
+        VARPULIS_TRY(std::string bytes, blocks());
+        if (bytes.empty()) return std::optional<Piece>();
+        return std::optional(Piece{.kind = PieceKind::checkpoint, .bytes = std::move(bytes)});
       });
     }
     add({.kind = PieceKind::journal, .bytes = std::to_string(next_entry_)});

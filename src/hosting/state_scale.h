@@ -25,7 +25,6 @@ class StateScale {
   [[nodiscard]] bool is_due(const engine::Engine& engine, const Sizes& now);
   /// Whether enough was read since the last weighing to change the result.
   [[nodiscard]] bool has_read_much(std::uint64_t input) const;
-  /// Takes up to twice its size in memory for a moment.
   void weigh(const engine::Engine& engine, const Sizes& now);
   /// The size of a checkpoint that was made or loaded. Any thread.
   void set(std::uint64_t bytes) { bytes_ = bytes; }

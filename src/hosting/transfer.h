@@ -17,7 +17,7 @@ namespace varpulis::hosting {
 enum class PieceKind : std::uint8_t {
   identity = 1,      // live/identity.h
   memory = 2,        // that the state needs, as a hint; may be missing
-  checkpoint = 3,    // the next bytes of its file; there may be none
+  checkpoint = 3,    // the next bytes of a full checkpoint; there may be none
   journal = 4,       // the number of the first entry, in decimal digits
   entry = 5,         // its kind (1 byte) and its bytes
   letters_anew = 6,  // the file of dead letters is empty

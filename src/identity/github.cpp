@@ -42,10 +42,9 @@ Result<ExternalUser> GithubProvider::user_in(const Result<WebRequests::Answer>& 
   const Result<std::int64_t> id = document.whole_number("id");
   const Result<std::string> login = document.text("login");
   if (!id || !login)
-    return Error(ErrorCode::unavailable,
-                 fmt::format("GitHub returned an invalid user profile: {}. Hint: log in again, or check "
-                             "--github-url",
-                             (id ? login.error() : id.error()).message()));
+    return Error(ErrorCode::unavailable, fmt::format("GitHub returned an invalid user profile: {}. Hint: log in again, "
+                                                     "or check that --github-url is the URL of your GitHub server",
+                                                     (id ? login.error() : id.error()).message()));
   const std::string name = document.text_if_any("name");
   ExternalUser user{.provider = settings_.site,
                     .subject = std::to_string(*id),

@@ -97,9 +97,11 @@ struct OidcProvider::Work {
     VARPULIS_CHECK(object_in(answer, "the signing keys"));
     Result<KeySet> read = KeySet::parse(answer->body);
     if (!read)
-      return Error(ErrorCode::unavailable, fmt::format("the identity provider's key set (JWKS) is invalid: {}. Hint: "
-                                                       "check the document at the provider's `jwks_uri`",
-                                                       read.error().message()));
+      return Error(ErrorCode::unavailable,
+                   fmt::format("the identity provider's key set (JWKS) is invalid: {}",
+                               with_default_hint(
+                                   read.error().message(),
+                                   "check that the provider's `jwks_uri` returns a JSON object with a `keys` array")));
     keys = std::move(read).value();
     keys_read = now();
     return {};
@@ -158,9 +160,10 @@ struct OidcProvider::Work {
                const Result<UntrustedJson> more = object_in(answer, "the user profile");
                if (!more) return attempt->done(more.error());
                if (more->text_if_any("sub") != claims.text_if_any("sub"))
-                 return attempt->done(Error(ErrorCode::permission_denied,
-                                            "the ID token and the user profile identify different users (`sub`). Hint: "
-                                            "log in again, or check the identity provider's configuration"));
+                 return attempt->done(
+                     Error(ErrorCode::permission_denied,
+                           "the ID token and the user profile identify different users (`sub`). Hint: "
+                           "log in again, or configure the identity provider to send the same `sub` in both"));
                attempt->done(user_of(claims, *more));
              });
   }

@@ -56,7 +56,10 @@ Result<std::string> event_of(const Letter& letter, const plan::Plan& plan) {
                  with_default_hint(fmt::format("the record is still not a valid event: {}", cause.text),
                                    "correct the record and resubmit it, or remove it with `varpulis dlq drop`"));
   if (events != 1)
-    return Error(ErrorCode::invalid_data, fmt::format("the record must contain exactly one event, got {}", events));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the record must contain exactly one event, got {}. Hint: edit the record and resubmit "
+                             "it, or remove it with `varpulis dlq drop`",
+                             events));
   return event;
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "data/fingerprint.h"
+#include "data/member_paths.h"
 #include "live/backfill.h"
 #include "live/route_records.h"
 
@@ -22,6 +23,16 @@ data::Projection united(const Deployment::Engines& engines) {
   data::Projection all;
   for (const std::unique_ptr<engine::Engine>& engine : engines) all.add(engine->projection());
   return all;
+}
+
+void remove_member_paths(data::Projection& projection) {
+  data::Projection whole;
+  for (const std::string& type : projection.types()) {
+    for (const std::string& name : projection.find(type)->fields) {
+      if (data::is_member_path(name)) whole.add_field(type, data::field_of_member_path(name));
+    }
+  }
+  projection.add(whole);
 }
 
 /// Empty for none.
@@ -70,6 +81,7 @@ void Deployment::make_builder() {
   types_before_ = types_occurred();
   builder_.reset();
   projection_ = options_.reads_everything ? data::Projection::all() : united(engines_);
+  if (options_.reads_whole_objects) remove_member_paths(projection_);
   builder_ = std::make_unique<data::EpochBuilder>(projection_);
 }
 
@@ -155,6 +167,7 @@ void Deployment::replace(std::unique_ptr<engine::Engine> engine, std::size_t whi
   const EventTime clock = builder_->clock();
   VARPULIS_ASSERT(engine->next_position() == next_position);
   engines_[which] = std::move(engine);
+  renew_fallback();
   make_builder();
   go_on_from(next_position, clock);
 }
@@ -170,6 +183,7 @@ Result<void> Deployment::restore(std::unique_ptr<engine::Engine> engine, std::st
   make_builder();
   go_on_from(this->engine().next_position(), this->engine().clock());
   saved_at_ = UINT64_MAX;  // the newest checkpoint is of another state
+  renew_fallback();
   return {};
 }
 
@@ -177,6 +191,7 @@ Result<bool> Deployment::resume(codec::EventReader& reader) {
   if (surroundings_.checkpoints == nullptr) return true;
   if (!found_) {
     VARPULIS_TRY(found_, surroundings_.checkpoints->latest(resumed_.damaged));
+    if (!resumed_.damaged.empty()) renew_fallback();
     if (found_) {
       if (Result<void> loaded = load(found_->engine); !loaded) return std::move(loaded).error().during("restoring the checkpoint");
       std::string().swap(found_->engine);  // an assignment would keep its memory
@@ -342,10 +357,20 @@ Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
   return {};
 }
 
+std::uint64_t Deployment::backlog_bytes(const codec::EventReader& reader) const {
+  if (full_checkpoints_due_ > 0 || reader.needs_checkpoint()) return CheckpointStore::requires_full;
+  return journaled_bytes() - journaled_at_full_;
+}
+
+void Deployment::stage(Checkpoint& checkpoint, std::uint64_t backlog) {
+  surroundings_.checkpoints->stage(checkpoint, [this](state::SavedStateWriter& to) { engine().save(to); }, backlog);
+}
+
 Result<void> Deployment::begin_outputs(codec::EventReader& reader) {
   if (std::exchange(has_begun_, true) || !outputs_can_go_back_) return {};
   if (saving_) VARPULIS_CHECK(take_saved(reader, saving_->wait()));
-  Checkpoint checkpoint{.inputs = reader.described(begin_), .engine = engine().save()};
+  Checkpoint checkpoint{.inputs = reader.described(begin_), .engine = {}};
+  stage(checkpoint, backlog_bytes(reader));
   VARPULIS_CHECK(add_outputs(checkpoint, true));
   is_open_ = true;
   return surroundings_.checkpoints->save(checkpoint);
@@ -380,7 +405,7 @@ Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
     VARPULIS_CHECK(take_saved(reader, *result));
   }
   if (surroundings_.clock->now() < next_checkpoint_ && !reader.needs_checkpoint()) return true;
-  if (has_changed()) {
+  if (has_changed() || (!is_newest_full_ && reader.needs_checkpoint())) {
     drain();
     if (surroundings_.outlets != nullptr) {
       VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
@@ -402,9 +427,11 @@ Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits
   const Saved what{.position = engine().next_position(),
                    .begun = surroundings_.clock->now(),
                    .inputs = checkpoint->inputs,
-                   .outputs = checkpoint->outputs};
+                   .outputs = checkpoint->outputs,
+                   .journaled_bytes = journaled_bytes()};
+  const std::uint64_t backlog = backlog_bytes(reader);  // takes locks, which a forked process must not do
   const auto save = [&]() -> Result<void> {
-    checkpoint->engine = engine().save();
+    stage(*checkpoint, backlog);
     return surroundings_.checkpoints->save(*checkpoint);
   };
   const bool wants_copy = options_.saves_aside && !waits && engine().threads() == 1;
@@ -412,7 +439,7 @@ Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits
   if (copy) {
     saving_.emplace(Saving{.copy = std::move(*copy), .written = {}, .what = what});
   } else if (options_.writer && !waits) {
-    checkpoint->engine = engine().save();
+    stage(*checkpoint, backlog);
     std::future<Result<void>> written = options_.writer([store = surroundings_.checkpoints, checkpoint] { return store->save(*checkpoint); });
     saving_.emplace(Saving{.copy = {}, .written = std::move(written), .what = what});
   } else {
@@ -444,8 +471,12 @@ Result<void> Deployment::note_saved(codec::EventReader& reader, const Saved& sav
   saved_at_ = saved.position;
   unsaved_since_ = engine().next_position() == saved_at_ ? std::nullopt : std::optional(saved.begun);
   // The newest checkpoint may turn out to be damaged; then the one before it counts.
-  if (!saved_inputs_.empty()) VARPULIS_CHECK(reader.forget_before(saved_inputs_));
+  // Increments share their base, so they fall back to the checkpoint before that.
+  is_newest_full_ = surroundings_.checkpoints->is_newest_full();
+  if (is_newest_full_) journaled_at_full_ = saved.journaled_bytes;
+  if (is_newest_full_ && !saved_inputs_.empty()) VARPULIS_CHECK(reader.forget_before(saved_inputs_));
   saved_inputs_ = saved.inputs;
+  if (full_checkpoints_due_ > 0) --full_checkpoints_due_;
   return surroundings_.outlets == nullptr ? Result<void>() : surroundings_.outlets->commit(saved.outputs);
 }
 
@@ -459,7 +490,9 @@ Result<void> Deployment::end(const codec::EventReader& reader, bool ends_input) 
   const bool lacks_outputs =
       !saved_unsent_.empty() || (surroundings_.outlets != nullptr && !surroundings_.outlets->unsent().empty());
   if (surroundings_.checkpoints != nullptr && (engine().next_position() != saved_at_ || is_open_ || lacks_outputs)) {
-    last_ = Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = engine().save(), .has_ended = ends_input};
+    last_ =
+        Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}, .has_ended = ends_input};
+    stage(*last_, backlog_bytes(reader));
   }
   if (!ends_input) return {};
   // The same end was reached before, and what it closed was written then.

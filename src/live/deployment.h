@@ -42,6 +42,7 @@ class Deployment {
     bool is_paced = false;           // each event when its time has come, counted from the first one's
     bool is_live = false;            // while the input pauses, timers and deadlines that wait follow the clock
     bool reads_everything = false;   // also fields that no engine reads: an observer shows the events
+    bool reads_whole_objects = false;  // no projection of nested members: an observer shows the fields that are read
     std::int64_t checkpoint_interval = 60 * ns_per_s;
     bool saves_aside = false;        // a copy of the process writes checkpoints while this one goes on; for an engine without threads
     Writer writer = nullptr;         // likewise, on another thread, with the state as it is now
@@ -50,6 +51,7 @@ class Deployment {
     std::function<bool()> may_save = nullptr;  // asked when a checkpoint is due; false: there is no room for it now, and it is put off
     Executor executor = nullptr;     // of several engines; null: one after the other
     std::function<void(data::Epoch& epoch)> filter = nullptr;  // may remove rows before an epoch is fed
+    std::function<std::uint64_t()> journaled_bytes = nullptr;  // a running total of the input
   };
 
   Deployment(Engines engines, const Surroundings& surroundings, Options options);
@@ -166,12 +168,21 @@ class Deployment {
   [[nodiscard]] Result<bool> save_if_due(codec::EventReader& reader);
   /// Of all that was fed, whose outputs are secured. `waits`: until it is there.
   [[nodiscard]] Result<void> write_checkpoint(codec::EventReader& reader, bool waits);
+  [[nodiscard]] std::uint64_t journaled_bytes() const {
+    return options_.journaled_bytes ? options_.journaled_bytes() : 0;
+  }
+  /// Makes the next two checkpoints full, a fallback and a base, because the existing ones are no usable fallback.
+  void renew_fallback() { full_checkpoints_due_ = saving_ ? 3 : 2; }
+  /// As in CheckpointStore::stage().
+  [[nodiscard]] std::uint64_t backlog_bytes(const codec::EventReader& reader) const;
+  void stage(Checkpoint& checkpoint, std::uint64_t backlog);
   /// What a checkpoint has.
   struct Saved {
     std::uint64_t position = 0;
     std::int64_t begun = 0;  // by the clock
     std::vector<codec::InputPlace> inputs;
     std::vector<OutputPlace> outputs = {};
+    std::uint64_t journaled_bytes = 0;
   };
   /// What became of `saving_`.
   [[nodiscard]] Result<void> take_saved(codec::EventReader& reader, const Result<void>& result);
@@ -207,6 +218,9 @@ class Deployment {
   std::uint64_t saved_at_ = 0;           // position
   std::optional<std::int64_t> unsaved_since_;
   std::vector<codec::InputPlace> saved_inputs_;  // in the newest checkpoint
+  bool is_newest_full_ = true;
+  int full_checkpoints_due_ = 0;
+  std::uint64_t journaled_at_full_ = 0;  // journaled_bytes() at the newest full checkpoint
   /// A checkpoint that is being written aside.
   struct Saving {
     std::optional<os::SnapshotProcess> copy;

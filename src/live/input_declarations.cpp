@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/member_paths.h"
 #include "plan/time_use.h"
 
 namespace varpulis::live {
@@ -33,7 +34,7 @@ void use_declarations(codec::ReaderOptions& options, const plan::Plan& plan) {
   for (const std::string& type : plan.projection.types()) {
     const data::Projection::Type& read = *plan.projection.find(type);
     names.push_back(type);
-    names.insert(names.end(), read.fields.begin(), read.fields.end());
+    std::ranges::remove_copy_if(read.fields, std::back_inserter(names), data::is_member_path);
     options.decode.reads_parent |= std::ranges::binary_search(read.fields, "_parent");
   }
 }

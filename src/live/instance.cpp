@@ -1,5 +1,6 @@
 #include "live/instance.h"
 
+#include "base/hinted_message.h"
 #include "live/backfill.h"
 #include "live/input_declarations.h"
 #include "live/instance_exit.h"
@@ -19,6 +20,9 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   std::unique_ptr<Instance> made(new Instance(std::move(plan), std::move(surroundings), std::move(options)));
   const Surroundings& around = made->surroundings_;
   Options& how = made->options_;
+  // A backfill compares whole objects to recognize events. A checkpoint or a recording may contain a backfill.
+  if (how.backfill || around.checkpoints != nullptr || (how.intake && how.intake->is_replay))
+    how.steps.reads_whole_objects = true;
   if (!how.backfill) how.backfill = std::make_shared<Backfill>();
   how.steps.filter = std::bind_front(&Backfill::filter, how.backfill.get());
   made->input_.forward_to(how.backfill.get());
@@ -30,6 +34,8 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
     how.steps.answers_at_once = true;
     if (keeps) made->receipts_.emplace(*around.journal, *around.clock, around.dead_letters);
   }
+  if (around.journal != nullptr)
+    how.steps.journaled_bytes = [own = made.get()] { return own->intake_ ? own->intake_->bytes_read() : 0; };
   // A forked process has neither the threads nor the connections of the tasks.
   if (how.partitions || how.engine.task_linker != nullptr) how.steps.saves_aside = false;
   if (around.routes != nullptr) {
@@ -138,7 +144,8 @@ void Instance::write_dead_letters(bool to_disk) {
   if (file == nullptr) return;
   // Those that cannot be kept are no reason to stop: they are counted, and that is told once.
   if (const Result<void> written = ports_ ? ports_->flush_letters(*file, to_disk) : file->flush(to_disk); !written)
-    tell(fmt::format("{}; further bad records are counted but not stored", written.error().message()),
+    tell(with_default_hint(before_hint(written.error().message(), "; further bad records are counted but not stored"),
+                           "check the free space and permissions of that location, then restart the pipeline"),
          Severity::warning);
 }
 

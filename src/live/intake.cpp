@@ -10,6 +10,7 @@
 #include "live/history_part.h"
 #include "live/message_schemas.h"
 #include "live/redacted_connectors.h"
+#include "live/request_batch.h"
 #include "live/route_plan.h"
 #include "live/route_records.h"
 
@@ -29,7 +30,9 @@ class Intake::Port final : public catalog::SourcePort {
   Port(Intake& intake, std::size_t origin) : intake_(intake), origin_(origin) {}
 
   [[nodiscard]] bool take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) override {
-    static_cast<void>(add(messages, place));
+    MessageBatch batch;
+    batch.encode(intake_.origins_[origin_]->connector, 0, place, messages);
+    static_cast<void>(add(std::move(batch), messages.size()));
     const MutexLock lock(intake_.mutex_);
     intake_.came();
     const bool has_room = intake_.waiting_bytes_ < intake_.options_.waiting_bytes_max;
@@ -37,12 +40,11 @@ class Intake::Port final : public catalog::SourcePort {
     return has_room;
   }
   /// Gives the number of the last one.
-  std::uint64_t add(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place, std::uint64_t following = 0) {
-    MessageBatch batch{.origin = origin_, .last = 0, .bytes = {}};
-    batch.encode(intake_.origins_[origin_]->connector, 0, place, messages);
+  std::uint64_t add(MessageBatch batch, std::size_t messages, std::uint64_t following = 0) {
+    batch.origin = origin_;
     const MutexLock lock(intake_.mutex_);
     Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
-    const std::uint64_t last = batch.last = statistics.messages += messages.size();
+    const std::uint64_t last = batch.last = statistics.messages += messages;
     batch.following = following;
     batch.call = ++intake_.origins_[origin_]->calls;
     batch.set_arrival(intake_.arrivals_.at(intake_.clock_.date(), intake_.clock_.now()));
@@ -129,11 +131,10 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
     const catalog::ConnectorDescriptor* const type =
         source.type == route_type ? &route_descriptor() : catalog.connector(source.type);
     if (type == nullptr || type->sources == nullptr) {
-      return Error(
-          ErrorCode::unsupported,
-          fmt::format("connector {} has type {}, which this release cannot use as a source. Hint: choose another "
-                      "connector type",
-                      source.connector, source.type));
+      return Error(ErrorCode::unsupported,
+                   fmt::format("connector {} has type {}, which this release cannot use as a source. Hint: `varpulis "
+                               "connector list` shows which types can read",
+                               source.connector, source.type));
     }
     auto origin = std::ranges::find(origins_, source.connector, [](const std::unique_ptr<Origin>& each) -> const std::string& { return each->connector; });
     if (origin == origins_.end()) {
@@ -361,15 +362,16 @@ std::uint64_t Intake::take(std::span<const std::string_view> events, const Reque
   KeyWriter writer(keys, events);
   const std::optional<HistoryPart> history = HistoryPart::of(keys.request);
   // In pieces, since all programs share the journal: a large one would hold up what others wait for.
-  std::vector<catalog::SourceMessage> piece;
+  // Stored idempotency keys number the pieces, so their boundaries must not change between releases.
   std::uint64_t last = 0;
   do {
-    piece.clear();
-    for (std::size_t bytes = 0; !events.empty(); events = events.subspan(1)) {
-      bytes += events.front().size();
-      if (bytes > guest_bytes_max && !piece.empty()) break;
-      piece.push_back({.payload = events.front(), .topic = {}});
+    std::size_t count = 0;
+    for (std::size_t bytes = 0; count < events.size(); ++count) {
+      bytes += events[count].size();
+      if (bytes > guest_bytes_max && count > 0) break;
     }
+    const std::span<const std::string_view> piece = events.first(count);
+    events = events.subspan(count);
     catalog::SourcePlace place;
     if (std::optional<HistoryPart> part = history) {
       part->end -= events.size();
@@ -377,7 +379,7 @@ std::uint64_t Intake::take(std::span<const std::string_view> events, const Reque
     } else {
       place.text = writer.next(piece.size());
     }
-    last = origins_.back()->port->add(piece, place, events.size());
+    last = origins_.back()->port->add(request_batch(place, piece), count, events.size());
   } while (!events.empty());
   came_.notify_one();
   return last;
@@ -490,7 +492,7 @@ std::size_t Intake::read_lines(Type& type, const Lines& lines, std::string_view 
   }
   if (lines.parsed && type.schema_messages) {
     const std::size_t first = builder.positions();
-    const std::size_t used = SchemaMessages::decode(text, *lines.parsed, builder, positions_max);
+    const std::size_t used = SchemaMessages::decode(text, lines.parsed, builder, positions_max);
     for (std::size_t i = first; i < builder.positions(); ++i) type.decoder.skip_line();
     return used;
   }

@@ -9,6 +9,7 @@
 #include "live/message_lines.h"
 #include "live/message_members.h"
 #include "live/message_schemas.h"
+#include "live/request_batch.h"
 #include "live/route_plan.h"
 #include "schema/framing.h"
 
@@ -55,7 +56,7 @@ Intake::Origin* Intake::origin_named(std::string_view connector) const {
 }
 
 Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number) {
-  const auto whole = std::make_shared<const MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
+  const auto whole = std::make_shared<MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
   MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
   if (number == 0 && !before_first_ && !batch.messages.empty()) before_first_ = places();
   last_arrival_ = std::max(last_arrival_, batch.arrival);
@@ -84,7 +85,14 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   const bool is_route = origin != nullptr && origin->type == &route_descriptor();
   const std::shared_ptr<const OpenRecords> open_before = copy_of_open_records();
   BatchLines lines;
-  lines.text.reserve(whole->bytes.size() + codec::Input::padding);
+  const bool is_new_request = origin != nullptr && origin->type == nullptr && verdict.repeated.empty() && !is_repeat(0);
+  if (is_new_request && convert_to_lines(kind, whole->bytes)) {
+    // Only the messages of connectors are searched again, for the origin of a record.
+    lines.of(origin, types_[origin->types.front()].get(), batch.arrival).swap(whole->bytes);
+    batch.messages = {};
+  } else {
+    lines.text.reserve(whole->bytes.size() + codec::Input::padding);
+  }
   if (batch.connector == silence_connector)
     open_records_.close_silent(batch.place == final_silence_place ? INT64_MAX : batch.arrival, closing_into(lines));
   if (!types_.empty()) types_.front()->decoding.has_legacy_rules = batch.has_legacy_rules;  // for names_type()

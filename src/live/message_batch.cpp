@@ -1,8 +1,12 @@
 #include "live/message_batch.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "base/assert.h"
+#include "codec/byte_block.h"
+#include "codec/input.h"
+#include "live/request_batch.h"
 
 namespace varpulis::live {
 namespace {
@@ -58,6 +62,25 @@ inline std::string_view get_text(std::string_view& from) {
   return text;
 }
 
+/// The flags and the size that precede a payload.
+constexpr std::size_t payload_header_bytes = 1 + sizeof(std::uint32_t);
+
+/// Copies JSON, with spaces in place of line breaks. The ranges may overlap if `to` is at least a block before `json`.
+void copy_as_line(std::string_view json, char* to) {
+#if VARPULIS_HAS_BLOCKS
+  if (constexpr std::size_t width = codec::block::size; json.size() >= width) {
+    const auto copy_block = [&](std::size_t at) {
+      const codec::block::Bytes bytes = codec::block::load(&json[at]);
+      const codec::block::Bytes breaks = codec::block::is(bytes, '\n') | codec::block::is(bytes, '\r');
+      codec::block::store(to + at, (bytes & ~breaks) | (codec::block::all(' ') & breaks));
+    };
+    for (std::size_t at = 0; at + width < json.size(); at += width) copy_block(at);
+    return copy_block(json.size() - width);
+  }
+#endif
+  for (const char c : json) *to++ = c == '\n' || c == '\r' ? ' ' : c;
+}
+
 }  // namespace
 
 void MessageBatch::encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages) {
@@ -109,6 +132,45 @@ bool MessageBatchView::next(catalog::SourceMessage& message) {
   if (kind == plain_messages_entry) return true;
   message.time = get<std::int64_t>(messages);
   message.members = get_text(messages);
+  return true;
+}
+
+MessageBatch request_batch(const catalog::SourcePlace& place, std::span<const std::string_view> events) {
+  MessageBatch batch;
+  batch.encode({}, 0, place, {});
+  const std::size_t head_bytes = batch.bytes.size();
+  std::size_t size = head_bytes;
+  for (const std::string_view event : events) size += payload_header_bytes + event.size();
+  batch.bytes.reserve(size + codec::Input::padding);  // the decoder reads the same buffer
+  batch.bytes.resize(size);
+  char* to = batch.bytes.data() + head_bytes;
+  if (!events.empty()) *to = static_cast<char>(current_rules);
+  for (const std::string_view event : events) {
+    const auto event_bytes = static_cast<std::uint32_t>(event.size());
+    std::memcpy(to + 1, &event_bytes, sizeof event_bytes);
+    to = std::copy_n(event.begin(), event.size(), to + payload_header_bytes);
+  }
+  return batch;
+}
+
+[[gnu::flatten]] bool convert_to_lines(std::uint8_t kind, std::string& bytes) {
+  if (kind != messages_entry) return false;
+  const std::string_view messages = MessageBatchView::of(kind, bytes).messages;
+  for (std::string_view rest = messages; !rest.empty();) {
+    if ((get<std::uint8_t>(rest) & ~current_rules) != 0) return false;
+    const std::string_view payload = get_text(rest);
+    if (!payload.starts_with('{') || !payload.ends_with('}')) return false;
+  }
+  // The head of the batch is longer than a block, and each line is shorter than its message.
+  char* to = bytes.data();
+  for (std::string_view rest = messages; !rest.empty();) {
+    rest.remove_prefix(1);
+    const std::string_view payload = get_text(rest);
+    copy_as_line(payload, to);
+    to += payload.size();
+    *to++ = '\n';
+  }
+  bytes.resize(static_cast<std::size_t>(to - bytes.data()));
   return true;
 }
 

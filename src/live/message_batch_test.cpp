@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "live/message_lines.h"
+#include "live/request_batch.h"
+
 namespace varpulis::live {
 namespace {
 
@@ -27,6 +30,42 @@ TEST(MessageBatch, gives_back_what_stays_changes_and_goes) {
   const MessageBatchView view = MessageBatchView::of(batch.kind, batch.bytes);
   EXPECT_EQ(fmt::format("{} {} {} {}", view.connector, view.arrival, view.part, view.place), "Bus 7 part place");
   EXPECT_EQ(messages_in(batch.kind, batch.bytes), "1/// 2/a/5/m /a/5/m 4/b/5/n 5/// ");
+}
+
+TEST(MessageBatch, of_a_request_has_the_bytes_and_lines_of_the_general_path) {
+  for (std::size_t size = 0; size < 70; ++size) {
+    std::string event = "{";
+    for (std::size_t i = 0; i < size; ++i) event += "ab\ncd\r\t\xc3\xa9xy"[(i + size) % 11];
+    event += '}';
+    const std::vector<std::string_view> events = {event, "{}", event};
+    const catalog::SourcePlace place{.part = {}, .text = std::string(size % 3, 'k')};
+    std::vector<catalog::SourceMessage> messages;
+    std::string lines;
+    for (const std::string_view each : events) {
+      messages.push_back({.payload = each, .topic = {}});
+      append_message(lines, each, {});
+    }
+    MessageBatch general, batch = request_batch(place, events);
+    general.encode({}, 0, place, messages);
+    ASSERT_EQ(batch.bytes, general.bytes);
+    ASSERT_TRUE(convert_to_lines(batch.kind, batch.bytes));
+    EXPECT_EQ(batch.bytes, lines);
+  }
+}
+
+TEST(MessageBatch, is_not_converted_unless_all_messages_are_bare_objects) {
+  const std::vector<catalog::SourceMessage> others = {{.payload = "[{}]", .topic = {}},
+                                                      {.payload = "", .topic = {}},
+                                                      {.payload = "{} ", .topic = {}},
+                                                      {.payload = "{}", .topic = "a"}};
+  for (const catalog::SourceMessage& other : others) {
+    const std::vector<catalog::SourceMessage> messages = {{.payload = "{}", .topic = {}}, other};
+    MessageBatch batch;
+    batch.encode({}, 0, {}, messages);
+    std::string bytes = batch.bytes;
+    EXPECT_FALSE(convert_to_lines(batch.kind, bytes));
+    EXPECT_EQ(bytes, batch.bytes);
+  }
 }
 
 TEST(MessageBatch, from_outside_is_well_formed_only_where_it_ends_behind_a_message) {

@@ -14,9 +14,10 @@ namespace {
 constexpr std::size_t reference_bytes = 7;
 
 void append_reference(std::string& lines, std::size_t offset) {
-  const auto group = [offset](unsigned i) { return static_cast<char>(offset >> (7 * i) | 0x80U); };
-  const char line[reference_bytes] = {SchemaMessages::mark, group(0), group(1), group(2), group(3), group(4), '\n'};
-  lines.append(line, sizeof line);
+  // Built in a register: copying bytes that were just stored one by one stalls the processor.
+  std::uint64_t line = 0x0a'8080808080'00U | static_cast<unsigned char>(SchemaMessages::mark);
+  for (unsigned i = 0; i < 5; ++i) line |= std::uint64_t{offset >> (7 * i) & 0x7fU} << (8 * (i + 1));
+  lines.append(reinterpret_cast<const char*>(&line), reference_bytes);
 }
 
 std::size_t referenced_offset(std::string_view line) {
@@ -78,8 +79,8 @@ Result<std::string_view> SchemaMessages::definition_at(const std::string& part,
   const auto stored = places_.find({reading_.connector, part});
   if (stored == places_.end())
     return Error(ErrorCode::not_found,
-                 "the message was journaled without it, probably under other connector settings. Hint: check `format`, "
-                 "`schema` and `schema_registry`, and publish the message again");
+                 "it was not loaded when the message arrived, probably because the connector had other settings then. "
+                 "Hint: publish the message again, so that it is read with the current `schema` or `schema_registry`");
   const std::string_view text = stored->second, name = text.substr(0, text.find('\n'));
   format = reading_.formats->find(name, codec::FormatUse::source);
   if (format == nullptr || (reading_.format != nullptr && format != reading_.format))
@@ -211,14 +212,15 @@ inline SchemaMessages::Header SchemaMessages::header_at(std::string_view line, s
   return header;
 }
 
-std::size_t SchemaMessages::decode(std::string_view lines, std::string_view parsed, data::EpochBuilder& builder,
-                                   std::size_t positions_max) {
+std::size_t SchemaMessages::decode(std::string_view lines, const std::shared_ptr<const std::string>& parsed,
+                                   data::EpochBuilder& builder, std::size_t positions_max) {
+  const std::shared_ptr<const void> owner = parsed;
   std::string_view rest = lines, payload;
   for (const Decoder* last = nullptr; rest.starts_with(mark) && builder.positions() < positions_max && !builder.full();
        rest.remove_prefix(reference_bytes)) {
-    const Header header = header_at(rest, parsed, payload);
+    const Header header = header_at(rest, *parsed, payload);
     if (std::exchange(last, header.decoder) != header.decoder) header.decoder->events.begin_run(builder);
-    if (!header.decoder->events.decode(payload.substr(header.prefix_bytes), builder)) break;
+    if (!header.decoder->events.decode(payload.substr(header.prefix_bytes), owner, builder)) break;
   }
   return lines.size() - rest.size();
 }

@@ -40,8 +40,8 @@ class SchemaMessages {
   void note_stored(std::string_view part);
 
   /// Decodes lines until one needs append_json(). Returns the bytes that were used.
-  [[nodiscard]] static std::size_t decode(std::string_view lines, std::string_view parsed, data::EpochBuilder& builder,
-                                          std::size_t positions_max);
+  [[nodiscard]] static std::size_t decode(std::string_view lines, const std::shared_ptr<const std::string>& parsed,
+                                          data::EpochBuilder& builder, std::size_t positions_max);
   /// Appends the JSON or the bad record for a line that begins with the mark.
   static void append_json(std::string& json, std::string_view line, std::string_view parsed);
 

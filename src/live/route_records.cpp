@@ -67,7 +67,9 @@ Result<void> decode_route_record(std::string_view record, data::EpochBuilder& bu
   std::optional<RouteRecord> parsed = parse_route_record(record);
   if (!parsed)
     return Error(ErrorCode::invalid_data,
-                 "corrupt route record. Hint: let no other client publish to the route's topic");
+                 "corrupt route record: it is not in the internal format that pipelines exchange. Hint: stop other "
+                 "clients from publishing to the route's topic, and send their events to the pipeline's API instead; "
+                 "`varpulis cluster status` lists the routes");
   if (is_route_time(record)) {
     parsed->type.insert(0, plan::time_mark_prefix);
     // A reader of all events, such as the list of recent input, has no use for marks.

@@ -20,11 +20,12 @@ bool depends_only_on_row(const catalog::BoundOperator& bound) {
   return std::ranges::all_of(emitted->fields, [](const auto& field) { return is_call_free(field.second); });
 }
 
-void collect_field_bounds(const catalog::ExpressionPtr& condition, std::vector<codec::FieldBound>& bounds) {
+/// False: part of the condition is not a bound.
+bool collect_field_bounds(const catalog::ExpressionPtr& condition, std::vector<codec::FieldBound>& bounds) {
   using Op = expr::BinaryOperator;
   if (const std::optional<expr::Operands> sides = expr::as_node(condition).operands_of(Op::logical_and)) {
-    collect_field_bounds(sides->left, bounds);
-    collect_field_bounds(sides->right, bounds);
+    const bool is_left_complete = collect_field_bounds(sides->left, bounds);
+    return collect_field_bounds(sides->right, bounds) && is_left_complete;
   }
   for (const Op op : {Op::equal, Op::less, Op::less_equal, Op::greater, Op::greater_equal}) {
     std::optional<expr::Operands> sides = expr::as_node(condition).operands_of(op);
@@ -40,7 +41,9 @@ void collect_field_bounds(const catalog::ExpressionPtr& condition, std::vector<c
     if (bound.field.empty() || sides->right->constant() == nullptr) continue;
     bound.constant = *sides->right->constant();
     bounds.push_back(std::move(bound));
+    return true;
   }
+  return false;
 }
 
 }  // namespace
@@ -52,11 +55,11 @@ std::shared_ptr<const codec::RowFilters> row_filters(const plan::Plan& plan) {
     if (stage.settings.event_time || !std::ranges::all_of(stage.operators, depends_only_on_row)) return nullptr;
     std::vector<codec::FieldBound> bounds;
     for (std::size_t i = 0; i < stage.operators.size() && stage.operators[i].spec->condition(); ++i)
-      collect_field_bounds(stage.operators[i].spec->condition(), bounds);
+      filters->is_complete &= collect_field_bounds(stage.operators[i].spec->condition(), bounds);
     for (const plan::Input& input : stage.inputs) {
       if (input.filter && !is_call_free(input.filter)) return nullptr;
       std::vector<codec::FieldBound>& of_input = filters->alternatives_by_type[input.type].emplace_back(bounds);
-      if (input.filter) collect_field_bounds(input.filter, of_input);
+      if (input.filter) filters->is_complete &= collect_field_bounds(input.filter, of_input);
     }
   }
   return filters;

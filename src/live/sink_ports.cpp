@@ -249,11 +249,10 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
     const catalog::ConnectorDescriptor* const type =
         sink.type == route_type ? &route_descriptor() : catalog.connector(sink.type);
     if (type == nullptr || type->sinks == nullptr) {
-      return Error(
-          ErrorCode::unsupported,
-          fmt::format("connector {} has type {}, which this release cannot use as a sink. Hint: choose another "
-                      "connector type",
-                      sink.connector, sink.type));
+      return Error(ErrorCode::unsupported,
+                   fmt::format("connector {} has type {}, which this release cannot use as a sink. Hint: `varpulis "
+                               "connector list` shows which types can write",
+                               sink.connector, sink.type));
     }
     const catalog::ConnectorSettings settings{
         .connector = sink.connector, .type = sink.type, .parameters = sink.parameters, .formats = &catalog.formats()};

@@ -68,7 +68,7 @@ Result<bool> is_source_partitioned(const plan::Plan& plan) {
   if (!partitioning.exchanging_streams.empty()) {
     return needs_shuffle(
         fmt::format("in stream {}, an event affects other keys", partitioning.exchanging_streams.front()),
-        "add `.watermark` to a join and compare the key in each negation");
+        "add `.watermark` to a join or `.distinct(within:)`, and compare the key in each negation");
   }
   VARPULIS_CHECK(check_declared_keys(plan, partitioning.keys));
   const auto file = std::ranges::find(plan.sinks, "file", &sema::BoundSink::type);

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "base/digits.h"
+#include "base/hinted_message.h"
 #include "live/identity.h"
 #include "os/file_system.h"
 #include "os/signals.h"
@@ -88,7 +89,7 @@ Result<void> StateFolder::open_journal(Clock& clock) {
   Result<std::unique_ptr<journal::Journal>> opened =
       journal::Journal::open(*disk_, folder + std::string(journal_folder), {.now = [&clock] { return clock.now(); }});
   if (!opened && opened.error().code() == ErrorCode::invalid_data)
-    return Error(ErrorCode::invalid_data, opened.error().message() + repair_remedy(folder));
+    return Error(ErrorCode::invalid_data, without_hint(opened.error().message()) + repair_remedy(folder));
   VARPULIS_TRY(journal_, std::move(opened));
   syncs_ = std::make_unique<journal::SyncThread>(*journal_, options_.sync_interval);
   entries_ = journal::SharedJournal(*journal_, syncs_.get()).take(journal_program);
@@ -138,9 +139,9 @@ std::optional<CrashNote> StateFolder::crash_note(const Instance& instance) const
 Error StateFolder::with_remedy(Error error, const Intake& intake) const {
   const std::string& folder = options_.folder;
   if (error.code() == ErrorCode::limit_exceeded)
-    return {error.code(),
-            error.message() + ". Hint: free disk space; the next start resumes from the latest checkpoint"};
-  if (intake.lacks_entries()) return {error.code(), error.message() + repair_remedy(folder)};
+    return {error.code(), add_to_hint(with_default_hint(error.message(), "free disk space"),
+                                      "the next start resumes from the latest checkpoint")};
+  if (intake.lacks_entries()) return {error.code(), without_hint(error.message()) + repair_remedy(folder)};
   if (!intake.refused() || !entries_) return error;
   const JournalRecord& record = *intake.refused();
   const StopNote note{.first = record.entry,
@@ -150,11 +151,12 @@ Error StateFolder::with_remedy(Error error, const Intake& intake) const {
                       .signal = 0,
                       .program = mark_};
   if (const Result<void> written = write_stop_note(folder, note); !written) return error;
-  return {
-      error.code(),
-      fmt::format(
-          "{}. Hint: the record is replayed on the next start; run `varpulis state skip {}` to skip it as a bad record",
-          error.message(), folder)};
+  return {error.code(),
+          add_to_hint(
+              error.message(),
+              fmt::format(
+                  "the record is replayed on the next start; run `varpulis state skip {}` to skip it as a bad record",
+                  folder))};
 }
 
 }  // namespace varpulis::live

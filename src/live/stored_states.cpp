@@ -3,8 +3,9 @@
 #include <charconv>
 #include <filesystem>
 
+#include "live/checkpoint_file.h"
+#include "live/checkpoints.h"
 #include "live/release_0_1.h"
-#include "os/text_file.h"
 #include "state/snapshot.h"
 
 namespace varpulis::live {
@@ -13,7 +14,10 @@ namespace {
 namespace fs = std::filesystem;
 
 Result<StoredState> read(const std::string& path) {
-  VARPULIS_TRY(const std::string bytes, os::read_file(path));
+  Result<std::string> whole = read_full_checkpoint(path);
+  if (!whole && whole.error().code() == ErrorCode::invalid_data)
+    return std::move(whole).error().during("reading " + path);
+  VARPULIS_TRY(const std::string bytes, std::move(whole));
   StoredState stored{.folder = fs::path(path).parent_path().string(), .path = path, .bytes = bytes.size()};
   if (is_of_release_0_1(bytes)) {
     stored.is_of_release_0_1 = true;
@@ -22,6 +26,7 @@ Result<StoredState> read(const std::string& path) {
   Result<state::SavedState> saved = state::SavedState::open(bytes);
   if (!saved) return std::move(saved).error().during("reading " + path);
   for (const state::Blob& blob : saved->blobs()) stored.parts.push_back({.name = blob.name, .bytes = blob.bytes.size()});
+  std::ranges::stable_partition(stored.parts, [](const auto& part) { return is_offsets_part(part.name); });
   if (const state::Blob* const program = saved->find({}, "program")) {
     state::SnapshotReader from(program->bytes, program->name.version);
     VARPULIS_CHECK(from.get(stored.position));

@@ -60,11 +60,16 @@ Result<Json> rename(const ProgramView& program, Position at, const std::string& 
   const Symbol& symbol = program.names().symbol(*old);
   if (symbol.kind == SymbolKind::field)
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("cannot rename `{}`: field names must match the input events", symbol.name));
+                 fmt::format("cannot rename `{}`: field names must match the input events. Hint: rename it in the "
+                             "output instead, as in `.emit(new_name: old_name)`",
+                             symbol.name));
   if (symbol.declarations.empty())
-    return Error(ErrorCode::invalid_argument, fmt::format("cannot rename `{}`: the name is not declared in this "
-                                                          "program and must match the input events",
-                                                          symbol.name));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format(
+            "cannot rename `{}`: the name is not declared in this "
+            "program and must match the input events. Hint: if the name changed in the input, use find and replace",
+            symbol.name));
   if (name.empty()) return Error(ErrorCode::invalid_argument, "the new name must not be empty");
   for (const Symbol& other : program.names().symbols()) {
     if (&other != &symbol && other.kind == symbol.kind && other.scope == symbol.scope && other.name == name && !other.declarations.empty()) {

@@ -64,7 +64,9 @@ Result<TestFindings> ask_tests(const ProgramView& program, const Host& host, con
                     folder, program.path.substr(program.path.rfind('/') + 1)));
   }
   if (const Json& failures = report.at("failures"); !failures.empty())
-    return Error(ErrorCode::invalid_data, "a test failed: " + failures.front().at("message").get<std::string>());
+    return Error(ErrorCode::invalid_data,
+                 "coverage and mutation analysis require passing tests; fix this failure first: " +
+                     failures.front().at("message").get<std::string>());
   if (report.contains("coverage")) return of_coverage(program.document, report["coverage"]);
   return of_mutations(program.document, report.at("mutations"));
 }

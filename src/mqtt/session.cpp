@@ -22,10 +22,9 @@ constexpr std::size_t identifiers = 65'536;
 constexpr std::size_t answer_bytes_max = 1024 * 1024;
 
 Error broken(std::string_view server, std::string_view what) {
-  return Error(
-      ErrorCode::invalid_data,
-      fmt::format("{} violated the MQTT protocol: {}. Hint: check the broker's log and the connector's `version`",
-                  server, what));
+  return Error(ErrorCode::invalid_data, fmt::format("{} violated the MQTT protocol: {}. Hint: try the other MQTT "
+                                                    "`version` (3 or 5), or report the fault to the broker's operator",
+                                                    server, what));
 }
 
 /// With what the broker says itself, if it does.

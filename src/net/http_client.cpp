@@ -143,7 +143,8 @@ struct HttpClient::Work final : Connection::Events {
       boost::beast::error_code failure;
       const std::size_t more = parser->put(boost::asio::buffer(bytes.data() + used, bytes.size() - used), failure);
       if (failure && failure != boost::beast::http::error::need_more) {
-        fail(fmt::format("{} did not send a valid HTTP response. Hint: check the URL", server.text()));
+        fail(fmt::format("{} did not send a valid HTTP response. Hint: check the URL for a wrong port or scheme",
+                         server.text()));
         return bytes.size();
       }
       used += more;

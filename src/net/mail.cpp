@@ -57,7 +57,9 @@ std::size_t MailDelivery::received(std::string_view bytes) {
     const std::size_t end = bytes.find('\n', at);
     if (end == std::string_view::npos) {
       if (bytes.size() > reply_bytes_max)
-        closed(fmt::format("{} did not send a valid SMTP response. Hint: check the port", server_.address.text()));
+        closed(fmt::format(
+            "{} did not send a valid SMTP response. Hint: check the port (usually 587 for starttls, 465 for tls)",
+            server_.address.text()));
       return 0;
     }
     std::string_view line = bytes.substr(at, end - at);
@@ -65,7 +67,9 @@ std::size_t MailDelivery::received(std::string_view bytes) {
     at = end + 1;
     const std::from_chars_result read = std::from_chars(line.data(), line.data() + std::min<std::size_t>(line.size(), 3), reply.code);
     if (read.ec != std::errc() || read.ptr != line.data() + 3) {
-      closed(fmt::format("{} did not send a valid SMTP response. Hint: check the port", server_.address.text()));
+      closed(fmt::format(
+          "{} did not send a valid SMTP response. Hint: check the port (usually 587 for starttls, 465 for tls)",
+          server_.address.text()));
       return 0;
     }
     reply.lines.emplace_back(line.substr(std::min<std::size_t>(line.size(), 4)));

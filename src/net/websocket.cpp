@@ -83,7 +83,8 @@ struct WebSocket::Work final : Connection::Events {
     const auto accepted = answer["Sec-WebSocket-Accept"];
     if (failure || answer.result_int() != switching || std::string_view(accepted.data(), accepted.size()) != websocket_accept(key)) {
       fail(failure
-               ? fmt::format("{} did not send a valid HTTP response. Hint: check the URL", server.text())
+               ? fmt::format("{} did not send a valid HTTP response. Hint: check the URL for a wrong port or scheme",
+                             server.text())
                : fmt::format("{} rejected the WebSocket upgrade with {} {}. Hint: check the URL and the credentials",
                              server.text(), answer.result_int(),
                              std::string_view(answer.reason().data(), answer.reason().size())));
@@ -118,9 +119,9 @@ struct WebSocket::Work final : Connection::Events {
                      server.text(), message_bytes_max >> 20U)),
                  gone;
         }
-        return fail(fmt::format(
-                   "{} violated the WebSocket protocol: {}. Hint: check the server and any proxy in front of it",
-                   server.text(), event.payload)),
+        return fail(fmt::format("{} violated the WebSocket protocol: {}. Hint: connect without a proxy, or report the "
+                                "fault to the operator of the server",
+                                server.text(), event.payload)),
                gone;
     }
     return bytes.size() - rest.size();

@@ -18,7 +18,9 @@ Result<std::optional<data::Map>> read_form(const std::string& folder, const std:
   Result<data::Map> object = codec::read_answer(*text);
   if (!object || number_member(*object, "form") < 1)
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} is corrupt. Hint: remove its directory and join the node to the cluster again", path));
+                 fmt::format("{} is corrupt. Hint: move its directory aside, since it may hold state that is not "
+                             "replicated, and join the node to the cluster again",
+                             path));
   if (number_member(*object, "form") > form_max)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("{} was written by a newer version of Varpulis. Hint: upgrade this node", path));

@@ -1,6 +1,7 @@
 // .distinct(), .distinct(e), .distinct(e, per: k): pass an event unless its key was seen before. At the memory budget or at
 // `max_keys`, the least recently seen key is evicted, which is counted and reported.
 #include "ops/rows/explicit_cap.h"
+#include "ops/rows/foreign_times.h"
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
@@ -35,27 +36,35 @@ class Distinct final : public Operator {
            std::optional<std::uint64_t> keys_max)
       : key_(std::move(key)), per_(std::move(per)), within_(within), keys_max_(keys_max), keys_(per_ ? 2 : 1) {}
 
+  void advance(TimeSteps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    if (!rows.empty()) return process(rows, context, out);
+    for (const std::int64_t time : other_shards_times(rows, context)) observe({time});
+  }
+
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     std::vector<data::ColumnPtr> columns;
     if (per_) columns = evaluate_keys({&per_, 1}, rows, context);
     columns.push_back(key_ ? evaluate_keys({&key_, 1}, rows, context).front() : whole_rows(rows));
     const data::Buffer<std::uint64_t> hashes = keys_.hashes(columns, rows.size());
+    const std::vector<std::int64_t> foreign = other_shards_times(rows, context);
     data::Bitmap keep(rows.size(), false);
     for (std::size_t i = 0; i < rows.size(); ++i) {
-      if (within_) forget_before(rows.time(i));
+      if (!foreign.empty()) observe({foreign[i]});
+      if (within_) observe(rows.time(i));
       const data::KeyTable::Found found = keys_.find_or_add(columns, i, hashes[i]);
       order_.touch(found.id);
       if (within_) {
-        seen_.resize(keys_.id_end(), EventTime::min());
-        EventTime& seen = seen_[found.id];
-        if (found.added || is_over(seen, rows.time(i))) keep.set(i);
-        seen = found.added ? rows.time(i) : std::max(seen, rows.time(i));
+        times_.resize(keys_.id_end());
+        KeyTimes& times = times_[found.id];
+        if (found.added || is_over(times.seen, rows.time(i))) keep.set(i);
+        times = {.seen = found.added ? rows.time(i) : std::max(times.seen, rows.time(i)), .touched = clock_};
       } else if (found.added) {
         keep.set(i);
         budget_.add(keys_.key(found.id));
       }
       if (found.added) evict(rows, i, context);
     }
+    if (!foreign.empty()) observe({foreign.back()});
     data::Rows kept = rows.where(keep);
     if (!kept.empty()) out.emit(std::move(kept));
   }
@@ -68,15 +77,19 @@ class Distinct final : public Operator {
     // Without timestamps, the rank from the newest key approximates the order of use across shards.
     auto rank = -static_cast<std::int64_t>(keys_.size());
     order_.for_each([&](std::uint32_t id) {
-      const state::Record record(to, {.key = keys_.key(id), .order = {within_ ? seen_[id].ns : 0, rank++}});
+      const state::Record record(to, {.key = keys_.key(id), .order = {within_ ? times_[id].touched.ns : 0, rank++}});
       save_key(keys_.key(id), to);
-      if (within_) to.put(seen_[id]);
+      if (!within_) return;
+      to.put(times_[id].seen);
+      to.put(times_[id].touched);
     });
+    if (within_) state::put_max(to, clock_.ns);
   }
   Result<void> load(state::SnapshotReader& from) override {
     keys_.clear();
     order_ = {};
-    seen_.clear();
+    times_.clear();
+    clock_ = EventTime::min();
     budget_ = {};
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
@@ -89,13 +102,32 @@ class Distinct final : public Operator {
         budget_.add(key);
         continue;
       }
-      seen_.resize(keys_.id_end(), EventTime::min());
-      VARPULIS_CHECK(from.get(seen_[id]));
+      times_.resize(keys_.id_end());
+      VARPULIS_CHECK(load_times(times_[id], from));
     }
+    if (within_ && from.version() > 1) VARPULIS_CHECK(from.get(clock_));
     return {};
   }
 
  private:
+  struct KeyTimes {
+    EventTime seen;     // the latest timestamp of the key
+    EventTime touched;  // `clock_` at its last row; ascends in `order_`, so expiry does not depend on other keys' state
+  };
+
+  Result<void> load_times(KeyTimes& times, state::SnapshotReader& from) {
+    VARPULIS_CHECK(from.get(times.seen));
+    if (from.version() > 1) return from.get(times.touched);
+    // In version 1, a key expired only after all keys before it.
+    clock_ = std::max(clock_, times.seen);
+    times.touched = clock_;
+    return {};
+  }
+  [[nodiscard]] std::vector<std::int64_t> other_shards_times(const data::Rows& rows,
+                                                             const OperatorContext& context) const {
+    if (!within_) return {};
+    return latest_foreign_times(rows.size(), [&](std::size_t i) { return rows.position(i); }, context);
+  }
   /// With `within:` the time bounds the keys, so only `max_keys` evicts.
   void evict(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     const auto is_capped = [this] { return keys_max_ && keys_.size() > *keys_max_; };
@@ -121,8 +153,11 @@ class Distinct final : public Operator {
   [[nodiscard]] bool is_over(EventTime seen, EventTime now) const {
     return now >= seen && static_cast<std::uint64_t>(now.ns) - static_cast<std::uint64_t>(seen.ns) >= *within_;
   }
-  void forget_before(EventTime now) {
-    while (order_.oldest() != data::KeyTable::none && is_over(seen_[order_.oldest()], now)) keys_.erase(order_.take_oldest());
+  /// Takes the timestamp of a row of any shard.
+  void observe(EventTime now) {
+    clock_ = std::max(clock_, now);
+    while (order_.oldest() != data::KeyTable::none && is_over(times_[order_.oldest()].touched, now))
+      keys_.erase(order_.take_oldest());
   }
 
   ExpressionPtr key_, per_;
@@ -131,7 +166,8 @@ class Distinct final : public Operator {
   bool has_evicted_ = false;
   data::KeyTable keys_;
   LastUse order_;
-  std::vector<EventTime> seen_;  // by key id, where `within_`
+  std::vector<KeyTimes> times_;         // by key id, where `within_`
+  EventTime clock_ = EventTime::min();  // the latest timestamp of all rows so far
 };
 
 class DistinctSpec final : public OperatorSpec {
@@ -169,13 +205,20 @@ class DistinctSpec final : public OperatorSpec {
   [[nodiscard]] StateScope state_scope() const override {
     if (keys_max_) return {.hint = "remove `max_keys`, which limits all keys together"};
     if (!key_ && !per_) return {.hint = "name the key fields, or add `per:`"};
-    StateScope scope{.rows = StateScope::Rows::of_one_key,
-                     .keys = {per_, key_},
-                     .keeps_lists = true,
-                     .cross_key = within_ ? StateScope::CrossKey::expiry : StateScope::CrossKey::none};
+    StateScope scope{
+        .rows = StateScope::Rows::of_one_key,
+        .keys = {per_, key_},
+        .keeps_lists = true,
+        .cross_key = within_ ? StateScope::CrossKey::expiry : StateScope::CrossKey::none,
+        .reads_foreign_rows = within_ != nullptr,
+        .hint =
+            "make `.distinct` the first operator of a stream that follows no window or timeout, or use `.watermark` "
+            "without `.allowed_lateness` before any window, or move the operator to a separate program"};
     std::erase(scope.keys, nullptr);
     return scope;
   }
+  [[nodiscard]] data::Rows rows_for_other_shards(const data::Rows& rows) const override { return rows; }
+  [[nodiscard]] std::uint32_t state_version() const override { return within_ ? 2 : 1; }
 
  private:
   ExpressionPtr key_, per_, within_;

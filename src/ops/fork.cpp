@@ -179,7 +179,7 @@ class Fork final : public Operator {
     }
     return for_each_keeping([&](const OperatorSpec&, Operator& op) -> Result<void> {
       std::uint64_t version = 0;
-      std::string bytes;
+      std::string_view bytes;
       VARPULIS_CHECK(from.get(version));
       VARPULIS_CHECK(from.get(bytes));
       state::SnapshotReader own(bytes, static_cast<std::uint32_t>(version));

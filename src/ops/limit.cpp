@@ -1,4 +1,5 @@
 // .limit(n, per: e), .first(): pass the first n rows of all, or of each key. Stateful, order-preserving.
+#include "catalog/row_limit.h"
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/key_evaluation.h"
@@ -133,7 +134,7 @@ class LimitOfWindow final : public Operator {
   ExpressionPtr per_;
 };
 
-class LimitSpec final : public OperatorSpec {
+class LimitSpec final : public RowLimitSpec {
  public:
   LimitSpec(std::string name, std::uint64_t rows_max, ExpressionPtr per, bool of_each_window)
       : name_(std::move(name)), rows_max_(rows_max), per_(std::move(per)), of_each_window_(of_each_window) {}
@@ -161,6 +162,10 @@ class LimitSpec final : public OperatorSpec {
   [[nodiscard]] std::string state_bound() const override {
     if (of_each_window_) return "none";
     return per_ ? fmt::format("1 counter per value of {}", per_->text()) : "1 counter";
+  }
+  [[nodiscard]] std::optional<RowLimit> input_limit(const std::optional<RowLimit>&) const override {
+    if (!of_each_window_ || per_) return std::nullopt;
+    return RowLimit{.rows = rows_max_, .keys = {}};
   }
   [[nodiscard]] StateScope state_scope() const override {
     if (of_each_window_) return StateScope::nothing();

@@ -27,7 +27,9 @@ class MapEvents final : public Operator {
         context.effects.count(Counter::type_error);
         context.effects.failed(rows, i);
         context.effects.warn_once(rows, i, fmt::format("map: {}", kind),
-                                  fmt::format("`{}` in .map must be a map, found {}; such events are dropped", expression_->text(), kind));
+                                  fmt::format("`{}` in .map must be a map, found {}; such events are dropped. Hint: "
+                                              "use `.select(name: ...)` to compute a single field",
+                                              expression_->text(), kind));
       }
     }
     if (builder.rows() > 0) out.emit(with_events(rows.where(keep), builder.finish()));

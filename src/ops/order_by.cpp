@@ -1,6 +1,7 @@
 // .order_by(e [desc], ...): sorts each current list. Stateless; the list is all that it looks at.
 #include <numeric>
 
+#include "catalog/row_limit.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/sort_order.h"
@@ -69,7 +70,7 @@ class OrderBy final : public Operator {
   std::array<std::vector<std::uint32_t>, ordered_classes> places_, members_;
 };
 
-class OrderBySpec final : public OperatorSpec {
+class OrderBySpec final : public RowLimitSpec {
  public:
   explicit OrderBySpec(std::vector<SortKey> keys) : keys_(std::make_shared<const std::vector<SortKey>>(std::move(keys))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<OrderBy>(keys_); }
@@ -80,6 +81,14 @@ class OrderBySpec final : public OperatorSpec {
   }
   void collect_fields(FieldUse& use) const override {
     for (const SortKey& key : *keys_) key.expression->collect_fields(use);
+  }
+  [[nodiscard]] std::optional<RowLimit> input_limit(const std::optional<RowLimit>& of_output) const override {
+    // With several keys, the position of a row that lacks one depends on every other row.
+    if (!of_output || !of_output->keys.empty() || keys_->size() != 1) return std::nullopt;
+    const RowLimit::Key key{.field = field_named_by(*keys_->front().expression),
+                            .descending = keys_->front().descending};
+    if (key.field.empty()) return std::nullopt;
+    return RowLimit{.rows = of_output->rows, .keys = {key}};
   }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
 

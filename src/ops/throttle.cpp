@@ -18,6 +18,7 @@ struct ThrottlePlan {
   std::vector<ExpressionPtr> keys;   // none: all rows are of one
   ExpressionPtr partition;           // null: none
   std::string description;
+  bool expires_keys = false;  // a watermark rejects the late rows that an idle key could still suppress
 };
 
 class Throttle final : public Operator {
@@ -106,17 +107,19 @@ class Throttle final : public Operator {
     return now >= state.passed && static_cast<std::uint64_t>(now.ns) - static_cast<std::uint64_t>(state.passed.ns) >= plan_->time;
   }
 
-  /// Keys whose time is over are as good as new, but for the rows that they held back.
+  /// An idle key still suppresses late rows and has a count to report. Unless neither applies, only the budget evicts it.
   void forget(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     while (order_.oldest() != data::KeyTable::none && is_over(states_[order_.oldest()], rows.time(i))) {
       const bool tells = states_[order_.oldest()].suppressed > 0;
-      if (tells && !budget_.is_exceeded(context.evaluation)) return;
+      if ((tells || !plan_->expires_keys) && !budget_.is_exceeded(context.evaluation)) return;
       if (tells) {
         context.effects.count(Counter::forgotten_key);
-        context.effects.warn_once(rows, i, "throttle forgets",
-                                  fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
-                                              "keys, whose next events lack `_suppressed`",
-                                              context.evaluation.memory_budget / 1'000'000));
+        context.effects.warn_once(
+            rows, i, "throttle forgets",
+            fmt::format(
+                ".throttle reached its memory budget of {} MB and evicts the oldest idle "
+                "keys, whose next events lack `_suppressed`. Hint: throttle by fewer keys, or raise --max-state-memory",
+                context.evaluation.memory_budget / 1'000'000));
       }
       budget_.remove(keys_.key(order_.oldest()));
       keys_.erase(order_.take_oldest());
@@ -147,6 +150,11 @@ class ThrottleSpec final : public OperatorSpec {
     plan.keys.insert(plan.keys.begin(), partition.key);
     return std::make_shared<ThrottleSpec>(std::move(plan));
   }
+  [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings& settings) const override {
+    ThrottlePlan plan = *plan_;
+    plan.expires_keys = settings.allowed_lateness == 0;
+    return std::make_shared<ThrottleSpec>(std::move(plan));
+  }
   /// With another time it goes on from the keys that it knows.
   [[nodiscard]] std::string state_key() const override {
     std::string keys;
@@ -163,7 +171,7 @@ class ThrottleSpec final : public OperatorSpec {
             .key = plan_->keys.front(),
             .keys = plan_->keys,
             .keeps_lists = true,
-            .cross_key = StateScope::CrossKey::expiry};
+            .cross_key = plan_->expires_keys ? StateScope::CrossKey::expiry : StateScope::CrossKey::none};
   }
 
  private:

@@ -39,7 +39,10 @@ class WriteToSink final : public Operator {
     std::size_t nulls = 0;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (found->is_null(i)) {
-        if (nulls++ == 0) context.effects.warn_once(rows, i, "topic: null", "the topic of .to is null: such events are not sent");
+        if (nulls++ == 0)
+          context.effects.warn_once(rows, i, "topic: null",
+                                    "the topic of .to is null: such events are not sent. Hint: provide a default topic "
+                                    "with `coalesce(..., \"name\")`");
         continue;
       }
       if (found->is_missing(i)) {

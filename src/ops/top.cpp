@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "catalog/row_limit.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/sort_order.h"
@@ -17,10 +18,10 @@ using catalog::FieldUse;
 using catalog::Operator;
 using catalog::OperatorContext;
 using catalog::OperatorDescriptor;
-using catalog::OperatorSpec;
 using catalog::OperatorSpecPtr;
 using catalog::OperatorTopic;
 using catalog::ParameterKind;
+using catalog::RowLimit;
 using catalog::StateScope;
 
 namespace {
@@ -76,7 +77,7 @@ class Top final : public Operator {
   std::vector<std::uint32_t> candidates_;  // of one list; kept for its memory
 };
 
-class TopSpec final : public OperatorSpec {
+class TopSpec final : public catalog::RowLimitSpec {
  public:
   explicit TopSpec(TopPlan plan) : plan_(std::make_shared<const TopPlan>(std::move(plan))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Top>(plan_); }
@@ -89,6 +90,14 @@ class TopSpec final : public OperatorSpec {
   }
   void collect_fields(FieldUse& use) const override {
     for (const TopPlan::Key& key : plan_->keys) key.expression->collect_fields(use);
+  }
+  [[nodiscard]] std::optional<RowLimit> input_limit(const std::optional<RowLimit>&) const override {
+    RowLimit limit{.rows = plan_->rows_max, .keys = {}};
+    for (const TopPlan::Key& key : plan_->keys) {
+      limit.keys.push_back({.field = catalog::field_named_by(*key.expression), .descending = key.descending});
+      if (limit.keys.back().field.empty()) return std::nullopt;
+    }
+    return limit;
   }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
 

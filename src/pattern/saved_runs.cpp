@@ -15,6 +15,7 @@ constexpr std::uint64_t step_bits = 0xff;
 constexpr unsigned kind_at = 8;
 constexpr std::uint64_t kind_bits = 3;
 constexpr std::uint64_t has_copy = 1U << 10U, has_place = 1U << 11U, has_root = 1U << 12U, lacks_root = 1U << 13U, has_spelling = 1U << 14U;
+constexpr std::uint64_t is_relative_reference = 1U << 15U;
 constexpr unsigned number_at = 32;
 // Of a run; the upper half says how many parts follow.
 constexpr std::uint64_t run_is_past = 1, run_has_spelling = 2, run_is_blocked = 4;
@@ -29,6 +30,17 @@ bool are_spelt_alike(const Value& a, const Value& b) {
 
 Error impossible_runs() {
   return {ErrorCode::invalid_data, "corrupt snapshot: the partial matches are inconsistent with the pattern"};
+}
+
+void ReferenceCoder::put(state::SnapshotWriter& to, state::TableKind table, std::uint32_t number, std::uint64_t head) {
+  if (to.outline() != nullptr) return state::put_reference(to, table, number, number_at, head);
+  const std::uint32_t difference = number - std::exchange(previous_, number);
+  to.put(std::uint64_t{difference} << number_at | head | is_relative_reference);
+}
+
+std::uint32_t ReferenceCoder::get(std::uint64_t word) {
+  previous_ = static_cast<std::uint32_t>(word >> number_at) + ((word & is_relative_reference) != 0 ? previous_ : 0);
+  return previous_;
 }
 
 // ---- Writing ----
@@ -53,7 +65,7 @@ void RunsWriter::put(const TakenEvents& events) {
   std::uint64_t head = events.step | static_cast<std::uint64_t>(events.kind) << kind_at;
   if (events.kind == Kind::counted) return to_.put(head | events.to << number_at);
   if (events.kind != Kind::one) {
-    state::put_reference(to_, state::TableKind::lists, events.list, number_at, head);
+    list_references_.put(to_, state::TableKind::lists, events.list, head);
     to_.put(events.from);
     if (events.kind == Kind::listed) to_.put(events.to);
     return;
@@ -63,7 +75,7 @@ void RunsWriter::put(const TakenEvents& events) {
   if (is_placed) head |= has_place | (events.root == unknown_place ? lacks_root : events.root != events.position ? has_root : 0);
   if (is_spelt_anew) head |= has_spelling;
   if (events.row == none) to_.put(head);
-  else state::put_reference(to_, state::TableKind::events, events.row, number_at, head | has_copy);
+  else event_references_.put(to_, state::TableKind::events, events.row, head | has_copy);
   if (is_placed) {
     to_.put(events.time);
     to_.put(events.position);
@@ -132,8 +144,7 @@ Result<void> RunsReader::begin() {
 Result<void> RunsReader::get(TakenEvents& events) {
   using Kind = TakenEvents::Kind;
   std::uint64_t head = 0;
-  VARPULIS_CHECK(from_.get(head));
-  const auto number = static_cast<std::uint32_t>(head >> number_at);
+  VARPULIS_CHECK(from_.get_numbers(head));
   events.kind = static_cast<Kind>(head >> kind_at & kind_bits);
   events.step = static_cast<std::uint32_t>(head & step_bits);
   events.row = events.list = none;
@@ -141,10 +152,11 @@ Result<void> RunsReader::get(TakenEvents& events) {
   events.spelling = Value();
   if (events.step >= program_.steps.size()) return impossible_runs();
   if (events.kind == Kind::counted) {
-    events.to = number;
-    return number > 0 ? Result<void>() : impossible_runs();
+    events.to = head >> number_at;
+    return events.to > 0 ? Result<void>() : impossible_runs();
   }
   if (events.kind != Kind::one) {
+    const std::uint32_t number = list_references_.get(head);
     if (number >= lists_.size() || lists_[number].step != events.step) return impossible_runs();
     events.list = number;
     events.to = lists_[number].events.size();
@@ -154,11 +166,10 @@ Result<void> RunsReader::get(TakenEvents& events) {
     const bool is_whole = events.kind == Kind::unread ? events.from <= end : events.from < events.to && events.to <= end;
     return is_whole ? Result<void>() : impossible_runs();
   }
-  if ((head & has_copy) != 0) events.row = number;
+  if ((head & has_copy) != 0) events.row = event_references_.get(head);
   if (events.row != none && events.row >= events_.size()) return impossible_runs();
   if ((head & has_place) != 0) {
-    VARPULIS_CHECK(from_.get(events.time));
-    VARPULIS_CHECK(from_.get(events.position));
+    VARPULIS_CHECK(from_.get_numbers(events.time, events.position));
     events.root = (head & lacks_root) != 0 ? unknown_place : events.position;
   }
   if ((head & has_root) != 0) VARPULIS_CHECK(from_.get(events.root));
@@ -168,8 +179,7 @@ Result<void> RunsReader::get(TakenEvents& events) {
 
 Result<void> RunsReader::next(SavedRun& run) {
   std::uint64_t head = 0;
-  VARPULIS_CHECK(from_.get(run.serial));
-  VARPULIS_CHECK(from_.get(head));
+  VARPULIS_CHECK(from_.get_numbers(run.serial, head));
   if (run.serial < serial_ || run.serial >= next_serial_) return impossible_runs();
   serial_ = run.serial + 1;
   run.is_past = (head & run_is_past) != 0;

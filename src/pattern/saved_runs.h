@@ -63,6 +63,19 @@ class RowNumbers {
   std::vector<std::uint32_t> number_of_, rows_;
 };
 
+/// Stores references to events or lists as the difference from the previous reference. Their numbers shift whenever an
+/// earlier run ends; the differences do not, so an unchanged run keeps its bytes and incremental checkpoints stay small.
+class ReferenceCoder {
+ public:
+  /// Writes one word: the reference in the upper half, and `head`, in which bit 15 is reserved, in the lower half.
+  void put(state::SnapshotWriter& to, state::TableKind table, std::uint32_t number, std::uint64_t head);
+  /// The number that such a word refers to. Resharding and state version 2 write absolute numbers.
+  [[nodiscard]] std::uint32_t get(std::uint64_t word);
+
+ private:
+  std::uint32_t previous_ = 0;
+};
+
 /// What the values that matchers know by number are called. Names outlive programs, numbers do not.
 class EventNames {
  public:
@@ -109,6 +122,7 @@ class RunsWriter {
   state::SnapshotWriter& to_;
   const Program& program_;
   std::vector<std::uint32_t> slots_;
+  ReferenceCoder event_references_, list_references_;
 };
 
 /// Reads that again.
@@ -151,6 +165,7 @@ class RunsReader {
   std::vector<std::uint32_t> last_taken_;   // by step: place in SavedRun::taken, or none
   std::vector<List> lists_;
   std::uint64_t next_serial_ = 0, most_ = 0, size_ = 0, serial_ = 0;
+  ReferenceCoder event_references_, list_references_;
 };
 
 /// Of what no run of the program can be.

@@ -127,7 +127,8 @@ class Proof {
     if (expires && is_for_tasks_ && stage.operators[op].spec->pattern()) return std::nullopt;
     if (scope.cross_key == StateScope::CrossKey::closing) {
       if (std::ranges::binary_search(division_.exchanging, stage.rank))
-        return operator_obstacle(stage, op, "follows a join or a negation", "move the window to a stream of its own");
+        return operator_obstacle(stage, op, "follows a join, a negation or `.distinct(within:)`",
+                                 "move the window to a stream of its own");
       division_.exchanging.push_back(stage.rank);
       return std::nullopt;
     }

@@ -3,6 +3,7 @@
 #include "catalog/notice.h"
 #include "data/compare.h"
 #include "data/duration_text.h"
+#include "data/member_paths.h"
 #include "plan/division.h"
 #include "plan/partitioning.h"
 #include "plan/shown_operator.h"
@@ -38,6 +39,7 @@ std::string fields_text(const data::Projection::Type& type) {
   if (type.everything) return "all fields";
   std::vector<std::string> read;
   for (const std::string& field : type.fields) {
+    if (data::is_member_path(field)) continue;
     const std::string unread = catalog::Notice{.kind = catalog::Notice::Kind::unread, .field = field, .stream = {}}.as_field();
     if (!catalog::Notice::is_notice(field) && !type.wants(unread)) read.push_back(field);
   }

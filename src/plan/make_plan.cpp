@@ -1,5 +1,7 @@
 // Stage order, consumers and projection. Streams are the nodes; an edge leads from a stream to every stream that reads its name or a
 // type under which it routes rows.
+#include "plan/make_plan.h"
+
 #include <algorithm>
 #include <map>
 #include <set>
@@ -9,11 +11,12 @@
 #include "base/assert.h"
 #include "catalog/notice.h"
 #include "catalog/rewrite.h"
+#include "catalog/row_limit.h"
 #include "data/compare.h"
 #include "plan/column_extras.h"
 #include "plan/components.h"
 #include "plan/division.h"
-#include "plan/plan.h"
+#include "plan/nested_projection.h"
 
 namespace varpulis::plan {
 namespace {
@@ -155,6 +158,7 @@ data::Projection make_projection(std::vector<Stage>& stages, bool fast_paths) {
   }
   for (const auto& [type, use] : wanted) add_to(projection, type, use);
   if (fast_paths) add_extras(projection, wanted, stages);
+  if (fast_paths) add_member_paths(projection, stages);
   return projection;
 }
 
@@ -199,8 +203,12 @@ void share_bounds(std::vector<Stage>& stages) {
 }  // namespace
 
 std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
+  return make_plan(std::move(program), PlanOptions{.fast_paths = fast_paths});
+}
+
+std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& options) {
   auto plan = std::make_shared<Plan>();
-  plan->fast_paths = fast_paths;
+  plan->fast_paths = options.fast_paths;
   const std::vector<std::uint32_t> depth = depths(program);
   std::vector<std::uint32_t> order(program.streams.size());
   for (std::uint32_t i = 0; i < order.size(); ++i) order[i] = i;
@@ -216,7 +224,8 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
     stage.declaration = i;
     for (sema::BoundInput& input : stream.inputs) stage.inputs.push_back({.type = input.type, .filter = std::move(input.filter), .conjuncts = std::move(input.conjuncts), .out_of_order = 0});
     stage.is_merge = stream.is_merge;
-    stage.operators = catalog::rewrite(std::move(stream.operators), stage.settings, fast_paths);
+    stage.operators = catalog::rewrite(std::move(stream.operators), stage.settings, options.fast_paths);
+    if (options.fast_paths && !options.explains) catalog::push_down_limits(stage.operators);
     stage.outputs_final = stream.outputs_final;
     stage.routes.assign(stream.routes.begin(), stream.routes.end());
     stage.raw_types = raw_types(stage, plan->stages, offers);
@@ -234,7 +243,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
   }
   share_bounds(plan->stages);
   plan->components = components(*plan);
-  plan->projection = make_projection(plan->stages, fast_paths);
+  plan->projection = make_projection(plan->stages, options.fast_paths);
   plan->globals = std::move(program.globals);
   plan->events = std::move(program.events);
   plan->sources = std::move(program.sources);

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "catalog/row_limit.h"
 #include "data/duration_text.h"
 
 namespace varpulis::plan {
@@ -62,7 +63,8 @@ class StreamMatch {
     for (std::size_t op = 0; op < operators.size(); ++op) {
       const BlobName& name = names_[op + 1];
       const auto fits = [&](const BlobName* each) {
-        const bool has_key = each->key == name.key || each->key == data::with_durations_cut(name.key);
+        const bool has_key = catalog::state_key_covers(each->key, name.key) ||
+                             catalog::state_key_covers(each->key, data::with_durations_cut(name.key));
         return !taken.contains(each) && (is_same ? each->part == name.part : word_of(each->part) == word_of(name.part) && has_key);
       };
       const auto found = std::ranges::find_if(stored_.operators, fits);

@@ -104,13 +104,45 @@ void clear_other_members(const Message& message, const Field& member, std::span<
     cells[i].kind = Cell::Kind::missing;
 }
 
+/// Consumes the tag of `field` if it is next and has one or two bytes.
+[[gnu::always_inline]] inline bool take_tag_of(const Field& field, Cursor& from) {
+  if (from.left() < 2) return false;
+  const std::uint64_t tag = std::uint64_t{field.number} << 3U | static_cast<unsigned>(field.wire);
+  const unsigned first = static_cast<unsigned char>(from.at[0]), second = static_cast<unsigned char>(from.at[1]);
+  if (first < 0x80) [[likely]] {
+    if (first != tag) return false;
+    from.at += 1;
+  } else {
+    if (second >= 0x80 || ((first & 0x7fU) | second << 7U) != tag) return false;
+    from.at += 2;
+  }
+  return true;
+}
+
+/// Initializes all cells, and reads scalars for as long as they come in the order of the schema, as they usually do.
+void scan_fields_in_order(const Message& message, Cursor& from, std::span<Cell> cells) {
+  Cell* next = cells.data();
+  for (const Field& field : message.fields) {
+    Cell& cell = *next++;
+    if (field.is_composite || field.oneof >= 0 || !take_tag_of(field, from)) {
+      cell.set(field.absent.kind, field.absent.bits);
+      cell.text = field.absent.text;
+    } else if (field.type == FieldType::string) {
+      cell.set_text(from.checked_text(from.bytes(from.varint())));
+    } else if (field.wire == Wire::varint) {
+      set_scalar(field, {.wire = field.wire, .bits = from.varint()}, from, cell);
+    } else {
+      WireField wire{.wire = field.wire};
+      take_content(from, wire);
+      set_scalar(field, wire, from, cell);
+    }
+  }
+}
+
 /// Leaves in the cell of a composite field the bytes from its first occurrence to its last.
 void scan_fields(const Message& message, Cursor& from, std::span<Cell> cells, bool validates) {
   if (message.has_irregular_default) from.is_irregular = true;
-  for (const Field& field : message.fields) {
-    cells[field.index].set(field.absent.kind, field.absent.bits);
-    cells[field.index].text = field.absent.text;
-  }
+  scan_fields_in_order(message, from, cells);
   WireField wire;
   for (const char* begin = from.at; take_field(from, wire); begin = from.at) {
     const Field* const field = message.find(wire.number);

@@ -1,10 +1,11 @@
 #include "runtime/deadline_scheduler.h"
 
 #include <algorithm>
-#include <tuple>
 
 #include "catalog/late_observer.h"
 #include "data/merge_rows.h"
+#include "runtime/chain/chain_run.h"
+#include "runtime/chain/timeline.h"
 #include "runtime/input_rows.h"
 #include "runtime/tasks/deadline_trace.h"
 
@@ -61,10 +62,7 @@ Rows in_new_list(Rows row, std::uint32_t& next_list) {
 }  // namespace
 
 bool DeadlineScheduler::Due::before(const Due& other) const {
-  const auto key = [](const Due& due) {
-    return std::make_tuple(due.deadline.time, !due.deadline.release, due.place.rank, due.deadline.first, std::string_view(due.deadline.first_text));
-  };
-  return key(*this) < key(other);
+  return fires_before(deadline, place.rank, other.deadline, other.place.rank);
 }
 
 DeadlineScheduler::DeadlineScheduler(GraphState& state, const plan::Component& component, std::uint32_t shard)
@@ -262,6 +260,10 @@ void DeadlineScheduler::receive(std::uint32_t rank, Rows rows, bool end_of_input
     add_produced(rank, runner.process(std::move(rows), call(rank, evaluation, time_before(rank), false)));
     return;
   }
+  if (!time.under_watermark() && may_batch() && can_batch_last_rows(runner)) {
+    add_produced(rank, run_last_rows(runner, time, std::move(rows), call(rank, evaluation, time.time(), true)));
+    return;
+  }
   bool any_late = false;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const Rows row = rows.slice(i, 1);
@@ -286,6 +288,10 @@ void DeadlineScheduler::receive(std::uint32_t rank, Rows rows, bool end_of_input
     add_produced(rank, runner.process(row, of_row));
   }
   if (any_late) add_produced(rank, runner.process({}, call(rank, evaluation, time.time(), end_of_input)));
+}
+
+bool DeadlineScheduler::may_batch() const {
+  return stage_observer_ == nullptr && !state_.options.step_everything && state_.plan->fast_paths;
 }
 
 void DeadlineScheduler::add_produced(std::uint32_t rank, Produced produced) {
@@ -370,7 +376,16 @@ void DeadlineScheduler::leave_to_tasks(std::span<const std::uint32_t> ranks) {
 
 void DeadlineScheduler::run(EpochTask& task, const DividedInput* divided) {
   begin_epoch(task, divided == nullptr ? nullptr : &divided->times);
-  run_positions(task, divided == nullptr ? task.epoch.types : divided->raw[shard_]);
+  const std::vector<Rows>& raw = divided == nullptr ? task.epoch.types : divided->raw[shard_];
+  const ChainShard chain{.state = state_,
+                         .component = component_,
+                         .shard = shard_,
+                         .times = times_,
+                         .notes = notes_,
+                         .produced = produced_};
+  const bool is_one_event = task.epoch.positions == 1 && task.epoch.ticks == 0;
+  if (trace_ != nullptr || !may_batch() || is_one_event || !can_run_chain(chain)) run_positions(task, raw);
+  else run_chain(chain, task, pointers(raw));
   end_epoch(task);
 }
 

@@ -16,6 +16,7 @@ class TraceReplay;
 /// Runs a component in which deadlines of one operator decide about those of another: at each position the deadlines one by one, in the
 /// order (time, releases first, stage rank, first row), the rows of one flowing through all stages before the next is looked for
 /// (docs/reference/semantics.md#deadlines). Stretches of positions at which nothing can fall due are taken as a whole.
+/// Where possible, run() computes the same order in batches (chain/README.md).
 class DeadlineScheduler {
  public:
   /// Both outlive this.
@@ -92,6 +93,8 @@ class DeadlineScheduler {
   /// Lets the stages from `rank` on take those rows and what is in produced_.
   void flow_from(std::uint32_t rank, std::span<const data::Rows* const> raw, bool end_of_input);
   void receive(std::uint32_t rank, data::Rows rows, bool end_of_input);
+  /// False where every step is observed, and in the reference runs of tests.
+  [[nodiscard]] bool may_batch() const;
   void add_produced(std::uint32_t rank, Produced produced);
   static void finish_stage(std::span<DeadlineScheduler> shards, std::uint32_t rank);
 

@@ -62,6 +62,18 @@ void EffectBuffer::set_turns(std::uint32_t shard, const std::vector<catalog::Sha
   }
 }
 
+void EffectBuffer::renumber_lists(std::span<const std::uint32_t> numbers) {
+  // The warning of an input filter carries a list number of the producer, which may be out of range.
+  const auto renumber = [&](std::uint32_t& list) { list = list < numbers.size() ? numbers[list] : list; };
+  for (Chunk& chunk : chunks_) {
+    for (Line& line : chunk.lines) renumber(line.list);
+    if (!chunk.has_rows()) continue;
+    auto keys = std::make_shared<data::Keys>(*chunk.rows.keys);
+    for (std::uint32_t& list : keys->list) renumber(list);
+    chunk.rows.keys = std::move(keys);
+  }
+}
+
 EffectBuffer EffectBuffer::copy_for(std::uint32_t stage, const std::shared_ptr<const std::string>& type) const {
   EffectBuffer copy = *this;
   for (Chunk& chunk : copy.chunks_) {

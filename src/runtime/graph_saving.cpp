@@ -15,6 +15,18 @@ constexpr std::uint32_t program_version = 2, stream_version = StageTime::saved_v
 /// The first class of keys of a shard.
 std::uint32_t first_class(std::uint32_t shard, std::uint32_t shards) { return (shard * data::key_classes + shards - 1) / shards; }
 
+std::vector<state::BlobName> shard_blob_names(state::BlobName name, std::uint32_t shards) {
+  std::vector<state::BlobName> names;
+  for (std::uint32_t shard = 0; shard < shards; ++shard) {
+    if (shards > 1) {
+      name.first_class = first_class(shard, shards);
+      name.end_class = first_class(shard + 1, shards);
+    }
+    names.push_back(name);
+  }
+  return names;
+}
+
 /// By what the rows of a component are divided: a state of another division must be resharded.
 std::string division_key(const plan::Division& division) {
   std::string text;
@@ -59,23 +71,16 @@ void Graph::save(state::SavedStateWriter& to) const {
 }
 
 void Graph::save_operator(std::uint32_t rank, std::size_t op, state::BlobName name, state::SavedStateWriter& to) const {
-  const bool is_remote = runs_in_tasks(rank, op);
-  std::vector<std::string> local;
-  for (std::uint32_t shard = 0; !is_remote && shard < shards_[component_of_[rank]]; ++shard) {
-    state::SnapshotWriter bytes;
-    state_.stage(shard, rank).operator_at(op).save(bytes);
-    local.push_back(bytes.take());
+  if (!runs_in_tasks(rank, op)) {
+    const auto save_shard = [&](std::uint32_t shard, state::SnapshotWriter& blob) {
+      state_.stage(shard, rank).operator_at(op).save(blob);
+    };
+    return to.add_shards(shard_blob_names(std::move(name), shards_[component_of_[rank]]), save_shard);
   }
-  const std::vector<std::string>& kept = is_remote ? tasks_->saved(rank, op) : local;
+  const std::vector<std::string>& kept = tasks_->saved(rank, op);
   if (std::ranges::all_of(kept, &std::string::empty)) return;
-  const auto shards = static_cast<std::uint32_t>(kept.size());
-  for (std::uint32_t shard = 0; shard < shards; ++shard) {
-    if (shards > 1) {
-      name.first_class = first_class(shard, shards);
-      name.end_class = first_class(shard + 1, shards);
-    }
-    to.add(name, kept[shard]);
-  }
+  const std::vector<state::BlobName> names = shard_blob_names(std::move(name), static_cast<std::uint32_t>(kept.size()));
+  for (std::size_t shard = 0; shard < kept.size(); ++shard) to.add(names[shard], kept[shard]);
 }
 
 Result<void> Graph::load_program(const state::SavedState& from) {
@@ -146,17 +151,18 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
       const state::Blob& blob = from.blobs()[number];
       if (blob.name.part != part) continue;
       if (blob.name.version > stage.operators[op].spec->state_version()) {
-        return Error(ErrorCode::version_mismatch,
-                     fmt::format("the state of {} in stream {} was saved by a newer release. Hint: upgrade Varpulis "
-                                 "to that release or a later one",
-                                 part, stage.name));
+        return Error(
+            ErrorCode::version_mismatch,
+            fmt::format("the state of operator `{}` in stream {} was saved by a newer release. Hint: upgrade Varpulis "
+                        "to that release or a later one",
+                        part, stage.name));
       }
       saved.push_back({.bytes = blob.bytes, .version = blob.name.version});
     }
     if (saved.empty()) continue;
     if (Result<void> loaded = load_operator(rank, op, saved, same_key); !loaded)
       return std::move(loaded).error().during(
-          fmt::format("reading the saved state of {} in stream {}", part, stage.name));
+          fmt::format("reading the saved state of operator `{}` in stream {}", part, stage.name));
   }
   return {};
 }

@@ -194,6 +194,14 @@ catalog::OperatorContext StageRunner::context(catalog::Effects& effects, const S
           .is_read = call.is_read};
 }
 
+catalog::OperatorContext StageRunner::begin_operator(std::uint32_t op, const StageCall& call) {
+  if (call.notes != nullptr) {
+    call.notes->origin = (std::uint64_t{stage_.rank} << 32U) + op + 1;
+    call.notes->wave = call.wave.value_or(op + 1);
+  }
+  return context(operator_effects_[op], call);
+}
+
 template <typename Invoke>
 Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, Invoke invoke) {
   next_list_ = std::max(next_list_, first_list);
@@ -201,17 +209,12 @@ Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, I
   for (auto op = static_cast<std::uint32_t>(first); op < count; ++op) {
     const std::size_t rows_in = rows.size();
     const Rows traced = call.stage_observer != nullptr ? rows : Rows();
-    catalog::OperatorContext operator_context = context(operator_effects_[op], call);
-    if (call.notes != nullptr) {
-      call.notes->origin = (std::uint64_t{stage_.rank} << 32U) + op + 1;
-      call.notes->wave = call.wave.value_or(op + 1);
-    }
+    catalog::OperatorContext operator_context = begin_operator(op, call);
     Collected collected;
     invoke(op, rows, operator_context, collected);
     rows = collected.take();
     if (call.stage_observer != nullptr) call.stage_observer->rows_passed(stage_.name, op, traced, rows);
-    counts_.operators[op].first += rows_in;
-    counts_.operators[op].second += rows.size();
+    count_operator(op, rows_in, rows.size());
     if (call.stage_observer != nullptr && rows_in > 0) {
       call.stage_observer->operator_ran(stage_.name, stage_.operators[op].name, rows_in, rows.size());
     }

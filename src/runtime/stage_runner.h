@@ -63,6 +63,16 @@ class StageRunner {
   }
   void count(catalog::Counter counter, std::uint64_t amount) { catalog::add_count(counts_.counters[static_cast<std::size_t>(counter)], amount); }
 
+  // For a caller that runs the operators itself.
+  [[nodiscard]] catalog::OperatorContext begin_operator(std::uint32_t op, const StageCall& call);
+  void count_input(std::uint64_t rows) { counts_.rows_in += rows; }
+  void count_operator(std::uint32_t op, std::uint64_t rows_in, std::uint64_t rows_out) {
+    counts_.operators[op].first += rows_in;
+    counts_.operators[op].second += rows_out;
+  }
+  [[nodiscard]] std::vector<data::Rows> take_passed_by() { return std::exchange(passed_by_, {}); }
+  [[nodiscard]] EffectBuffer& pending_effects() { return effects_; }
+
   [[nodiscard]] std::size_t operator_count() const { return operators_.size(); }
   [[nodiscard]] catalog::Operator& operator_at(std::size_t op) { return *operators_[op]; }
   [[nodiscard]] const catalog::Operator& operator_at(std::size_t op) const { return *operators_[op]; }

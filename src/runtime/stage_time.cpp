@@ -12,6 +12,14 @@ EventTime plus(EventTime a, std::int64_t b) { return a.ns > EventTime::max().ns 
 /// a - b without overflow, b >= 0.
 EventTime minus(EventTime a, std::int64_t b) { return a.ns < EventTime::min().ns + b ? EventTime::min() : EventTime{a.ns - b}; }
 
+/// Writes in place: copying a temporary with narrow fields stalls store forwarding.
+void add_time_step(std::vector<catalog::TimeStep>& steps, std::uint32_t position, EventTime time, bool inferred) {
+  catalog::TimeStep& step = steps.emplace_back();
+  step.position = position;
+  step.time = time;
+  step.inferred = inferred;
+}
+
 }  // namespace
 
 Arrivals::Arrivals(const data::Epoch& from, bool with_times) : epoch(from) {
@@ -144,7 +152,7 @@ void StageTime::observe(const Arrivals& arrivals, const RawRows::List& own, std:
     const Meaning& means = type < meanings.size() ? meanings[type] : nothing;
     const EventTime before = time();
     arrive(means, {arrivals.time[p]}, {epoch.clock[p]});
-    if (time() != before) steps.push_back({.position = p, .time = time(), .inferred = inferred()});
+    if (time() != before) add_time_step(steps, p, time(), inferred());
   }
 }
 
@@ -216,7 +224,7 @@ void StageTime::observe_own(const data::Epoch& epoch, const RawRows::List& own, 
   const auto observe_one = [&](std::uint32_t position, auto change) {
     const EventTime before = time_;
     change();
-    if (time_ != before) steps.push_back({.position = position, .time = time_, .inferred = time_inferred_});
+    if (time_ != before) add_time_step(steps, position, time_, time_inferred_);
   };
   for (std::uint32_t at = begin; at < end;) {
     Cursor* nearest = nullptr;
@@ -244,7 +252,7 @@ void StageTime::observe_without_pause(const data::Epoch& epoch, const RawRows::L
     if (time <= time_) continue;
     time_ = time;
     time_inferred_ = false;
-    steps.push_back({.position = own[row.chunk]->position(row.index), .time = time, .inferred = false});
+    add_time_step(steps, own[row.chunk]->position(row.index), time, false);
   }
   idle_base_ = time_;
   last_clock_ = EventTime{epoch.clock[own[order.back().chunk]->position(order.back().index)]};

@@ -161,7 +161,9 @@ class ScenarioRun {
     if (const Section* section = file_.find("expect-error")) {
       if (!compilation.diagnostics.has_errors())
         return Error(ErrorCode::invalid_data,
-                     fmt::format("{}:{}: expected an error, but the program was accepted", file_.path, section->line));
+                     fmt::format("{}:{}: expected an error, but the program was accepted. Hint: correct the program, "
+                                 "or replace the `expect-error` section with `expect`",
+                                 file_.path, section->line));
       compare_outline(*section, rendered(compilation, Severity::error), &diagnostics_outline);
     } else if (compilation.diagnostics.has_errors()) {
       return Error(ErrorCode::invalid_data, "the program was rejected:\n" + rendered(compilation, Severity::error));
@@ -219,7 +221,9 @@ class ScenarioRun {
     if (!formatted)
       return Error(
           ErrorCode::invalid_data,
-          fmt::format("{}:{}: the program cannot be formatted because it has syntax errors", file_.path, section.line));
+          fmt::format(
+              "{}:{}: the program cannot be formatted because it has syntax errors. Hint: `varpulis check` shows them",
+              file_.path, section.line));
     compare_text(section, *formatted);
     return {};
   }

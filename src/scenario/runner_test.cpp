@@ -145,7 +145,8 @@ TEST(Runner, says_why_a_scenario_cannot_be_run) {
   EXPECT_NE(why("--- program\nstream S = T .whre(v)\n--- expect\n").find("the program was rejected:\nerror[E"),
             std::string::npos);
   EXPECT_EQ(why("--- program\nstream S = T .emit()\n--- expect-error\n", "fail_a.scn"),
-            "fail_a.scn:3: expected an error, but the program was accepted\n");
+            "fail_a.scn:3: expected an error, but the program was accepted. Hint: correct the program, or replace the "
+            "`expect-error` section with `expect`\n");
   constexpr std::string_view begin = "--- program\nstream S = T .emit()\n--- input\nT {}\n";
   EXPECT_EQ(why(fmt::format("{}@crash\n--- expect\n", begin)),
             "a.scn:5: unknown directive '@crash': expected @restart, @watermark or an event\n");

@@ -56,7 +56,9 @@ Result<void> check_heading(const std::string& path, const Section& section) {
     const std::size_t equals = option.find('=');
     const auto& known = equals == std::string::npos ? kind->words : kind->values;
     if (std::ranges::find(known, std::string_view(option).substr(0, equals)) == known.end()) {
-      return wrong(path, section.line, fmt::format("the section '{}' has no option '{}'", section.kind, option));
+      return wrong(path, section.line,
+                   fmt::format("the section '{}' has no option '{}'. Hint: remove the option, or correct its spelling",
+                               section.kind, option));
     }
   }
   return {};

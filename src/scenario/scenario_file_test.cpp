@@ -42,7 +42,8 @@ TEST(ScenarioFile, keeps_options_with_values) {
 
 TEST(ScenarioFile, names_the_line_of_every_mistake) {
   EXPECT_EQ(error_of("--- program\n--- exepct\n"), "a.scn:2: unknown section 'exepct', did you mean 'expect'?");
-  EXPECT_EQ(error_of("--- program\n--- expect sorted\n"), "a.scn:2: the section 'expect' has no option 'sorted'");
+  EXPECT_EQ(error_of("--- program\n--- expect sorted\n"),
+            "a.scn:2: the section 'expect' has no option 'sorted'. Hint: remove the option, or correct its spelling");
   EXPECT_EQ(error_of("--- program\n--- expect\n--- program\n"),
             "a.scn:3: duplicate section 'program', first defined on line 1");
   EXPECT_EQ(error_of("stream S = T\n"),

@@ -40,7 +40,17 @@ struct Cursor {
 
   [[gnu::always_inline]] std::uint64_t varint() {
     if (at != end && static_cast<unsigned char>(*at) < 0x80) return static_cast<unsigned char>(*at++);
-    return long_varint();
+    std::uint64_t word = 0;
+    if (left() < sizeof word) return long_varint();
+    std::memcpy(&word, at, sizeof word);
+    const std::uint64_t last_bytes = ~word & 0x8080808080808080U;
+    if (last_bytes == 0) return long_varint();
+    at += std::countr_zero(last_bytes) / 8 + 1;
+    // Joins the groups of 7 bits in pairs, three times.
+    word &= last_bytes ^ (last_bytes - 1);
+    word = (word & 0x007f007f007f007fU) | (word & 0x7f007f007f007f00U) >> 1U;
+    word = (word & 0x00003fff00003fffU) | (word & 0x3fff00003fff0000U) >> 2U;
+    return (word & 0x0fffffffU) | (word >> 32U) << 28U;
   }
   [[gnu::always_inline]] std::string_view bytes(std::uint64_t size) {
     if (size > left()) [[unlikely]] {
@@ -111,8 +121,14 @@ struct Cursor {
       std::memcpy(&last, text.data() + text.size() - sizeof last, sizeof last);
       return ((first | last) & 0x8080808080808080U) == 0;
     };
-    if (text.size() < 4 || text.size() > 16) return codec::is_ascii(text);
-    return text.size() < 8 ? both_ends(std::uint32_t{0}) : both_ends(std::uint64_t{0});
+    if (text.size() < 4) return text.empty() || ((text.front() | text[text.size() / 2] | text.back()) & 0x80) == 0;
+    if (text.size() < 8) return both_ends(std::uint32_t{0});
+    std::uint64_t middle = 0;
+    for (std::size_t i = 8; i + 8 < text.size(); i += 8) {
+      std::memcpy(&middle, text.data() + i, sizeof middle);
+      if ((middle & 0x8080808080808080U) != 0) return false;
+    }
+    return both_ends(std::uint64_t{0});
   }
 };
 

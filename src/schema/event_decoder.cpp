@@ -22,6 +22,10 @@ bool holds_text(const Cell& cell) {
   return cell.kind == Cell::Kind::text || (cell.kind == Cell::Kind::value && cell.value.kind() == data::Kind::text);
 }
 
+bool starts_within(std::string_view part, std::string_view whole) {
+  return reinterpret_cast<std::uintptr_t>(part.data()) - reinterpret_cast<std::uintptr_t>(whole.data()) < whole.size();
+}
+
 }  // namespace
 
 void append_event_line(std::string& json, std::string_view type, const data::Value& time, std::string_view members,
@@ -95,27 +99,29 @@ inline bool EventDecoder::find_time(EventTime& time) {
   return is_plain;
 }
 
-[[gnu::always_inline]] inline void EventDecoder::write(const Cell& cell, data::ColumnBuilder& column) {
-  const std::size_t row = type_->row();
+[[gnu::always_inline]] inline void EventDecoder::write(const Cell& cell, data::ColumnBuilder& column, const Row& row) {
   switch (cell.kind) {
     case Cell::Kind::missing: return;
-    case Cell::Kind::null: return column.null(row);
-    case Cell::Kind::boolean: return column.boolean(row, cell.bits != 0);
-    case Cell::Kind::integer: return column.integer(row, static_cast<std::int64_t>(cell.bits));
-    case Cell::Kind::real: return column.real(row, std::bit_cast<double>(cell.bits));
+    case Cell::Kind::null: return column.null(row.number);
+    case Cell::Kind::boolean: return column.boolean(row.number, cell.bits != 0);
+    case Cell::Kind::integer: return column.integer(row.number, static_cast<std::int64_t>(cell.bits));
+    case Cell::Kind::real: return column.real(row.number, std::bit_cast<double>(cell.bits));
     case Cell::Kind::text:
-      if (cell.text.size() <= data::TextView::inline_max) return column.text_view(row, cell.text);
-      return column.text(row, cell.text);
+      if (cell.text.size() <= data::TextView::inline_max) return column.text_view(row.number, cell.text);
+      // Symbols and defaults point into the schema, which the column may outlive.
+      if (!starts_within(cell.text, row.bytes)) return column.text(row.number, cell.text);
+      column.text_view(row.number, cell.text);
+      return column.keep(row.owner);
     case Cell::Kind::time:
       time_text_.clear();
       append_time(time_text_, {static_cast<std::int64_t>(cell.bits)});
-      return column.text(row, time_text_);
-    case Cell::Kind::value: return column.value(row, cell.value);
+      return column.text(row.number, time_text_);
+    case Cell::Kind::value: return column.value(row.number, cell.value);
   }
 }
 
 /// Establishes a layout. Later rows with the same or fewer fields have it too, and need no lookups.
-void EventDecoder::write_with_lookup() {
+void EventDecoder::write_with_lookup(const Row& row) {
   const std::span<const std::string> names = record_.names();
   auto output = outputs_.begin();
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -124,12 +130,13 @@ void EventDecoder::write_with_lookup() {
       continue;
     }
     output->column = cells_[i].kind == Cell::Kind::missing ? nullptr : type_->field(names[i]);
-    if (output->column != nullptr) write(cells_[i], *output->column);
+    if (output->column != nullptr) write(cells_[i], *output->column, row);
     ++output;
   }
 }
 
-bool EventDecoder::decode(std::string_view bytes, data::EpochBuilder& builder) {
+bool EventDecoder::decode(std::string_view bytes, const std::shared_ptr<const void>& owner,
+                          data::EpochBuilder& builder) {
   constexpr std::size_t escape_bytes = 6;  // the longest JSON of a byte
   Cursor from(bytes);
   record_.decode(from, cells_);
@@ -143,11 +150,12 @@ bool EventDecoder::decode(std::string_view bytes, data::EpochBuilder& builder) {
   }
   EventTime time;
   if (!find_time(time)) return false;
+  const Row row{type_->row(), bytes, owner};
   if (needs_lookup) {
-    write_with_lookup();
+    write_with_lookup(row);
   } else {
     for (const Output& output : outputs_) {
-      if (output.column != nullptr) write(cells_[output.field], *output.column);
+      if (output.column != nullptr) write(cells_[output.field], *output.column, row);
     }
   }
   builder.end_event(*type_, time_keeper_.keep(time));

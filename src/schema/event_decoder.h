@@ -17,8 +17,10 @@ class EventDecoder {
 
   /// Starts a run of decode() calls, between which nothing else uses the builder.
   void begin_run(data::EpochBuilder& builder);
+  /// Columns keep `owner` for their views into `bytes`.
   /// False: nothing was written, and the record needs its JSON line.
-  [[nodiscard]] bool decode(std::string_view bytes, data::EpochBuilder& builder);
+  [[nodiscard]] bool decode(std::string_view bytes, const std::shared_ptr<const void>& owner,
+                            data::EpochBuilder& builder);
 
   /// All fields. Errors: the record is corrupt.
   [[nodiscard]] Result<data::Map> fields_of(std::string_view bytes) const;
@@ -31,9 +33,14 @@ class EventDecoder {
     bool is_declared_number = false;
     data::ColumnBuilder* column = nullptr;  // null: not known to be in the builder's current layout
   };
+  struct Row {
+    std::size_t number;
+    std::string_view bytes;
+    const std::shared_ptr<const void>& owner;
+  };
   void project(const data::Projection::Type* wanted);
-  void write_with_lookup();
-  void write(const Cell& cell, data::ColumnBuilder& column);
+  void write_with_lookup(const Row& row);
+  void write(const Cell& cell, data::ColumnBuilder& column, const Row& row);
   [[nodiscard]] bool find_time(EventTime& time);
 
   const RecordType& record_;

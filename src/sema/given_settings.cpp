@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/edit_distance.h"
+#include "base/hinted_message.h"
 #include "catalog/secret.h"
 #include "data/text.h"
 #include "vpl/literals.h"
@@ -12,6 +13,12 @@ namespace {
 
 using catalog::ConnectorParameter;
 using catalog::ParameterKind;
+
+/// The hint of `cause`, or `fallback` if it has none.
+std::string hint_or(const Error& cause, std::string_view fallback) {
+  const std::string message = with_default_hint(cause.message(), fallback);
+  return message.substr(message.find(hint_marker) + hint_marker.size());
+}
 
 constexpr std::string_view profile_parameter = "profile";  // of every type that has secrets
 
@@ -121,11 +128,13 @@ void GivenSettings::add_profile() {
   if (!profile) {
     analysis_
         .error(code::credential_profile, at,
-               fmt::format("cannot load credentials profile `{}`: {}", name, profile.error().message()))
-        .help = profile.error().code() == ErrorCode::permission_denied
-                    ? "remove `profile` and set the credentials as parameters of the connector, or ask the "
-                      "administrator for access"
-                    : "check the profile in the file specified by `--credentials` or VARPULIS_CREDENTIALS";
+               fmt::format("cannot load credentials profile `{}`: {}", name, without_hint(profile.error().message())))
+        .help = hint_or(profile.error(),
+                        profile.error().code() == ErrorCode::permission_denied
+                            ? "remove `profile` and set the credentials as parameters of the connector, or ask the "
+                              "administrator for access"
+                            : "define the profile in a valid credentials file, and pass that file with `--credentials` "
+                              "or VARPULIS_CREDENTIALS");
     return;
   }
   if (type_ == nullptr) return;
@@ -221,10 +230,11 @@ std::string GivenSettings::resolved(const std::string& name, std::string text) {
       analysis_
           .error(code::credential, place == places_.end() ? at_ : place->second,
                  fmt::format("parameter `{}` refers to `${{{}}}`, which cannot be resolved: {}", name, reference,
-                             credential.error().message()))
-          .help = reference.starts_with("env:") ? "set the environment variable before starting varpulis"
-                                                : "store the secret in that file and make it readable only "
-                                                  "by the user that runs varpulis";
+                             without_hint(credential.error().message())))
+          .help = hint_or(credential.error(), reference.starts_with("env:")
+                                                  ? "set the environment variable before starting varpulis"
+                                                  : "store the secret in that file and make it readable only "
+                                                    "by the user that runs varpulis");
       return text;
     }
     text.replace(begin, end + 1 - begin, *credential);

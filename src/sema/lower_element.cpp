@@ -178,7 +178,7 @@ std::optional<Element> lower_element(Analysis& analysis, const Scope& scope, std
     analysis
         .error(code::element_expression, argument.at,
                fmt::format("this argument of {}() does not refer to a pattern step", function))
-        .help = "use a field of a step, such as `a.price`";
+        .help = "pass a field of a step here, such as `a.price`; the field comes before constant arguments";
     return std::nullopt;
   }
   const std::string alias = written_name(*reads.alias);

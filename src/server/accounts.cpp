@@ -1,5 +1,7 @@
 #include "server/accounts.h"
 
+#include "base/hinted_message.h"
+
 namespace varpulis::server {
 
 std::string TenantIds::here(std::string_view tenant) const {
@@ -44,7 +46,10 @@ Result<tenancy::Tenant> choose_tenant(const std::vector<tenancy::Tenant>& all, s
 Result<tenancy::Tenant> choose_tenant(const tenancy::Directory& directory, std::string_view wanted) {
   std::vector<tenancy::Tenant> all;
   for (const std::shared_ptr<const tenancy::Tenant>& each : directory.tenants()) all.push_back(*each);
-  return choose_tenant(all, wanted);
+  Result<tenancy::Tenant> chosen = choose_tenant(all, wanted);
+  if (chosen) return chosen;
+  return Error(chosen.error().code(),
+               add_to_hint(chosen.error().message(), "GET /api/v1/tenants lists the names and ids"));
 }
 
 }  // namespace varpulis::server

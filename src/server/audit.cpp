@@ -69,7 +69,7 @@ void Audit::write() {
       each.unshared(
           fmt::format("the operation may have succeeded, but could not be recorded in the audit log: {}. Hint: check "
                       "the result before you retry",
-                      shared.error().message()));
+                      without_hint(shared.error().message())));
     } else if (each.done) {
       each.done();
     }

@@ -85,7 +85,9 @@ std::optional<net::HttpAnswer> check_ticket(const Services& services, const Rout
                                             Call& call) {
   call.move = services.directory.move(tenancy::hash_of(ticket));
   if (!call.move || call.move->is_arrival() != route.former_path.starts_with(arrivals_path))
-    return refusal(401, "unknown_move", "unknown move ticket. Hint: check `varpulis moves` on both servers");
+    return refusal(401, "unknown_move",
+                   "unknown move ticket. Hint: check `varpulis moves` on both servers, and start the move again with "
+                   "`varpulis move` if it was aborted");
   call.caller = {.key_id = call.move->id, .tenant = call.move->tenant, .name = "another server", .rights = {}};
   return std::nullopt;
 }

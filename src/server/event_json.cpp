@@ -73,35 +73,38 @@ class ListWriter {
     if (!parts.id.empty() && parts.id != "null") list.ids.push_back({.event = list.events.size(), .id = parts.id});
     if (!list.rewritten) {
       // An event grows by four bytes at most, and had more than 24.
-      list.rewritten = std::make_unique_for_overwrite<char[]>(body_bytes_ + body_bytes_ / 4);
+      list.rewritten = std::make_unique_for_overwrite<char[]>(body_bytes_ + body_bytes_ / 4 + copy_width);
       at_ = list.rewritten.get();
     }
-    const char* const begin = at_;
-    put(R"({"event_type": )");
-    put(parts.type);
-    if (!parts.time.empty()) {
-      put(R"(, "timestamp": )");
-      put(parts.time);
-    }
-    put(R"(, "data": )");
-    put(parts.fields);
-    if (!parts.id.empty() || parts.has_others) *at_++ = live::RequestKeys::content_end;
-    if (!parts.id.empty()) {
-      put(R"(,"id":)");
-      put(parts.id);
-    }
-    if (parts.has_others) put_others(parts.whole);
-    put("}");
-    list.events.emplace_back(begin, at_);
+    char* to = copy(put(at_, R"({"event_type": )"), parts.type);
+    if (!parts.time.empty()) to = copy(put(to, R"(, "timestamp": )"), parts.time);
+    to = copy(put(to, R"(, "data": )"), parts.fields);
+    if (!parts.id.empty() || parts.has_others) *to++ = live::RequestKeys::content_end;
+    if (!parts.id.empty()) to = copy(put(to, R"(,"id":)"), parts.id);
+    if (parts.has_others) to = put_others(to, parts.whole);
+    *to++ = '}';
+    list.events.emplace_back(at_, to);
+    at_ = to;
   }
 
   EventList list;
 
  private:
-  void put(std::string_view text) { at_ = std::ranges::copy(text, at_).out; }
+  static constexpr std::size_t copy_width = 32;
+  static_assert(copy_width <= codec::Input::padding);
+
+  [[gnu::always_inline]] static char* put(char* to, std::string_view literal) {
+    std::memcpy(to, literal.data(), literal.size());
+    return to + literal.size();
+  }
+  /// Copies a part of the body in whole blocks, which is faster for short parts. Both buffers are padded.
+  [[gnu::always_inline]] static char* copy(char* to, std::string_view part) {
+    for (std::size_t at = 0; at < part.size(); at += copy_width) std::memcpy(to + at, &part[at], copy_width);
+    return to + part.size();
+  }
 
   /// The members beside `fields`, except those that would change the type, the time or the fields of the event.
-  void put_others(std::string_view object) {
+  [[gnu::noinline]] static char* put_others(char* to, std::string_view object) {
     JsonCursor cursor(object);
     const char* behind = object.data();  // the previous member
     [[maybe_unused]] const bool is_object = cursor.members([&](std::string_view name, std::string_view value) {
@@ -110,9 +113,9 @@ class ListWriter {
       const codec::Special special = codec::classify(name);
       if (name == "fields" || name == "id" || codec::is_envelope_member(special) || codec::rank_of(special) >= 0)
         return;
-      put(",");
-      put({begin, end});
+      to = copy(put(to, ","), {begin, end});
     });
+    return to;
   }
 
   std::size_t body_bytes_;
@@ -142,9 +145,9 @@ class BatchReader {
       std::string_view text;
       return cursor_.value(text);
     }
-    EventParts parts;
+    EventParts& parts = parts_;
     const char* const begin = cursor_.at();
-    const auto fits = [&](const EventLayout& layout) { return layout.take_apart(begin, end_, of_values_, parts); };
+    const auto fits = [&](EventLayout& layout) { return layout.take_apart(begin, end_, of_values_, parts); };
     if (layouts_.find_if(fits) != nullptr) {
       cursor_.go_to(begin + parts.whole.size());
     } else {
@@ -167,6 +170,7 @@ class BatchReader {
   JsonCursor of_values_;  // its errors say only that a layout does not fit
   const char* end_;
   bool fast_paths_;
+  EventParts parts_;  // reused, because clearing it for each event is measurable
   ListWriter writer_;
   codec::KnownLayouts<EventLayout> layouts_;
   std::size_t number_ = 0;

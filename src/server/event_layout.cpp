@@ -5,15 +5,21 @@
 namespace varpulis::server {
 namespace {
 
+[[gnu::noinline]] const char* end_of_scanned_value(const char* begin, JsonCursor& cursor) {
+  cursor.go_to(begin);
+  std::string_view text;
+  return cursor.value(text) ? cursor.at() : nullptr;
+}
+
 /// Null: it is no JSON.
 const char* end_of_value(const char* begin, JsonCursor& cursor) {
   const codec::ValueSpan plain = codec::plain_value_at(begin);
   const char* const end = begin + plain.size;
+  if (plain.size == 0) return end_of_scanned_value(begin, cursor);
+  if (*begin == '"') return end;  // the whole body is valid UTF-8
   // A number goes on where it is long or has an exponent.
-  if (plain.size > 0 && plain.shape != codec::ValueSpan::Shape::other && (*end == ',' || *end == '}')) return end;
-  cursor.go_to(begin);
-  std::string_view text;
-  return cursor.value(text) ? cursor.at() : nullptr;
+  if (plain.shape != codec::ValueSpan::Shape::other && (*end == ',' || *end == '}')) return end;
+  return end_of_scanned_value(begin, cursor);
 }
 
 }  // namespace
@@ -22,55 +28,56 @@ std::optional<EventLayout> EventLayout::of(std::string_view object) {
   EventLayout layout;
   JsonCursor cursor(object);
   const char* behind = object.data();  // the last value
-  const auto add = [&](Role role) {
-    layout.values_.push_back({.before = codec::ExpectedBytes({behind, cursor.at()}), .role = role});
+  const auto add_value = [&] {
+    layout.separators_.push_back({.bytes = codec::ExpectedBytes({behind, cursor.at()})});
     std::string_view text;
     if (!cursor.value(text)) return false;
     behind = cursor.at();
     return true;
   };
+  const auto add_fields = [&] { return cursor.object([&](std::string_view /*field*/) { return add_value(); }); };
   const auto here = [&] {
-    return Place{.value = layout.values_.size(), .offset = static_cast<std::size_t>(cursor.at() - behind)};
+    return Place{.separator = layout.separators_.size(), .offset = static_cast<std::size_t>(cursor.at() - behind)};
+  };
+  const auto mark = [&](Range& range, const auto& add) {
+    range.begin = here();
+    if (!add()) return false;
+    range.end = here();
+    return true;
   };
   const bool is_learnt = cursor.object([&](std::string_view name) {
-    if (name == "id") return add(Role::id);
-    if (name == "event_type") return add(Role::type);
-    if (name == "timestamp") return add(Role::time);
-    layout.has_others_ |= name != "fields";
-    if (name != "fields") return add(Role::none);
-    layout.fields_begin_ = here();
-    if (!cursor.object([&](std::string_view /*field*/) { return add(Role::none); })) return false;
-    layout.fields_end_ = here();
-    return true;
+    if (name == "id") return mark(layout.id_, add_value);
+    if (name == "event_type") return mark(layout.type_, add_value);
+    if (name == "timestamp") return mark(layout.time_, add_value);
+    if (name == "fields") return mark(layout.fields_, add_fields);
+    layout.has_others_ = true;
+    return add_value();
   });
   if (!is_learnt) return std::nullopt;
-  layout.behind_ = codec::ExpectedBytes({behind, cursor.at()});
+  layout.separators_.push_back({.bytes = codec::ExpectedBytes({behind, cursor.at()})});
   return layout;
 }
 
-bool EventLayout::take_apart(const char* begin, const char* end, JsonCursor& cursor, EventParts& parts) const {
-  const char *at = begin, *fields_begin = nullptr, *fields_end = nullptr;
-  const auto pass = [&](const codec::ExpectedBytes& bytes, std::size_t value) {
-    if (end - at < bytes.size() || !bytes.are_at(at)) return false;
-    if (value == fields_begin_.value) fields_begin = at + fields_begin_.offset;
-    if (value == fields_end_.value) fields_end = at + fields_end_.offset;
-    at += bytes.size();
-    return true;
-  };
-  parts = {};
-  for (std::size_t i = 0; i < values_.size(); ++i) {
-    if (!pass(values_[i].before, i)) return false;
-    const char* const behind = end_of_value(at, cursor);
-    if (behind == nullptr) return false;
-    if (values_[i].role == Role::type) parts.type = {at, behind};
-    if (values_[i].role == Role::time) parts.time = {at, behind};
-    if (values_[i].role == Role::id) parts.id = {at, behind};
-    at = behind;
+[[gnu::flatten]] bool EventLayout::take_apart(const char* begin, const char* end, JsonCursor& cursor,
+                                              EventParts& parts) {
+  const char* at = begin;
+  const Separator* const last = &separators_.back();
+  for (Separator* separator = separators_.data();; ++separator) {
+    if (end - at < separator->bytes.size() || !separator->bytes.are_at(at)) return false;
+    separator->found = at;
+    at += separator->bytes.size();
+    if (separator == last) break;
+    at = end_of_value(at, cursor);
+    if (at == nullptr) return false;
   }
-  if (!pass(behind_, values_.size())) return false;
+  const auto address = [this](Place place) { return separators_[place.separator].found + place.offset; };
+  const auto text = [&](const Range& range) { return std::string_view(address(range.begin), address(range.end)); };
   parts.whole = {begin, at};
+  parts.type = text(type_);
+  parts.time = text(time_);
+  parts.fields = text(fields_);
+  parts.id = text(id_);
   parts.has_others = has_others_;
-  parts.fields = {fields_begin, fields_end};
   return true;
 }
 

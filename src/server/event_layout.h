@@ -24,22 +24,24 @@ class EventLayout {
 
   /// Whether an object that is laid out like this one, and is JSON, begins at `begin` and ends before `end`. `cursor` is
   /// for values that are not plain.
-  [[nodiscard]] bool take_apart(const char* begin, const char* end, JsonCursor& cursor, EventParts& parts) const;
+  [[nodiscard]] bool take_apart(const char* begin, const char* end, JsonCursor& cursor, EventParts& parts);
 
  private:
-  enum class Role : std::uint8_t { none, type, time, id };
-  struct Value {
-    codec::ExpectedBytes before;
-    Role role = Role::none;
+  /// The constant text before a value, or after the last one.
+  struct Separator {
+    codec::ExpectedBytes bytes;
+    const char* found = nullptr;  // in the latest event
   };
-  /// A place in what stands before a value, or behind the last one.
   struct Place {
-    std::size_t value = SIZE_MAX, offset = 0;
+    std::size_t separator = 0, offset = 0;
+  };
+  /// Empty by default.
+  struct Range {
+    Place begin, end;
   };
 
-  std::vector<Value> values_;
-  codec::ExpectedBytes behind_;
-  Place fields_begin_, fields_end_;
+  std::vector<Separator> separators_;
+  Range type_, time_, id_, fields_;
   bool has_others_ = false;
 };
 

@@ -219,7 +219,9 @@ Result<void> SignIn::change(const tenancy::User& user, const Change& change, std
 
 Result<void> SignIn::change_password(const tenancy::User& user, std::string_view current, const std::string& next, std::string_view kept_session) {
   VARPULIS_TRY(const bool is_right, identity::is_password(current, user.password_hash));
-  if (!is_right) return Error(ErrorCode::permission_denied, "the current password is incorrect");
+  if (!is_right)
+    return Error(ErrorCode::permission_denied,
+                 "the current password is incorrect. Hint: enter it again, or ask an administrator to reset it");
   return change(user, {.role = {}, .is_disabled = {}, .password = Secret(next)}, kept_session);
 }
 

@@ -36,7 +36,7 @@ class ProgramRun::Checkpoints final : public live::CheckpointStore {
     run_.process_.world().trace(run_.process_.machine(), "{} saves from entry {}", run_.program_.id, first_entry);
     run_.process_.world().count("checkpoints");
     if (!run_.program_.replica) return {};
-    return run_.program_.replica->keep({.bytes = bytes, .first_entry = first_entry});
+    return run_.program_.replica->keep({.bytes = state::StoredBytes::of(bytes), .first_entry = first_entry});
   }
   Result<std::optional<live::Checkpoint>> latest(std::vector<std::string>& /*damaged*/) override {
     VARPULIS_CHECK(reach(folder_, run_.process_, false));

@@ -19,6 +19,11 @@ Outline::Piece& current_table(Outline& outline) {
   return outline.pieces.back();
 }
 
+class DiscardingSink final : public ByteSink {
+ public:
+  void write(std::string_view /*block*/) override {}
+};
+
 }  // namespace
 
 void put_max(SnapshotWriter& to, std::int64_t value) {
@@ -47,9 +52,21 @@ void begin_table(SnapshotWriter& to, TableKind kind, std::uint64_t records, std:
   to.outline()->latest_table[kind] = to.outline()->pieces.size() - 1;
 }
 
-void begin_nested(SnapshotWriter& to) { add_piece(to, Outline::Kind::nested_begin); }
-
-void end_nested(SnapshotWriter& to) { add_piece(to, Outline::Kind::nested_end); }
+void put_nested_items(SnapshotWriter& to, const std::function<void(SnapshotWriter&)>& save) {
+  if (add_piece(to, Outline::Kind::nested_begin)) {
+    save(to);
+    add_piece(to, Outline::Kind::nested_end);
+    return;
+  }
+  DiscardingSink sink;
+  SnapshotWriter measured(sink);
+  save(measured);
+  if (measured.size() == measured.bytes().size()) return to.put(measured.bytes());
+  to.begin_string(measured.size());
+  const std::uint64_t end = to.size() + measured.size();
+  save(to);
+  VARPULIS_ASSERT(to.size() == end);
+}
 
 bool in_any_shard(SnapshotWriter& to, bool condition) {
   Outline* const outline = to.outline();

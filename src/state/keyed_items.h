@@ -2,6 +2,7 @@
 // Snapshot items that say how they are divided among shards. An ordinary writer gets plain items, so the stored format
 // does not depend on them. During resharding they form the outline by which state/redistribution.h splices snapshots.
 // Items outside a Record that are written with SnapshotWriter::put() must be equal in all shards.
+#include <functional>
 #include <span>
 #include <utility>
 
@@ -86,20 +87,13 @@ void put_slots(SnapshotWriter& to, const Slots& slots, Save save) {
   save(std::remove_cvref_t<decltype(slots[0])>());
 }
 
-void begin_nested(SnapshotWriter& to);
-void end_nested(SnapshotWriter& to);
+/// Writes what `save` writes as one string, which a reader can skip. A string starts with its size, so a part larger
+/// than a block is saved twice, first to measure it.
+void put_nested_items(SnapshotWriter& to, const std::function<void(SnapshotWriter&)>& save);
 
-/// Writes what `part.save()` writes as one string, which a reader can skip.
 template <typename Part>
 void put_nested(SnapshotWriter& to, const Part& part) {
-  if (to.outline() == nullptr) {
-    SnapshotWriter own;
-    part.save(own);
-    return to.put(own.bytes());
-  }
-  begin_nested(to);
-  part.save(to);
-  end_nested(to);
+  put_nested_items(to, [&part](SnapshotWriter& nested) { part.save(nested); });
 }
 
 }  // namespace varpulis::state

@@ -36,11 +36,10 @@ struct OldShard {
   }
 };
 
-Error inconsistent_shards(std::string_view fault) {
-  return {
-      ErrorCode::invalid_data,
-      fmt::format("cannot reshard the state: {}. Hint: resume with the number of workers or partitions that saved it",
-                  fault)};
+Error inconsistent_shards(std::string_view fault, std::size_t saved_shards) {
+  return {ErrorCode::invalid_data, fmt::format("cannot redistribute the state among workers: {}. Hint: resume with the "
+                                               "program and the number of workers or partitions ({}) that saved it",
+                                               fault, saved_shards)};
 }
 
 template <typename Item>
@@ -152,7 +151,8 @@ class Splicer {
 
   Result<std::vector<std::string>> run() {
     for (OldShard& old : old_) {
-      if (!have_one_layout(old, old_.front())) return inconsistent_shards("its shards have different layouts");
+      if (!have_one_layout(old, old_.front()))
+        return inconsistent_shards("the workers saved it in different layouts", old_.size());
       assign_referenced(old.outline);
       for (const Outline::Piece& piece : old.outline.pieces) serials_ += piece.serials.size();
     }
@@ -210,13 +210,13 @@ class Splicer {
     const Outline::Piece& first = old_.front().outline.pieces[piece];
     if (first.table == TableKind::slot_keys) slot_keys_ = piece;
     if ((first.table == TableKind::all_slots || first.table == TableKind::some_slots) && !slot_keys_)
-      return inconsistent_shards("its windows have no keys");
+      return inconsistent_shards("its windows have no keys", old_.size());
     renumber_serials(piece);
     const Selection selection = first.table == TableKind::all_slots ? select_slots(piece) : select(piece, first.table);
     for (std::size_t shard = 0; shard < out_.size(); ++shard) {
       append_item(out_[shard], std::uint64_t{selection[shard].size()} | first.value);
       for (const Selected& record : selection[shard]) {
-        if (record.entry == nullptr) return inconsistent_shards("a key has no window");
+        if (record.entry == nullptr) return inconsistent_shards("a key has no window", old_.size());
         write_record(piece, *record.from, *record.entry, out_[shard]);
       }
     }

@@ -26,7 +26,7 @@ std::uint64_t number_at(std::string_view bytes, std::size_t at) {
 }
 
 Error damaged(std::string_view why) {
-  return {ErrorCode::invalid_data, fmt::format("the saved state is corrupt: {} (restore it from a backup)", why)};
+  return {ErrorCode::invalid_data, fmt::format("the saved state is corrupt: {}. Hint: restore it from a backup", why)};
 }
 
 }  // namespace
@@ -45,12 +45,33 @@ SavedStateWriter::~SavedStateWriter() = default;
 void SavedStateWriter::write(std::string_view bytes) {
   XXH3_64bits_update(&hash_->state, bytes.data(), bytes.size());
   offset_ += bytes.size();
-  write_(bytes);
+  for (std::size_t at = 0; at < bytes.size(); at += block_bytes_max) write_(bytes.substr(at, block_bytes_max));
 }
 
 void SavedStateWriter::add(BlobName name, std::string_view bytes) {
   write(bytes);
   entries_.push_back({.name = std::move(name), .size = bytes.size()});
+}
+
+void SavedStateWriter::add_shards(std::vector<BlobName> names,
+                                  const std::function<void(std::uint32_t, SnapshotWriter&)>& save) {
+  class BlobSink final : public ByteSink {
+   public:
+    explicit BlobSink(SavedStateWriter& to) : to_(to) {}
+    void write(std::string_view block) override { to_.write(block); }
+
+   private:
+    SavedStateWriter& to_;
+  };
+  BlobSink sink(*this);
+  const std::uint64_t begin = offset_;
+  for (std::uint32_t shard = 0; shard < names.size(); ++shard) {
+    SnapshotWriter blob(sink);
+    save(shard, blob);
+    blob.flush();
+    entries_.push_back({.name = std::move(names[shard]), .size = blob.size()});
+  }
+  if (offset_ == begin) entries_.resize(entries_.size() - names.size());
 }
 
 void SavedStateWriter::add(const SavedState& from) {
@@ -81,7 +102,7 @@ Result<SavedState> SavedState::open(std::string_view bytes) {
   if (!bytes.starts_with(magic)) {
     if (!bytes.starts_with(any_magic)) return damaged("invalid header, or not a checkpoint file");
     return Error(ErrorCode::version_mismatch,
-                 "the saved state was written by a newer release (upgrade varpulis to read it)");
+                 "the saved state was written by a newer release. Hint: upgrade Varpulis to read it");
   }
   if (bytes.size() < magic.size() + trailer_bytes || !bytes.ends_with(end_mark))
     return damaged("the data is truncated");

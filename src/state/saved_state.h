@@ -34,6 +34,7 @@ struct Blob {
 };
 
 class SavedState;
+class SnapshotWriter;
 
 class SavedStateWriter {
  public:
@@ -45,6 +46,8 @@ class SavedStateWriter {
   SavedStateWriter& operator=(const SavedStateWriter&) = delete;
 
   void add(BlobName name, std::string_view bytes);
+  /// Streams one blob for each name, as save(index, writer) writes it. Adds none if all are empty.
+  void add_shards(std::vector<BlobName> names, const std::function<void(std::uint32_t, SnapshotWriter&)>& save);
   /// All blobs of another saved state.
   void add(const SavedState& from);
   /// Writes the directory. Nothing may be added afterwards.

@@ -2,7 +2,9 @@
 // bytes; arrays and maps an 8-byte count and their items. A section is a text with a tag of its own.
 #include "state/snapshot.h"
 
+#include <bit>
 #include <cstring>
+#include <new>
 
 #include <fmt/format.h>
 
@@ -11,20 +13,9 @@
 namespace varpulis::state {
 namespace {
 
-enum Tag : std::uint8_t {
-  tag_bool = 1, tag_signed, tag_unsigned, tag_real, tag_text, tag_section,
-  tag_missing, tag_null, tag_timestamp, tag_duration, tag_array, tag_map, tag_amount,
-};
+using namespace tags;
+
 constexpr std::size_t value_depth_max = 256;
-
-void append_tag(std::string& out, Tag tag) { out += static_cast<char>(tag); }
-
-template <typename T>
-void append_raw(std::string& out, T value) {
-  char bytes[sizeof value];
-  std::memcpy(bytes, &value, sizeof value);
-  out.append(bytes, sizeof value);
-}
 
 template <typename T>
 T take_raw(std::string_view bytes, std::size_t& at) {
@@ -34,63 +25,72 @@ T take_raw(std::string_view bytes, std::size_t& at) {
   return value;
 }
 
-void append_sized(std::string& out, Tag tag, std::string_view text) {
-  append_tag(out, tag);
-  append_raw<std::uint64_t>(out, text.size());
-  out.append(text);
-}
-
 }  // namespace
 
+void SnapshotWriter::flush() {
+  if (sink_ == nullptr || bytes_.empty()) return;
+  sink_->write(bytes_);
+  flushed_ += bytes_.size();
+  bytes_.clear();
+}
+
+void SnapshotWriter::append(std::string_view bytes) {
+  if (bytes_.size() + bytes.size() > block_bytes_max) flush();
+  bytes_.append(bytes);
+}
+
+void SnapshotWriter::put_tag(std::uint8_t tag) {
+  const auto byte = static_cast<char>(tag);
+  append({&byte, 1});
+}
+
+void SnapshotWriter::put_word(std::uint8_t tag, std::uint64_t word) {
+  char item[1 + sizeof word] = {static_cast<char>(tag)};
+  std::memcpy(item + 1, &word, sizeof word);
+  append({item, sizeof item});
+}
+
 void SnapshotWriter::put(bool value) {
-  append_tag(bytes_, tag_bool);
-  bytes_ += static_cast<char>(value ? 1 : 0);
+  const char item[] = {static_cast<char>(tag_bool), static_cast<char>(value ? 1 : 0)};
+  append({item, sizeof item});
 }
-void SnapshotWriter::put(std::int64_t value) {
-  append_tag(bytes_, tag_signed);
-  append_raw(bytes_, value);
+void SnapshotWriter::put(std::int64_t value) { put_word(tag_signed, static_cast<std::uint64_t>(value)); }
+void SnapshotWriter::put(std::uint64_t value) { put_word(tag_unsigned, value); }
+void SnapshotWriter::put(double value) { put_word(tag_real, std::bit_cast<std::uint64_t>(value)); }
+void SnapshotWriter::begin_string(std::uint64_t size) { put_word(tag_text, size); }
+void SnapshotWriter::put(std::string_view text) {
+  begin_string(text.size());
+  append(text);
 }
-void SnapshotWriter::put(std::uint64_t value) {
-  append_tag(bytes_, tag_unsigned);
-  append_raw(bytes_, value);
+void SnapshotWriter::section(std::string_view name) {
+  put_word(tag_section, name.size());
+  append(name);
 }
-void SnapshotWriter::put(double value) {
-  append_tag(bytes_, tag_real);
-  append_raw(bytes_, value);
-}
-void SnapshotWriter::put(std::string_view text) { append_sized(bytes_, tag_text, text); }
-void SnapshotWriter::section(std::string_view name) { append_sized(bytes_, tag_section, name); }
 
 void SnapshotWriter::put(const data::Value& value) {
   using data::Kind;
   switch (value.kind()) {
-    case Kind::missing: return append_tag(bytes_, tag_missing);
-    case Kind::null: return append_tag(bytes_, tag_null);
+    case Kind::missing: return put_tag(tag_missing);
+    case Kind::null: return put_tag(tag_null);
     case Kind::boolean: return put(value.as_boolean());
     case Kind::integer: return put(value.as_integer());
     case Kind::real: return put(value.as_real());
     case Kind::text:
       if (const data::Amount* const amount = value.as_amount()) {
-        append_tag(bytes_, tag_amount);
+        put_tag(tag_amount);
         put(amount->number);
         put(std::string_view(amount->unit));
         put(amount->may_be_code);
       }
       return put(value.as_text());
-    case Kind::timestamp:
-      append_tag(bytes_, tag_timestamp);
-      return append_raw(bytes_, value.as_time().ns);
-    case Kind::duration:
-      append_tag(bytes_, tag_duration);
-      return append_raw(bytes_, value.as_duration());
+    case Kind::timestamp: return put_word(tag_timestamp, value.bits());
+    case Kind::duration: return put_word(tag_duration, value.bits());
     case Kind::array:
-      append_tag(bytes_, tag_array);
-      append_raw<std::uint64_t>(bytes_, value.as_array().size());
+      put_word(tag_array, value.as_array().size());
       for (const data::Value& element : value.as_array()) put(element);
       return;
     case Kind::map:
-      append_tag(bytes_, tag_map);
-      append_raw<std::uint64_t>(bytes_, value.as_map().size());
+      put_word(tag_map, value.as_map().size());
       for (const auto& [key, entry] : value.as_map().entries()) {
         put(std::string_view(key));
         put(entry);
@@ -105,9 +105,13 @@ Error SnapshotReader::damaged(std::string_view wanted) const {
       fmt::format("the snapshot is corrupt or belongs to a different program: expected {} at byte {}", wanted, at_)};
 }
 
-Result<void> SnapshotReader::expect(std::uint8_t tag, std::size_t payload_bytes) {
+[[gnu::noinline]] Error SnapshotReader::missing_tag(std::uint8_t tag) const {
+  return damaged(fmt::format("an item with tag {}", tag));
+}
+
+inline Result<void> SnapshotReader::expect(std::uint8_t tag, std::size_t payload_bytes) {
   if (at_ >= bytes_.size() || static_cast<std::uint8_t>(bytes_[at_]) != tag || bytes_.size() - at_ - 1 < payload_bytes) {
-    return damaged(fmt::format("an item with tag {}", tag));
+    return missing_tag(tag);
   }
   ++at_;
   return {};
@@ -134,10 +138,16 @@ Result<void> SnapshotReader::get(double& value) {
   return {};
 }
 Result<void> SnapshotReader::get(std::string& text) {
+  std::string_view view;
+  VARPULIS_CHECK(get(view));
+  text.assign(view);
+  return {};
+}
+Result<void> SnapshotReader::get(std::string_view& text) {
   VARPULIS_CHECK(expect(tag_text, 8));
   const auto size = take_raw<std::uint64_t>(bytes_, at_);
   if (size > bytes_.size() - at_) return damaged("a string");
-  text.assign(bytes_.substr(at_, size));
+  text = bytes_.substr(at_, size);
   at_ += size;
   return {};
 }
@@ -151,7 +161,23 @@ Result<void> SnapshotReader::section(std::string_view name) {
   return {};
 }
 
-Result<void> SnapshotReader::get(data::Value& value) { return get_value(value, 0); }
+Result<void> SnapshotReader::get(data::Value& value) {
+  using data::Value;
+  if (bytes_.size() - at_ < number_bytes) return get_value(value, 0);
+  // Most keys and fields are strings and numbers. They are built in place: moving a value that was just written in
+  // parts stalls the processor.
+  std::size_t at = at_ + 1;
+  const auto word = take_raw<std::uint64_t>(bytes_, at);
+  const auto tag = static_cast<Tag>(bytes_[at_]);
+  const bool is_text = tag == tag_text && word <= bytes_.size() - at;
+  if (!is_text && tag != tag_signed && tag != tag_real) return get_value(value, 0);
+  value = Value();  // owns nothing now, so its storage can be reused
+  if (is_text) new (&value) Value(Value::text({bytes_.data() + at, word}));
+  else if (tag == tag_signed) new (&value) Value(Value::integer(static_cast<std::int64_t>(word)));
+  else new (&value) Value(Value::real(std::bit_cast<double>(word)));
+  at_ = at + (is_text ? word : 0);
+  return {};
+}
 
 Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
   using data::Value;
@@ -179,7 +205,7 @@ Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
       return {};
     }
     case tag_text: {
-      std::string text;
+      std::string_view text;
       VARPULIS_CHECK(get(text));
       value = Value::text(text);
       return {};
@@ -187,7 +213,7 @@ Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
     case tag_amount: {
       ++at_;
       data::Amount amount;
-      std::string text;
+      std::string_view text;
       VARPULIS_CHECK(get_value(amount.number, depth + 1));
       if (!amount.number.is_number() && !amount.number.is_null()) return damaged("the numeric value of an amount");
       VARPULIS_CHECK(get(amount.unit));
@@ -219,7 +245,7 @@ Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
       if (size > bytes_.size() - at_) return damaged("a map");
       data::Map map;
       for (std::uint64_t i = 0; i < size; ++i) {
-        std::string key;
+        std::string_view key;
         Value entry;
         VARPULIS_CHECK(get(key));
         VARPULIS_CHECK(get_value(entry, depth + 1));

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "data/compare.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::state {
 namespace {
@@ -45,6 +46,45 @@ TEST(Snapshot, refuses_every_truncation) {
     SnapshotReader reader(std::string_view(writer.bytes()).substr(0, size));
     Value value;
     EXPECT_FALSE(reader.get(value).ok()) << size;
+  }
+}
+
+TEST(Snapshot, checks_tags_and_bounds_of_grouped_numbers) {
+  SnapshotWriter writer;
+  writer.put(std::int64_t{-2});
+  writer.put(0.5);
+  std::int64_t integer = 0;
+  double real = 0;
+  EXPECT_FALSE(SnapshotReader(writer.bytes()).get_numbers(integer, integer).ok());
+  EXPECT_FALSE(SnapshotReader(std::string_view(writer.bytes()).substr(0, 17)).get_numbers(integer, real).ok());
+  SnapshotReader reader(writer.bytes());
+  EXPECT_EQ(reader.capped(UINT64_MAX), 2U);
+  ASSERT_TRUE(reader.get_numbers(integer, real).ok());
+  EXPECT_EQ(integer, -2);
+  EXPECT_EQ(real, 0.5);
+  EXPECT_TRUE(reader.at_end());
+}
+
+TEST(Snapshot, streams_nested_parts_without_buffering_them) {
+  struct Collected final : ByteSink {
+    void write(std::string_view block) override {
+      EXPECT_LE(block.size(), block_bytes_max);
+      bytes += block;
+    }
+    std::string bytes;
+  };
+  for (const std::uint64_t items : {0U, 3U, 30'000U}) {
+    const auto save = [items](SnapshotWriter& to) {
+      for (std::uint64_t i = 0; i < items; ++i) to.put(i);
+    };
+    SnapshotWriter part, expected;
+    save(part);
+    expected.put(part.bytes());
+    Collected sink;
+    SnapshotWriter streamed(sink);
+    put_nested_items(streamed, save);
+    streamed.flush();
+    EXPECT_TRUE(sink.bytes == expected.bytes()) << items;
   }
 }
 

@@ -251,15 +251,10 @@ void ExactSum::save(state::SnapshotWriter& to) const {
 Result<void> ExactSum::load(state::SnapshotReader& from) {
   release();
   std::int64_t upper = 0;
-  std::uint64_t lower = 0;
-  VARPULIS_CHECK(from.get(count));
-  VARPULIS_CHECK(from.get(upper));
-  VARPULIS_CHECK(from.get(lower));
-  for (std::uint32_t& number : infinities) {
-    std::uint64_t saved = 0;
-    VARPULIS_CHECK(from.get(saved));
-    number = static_cast<std::uint32_t>(saved);
-  }
+  std::uint64_t lower = 0, first_infinities = 0, second_infinities = 0;
+  VARPULIS_CHECK(from.get_numbers(count, upper, lower, first_infinities, second_infinities));
+  infinities[0] = static_cast<std::uint32_t>(first_infinities);
+  infinities[1] = static_cast<std::uint32_t>(second_infinities);
   integers = static_cast<decltype(integers)>(upper) * (static_cast<decltype(integers)>(1) << 64) + static_cast<decltype(integers)>(lower);
   bool is_wide = false;
   VARPULIS_CHECK(from.get(is_wide));
@@ -267,8 +262,7 @@ Result<void> ExactSum::load(state::SnapshotReader& from) {
     widen();
     return wide->load(from);
   }
-  for (double* part : {&high, &low, &rest}) VARPULIS_CHECK(from.get(*part));
-  return {};
+  return from.get_numbers(high, low, rest);
 }
 
 }  // namespace varpulis::sums

@@ -140,18 +140,21 @@ Result<void> SmallSums::load(state::SnapshotReader& from) {
   forget_all();
   std::uint64_t slots = 0;
   VARPULIS_CHECK(from.get(slots));
-  for (std::uint32_t slot = 0; slot < slots; ++slot) {
-    // Read in large_, which frees what a sum owns also if the snapshot is damaged.
-    ExactSum& exact = large(sums_.emplace_back());
-    VARPULIS_CHECK(exact.load(from));
-    if (!ExactSum::is_usual(exact.rest, exact.infinities) || !fits_64_bits(exact.integers) || std::isnan(exact.high))
+  from.reserve(sums_, slots);
+  for (; slots > 0; --slots) {
+    ExactSum exact;
+    if (Result<void> loaded = exact.load(from); !loaded) {
+      exact.release();
+      return loaded;
+    }
+    if (!ExactSum::is_usual(exact.rest, exact.infinities) || !fits_64_bits(exact.integers) || std::isnan(exact.high)) {
+      large(sums_.emplace_back()) = exact;
       continue;
-    const Small small{.high = exact.high,
-                      .low = exact.low,
-                      .integers = static_cast<std::int64_t>(exact.integers),
-                      .count = exact.count};
-    clear(slot);
-    sums_[slot] = small;
+    }
+    sums_.push_back({.high = exact.high,
+                     .low = exact.low,
+                     .integers = static_cast<std::int64_t>(exact.integers),
+                     .count = exact.count});
   }
   return {};
 }

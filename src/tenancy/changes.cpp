@@ -32,7 +32,8 @@ Result<void> check_id(std::string_view id) {
 Result<void> check_line(std::string_view what, std::string_view text) {
   if (text.size() > name_bytes_max) {
     return Error(ErrorCode::limit_exceeded,
-                 fmt::format("{} is too long: {} bytes, but the limit is {}", what, text.size(), name_bytes_max));
+                 fmt::format("{} is too long: {} bytes, but the limit is {}. Hint: shorten it", what, text.size(),
+                             name_bytes_max));
   }
   for (std::string_view rest = text; !rest.empty();) {
     const CodePoint point = first_code_point(rest);
@@ -54,8 +55,9 @@ Result<void> check_name(std::string_view what, std::string_view text) {
 
 Result<void> check_text(std::string_view what, std::string_view text) {
   if (text.size() <= text_bytes_max) return {};
-  return Error(ErrorCode::limit_exceeded,
-               fmt::format("{} is too long: {} bytes, but the limit is {}", what, text.size(), text_bytes_max));
+  return Error(ErrorCode::limit_exceeded, fmt::format("{} is too long: {} bytes, but the limit is {}. Hint: shorten "
+                                                      "it; a long program can be split into several pipelines",
+                                                      what, text.size(), text_bytes_max));
 }
 
 template <typename Record>
@@ -179,7 +181,9 @@ struct Decision {
     if (program.partitioning != old->partitioning &&
         (program.partitioning.is_by_source || old->partitioning.is_by_source))
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("cannot change the source partitioning of {}. Hint: deploy a new pipeline", old->name));
+                   fmt::format("cannot change the source partitioning of {}. Hint: deploy a new pipeline with the new "
+                               "`partitioned_by`, then remove this one",
+                               old->name));
     VARPULIS_CHECK(check_program(program));
     Changes changes = program.source == old->source ? Changes() : version_changes(*old, program);
     changes.emplace_back(std::make_shared<const Program>(program));

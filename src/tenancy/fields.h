@@ -131,9 +131,10 @@ Result<void> get_field(Field& field, From& from) {
     std::uint64_t number = 0;
     VARPULIS_CHECK(from.get(number));
     if (number > greatest<Field>())
-      return Error(ErrorCode::invalid_data, fmt::format("corrupt metadata record: value {} is out of range. Hint: "
-                                                        "restore a backup",
-                                                        number));
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("corrupt metadata record: value {} is out of range. Hint: start with an empty "
+                               "--state-dir and run `varpulis restore`; without a backup, deploy the pipelines again",
+                               number));
     field = static_cast<Field>(number);
     return {};
   }

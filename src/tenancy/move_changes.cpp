@@ -116,7 +116,8 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
     changes.emplace_back(std::make_shared<const Program>(move.program));
   } else if (!is(MoveState::leaving, MoveState::called_off) && !is(MoveState::moved, MoveState::confirmed)) {
     return Error(ErrorCode::invalid_argument,
-                 "invalid state transition for a move. Hint: check the current state with `varpulis moves`");
+                 "invalid state transition for a move. Hint: check the current state with `varpulis moves`, and start "
+                 "the move again if it was aborted");
   }
   move.state = command.to;
   if (!move.has_state()) move.program.source.clear();

@@ -9,7 +9,7 @@
 namespace varpulis::transfer {
 
 /// Of moves and backups. It is raised with every stored form that they carry (tests/stored/README.md).
-inline constexpr std::uint64_t transfer_form = 1;
+inline constexpr std::uint64_t transfer_form = 2;
 
 template <typename... Values>
 [[nodiscard]] std::string record_bytes(const Values&... values) {

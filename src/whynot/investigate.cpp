@@ -27,7 +27,11 @@ Result<const plan::Stage*> find_rule(const plan::Plan& plan, const std::string& 
     if (stage.name.find('#') == std::string::npos) names.push_back(stage.name);
   }
   if (names.empty())
-    return Error(ErrorCode::not_found, fmt::format("unknown stream `{}`: the program declares no streams", name));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format(
+            "unknown stream `{}`: the program declares no streams. Hint: pass the program that contains the rule",
+            name));
   return Error(ErrorCode::not_found,
                fmt::format("unknown stream `{}`. Hint: use one of {}", name, fmt::join(names, ", ")));
 }
@@ -42,7 +46,9 @@ Result<catalog::ExpressionPtr> bind_where(const Case& of, const engine::Compilat
   if (!findings.has_errors() && declared != nullptr) bound = sema::bind_condition(program.program, of.catalog, declared->value, findings);
   for (const Diagnostic& each : findings.all()) {
     if (each.severity == Severity::error)
-      return Error(ErrorCode::invalid_argument, fmt::format("invalid condition `{}`: {}", where, each.message));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("invalid condition `{}`: {}. Hint: write a boolean expression, such as `id == 7`", where,
+                               each.message));
   }
   if (!bound)
     return Error(ErrorCode::invalid_argument,

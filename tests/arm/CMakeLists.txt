@@ -25,7 +25,7 @@ target_precompile_headers(plain_work REUSE_FROM plain_codec)
 
 # The unit tests of what has code of its own for ARM. That of the libraries is compiled as it is released.
 add_compile_options(-Og -g0)
-set(tests journal/crc32c pattern/chain/run_lists sums/exact_sum)
+set(tests codec/csv_index codec/json_index codec/utf8 journal/crc32c pattern/chain/run_lists sums/exact_sum)
 foreach(name IN ITEMS byte_block csv_plain_record evt_known_record json_known_record json_run json_scanner json_time json_writer line_marks)
   list(APPEND tests codec/${name})
 endforeach()

@@ -218,7 +218,7 @@ class Explain(unittest.TestCase):
     def test_wrong_questions(self):
         self.assertIn("`Nobody`", self.whynot(rule="Nobody", code=1).stderr)
         empty = self.path("empty.vpl", "const a = 1\n")
-        self.assertIn("unknown stream `S`: the program declares no streams\n", self.whynot(rule="S", program=empty, code=1).stderr)
+        self.assertIn("unknown stream `S`: the program declares no streams. Hint: ", self.whynot(rule="S", program=empty, code=1).stderr)
         self.assertIn("invalid condition `ip ==`", self.whynot("--where", "ip ==", code=1).stderr)
         assert_names(self.whynot("--around", "soon", code=2).stderr, "--around", "time")
         self.assertIn("cannot be standard input", self.whynot(events="-", code=2).stderr)

@@ -173,6 +173,28 @@ class Tenants(Program):
             self.assertEqual(administer(api, method, path, body).json["code"], "protected_tenant")
         self.assertEqual(api.call("GET", "/api/v1/tenants", x_admin_key="wrong").json["code"], "invalid_admin_key")
 
+    def test_a_server_without_quotas_has_no_event_rate_limit(self) -> None:
+        api = Api(self, "--state-dir", "state", key="secret")
+        usage = api.call("GET", "/api/v1/usage").json
+        self.assertEqual(usage["quota"]["max_events_per_second"], 0)
+
+        def after_restart(limit: int) -> int:
+            administer(api, "PUT", f"/api/v1/admin/tenants/{usage['tenant_id']}/limits", {"events_per_second_limit": limit})
+            api.stop()
+            api.start()
+            return api.call("GET", "/api/v1/usage").json["quota"]["max_events_per_second"]
+
+        self.assertEqual(after_restart(10), 10)
+        self.assertEqual(after_restart(500_000), 0)  # what earlier releases stored
+        Tenant(api, "Plant")
+        self.assertEqual(after_restart(500_000), 500_000)
+
+    def test_a_quota_file_limits_the_default_tenant(self) -> None:
+        self.path("quotas.yaml", "tiers:\n  enterprise: {max_events_per_second: 1}\n")
+        api = Api(self, "--quotas", "quotas.yaml")
+        path = f"/api/v1/pipelines/{api.deploy(ALL)}/events-batch"
+        self.assertEqual([api.call("POST", path, {"events": [{"event_type": "T", "v": 1}] * 1000}).status for _ in range(2)], [200, 429])
+
     @tries("--quotas")
     def test_quotas(self) -> None:
         self.path("quotas.yaml", "tiers:\n  tiny: {max_pipelines: 1, max_streams_per_pipeline: 1, max_events_per_second: 10, max_events_per_month: 100}\n")

@@ -1,7 +1,24 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
+real_data() {
+  require build test
+  . tools/dev/shared/test_tools.sh
+  sql_engine
+  dataframe_engine
+  build release varpulis
+  "$python" bench/real_data.py --program "$(program release)" "$@"
+}
+
+if [ "${1:-}" = real-data ]; then
+  shift
+  real_data "$@"
+  exit
+fi
+
 if [ "${1:-}" = --peers ]; then
   shift
+  # Options select among the workloads of the JVM engines.
+  [ $# -gt 0 ] || real_data
   require build
   peer_engines
   build release engine_turns varpulis

@@ -110,7 +110,7 @@ Result<int> run_backup(const Invocation& invocation, Session& session) {
     const std::int64_t every = invocation.duration_ns("every"), pause = done ? every : std::min(every, ns_per_minute);
     if (!done) {
       session.error.write(
-          fmt::format("warning: backup failed: {}; retrying in {} s\n", done.error().message(), pause / ns_per_s));
+          fmt::format("warning: backup failed, retrying in {} s: {}\n", pause / ns_per_s, done.error().message()));
       session.error.flush();
     }
     if (!clock.wait_until((done ? begun : clock.now()) + pause)) return exit_fine;

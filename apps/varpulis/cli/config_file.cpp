@@ -97,7 +97,8 @@ Result<std::vector<ConfigEntry>> parse_yaml(std::string_view text) {
       }
     }
   } catch (const YAML::Exception& exception) {
-    return wrong(fmt::format("invalid YAML at line {}: {}", exception.mark.line + 1, exception.msg));
+    return wrong(fmt::format("invalid YAML at line {}: {}. Hint: check the indentation and quotes near that line",
+                             exception.mark.line + 1, exception.msg));
   }
   return entries;
 }
@@ -130,7 +131,8 @@ Result<std::vector<ConfigEntry>> parse_toml(std::string_view text) {
       }
     }
   } catch (const toml::parse_error& error) {
-    return wrong(fmt::format("invalid TOML at line {}: {}", error.source().begin.line, error.description()));
+    return wrong(fmt::format("invalid TOML at line {}: {}. Hint: check the quotes and brackets near that line",
+                             error.source().begin.line, error.description()));
   }
   return entries;
 }

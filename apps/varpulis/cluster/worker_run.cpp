@@ -9,6 +9,7 @@
 #include "apps/varpulis/cluster/storage_options.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_parts.h"
+#include "base/hinted_message.h"
 #include "data/fingerprint.h"
 #include "hosting/crash_watch.h"
 #include "net/listener.h"
@@ -214,7 +215,9 @@ Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registrat
       return welcome;
     follow_coordinators();
     if (std::exchange(told, welcome.error().message()) != welcome.error().message())
-      tell(fmt::format("waiting for the coordinator: {}", told));
+      tell(with_default_hint(
+          "waiting for the coordinator: " + told,
+          "this is normal while it starts; otherwise, check that it is running at the --coordinator URL"));
     if (!clock_.wait_until(clock_.now() + pause))
       return Error(ErrorCode::cancelled, "the worker is shutting down. Hint: retry after it has restarted");
   }

@@ -6,6 +6,7 @@
 #include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "base/display_width.h"
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 
 namespace varpulis::app {
@@ -92,8 +93,10 @@ Result<std::unique_ptr<DetectionPass>> pass_over(std::string_view option, const 
                                                  const Detection::AlertUse& use, const Invocation& invocation,
                                                  Session& session) {
   const auto failed = [&](const Error& error) {
-    return Error(error.code(), fmt::format("{}: {} (--{} accepts event files, or - for standard input)", option,
-                                           error.message(), option));
+    return Error(
+        error.code(),
+        with_default_hint(fmt::format("{}: {}", option, error.message()),
+                          fmt::format("set --{} to readable event files, or to - for standard input", option)));
   };
   Result<std::unique_ptr<DetectionPass>> pass = DetectionPass::open(rules, invocation.all(option), invocation, session);
   if (!pass) return failed(pass.error());

@@ -7,6 +7,7 @@
 #include "apps/varpulis/remote/partition_options.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_text.h"
+#include "base/hinted_message.h"
 
 namespace varpulis::app {
 namespace {
@@ -60,9 +61,10 @@ Result<Deployed> deploy_file(const Invocation& invocation, const std::string& pa
   VARPULIS_TRY(Deployed deployed, deploy(invocation, text, remote, &history, session));
   const Result<std::string> sent = history.send(*remote.server, deployed.program);
   if (!sent)
-    return Error(sent.error().code(), fmt::format("{}\nThe pipeline is deployed and waits for the rest of its history. "
-                                                  "Hint: repeat the command, without --new, to resume",
-                                                  sent.error().message()));
+    return Error(sent.error().code(),
+                 add_to_hint(before_hint(sent.error().message(),
+                                         ". The pipeline is deployed and waits for the rest of its history"),
+                             "repeat the command, without --new, to resume"));
   history_summary = *sent;
   return deployed;
 }

@@ -1,6 +1,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_results.h"
+#include "base/hinted_message.h"
 
 namespace varpulis::app {
 namespace {
@@ -21,7 +22,7 @@ class Following {
       if (session_.interrupted) break;
       if (!ended && (!has_begun_ || ended.error().code() != ErrorCode::unavailable)) return ended;
       const std::string reason = ended ? fmt::format("{} has stopped", server_.url()) : ended.error().message();
-      if (!std::exchange(is_lost_, true)) note(reason + "; waiting to reconnect");
+      if (!std::exchange(is_lost_, true)) note(before_hint(reason, "; waiting to reconnect"));
       if (!server_.wait_for_retry()) break;
     }
     return {};

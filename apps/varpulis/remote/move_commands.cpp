@@ -4,6 +4,7 @@
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "data/members.h"
 #include "library/run_clock.h"
@@ -38,8 +39,8 @@ Result<data::Map> wait_for_move(api_client::Client& server, data::Map move, Sess
     if (clock.now() < end) continue;
     if (now) return move;
     return Error(ErrorCode::unavailable, fmt::format("{}. The move will complete or abort when the server is available "
-                                                     "again; check the outcome with `varpulis moves`",
-                                                     now.error().message()));
+                                                     "again. Hint: check the outcome with `varpulis moves`",
+                                                     without_hint(now.error().message())));
   }
   return move;
 }
@@ -61,12 +62,13 @@ Result<std::string> move_pipeline(const Invocation& invocation, const std::strin
                                                      "move: {2}. The pipeline starts there as soon as that server "
                                                      "responds. Hint: if that server is permanently lost, run "
                                                      "`varpulis moves --reclaim {0}` to resume the pipeline here",
-                                                     wanted, target, why));
+                                                     wanted, target, without_hint(why)));
   }
   if (state != "confirmed" && state != "released") {
     if (why.empty()) why = "the server stopped before the move completed. Hint: repeat the command";
     return Error(ErrorCode::unavailable,
-                 fmt::format("cannot move pipeline {}, which remains on the source server: {}", wanted, why));
+                 fmt::format("cannot move pipeline {}: {}", wanted,
+                             with_default_hint(why, "resolve this cause, then repeat the command")));
   }
   std::string line =
       fmt::format("Pipeline {} moved to {} (generation {}", wanted, target, number_member(move, "generation"));

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "apps/varpulis/remote/remote_file.h"
+#include "base/hinted_message.h"
 
 namespace varpulis::app {
 namespace {
@@ -14,16 +15,19 @@ void note(Session& session, std::string_view text) { session.error.write(fmt::fo
 /// No server is named.
 Result<Remote> open_local(std::string_view local, std::string program, bool has_key, Session& session) {
   const std::string ways = fmt::format(
-      "no server specified. Hint: pass --server URL, set VARPULIS_SERVER, or run `varpulis init` to save the URL in {}",
+      "to select a server, pass --server URL, set VARPULIS_SERVER, or run `varpulis init` to save the URL in {}",
       remote_file_name);
   // A key goes only to a server the user named.
   if (has_key)
-    return Error(ErrorCode::invalid_argument, fmt::format("{}. A local server is usually at {}", ways, local));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("no server specified. Hint: {}. A local server is usually at {}", ways, local));
   VARPULIS_TRY(std::unique_ptr<api_client::Client> server,
                api_client::Client::open({.url = std::string(local)}, session.interrupted));
   if (const Result<data::Map> answer = server->ask("GET", "/api/v1/pipelines?limit=1"); !answer) {
-    return Error(answer.error().code(),
-                 fmt::format("{}. The default local server is not usable: {}", ways, answer.error().message()));
+    return Error(
+        answer.error().code(),
+        add_to_hint("no server specified, and the default local server is not usable: " + answer.error().message(),
+                    ways));
   }
   note(session, fmt::format("no server specified, using {} (run `varpulis init` to save this setting)", local));
   return Remote{.server = std::move(server), .program = std::move(program)};

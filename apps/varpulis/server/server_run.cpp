@@ -328,12 +328,18 @@ Result<void> ServerRun::make_own_tenant() {
   for (const std::shared_ptr<const tenancy::Tenant>& each : directory_->tenants()) {
     if (each->name == tenancy::own_tenant_name) tenant = each;
   }
+  // Without configured quotas, backpressure alone limits the event rate of a single server.
+  const tenancy::Quota of_tier = quotas_->tiers.quota_of("enterprise");
+  tenancy::Quota quota = of_tier;
+  if (role_ != Role::coordinator && !invocation_.has("quotas")) quota.events_per_second_max = 0;
   if (!tenant) {
-    const tenancy::Made made =
-        tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quotas_->tiers.quota_of("enterprise"),
-                             now, &fill_by_chance, administrator_key_.reveal());
+    const tenancy::Made made = tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quota, now,
+                                                    &fill_by_chance, administrator_key_.reveal());
     VARPULIS_CHECK(directory_->apply_and_wait(made.command));
     tenant = directory_->tenant(made.id);
+  } else if (tenant->quota == of_tier && quota != of_tier && directory_->tenants().size() == 1) {
+    // Earlier releases stored the rate limit of the tier.
+    VARPULIS_CHECK(directory_->apply_and_wait(tenancy::ChangeTenant{.id = tenant->id, .quota = quota}));
   }
   own_tenant_ = tenant->id;
   return {};

@@ -54,7 +54,8 @@ class Restorer {
     const auto is_ahead = [this](const auto& each) { return each->generation >= restoration_.generation; };
     if (now_.next_program > restoration_.first_number || backup_.next_program < restoration_.first_number ||
         std::ranges::any_of(now_.placements.all(), is_ahead))
-      return Error(ErrorCode::unavailable, "another restore ran at the same time as this one. Hint: retry");
+      return Error(ErrorCode::unavailable,
+                   "another restore ran at the same time as this one. Hint: retry when the other restore has finished");
     const auto taken = [](std::string_view what, const std::string& name) {
       return Error(
           ErrorCode::already_exists,

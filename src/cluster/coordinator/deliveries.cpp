@@ -76,7 +76,9 @@ void Deliveries::take_answer(const std::string& program, std::uint64_t call, Res
   if (found == queues_.end() || found->second.call != call) return;
   Queue& queue = found->second;
   if (answer && answer->size() != queue.sent)
-    answer = Error(ErrorCode::io, "invalid response from the pipeline's worker. Hint: check that worker's log");
+    answer = Error(ErrorCode::io,
+                   "invalid response from the pipeline's worker. Hint: check that worker's log; the events may have "
+                   "been processed, so resend them only with their original Idempotency-Key");
   auto next = queue.waiting.begin();
   for (std::size_t i = 0, count = std::exchange(queue.sent, 0); i < count; ++i) {
     Result<hosting::Taken> own = answer ? std::move((*answer)[i]).result() : answer.error();

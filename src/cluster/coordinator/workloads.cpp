@@ -1,5 +1,6 @@
 #include "cluster/coordinator/workloads.h"
 
+#include "cluster/releases.h"
 #include "cluster/routes/member_routes.h"
 #include "data/fingerprint.h"
 
@@ -15,6 +16,11 @@ std::vector<ModelFile> models_of(const Task& task, const tenancy::Contents& cont
       named.push_back({.name = file, .hash = model->hash});
   }
   return named;
+}
+
+bool reads_increments(const MachineView& machine) {
+  const std::string& release = machine.record->release;
+  return release.empty() || !is_later_release("0.3.0", release);
 }
 
 }  // namespace
@@ -97,6 +103,8 @@ void Workloads::answer(const Round& round) {
 }
 
 void Workloads::forget_outdated(const Round& round) {
+  const bool allows_increments = std::ranges::all_of(round.machines.machines, reads_increments);
+  if (std::exchange(allows_increments_, allows_increments) != allows_increments) made_.clear();
   MutexLock lock(mutex_);
   const std::set<std::string> programs = std::exchange(changed_, {});
   if (std::exchange(has_all_changed_, false) || made_.size() > round.machines.machines.size()) made_.clear();
@@ -148,7 +156,8 @@ Workload Workloads::workload_of(const std::string& machine, const tenancy::Conte
               .wish = wish_for(program.get(), contents, round.date),
               .partitions = program->partitioning.count,
               .is_source_partitioned = program->partitioning.is_by_source,
-              .awaits_backfill = program->awaits_backfill};
+              .awaits_backfill = program->awaits_backfill,
+              .allows_increments = allows_increments_};
     if (record.machine == machine) {
       task.leaves_as = record.target_number;
     } else {

@@ -64,6 +64,7 @@ class Workloads {
                                      Made& made) const;
 
   std::map<std::string, Made> made_;  // by machine; of the thread of answer()
+  bool allows_increments_ = false;    // likewise
 
   const std::uint64_t term_;
   mutable Mutex mutex_;

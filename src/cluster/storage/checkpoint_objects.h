@@ -12,10 +12,11 @@ namespace varpulis::cluster {
 
 /// Gives an import, which has its identity, all up to the first entry. Errors: `not_found` and `invalid_data` where the
 /// object is gone or damaged, and the import has got no piece of the kind `journal` then.
+/// An increment is merged with its base, in memory.
 [[nodiscard]] Result<void> read_checkpoint(journal::ObjectStore& store, const NamedCheckpoint& checkpoint,
                                            hosting::StateImport& into);
 
-/// Removes the objects that are older than `newest`, but for `before`: also those that no message has ever named.
+/// Removes the objects that are older than `newest`, but for `before` and the bases of both: also those that no message has ever named.
 [[nodiscard]] Result<void> remove_old_checkpoints(journal::ObjectStore& store, const NamedCheckpoint& newest,
                                                   const NamedCheckpoint& before);
 

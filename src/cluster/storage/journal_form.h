@@ -11,6 +11,8 @@
 namespace varpulis::cluster {
 
 inline constexpr std::uint64_t stream_form = 1;
+/// Of messages that name an increment, which older releases must refuse.
+inline constexpr std::uint64_t incremental_stream_form = 2;
 
 [[nodiscard]] inline std::string subjects_of(const std::string& state) { return "journal." + state + "."; }
 [[nodiscard]] inline std::string owner_subject(const std::string& state) { return subjects_of(state) + "own"; }
@@ -32,10 +34,17 @@ struct NamedCheckpoint {
   std::uint64_t generation = 0, count = 0;  // of the owner that wrote it
   std::uint64_t first_entry = 1;
   std::uint64_t sequence = 1;  // no message below it has a part of that entry
+  std::uint64_t base = 0;      // of an increment: the count of its full checkpoint, in the same generation
 
   [[nodiscard]] bool is_none() const { return generation == 0; }
+  /// Names the object of the full checkpoint that this one needs, which may be its own.
+  [[nodiscard]] NamedCheckpoint full() const { return {.generation = generation, .count = base == 0 ? count : base}; }
   bool operator==(const NamedCheckpoint&) const = default;
 };
+
+[[nodiscard]] inline std::uint64_t form_naming(const NamedCheckpoint& newest, const NamedCheckpoint& before) {
+  return newest.base == 0 && before.base == 0 ? stream_form : incremental_stream_form;
+}
 
 /// An entry, or a part of one that is too long for a message.
 struct Fragment {
@@ -59,7 +68,7 @@ auto members(Wire /*wire*/, A<OwnerRecord> auto& of) {
   return std::tie(of.form, of.generation, of.process, of.identity);
 }
 auto members(Wire /*wire*/, A<NamedCheckpoint> auto& of) {
-  return std::tie(of.generation, of.count, of.first_entry, of.sequence);
+  return std::tie(of.generation, of.count, of.first_entry, of.sequence, of.base);
 }
 auto members(Wire /*wire*/, A<Fragment> auto& of) {
   return std::tie(of.entry, of.kind, of.is_first, of.is_last, of.bytes);
@@ -72,7 +81,7 @@ auto members(Wire /*wire*/, A<JournalMessage> auto& of) {
 template <typename Record>
 [[nodiscard]] Result<Record> stored_value(std::string_view bytes) {
   VARPULIS_TRY(Record record, wire_value<Record>(bytes));
-  if (record.form <= stream_form) return record;
+  if (record.form <= incremental_stream_form) return record;
   return Error(ErrorCode::version_mismatch,
                "the pipeline's journal was written by a newer release. Hint: upgrade this node");
 }

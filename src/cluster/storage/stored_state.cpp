@@ -91,6 +91,7 @@ class StoredImport final : public hosting::StateImport {
 
   [[nodiscard]] Result<void> publish() {
     ++message_.number;
+    message_.form = form_naming(message_.newest, message_.before);
     VARPULIS_CHECK(Takeover(state_.storage, state_.name, {}, state_.is_wanted).append(message_));
     message_.fragments.clear();
     message_bytes_ = 0;
@@ -103,8 +104,9 @@ class StoredImport final : public hosting::StateImport {
       VARPULIS_TRY(whole.checkpoint, live::without_row_numbers(whole.checkpoint));
     }
     VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, state_.storage.open_store(state_.name));
-    VARPULIS_CHECK(
-        write_checkpoint(*store, name_, {.bytes = whole.checkpoint, .memory = whole.memory, .letters = whole.letters}));
+    VARPULIS_CHECK(write_checkpoint(
+        *store, name_,
+        {.bytes = state::StoredBytes::of(whole.checkpoint), .memory = whole.memory, .letters = whole.letters}));
     message_.newest = message_.before = name_;
     message_.next_entry = next_entry_;
     VARPULIS_CHECK(publish());

@@ -123,7 +123,8 @@ void StreamJournal::add(std::uint64_t number, std::uint8_t kind, std::string_vie
 void StreamJournal::send() {
   constexpr std::size_t fragment_head_bytes = 24;
   if (flight_ || failure_ || (waiting_.empty() && names_.version == stored_names_.version)) return;
-  JournalMessage message{.claim = claim_.sequence,
+  JournalMessage message{.form = form_naming(names_.newest, names_.before),
+                         .claim = claim_.sequence,
                          .number = ++messages_,
                          .newest = names_.newest,
                          .before = names_.before,
@@ -260,6 +261,7 @@ Result<void> StreamJournal::keep_or_fail(const hosting::KeptCheckpoint& checkpoi
     const MutexLock lock(mutex_);
     name.generation = claim_.generation;
     name.count = ++checkpoints_;
+    if (checkpoint.is_increment) name.base = names_.newest.full().count;
   }
   VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, write_object(name, checkpoint));
   // The checkpoint may point at entries that wait, such as receipts.
@@ -274,7 +276,9 @@ Result<void> StreamJournal::keep_or_fail(const hosting::KeptCheckpoint& checkpoi
                    "the local checkpoint does not match the journal in JetStream. Hint: pause and resume the pipeline "
                    "to reload its state from JetStream");
     name.sequence = marks_.front().second;
-    before = is_full_ ? name : names_.newest;
+    // The fallback must not depend on the same base.
+    const NamedCheckpoint fallback = checkpoint.is_increment ? names_.before : names_.newest;
+    before = is_full_ ? name : fallback;
     names_ = {.newest = name, .before = before, .version = names_.version + 1};
   }
   VARPULIS_CHECK(sync());

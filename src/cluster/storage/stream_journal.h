@@ -3,6 +3,7 @@
 //
 // The journal on the machine's disk has the entries, too, and serves all reading. It is never trusted after the run: the
 // next one begins with a takeover.
+#include <atomic>
 #include <deque>
 
 #include "base/mutex.h"
@@ -24,6 +25,9 @@ class StreamJournal final : public hosting::Replica, public std::enable_shared_f
   [[nodiscard]] std::unique_ptr<journal::ProgramJournal> journal_over(std::unique_ptr<journal::ProgramJournal> local,
                                                                       std::function<void()> wake) override;
   [[nodiscard]] Result<void> keep(const hosting::KeptCheckpoint& checkpoint) override;
+  [[nodiscard]] bool accepts_increments() const override { return allows_increments_; }
+  /// As Task::allows_increments.
+  void allow_increments(bool allows) { allows_increments_ = allows; }
 
   /// Waits until the stream has all entries.
   [[nodiscard]] Result<void> sync();
@@ -67,6 +71,7 @@ class StreamJournal final : public hosting::Replica, public std::enable_shared_f
   const Storage& storage_;
   const std::string state_;
   const std::function<void()> failed_;
+  std::atomic<bool> allows_increments_ = false;
 
   Mutex telling_;  // held while waiters are called; taken before mutex_
   std::function<void()> wake_ VARPULIS_GUARDED_BY(telling_);

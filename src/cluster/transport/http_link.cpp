@@ -28,9 +28,11 @@ void HttpLink::send(const Endpoint& worker, std::string_view name, std::string b
              [url = worker.url, done = std::move(done)](Result<HttpPool::Answer> answer) {
                if (!answer) return done(answer.error());
                if (answer->status == 200) return done(std::move(answer->body));
-               done(Error(ErrorCode::unavailable,
-                          fmt::format("the worker at {} rejected the request ({}): {}", url, answer->status,
-                                      text_in(Json::parse(answer->body, nullptr, false), "error"))));
+               done(Error(
+                   ErrorCode::unavailable,
+                   fmt::format("the worker at {} rejected the request ({}): {}. Hint: check that worker's log and "
+                               "`varpulis cluster status`",
+                               url, answer->status, text_in(Json::parse(answer->body, nullptr, false), "error"))));
              });
 }
 

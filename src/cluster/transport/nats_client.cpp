@@ -174,7 +174,9 @@ Result<void> NatsClient::publish(std::string_view subject, std::string_view body
                              body.size()));
   }
   if (out_.size() > unsent_bytes_max)
-    return Error(ErrorCode::unavailable, "the connection to NATS is congested. Hint: check the network");
+    return Error(ErrorCode::unavailable,
+                 "the connection to NATS is congested. Hint: check the network between this node and the NATS servers, "
+                 "and `varpulis cluster status`");
   say(fmt::format("PUB {} {}\r\n{}\r\n", subject, body.size(), body));
   return {};
 }

@@ -47,7 +47,9 @@ void answer_call(const CallService& service, PullCall call, const Done<PullCall:
 }
 void answer_call(const CallService& service, PushCall call, const Done<PushCall::Answer>& done) {
   if (const auto holding = service.agent.holding_of(call.program)) return holding->push(std::move(call), done);
-  done(Error(ErrorCode::unavailable, "the pipeline is no longer placed on this worker. Hint: retry"));
+  done(Error(ErrorCode::unavailable,
+             "the pipeline is no longer placed on this worker. Hint: retry in a few seconds; the request then reaches "
+             "its new worker"));
 }
 void answer_call(const CallService& service, const RenewRowNumbersCall& call, const Done<Nothing>& done) {
   const Result<void> renewed = service.worker.renew_row_numbers(call.program);

@@ -21,6 +21,7 @@ void Holding::assign(std::optional<Task> task, bool is_stream_full) {
   const bool is_outdated =
       report_ && (!task || task->state != report_->state || task->generation != report_->generation);
   const std::shared_ptr<StreamJournal> own = journal_;
+  if (own && task) own->allow_increments(task->allows_increments);
   task_ = std::move(task);
   is_stream_full_ = is_stream_full;
   wake();
@@ -268,7 +269,10 @@ Result<void> Holding::fetch_state(const Task& task) {
     return Error(ErrorCode::unavailable,
                  "this worker was started before JetStream was enabled in the cluster. Hint: restart the worker");
   // An earlier process had this number, and its entries may be more than the stream has.
-  if (kept_ && kept_->number == task.number) return Error(ErrorCode::unavailable, "the worker was restarted");
+  if (kept_ && kept_->number == task.number)
+    return Error(
+        ErrorCode::unavailable,
+        "the worker was restarted. Hint: no action is needed, because the coordinator assigns the pipeline again");
   hosting::Assignment program = assignment_of(task);
   program.former_number = kept_ ? kept_->number : 0;
   Takeover takeover = takeover_of(task);
@@ -291,6 +295,7 @@ void Holding::open(const Task& task) {
   using Start = hosting::Runner::Start;
   MutexLock lock(mutex_);
   const bool is_full = is_stream_full_;
+  if (journal_ && task_) journal_->allow_increments(task_->allows_increments);
   lock.unlock();
   if (const std::shared_ptr<StreamJournal> own = journal()) own->set_full(is_full);
   const auto started = [own = shared_from_this(),

@@ -117,7 +117,9 @@ Result<PushCall::Answer> Holding::serve(const PushCall& call, const std::optiona
   const bool is_current = task && held_ && task->generation == call.generation && held_->generation == call.generation;
   if (!is_current || task->wish != Task::Wish::rest || task->leaves_as != 0 || call.count != pushes_ ||
       (call.count == 0 ? kept_.has_value() : !pushed_))
-    return Error(ErrorCode::unavailable, "the worker was restarted or drained during the import. Hint: retry");
+    return Error(ErrorCode::unavailable,
+                 "the worker was restarted or drained during the import. Hint: retry the move or restore when "
+                 "`varpulis cluster status` reports no problems");
   if (pushes_++ == 0) {
     VARPULIS_CHECK(note_in_ledger(*task));
     const Purpose purpose = call.is_restore ? Purpose::restore : Purpose::takeover;

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "base/hinted_message.h"
 #include "cluster/routes/route_network.h"
 
 namespace varpulis::cluster {
@@ -65,7 +66,7 @@ Done<hosting::Taken> Router::take_locally(const std::string& id, const std::vect
       attempt->done(std::move(taken));
     else if (is_immediate) attempt->is_rejected = true;
     else
-      attempt->done(Error(ErrorCode::unavailable, taken.error().message() +
+      attempt->done(Error(ErrorCode::unavailable, without_hint(taken.error().message()) +
                                                       "; the events may have been processed. Hint: retry with the same "
                                                       "Idempotency-Key; without one, they may be duplicated"));
   };

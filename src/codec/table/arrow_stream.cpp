@@ -94,8 +94,9 @@ Result<std::vector<ArrowField>> ArrowStream::columns() {
   schema.release(&schema);
   if (!root) return std::move(root).error();
   if (root->type == ArrowType::structure) return std::move(root->children);
-  return Error(ErrorCode::invalid_data,
-               fmt::format("the Arrow stream has the type `{}`. Hint: pass a table", root->format));
+  return Error(ErrorCode::invalid_data, fmt::format("the Arrow stream has the type `{}`. Hint: pass a table (a stream "
+                                                    "of record batches) instead of a single column",
+                                                    root->format));
 }
 
 Result<ArrowBatchPtr> ArrowStream::next() {

@@ -71,9 +71,9 @@ data::Value ArrowValues::at(const ArrowField& field, const ArrowArray& array, st
   if (std::cmp_greater_equal(index, array.length))
     return fail(corrupt_file(fmt::format("index {} exceeds an array of {} values", index, array.length)));
   if (field.type == ArrowType::unsupported)
-    return fail(
-        Error(ErrorCode::unsupported,
-              fmt::format("the type `{}` is not supported. Hint: cast the column, or do not read it", field.format)));
+    return fail(Error(ErrorCode::unsupported, fmt::format("the type `{}` is not supported. Hint: export the data again "
+                                                          "with this column cast to a string or number, or without it",
+                                                          field.format)));
   const std::size_t slot = index + static_cast<std::size_t>(array.offset);
   if (field.type >= ArrowType::sparse_union) return indirect(field, array, slot, depth);
   if (field.type == ArrowType::null || (may_have_nulls(array) && !arrow_bit(array.buffers[0], slot)))

@@ -32,7 +32,8 @@ Result<void> read_unchanged(const os::File& file, const os::FileStatus& before, 
   const os::FileStatus now = file.status().value;
   if (count == into.size() && now.id == before.id && now.size == before.size && now.modified == before.modified)
     return {};
-  return Error(ErrorCode::io, "the file was modified. Hint: wait until its writer has finished");
+  return Error(ErrorCode::io,
+               "the file was modified. Hint: wait until its writer has finished, then run the command again");
 }
 
 class SequentialSource final : public ByteSource {

@@ -18,6 +18,8 @@ struct FieldBound {
 struct RowFilters {
   /// A row must satisfy all bounds of at least one alternative. Types that are not listed are not filtered.
   std::map<std::string, std::vector<std::vector<FieldBound>>> alternatives_by_type;
+  /// The conditions consist only of these bounds, so the program reads no other field of a row that fails them.
+  bool is_complete = true;
 };
 
 }  // namespace varpulis::codec

@@ -183,7 +183,8 @@ std::span<const std::int64_t> TableEnvelope::times_of(const TableBlock& block, s
     }
     if (faults_.is_halted()) {
       faults_.fail(Error(ErrorCode::invalid_data,
-                         fmt::format("{}: cannot infer the format of the timestamp `{}`. Hint: use --time-format",
+                         fmt::format("{}: cannot infer the format of the timestamp `{}`. Hint: use --time-format with "
+                                     "a strptime pattern, such as '%d/%m/%Y %H:%M:%S'",
                                      faults_.source(), excerpt(text_))));
       break;
     }

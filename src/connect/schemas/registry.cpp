@@ -73,21 +73,27 @@ Result<data::Value> SchemaRegistry::ask(const std::string& path, std::string_vie
   if (!body.empty() && (answer->status == 409 || answer->status == 422))
     return Error(ErrorCode::invalid_data, fmt::format("the registry rejects the schema: {}", message));
   const bool is_denied = answer->status == 401 || answer->status == 403;
-  return unavailable(fmt::format(
-      "status {} for {}{}{}. Hint: check {}", answer->status, path, message.empty() ? "" : ": ", message,
-      is_denied ? "`schema_registry_username` and `schema_registry_password`" : "the registry and its URL"));
+  return unavailable(fmt::format("status {} for {}{}{}. Hint: check {}", answer->status, path,
+                                 message.empty() ? "" : ": ", message,
+                                 is_denied ? "`schema_registry_username` and `schema_registry_password`"
+                                           : "that `schema_registry` is the base URL of a running registry"));
 }
 
 Result<std::uint32_t> SchemaRegistry::number_in(const data::Value& answer, std::string_view name) const {
   const auto number = schema::integer_in(schema::member_of(answer, name), 0, UINT32_MAX);
-  if (!number) return unavailable(fmt::format("the response has no valid `{}`. Hint: check the URL", name));
+  if (!number)
+    return unavailable(
+        fmt::format("the response has no valid `{}`. Hint: set `schema_registry` to the base URL of a "
+                    "Confluent-compatible registry",
+                    name));
   return static_cast<std::uint32_t>(*number);
 }
 
 Result<void> SchemaRegistry::add_with_references(std::string name, const data::Value& answer,
                                                  std::vector<schema::SchemaFile>& files, std::size_t depth) {
   if (schema::text_at(answer, "schema").empty())
-    return unavailable("the response has no `schema`. Hint: check the URL");
+    return unavailable(
+        "the response has no `schema`. Hint: set `schema_registry` to the base URL of a Confluent-compatible registry");
   if (depth + files.size() >= schema::schema_files_max) return schema_too_large();
   for (const data::Value& reference : schema::items_at(answer, "references")) {
     const std::string_view referenced = schema::text_at(reference, "name");

@@ -184,7 +184,9 @@ class RegistrySource final : public SourceFilter {
       VARPULIS_TRY(const schema::Definition definition, format->schemas->define(found->source));
       return fmt::format("{}\n{}", format->name, definition.text);
     }
-    return Error(ErrorCode::invalid_data, fmt::format("the schema type {} is not supported", found->type));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the schema type {} is not supported. Hint: have the producer use AVRO, PROTOBUF or JSON",
+                             found->type));
   }
 
   Result<RegisteredSchema> ask_until_answered(std::uint32_t id) {

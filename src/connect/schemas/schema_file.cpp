@@ -44,8 +44,9 @@ Result<schema::Definition> read_schema_file(const catalog::ConnectorSettings& se
   const std::string path(text_of(settings, "schema"));
   auto definition = define_from_path(path, std::string(text_of(settings, "message")), language, follows_links);
   if (definition || definition.error().code() != ErrorCode::invalid_data) return definition;
-  return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}. Hint: check `schema: \"{}\"`",
-                                                        settings.connector, definition.error().message(), path));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("connector {}: {}. Hint: correct the file {}, or the connector's `schema` or `message`",
+                           settings.connector, definition.error().message(), path));
 }
 
 }  // namespace varpulis::connect

@@ -50,7 +50,7 @@ class Generator {
       const std::string from = rolls_up ? input : source(input);
       text += from;
       if (s == 0 && below(2) == 0) text += watermark();
-      if (below(2) == 0) text += row_operator();
+      if (below(2) == 0) text += from == input && below(3) == 0 ? expiring_operator() : row_operator();
       if (rolls_up) text += aggregated(fmt::format("{}ms, align: true", 200 * (s * s + s + (s == 0 ? 1 : 0))));
       else if (from.find(".select") == std::string::npos && below(3) > 0) text += window();
       if (below(2) == 0) text += row_operator();
@@ -68,7 +68,9 @@ class Generator {
     if (text.find(".watermark") == std::string::npos && below(4) == 0) {
       for (std::size_t at = 0; (at = text.find('B', at)) != std::string::npos;) text[at] = 'F';
       text = fmt::format("stream F = B {}\n{}",
-                         pick({".throttle(200ms, per: k)", ".distinct([k, v], within: 1s)", ".limit(30)"}), text);
+                         pick({".throttle(200ms, per: k)", ".distinct([k, v], within: 1s)", ".throttle(100ms)",
+                               ".where(v > 0) .distinct([k, v], within: 1s)", ".limit(30)"}),
+                         text);
     }
     const std::string last = text.substr(text.rfind("stream S") + std::string_view("stream ").size(), 2);
     if (below(6) > 0) text += merging_stream("M0", last);
@@ -177,6 +179,11 @@ class Generator {
   std::string aggregated(const std::string& size) {
     const std::string text = fmt::format(" .partition_by({}) .window({})", below(8) == 0 ? "k, j" : "k", size);
     return below(5) == 0 ? text : text + " .aggregate(j: last(j), v: sum(n), n: last(n))";
+  }
+
+  std::string expiring_operator() {
+    return pick(
+        {" .distinct(k, within: 200ms)", " .distinct(j, per: k, within: 700ms)", " .throttle(200ms, per: [k, j])"});
   }
 
   std::string row_operator() {

@@ -64,9 +64,9 @@ std::string type_format(std::int64_t tag, const FlatTable& type, std::size_t chi
 /// The buffers of an unknown type cannot be skipped, so it fails the whole file.
 Result<codec::ArrowField> supported(codec::ArrowField field) {
   if (field.type != codec::ArrowType::unsupported) return field;
-  return Error(
-      ErrorCode::unsupported,
-      fmt::format("the Arrow type `{}` of `{}` is not supported. Hint: cast the column", field.format, field.name));
+  return Error(ErrorCode::unsupported, fmt::format("the Arrow type `{}` of `{}` is not supported. Hint: cast the "
+                                                   "column to a string or number, and write the file again",
+                                                   field.format, field.name));
 }
 
 Result<std::vector<codec::ArrowField>> parse_fields(const FlatTable& parent, int list, std::size_t depth);

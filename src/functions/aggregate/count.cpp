@@ -43,7 +43,8 @@ class WindowedCount final : public catalog::WindowedAggregate {
     std::uint64_t slots = 0;
     VARPULIS_CHECK(from.get(slots));
     counts_.clear();
-    for (std::uint64_t slot = 0; slot < slots; ++slot) VARPULIS_CHECK(from.get(counts_.emplace_back()));
+    from.reserve(counts_, slots);
+    for (std::uint64_t slot = 0; slot < slots; ++slot) VARPULIS_CHECK(from.get_numbers(counts_.emplace_back()));
     return {};
   }
 

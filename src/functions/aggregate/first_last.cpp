@@ -1,4 +1,5 @@
 // first(x) and last(x): x in the first and in the last event.
+#include "data/large_memory.h"
 #include "functions/inputs.h"
 #include "functions/window/by_position.h"
 #include "state/keyed_items.h"
@@ -49,11 +50,20 @@ class WindowedLast final : public catalog::WindowedAggregate {
  public:
   void run(const catalog::WindowScript& script, const catalog::WindowColumns& columns, data::ColumnBuilder& results,
            std::size_t first) override {
-    if (states_.size() < script.slots) states_.resize(script.slots);
-    run_script(script, Kernel{states_.data(), ValueReader(argument(columns.added, 0)), results, first});
+    if (states_.size() < script.slots) data::resize(states_, script.slots);
+    const data::Column* const column = columns.added.empty() ? nullptr : columns.added[0].get();
+    const bool defers = column != nullptr && column->kind == data::ColumnKind::text;
+    if (defers) deferred_.rows.resize(states_.size(), Kernel::none);
+    const ValueReader added(argument(columns.added, 0));
+    run_script(script, Kernel{states_.data(), added, results, first, defers ? &deferred_ : nullptr});
+    for (const std::uint32_t slot : deferred_.slots) {
+      const std::size_t newest = std::exchange(deferred_.rows[slot], Kernel::none);
+      if (newest != Kernel::none) states_[slot].value = added.null_if_missing(newest);
+    }
+    deferred_.slots.clear();
   }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = states_.capacity() * sizeof(State);
+    std::uint64_t bytes = states_.size() * sizeof(State) + deferred_.rows.size() * sizeof(std::size_t);
     for (const State& state : states_) bytes += state.value.heap_bytes();
     return bytes;
   }
@@ -80,25 +90,38 @@ class WindowedLast final : public catalog::WindowedAggregate {
     Value value = Value::null();
     std::uint64_t rows = 0;
   };
+  /// Copying a string may allocate, so only the last one of each window is copied, at the end of the batch.
+  struct Deferred {
+    data::LargeVector<std::size_t> rows;  // by slot: the newest row of the batch, or Kernel::none
+    std::vector<std::uint32_t> slots;     // those that may have one
+  };
   struct Kernel {
     static constexpr std::size_t none = ~std::size_t{0};
     State* states;
     ValueReader added;
     data::ColumnBuilder& results;
     std::size_t row;
+    Deferred* deferred;  // null: values are copied at once
     State* state = nullptr;
     std::size_t newest = none;  // row of the column
     std::uint64_t rows = 0;
 
-    void prefetch(std::uint32_t slot) const { __builtin_prefetch(&states[slot], 1); }
+    void prefetch(std::uint32_t slot) const {
+      __builtin_prefetch(&states[slot], 1);
+      if (deferred != nullptr) __builtin_prefetch(&deferred->rows[slot], 1);
+    }
     void enter(std::uint32_t slot) {
       state = &states[slot];
       rows = state->rows;
-      newest = none;
+      newest = deferred == nullptr ? none : deferred->rows[slot];
     }
-    void leave(std::uint32_t) const {
+    void leave(std::uint32_t slot) const {
       state->rows = rows;
-      if (newest != none) state->value = added.null_if_missing(newest);
+      if (deferred != nullptr) {
+        if (std::exchange(deferred->rows[slot], newest) == none) deferred->slots.push_back(slot);
+      } else if (newest != none) {
+        state->value = added.null_if_missing(newest);
+      }
     }
     void add(std::size_t i) {
       newest = i;
@@ -117,7 +140,8 @@ class WindowedLast final : public catalog::WindowedAggregate {
     }
   };
 
-  std::vector<State> states_;  // by slot
+  data::LargeVector<State> states_;  // by slot
+  Deferred deferred_;
 };
 
 std::unique_ptr<catalog::WindowedAggregate> make_windowed_first(Arguments, bool sliding) {

@@ -109,8 +109,13 @@ Result<cluster::ClusterCopy> LastMachine::read_copy() {
   VARPULIS_TRY(const tenancy::Contents contents, opened.store->read());
   cluster::ClusterCopy copy{.taken_at = threads_.date(),
                             .rows = cluster::rows_of(cluster::changes_that_make(contents))};
-  VARPULIS_TRY(copy.cluster,
-               read_object(*cluster::etcd_objects(*keys_, threads_, std::string(coordinator_folder)), "id"));
+  const Result<std::string> id =
+      read_object(*cluster::etcd_objects(*keys_, threads_, std::string(coordinator_folder)), "id");
+  if (!id)
+    return Error(id.error().code(), fmt::format("cannot read the cluster id from the etcd data in {}: {}. Hint: set "
+                                                "--from to the state directory of another coordinator",
+                                                source_, id.error().message()));
+  copy.cluster = *id;
   const std::unique_ptr<journal::ObjectStore> shelf = cluster::etcd_objects(*keys_, threads_, "models");
   VARPULIS_TRY(const std::vector<std::string> names, shelf->names());
   for (const auto& model : contents.models.all()) {

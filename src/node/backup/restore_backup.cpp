@@ -98,7 +98,7 @@ Result<void> hand_in(api_client::Client& server, const cluster::RestorePlan& pla
         ErrorCode::unavailable,
         fmt::format("the backup {} restored, but the cluster has not responded since: {}. Hint: check `varpulis "
                     "cluster status`",
-                    taken ? "is" : "may have been", after.error().message()));
+                    taken ? "is" : "may have been", without_hint(after.error().message())));
   VARPULIS_TRY(const tenancy::Contents now, cluster::contents_in(after->copy));
   if (taken || now.next_program >= plan.restoration.first_number) return {};
   return Error(ErrorCode::unavailable, add_to_hint(taken.error().message(), "retry the restore"));

@@ -1,5 +1,6 @@
 #include "node/backup/state_access.h"
 
+#include "base/hinted_message.h"
 #include "net/http_client.h"
 
 namespace varpulis::node {
@@ -41,7 +42,7 @@ Result<void> StateAccess::open(const cluster::OfferedCopy& offer, const std::str
                    fmt::format("cannot access JetStream from this host: {}. Hint: check `varpulis cluster status`, and "
                                "run this command on a cluster node "
                                "with a coordinator as --server",
-                               measures.error().message()));
+                               without_hint(measures.error().message())));
   }
 }
 

@@ -210,9 +210,10 @@ Result<void> LogWriter::append_part(const std::string& part, bool is_empty) {
                    "this coordinator is no longer the leader. Hint: the coordinators recover automatically; if this "
                    "persists, check their connections with `varpulis cluster status`");
     if (scheduler_.now() > end)
-      return written
-                 ? Error(ErrorCode::unavailable, "a write to etcd timed out after repeated attempts. Hint: retry later")
-                 : written.error();
+      return written ? Error(ErrorCode::unavailable,
+                             "a write to etcd timed out after repeated attempts. Hint: retry later; if this persists, "
+                             "check etcd in `varpulis cluster status`")
+                     : written.error();
   }
 }
 

@@ -81,11 +81,15 @@ Result<void> run_for_machine(std::string command, const std::string& machine) {
   shell.environment = environment;
   shell.resets_signals = true;
   auto [child, error] = os::Process::spawn(shell);
-  if (error) return Error(ErrorCode::io, fmt::format("--run: cannot start {}: {}", shell.program, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("--run: cannot start {}: {}. Hint: run the upgrade on a host that has this shell",
+                             shell.program, error.message()));
   const auto [code, signal] = child.wait();
   if (code == 0 && signal == 0) return {};
-  return Error(ErrorCode::io, fmt::format("--run: `{}` failed with {} {}", command, signal == 0 ? "code" : "signal",
-                                          signal == 0 ? code : signal));
+  return Error(ErrorCode::io,
+               fmt::format("--run: `{}` failed with {} {}. Hint: check that the command works from this host", command,
+                           signal == 0 ? "code" : "signal", signal == 0 ? code : signal));
 }
 
 constexpr std::int64_t upgrade_look_interval = 200 * ns_per_ms;

@@ -1,5 +1,6 @@
 #include "node/members/admission.h"
 
+#include "base/hinted_message.h"
 #include "cluster/transport/http_pool.h"
 #include "codec/json_answer.h"
 #include "data/members.h"
@@ -87,7 +88,7 @@ Result<Admission::Seat> Admission::enter(const std::vector<Member>& others) {
     return Error(ErrorCode::unavailable, fmt::format("cannot join etcd: {}. Hint: check that a majority of the "
                                                      "coordinators is running with the same --api-key or "
                                                      "--cluster-secret",
-                                                     peers.error().message()));
+                                                     without_hint(peers.error().message())));
   // Its etcd has given up before it took anything in, as it does when another learner was added meanwhile.
   if (const auto own = std::ranges::find(*peers, added_, &EtcdAdmin::Peer::id);
       own != peers->end() && own->name.empty())

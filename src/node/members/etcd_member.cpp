@@ -1,5 +1,6 @@
 // The membership of a coordinator that runs a member of etcd itself.
 
+#include "base/hinted_message.h"
 #include "cluster/threads.h"
 #include "cluster/transport/etcd_client.h"
 #include "node/background_thread.h"
@@ -125,7 +126,9 @@ class EtcdMember final : public Membership {
     EtcdUpkeep upkeep(shared_, scheduler_, settings_.compaction_interval, context_.tell);
     while (upkeep_thread_.pause(upkeep.tick_interval())) {
       if (const Result<void> done = upkeep.tick(settings_.leads()); !done && !upkeep_thread_.is_stopped())
-        context_.tell(true, "etcd compaction failed and will be retried: " + done.error().message());
+        context_.tell(
+            true, with_default_hint("etcd compaction failed and will be retried: " + done.error().message(),
+                                    "if this persists, look for unhealthy coordinators in `varpulis cluster status`"));
     }
   }
 

@@ -1,5 +1,6 @@
 #include "node/nats/cluster_storage.h"
 
+#include "base/hinted_message.h"
 #include "cluster/transport/jetstream_store.h"
 #include "journal/small_objects.h"
 #include "node/directory.h"
@@ -19,7 +20,7 @@ Result<void> check_store(const cluster::StorageAccess& access, const std::string
   return Error(
       ErrorCode::unavailable,
       fmt::format("this node cannot use the coordinator's --checkpoint-store {}: {}. Hint: {}", access.checkpoints,
-                  owner ? "the store belongs to another cluster" : owner.error().message(),
+                  owner ? "the store belongs to another cluster" : without_hint(owner.error().message()),
                   owner ? "make that location refer to the same shared directory or S3 bucket as on the coordinator"
                         : "mount the shared directory at that path, or configure S3 credentials for this worker"));
 }

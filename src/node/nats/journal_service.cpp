@@ -1,5 +1,6 @@
 #include "node/nats/journal_service.h"
 
+#include "base/hinted_message.h"
 #include "cluster/transport/jetstream_store.h"
 #include "journal/small_objects.h"
 #include "node/directory.h"
@@ -217,9 +218,13 @@ void JournalService::watch(cluster::Coordinator& coordinator) {
     const Result<Measures> fill = look_at_streams(trouble);
     if (is_closed_) return;
     if (std::exchange(has_told, !fill) != !fill)
-      context_.tell(!fill, fill ? "JetStream is available again"
-                                : "JetStream is unavailable, so the pipelines that use it cannot accept events: " +
-                                      fill.error().message());
+      context_.tell(
+          !fill,
+          fill ? "JetStream is available again"
+               : "JetStream is unavailable, so the pipelines that use it cannot accept events: " +
+                     with_default_hint(
+                         fill.error().message(),
+                         "check with `varpulis cluster status` that a majority of the JetStream servers is running"));
     status.is_up = fill.ok();
     if (status.trouble.empty()) status.trouble = fill ? trouble : fill.error().message();
     status.replicas = replicas();

@@ -80,7 +80,8 @@ Result<void> rotate_cluster(const Foreground& process, const std::string& direct
   VARPULIS_TRY(const std::optional<Trust> trust, read_trust_file(directory));
   if (!trust || trust->mode == TlsMode::accept)
     return Error(ErrorCode::unsupported,
-                 "a rotation needs a cluster that has switched to mutual TLS. Hint: upgrade all nodes");
+                 "a rotation needs a cluster that has switched to mutual TLS. Hint: upgrade all nodes to this release "
+                 "with `varpulis cluster upgrade`; the cluster then switches automatically");
   return RotationWatch{process, timeout, NodeClient(process.clock, directory, cluster)}.run();
 }
 

@@ -57,7 +57,7 @@ class DueWindows {
         const Entry entry = pop_queued();
         if (renew(entry)) equals_.push_back({.entry = entry, .text = text(entry.slot)});
       }
-      if (equals_.size() != before) {
+      if (equals_.size() != before && equals_.size() > 1) {
         std::stable_sort(equals_.begin(), equals_.end(), [](const Equal& a, const Equal& b) { return a.text < b.text; });
       }
     }

@@ -3,6 +3,7 @@
 // windows that slide, are ranked or have empty results.
 #include "ops/event_time/event_time_window.h"
 #include "catalog/late_observer.h"
+#include "catalog/stepwise_operator.h"
 
 #include "data/held_times.h"
 #include "data/text.h"
@@ -50,7 +51,7 @@ class ObservedResults final : public Emitter {
 };
 
 template <typename Kind>
-class EventTimeWindows final : public Operator {
+class EventTimeWindows final : public StepwiseOperator {
  public:
   EventTimeWindows(Kind kind, const EventTimeWindowPlan& plan, std::unique_ptr<ClosedWindows> closed)
       : kind_(kind),
@@ -62,10 +63,23 @@ class EventTimeWindows final : public Operator {
         folds_((plan.in_order || by_arrival_) && closed_->folds()) {}
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    watermark_ = context.time.ns;
-    const Arrival arrival = take(rows, context);
-    for (std::uint32_t i = 0; i < rows.size(); ++i) arrive(arrival, i);
+    begin_batch(rows, context);
+    take_rows(0, static_cast<std::uint32_t>(rows.size()), context);
     complete(rows, context, out);
+  }
+
+  void begin_batch(const data::Rows& rows, OperatorContext& context) override {
+    batch_ = rows.empty() ? Arrival{} : take(rows, context);
+  }
+  void take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) override {
+    watermark_ = context.time.ns;
+    for (std::uint32_t i = begin; i < end; ++i) arrive(batch_, i);
+  }
+  void end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    complete(rows, context, out);
+  }
+  [[nodiscard]] EventTime deadline_lower_bound() override {
+    return due_.empty() ? EventTime::max() : EventTime{due_.earliest()};
   }
 
   void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
@@ -105,21 +119,23 @@ class EventTimeWindows final : public Operator {
     return Deadline{.time = {next->deadline}, .inclusive = Kind::inclusive, .first = next->first, .first_text = text_of(next->slot)};
   }
 
-  void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
+  void take_deadline(const Firing& firing, OperatorContext& context) override {
     if (const DueWindows::Entry* const next = front()) {
       const std::int64_t end = next->deadline;
       close_front(firing, context);
       while (is_ranked_ && is_due_by(end)) close_front(firing, context);
     }
-    complete({}, context, out);
   }
 
   [[nodiscard]] EventTime output_time_lower_bound() override {
     const auto last = [this](std::uint32_t slot) {
-      if (windows_[slot].deadline == KeyRows::no_deadline) return EventTime::max().ns;
-      const WindowExtent extent = kind_.extent(windows_[slot]);
-      return has_no_rows(windows_[slot], extent) ? kind_.ends(windows_[slot], extent).start
-                                                 : windows_[slot].time_before(extent.end);
+      const KeyRows& key = windows_[slot];
+      if (key.deadline == KeyRows::no_deadline) return EventTime::max().ns;
+      // Asked after every row in a chain. Usually the next window ends with the newest row, which saves the search.
+      if (Kind::has_grid && empty_.retained == 0 && key.head < key.end() && key.rows.back().time < key.deadline)
+        return key.time_before(key.end());
+      const WindowExtent extent = kind_.extent(key);
+      return has_no_rows(key, extent) ? kind_.ends(key, extent).start : key.time_before(extent.end);
     };
     return {held_.smallest(static_cast<std::uint32_t>(windows_.size()), last)};
   }
@@ -464,6 +480,7 @@ class EventTimeWindows final : public Operator {
   bool by_arrival_;  // keys close together without a watermark: a row is late only if its window has come out
   bool folds_;
   // Of one call:
+  Arrival batch_;
   std::int64_t empty_until_ = EventTime::max().ns;  // empty windows that begin later give no result
   std::uint32_t results_ = 0;                       // windows closed
   std::uint32_t list_ = 0;                          // of the last of them

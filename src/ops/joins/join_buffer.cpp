@@ -7,7 +7,7 @@ std::uint32_t JoinBuffer::add(std::uint32_t key, std::uint32_t source, std::int6
   std::uint32_t id = 0;
   if (free_.empty()) {
     id = static_cast<std::uint32_t>(entries_.size());
-    entries_.emplace_back();
+    data::resize(entries_, entries_.size() + 1);
   } else {
     id = free_.back();
     free_.pop_back();

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "data/large_memory.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_queue.h"
 
@@ -52,7 +53,8 @@ class JoinBuffer {
   [[nodiscard]] std::uint64_t size() const { return size_; }
   [[nodiscard]] std::uint64_t keys() const { return keys_; }
   [[nodiscard]] std::uint64_t bytes() const {
-    return entries_.capacity() * sizeof(Entry) + by_time_.size() * sizeof(TimeQueue::Item) + lists_.capacity() * sizeof(List);
+    return entries_.size() * sizeof(Entry) + by_time_.size() * sizeof(TimeQueue::Item) +
+           lists_.capacity() * sizeof(List);
   }
 
   /// Whether this row, and every row that arrived before it, is earlier than `time`.
@@ -95,7 +97,7 @@ class JoinBuffer {
   [[nodiscard]] std::vector<std::uint32_t> in_order_of_arrival() const;
 
   std::size_t sources_;
-  std::vector<Entry> entries_;
+  data::LargeVector<Entry> entries_;
   std::vector<std::uint32_t> free_;
   std::vector<List> lists_;                // by key and source
   TimeQueue by_time_;                      // also of entries that left early: their ids are free when their time comes

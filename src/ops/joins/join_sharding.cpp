@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/key_fields.h"
+#include "ops/rows/foreign_times.h"
 
 namespace varpulis::ops {
 namespace {
@@ -78,16 +79,8 @@ data::Rows rows_with_join_key(const JoinPlan& plan, const data::Rows& rows) {
 
 std::vector<std::int64_t> foreign_times(std::span<const JoinArrival> arrivals, const data::Rows& rows,
                                         const catalog::OperatorContext& context) {
-  if (context.notes == nullptr || context.notes->foreign_rows.empty()) return {};
-  std::vector<std::int64_t> times(arrivals.size() + 1, EventTime::min().ns);
-  for (const data::Rows* foreign : context.notes->foreign_rows) {
-    std::size_t next = 0;
-    for (std::size_t i = 0; i < foreign->size(); ++i) {
-      while (next < arrivals.size() && rows.position(arrivals[next].index) < foreign->position(i)) ++next;
-      times[next] = std::max(times[next], foreign->time(i).ns);
-    }
-  }
-  return times;
+  return latest_foreign_times(
+      arrivals.size(), [&](std::size_t i) { return rows.position(arrivals[i].index); }, context);
 }
 
 }  // namespace varpulis::ops

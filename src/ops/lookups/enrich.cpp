@@ -2,6 +2,7 @@
 // hold are asked for at once; the rows then pass in their order, as if each had been asked for by itself.
 #include <algorithm>
 
+#include "base/hinted_message.h"
 #include "catalog/known_secrets.h"
 #include "catalog/local_source.h"
 #include "data/amount.h"
@@ -273,9 +274,16 @@ class Enrich final : public Operator {
   void failed(const data::Rows& rows, std::size_t i, const LookupAnswer& answer, AddedColumns& added, OperatorContext& context) {
     const std::string_view status = answer.outcome == LookupAnswer::Outcome::timed_out ? "timeout" : "error";
     context.effects.failed(rows, i);
-    context.effects.warn_once(rows, i, fmt::format("enrich: {} {}", plan_->lookup->settings.connector, status),
-                              fmt::format("a lookup in `{}` failed: {}; such events {}", plan_->lookup->settings.connector, answer.cause,
-                                          plan_->fallback ? "get the fallback" : "are dropped"));
+    const std::string& connector = plan_->lookup->settings.connector;
+    std::string warning = before_hint(fmt::format("a lookup in `{}` failed: {}", connector, answer.cause),
+                                      plan_->fallback ? "; such events get the fallback" : "; such events are dropped");
+    warning = with_default_hint(
+        std::move(warning), answer.outcome == LookupAnswer::Outcome::timed_out
+                                ? "check that the source is reachable, or raise `timeout:` in `.enrich`"
+                                : "check that the source is available and returns a record for this event's `key:`");
+    if (!plan_->fallback)
+      warning = add_to_hint(std::move(warning), "to keep such events, set `fallback:` in `.enrich`");
+    context.effects.warn_once(rows, i, fmt::format("enrich: {} {}", connector, status), std::move(warning));
     if (plan_->fallback) {
       context.effects.count(Counter::lookup_replaced);
       added.fallback(status, answer.latency_ms);
@@ -349,8 +357,10 @@ bool check_source(const BoundCall& call, EnrichPlan& plan, Diagnostics& diagnost
     if (tried.error().code() == ErrorCode::invalid_data) {
       diagnostics
           .error("E241", connector.at,
-                 fmt::format("cannot use the lookup table `{}`: {}", name, tried.error().message()))
-          .help = "check the file and its path, which is relative to the working directory";
+                 fmt::format("cannot use the lookup table `{}`: {}", name, without_hint(tried.error().message())))
+          .help =
+          "use a readable CSV or JSON Lines file that has the key column; its path is relative to the working "
+          "directory";
     } else {
       diagnostics
           .error("E181", connector.at,

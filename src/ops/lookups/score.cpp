@@ -189,7 +189,7 @@ bool open_model(const BoundCall& call, ScorePlan& plan, Diagnostics& diagnostics
   }
   if (!opened.ok()) {
     diagnostics.error("E182", at, fmt::format("cannot open the model \"{}\": {}", plan.path, opened.error().message()))
-        .help = "check the file and its path, which is relative to the working directory";
+        .help = "set `model` to a valid ONNX file; its path is relative to the working directory";
     return false;
   }
   plan.model = std::move(*opened);

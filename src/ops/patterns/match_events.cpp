@@ -314,8 +314,7 @@ std::uint32_t MatchEvents::settled(std::uint32_t row) const {
   return KeptRows::is_of_epoch(row) ? settled_[place_[row & ~KeptRows::id_of(0)]] : row;
 }
 
-std::uint32_t MatchEvents::restore(const data::Map& fields) {
-  const std::uint32_t id = kept_.keep(fields);
+std::uint32_t MatchEvents::adopt(std::uint32_t id) {
   if (references_.size() <= id) references_.resize(id + 1);
   references_[id] = 0;
   if (plan_->compares_kept_rows) unbatched_.push_back(id);

@@ -59,7 +59,9 @@ class MatchEvents final : public pattern::Events {
   [[nodiscard]] KeptRows& rows() { return kept_; }
   [[nodiscard]] const KeptRows& rows() const { return kept_; }
   /// Makes a row kept with one reference, for loading.
-  std::uint32_t restore(const data::Map& fields);
+  std::uint32_t restore(const data::Map& fields) { return adopt(kept_.keep(fields)); }
+  /// The same for a row that was just added to rows().
+  std::uint32_t adopt(std::uint32_t id);
 
  private:
   [[nodiscard]] data::Value field_of(std::uint32_t value, std::uint32_t row) const;

@@ -115,7 +115,8 @@ Result<void> EventsReader::begin(const catalog::PatternDescription& pattern) {
     VARPULIS_CHECK(from_.get(name));
     if (steps != pattern.steps.size() || name != step_name(pattern, step)) {
       return Error(ErrorCode::version_mismatch,
-                   "the snapshot contains partial matches of a pattern with different steps");
+                   "the pattern's steps have changed since its partial matches were saved. Hint: resume with the "
+                   "previous program, or rename the stream so that it starts with empty state");
     }
     VARPULIS_CHECK(get(captured_.emplace_back()));
   }
@@ -124,7 +125,7 @@ Result<void> EventsReader::begin(const catalog::PatternDescription& pattern) {
 
 Result<void> EventsReader::next() {
   std::uint64_t shape = 0;
-  VARPULIS_CHECK(from_.get(shape));
+  VARPULIS_CHECK(from_.get_numbers(shape));
   if (shape > shapes_.size()) return pattern::impossible_runs();
   if (shape == shapes_.size()) VARPULIS_CHECK(get(shapes_.emplace_back()));
   shape_ = static_cast<std::uint32_t>(shape);
@@ -137,21 +138,36 @@ Result<void> StoredEvents::load(state::SnapshotReader& from) {
   EventsReader reader(from);
   VARPULIS_CHECK(reader.begin(*plan_.description));
   captured_ = reader.captured();
-  std::vector<std::vector<bool>> is_wanted;  // by shape and field
+  rows_.reserve(from.capped(reader.size()));
+  shape_of_.reserve(rows_.capacity());
+  // Field names are resolved only for the first event of each shape.
+  struct Model {
+    std::uint32_t row = 0;
+    std::vector<std::size_t> wanted;
+  };
+  std::vector<Model> models;
+  std::vector<Value> values;
   for (std::uint64_t i = 0; i < reader.size(); ++i) {
     VARPULIS_CHECK(reader.next());
-    const std::vector<std::string>& names = reader.shapes()[reader.shape()];
-    if (reader.shape() == is_wanted.size()) {
-      std::vector<bool>& wanted = is_wanted.emplace_back();
-      for (const std::string& name : names) wanted.push_back(plan_.keeps(name) || is_compared(name));
-    }
-    data::Map fields;
-    fields.reserve(names.size());
-    for (std::size_t f = 0; f < names.size(); ++f) {
-      if (is_wanted[reader.shape()][f]) fields.set(names[f], reader.values()[f]);
-    }
-    rows_.push_back(make(fields));
     shape_of_.push_back(reader.shape());
+    if (reader.shape() < models.size()) {
+      const Model& model = models[reader.shape()];
+      values.clear();
+      for (const std::size_t f : model.wanted) values.push_back(reader.values()[f]);
+      const std::uint32_t row = events_.rows().keep_like(model.row, values);
+      rows_.push_back(are_shared_ ? events_.adopt(row) : row);
+      continue;
+    }
+    const std::vector<std::string>& names = reader.shapes()[reader.shape()];
+    Model& model = models.emplace_back();
+    data::Map fields;
+    for (std::size_t f = 0; f < names.size(); ++f) {
+      if (fields.find(names[f]) != nullptr || (!plan_.keeps(names[f]) && !is_compared(names[f]))) continue;
+      model.wanted.push_back(f);
+      fields.set(names[f], reader.values()[f]);
+    }
+    model.row = make(fields);
+    rows_.push_back(model.row);
   }
   shapes_ = reader.shapes();
   is_taken_.resize(rows_.size());

@@ -10,7 +10,8 @@
 namespace varpulis::ops {
 
 /// Of what every pattern operator saves. Version 1, that of release 0.1, was another one for each matcher.
-inline constexpr std::uint32_t pattern_state_version = 2;
+/// Version 3 adds relative references (pattern::ReferenceCoder).
+inline constexpr std::uint32_t pattern_state_version = 3;
 
 /// What a pattern calls the values that its matchers know by number.
 class PatternNames final : public pattern::EventNames {

@@ -60,7 +60,7 @@ class AggregatedWindow final : public WindowedOperator {
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
     for (; count > 0; --count) {
-      std::string text, bytes;
+      std::string_view text, bytes;
       VARPULIS_CHECK(from.get(text));
       VARPULIS_CHECK(from.get(bytes));
       std::size_t a = 0;

@@ -77,17 +77,14 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     state::put_max(to, time_);
     state::put_max(to, inferred_);
     closed_.save(to);
-    DeadlineQueue queue = queue_;
-    std::vector<DeadlineQueue::Entry> open;
-    for (; !queue.empty(); queue.pop()) {
-      if (is_open(queue.front()) && !is_early(queue.front())) open.push_back(queue.front());
-    }
+    std::uint64_t records = 0;
+    for_each_open([&](const DeadlineQueue::Entry&) { ++records; });
     // An unsharded run orders the windows that one position opened by serial, which shards cannot compare.
-    const bool adds_opened_by = state::divides_whole(to) && share_a_position(open);
+    const bool adds_opened_by = state::divides_whole(to) && share_a_position();
     const bool has_opened_by = state::in_any_shard(to, adds_opened_by || !opened_by_.empty());
     state::put_serial_counter(to, opened_, (keeps_starts_ ? with_starts : 0) | (has_opened_by ? with_opened_by : 0));
-    state::begin_table(to, state::TableKind::some_slots, open.size());
-    for (const DeadlineQueue::Entry& each : open) {
+    state::begin_table(to, state::TableKind::some_slots, records);
+    for_each_open([&](const DeadlineQueue::Entry& each) {
       const OpenWindow& window = windows_[each.slot];
       std::string tie_break;
       if (adds_opened_by) catalog::append_tie_break(tie_break, static_cast<std::int64_t>(window.serial));
@@ -101,12 +98,12 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       to.put(each.first);
       to.put(std::uint64_t{each.key_class});
       if (has_opened_by) to.put(tie_break);
-      if (!keeps_starts_) continue;
+      if (!keeps_starts_) return;
       const Start& start = starts_[each.slot];
       to.put(start.time);
       to.put(start.result);
       to.put(start.waits);
-    }
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
     windows_.clear();
@@ -124,22 +121,20 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     std::uint64_t size = 0;
     VARPULIS_CHECK(from.get(size));
     open_ = size;
+    from.reserve(windows_, size);
+    queue_.reserve(from.capped(size));
     for (std::uint64_t i = 0; i < size; ++i) {
       std::uint64_t slot = 0;
       OpenWindow window;
       DeadlineQueue::Entry entry;
-      VARPULIS_CHECK(from.get(slot));
-      VARPULIS_CHECK(from.get(window.end));
-      VARPULIS_CHECK(from.get(window.last));
-      VARPULIS_CHECK(from.get(window.closed_before));
-      VARPULIS_CHECK(from.get(window.serial));
-      VARPULIS_CHECK(from.get(entry.first));
       std::uint64_t key_class = 0;
-      VARPULIS_CHECK(from.get(key_class));
+      VARPULIS_CHECK(
+          from.get_numbers(slot, window.end, window.last, window.closed_before, window.serial, entry.first, key_class));
       entry.key_class = static_cast<std::uint32_t>(key_class);
       if (slot >= slots_max) return Error(ErrorCode::invalid_data, "corrupt snapshot: a window has an invalid slot");
-      if (slot >= windows_.size()) windows_.resize(slot + 1);
-      windows_[slot] = window;
+      if (slot > windows_.size()) windows_.resize(slot);
+      if (slot == windows_.size()) windows_.push_back(window);
+      else windows_[slot] = window;
       if (has_opened_by) {
         opened_by_.resize(windows_.size());
         VARPULIS_CHECK(from.get(opened_by_[slot]));
@@ -247,9 +242,19 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     if (slot < opened_by_.size()) opened_by_[slot] = std::move(order);
   }
 
-  [[nodiscard]] static bool share_a_position(std::vector<DeadlineQueue::Entry> open) {
-    std::ranges::sort(open, {}, &DeadlineQueue::Entry::first);
-    return std::ranges::adjacent_find(open, {}, &DeadlineQueue::Entry::first) != open.end();
+  /// Calls use(entry) with the deadline of each open window, earliest first.
+  template <typename Use>
+  void for_each_open(Use use) const {
+    queue_.for_each([&](const DeadlineQueue::Entry& entry) {
+      if (is_open(entry) && !is_early(entry)) use(entry);
+    });
+  }
+
+  [[nodiscard]] bool share_a_position() const {
+    std::vector<std::int64_t> positions;
+    for_each_open([&](const DeadlineQueue::Entry& entry) { positions.push_back(entry.first); });
+    std::ranges::sort(positions);
+    return std::ranges::adjacent_find(positions) != positions.end();
   }
 
   [[nodiscard]] std::string_view opened_by(std::uint32_t slot) const {

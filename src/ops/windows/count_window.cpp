@@ -61,10 +61,10 @@ class CountWindows final : public WindowPolicy {
     const bool has_first = (size & with_first) != 0;
     size &= ~with_first;
     first_.clear();
+    from.reserve(windows_, size);
     for (std::uint64_t i = 0; i < size; ++i) {
       Window& window = windows_.emplace_back();
-      VARPULIS_CHECK(from.get(window.rows));
-      VARPULIS_CHECK(from.get(window.last));
+      VARPULIS_CHECK(from.get_numbers(window.rows, window.last));
       std::int64_t first = window.last;  // of a window that was opened before starts were kept
       if (has_first) VARPULIS_CHECK(from.get(first));
       if (tells_spans_) first_.push_back(first);

@@ -79,44 +79,45 @@ class ReleasedWindow final : public WindowedOperator {
       }
     }
     store_.fill(rows, added, ids);
-    if (!released.empty()) out.emit(release(released, release_of, changes, context));
+    if (!released.empty()) out.emit(release_rows(store_, released, release_of, changes, context));
     store_.erase(left);
     store_.end();
   }
 
  private:
-  [[nodiscard]] data::Rows release(std::span<const std::uint32_t> ids, const std::vector<std::size_t>& release_of,
-                                   const WindowChanges& changes, const OperatorContext& context) const {
-    data::KeptEvents::Gathered gathered = store_.gather(ids);
-    data::Keys& to = *gathered.keys;
-    to.first_position = context.epoch.first_position;
-    to.list.resize(ids.size());
-    if (changes.any_deadline) to.deadline.resize(ids.size());
-    if (changes.any_flags) to.flags.resize(ids.size(), 0);
-    for (std::size_t i = 0; i < ids.size(); ++i) {
-      const std::size_t emission = release_of[i];
-      to.position[i] = changes.position[emission];
-      to.list[i] = changes.list[emission];
-      if (changes.any_deadline) to.deadline[i] = changes.deadline[emission];
-      if (changes.any_flags) to.flags[i] |= changes.flags[emission];
-    }
-    if (changes.tells_spans) {
-      data::Buffer<std::int64_t> start(ids.size()), end(ids.size());
-      for (std::size_t i = 0; i < ids.size(); ++i) {
-        start[i] = changes.start[release_of[i]];
-        end[i] = changes.end[release_of[i]];
-      }
-      const WindowSpan span{.start = time_column(std::move(start)), .end = time_column(std::move(end))};
-      gathered.rows.batch = with_window_span(std::move(gathered.rows.batch), span);
-    }
-    return gathered.rows;
-  }
-
   data::KeptEvents store_;
   std::vector<std::deque<std::uint32_t>> windows_;  // by slot: rows in the order of arrival
 };
 
 }  // namespace
+
+data::Rows release_rows(const data::KeptEvents& store, std::span<const std::uint32_t> ids,
+                        std::span<const std::size_t> release_of, const WindowChanges& changes,
+                        const OperatorContext& context) {
+  data::KeptEvents::Gathered gathered = store.gather(ids);
+  data::Keys& to = *gathered.keys;
+  to.first_position = context.epoch.first_position;
+  to.list.resize(ids.size());
+  if (changes.any_deadline) to.deadline.resize(ids.size());
+  if (changes.any_flags) to.flags.resize(ids.size(), 0);
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    const std::size_t emission = release_of[i];
+    to.position[i] = changes.position[emission];
+    to.list[i] = changes.list[emission];
+    if (changes.any_deadline) to.deadline[i] = changes.deadline[emission];
+    if (changes.any_flags) to.flags[i] |= changes.flags[emission];
+  }
+  if (changes.tells_spans) {
+    data::Buffer<std::int64_t> start(ids.size()), end(ids.size());
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      start[i] = changes.start[release_of[i]];
+      end[i] = changes.end[release_of[i]];
+    }
+    const WindowSpan span{.start = time_column(std::move(start)), .end = time_column(std::move(end))};
+    gathered.rows.batch = with_window_span(std::move(gathered.rows.batch), span);
+  }
+  return gathered.rows;
+}
 
 std::unique_ptr<Operator> make_released_window(std::shared_ptr<const WindowPlan> plan) {
   return std::make_unique<ReleasedWindow>(plan);

@@ -32,7 +32,6 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
   }
 
   void fire(const catalog::Firing& firing, WindowChanges& changes) override {
-    arrived_ = 0;
     if (find_front()) fire_front(firing, changes);
   }
 

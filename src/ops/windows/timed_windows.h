@@ -30,6 +30,11 @@ class TimedWindows : public WindowPolicy {
         [&](std::uint32_t i) { windows.arrive(rows, i, changes); });
   }
 
+  void begin_steps(const WindowRows& rows) final { static_cast<Windows&>(*this).prepare(rows); }
+  void arrive_range(const WindowRows& rows, std::uint32_t begin, std::uint32_t end, WindowChanges& changes) final {
+    for (std::uint32_t i = begin; i < end; ++i) static_cast<Windows&>(*this).arrive(rows, i, changes);
+  }
+
  protected:
   std::int64_t time_ = EventTime::min().ns;  // stream time, in advance()
   bool inferred_ = false;

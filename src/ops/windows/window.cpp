@@ -2,6 +2,7 @@
 // kinds of windows are policies; what comes of a window is up to the operator behind it.
 #include "ops/windows/aggregated_window.h"
 #include "ops/windows/count_window.h"
+#include "ops/windows/ranked_window.h"
 #include "ops/windows/released_window.h"
 #include "ops/windows/session_window.h"
 #include "ops/windows/sliding_count_window.h"
@@ -14,10 +15,13 @@ namespace {
 
 using namespace catalog;
 
-class WindowSpec final : public OperatorSpec {
+class WindowSpec final : public RowLimitSpec {
  public:
-  explicit WindowSpec(std::shared_ptr<const WindowPlan> plan) : plan_(std::move(plan)) {}
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return make_released_window(plan_); }
+  explicit WindowSpec(std::shared_ptr<const WindowPlan> plan, std::optional<RowLimit> limit = std::nullopt)
+      : plan_(std::move(plan)), limit_(std::move(limit)) {}
+  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+    return limit_ ? make_ranked_window(plan_, *limit_) : make_released_window(plan_);
+  }
   [[nodiscard]] std::string describe() const override { return plan_->describe(); }
   void collect_fields(FieldUse& use) const override {
     if (plan_->partition) plan_->partition->key->collect_fields(use);
@@ -29,13 +33,13 @@ class WindowSpec final : public OperatorSpec {
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
     auto plan = std::make_shared<WindowPlan>(*plan_);
     plan->partition = key;
-    return std::make_shared<WindowSpec>(std::move(plan));
+    return std::make_shared<WindowSpec>(std::move(plan), limit_);
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     if (plan_->tells_span || !reads_window_span(of_output)) return nullptr;
     auto plan = std::make_shared<WindowPlan>(*plan_);
     plan->tells_span = true;
-    return std::make_shared<WindowSpec>(std::move(plan));
+    return std::make_shared<WindowSpec>(std::move(plan), limit_);
   }
   /// Windows that count events depend on their order.
   [[nodiscard]] bool needs_order() const override { return !plan_->event_time; }
@@ -53,6 +57,12 @@ class WindowSpec final : public OperatorSpec {
     const bool same_key = grouping ? plan_->partition && plan_->partition->key == grouping->key : !plan_->partition;
     return same_key ? aggregated_window(plan_, *aggregate) : nullptr;
   }
+  [[nodiscard]] OperatorSpecPtr with_limit(const RowLimit& limit) const override {
+    return can_rank(*plan_, limit) ? std::make_shared<WindowSpec>(plan_, limit) : nullptr;
+  }
+  [[nodiscard]] std::string state_key() const override {
+    return limit_ ? limited_state_key(describe(), *limit_) : describe();
+  }
   [[nodiscard]] StateScope state_scope() const override { return plan_->state_scope(); }
   [[nodiscard]] ExpressionPtr grows_with() const override { return plan_->kept_for_ever(); }
   [[nodiscard]] std::string state_bound() const override {
@@ -61,6 +71,7 @@ class WindowSpec final : public OperatorSpec {
 
  private:
   std::shared_ptr<const WindowPlan> plan_;
+  std::optional<RowLimit> limit_;
 };
 
 class WindowBinding {
@@ -208,7 +219,8 @@ class WindowBinding {
 
   void error(const BoundArgument& argument, std::string message) {
     diagnostics_.error("E154", argument.at, std::move(message)).help =
-        "specify a duration (a number with s, m, h or d) or an event count, optionally with a `sliding:` step; or "
+        "specify a duration without quotes (5s, 10m, 2h or 1d) or an event count, optionally with a `sliding:` step; "
+        "or "
         "specify `session:` with an "
         "inactivity gap";
     failed_ = true;

@@ -174,7 +174,7 @@ Result<void> WindowFold::load(state::SnapshotReader& from) {
   std::uint64_t count = 0;
   VARPULIS_CHECK(from.get(count));
   for (; count > 0; --count) {
-    std::string text, bytes;
+    std::string_view text, bytes;
     VARPULIS_CHECK(from.get(text));
     VARPULIS_CHECK(from.get(bytes));
     // Of several with one text, as with random numbers in them, each has its own.

@@ -1,6 +1,7 @@
 #include "ops/windows/window_keys.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "data/column_builder.h"
@@ -44,6 +45,8 @@ void WindowKeys::look_for_spellings(const data::Column& column) {
   for (std::size_t i = 0; i < slots_.size() && !spellings_differ_; ++i) {
     const data::Value& key = keys_.key(slots_[i])[0];
     if (integers) spellings_differ_ = key.kind() == data::Kind::real;
+    else if (column.kind == data::ColumnKind::dynamic && !column.is_absent(i))
+      spellings_differ_ = !same_spelling(key, column.values[i]);
     else spellings_differ_ = !same_spelling(key, column.value(i));
   }
 }
@@ -123,14 +126,24 @@ Result<void> WindowKeys::load(state::SnapshotReader& from) {
   VARPULIS_CHECK(from.get(spellings_differ_));
   std::uint64_t size = 0;
   VARPULIS_CHECK(from.get(size));
-  std::vector<data::Value> key(1);
-  for (std::uint64_t i = 0; i < size; ++i) {
-    std::uint64_t id = 0;
-    VARPULIS_CHECK(from.get(id));
-    VARPULIS_CHECK(load_key(key, from));
-    if (id < keys_.id_end() || id >= data::KeyTable::none)
-      return Error(ErrorCode::invalid_data, "corrupt snapshot: window keys are out of order");
-    keys_.restore(static_cast<std::uint32_t>(id), key);
+  keys_.reserve(from.capped(size));
+  // Keys are inserted in batches, so that the cache misses overlap.
+  constexpr std::size_t batch_max = 32;
+  std::array<std::uint64_t, batch_max> ids{};
+  std::array<data::Value, batch_max> values;
+  while (size > 0) {
+    const std::size_t batch = std::min<std::uint64_t>(size, batch_max);
+    size -= batch;
+    for (std::size_t i = 0; i < batch; ++i) {
+      VARPULIS_CHECK(from.get_numbers(ids[i]));
+      VARPULIS_CHECK(from.get(values[i]));
+    }
+    for (std::size_t i = 0; i < batch; ++i) keys_.prefetch({&values[i], 1});
+    for (std::size_t i = 0; i < batch; ++i) {
+      if (ids[i] < keys_.id_end() || ids[i] >= data::KeyTable::none)
+        return Error(ErrorCode::invalid_data, "corrupt snapshot: window keys are out of order");
+      keys_.restore(static_cast<std::uint32_t>(ids[i]), {&values[i], 1});
+    }
   }
   return {};
 }

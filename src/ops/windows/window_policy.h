@@ -80,7 +80,11 @@ struct WindowChanges {
     next_list = &lists;
   }
   void step(std::uint32_t slot_at, std::uint8_t what, std::uint32_t evictions = 0) {
-    script.steps.push_back({.slot = slot_at, .evictions = evictions, .what = what});
+    // Written in place: copying a temporary with narrow fields stalls store forwarding.
+    catalog::WindowStep& added = script.steps.emplace_back();
+    added.slot = slot_at;
+    added.evictions = evictions;
+    added.what = what;
     script.evicted += evictions;
   }
   /// Stamps the step just made, which emits because the i-th row arrived.
@@ -192,6 +196,9 @@ class WindowPolicy {
   /// Rows arrive and stream time moves by `steps`, merged by position: at one position first the deadlines that it reaches.
   virtual void advance(catalog::TimeSteps, const WindowRows& rows, const WindowEpoch&, WindowChanges& changes) { arrive(rows, changes); }
   [[nodiscard]] virtual std::optional<catalog::Deadline> next_deadline() { return std::nullopt; }
+  /// For policies with deadlines: precedes any sequence of arrive_range() and fire() that makes one script.
+  virtual void begin_steps(const WindowRows&) {}
+  virtual void arrive_range(const WindowRows&, std::uint32_t /*begin*/, std::uint32_t /*end*/, WindowChanges&) {}
   /// Closes the window of next_deadline().
   virtual void fire(const catalog::Firing&, WindowChanges&) {}
   [[nodiscard]] virtual EventTime output_time_lower_bound() { return EventTime::max(); }

@@ -34,8 +34,7 @@ WindowedOperator::WindowedOperator(const std::shared_ptr<const WindowPlan>& plan
   changes_.tells_spans = tells_spans;
 }
 
-template <typename Use>
-void WindowedOperator::change(const data::Rows& rows, OperatorContext& context, Emitter& out, Use use) {
+void WindowedOperator::begin_changes(const data::Rows& rows, OperatorContext& context) {
   WindowRows seen;
   data::KeysPtr row_keys;
   if (!rows.empty()) {
@@ -55,13 +54,18 @@ void WindowedOperator::change(const data::Rows& rows, OperatorContext& context, 
   seen.slots = keys_.slot_end();
   changes_.begin(context.next_list);
   changes_.notes = context.notes;
-  use(seen, changes_);
-  changes_.script.slots = seen.slots;
-  changes_.script.added = static_cast<std::uint32_t>(changes_.joining.empty() ? seen.count : changes_.joining.size());
+  seen_ = seen;
+  seen_keys_ = std::move(row_keys);
+}
+
+void WindowedOperator::apply_changes(const data::Rows& rows, OperatorContext& context, Emitter& out) {
+  changes_.script.slots = seen_.slots;
+  changes_.script.added = static_cast<std::uint32_t>(changes_.joining.empty() ? seen_.count : changes_.joining.size());
   changes_.script.emitted = static_cast<std::uint32_t>(changes_.slot.size());
   if (changes_.out_of_order > 0) context.effects.count(Counter::out_of_order, changes_.out_of_order);
   if (spellings_.followed()) spelled_keys_ = spellings_.follow(changes_, rows.empty() ? nullptr : &keys_.column());
   consume(rows, changes_, context, out);
+  seen_keys_.reset();
 }
 
 /// A key whose window closed is likely to come again, so its slot stays as it is for a while. There are never many more of these than
@@ -107,28 +111,49 @@ data::ColumnPtr WindowedOperator::emitted_keys() const {
 }
 
 void WindowedOperator::process(const data::Rows& rows, OperatorContext& context, Emitter& out) {
-  change(rows, context, out, [&](const WindowRows& seen, WindowChanges& changes) { policy_->arrive(seen, changes); });
-  forget_idle_keys();
+  begin_changes(rows, context);
+  policy_->arrive(seen_, changes_);
+  end_batch(rows, context, out);
 }
 
 void WindowedOperator::advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) {
   const WindowEpoch epoch{.positions = context.epoch.positions, .end_of_input = context.end_of_input};
-  change(rows, context, out, [&](const WindowRows& seen, WindowChanges& changes) { policy_->advance(steps, seen, epoch, changes); });
+  begin_changes(rows, context);
+  policy_->advance(steps, seen_, epoch, changes_);
+  end_batch(rows, context, out);
+}
+
+void WindowedOperator::begin_batch(const data::Rows& rows, OperatorContext& context) {
+  begin_changes(rows, context);
+  policy_->begin_steps(rows.empty() ? WindowRows{.slots = 0} : seen_);  // only rows create windows
+}
+
+void WindowedOperator::take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext&) {
+  policy_->arrive_range(seen_, begin, end, changes_);
+}
+
+void WindowedOperator::take_deadline(const Firing& firing, OperatorContext&) { policy_->fire(firing, changes_); }
+
+void WindowedOperator::end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) {
+  apply_changes(rows, context, out);
   forget_idle_keys();
 }
 
-void WindowedOperator::fire(const Firing& firing, OperatorContext& context, Emitter& out) {
-  change({}, context, out, [&](const WindowRows&, WindowChanges& changes) { policy_->fire(firing, changes); });
-  forget_idle_keys();
+EventTime WindowedOperator::deadline_lower_bound() {
+  const std::optional<Deadline> next = policy_->next_deadline();
+  return next ? next->time : EventTime::max();
 }
 
 void WindowedOperator::finish(OperatorContext& context, Emitter& out) {
-  change({}, context, out, [&](const WindowRows&, WindowChanges& changes) { policy_->finish(changes); });
+  begin_changes({}, context);
+  policy_->finish(changes_);
+  apply_changes({}, context, out);
   if (const std::uint64_t open = policy_->left_open(); open > 0) context.effects.count(catalog::Counter::left_open, open);
 }
 
 void WindowedOperator::save(state::SnapshotWriter& to) const {
   std::vector<std::uint32_t> in_use;
+  in_use.reserve(keys_.size());
   for (std::uint32_t slot = 0; slot < keys_.slot_end(); ++slot) {
     if (policy_->rows(slot) > 0) in_use.push_back(slot);
   }

@@ -1,5 +1,6 @@
 #pragma once
 // What the two operators with windows share: they take rows and time to the policy, and give what happened to their consumer.
+#include "catalog/stepwise_operator.h"
 #include "ops/event_time/event_time_window.h"
 #include "ops/windows/window_keys.h"
 #include "ops/windows/window_policy.h"
@@ -21,7 +22,7 @@ struct WindowPlan {
   [[nodiscard]] catalog::ExpressionPtr kept_for_ever() const { return partition && policy->keeps_keys() ? partition->key : nullptr; }
 };
 
-class WindowedOperator : public catalog::Operator {
+class WindowedOperator : public catalog::StepwiseOperator {
  public:
   /// `tells_spans`: consume() is also told when each window began and ended.
   WindowedOperator(const std::shared_ptr<const WindowPlan>& plan, bool tells_spans);
@@ -29,7 +30,11 @@ class WindowedOperator : public catalog::Operator {
   void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) final;
   void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) final;
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() final { return policy_->next_deadline(); }
-  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) final;
+  void begin_batch(const data::Rows& rows, catalog::OperatorContext& context) final;
+  void take_rows(std::uint32_t begin, std::uint32_t end, catalog::OperatorContext& context) final;
+  void take_deadline(const catalog::Firing& firing, catalog::OperatorContext& context) final;
+  void end_batch(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) final;
+  [[nodiscard]] EventTime deadline_lower_bound() final;
   [[nodiscard]] EventTime output_time_lower_bound() final { return policy_->output_time_lower_bound(); }
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) final;
 
@@ -51,8 +56,8 @@ class WindowedOperator : public catalog::Operator {
   [[nodiscard]] std::uint64_t windows_bytes() const { return keys_.bytes() + policy_->bytes(); }
 
  private:
-  template <typename Use>
-  void change(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out, Use use);
+  void begin_changes(const data::Rows& rows, catalog::OperatorContext& context);
+  void apply_changes(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out);
   [[nodiscard]] WindowSpellings initial_spellings() const;
   void forget_idle_keys();
 
@@ -61,6 +66,8 @@ class WindowedOperator : public catalog::Operator {
   std::unique_ptr<WindowPolicy> policy_;
   WindowSpellings spellings_;
   data::ColumnPtr spelled_keys_;  // of the call at hand, once spellings differ
+  WindowRows seen_;               // of the call at hand
+  data::KeysPtr seen_keys_;       // what seen_ points into
   WindowChanges changes_;  // of the call at hand; kept for its memory
 };
 

@@ -266,6 +266,10 @@ void Chain::offer_to_runs(std::uint32_t list, std::uint32_t event) {
 
 std::uint32_t Chain::hash_of_values(std::uint32_t run) const {
   const std::uint32_t number = runs_[run].step;
+  if (steps_[number].key.size() == 1) {
+    const std::uint64_t hash = data::KeyTable::hash({&runs_.value(run, steps_[number].key.front()), 1});
+    return list_hash(&hash, 0, number);
+  }
   std::vector<Value> key;
   for (const std::uint32_t value : steps_[number].key) key.push_back(runs_.value(run, value));
   const std::uint64_t hash = key.empty() ? 0 : data::KeyTable::hash(key);

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 
+#include "pattern/chain/serial_order.h"
+
 namespace varpulis::pattern {
 
 /// A run that was never in use.
 std::uint32_t ChainRuns::add() {
   const auto run = static_cast<std::uint32_t>(runs_.size());
-  data::resize(runs_, run + 1);
+  if (runs_.size() < runs_.capacity()) runs_.emplace_back();
+  else data::resize(runs_, run + 1);
   if (more_values_each_ > 0) data::resize(more_values_, more_values_.size() + more_values_each_);
   if (more_rows_each_ > 0) data::resize(more_rows_, more_rows_.size() + more_rows_each_);
   if (more_numbers_each_ > 0) data::resize(more_numbers_, more_numbers_.size() + more_numbers_each_);
@@ -30,7 +33,7 @@ std::vector<std::uint32_t> ChainRuns::in_order() const {
   for (std::uint32_t run = 0; run < runs_.size(); ++run) {
     if (runs_[run].step != 0) runs.push_back(run);
   }
-  std::ranges::sort(runs, {}, [this](std::uint32_t run) { return runs_[run].serial; });
+  sort_by_serial(runs, [this](std::uint32_t run) { return runs_[run].serial; });
   return runs;
 }
 

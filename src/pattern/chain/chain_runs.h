@@ -59,6 +59,8 @@ class ChainRuns {
     free_ = run;
     --live_;
   }
+  /// For loading: room for so many runs, and for growth.
+  void reserve(std::size_t runs) { runs_.reserve(2 * runs); }
   /// Forgets all of them.
   void clear();
   [[nodiscard]] ChainRun& operator[](std::uint32_t run) { return runs_[run]; }

@@ -7,6 +7,7 @@ using data::Value;
 
 std::vector<Chain::Held> Chain::held() const {
   std::vector<Held> held;
+  held.reserve(taken_);
   for (const std::uint32_t run : runs_.in_order()) {
     for (std::uint32_t s = 0; s < runs_[run].step; ++s) {
       if (holds(run, s)) held.push_back({.run = run, .step = s, .row = runs_.row(run, steps_[s].place)});
@@ -48,6 +49,11 @@ Result<void> Chain::load(state::SnapshotReader& from, SavedEvents& events) {
   VARPULIS_CHECK(expired_.load(from));
   RunsReader reader(from, program_, events);
   VARPULIS_CHECK(reader.begin());
+  runs_.reserve(from.capped(reader.size()));
+  if (program_.within) expiries_.reserve(from.capped(reader.size()));
+  // Runs join their lists in batches, so that the cache misses overlap.
+  constexpr std::size_t join_batch = 32;
+  std::vector<std::uint32_t> joining;
   SavedRun saved;
   for (std::uint64_t i = 0; i < reader.size(); ++i) {
     VARPULIS_CHECK(reader.next(saved));
@@ -68,8 +74,12 @@ Result<void> Chain::load(state::SnapshotReader& from, SavedEvents& events) {
     }
     taken_ += own.step;
     own.hash = hash_of_values(run);
-    join(run);
     enter_expiry(run);
+    if (runs_.lists().is_large()) runs_.lists().fetch(own.hash);
+    joining.push_back(run);
+    if (joining.size() < join_batch && i + 1 < reader.size()) continue;
+    for (const std::uint32_t each : joining) join(each);
+    joining.clear();
   }
   runs_.restore(reader.next_serial(), reader.most());
   return {};

@@ -4,6 +4,7 @@
 
 #include "data/compare.h"
 #include "pattern/bound.h"
+#include "pattern/chain/serial_order.h"
 #include "pattern/runs/runs.h"
 #include "pattern/runs/sliding.h"
 
@@ -319,7 +320,7 @@ std::vector<std::uint32_t> OneRunMatcher::in_order() const {
   for (std::uint32_t partition = 0; partition < runs_.size(); ++partition) {
     if (runs_[partition].step != none) open.push_back(partition);
   }
-  std::ranges::sort(open, {}, [this](std::uint32_t partition) { return runs_[partition].serial; });
+  sort_by_serial(open, [this](std::uint32_t partition) { return runs_[partition].serial; });
   return open;
 }
 

@@ -14,7 +14,6 @@ namespace {
 
 // Lower half of the word that an event begins with; the upper half is the number of its copy.
 constexpr std::uint64_t event_may_open = 1, event_has_matched = 2, event_has_copy = 4, event_has_root = 8;
-constexpr unsigned number_at = 32;
 
 /// The name of the partition's key. No field is called so.
 constexpr std::string_view partition_key = "#partition";
@@ -67,6 +66,7 @@ void Enumerator::save(state::SnapshotWriter& to, const RowNumbers& rows, const E
   }
   state::begin_table(to, state::TableKind::keyed, keys.size());
   const bool keyed = program_.partitioned || !program_.shared_key.empty();
+  ReferenceCoder references;
   for (const std::uint32_t key : keys) {
     const Value value = keyed ? keys_.key(key)[0] : Value();
     const state::Record record(to, {.key = {&value, 1}});
@@ -81,7 +81,7 @@ void Enumerator::save(state::SnapshotWriter& to, const RowNumbers& rows, const E
         const std::uint64_t head = (event.may_open ? event_may_open : 0) | (event.has_matched ? event_has_matched : 0) |
                                    (is_own_root ? 0 : event_has_root);
         if (row == none) to.put(head);
-        else state::put_reference(to, state::TableKind::events, row, number_at, head | event_has_copy);
+        else references.put(to, state::TableKind::events, row, head | event_has_copy);
         state::put_serial(to, event.serial, {static_cast<std::int64_t>(event.position), event.time});
         to.put(event.position);
         to.put(event.time);
@@ -184,7 +184,7 @@ class Enumerator::Loader {
       event.has_matched = (head & event_has_matched) != 0;
       read_.resize(names.values.size());
       for (Value& each : read_) VARPULIS_CHECK(from_.get(each));
-      const std::uint32_t row = (head & event_has_copy) == 0 ? none : static_cast<std::uint32_t>(head >> number_at);
+      const std::uint32_t row = (head & event_has_copy) == 0 ? none : references_.get(head);
       if (event.serial <= serial_before || (row != none && row >= saved_.size())) return impossible_events();
       serial_before = event.serial;
       std::uint32_t key = 0;
@@ -215,6 +215,7 @@ class Enumerator::Loader {
   Enumerator& to_;
   state::SnapshotReader& from_;
   SavedEvents& saved_;
+  ReferenceCoder references_;
   std::vector<Names> places_;
   Value key_;                           // of the events at hand
   std::vector<Value> read_, values_;    // of the event at hand, as it was saved and as it is wanted

@@ -264,6 +264,13 @@ class Runs {
   [[nodiscard]] Result<void> load_of_one_run_v1(state::SnapshotReader& from, std::span<const std::uint32_t> rows, Events& events);
 
  private:
+  struct ListId {
+    std::uint32_t id = 0;
+    bool is_backlog = false;  // else a repetition
+  };
+  /// All repetitions and backlogs, by the oldest run that uses them, so that references in a snapshot stay local.
+  [[nodiscard]] std::vector<ListId> lists_by_age() const;
+
   class Loader;
   struct Link {
     std::uint32_t next = none, previous = none;

@@ -8,12 +8,37 @@ namespace varpulis::pattern {
 using data::Value;
 using TakenKind = TakenEvents::Kind;
 
-void Runs::add_rows(RowNumbers& to) const {
-  for (const Backlog& each : backlogs_) {
-    for (std::uint64_t at = each.events.begin(); at < each.events.end(); ++at) to.add(elements_[each.events[at].element].row);
+std::vector<Runs::ListId> Runs::lists_by_age() const {
+  std::vector<ListId> lists;
+  lists.reserve(repetitions_.size() + backlogs_.size());
+  std::vector<bool> is_listed(repetitions_.size() + backlogs_.size());
+  const auto add_list = [&](std::uint32_t id, bool is_backlog) {
+    const std::size_t at = is_backlog ? repetitions_.size() + id : id;
+    if (!is_listed[at]) lists.push_back({.id = id, .is_backlog = is_backlog});
+    is_listed[at] = true;
+  };
+  for (std::uint32_t id = oldest_; id != none && lists.size() < is_listed.size(); id = runs_[id].newer) {
+    for (std::uint32_t element = runs_[id].last; element != none; element = elements_[element].previous) {
+      if (elements_[element].share != none) add_list(shares_[elements_[element].share].repetition, false);
+    }
+    if (runs_[id].backlog != none) add_list(runs_[id].backlog, true);
   }
-  for (const Repetition& each : repetitions_) {
-    for (std::uint64_t at = each.elements.begin(); at < each.elements.end(); ++at) to.add(elements_[each.elements[at]].row);
+  for (std::uint32_t id = 0; id < repetitions_.size(); ++id) add_list(id, false);
+  for (std::uint32_t id = 0; id < backlogs_.size(); ++id) add_list(id, true);
+  return lists;
+}
+
+void Runs::add_rows(RowNumbers& to) const {
+  for (const ListId list : lists_by_age()) {
+    if (list.is_backlog) {
+      const Backlog& each = backlogs_[list.id];
+      for (std::uint64_t at = each.events.begin(); at < each.events.end(); ++at)
+        to.add(elements_[each.events[at].element].row);
+    } else {
+      const Repetition& each = repetitions_[list.id];
+      for (std::uint64_t at = each.elements.begin(); at < each.elements.end(); ++at)
+        to.add(elements_[each.elements[at]].row);
+    }
   }
   for (std::uint32_t id = oldest_; id != none; id = runs_[id].newer) {
     for (std::uint32_t element = runs_[id].last; element != none; element = elements_[element].previous) to.add(elements_[element].row);
@@ -31,21 +56,21 @@ void Runs::save(state::SnapshotWriter& to, const RowNumbers& rows) const {
   writer.begin(serial_, most_, (are_shared ? repetitions() : 0) + backlogs_.size() - free_backlogs_.size());
   std::vector<std::uint32_t> list_of_repetition(repetitions_.size(), none), list_of_backlog(backlogs_.size(), none);
   std::uint32_t lists = 0;
-  for (std::uint32_t id = 0; id < repetitions_.size() && are_shared; ++id) {
-    const Repetition& each = repetitions_[id];
-    if (!each.live) continue;
-    list_of_repetition[id] = lists++;
+  for (const ListId list : lists_by_age()) {
+    if (list.is_backlog ? !backlogs_[list.id].live : !are_shared || !repetitions_[list.id].live) continue;
+    (list.is_backlog ? list_of_backlog : list_of_repetition)[list.id] = lists++;
     const state::Record record(to);
-    writer.begin_list(each.step, each.elements.size());
-    for (std::uint64_t at = each.elements.begin(); at < each.elements.end(); ++at) writer.put(event_of(elements_[each.elements[at]]));
-  }
-  for (std::uint32_t id = 0; id < backlogs_.size(); ++id) {
-    const Backlog& each = backlogs_[id];
-    if (!each.live) continue;
-    list_of_backlog[id] = lists++;
-    const state::Record record(to);
-    writer.begin_list(each.step, each.events.size());
-    for (std::uint64_t at = each.events.begin(); at < each.events.end(); ++at) writer.put(event_of(elements_[each.events[at].element]));
+    if (list.is_backlog) {
+      const Backlog& each = backlogs_[list.id];
+      writer.begin_list(each.step, each.events.size());
+      for (std::uint64_t at = each.events.begin(); at < each.events.end(); ++at)
+        writer.put(event_of(elements_[each.events[at].element]));
+    } else {
+      const Repetition& each = repetitions_[list.id];
+      writer.begin_list(each.step, each.elements.size());
+      for (std::uint64_t at = each.elements.begin(); at < each.elements.end(); ++at)
+        writer.put(event_of(elements_[each.elements[at]]));
+    }
   }
   writer.begin_runs(live_);
   SavedRun saved;

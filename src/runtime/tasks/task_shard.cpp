@@ -113,7 +113,7 @@ Result<void> TaskShard::load(const std::vector<OperatorState>& states) {
       const catalog::BoundOperator& failed = runner.stage().operators[saved.op];
       runner.replace_operator(saved.op, failed.spec->make());  // the link may still take a snapshot
       return std::move(loaded).error().during(
-          fmt::format("reading the saved state of {} in stream {}", failed.name, runner.stage().name));
+          fmt::format("reading the saved state of operator `{}` in stream {}", failed.name, runner.stage().name));
     }
   }
   return {};

@@ -51,7 +51,13 @@ class TenantSnapshot {
                                                     .arguments = {std::string(snapshot_argument), folder, path_},
                                                     .output_bytes_max = snapshot_output_bytes_max,
                                                     .may_go_on = [this] { return !parts_.moves.network.ends_soon; }});
-    if (!said) return Error(said.error()).during("reading the files in " + folder);
+    if (!said)
+      return Error(
+          said.error().code(),
+          fmt::format(
+              "the process that copies the files in {} for the backup failed: {}. Hint: repeat the backup; if it fails "
+              "again, check the server's free memory and disk space, or remove large files from that directory",
+              folder, said.error().message()));
     if (!said->empty()) return Error(ErrorCode::io, *said);
     return path_;
   }

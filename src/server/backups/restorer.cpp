@@ -27,8 +27,10 @@ class Restorer {
       if (left) static_cast<void>(left->discard());  // else the next start of the server does
     }
     if (done) return std::move(notes_);
-    return Error(done.error().code(), add_to_hint(before_hint(done.error().message(), "; the restore is incomplete"),
-                                                  "fix the cause, then restore again with --replace"));
+    return Error(done.error().code(),
+                 add_to_hint(with_default_hint(before_hint(done.error().message(), "; the restore is incomplete"),
+                                               "fix the cause"),
+                             "then restore again with --replace, which overwrites what was already restored"));
   }
 
  private:
@@ -150,11 +152,9 @@ class Restorer {
       const tenancy::Move move = arrival->move();
       VARPULIS_TRY(const hosting::StateImport::Progress progress, arrival->state().wait(0));
       if (progress != hosting::StateImport::Progress::complete)
-        return Error(
-            ErrorCode::invalid_data,
-            fmt::format(
-                "the state of pipeline {} is truncated in the backup. Hint: restore the pipeline from another backup",
-                move.program.name));
+        return Error(ErrorCode::invalid_data,
+                     fmt::format("the state of pipeline {} is truncated in the backup. Hint: choose an intact backup",
+                                 move.program.name));
       VARPULIS_CHECK(arrival->accept());
       arrival.reset();
       turns_.erase(move.program.id);

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/hinted_message.h"
 #include "cluster/releases.h"
 #include "journal/folder_store.h"
 #include "journal/owner_only.h"
@@ -18,7 +19,7 @@ void Restores::clean_up() {
     const Result<void> removed = Arrival(server, nullptr, move).discard();
     server.programs.tell(fmt::format(
         "pipeline {} is missing because the server stopped while restoring it{}. Hint: run the restore again",
-        move->program.name, removed ? "" : "; " + removed.error().message()));
+        move->program.name, removed ? "" : "; " + without_hint(removed.error().message())));
   }
 }
 

@@ -240,7 +240,10 @@ void Proxy::end_streams() {
   for (const auto& [number, socket] : std::exchange(sockets_, {})) {
     if (socket->is_open())
       http_.close(number, socket_going_away, "this node is shutting down or the leader has changed; reconnect");
-    else refuse(number, "no response. Hint: reconnect");
+    else
+      refuse(number,
+             "the node that serves this WebSocket did not respond. Hint: reconnect; if this persists, check `varpulis "
+             "cluster status`");
   }
   std::vector<std::uint64_t> streams;
   for (const auto& [number, line] : lines_) {

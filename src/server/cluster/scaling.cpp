@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "base/hinted_message.h"
 #include "server/overview_json.h"
 
 namespace varpulis::server {
@@ -55,10 +56,13 @@ void Scaling::look_after(const cluster::Coordinator& coordinator, std::int64_t d
               .body = given.json(coordinator.scheduler().date()).text()},
              [tell = tell_](const Result<cluster::HttpPool::Answer>& answer) {
                if (answer && answer->status / 100 == 2) return;
-               tell(true, fmt::format("cannot deliver the scaling recommendation to --scaling-webhook-url: {}",
-                                      answer ? fmt::format("HTTP status {}. Hint: check the URL and the receiver's log",
-                                                           answer->status)
-                                             : answer.error().message()));
+               tell(true,
+                    fmt::format("cannot deliver the scaling recommendation to --scaling-webhook-url: {}",
+                                answer ? fmt::format("HTTP status {}. Hint: check the URL and the receiver's log",
+                                                     answer->status)
+                                       : with_default_hint(
+                                             answer.error().message(),
+                                             "check that the receiver is running and reachable from the coordinator")));
              });
 }
 

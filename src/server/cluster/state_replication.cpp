@@ -1,5 +1,6 @@
 #include "server/cluster/state_replication.h"
 
+#include "base/hinted_message.h"
 #include "server/cluster/cluster.h"
 
 namespace varpulis::server {
@@ -13,9 +14,12 @@ bool replicate_state(Cluster& cluster, const MoveParts& parts, const tenancy::Pr
   const Programs::ProgramPtr program = parts.directory.program(listed.id);
   if (!turn || !program || cluster.ends_soon()) return false;
   const Result<void> done = cluster.workers().transfers().replicate(Programs::assignment_of(*program));
-  cluster.coordinator().options().tell(!done, done ? fmt::format("the state of {} is now replicated", program->name)
-                                                   : fmt::format("cannot replicate the state of {}, retrying: {}",
-                                                                 program->name, done.error().message()));
+  cluster.coordinator().options().tell(
+      !done, done ? fmt::format("the state of {} is now replicated", program->name)
+                  : fmt::format("cannot replicate the state of {}, retrying: {}", program->name,
+                                with_default_hint(
+                                    done.error().message(),
+                                    "if this persists, look for nodes that are down in `varpulis cluster status`")));
   return done.ok();
 }
 

@@ -1,5 +1,6 @@
 #include "server/moves/arrivals.h"
 
+#include "base/hinted_message.h"
 #include "server/accounts.h"
 #include "server/awaited.h"
 #include "server/body.h"
@@ -49,15 +50,15 @@ Result<void> Arrivals::read_at_source(const tenancy::Move& move, tenancy::Move::
     return Error(ErrorCode::unavailable, fmt::format("the target cannot verify the move with the source server at {}: "
                                                      "{}. Hint: use --from to specify a source URL that "
                                                      "the target can reach",
-                                                     move.target, answer.error().message()));
+                                                     move.target, without_hint(answer.error().message())));
   }
   VARPULIS_TRY(const Body body, Body::parse(*answer));
   VARPULIS_TRY(const std::string state, body.text("state"));
   if (state == name(expected) && body.json("generation") == std::to_string(move.generation)) return {};
-  return Error(
-      ErrorCode::unavailable,
-      fmt::format("source server {} reports a different outcome for this move. Hint: check `varpulis moves` there",
-                  move.target));
+  return Error(ErrorCode::unavailable,
+               fmt::format("source server {} reports a different outcome for this move. Hint: check `varpulis moves` "
+                           "there to see which server runs the pipeline, and retry only if the move was aborted",
+                           move.target));
 }
 
 Result<std::vector<std::string>> Arrivals::take_offer(Offer offer, const std::string& tenant, bool is_trusted) {
@@ -206,9 +207,12 @@ void Arrivals::pause_taken_back(const tenancy::Move& move) {
   const Programs::ProgramPtr program = parts_.directory.program(move.program.id);
   if (!program || program->number != move.program.number) return;
   const auto paused = awaited<Result<void>>([&](const auto& done) { parts_.programs.pause(program->id, done); });
-  parts_.programs.tell(
-      fmt::format("pipeline {} was reclaimed by its source server and runs there; the local copy {}", program->name,
-                  paused ? "is paused" : fmt::format("cannot be paused: {}", paused.error().message())));
+  parts_.programs.tell(fmt::format(
+      "pipeline {} was reclaimed by its source server and runs there; the local copy {}", program->name,
+      paused
+          ? "is paused. Hint: remove the local copy with `varpulis undeploy`"
+          : fmt::format("cannot be paused: {}. Hint: remove the local copy with `varpulis undeploy`, or both will run",
+                        without_hint(paused.error().message()))));
 }
 
 Result<void> Arrivals::forget(const std::string& id) {

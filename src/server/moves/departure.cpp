@@ -1,5 +1,6 @@
 #include "server/moves/departure.h"
 
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "journal/frames.h"
 #include "server/awaited.h"
@@ -101,7 +102,9 @@ Result<void> Departure::migrate() {
   migration.target_name = move_->target;
   migration.now = [this] { return parts_.clock.now(); };
   migration.check = [this]() -> Result<void> {
-    if (progress_.is_cancelled) return Error(ErrorCode::cancelled, "the move was canceled");
+    if (progress_.is_cancelled)
+      return Error(ErrorCode::cancelled,
+                   "the move was canceled. Hint: the pipeline stays on this server; `varpulis move` starts a new move");
     return parts_.network.ends_soon
                ? Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted")
                : Result<void>();
@@ -113,9 +116,9 @@ Result<void> Departure::migrate() {
   };
   migration.abort = [this] { return call_off(); };
   migration.resume_failed = [this](const Error& cause) {
-    parts_.programs.tell(
-        fmt::format("pipeline {} remains on this server but failed to resume: {}. Hint: retry with `varpulis resume`",
-                    program_.name, cause.message()));
+    parts_.programs.tell(add_to_hint(
+        fmt::format("pipeline {} remains on this server but failed to resume: {}", program_.name, cause.message()),
+        "retry with `varpulis resume`"));
   };
   HttpImport target(*peer_, progress_.bytes);
   return transfer::migrate(*state_, target, migration);

@@ -33,8 +33,9 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
   VARPULIS_TRY(const Turns::Turn turn, parts_.turn_of(program, ns_per_s));
   const Programs::ProgramPtr now = parts_.directory.program(program.id);
   if (!now)
-    return Error(ErrorCode::not_found,
-                 fmt::format("pipeline {} is no longer on this server. Hint: check `varpulis moves`", program.name));
+    return Error(ErrorCode::not_found, fmt::format("pipeline {} is no longer on this server. Hint: check `varpulis "
+                                                   "moves` for its new server, and repeat the request there",
+                                                   program.name));
   if (now->partitioning.is_by_source)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("cannot move {}: its tasks read their own input partitions. Hint: pause it, then use "

@@ -41,8 +41,10 @@ struct Peer::Work final : net::HttpClient::Events {
     const Result<std::string> why = body ? body->text("error") : body.error();
     const Result<std::string> word = body ? body->text("code") : body.error();
     if (!why || !word) {
-      return finish(Error(ErrorCode::io, fmt::format("{} is not a Varpulis server (status {}). Hint: check the URL",
-                                                     address, response.status)));
+      return finish(
+          Error(ErrorCode::io, fmt::format("{} is not a Varpulis server (status {}). Hint: check the URL's host and "
+                                           "port, and that any proxy in between can reach the server",
+                                           address, response.status)));
     }
     if (*word == "not_found" && why->starts_with("there is no such path")) {
       return finish(
@@ -88,7 +90,7 @@ Result<std::unique_ptr<Peer>> Peer::open(PeerNetwork& network, const tenancy::Mo
   if (key && !std::ranges::all_of(key->reveal(), [](char c) { return c > 0x20 && c < 0x7f; }))
     return Error(ErrorCode::invalid_argument,
                  "the API key for the target server contains whitespace, a control character or non-ASCII text. "
-                 "Hint: check --to-key");
+                 "Hint: check --to-key for stray characters, such as a trailing newline");
   std::string credential = !key           ? fmt::format("{}: {}\r\n", ticket_header, move.ticket)
                            : key->empty() ? std::string()
                                           : fmt::format("x-api-key: {}\r\n", key->reveal());

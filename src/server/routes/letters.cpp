@@ -1,4 +1,5 @@
 // `/api/v1/pipelines/{id}/dlq`: dead letters of a program.
+#include "base/hinted_message.h"
 #include "codec/bad_record.h"
 #include "server/body.h"
 #include "server/list_answer.h"
@@ -48,9 +49,10 @@ void refuse_unkept_letters(const Call& call) {
 
 void answer_mended(const Call& call, const std::string& letter, const letters::Replayed& done) {
   if (!done.failures.empty())
-    return call.refuse(422, "not_accepted",
-                       fmt::format("the record was not accepted, and the dead letter remains in the queue: {}",
-                                   done.failures.front().cause));
+    return call.refuse(
+        422, "not_accepted",
+        fmt::format("the record was not accepted, and the dead letter remains in the queue: {}",
+                    with_default_hint(done.failures.front().cause, "correct the record and resubmit it")));
   if (done.accepted == 0 && done.left > 0)
     return call.refuse(503, "unavailable", "timed out before the dead letter could be resubmitted. Hint: retry",
                        "Retry-After: 5\r\n");

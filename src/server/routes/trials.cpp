@@ -41,9 +41,9 @@ void ask_trial(Services& services, const CallPtr& call, std::string_view owner, 
     }
     if (!answer) {
       return call->refuse(400, "too_much",
-                          fmt::format("the program exceeded a sandbox resource limit: {}. Hint: the memory limit is 1 "
-                                      "GB; use fewer events, or run it locally "
-                                      "with `varpulis simulate`",
+                          fmt::format("the sandbox failed or exceeded a resource limit: {}. Hint: if it could not "
+                                      "start, retry later; otherwise use fewer events (the memory limit is 1 GB), or "
+                                      "run the program locally with `varpulis simulate`",
                                       answer.error().message()));
     }
     const std::string_view all = *answer;

@@ -31,7 +31,8 @@ class Check(Program):
             ("A .distinct({})", "lower(k)", "k", "computed", "field"),
             ("A .distinct({})", "m.k", "k", "`m.k`", "top-level"),
             ("A .select(k: {}) .distinct(k)", "k + 1", "k", ".select(", "unchanged"),
-            ("A {} .throttle(1m, per: k)", "", WATERMARK, ".throttle(", ".watermark"),
+            ("A .throttle(1m{})", "", ", per: k", ".throttle(", "per:"),
+            ("A .select(k: k) {} .distinct(k, within: 1m)", "", "\nstream U = S", ".distinct(", "first operator"),
             (f"A {WATERMARK} {{}} .distinct(k, within: 1m)", ".allowed_lateness(1s)", "", ".distinct(", ".allowed_lateness"),
             (f"A as a -> NOT C {{}} -> B .partition_by(k) {WATERMARK}", "", "where k == a.k", "negated", "compare the key"),
             (f"A .partition_by(k) .window(2m, align: true) {COUNT}\nstream T = S .partition_by(k) .window({{}}, align: true) {COUNT}",
@@ -61,8 +62,7 @@ class Check(Program):
         without_key = {"contiguity", "esper", "every", "every_start", "names_from_a_table", "repetition", "top_of_each_window",
                        "totals_by_local_day"}
         with_timer = {"reminders", "standstill_by_shift"}
-        needs_watermark = {"duplicates", "one_alert_an_hour"}
-        self.assertEqual(refused, without_key | with_timer | needs_watermark)
+        self.assertEqual(refused, without_key | with_timer)
 
     def test_the_report_needs_the_option_a_valid_program_and_text(self):
         self.check("A")

@@ -98,6 +98,14 @@ class Local(Backfill):
         assert_names(said, "3 live events", "skipped")
         self.assertNotIn("gap", said)
 
+    def test_ties_compare_nested_members_that_the_program_does_not_read(self) -> None:
+        first, second = ({**event(0, 0), "user": {"name": "a", "id": number}} for number in (1, 2))
+        padding = {"unread": "x" * 200}  # only long records are projected
+        for history, live, outputs in ((first, first | padding, 1), (first | padding, second | padding, 2)):
+            self.path("history.jsonl", lines([history]))
+            found, _ = self.piped("stream All = T .emit(name: user.name)", [live], "--backfill", "history.jsonl")
+            self.assertEqual(len(found), outputs)
+
     def test_notifications_only_on_request_and_a_possible_gap_is_reported(self) -> None:
         self.path("history.jsonl", lines([event(0, 0)]))
         for options, expected in (([], ["hot 1"]), (["--backfill-alerts"], ["hot 0", "hot 1"])):

@@ -157,7 +157,7 @@ class Restore(Base):
         chance = random.Random(1)
         cases = [(whole[:at] + bytes([whole[at] ^ 0x10]) + whole[at + 1:], "corrupt") for at in (0, 20, *chance.sample(range(21, len(whole)), 20), len(whole) - 1)]
         cases += [(whole[:size], "truncated") for size in (0, 10, len(whole) // 2, len(whole) - 9, len(whole) - 1)]
-        cases += [(whole + b"more", "unexpected data after the end marker"), (whole.replace(b"backup 1", b"backup 2", 1), "newer release"),
+        cases += [(whole + b"more", "unexpected data after the end marker"), (whole.replace(b"backup 2", b"backup 3", 1), "newer release"),
                   (as_of_another_release(whole.replace(release, b"9" + release[1:], 1)), "newer release")]
         for content, reason in cases:
             said = new.command("restore", self.path("bad", content), "--replace", code=1).stderr

@@ -177,7 +177,7 @@ class Move(Base):
                                  ("rules", self.one.url, "pipeline rules already exists on the target server"),
                                  ("rules", forgetful.url, "start the server with --state-dir"),
                                  ("rules", Machine(self, "locked", key="secret").url, "API key of the target server with --to-key"),
-                                 ("rules", f"http://127.0.0.1:{free_port()}", "which remains on the source server"),
+                                 ("rules", f"http://127.0.0.1:{free_port()}", "cannot move pipeline rules: "),
                                  ("rules", "second:9000", "the scheme must be http://"),
                                  ("nothing", self.two.url, "pipeline not found")):
             with self.subTest(reason):

@@ -79,7 +79,7 @@ class Formats(Program):
         unpack(STORED / "b0d89c58/cluster-backup.tar.gz", self.folder.name)
         (archive,) = STORED.glob("*/cluster.backup")
         for target in (Machine(self, "server"), Cluster(self, workers=1, timeout=20)):
-            for backup in (STORED / "51dbe758/server.backup", "backup", archive):
+            for backup in (*sorted(STORED.glob("*/server.backup")), "backup", archive):
                 with self.subTest(target=target.name, backup=backup):
                     target.command("restore", str(backup), "--replace")
                     self.assertEqual([row["sum"] for row in target.inject("rules", "T", v=4)], [7])

@@ -7,7 +7,7 @@ plugin_packages() { sed -n "s/^# packages $1: //p" clients/CMakeLists.txt; }
 packages_of() {
   case $1 in
     demo) echo g++ cmake ninja-build ccache mold pkg-config libfmt-dev nlohmann-json3-dev libxxhash-dev libre2-dev \
-      libsnappy-dev liblz4-dev libbrotli-dev libminizip-dev libflatbuffers-dev \
+      libsnappy-dev liblz4-dev libbrotli-dev libminizip-dev libflatbuffers-dev libisal-dev \
       zlib1g-dev libzstd-dev libexpat1-dev libyaml-cpp-dev libtomlplusplus-dev ;;
     # The whole program also needs what connects it.
     build) echo "$(packages_of demo)" libboost-dev libssl-dev libsqlite3-dev ;;

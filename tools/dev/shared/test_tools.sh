@@ -39,6 +39,9 @@ api_fuzzer() { from_pypi build/schemathesis schemathesis==4.32.5; }
 # The oracle of the differential test.
 sql_engine() { from_pypi build/duckdb duckdb==2.0.1; }
 
+# A peer of the benchmarks.
+dataframe_engine() { from_pypi build/polars polars==2.2.0; }
+
 # Independent readers and writers of Parquet, Arrow, Avro, Protobuf and Excel workbooks.
 format_oracles() { from_pypi build/formats pyarrow==27.0.0 fastavro==1.14.0 protobuf==7.37.1 openpyxl==3.1.5; }
 

@@ -37,7 +37,11 @@ Result<std::uint64_t> run_in_playground(const Trial& trial, const std::shared_pt
   if (const auto ran = run_through(engine, *plan, *reader); !ran) return ran.error();
   if (bad_records.listed.empty()) return engine.events();
   const auto& [line, cause] = bad_records.listed.front();
-  return Error(ErrorCode::invalid_data, fmt::format("invalid event at line {}: {}", line, cause));
+  return Error(
+      ErrorCode::invalid_data,
+      fmt::format(
+          "invalid event at line {}: {}. Hint: write one event per line, such as `@5s Reading {{celsius: 31.5}}`", line,
+          cause));
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Deploys a group as a whole or not at all, and removes it.
 #include <nlohmann/json.hpp>
 
+#include "base/hinted_message.h"
 #include "server/awaited.h"
 #include "server/cluster/declarations.h"
 #include "server/cluster/group_transports.h"
@@ -52,8 +53,11 @@ class GroupDeployment {
     if (undone && is_stored())
       undone = services_.directory.apply_and_wait(tenancy::Remove<tenancy::Group>{.id = group_.id});
     if (undone) return started;
-    return Error(ErrorCode::unavailable, fmt::format("{}; the rollback failed too: {}. Hint: delete the group {}",
-                                                     started.error().message(), undone.error().message(), group_.id));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("{}; removing the partly deployed group failed too: {}. Hint: when `varpulis status` reports no "
+                    "problems, send DELETE /api/v1/cluster/pipeline-groups/{} and deploy the group again",
+                    without_hint(started.error().message()), without_hint(undone.error().message()), group_.id));
   }
 
  private:
@@ -116,7 +120,9 @@ class GroupDeployment {
       return Error(ErrorCode::invalid_argument,
                    fmt::format("the route from `{}` to `{}` did not connect within {} s: {}", broken->route.from,
                                broken->route.to, route_connect_timeout / ns_per_s,
-                               broken->error.empty() ? "the sender has not reported. Hint: retry" : broken->error));
+                               with_default_hint(broken->error.empty() ? "the sender has not reported" : broken->error,
+                                                 "check that the route's broker is reachable and the workers are up "
+                                                 "(`varpulis cluster status`), then deploy the group again")));
     }
   }
 

@@ -77,7 +77,8 @@ std::string why_not_to(const cluster::PlacementView& placement, const cluster::M
         "finished",
         record.target);
   if (owner == nullptr || owner->is_silent)
-    return "the pipeline's worker is not responding. Hint: check `varpulis cluster status`";
+    return "the pipeline's worker is not responding. Hint: check `varpulis cluster status`, and retry when that worker "
+           "is back";
   const std::string refusal = target.refusal(record.is_replicated, owner).message;
   return refusal.empty() ? std::string() : fmt::format("{} {}", target.id(), refusal);
 }

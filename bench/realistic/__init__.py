@@ -1,0 +1,1 @@
+"""The workloads of bench/real_data.py."""
