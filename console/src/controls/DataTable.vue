@@ -1,12 +1,24 @@
 <!-- A table with a slot for each column. Where it is narrow, each row becomes a list, so that nothing scrolls sideways. -->
 <script setup lang="ts" generic="Row">
-export interface Column {
-  name: string;
-  title: string;
+import type { CsvColumn } from './csv';
+import ExportButton from './ExportButton.vue';
+import type { Pages } from './pages';
+
+export interface Column<Of = unknown> extends CsvColumn<Of> {
   kind?: 'number' | 'actions';
 }
 
-defineProps<{ columns: Column[]; rows: readonly Row[]; keyOf?: (row: Row) => string }>();
+defineProps<{
+  columns: Column<Row>[];
+  rows: readonly Row[];
+  keyOf?: (row: Row) => string;
+  /** `name`, `pages` and `partial` are passed to ExportButton. */
+  name?: string;
+  pages?: Pages<Row>;
+  partial?: boolean;
+  /** Further exported columns, for cells that show several values. */
+  details?: CsvColumn<Row>[];
+}>();
 defineSlots<Record<string, (cell: { row: Row }) => unknown>>();
 </script>
 
@@ -28,6 +40,15 @@ defineSlots<Record<string, (cell: { row: Row }) => unknown>>();
         </tr>
       </tbody>
     </table>
+    <ExportButton
+      v-if="rows.length"
+      class="px-2 py-1"
+      :name="name ?? 'table'"
+      :columns="[...columns.filter(({ kind }) => kind !== 'actions'), ...(details ?? [])]"
+      :rows="rows"
+      :pages="pages"
+      :partial="partial"
+    />
   </div>
 </template>
 
