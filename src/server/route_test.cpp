@@ -65,6 +65,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/moves/incoming/events",
                                              "/api/v1/restores/{id}/content",
                                              "/api/v1/pipelines/{id}/plan",
+                                             "/api/v1/sandbox/infer",
                                              "/api/v1/sandbox/run",
                                              "/api/v1/sandbox/whynot",
                                              "/api/v1/sandbox/compare",

@@ -163,6 +163,7 @@ class Routes(Program):
         self.reference = Reference(self.api.url)
         document = self.api.call("POST", f"/api/v1/pipelines/{self.api.deploy(SOURCE)}/checkpoint").json["checkpoint"]
         self.bodies = {"POST /auth/login": {"username": "admin", "password": PASSWORD}, "POST /api/v1/pipelines/{id}/restore": {"checkpoint": document},
+                       "POST /api/v1/sandbox/infer": {"events": "T {v: 1}"},
                        "POST /api/v1/sandbox/run": {"source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/sandbox/whynot": {"source": SOURCE, "events": "T {v: 1}", "rule": "S"},
                        "POST /api/v1/sandbox/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},

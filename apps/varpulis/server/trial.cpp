@@ -23,8 +23,9 @@ Result<TrialAnswer> answer_trial(const Session& session) {
   VARPULIS_TRY(const server::Body body, server::Body::parse(std::string_view(request).substr(line)));
   VARPULIS_TRY(const std::string kind, head.text("kind"));
   VARPULIS_TRY(const std::string files, head.text("files"));
-  VARPULIS_TRY(const std::string source, body.text("source"));
+  VARPULIS_TRY(const std::string source, kind == "infer" ? Result<std::string>(std::string()) : body.text("source"));
   const Trial trial{.catalog = session.catalog, .head = head, .body = body, .source = source, .files = files};
+  if (kind == "infer") return try_inference(trial);
   if (kind == "run") return try_run(trial);
   if (kind == "whynot") return try_whynot(trial);
   if (kind == "compare") return try_comparison(trial);

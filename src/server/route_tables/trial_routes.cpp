@@ -7,6 +7,20 @@ namespace {
 
 constexpr Route trial_table[] = {
     {.method = "POST",
+     .path = "/api/v1/sandbox/infer",
+     .body_bytes_max = Route::large_body,
+     .summary = "Read a file in a sandbox, with the options of `varpulis infer`. The response lists the earliest "
+                "`limit` events (default: 1,000; at most 24 MB) in event-time order, as the ingestion routes accept "
+                "them; `truncated` indicates more. `time_field` is set if the time field had to be detected.",
+     .takes = R"({events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, type_field?: "auto" | "none", )"
+              R"(time_field?: text, time_format?: text, time_zone?: text, decimal?: "auto" | "comma" | "point", )"
+              R"(columns?: [{name: text, type: "int" | "float" | "str" | "bool"}], header_line?: count, )"
+              "sheet?: text, limit?: count(100000)}",
+     .gives = "{declarations: text, has_times: bool, time_field?: text, "
+              "events: [{event_type: text, timestamp: time, fields: any}], truncated: bool, "
+              "bad_records: [{line: int, cause: text}], bad_record_count: int, notes: [{text: text, warning: bool}]}",
+     .handle = &run_tenant_trial},
+    {.method = "POST",
      .path = "/api/v1/sandbox/run",
      .former_path = "/api/v1/trials/run",
      .body_bytes_max = Route::large_body,
@@ -23,6 +37,7 @@ constexpr Route trial_table[] = {
      .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [OutputEvent], "
               "result_count: int, alerts: [Alert], alert_count: int, streams: [{name: text, rows_in: int, "
               "rows_out: int, results: int}], bad_records: [{line: int, cause: text}], bad_record_count: int, "
+              "operators: [{stream: text, text: text, rows_in: int, rows_out: int}], event_types: [text], "
               "notes: [text], truncated: bool}",
      .handle = &run_tenant_trial},
     {.method = "POST",

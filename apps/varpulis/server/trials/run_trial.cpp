@@ -13,6 +13,7 @@ struct TriedRun {
   TrialBadRecords bad_records = {};
   engine::Statistics statistics = {};
   std::vector<std::string> notes = {};
+  std::vector<std::string> event_types = {};
 };
 
 Result<void> run_tried(const Trial& trial, const std::shared_ptr<const plan::Plan>& plan, TriedRun& run) {
@@ -21,11 +22,11 @@ Result<void> run_tried(const Trial& trial, const std::shared_ptr<const plan::Pla
   const codec::ReaderOptions input = trial.input(*plan, run.bad_records);
   if (input.text.value_or("").empty()) return {};
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_ordered_reader(input));
-  VARPULIS_TRY(const std::vector<std::string> occurred, run_through(engine, *plan, *reader));
+  VARPULIS_TRY(run.event_types, run_through(engine, *plan, *reader));
   run.statistics = engine.statistics();
   for (const codec::Finding& finding : reader->findings()) run.notes.push_back(finding.text);
   for (const auto& more :
-       {absent_types(engine.projection(), occurred), run.results.warnings, engine::loss_report(run.statistics)})
+       {absent_types(engine.projection(), run.event_types), run.results.warnings, engine::loss_report(run.statistics)})
     run.notes.insert(run.notes.end(), more.begin(), more.end());
   return {};
 }
@@ -39,6 +40,18 @@ JsonList tried_streams(const engine::Statistics& statistics) {
     streams.add(stream.set("results", each.outputs));
   }
   return streams;
+}
+
+JsonList tried_operators(const engine::Statistics& statistics) {
+  JsonList operators;
+  for (const engine::StreamStatistics& stream : statistics.streams) {
+    for (const engine::OperatorStatistics& each : stream.operators) {
+      JsonObject counts;
+      counts.set("stream", stream.name).set("text", each.text);
+      operators.add(counts.set("rows_in", each.rows_in).set("rows_out", each.rows_out));
+    }
+  }
+  return operators;
 }
 
 }  // namespace
@@ -56,9 +69,6 @@ Result<TrialAnswer> try_run(const Trial& trial) {
 
   std::string results;
   server::append_output_events(results, run.results.lines);
-  JsonList bad_records;
-  for (const auto& [line, cause] : run.bad_records.listed)
-    bad_records.add(JsonObject().set("line", line).set("cause", cause));
   JsonObject answer;
   answer.set("ok", compilation.plan != nullptr && done.ok());
   answer.set_json("diagnostics", vpl::render_json(compilation.diagnostics, compilation.sources));
@@ -69,7 +79,9 @@ Result<TrialAnswer> try_run(const Trial& trial) {
       .set("alerts", run.results.alerts)
       .set("alert_count", run.results.alert_count)
       .set("streams", tried_streams(run.statistics))
-      .set("bad_records", bad_records)
+      .set("operators", tried_operators(run.statistics))
+      .set("event_types", JsonList::of(run.event_types))
+      .set("bad_records", run.bad_records.json())
       .set("bad_record_count", run.bad_records.count)
       .set("notes", JsonList::of(run.notes))
       .set("truncated", run.results.is_cut);

@@ -5,6 +5,7 @@
 
 namespace varpulis::app {
 
+[[nodiscard]] Result<TrialAnswer> try_inference(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_run(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_whynot(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_comparison(const Trial& trial);

@@ -28,7 +28,7 @@ std::string Trial::given(std::string_view name) const {
   return text ? std::move(*text) : std::string();
 }
 
-codec::ReaderOptions Trial::input(const plan::Plan& plan, codec::BadRecords& bad_records) const {
+codec::ReaderOptions Trial::input(codec::BadRecords& bad_records) const {
   codec::ReaderOptions options{.path = "events", .text = given("events"), .bad_records = &bad_records};
   static constexpr std::string_view data_url = "data:application/octet-stream;base64,";
   // Invalid base64 stays text, and is reported as a bad record.
@@ -38,6 +38,11 @@ codec::ReaderOptions Trial::input(const plan::Plan& plan, codec::BadRecords& bad
   options.formats = &catalog.formats();
   options.format = options.formats->find(format, codec::FormatUse::file);
   options.decode.event_type = given("event_type");
+  return options;
+}
+
+codec::ReaderOptions Trial::input(const plan::Plan& plan, codec::BadRecords& bad_records) const {
+  codec::ReaderOptions options = input(bad_records);
   live::use_declarations(options, plan);
   return options;
 }
@@ -65,6 +70,12 @@ Result<std::string> refuse_file(const std::string& /*path*/) {
 
 void TrialBadRecords::add(const codec::BadRecord& record) {
   if (++count <= listed_max) listed.emplace_back(record.line, record.cause);
+}
+
+JsonList TrialBadRecords::json() const {
+  JsonList records;
+  for (const auto& [line, cause] : listed) records.add(JsonObject().set("line", line).set("cause", cause));
+  return records;
 }
 
 void TrialResults::output(const data::Rows& rows, std::size_t begin, std::size_t count) {

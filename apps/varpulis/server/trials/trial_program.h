@@ -28,6 +28,8 @@ struct Trial {
   /// Empty: the client has not said it.
   [[nodiscard]] std::string given(std::string_view name) const;
   /// The events of the client. `bad_records` outlives the reader.
+  [[nodiscard]] codec::ReaderOptions input(codec::BadRecords& bad_records) const;
+  /// The same, read by the declarations of a program.
   [[nodiscard]] codec::ReaderOptions input(const plan::Plan& plan, codec::BadRecords& bad_records) const;
 };
 
@@ -46,6 +48,7 @@ struct TrialAnswer {
 struct TrialBadRecords final : codec::BadRecords {
   static constexpr std::size_t listed_max = 100;
   void add(const codec::BadRecord& record) override;
+  [[nodiscard]] JsonList json() const;
 
   std::vector<std::pair<std::uint64_t, std::string>> listed;  // line and cause
   std::uint64_t count = 0;
