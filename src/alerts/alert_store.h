@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "alerts/alert_file.h"
+#include "alerts/open_alerts.h"
 #include "base/clock.h"
 #include "hosting/work_queue.h"
 
@@ -48,6 +49,10 @@ class AlertStore final : public hosting::AlertOutlet {
   [[nodiscard]] Result<std::optional<StoredAlert>> find(const std::string& tenant, std::int64_t number);
   /// The number of the last one; 0: there is none. Does not wait.
   [[nodiscard]] std::int64_t newest(const std::string& tenant) const { return file_.newest(tenant); }
+  /// Of one tenant, or of all if `tenant` is empty. Omits pipelines without any. Does not wait.
+  [[nodiscard]] std::vector<OpenAlerts> open_alerts(const std::string& tenant = {}) const;
+  /// Changes whenever the tenant's alerts, their states or its silences do. Does not wait.
+  [[nodiscard]] std::uint64_t revision(const std::string& tenant) const;
   [[nodiscard]] const Options& options() const { return options_; }
 
   /// About once a second: has what is too old removed, and what belongs to programs that are gone. Gives a sentence

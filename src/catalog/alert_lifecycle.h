@@ -1,0 +1,66 @@
+#pragma once
+// What `.alert`, the alert store and the sinks that track open alerts know of each other.
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "catalog/alert.h"
+
+namespace varpulis::catalog {
+
+/// The lifecycle arguments of `.alert`, evaluated for one row.
+struct AlertOptions {
+  std::string name = {};                // of the rule; empty: the stream's
+  std::optional<std::string> key = {};  // none: the partition key
+  bool resolves = false;                // resolves the alerts of this name and key instead of raising one
+  std::int64_t resolve_after = 0;       // ns; 0: never
+
+  [[nodiscard]] static AlertOptions of(const AlertOrigin& origin);
+  bool operator==(const AlertOptions&) const = default;
+};
+
+/// How the alert store files a row of `.alert`.
+struct AlertIdentity {
+  std::string rule, key, severity;
+  std::string link;            // the console page of the group's newest alert; empty: unknown
+  std::uint64_t sequence = 0;  // see AlertSnapshot
+};
+
+/// A group of alerts that was sent to a connector. Severity and message are those of the last alert sent.
+struct SentAlertGroup {
+  std::string connector, rule, key, severity, message, link;
+  std::int64_t sent_at = 0;      // wall clock, ns
+  std::int64_t resolved_at = 0;  // likewise; 0: open or acknowledged
+};
+
+/// The unresolved and the recently resolved groups of one pipeline.
+struct AlertSnapshot {
+  std::shared_ptr<const std::vector<SentAlertGroup>> groups;  // null: the store has not answered yet
+  std::uint64_t sequence = 0;                                 // rows with a higher one may not be reflected
+};
+
+/// A sink's view of the alert store. No call blocks.
+class AlertFeed {
+ public:
+  virtual ~AlertFeed() = default;
+  /// The pipeline's name.
+  [[nodiscard]] virtual std::string pipeline() const = 0;
+  /// Only within Sink::encode(). None: the row does not come from `.alert`.
+  [[nodiscard]] virtual std::optional<AlertIdentity> identify(const data::Rows& rows, std::size_t i) const = 0;
+  /// Thread-safe. Refreshed about once a second.
+  [[nodiscard]] virtual AlertSnapshot snapshot() const = 0;
+};
+
+/// A second base class for a Sink that tracks open alerts.
+class AlertFollower {
+ public:
+  /// Called once after the sink is opened, and only if the pipeline's alerts are stored.
+  virtual void follow(std::shared_ptr<const AlertFeed> feed) = 0;
+
+ protected:
+  ~AlertFollower() = default;
+};
+
+}  // namespace varpulis::catalog
