@@ -11,14 +11,23 @@
 namespace varpulis::catalog {
 
 /// The lifecycle arguments of `.alert`, evaluated for one row.
-struct AlertOptions {
+struct AlertLifecycle {
   std::string name = {};                // of the rule; empty: the stream's
   std::optional<std::string> key = {};  // none: the partition key
   bool resolves = false;                // resolves the alerts of this name and key instead of raising one
   std::int64_t resolve_after = 0;       // ns; 0: never
 
-  [[nodiscard]] static AlertOptions of(const AlertOrigin& origin);
-  bool operator==(const AlertOptions&) const = default;
+  bool operator==(const AlertLifecycle&) const = default;
+};
+
+/// A second base class for an engine::OutputSink.
+class AlertLifecycleObserver {
+ public:
+  /// Follows alert_origin(). alert() comes next, unless the row resolves.
+  virtual void alert_lifecycle(const AlertLifecycle& lifecycle, std::string_view message) = 0;
+
+ protected:
+  ~AlertLifecycleObserver() = default;
 };
 
 /// How the alert store files a row of `.alert`.
