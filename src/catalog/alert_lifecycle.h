@@ -24,7 +24,7 @@ struct AlertLifecycle {
 class AlertLifecycleObserver {
  public:
   /// Follows alert_origin(). alert() comes next, unless the row resolves.
-  virtual void alert_lifecycle(const AlertLifecycle& lifecycle, std::string_view message) = 0;
+  virtual void alert_lifecycle(std::string_view stream, const AlertLifecycle& lifecycle, std::string_view message) = 0;
 
  protected:
   ~AlertLifecycleObserver() = default;
