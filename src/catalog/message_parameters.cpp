@@ -28,6 +28,9 @@ constexpr ConnectorParameter parameters[] = {
               "The timestamp format, such as %d/%m/%Y %H:%M. Default: common formats are detected."),
     parameter("time_zone", ParameterKind::text,
               "The time zone of timestamps that specify none, such as Europe/Copenhagen. Default: UTC."),
+    parameter("expect_every", ParameterKind::duration,
+              "The longest normal pause between messages. A server or cluster reports a longer silence as a health "
+              "issue. Default: learned from the source's history."),
 };
 
 }  // namespace
@@ -37,7 +40,8 @@ void add_message_parameters(ConnectorDescriptor& descriptor) {
   const bool has_format = format != descriptor.parameters.end(), writes_formats = has_format && format->in_to;
   if (has_format) format->in_from = true;  // its summary speaks of rows, too
   for (const ConnectorParameter& each : parameters) {
-    if ((has_format && each.name == "format") || (descriptor.gives_rows && !each.name.starts_with("time_"))) continue;
+    const bool applies_to_rows = each.name.starts_with("time_") || each.name == "expect_every";
+    if ((has_format && each.name == "format") || (descriptor.gives_rows && !applies_to_rows)) continue;
     descriptor.parameters.push_back(each);
     if (each.name == "columns") descriptor.parameters.back().in_to = writes_formats;
   }

@@ -134,6 +134,8 @@ struct Report {
   std::vector<std::string> throttled = {};  // tenants that have used up their share
   /// After a failed heartbeat: the `events` of the last one that a leader acknowledged.
   std::optional<std::map<std::string, std::uint64_t>> acknowledged_events = {};
+  std::vector<std::string> limited = {};  // tenants with events rejected or delayed since the last report
+  bool is_disk_low = false;
 };
 
 /// What a tenant with a limit may take in on one machine.
@@ -190,7 +192,7 @@ auto members(Wire /*wire*/, A<TaskReport> auto& of) {
 }
 auto members(Wire /*wire*/, A<Report> auto& of) {
   return std::tie(of.token, of.sequence, of.tasks, of.events, of.reaches_stream, of.is_short, of.is_leaving,
-                  of.lacks_disk, of.serves_clients, of.throttled, of.acknowledged_events);
+                  of.lacks_disk, of.serves_clients, of.throttled, of.acknowledged_events, of.limited, of.is_disk_low);
 }
 auto members(Wire /*wire*/, A<Share> auto& of) {
   return std::tie(of.tenant, of.events_per_second, of.why_none, of.month_events, of.reported_events);

@@ -18,7 +18,10 @@ inline constexpr auto cause_codes = std::to_array<std::string_view>(
      "worker_low_resources", "worker_full", "worker_outdated", "jetstream_unavailable", "etcd_unavailable",
      "local_storage_failing", "cluster_forming", "no_leader", "not_serving",
      // Of partitioned pipelines.
-     "task_unavailable"});
+     "task_unavailable",
+     // Only in health issues.
+     "starting", "metrics_unavailable", "critical_alerts", "open_alerts", "source_silent", "source_idle", "bad_records",
+     "rows_dropped", "rows_rejected", "dead_letters", "quota_limited", "quota_exhausted", "disk_low"});
 
 /// One of `cause_codes`. Any other literal does not compile.
 struct CauseCode {

@@ -143,8 +143,12 @@ struct Shortage {
 /// What the programs of a worker use together.
 struct WorkerNumbers {
   struct Disk {
+    static constexpr std::uint64_t low_bytes = std::uint64_t{100} << 20U;
+
     std::uint64_t free_bytes = 0;
     bool is_full = false;
+
+    [[nodiscard]] bool is_low() const { return free_bytes < low_bytes; }
   };
   std::optional<journal::Journal::Statistics> journal;  // none: nothing is kept
   std::optional<Disk> disk;                             // likewise

@@ -229,6 +229,21 @@ void check_words(Analysis& analysis, const ConnectorSymbol& connector, const Bou
   }
 }
 
+/// An error, because ignoring the value would leave the source unmonitored.
+void check_expected_interval(Analysis& analysis, const BoundSource& source) {
+  for (const auto& [name, value] : source.parameters) {
+    if (name != "expect_every") continue;
+    if (value.kind() == data::Kind::duration && value.as_duration() >= static_cast<std::uint64_t>(ns_per_s)) continue;
+    analysis
+        .error(code::operator_argument, source.at,
+               fmt::format("parameter `expect_every` of connector `{}` must be a duration of at least 1s, found {}",
+                           source.connector,
+                           value.kind() == data::Kind::duration ? data::display(value)
+                                                                : std::string(sema::describe(kind_of(value)))))
+        .help = "write the duration without quotes, such as `expect_every: 5m`";
+  }
+}
+
 void check_direction(Analysis& analysis, const ConnectorSymbol& connector, SourceSpan at, bool possible,
                      std::string_view use) {
   if (connector.descriptor == nullptr || possible) return;
@@ -412,6 +427,7 @@ void bind_from(Analysis& analysis, std::string_view event, const vpl::Call& from
   check_can_open(analysis, *connector, first->at);
   analysis.bound.sources.push_back({.event = std::string(event), .connector = *name, .type = type_of(*connector), .parameters = settings.take(), .at = from.at});
   check_words(analysis, *connector, analysis.bound.sources.back());
+  check_expected_interval(analysis, analysis.bound.sources.back());
 }
 
 bool is_computed(const vpl::Argument& argument) {

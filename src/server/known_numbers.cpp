@@ -8,15 +8,10 @@
 namespace varpulis::server {
 
 std::vector<KnownNumbers::Known> KnownNumbers::ask(std::span<const std::shared_ptr<const tenancy::Program>> programs) {
-  constexpr std::int64_t sweep_interval = 10 * ns_per_s;
   const std::int64_t begun = clock_.now();
   std::vector<std::shared_ptr<Entry>> asked;
   for (const std::shared_ptr<const tenancy::Program>& program : programs) asked.push_back(ask_one(program->id, begun));
   MutexLock lock(shared_->mutex);
-  if (begun - shared_->swept_at >= sweep_interval) {
-    shared_->swept_at = begun;
-    std::erase_if(shared_->entries, [this](const auto& each) { return !worker_.status(each.first); });
-  }
   const auto is_awaited = [begun](const std::shared_ptr<Entry>& entry) {
     return entry && entry->asked_at && begun - *entry->asked_at < patience_ns;
   };
@@ -33,18 +28,15 @@ std::shared_ptr<KnownNumbers::Entry> KnownNumbers::ask_one(const std::string& id
   const std::optional<hosting::Status> status = worker_.status(id);
   if (!status) return nullptr;
   MutexLock lock(shared_->mutex);
-  std::shared_ptr<Entry>& kept = shared_->entries[id];
-  if (!kept || kept->run != status->run) {
-    kept = std::make_shared<Entry>();
-    kept->run = status->run;
-  }
-  std::shared_ptr<Entry> entry = kept;
+  std::shared_ptr<Entry> entry = shared_->entry(id, status->run);
   if (entry->asked_at || (entry->numbers && now - entry->told_at < fresh_ns)) return entry;
   entry->asked_at = now;
+  ++entry->requests;
   lock.unlock();  // the worker may answer on this thread
   worker_.call(hosting::NumbersCall{id}, [shared = shared_, entry, &clock = clock_](Result<hosting::Numbers> numbers) {
     {
       const MutexLock guard(shared->mutex);
+      entry->has_request_failed = !numbers;
       if (numbers) take(*entry, std::move(*numbers), clock.now(), clock.date());
       entry->asked_at.reset();
     }
@@ -53,7 +45,47 @@ std::shared_ptr<KnownNumbers::Entry> KnownNumbers::ask_one(const std::string& id
   return entry;
 }
 
-void KnownNumbers::take(Entry& entry, hosting::Numbers numbers, std::int64_t now, std::int64_t date) {
+void KnownNumbers::sample(const std::string& id) {
+  const std::optional<hosting::Status> status = worker_.status(id);
+  if (!status || status->state != hosting::Status::State::running || !status->waits_for.empty()) return;
+  const std::uint64_t activity = status->events + status->outputs + status->bad_records;
+  MutexLock lock(shared_->mutex);
+  const std::shared_ptr<Entry> entry = shared_->entry(id, status->run);
+  if (entry->asked_at || entry->is_sampling || entry->sampled_activity == activity) return;
+  entry->is_sampling = true;
+  const std::uint64_t requests = entry->requests;
+  lock.unlock();  // the worker may answer on this thread
+  worker_.call(hosting::NumbersCall{id},
+               [shared = shared_, entry, activity, requests, &clock = clock_](const Result<hosting::Numbers>& numbers) {
+                 const MutexLock guard(shared->mutex);
+                 entry->is_sampling = false;
+                 // If a later request has overtaken this one, the counters would appear to have been reset.
+                 if (!numbers || entry->requests != requests) return;
+                 entry->sampled_activity = activity;
+                 observe(*entry, *numbers, clock.now(), clock.date());
+               });
+}
+
+void KnownNumbers::sweep() {
+  constexpr std::int64_t sweep_interval = 10 * ns_per_s;
+  const MutexLock lock(shared_->mutex);
+  if (clock_.now() - shared_->swept_at < sweep_interval) return;
+  shared_->swept_at = clock_.now();
+  std::erase_if(shared_->entries, [this](const auto& each) { return !worker_.status(each.first); });
+}
+
+std::shared_ptr<KnownNumbers::Entry> KnownNumbers::Shared::entry(const std::string& id, std::uint64_t run) {
+  std::shared_ptr<Entry>& kept = entries[id];
+  if (!kept || kept->run != run) {
+    kept = std::make_shared<Entry>();
+    kept->run = run;
+  }
+  return kept;
+}
+
+void KnownNumbers::observe(Entry& entry, const hosting::Numbers& numbers, std::int64_t now, std::int64_t date) {
+  entry.silence.observe(numbers, date);
+  entry.losses.observe(numbers, date);
   const std::vector<Progress> before = std::exchange(entry.sinks, {});
   for (const live::SinkStatistics& sink : numbers.sinks) {
     Progress progress{.settled = sink.sent + sink.refused, .is_waiting = sink.waiting > 0, .since = now};
@@ -64,6 +96,10 @@ void KnownNumbers::take(Entry& entry, hosting::Numbers numbers, std::int64_t now
     }
     entry.sinks.push_back(progress);
   }
+}
+
+void KnownNumbers::take(Entry& entry, hosting::Numbers numbers, std::int64_t now, std::int64_t date) {
+  observe(entry, numbers, now, date);
   entry.numbers = std::make_shared<const hosting::Numbers>(std::move(numbers));
   entry.told_at = now;
   entry.date = date;
@@ -72,6 +108,9 @@ void KnownNumbers::take(Entry& entry, hosting::Numbers numbers, std::int64_t now
 KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {
   Known known{.numbers = entry.numbers, .date = entry.date, .told_at = entry.told_at, .unanswered = entry.asked_at ? now - *entry.asked_at : 0, .stalls = {}};
   for (const Progress& progress : entry.sinks) known.stalls.push_back(entry.told_at - progress.since);
+  known.has_request_failed = entry.has_request_failed;
+  entry.silence.add_issues(known.input_issues, entry.date);
+  entry.losses.add_issues(known.input_issues, entry.date);
   return known;
 }
 
@@ -91,7 +130,10 @@ ProgramFacts KnownNumbers::Known::facts(const tenancy::Program& program) const {
           .unanswered = unanswered,
           .stalls = stalls,
           .waits_for = std::move(waits_for),
-          .degradation = status ? status->degradation : hosting::Cause()};
+          .degradation = status ? status->degradation : hosting::Cause(),
+          .stall = status ? status->stall : hosting::Cause(),
+          .has_request_failed = has_request_failed,
+          .input_issues = input_issues};
 }
 
 }  // namespace varpulis::server

@@ -11,6 +11,8 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "hosting/worker.h"
+#include "server/health/loss_watch.h"
+#include "server/health/silence_watch.h"
 #include "server/overview.h"
 #include "tenancy/records.h"
 
@@ -34,12 +36,18 @@ class KnownNumbers {
     std::int64_t told_at = 0;                                  // likewise, as Clock::now()
     std::int64_t unanswered = 0;                               // ns since it was asked for newer ones; 0: it has answered
     std::vector<std::int64_t> stalls = {};                     // as in ProgramFacts
+    bool has_request_failed = false;                           // likewise
+    std::vector<HealthIssue> input_issues = {};                // likewise
 
     /// For judge(). They refer to this and to `program`.
     [[nodiscard]] ProgramFacts facts(const tenancy::Program& program) const;
   };
   /// Asks all programs at once, and waits for those that are not known to be busy. The answers are in their order.
   [[nodiscard]] std::vector<Known> ask(std::span<const std::shared_ptr<const tenancy::Program>> programs);
+  /// Updates only the history of a pipeline, without blocking. Does not wake an idle pipeline.
+  void sample(const std::string& id);
+  /// Removes the entries of pipelines that no longer exist.
+  void sweep();
 
  private:
   /// How a sink gets on.
@@ -55,6 +63,12 @@ class KnownNumbers {
     std::int64_t told_at = 0, date = 0;    // Clock::now() and date() of the numbers
     std::optional<std::int64_t> asked_at;  // and it has not answered yet
     std::vector<Progress> sinks;           // of the numbers
+    bool has_request_failed = false;
+    std::uint64_t requests = 0;  // by ask()
+    bool is_sampling = false;
+    std::optional<std::uint64_t> sampled_activity;  // the sum of the status counters at the last sample
+    SilenceWatch silence;
+    LossWatch losses;
   };
   /// Programs may answer after all else has gone.
   struct Shared {
@@ -63,9 +77,13 @@ class KnownNumbers {
     std::map<std::string, std::shared_ptr<Entry>, std::less<>> entries
         VARPULIS_GUARDED_BY(mutex);  // by id of the program
     std::int64_t swept_at VARPULIS_GUARDED_BY(mutex) = 0;
+
+    /// Each run of a pipeline gets a new entry.
+    [[nodiscard]] std::shared_ptr<Entry> entry(const std::string& id, std::uint64_t run) VARPULIS_REQUIRES(mutex);
   };
   /// Asks unless its numbers are fresh or asked for already. Null: the worker does not have it.
   [[nodiscard]] std::shared_ptr<Entry> ask_one(const std::string& id, std::int64_t now);
+  static void observe(Entry& entry, const hosting::Numbers& numbers, std::int64_t now, std::int64_t date);
   static void take(Entry& entry, hosting::Numbers numbers, std::int64_t now, std::int64_t date);
   [[nodiscard]] static Known known(const Entry& entry, std::int64_t now);
 

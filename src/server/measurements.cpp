@@ -5,6 +5,7 @@
 #include "live/route_plan.h"
 #include "server/cluster/condition.h"
 #include "server/cluster/peers.h"
+#include "server/health/assessment.h"
 #include "server/services.h"
 
 namespace varpulis::server {
@@ -32,6 +33,14 @@ void add_numbers(telemetry::ProgramNumbers& to, const hosting::Numbers& numbers)
   for (const live::SinkStatistics& sink : numbers.sinks) note_route(sink.connector);
 }
 
+std::vector<telemetry::IssueLabels> issue_labels(std::span<const HealthIssue> issues) {
+  std::vector<telemetry::IssueLabels> labels;
+  labels.reserve(issues.size());
+  for (const HealthIssue& issue : issues)
+    labels.push_back({.cause = issue.cause.code.name(), .level = name(issue.level)});
+  return labels;
+}
+
 /// Of programs of one tenant with the same name, the oldest has it alone.
 std::string label_of(const tenancy::Program& program, std::set<std::pair<std::string, std::string>>& taken) {
   constexpr std::size_t id_length = 8;
@@ -43,17 +52,17 @@ std::string label_of(const tenancy::Program& program, std::set<std::pair<std::st
 
 std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, const std::string& tenant) {
   const std::vector<std::shared_ptr<const tenancy::Program>> programs = services.directory.programs(tenant);
-  const std::vector<KnownNumbers::Known> known = services.numbers.ask(programs);
+  const std::vector<AssessedProgram> assessed = assess_programs(services, programs);
   const std::int64_t now = services.clock.now();
   std::set<std::pair<std::string, std::string>> taken;
   std::vector<telemetry::ProgramNumbers> all;
-  std::size_t next = 0;
-  for (const std::shared_ptr<const tenancy::Program>& program : programs) {
+  for (const auto& [program, own, judgement, sums] : assessed) {
     telemetry::ProgramNumbers& numbers = all.emplace_back();
     numbers.program = numbers.pipeline = label_of(*program, taken);
     numbers.tenant_id = program->tenant;
     numbers.taken = moment_of(now);
-    const KnownNumbers::Known& own = known[next++];
+    numbers.issues = issue_labels(judgement.issues);
+    if (judgement.level() != HealthLevel::inactive) numbers.is_healthy = judgement.issues.empty();
     numbers.is_paused = Programs::is_paused(*program, own.status);
     // Counters that stand still would fire the alerts of a pipeline that gets nothing.
     if (numbers.is_paused) continue;
@@ -79,9 +88,11 @@ std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, cons
 
 using ActivePrograms = std::map<std::string, std::uint64_t, std::less<>>;  // by tenant
 
-telemetry::TenantNumbers measure_tenant(Services& services, const std::string& id, const ActivePrograms& active) {
+telemetry::TenantNumbers measure_tenant(Services& services, const std::string& id, const ActivePrograms& active,
+                                        const TenantAssessor& assessor) {
   telemetry::TenantNumbers numbers{.tenant_id = id, .events = services.quotas.events_of_month(id)};
   numbers.events_per_second = services.tenant_rates.rate(id, numbers.events, services.clock.now());
+  numbers.issues = issue_labels(assessor.issues(id));
   if (const auto own = active.find(id); own != active.end()) numbers.pipelines = own->second;
   return numbers;
 }
@@ -119,11 +130,13 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.server.emplace();
   ActivePrograms active;
   for (const telemetry::ProgramNumbers& program : all.programs) active[program.tenant_id] += program.is_up.value_or(false) ? 1U : 0U;
+  const TenantAssessor assessor(services);
   if (!tenant.empty()) {
-    all.process.server->tenants.push_back(measure_tenant(services, std::string(tenant), active));
+    all.process.server->tenants.push_back(measure_tenant(services, std::string(tenant), active, assessor));
     return all;
   }
-  for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants()) all.process.server->tenants.push_back(measure_tenant(services, each->id, active));
+  for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants())
+    all.process.server->tenants.push_back(measure_tenant(services, each->id, active, assessor));
   all.process.server->requests = services.reports.counts();
   all.process.server->websocket_connections = services.sockets;
   all.process.server->connections = services.connections.numbers();

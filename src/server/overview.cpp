@@ -4,6 +4,7 @@
 
 #include "base/digits.h"
 #include "report/number_text.h"
+#include "server/health/silence_watch.h"
 
 namespace varpulis::server {
 namespace {
@@ -13,16 +14,7 @@ using report::counted;
 constexpr std::int64_t told_after = 2 * ns_per_s;      // shorter trouble is not reported
 constexpr std::int64_t gathers_up_to = 15 * ns_per_s;  // a connector may hold rows back for so long, to send them together
 constexpr std::int64_t behind_max = 5 * ns_per_s;
-constexpr std::int64_t silent_after = 5 * ns_per_minute;
 constexpr std::size_t named_max = 3;
-
-/// 12 s, 3 min, 4 h, 2 d
-std::string lasting(std::int64_t ns) {
-  for (const std::int64_t unit : {ns_per_day, ns_per_hour, ns_per_minute}) {
-    if (ns >= unit) return report::width_text(ns - ns % unit);
-  }
-  return report::width_text(std::max(ns - ns % ns_per_s, ns_per_s));
-}
 
 std::string because(std::string_view state) { return state.empty() ? std::string() : fmt::format(": {}", state); }
 
@@ -77,7 +69,7 @@ Judgement judge_input(const live::Intake::Statistics& input, std::int64_t date) 
   std::int64_t last = 0;
   for (const auto& source : input.connectors) last = std::max(last, source.last_message);
   if (last == 0) return {.health = Health::silent, .status = "Ready: no events received since startup", .cause = {}};
-  if (date - last < silent_after) return {.health = Health::fine, .status = "Healthy", .cause = {}};
+  if (date - last < SilenceWatch::idle_after) return {.health = Health::fine, .status = "Healthy", .cause = {}};
   return {.health = Health::silent,
           .status = fmt::format("Idle: no events received for {}", lasting(date - last)),
           .cause = {}};
@@ -91,22 +83,7 @@ std::string some(const std::vector<std::string>& texts) {
   return all;
 }
 
-}  // namespace
-
-std::string_view name(Health health) {
-  switch (health) {
-    case Health::failed: return "failed";
-    case Health::late: return "late";
-    case Health::starting: return "starting";
-    case Health::silent: return "silent";
-    case Health::fine: return "fine";
-    case Health::paused: return "paused";
-    case Health::stopped: return "stopped";
-  }
-  return {};
-}
-
-Judgement judge(const ProgramFacts& facts, std::int64_t date) {
+Judgement judge_progress(const ProgramFacts& facts, std::int64_t date) {
   using State = hosting::Status::State;
   if (facts.state == State::paused)
     return {Health::paused, fmt::format("Paused: run `varpulis resume {}` to resume", facts.name)};
@@ -138,12 +115,49 @@ Judgement judge(const ProgramFacts& facts, std::int64_t date) {
   return judge_input(facts.numbers->input, date);
 }
 
-std::string summary(std::span<const JudgedProgram> programs) {
+void add_running_issues(const ProgramFacts& facts, std::vector<HealthIssue>& issues) {
+  if (!facts.stall.empty() && (issues.empty() || issues.front().cause.code != facts.stall.code))
+    issues.push_back({facts.stall.code == "disk_full" ? HealthLevel::critical : HealthLevel::warning, facts.stall});
+  if (!facts.low_disk_worker.empty()) {
+    issues.push_back({.cause = {.code = "disk_low",
+                                .message = fmt::format("worker `{}` is low on disk space", facts.low_disk_worker),
+                                .worker = facts.low_disk_worker}});
+  }
+  // Stale metrics would make every source look silent.
+  if (facts.numbers == nullptr || facts.has_request_failed)
+    issues.push_back({HealthLevel::unknown, {"metrics_unavailable", "the pipeline has not reported its metrics"}});
+  else if (facts.unanswered < told_after)
+    issues.insert(issues.end(), facts.input_issues.begin(), facts.input_issues.end());
+}
+
+/// These wait for a person, whether or not the pipeline runs.
+void add_unhandled_issues(const ProgramFacts& facts, std::vector<HealthIssue>& issues) {
+  const auto add = [&](HealthLevel level, hosting::CauseCode code, std::uint64_t count, std::string_view noun) {
+    if (count > 0) issues.push_back({.level = level, .cause = {code, counted(count, noun)}, .count = count});
+  };
+  add(HealthLevel::critical, "critical_alerts", facts.alerts.critical, "open critical alert");
+  add(HealthLevel::warning, "open_alerts", facts.alerts.others, "open alert");
+  if (facts.dead_letters) add(HealthLevel::warning, "dead_letters", *facts.dead_letters, "dead letter");
+  else issues.push_back({HealthLevel::unknown, {"metrics_unavailable", "the number of dead letters is not available"}});
+}
+
+/// It has issues that its Health does not express.
+bool needs_attention(const Judgement& judgement) {
+  return judgement.health > Health::starting && !judgement.issues.empty();
+}
+
+std::string pipelines_summary(std::span<const JudgedProgram> programs, std::string_view fine_word) {
   if (programs.empty()) return "No pipeline is deployed yet";
-  std::vector<std::string> failed, causes;
+  std::vector<std::string> failed, causes, flagged;
+  std::string first_issue;
   std::size_t late = 0, starting = 0, paused = 0, stopped = 0;
   for (const JudgedProgram& each : programs) {
     const Judgement& judgement = each.judgement;
+    if (needs_attention(judgement)) {
+      flagged.push_back(fmt::format("`{}`", each.name));
+      if (flagged.size() == 1) first_issue = judgement.issues.front().cause.message;
+      continue;
+    }
     if (judgement.health == Health::failed) failed.push_back(fmt::format("`{}`", each.name));
     late += judgement.health == Health::late ? 1 : 0;
     starting += judgement.health == Health::starting ? 1 : 0;
@@ -152,7 +166,7 @@ std::string summary(std::span<const JudgedProgram> programs) {
     const std::string& brief = judgement.cause.message;
     if (judgement.health == Health::late && std::ranges::find(causes, brief) == causes.end()) causes.push_back(brief);
   }
-  const std::size_t fine = programs.size() - failed.size() - late - starting - paused - stopped;
+  const std::size_t fine = programs.size() - failed.size() - late - starting - paused - stopped - flagged.size();
   std::vector<std::string> parts;
   // The first part says what is counted.
   const auto programs_of = [&](std::size_t count) {
@@ -160,13 +174,58 @@ std::string summary(std::span<const JudgedProgram> programs) {
   };
   if (!failed.empty()) parts.push_back(fmt::format("{} stopped with an error: {}", programs_of(failed.size()), some(failed)));
   if (late > 0) parts.push_back(fmt::format("{} lagging: {}", programs_of(late), some(causes)));
+  if (flagged.size() == 1) parts.push_back(fmt::format("{} needs attention: {}", programs_of(1), first_issue));
+  if (flagged.size() > 1)
+    parts.push_back(fmt::format("{} need attention: {}", programs_of(flagged.size()), some(flagged)));
   if (starting > 0) parts.push_back(fmt::format("{} starting", programs_of(starting)));
   if (fine == programs.size())
-    parts.push_back(fine == 1 ? "The pipeline is healthy" : fmt::format("All {} pipelines are healthy", grouped(fine)));
-  else if (fine > 0) parts.push_back(fmt::format("{} healthy", programs_of(fine)));
+    parts.push_back(fine == 1 ? fmt::format("The pipeline is {}", fine_word)
+                              : fmt::format("All {} pipelines are {}", grouped(fine), fine_word));
+  else if (fine > 0) parts.push_back(fmt::format("{} {}", programs_of(fine), fine_word));
   if (paused > 0) parts.push_back(fmt::format("{} paused", programs_of(paused)));
   if (stopped > 0) parts.push_back(fmt::format("{} stopped", programs_of(stopped)));
   return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+}  // namespace
+
+std::string_view name(Health health) {
+  switch (health) {
+    case Health::failed: return "failed";
+    case Health::late: return "late";
+    case Health::starting: return "starting";
+    case Health::silent: return "silent";
+    case Health::fine: return "fine";
+    case Health::paused: return "paused";
+    case Health::stopped: return "stopped";
+  }
+  return {};
+}
+
+HealthLevel Judgement::level() const {
+  return worst_level(issues,
+                     health == Health::paused || health == Health::stopped ? HealthLevel::inactive : HealthLevel::ok);
+}
+
+Judgement judge(const ProgramFacts& facts, std::int64_t date) {
+  Judgement judgement = judge_progress(facts, date);
+  std::vector<HealthIssue>& issues = judgement.issues;
+  if (judgement.health == Health::failed) issues.push_back({HealthLevel::critical, judgement.cause});
+  if (judgement.health == Health::late) issues.push_back({HealthLevel::warning, judgement.cause});
+  if (judgement.health == Health::starting)
+    issues.push_back({HealthLevel::unknown, {"starting", "the pipeline is starting"}});
+  if (facts.state == hosting::Status::State::running) add_running_issues(facts, issues);
+  add_unhandled_issues(facts, issues);
+  std::ranges::stable_sort(issues, std::greater(), &HealthIssue::level);
+  if (!issues.empty() && (judgement.health == Health::fine || judgement.health == Health::silent))
+    judgement.status = "Needs attention: " + issues.front().cause.message;
+  return judgement;
+}
+
+std::string summary(std::span<const JudgedProgram> programs, std::span<const HealthIssue> of_tenant) {
+  std::string text = pipelines_summary(programs, of_tenant.empty() ? "healthy" : "running");
+  for (const HealthIssue& issue : of_tenant) text += "; " + issue.cause.message;
+  return text;
 }
 
 TimeReached time_reached(const engine::Statistics& statistics) {

@@ -7,12 +7,18 @@
 #include <vector>
 
 #include "hosting/worker_values.h"
+#include "server/health/issue.h"
 
 namespace varpulis::server {
 
-/// The worst first.
+/// Whether a pipeline runs and keeps up, which is all that probes report. The worst first.
 enum class Health : std::uint8_t { failed, late, starting, silent, fine, paused, stopped };
 [[nodiscard]] std::string_view name(Health health);
+
+/// Open alerts that are not silenced.
+struct UnhandledAlerts {
+  std::uint64_t critical = 0, others = 0;
+};
 
 /// What is known of a program.
 struct ProgramFacts {
@@ -25,12 +31,21 @@ struct ProgramFacts {
   std::span<const std::int64_t> stalls = {};
   hosting::Cause waits_for = {};    // as in hosting::Status
   hosting::Cause degradation = {};  // likewise
+  hosting::Cause stall = {};        // likewise
+  bool has_request_failed = false;  // the last one for numbers
+  std::span<const HealthIssue> input_issues = {};  // from SilenceWatch and LossWatch
+  UnhandledAlerts alerts = {};
+  std::optional<std::uint64_t> dead_letters = 0;  // none: unknown
+  std::string low_disk_worker = {};
 };
 
 struct Judgement {
   Health health = Health::fine;
   std::string status;  // a sentence about the program
   hosting::Cause cause = {};  // of a failed or late one; summary() lists the messages of late ones
+  std::vector<HealthIssue> issues = {};  // the worst first; includes `cause`
+
+  [[nodiscard]] HealthLevel level() const;
 };
 /// `date` as Clock::date().
 [[nodiscard]] Judgement judge(const ProgramFacts& facts, std::int64_t date);
@@ -40,7 +55,7 @@ struct JudgedProgram {
   Judgement judgement;
 };
 /// All of them in a sentence: "2 pipelines late: sink `alerts` is slow".
-[[nodiscard]] std::string summary(std::span<const JudgedProgram> programs);
+[[nodiscard]] std::string summary(std::span<const JudgedProgram> programs, std::span<const HealthIssue> of_tenant = {});
 
 /// How far the time of a program has come.
 struct TimeReached {

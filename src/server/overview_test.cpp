@@ -96,6 +96,50 @@ TEST(Overview, sums_programs_up_in_a_sentence) {
             "5 pipelines stopped with an error: `broken`, `broken`, `broken` and 2 more");
 }
 
+/// The level, followed by the codes of the issues.
+std::string verdict_on(const ProgramFacts& facts) {
+  const Judgement judgement = judge(facts, date);
+  std::string text(name(judgement.level()));
+  for (const HealthIssue& issue : judgement.issues) text += fmt::format(" {}", issue.cause.code.name());
+  return text;
+}
+
+TEST(Overview, is_never_ok_when_a_fact_is_unknown) {
+  const Numbers numbers = numbers_of_a_fine_one();
+  EXPECT_EQ(verdict_on({.name = "a", .numbers = &numbers}), "ok");
+  EXPECT_EQ(verdict_on({.name = "a", .state = State::paused}), "inactive");
+  EXPECT_EQ(verdict_on({.name = "a", .state = State::starting}), "unknown starting");
+  EXPECT_EQ(verdict_on({.name = "a"}), "unknown metrics_unavailable");
+  EXPECT_EQ(verdict_on({.name = "a", .numbers = &numbers, .has_request_failed = true}), "unknown metrics_unavailable");
+  EXPECT_EQ(verdict_on({.name = "a", .numbers = &numbers, .dead_letters = std::nullopt}),
+            "unknown metrics_unavailable");
+}
+
+TEST(Overview, lists_all_issues_without_changing_what_probes_see) {
+  const Numbers numbers = numbers_of_a_fine_one();
+  ProgramFacts facts{.name = "a",
+                     .numbers = &numbers,
+                     .alerts = UnhandledAlerts{.critical = 1, .others = 300},
+                     .dead_letters = 2,
+                     .low_disk_worker = "w1"};
+  EXPECT_EQ(verdict_on(facts), "critical critical_alerts disk_low open_alerts dead_letters");
+  EXPECT_EQ(judge(facts, date).health, Health::fine);
+  facts.state = State::paused;
+  EXPECT_EQ(verdict_on(facts), "critical critical_alerts open_alerts dead_letters");
+  EXPECT_EQ(verdict_on({.name = "a", .numbers = &numbers, .stall = {"disk_full", "full"}}), "critical disk_full");
+}
+
+TEST(Overview, does_not_say_healthy_while_there_is_an_issue) {
+  const Numbers numbers = numbers_of_a_fine_one();
+  const JudgedProgram fine{"a", judge({.name = "a", .numbers = &numbers}, date)};
+  const JudgedProgram noisy{"b",
+                            judge({.name = "b", .numbers = &numbers, .alerts = UnhandledAlerts{.others = 300}}, date)};
+  EXPECT_EQ(noisy.judgement.status, "Needs attention: 300 open alerts");
+  EXPECT_EQ(summary(std::vector{noisy, fine}), "1 pipeline needs attention: 300 open alerts; 1 healthy");
+  const HealthIssue quota{.cause = {"quota_limited", "over quota"}};
+  EXPECT_EQ(summary({&fine, 1}, {&quota, 1}), "The pipeline is running; over quota");
+}
+
 TEST(Overview, names_who_holds_time_back) {
   engine::Statistics statistics;
   const auto add = [&](std::string_view name, std::int64_t time, std::string_view held_back_by) {

@@ -45,9 +45,21 @@ std::uint64_t Quotas::events_of_month(std::string_view tenant) const {
   return lease_ == nullptr ? events : lease_->usage(std::string(family), events);
 }
 
+void Quotas::note_limited(std::string_view tenant) {
+  const MutexLock lock(mutex_);
+  limited_at_[std::string(tenancy::family_of(tenant))] = clock_.now();
+}
+
+std::optional<std::int64_t> Quotas::limited_at(std::string_view tenant) const {
+  const MutexLock lock(mutex_);
+  const auto found = limited_at_.find(tenancy::family_of(tenant));
+  return found == limited_at_.end() ? std::nullopt : std::optional(found->second);
+}
+
 Quotas::Answer Quotas::take(std::string_view tenant, std::uint64_t events) {
   const tenancy::Admission admission = admit(tenancy::family_of(tenant), events);
   if (admission.answer == Admitted::taken && !admission.is_near_limit) return {};
+  if (admission.answer != Admitted::taken && events > 0) note_limited(tenant);
   const tenancy::Quota quota = quota_of(directory_, tenancy::family_of(tenant));
   const std::int64_t retry_after_s = std::clamp<std::int64_t>((admission.wait_ns + ns_per_s - 1) / ns_per_s, 1, longest_retry_s);
   switch (admission.answer) {

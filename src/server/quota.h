@@ -1,5 +1,6 @@
 #pragma once
 // How many events tenants take in, wherever those come from, and the answer to a client with too many.
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -56,6 +57,11 @@ class Quotas {
   /// Counts events of connectors, which can wait.
   [[nodiscard]] hosting::Allowance allow(const std::string& tenant, std::uint64_t events);
 
+  /// Records that the quota has rejected or delayed events. take() does so itself.
+  void note_limited(std::string_view tenant);
+  /// When that last happened, as Clock::now().
+  [[nodiscard]] std::optional<std::int64_t> limited_at(std::string_view tenant) const;
+
   [[nodiscard]] std::uint64_t events_of_month(std::string_view tenant) const;
   /// As Meter::add_usage().
   void add_usage(std::string_view family, std::uint64_t events) { meter_.add_usage(family, events, clock_.date()); }
@@ -72,6 +78,8 @@ class Quotas {
   Clock& clock_;
   tenancy::Meter meter_;
   QuotaLease* lease_;
+  mutable Mutex mutex_;
+  std::map<std::string, std::int64_t, std::less<>> limited_at_ VARPULIS_GUARDED_BY(mutex_);  // by family
 };
 
 }  // namespace varpulis::server

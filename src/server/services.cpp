@@ -81,6 +81,7 @@ std::vector<std::string> Services::look_after() {
   if (cluster != nullptr) replication.poll(*cluster, move_parts);
   global_programs.spread();
   if (is_ready) autoscaler.poll();
+  if (is_ready) health_sampler.poll();
   if (history != nullptr) history->look_after();
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;

@@ -14,6 +14,7 @@
 #include "server/console/console_files.h"
 #include "server/console/live_overviews.h"
 #include "server/global_programs.h"
+#include "server/health/sampler.h"
 #include "server/known_numbers.h"
 #include "server/measurements.h"
 #include "server/moves/arrivals.h"
@@ -106,6 +107,7 @@ class Services {
   Programs programs;
   GlobalPrograms global_programs;
   KnownNumbers numbers{worker, clock};
+  HealthSampler health_sampler{directory, numbers};
   Autoscaler autoscaler{*this};
   ComponentHealth health;
   ConsoleFiles console;

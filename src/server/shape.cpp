@@ -267,8 +267,15 @@ const std::vector<NamedShape>& named_shapes() {
        "from the `.alert` argument, or else from the row's `severity` field (default: medium). `fields` comes from the "
        "first result or the event."},
       {"PlainEvent", "{event_type: text, timestamp: time, fields: any}", "An event or a result."},
+      {"HealthLevel", R"("inactive" | "ok" | "unknown" | "warning" | "critical")",
+       "The level of the worst issue. Without issues it is `ok`, or `inactive` if nothing is supposed to run."},
+      {"HealthIssue",
+       "{level: HealthLevel, message: text, cause: Cause, tenant_id: text, pipeline_id?: text, pipeline?: text, "
+       "stream?: text, counter?: text, event_type?: text, count?: int, total?: int, since?: time}",
+       "One reason why a pipeline or tenant is not healthy. Lists contain the 50 worst issues; `issue_count` counts "
+       "all."},
       {"ProgramOverview",
-       R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, sums: Sums, numbers_of?: time, event_time?: time, )"
+       R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, level: HealthLevel, issues: [HealthIssue], issue_count: int, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "
        "results: [any]}",
        "The status and metrics of a pipeline. `numbers_of` is when the metrics were collected, which lags while the "

@@ -9,6 +9,7 @@
 #include "base/histogram.h"
 #include "journal/journal.h"
 #include "os/resources.h"
+#include "telemetry/issue_labels.h"
 #include "telemetry/request_counts.h"
 
 namespace varpulis::telemetry {
@@ -18,6 +19,7 @@ struct TenantNumbers {
   std::uint64_t events = 0;      // that its programs have taken since the process began
   double events_per_second = 0;  // of late
   std::uint64_t pipelines = 0;   // that run
+  std::vector<IssueLabels> issues = {};
 };
 
 struct ConnectionNumbers {

@@ -91,6 +91,17 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.is_stalled) samples.add({}, *run.is_stalled ? 1U : 0U);
      }},
+    {Group::events, "varpulis_pipeline_healthy", MetricKind::gauge, "",
+     "1 if the pipeline has no health issue. Absent if it is inactive. Server and cluster only.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       if (run.is_healthy) samples.add({}, *run.is_healthy ? 1U : 0U);
+     },
+     Together::least},
+    {Group::events, "varpulis_pipeline_issues", MetricKind::gauge, "cause, level",
+     "Current health issues of the pipeline, as shown in the console. Server and cluster only.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const IssueLabels& issue : run.issues) samples.add({{"cause", issue.cause}, {"level", issue.level}}, 1U);
+     }},
     {Group::events, "varpulis_tasks_displaced", MetricKind::gauge, "",
      "Tasks of a partitioned pipeline that run on its own worker because their assigned worker is unavailable.",
      [](const ProgramNumbers& run, Samples& samples) {

@@ -12,6 +12,7 @@
 #include "live/intake.h"
 #include "live/meter.h"
 #include "live/sink_ports.h"
+#include "telemetry/issue_labels.h"
 
 namespace varpulis::telemetry {
 
@@ -37,6 +38,8 @@ struct ProgramNumbers {
   std::optional<bool> is_up;             // whether it runs, where it should; none: it need not, or is all that the process does
   bool is_paused = false;
   std::optional<bool> is_stalled;  // none outside a server
+  std::optional<bool> is_healthy = {};  // likewise, and if it is inactive
+  std::vector<IssueLabels> issues = {};
   std::chrono::steady_clock::time_point taken;
 };
 

@@ -9,7 +9,7 @@ namespace varpulis::telemetry {
 namespace {
 
 /// Labels with few values, all of them ours.
-constexpr std::array<std::string_view, 3> bounded_labels = {"result", "counter", "connector_type"};
+constexpr std::array<std::string_view, 5> bounded_labels = {"result", "counter", "connector_type", "cause", "level"};
 
 template <typename T>
 void merge(T& into, const T& value, Together together) {

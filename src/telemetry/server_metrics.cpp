@@ -42,6 +42,18 @@ const Metric server_table[] = {
                all, [&](std::string_view id, const TenantNumbers& tenant) { samples.add_real({{"tenant_id", id}}, tenant.events_per_second); });
          }},
     {.group = server_group,
+     .name = "varpulis_tenant_issues",
+     .kind = MetricKind::gauge,
+     .labels = "tenant_id, cause, level",
+     .help = "Current health issues that affect all pipelines of the tenant, such as its quota or the server's disk.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           for_each_tenant(all, [&](std::string_view id, const TenantNumbers& tenant) {
+             for (const IssueLabels& issue : tenant.issues)
+               samples.add({{"tenant_id", id}, {"cause", issue.cause}, {"level", issue.level}}, 1U);
+           });
+         }},
+    {.group = server_group,
      .name = "varpulis_tenant_pipelines_active",
      .kind = MetricKind::gauge,
      .labels = "tenant_id",

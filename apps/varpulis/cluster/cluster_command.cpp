@@ -5,6 +5,7 @@
 #include "apps/varpulis/cluster/backup/cluster_backup.h"
 #include "apps/varpulis/cluster/foreground.h"
 #include "apps/varpulis/cluster/machine/machine_command.h"
+#include "apps/varpulis/remote/health_text.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/text/text_table.h"
 #include "base/display_width.h"
@@ -135,6 +136,7 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
   if (const std::string mode = text_member(status, "member_tls"); !mode.empty())
     out += mode == "require" ? "Nodes use mutual TLS.\n" : "Nodes have not switched to mutual TLS yet.\n";
   for (const std::string& trouble : troubles) out += fmt::format("! {}\n", one_line(trouble));
+  out += health_text("Pipeline health", status);
   out += table_of(
       objects_member(status, "coordinators"),
       {{"coordinator", text("name")}, {"role", text("role")}, {"version", text("version")}, {"address", text("url")}});
@@ -154,11 +156,12 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
                                                            {"lag (rows)", route_lag}});
 }
 
-Result<int> show_cluster(api_client::Client& server, bool is_json, Session& session) {
-  VARPULIS_TRY(const data::Map status, ask_cluster(server, "GET", "status"));
+Result<int> show_cluster(api_client::Client& server, const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(const data::Map status, ask_cluster(server, "GET", "status?health=true"));
   std::vector<std::string> troubles = troubles_in(status, true);
   add_pipeline_troubles(status, troubles);
-  session.out.write(is_json ? data::json_lines_of({status}) : status_text(status, troubles));
+  session.out.write(invocation.has("json") ? data::json_lines_of({status}) : status_text(status, troubles));
+  if (invocation.has("check") && !passes_health_check(status)) return exit_found;
   return troubles.empty() ? exit_fine : exit_found;
 }
 
@@ -212,7 +215,7 @@ Result<int> run_action(const Invocation& invocation, Session& session) {
   const std::vector<std::string>& words = invocation.positionals;
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session, local_coordinator));
   api_client::Client& server = *remote.server;
-  if (words[0] == "status") return show_cluster(server, invocation.has("json"), session);
+  if (words[0] == "status") return show_cluster(server, invocation, session);
   if (words[0] == "drain") return drain_machine(server, words[1], session);
   if (words[0] == "remove-worker") return forget_machine(server, words[1], invocation.has("yes"), session);
   if (words[0] == "move") {
@@ -258,12 +261,14 @@ Result<int> run_cluster_command(const Invocation& invocation, Session& session) 
                                  : action == "drain" || action == "remove-worker" ? " WORKER"
                                                                                   : "";
   const bool has_json = action == "status" || action == "rebalance";
-  const std::string_view flags = has_json                    ? " [--json]"
+  const std::string_view flags = action == "status"          ? " [--json] [--check]"
+                                 : has_json                  ? " [--json]"
                                  : action == "remove-worker" ? " [--yes]"
                                  : action == "upgrade"       ? " [--run COMMAND] [--timeout TIME]"
                                                              : "";
-  const bool has_stray_option =
-      (invocation.has("json") && !has_json) || (invocation.has("yes") && action != "remove-worker");
+  const bool has_stray_option = (invocation.has("json") && !has_json) ||
+                                (invocation.has("check") && action != "status") ||
+                                (invocation.has("yes") && action != "remove-worker");
   if (has_stray_option || std::ssize(invocation.positionals) != 1 + std::ranges::count(names, ' '))
     return usage_error(session, fmt::format("invalid arguments. Usage: varpulis cluster {}{}{}", action, names, flags));
   return action == "upgrade" ? run_upgrade(invocation, session) : run_action(invocation, session);
@@ -272,47 +277,49 @@ Result<int> run_cluster_command(const Invocation& invocation, Session& session) 
 }  // namespace
 
 Command cluster_command() {
-  return {.name = "cluster",
-          .summary = "Create, join, inspect and maintain a cluster",
-          .description =
-              "`init` creates a cluster on this node, and `join TOKEN` adds this node to a cluster. Both then run the "
-              "node's worker and, on the first "
-              "three nodes, a coordinator. `start` runs an existing node. `token` creates a join token; `token list` "
-              "and `token revoke ID` manage "
-              "tokens. `rotate` replaces the cluster secret and the certificate authority while the cluster runs.\n\n"
-              "`status` shows nodes, pipelines and issues. `drain WORKER` migrates the running pipelines off a worker "
-              "and waits for completion. "
-              "`remove-worker WORKER` removes a worker that is drained or permanently down. `move PIPELINE WORKER` and "
-              "`rebalance` also migrate "
-              "pipelines. `backup DIR` creates an online backup of tenants, pipelines and their state, and `restore "
-              "DIR` restores it. `upgrade` "
-              "performs a rolling upgrade: it restarts one node at a time until all run the version of this "
-              "executable. --server can be any node of "
-              "the cluster, and defaults to the local coordinator.",
-          .examples = {{"create a cluster on the first node", "varpulis cluster init"},
-                       {"check the health of the cluster", "varpulis cluster status"},
-                       {"drain a node before maintenance", "varpulis cluster drain worker-1"}},
-          .positionals = {{.name = "ACTION",
-                           .kind = ValueKind::choice,
-                           .summary = "Action to perform",
-                           .required = true,
-                           .choices = {"init", "join", "start", "token", "status", "drain", "remove-worker", "move",
-                                       "rebalance", "backup", "restore", "upgrade", "rotate"}},
-                          {.name = "NAME",
-                           .kind = ValueKind::text,
-                           .summary = "Arguments of the action: a worker, a pipeline and a worker (`move`), a token "
-                                      "(`join`) or a backup directory",
-                           .repeated = true}},
-          .options = with_remote_options(with_backup_options(with_machine_options(
-              {{.name = "json", .summary = "Print `status` or `rebalance` as JSON"},
-               {.name = "yes", .summary = "Confirm `remove-worker` or `restore` even if pipeline state is lost"},
-               text_option("run", "COMMAND",
-                           "For `upgrade`: shell command that restarts a node not supervised by `cluster start`; "
-                           "{machine} is replaced by the node name"),
-               duration_option("timeout", "For `upgrade` and `rotate`: timeout of each step").or_default("5m")}))),
-          .failure = "the cluster is unreachable or rejected the request, or pipelines remain on the drained node",
-          .found = "`status` found issues",
-          .run = &run_cluster_command};
+  return {
+      .name = "cluster",
+      .summary = "Create, join, inspect and maintain a cluster",
+      .description =
+          "`init` creates a cluster on this node, and `join TOKEN` adds this node to a cluster. Both then run the "
+          "node's worker and, on the first "
+          "three nodes, a coordinator. `start` runs an existing node. `token` creates a join token; `token list` "
+          "and `token revoke ID` manage "
+          "tokens. `rotate` replaces the cluster secret and the certificate authority while the cluster runs.\n\n"
+          "`status` shows nodes, pipelines and issues. `drain WORKER` migrates the running pipelines off a worker "
+          "and waits for completion. "
+          "`remove-worker WORKER` removes a worker that is drained or permanently down. `move PIPELINE WORKER` and "
+          "`rebalance` also migrate "
+          "pipelines. `backup DIR` creates an online backup of tenants, pipelines and their state, and `restore "
+          "DIR` restores it. `upgrade` "
+          "performs a rolling upgrade: it restarts one node at a time until all run the version of this "
+          "executable. --server can be any node of "
+          "the cluster, and defaults to the local coordinator.",
+      .examples = {{"create a cluster on the first node", "varpulis cluster init"},
+                   {"check the health of the cluster", "varpulis cluster status"},
+                   {"drain a node before maintenance", "varpulis cluster drain worker-1"}},
+      .positionals = {{.name = "ACTION",
+                       .kind = ValueKind::choice,
+                       .summary = "Action to perform",
+                       .required = true,
+                       .choices = {"init", "join", "start", "token", "status", "drain", "remove-worker", "move",
+                                   "rebalance", "backup", "restore", "upgrade", "rotate"}},
+                      {.name = "NAME",
+                       .kind = ValueKind::text,
+                       .summary = "Arguments of the action: a worker, a pipeline and a worker (`move`), a token "
+                                  "(`join`) or a backup directory",
+                       .repeated = true}},
+      .options = with_remote_options(with_backup_options(with_machine_options(
+          {{.name = "json", .summary = "Print `status` or `rebalance` as JSON"},
+           {.name = "check", .summary = "For `status`: also exit with status 3 for health issues, such as open alerts"},
+           {.name = "yes", .summary = "Confirm `remove-worker` or `restore` even if pipeline state is lost"},
+           text_option("run", "COMMAND",
+                       "For `upgrade`: shell command that restarts a node not supervised by `cluster start`; "
+                       "{machine} is replaced by the node name"),
+           duration_option("timeout", "For `upgrade` and `rotate`: timeout of each step").or_default("5m")}))),
+      .failure = "the cluster is unreachable or rejected the request, or pipelines remain on the drained node",
+      .found = "`status` found issues",
+      .run = &run_cluster_command};
 }
 
 }  // namespace varpulis::app

@@ -282,6 +282,9 @@ Result<void> WorkerRun::join() {
     report.lacks_disk = shortage.disk.has_value();
     report.events = allowances_.events();
     report.throttled = allowances_.throttled(program_clock_.now());
+    report.limited = allowances_.take_limited();
+    if (const hosting::DiskRoom* const disk = host_->disk_room())
+      report.is_disk_low = disk->free_bytes() < hosting::WorkerNumbers::Disk::low_bytes;
     report.serves_clients = true;
   };
   const bool may_begin_anew = welcome.cluster.starts_with(transient_cluster) && !invocation_.has("state-dir");

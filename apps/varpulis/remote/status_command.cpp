@@ -1,4 +1,6 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/remote/health_text.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "data/members.h"
 #include "data/text.h"
@@ -26,20 +28,32 @@ std::string text_of(const data::Map& usage) {
 
 Result<int> run(const Invocation& invocation, Session& session) {
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
-  VARPULIS_TRY(const data::Map usage, remote.server->ask("GET", "/api/v1/usage"));
+  VARPULIS_TRY(data::Map usage, remote.server->ask("GET", "/api/v1/usage"));
   if (usage.find("tenant_id") == nullptr) return remote.server->stranger();
-  return print_result(session, invocation.has("json") ? data::json_lines_of({usage}) : text_of(usage));
+  VARPULIS_TRY(const api_client::Client::Answer overview, remote.server->call("GET", "/api/v1/overview?limit=1", {}));
+  // A server without the route still has a usage to show.
+  if (overview.is_refusal() && overview.status != 404) return overview.refusal();
+  for (const std::string_view member : {"level", "issues", "issue_count"}) {
+    if (const Value* const value = overview.body.find(member)) usage.set(member, *value);
+  }
+  session.out.write(invocation.has("json") ? data::json_lines_of({usage})
+                                           : text_of(usage) + health_text("Health", usage));
+  return invocation.has("check") && !passes_health_check(usage) ? exit_found : exit_fine;
 }
 
 }  // namespace
 
 Command status_command() {
-  return {.name = "status",
-          .summary = "Show a tenant's usage and quota on a server",
-          .examples = {{"show the current usage", "varpulis status"}},
-          .options = with_remote_options({{.name = "json", .summary = "Print one JSON object"}}),
-          .failure = "the request to the server failed",
-          .run = &run};
+  return {
+      .name = "status",
+      .summary = "Show a tenant's health, usage and quota on a server",
+      .examples = {{"show the current usage", "varpulis status"},
+                   {"fail unless all pipelines are healthy", "varpulis status --check"}},
+      .options = with_remote_options({{.name = "json", .summary = "Print one JSON object"},
+                                      {.name = "check", .summary = "Exit with status 3 if there is a health issue"}}),
+      .failure = "the request to the server failed",
+      .found = "with --check: there is a health issue",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

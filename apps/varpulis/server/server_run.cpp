@@ -260,7 +260,11 @@ Result<void> ServerRun::open_host(const std::string& folder, catalog::Permission
   hosting::Host::Options options = host_options_of(invocation_, folder, std::move(permissions));
   options.routes = &routes_.emplace(route_options_of(options.permissions));
   options.stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); };
-  options.allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); };
+  options.allow = [this](const std::string& tenant, std::uint64_t events) {
+    hosting::Allowance allowance = quotas_->allow(tenant, events);
+    if (events > 0 && !allowance.why.empty()) quotas_->note_limited(tenant);
+    return allowance;
+  };
   if (alerts_->options().days > 0) options.alerts = &*alerts_;
   VARPULIS_TRY(host_, hosting::Host::open(session_.catalog, program_clock_, std::move(options)));
   if (!folder.empty()) hosting::watch_crashes();

@@ -34,6 +34,7 @@ hosting::Allowance Allowances::allow(const std::string& tenant, std::uint64_t ev
   if (events > 0) limit.connector_debt = -limit.room;
   hosting::Allowance allowance{.events_max = std::max<std::uint64_t>(limit.share.events_per_second / 10, 1)};
   if (limit.connector_debt <= 0) return allowance;
+  if (events > 0) limited_.insert(tenant);
   // The share may grow meanwhile.
   allowance.wait_ns = std::min(static_cast<std::int64_t>(limit.connector_debt / rate * 1e9), ns_per_s);
   allowance.why =
@@ -44,11 +45,24 @@ hosting::Allowance Allowances::allow(const std::string& tenant, std::uint64_t ev
 
 tenancy::Admission Allowances::take(const std::string& tenant, std::uint64_t events, const Terms& terms,
                                     std::int64_t now) {
+  const MutexLock lock(mutex_);
+  const tenancy::Admission admission = admit(tenant, events, terms, now);
+  if (events > 0 && admission.answer != tenancy::Admission::Answer::taken) limited_.insert(tenant);
+  return admission;
+}
+
+std::vector<std::string> Allowances::take_limited() {
+  const MutexLock lock(mutex_);
+  const std::set<std::string> tenants = std::exchange(limited_, {});
+  return {tenants.begin(), tenants.end()};
+}
+
+tenancy::Admission Allowances::admit(const std::string& tenant, std::uint64_t events, const Terms& terms,
+                                     std::int64_t now) {
   using Answer = tenancy::Admission::Answer;
   // Neither a suspension nor a small share may last for a whole outage of the leader.
   constexpr std::int64_t lease_time = 2 * ns_per_s;
   const std::uint64_t rate_max = terms.quota.events_per_second_max, month_max = terms.quota.events_per_month_max;
-  const MutexLock lock(mutex_);
   std::uint64_t& counted = events_[tenant];
   const auto [found, is_new] = limits_.try_emplace(tenant);
   Limit& limit = found->second;

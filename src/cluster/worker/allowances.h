@@ -1,6 +1,7 @@
 #pragma once
 // Meters the events of a worker's connectors and clients against the quota shares that it leases from the leader.
 #include <map>
+#include <set>
 
 #include "base/mutex.h"
 #include "cluster/protocol.h"
@@ -31,6 +32,7 @@ class Allowances {
 
   /// As in Report.
   [[nodiscard]] std::vector<std::string> throttled(std::int64_t now);
+  [[nodiscard]] std::vector<std::string> take_limited();
   [[nodiscard]] std::map<std::string, std::uint64_t> events() const;
 
  private:
@@ -44,7 +46,11 @@ class Allowances {
     void refill(std::int64_t now);
   };
 
+  [[nodiscard]] tenancy::Admission admit(const std::string& tenant, std::uint64_t events, const Terms& terms,
+                                         std::int64_t now) VARPULIS_REQUIRES(mutex_);
+
   mutable Mutex mutex_;
+  std::set<std::string> limited_ VARPULIS_GUARDED_BY(mutex_);
   std::map<std::string, Limit> limits_ VARPULIS_GUARDED_BY(mutex_);
   std::map<std::string, std::uint64_t> events_ VARPULIS_GUARDED_BY(mutex_);
 };

@@ -6,6 +6,9 @@
 namespace varpulis::server {
 namespace {
 
+/// Clients of earlier releases know only the comment.
+constexpr const char* heartbeat_message = ": nothing new\nevent: heartbeat\ndata: {}\n\n";
+
 /// Takes the text of the first member of that name behind `from` out, and gives its place. Quotes within texts are
 /// escaped, so that none can look like the name of a member.
 std::size_t empty_member(std::string& json, std::string_view name, std::size_t from) {
@@ -90,7 +93,7 @@ void LiveOverviews::serve(const std::string& tenant, const std::vector<std::shar
       has_sent = tell(*listener, listener->of_program, of_programs.at(key)) || has_sent;
     }
     if (!has_sent && now - listener->sent_at >= silence_ns_max)
-      has_sent = listener->call->client->send(listener->call->number, ": nothing new\n\n");
+      has_sent = listener->call->client->send(listener->call->number, heartbeat_message);
     if (has_sent) listener->sent_at = now;
     listener->served_at = now;
   }

@@ -17,7 +17,7 @@ class Services;
 class LiveOverviews {
  public:
   static constexpr std::int64_t interval_ns = ns_per_s;
-  static constexpr std::int64_t silence_ns_max = 15 * ns_per_s;  // proxies end connections that say nothing
+  static constexpr std::int64_t silence_ns_max = 5 * ns_per_s;  // the console reports stale data after 15 s
 
   /// `services` has this, and is drained before it ends.
   explicit LiveOverviews(Services& services) : services_(services) {}

@@ -10,9 +10,10 @@ constexpr Route cluster_table[] = {
      .path = "/api/v1/cluster/status",
      .access = Access::operators,
      .summary = "Get the status and issues of the nodes, JetStream and the pipelines of all tenants, as shown by "
-                "`varpulis cluster status`.",
+                "`varpulis cluster status`. `health=true` adds the health level and issues of all tenants.",
+     .query = "{health?: bool}",
      .gives =
-         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text, stalled?: text, degraded?: text, task?: text, cause?: Cause}], routes?: [GroupRoute], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, member_tls?: text, trouble?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, replicas: int, replicas_in_sync: int, pid?: int, trouble?: text}})",
+         R"({id: text, workers: [Worker], level?: HealthLevel, issues?: [HealthIssue], issue_count?: int, pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text, stalled?: text, degraded?: text, task?: text, cause?: Cause}], routes?: [GroupRoute], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, member_tls?: text, trouble?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, replicas: int, replicas_in_sync: int, pid?: int, trouble?: text}})",
      .handle = &show_cluster_status},
     {.method = "GET",
      .path = "/api/v1/cluster/summary",

@@ -22,7 +22,7 @@ constexpr Route console_table[] = {
                 "`/api/v1/overview`: immediately, at most "
                 "once per second while it changes, and one last time when it settles. With a `pipeline` id, `event: "
                 "pipeline` does the same for "
-                "`/api/v1/overview/{id}`.",
+                "`/api/v1/overview/{id}`. `event: heartbeat` follows 5 seconds without another event.",
      .query = "{pipeline?: text}",
      .gives_type = "text/event-stream",
      .handle = &follow_overview},

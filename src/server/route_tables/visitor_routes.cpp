@@ -56,7 +56,8 @@ constexpr Route visitor_table[] = {
      .path = "/api/v1/overview",
      .summary = "Get the status and metrics of the tenant's pipelines, unhealthy pipelines first.",
      .query = paged,
-     .gives = "{summary: text, time: time, sums: Sums, newest_alert?: text, programs: [ProgramOverview], total: int, "
+     .gives = "{summary: text, level: HealthLevel, issues: [HealthIssue], issue_count: int, alerts_revision: int, "
+              "time: time, sums: Sums, newest_alert?: text, programs: [ProgramOverview], total: int, "
               "pagination: Pagination}",
      .handle = &show_overview},
     {.method = "GET",

@@ -6,6 +6,7 @@
 #include "engine/statistics_json.h"
 #include "server/awaited.h"
 #include "server/cluster/condition.h"
+#include "server/health/issue_list.h"
 #include "server/overview.h"
 #include "server/overview_json.h"
 #include "server/request_text.h"
@@ -16,44 +17,20 @@
 namespace varpulis::server {
 namespace {
 
-struct View {
-  std::shared_ptr<const tenancy::Program> program;
-  KnownNumbers::Known known;
-  Judgement judgement;
-  Sums sums;
-};
-
-/// In the order of the programs.
-std::vector<View> look_at(Services& services, const std::vector<std::shared_ptr<const tenancy::Program>>& programs) {
-  std::vector<std::string> ids;
-  ids.reserve(programs.size());
-  for (const std::shared_ptr<const tenancy::Program>& program : programs) ids.push_back(program->id);
-  std::vector<KnownNumbers::Known> known = services.numbers.ask(programs);
-  const auto letters =
-      awaited<std::vector<std::uint64_t>>([&](const auto& done) { services.worker.count_letters(ids, done); });
-  std::vector<View> views;
-  for (std::size_t i = 0; i < programs.size(); ++i) {
-    View& view = views.emplace_back();
-    view.program = programs[i];
-    view.known = std::move(known[i]);
-    view.judgement = judge(view.known.facts(*view.program), services.clock.date());
-    if (view.known.numbers) view.sums = sums_of(*view.known.numbers);
-    view.sums.dead_letters =
-        services.worker.keeps_state() ? letters[i] : view.sums.refused_rows + view.sums.bad_records;
-  }
-  return views;
-}
-
-hosting::Recent recent_of(Services& services, const View& view) {
+hosting::Recent recent_of(Services& services, const AssessedProgram& view) {
   auto recent = awaited<Result<hosting::Recent>>(
       [&](const auto& done) { services.worker.call(hosting::RecentCall{view.program->id}, done); });
   return recent ? std::move(*recent) : hosting::Recent();
 }
 
-JsonObject description(const Services& services, const View& view, const hosting::Recent& recent, const Shown& shown) {
+JsonObject description(const Services& services, const AssessedProgram& view, const hosting::Recent& recent,
+                       const Shown& shown) {
   JsonObject text;
   text.set("id", view.program->id).set("name", view.program->name).set("health", name(view.judgement.health)).set("status", view.judgement.status);
   add_cause(text, view.judgement.cause).set("sums", json_of(view.sums));
+  IssueList issues;
+  issues.add(view);
+  issues.write(text);
   if (services.cluster != nullptr) add_placement(*services.cluster, view.program->id, text);
   if (view.known.numbers) {
     text.set("numbers_of", date_text(view.known.date));
@@ -66,18 +43,27 @@ JsonObject description(const Services& services, const View& view, const hosting
 }  // namespace
 
 std::string overview_text(Services& services, const std::string& tenant, const Page& page) {
-  std::vector<View> views = look_at(services, services.directory.programs(tenant));
-  std::ranges::stable_sort(views, {}, [](const View& view) { return view.judgement.health; });
+  std::vector<AssessedProgram> views = assess_programs(services, services.directory.programs(tenant));
+  std::ranges::stable_sort(views, {}, [](const AssessedProgram& view) { return view.judgement.health; });
+  std::ranges::stable_sort(views, std::greater(), [](const AssessedProgram& view) { return view.judgement.level(); });
+  const std::vector<HealthIssue> of_tenant = TenantAssessor(services).issues(tenant);
+  IssueList issues;
+  issues.add(tenant, of_tenant);
   Sums sums;
   std::vector<JudgedProgram> judged;
-  for (const View& view : views) {
+  for (const AssessedProgram& view : views) {
     sums += view.sums;
+    issues.add(view);
     judged.push_back({.name = view.program->name, .judgement = view.judgement});
   }
   JsonList list;
-  for (const View& view : page.cut(views)) list.add(description(services, view, recent_of(services, view), {}));
+  for (const AssessedProgram& view : page.cut(views))
+    list.add(description(services, view, recent_of(services, view), {}));
   JsonObject text;
-  text.set("summary", summary(judged)).set("time", date_text(services.clock.date())).set("sums", json_of(sums));
+  text.set("summary", summary(judged, of_tenant))
+      .set("time", date_text(services.clock.date()))
+      .set("sums", json_of(sums));
+  issues.write(text).set("alerts_revision", services.alerts->revision(tenant));
   if (const std::int64_t newest = services.alerts->newest(tenant); newest > 0)
     text.set("newest_alert", alerts::alert_id(tenant, newest));
   return text.set_json("programs", list.text())
@@ -88,7 +74,7 @@ std::string overview_text(Services& services, const std::string& tenant, const P
 
 std::string program_overview_text(Services& services, const std::shared_ptr<const tenancy::Program>& program,
                                   const Page& page, bool with_secrets) {
-  const View view = look_at(services, {program}).front();
+  const AssessedProgram view = assess_programs(services, {program}).front();
   constexpr Shown all{.lines_max = hosting::ResultFeed::lines_kept_max, .bytes_max = hosting::ResultFeed::lines_kept_max * hosting::ResultFeed::line_bytes_max};
   JsonObject text;
   const hosting::Recent recent = recent_of(services, view);

@@ -3,6 +3,7 @@
 #include "server/cluster/handlers.h"
 #include "server/cluster/peers.h"
 #include "server/cluster/route_reports.h"
+#include "server/health/issue_list.h"
 #include "server/overview_json.h"
 #include "telemetry/metrics.h"
 
@@ -45,6 +46,14 @@ JsonList connector_health(const hosting::Numbers& numbers, std::int64_t date) {
   return list;
 }
 
+void add_issues_of_all_tenants(Services& services, JsonObject& text) {
+  IssueList issues;
+  const TenantAssessor assessor(services);
+  for (const auto& tenant : services.directory.tenants()) issues.add(tenant->id, assessor.issues(tenant->id));
+  for (const AssessedProgram& each : assess_programs(services, services.directory.programs({}))) issues.add(each);
+  issues.write(text);
+}
+
 }  // namespace
 
 void show_cluster_status(Services& services, const CallPtr& call) {
@@ -74,6 +83,8 @@ void show_cluster_status(Services& services, const CallPtr& call) {
     if (!engine->trouble.empty()) stream.set("trouble", engine->trouble);
     text.set("jetstream", stream);
   }
+  // On request only, because it queries every pipeline.
+  if (call->query_value("health") == "true") add_issues_of_all_tenants(services, text);
   call->answer(200, text);
 }
 

@@ -18,6 +18,7 @@ std::vector<cluster::Share> shares_for(Services& services, const std::string& ma
         events[std::string(tenancy::family_of(placement->owner))];
     }
   });
+  for (const std::string& tenant : report.limited) services.quotas.note_limited(tenant);
   std::vector<cluster::Share> shares;
   for (const auto& [id, count] : events) {
     const std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(id);
