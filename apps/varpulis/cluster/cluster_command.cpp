@@ -136,7 +136,7 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
   if (const std::string mode = text_member(status, "member_tls"); !mode.empty())
     out += mode == "require" ? "Nodes use mutual TLS.\n" : "Nodes have not switched to mutual TLS yet.\n";
   for (const std::string& trouble : troubles) out += fmt::format("! {}\n", one_line(trouble));
-  out += health_text("Pipeline health", status);
+  if (number_member(status, "issue_count") > 0) out += health_text("Pipeline health", status);
   out += table_of(
       objects_member(status, "coordinators"),
       {{"coordinator", text("name")}, {"role", text("role")}, {"version", text("version")}, {"address", text("url")}});
@@ -161,6 +161,8 @@ Result<int> show_cluster(api_client::Client& server, const Invocation& invocatio
   std::vector<std::string> troubles = troubles_in(status, true);
   add_pipeline_troubles(status, troubles);
   session.out.write(invocation.has("json") ? data::json_lines_of({status}) : status_text(status, troubles));
+  if (invocation.has("check") && status.find("level") == nullptr)
+    session.error.write(health_text("Pipeline health", status));
   if (invocation.has("check") && !passes_health_check(status)) return exit_found;
   return troubles.empty() ? exit_fine : exit_found;
 }
