@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "catalog/alert_envelope.h"
+
 namespace varpulis::backtest {
 namespace {
 
@@ -45,8 +47,8 @@ void AlertSink::output(std::uint32_t stage, const data::Rows& rows, std::size_t 
 }
 
 void AlertSink::alert(std::uint32_t stage, std::uint64_t root, EventTime time, std::string_view /*message*/,
-                      std::string_view /*webhook*/) {
-  if (alerts_[stage] == Alerts::lines)
+                      std::string_view webhook) {
+  if (alerts_[stage] == Alerts::lines && !catalog::AlertEnvelope::decode(webhook).lifecycle.resolves)
     scorer_.add(tally_, 0, {.time = time, .raised = times_.of_line(stage, root, time)});
 }
 

@@ -56,20 +56,10 @@ class AlertFeed {
   virtual ~AlertFeed() = default;
   /// The pipeline's name.
   [[nodiscard]] virtual std::string pipeline() const = 0;
-  /// Only within Sink::encode(). None: the row does not come from `.alert`.
+  /// Only while the rows are being written. None: the row does not come from `.alert`.
   [[nodiscard]] virtual std::optional<AlertIdentity> identify(const data::Rows& rows, std::size_t i) const = 0;
   /// Thread-safe. Refreshed about once a second.
   [[nodiscard]] virtual AlertSnapshot snapshot() const = 0;
-};
-
-/// A second base class for a Sink that tracks open alerts.
-class AlertFollower {
- public:
-  /// Called once after the sink is opened, and only if the pipeline's alerts are stored.
-  virtual void follow(std::shared_ptr<const AlertFeed> feed) = 0;
-
- protected:
-  ~AlertFollower() = default;
 };
 
 }  // namespace varpulis::catalog

@@ -34,6 +34,7 @@ struct Destination {
   bool has_own_keys = false;  // the program's headers say how requests are told apart
   std::size_t rows_max = 1;   // in a request
   bool has_lines = false;     // each row ends with a line feed
+  bool is_array = false;      // the rows form a JSON array
   std::chrono::milliseconds timeout{};
 };
 
@@ -122,10 +123,12 @@ class Poster final : net::HttpClient::Events {
     std::string body;
     under_way_ = queue_.look(0, to_.rows_max, [&](const std::string& record) {
       std::deque<std::string> unescaped;
+      if (to_.is_array) body += body.empty() ? '[' : ',';
       body += payload_of(record, unescaped);
       if (to_.has_lines) body += '\n';
     });
     if (under_way_ == 0) return;
+    if (to_.is_array) body += ']';
     request_ = to_.head;
     // With what is in it: a program that was changed may have another row under this number.
     if (!to_.has_own_keys) request_ += fmt::format("Idempotency-Key: {}-{}-{}\r\n", run_, before_ + queue_.done() + 1, data::fingerprint(body));
@@ -265,6 +268,16 @@ Result<std::unique_ptr<catalog::Sink>> open_http_sink(const catalog::ConnectorSe
 Result<std::unique_ptr<catalog::Sink>> open_http_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {
   VARPULIS_TRY(const std::shared_ptr<codec::OutputWriter> writer, row_writer(settings));
   return open_http_sink(settings, host, [writer](const data::Rows& rows, std::size_t begin, std::size_t count, std::string& lines) { writer->write(rows, begin, count, lines); });
+}
+
+Result<std::unique_ptr<catalog::Sink>> open_http_array_sink(const catalog::ConnectorSettings& settings,
+                                                            const catalog::SinkHost& host, RowText text,
+                                                            std::size_t rows_max) {
+  VARPULIS_TRY(Destination to, destination_of(settings));
+  to.server.egress = catalog::egress_of(host.permissions);
+  to.rows_max = rows_max;
+  to.is_array = true;
+  return std::unique_ptr<catalog::Sink>(std::make_unique<HttpSink>(std::move(to), std::move(text)));
 }
 
 }  // namespace varpulis::connect

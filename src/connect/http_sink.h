@@ -12,6 +12,10 @@ using RowText = std::function<void(const data::Rows& rows, std::size_t begin, st
 [[nodiscard]] Result<std::unique_ptr<catalog::Sink>> open_http_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host, RowText text);
 /// Each as a JSON object, or several as JSON Lines.
 [[nodiscard]] Result<std::unique_ptr<catalog::Sink>> open_http_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host);
+/// Sends up to `rows_max` records per request, as a JSON array.
+[[nodiscard]] Result<std::unique_ptr<catalog::Sink>> open_http_array_sink(const catalog::ConnectorSettings& settings,
+                                                                          const catalog::SinkHost& host, RowText text,
+                                                                          std::size_t rows_max);
 /// What is wrong with the settings that all sinks that send text have.
 [[nodiscard]] Result<void> check_http_sink(const catalog::ConnectorSettings& settings);
 /// Tells sinks apart. Addresses may hold secrets, so it is a hash.

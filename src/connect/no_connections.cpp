@@ -64,6 +64,10 @@ OpenedSink open_s3_sink(const ConnectorSettings& settings, const SinkHost& /*hos
 OpenedSink open_email_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_http_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_http_sink(const ConnectorSettings& settings, const SinkHost& /*host*/, RowText /*text*/) { return no_network(settings.connector); }
+OpenedSink open_http_array_sink(const ConnectorSettings& settings, const SinkHost& /*host*/, RowText /*text*/,
+                                std::size_t /*rows_max*/) {
+  return no_network(settings.connector);
+}
 OpenedSink open_loaded_sink(std::string_view /*part*/, const ConnectorSettings& settings, const SinkHost& /*host*/, std::unique_ptr<codec::OutputWriter> /*writer*/) { return no_network(settings.connector); }
 OpenedSink open_mqtt_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_syslog_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }

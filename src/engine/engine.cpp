@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/hinted_message.h"
+#include "catalog/alert_envelope.h"
 #include "engine/linked_tasks.h"
 #include "plan/shown_operator.h"
 #include "runtime/graph.h"
@@ -96,7 +97,13 @@ struct Engine::Implementation final : runtime::EffectSink {
   void alert(std::uint32_t stage, std::uint64_t /*root*/, EventTime /*time*/, std::string_view message,
              std::string_view webhook) override {
     ++given_out;
-    sink.alert(name(stage), message, webhook);
+    const auto [receiver, lifecycle] = catalog::AlertEnvelope::decode(webhook);
+    if (auto* const observer = dynamic_cast<catalog::AlertLifecycleObserver*>(&sink))
+      observer->alert_lifecycle(name(stage), lifecycle, message);
+    if (!lifecycle.resolves) return sink.alert(name(stage), message, receiver);
+    const std::string key = lifecycle.key.value_or("");
+    sink.log(catalog::LogLevel::info, name(stage),
+             fmt::format("resolved {}{}{}: {}", lifecycle.name, key.empty() ? "" : " for ", key, message));
   }
   void warning(std::uint32_t stage, std::string_view message) override {
     ++given_out;

@@ -1,6 +1,7 @@
 // The sinks of a program that was changed: which ports stay, and what becomes of the rows of the others.
 #include <algorithm>
 
+#include "live/open_alerts.h"
 #include "live/sink_ports.h"
 
 namespace varpulis::live {
@@ -23,6 +24,8 @@ void SinkPorts::change_to(SinkPorts next) {
     if (!old.port) continue;
     if (const Result<void> committed = old.port->sink().commit({}); !committed && tell_)
       tell_(fmt::format("{}: rows remain staged: {}", old.connector, committed.error().message()));
+    if (OpenAlerts* const alerts = old.port->open_alerts(); alerts != nullptr && alerts->size() > 0)
+      next.adopt_open_alerts(old.connector, std::exchange(*alerts, {}));
     const std::string unsent = old.port->unsent();
     Port* const successor = next.find(old.target);
     if (!unsent.empty() && successor == nullptr) {
@@ -43,9 +46,14 @@ void SinkPorts::change_to(SinkPorts next) {
   by_sink_ = std::move(next.by_sink_);
 }
 
+bool SinkPorts::has_former() const {
+  return std::ranges::any_of(ports_, [](const Named& each) { return each.former.has_value(); });
+}
+
 std::optional<std::int64_t> SinkPorts::looks_at() const {
-  if (std::ranges::none_of(ports_, [](const Named& each) { return each.former.has_value(); })) return std::nullopt;
-  return clock_->now() + look_interval;
+  std::int64_t first = has_former() ? clock_->now() + look_interval : INT64_MAX;
+  for (const Named& each : ports_) first = std::min(first, each.port->flushes_at().value_or(INT64_MAX));
+  return first == INT64_MAX ? std::nullopt : std::optional(first);
 }
 
 void SinkPorts::look_after_former() {

@@ -47,6 +47,14 @@ void Instance::Exit::write(std::size_t sink, const data::Rows& rows, std::size_t
   instance_.ports_->write(sink, own, 0, own.size());
 }
 
+void Instance::Exit::alert_lifecycle(std::string_view stream, const catalog::AlertLifecycle& lifecycle,
+                                     std::string_view message) {
+  if (auto* const observer = dynamic_cast<catalog::AlertLifecycleObserver*>(&results()))
+    observer->alert_lifecycle(stream, lifecycle, message);
+  if (lifecycle.resolves && instance_.ports_)
+    instance_.ports_->resolve_alerts(lifecycle.name, lifecycle.key.value_or(""), alert_time_);
+}
+
 void Instance::Exit::begin_epoch(const data::Epoch& epoch) {
   if (routed_plan_ != instance_.plan_) {
     routed_plan_ = instance_.plan_;

@@ -1,5 +1,6 @@
 #pragma once
 // All that leaves an instance passes here: to its driver, to sinks, to the file of dead letters, into checkpoints.
+#include "catalog/alert_lifecycle.h"
 #include "engine/silent_sink.h"
 #include "live/backfill.h"
 #include "live/instance.h"
@@ -7,7 +8,7 @@
 
 namespace varpulis::live {
 
-class Instance::Exit final : public engine::OutputSink, public Outlets {
+class Instance::Exit final : public engine::OutputSink, public catalog::AlertLifecycleObserver, public Outlets {
  public:
   explicit Exit(Instance& instance) : instance_(instance) {}
 
@@ -24,7 +25,12 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
       return results().alert(stream, fmt::format("[backfill] {}", message), webhook);
     results().alert(stream, message, webhook);
   }
-  void alert_origin(const catalog::AlertOrigin& origin) override { results().alert_origin(origin); }
+  void alert_origin(const catalog::AlertOrigin& origin) override {
+    alert_time_ = origin.time;
+    results().alert_origin(origin);
+  }
+  void alert_lifecycle(std::string_view stream, const catalog::AlertLifecycle& lifecycle,
+                       std::string_view message) override;
   void warning(std::string_view stream, std::string_view message) override { results().warning(stream, message); }
   void match(const catalog::MatchRecord& record) override { results().match(record); }
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
@@ -56,6 +62,7 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
   Instance& instance_;
   std::unordered_map<data::KeysPtr, data::KeysPtr> marked_;  // of this epoch, whose rows may leave one by one
   data::Rows marked_rows_;
+  EventTime alert_time_;  // of the last alert_origin()
 
   std::shared_ptr<const plan::Plan> routed_plan_;
   std::unique_ptr<RouteOutput> routes_;  // of that plan; null if it has none

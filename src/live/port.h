@@ -55,6 +55,8 @@ class RefusedRows {
   std::string path_;   // of the file
 };
 
+class OpenAlerts;
+
 class Port {
  public:
   Port() = default;
@@ -73,6 +75,10 @@ class Port {
   [[nodiscard]] virtual Result<bool> settle() = 0;
   /// The sink has not taken all that was written: when it is to be asked again, by flush(), as Clock::now().
   [[nodiscard]] virtual std::optional<std::int64_t> retries_at() const { return std::nullopt; }
+  /// When flush() has work although no row arrives, as Clock::now(). The program does not wait for it.
+  [[nodiscard]] virtual std::optional<std::int64_t> flushes_at() const { return std::nullopt; }
+  /// Null unless the port resends alerts until they are resolved.
+  [[nodiscard]] virtual OpenAlerts* open_alerts() { return nullptr; }
   /// The program ends: waits for what a sink may still be busy with.
   [[nodiscard]] virtual Result<void> deliver() = 0;
   /// What comes is there already.

@@ -4,7 +4,9 @@
 
 #include "base/hinted_message.h"
 #include "base/time.h"
+#include "catalog/alert_envelope.h"
 #include "live/alert_port.h"
+#include "live/alertmanager_port.h"
 #include "live/redacted_connectors.h"
 #include "live/route_plan.h"
 #include "live/sink_target.h"
@@ -29,6 +31,8 @@ std::size_t end_of_lines(std::string_view text, std::size_t count) {
 constexpr std::string_view unsent_mark = "unsent ";
 /// Of a sink that the program waits for: its connector, a line feed and the target follow.
 constexpr std::string_view unsent_rows_mark = "unsent rows of ";
+/// Of OpenAlerts; the connector follows.
+constexpr std::string_view open_alerts_mark = "unsent open alerts of ";
 
 }  // namespace
 
@@ -242,7 +246,7 @@ void forget_row_numbers(std::vector<OutputPlace>& places) {
 
 Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog,
                                   const catalog::SinkHost& host, Clock& clock, Receipts* receipts,
-                                  const OpenRoute& open_route) {
+                                  const OpenRoute& open_route, const std::shared_ptr<const catalog::AlertFeed>& feed) {
   SinkPorts ports(clock, host.tell);
   ports.receipts_ = receipts;
   for (const sema::BoundSink& sink : plan.sinks) {
@@ -273,10 +277,13 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
     VARPULIS_TRY(std::unique_ptr<catalog::Sink> opened, open_sink(*type, settings, host));
     // Sinks that can go back know by themselves what they have.
     const bool can_go_back = type->sinks->delivery != nullptr && type->sinks->delivery(settings) == catalog::Delivery::can_go_back;
-    if (receipts != nullptr && opened->delivers_later() && !can_go_back) opened = receipts->kept_for(std::move(opened), target_mark(sink, *type));
+    const bool resends = sink.type == catalog::alertmanager_type;
+    if (receipts != nullptr && opened->delivers_later() && !can_go_back && !resends)
+      opened = receipts->kept_for(std::move(opened), target_mark(sink, *type));
     std::unique_ptr<Port> port;
     if (is_awaited(sink, *type))
       port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host);
+    else if (resends) port = std::make_unique<AlertmanagerPort>(settings, std::move(opened), clock, host, feed);
     else port = std::make_unique<AlertPort>(sink.connector, std::move(opened), clock, host);
     ports.ports_.push_back({.connector = sink.connector, .target = target, .settings = settings_of(sink), .mark = target_mark(sink, *type), .is_awaited = is_awaited(sink, *type), .port = std::move(port)});
     ports.by_sink_.push_back(ports.ports_.back().port.get());
@@ -298,7 +305,9 @@ Port* SinkPorts::find_stored(std::string_view target) {
 Result<void> SinkPorts::pass_on(bool at_once) {
   look_after_former();
   for (const Named& each : ports_) {
-    if (!each.former) VARPULIS_CHECK(at_once ? each.port->flush() : each.port->check());
+    const std::optional<std::int64_t> due = each.port->flushes_at();
+    if (!each.former)
+      VARPULIS_CHECK(at_once || (due && *due <= clock_->now()) ? each.port->flush() : each.port->check());
   }
   return {};
 }
@@ -307,7 +316,8 @@ Result<void> SinkPorts::deliver() {
   for (const Named& each : ports_) {
     if (!each.former) VARPULIS_CHECK(each.port->deliver());
   }
-  for (look_after_former(); looks_at() && clock_->wait_until(*looks_at());) look_after_former();
+  for (look_after_former(); has_former() && clock_->wait_until(clock_->now() + delay_on_the_way_max);)
+    look_after_former();
   return {};
 }
 
@@ -423,6 +433,8 @@ void SinkPorts::repeat(const std::vector<OutputPlace>& places) {
 std::vector<OutputPlace> SinkPorts::unsent() {
   std::vector<OutputPlace> unsent;
   for (const Named& each : ports_) {
+    if (const OpenAlerts* const alerts = each.port->open_alerts(); alerts != nullptr && alerts->size() > 0)
+      unsent.push_back({.sink = std::string(open_alerts_mark) + each.connector, .text = alerts->save()});
     std::string rows = each.port->unsent();
     if (rows.empty()) continue;
     if (std::string place = each.port->place_of_unsent(); !place.empty())
@@ -437,6 +449,10 @@ std::vector<OutputPlace> SinkPorts::unsent() {
 void SinkPorts::take_up(const std::vector<OutputPlace>& unsent) {
   for (const OutputPlace& rows : unsent) {
     if (!rows.sink.starts_with(unsent_mark)) continue;
+    if (rows.sink.starts_with(open_alerts_mark)) {
+      adopt_open_alerts(std::string_view(rows.sink).substr(open_alerts_mark.size()), OpenAlerts::load(rows.text));
+      continue;
+    }
     constexpr std::string_view cause = "the connector was removed from the program before delivery";
     const bool is_awaited = rows.sink.starts_with(unsent_rows_mark);
     const std::size_t target = is_awaited ? rows.sink.find('\n') + 1 : unsent_mark.size();

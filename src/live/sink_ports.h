@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/time.h"
+#include "catalog/alert_lifecycle.h"
 #include "catalog/catalog.h"
 #include "live/outlets.h"
 #include "live/port.h"
@@ -98,7 +99,8 @@ class SinkPorts {
   /// checkpoint are sent again after a crash.
   [[nodiscard]] static Result<SinkPorts> open(const plan::Plan& plan, const catalog::Catalog& catalog,
                                               const catalog::SinkHost& host, Clock& clock, Receipts* receipts = nullptr,
-                                              const OpenRoute& open_route = nullptr);
+                                              const OpenRoute& open_route = nullptr,
+                                              const std::shared_ptr<const catalog::AlertFeed>& feed = nullptr);
   /// Another version of the program takes over. Ports whose connector has not changed stay. So do those from which rows have not arrived yet, as
   /// former ports, for which the program does not wait.
   void change_to(SinkPorts next);
@@ -106,6 +108,8 @@ class SinkPorts {
   /// Rows for plan::Plan::sinks[sink].
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) { by_sink_[sink]->add(rows, begin, count); }
   [[nodiscard]] Port& port(std::size_t sink) { return *by_sink_[sink]; }
+  /// Ends the alerts of this name and key that ports resend, up to this event time.
+  void resolve_alerts(const std::string& name, const std::string& key, EventTime time);
   /// Without `at_once` only whether all is well.
   [[nodiscard]] Result<void> pass_on(bool at_once);
   /// Waits until all rows have arrived.
@@ -167,7 +171,9 @@ class SinkPorts {
     RefusedRows rows;
   };
   SinkPorts(Clock& clock, std::function<void(std::string_view)> tell) : clock_(&clock), tell_(std::move(tell)) {}
+  void adopt_open_alerts(std::string_view connector, Result<OpenAlerts> loaded);
   // former_ports.cpp
+  [[nodiscard]] bool has_former() const;
   void look_after_former();
   [[nodiscard]] bool is_over(Named& former);
   void leave(const std::string& connector, const std::string& mark, RefusedRows rows);

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/assert.h"
+#include "catalog/alert_envelope.h"
 #include "data/column_builder.h"
 #include "runtime/effect_buffer.h"
 
@@ -87,7 +88,7 @@ void EffectBuffer::update_sent_severities(std::size_t alerts) {
   const std::vector<Raised>& raised = chunks_[alerts].alerts;
   for (std::size_t c = alerts + 1; c < chunks_.size() && chunks_[c].kind == EffectKind::write; ++c) {
     data::Rows& sent = chunks_[c].rows;
-    if (sent.batch->schema != catalog::sent_alert_schema()) continue;
+    if (!catalog::is_rated_alert_schema(sent.batch->schema)) continue;
     VARPULIS_ASSERT(sent.size() <= raised.size());
     data::ColumnBuilder severities;
     for (std::size_t i = 0; i < sent.size(); ++i)

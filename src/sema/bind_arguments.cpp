@@ -115,10 +115,18 @@ class ArgumentBinding {
     return true;
   }
 
+  /// In `.alert(to: Bus, key: "id")`, `key` is the record key if the connector type has one.
+  [[nodiscard]] bool is_record_key(const vpl::Argument& argument) const {
+    if (argument.name->text != "key" || sink_connector_ == nullptr || sink_connector_->descriptor == nullptr)
+      return false;
+    return std::ranges::any_of(sink_connector_->descriptor->parameters,
+                               [](const auto& each) { return each.name == "key" && each.in_to; });
+  }
+
   void place(const vpl::Argument& argument) {
     if (argument.name) {
       const auto parameter = std::ranges::find(descriptor_.parameters, argument.name->text, &Parameter::name);
-      if (parameter != descriptor_.parameters.end()) {
+      if (parameter != descriptor_.parameters.end() && !is_record_key(argument)) {
         if (!given_.insert(parameter->name).second && !parameter->repeated) {
           analysis_
               .error(code::given_twice, argument.name->at,
@@ -473,6 +481,7 @@ class ArgumentBinding {
     };
     bound_.arguments[sink_argument_].constant =
         data::Value::boolean(sink.type == "database" || std::ranges::any_of(sink.parameters, is_csv));
+    if (sink.for_alerts) bound_.arguments[sink_argument_].names = {sink.type};
   }
 
   void bind_branch(const vpl::Argument& argument, BoundArgument& result) {

@@ -121,6 +121,7 @@ std::string_view words(ParameterKind kind) {
     case ParameterKind::boolean: return "bool";
     case ParameterKind::duration: return "duration";
     case ParameterKind::names: return "list";
+    case ParameterKind::constant: return "map";
     default: return "string";
   }
 }
