@@ -31,7 +31,8 @@ AlertmanagerPort::AlertmanagerPort(const catalog::ConnectorSettings& settings, s
       queue_(settings.connector, std::move(opened), clock, host),
       resent_at_(clock.now()),
       flushed_at_(resent_at_),
-      follows_at_(resent_at_) {
+      follows_at_(resent_at_),
+      recovers_until_(resent_at_ + 10 * ns_per_s) {
   if (const data::Value* const given = settings.find("resend_interval"))
     resend_interval_ = static_cast<std::int64_t>(given->as_duration());
 }
@@ -47,7 +48,7 @@ OpenAlerts::Raised AlertmanagerPort::raised_by(const data::Rows& rows, std::size
     raised.ends_at = now + static_cast<std::int64_t>(delay.as_duration());
   if (!feed_) return raised;
   const std::optional<catalog::AlertIdentity> stored = feed_->identify(rows, i);
-  if (stored) raised.sequence = stored->sequence;
+  if (stored) raised.sequence = last_sequence_ = stored->sequence;
   raised.record = with_pipeline_and_link(raised.record, feed_->pipeline(), stored ? stored->link : std::string());
   return raised;
 }
@@ -73,6 +74,15 @@ void AlertmanagerPort::follow_store() {
                       connector_, deleted));
 }
 
+/// Recovery restores alerts that a user may have resolved since, so shortly after a start the store is consulted first.
+bool AlertmanagerPort::awaits_store() {
+  if (!feed_ || clock_.now() >= recovers_until_) return false;
+  const catalog::AlertSnapshot snapshot = feed_->snapshot();
+  if (!snapshot.groups || snapshot.sequence < last_sequence_) return true;
+  follow_store();
+  return false;
+}
+
 void AlertmanagerPort::take_up(std::string_view records) {
   queue_.take_up(records);
   is_sending_ = true;
@@ -88,7 +98,7 @@ Result<void> AlertmanagerPort::flush() {
   }
   // Nothing is queued behind unanswered records, so an outage builds no backlog of outdated states.
   is_sending_ = queue_.statistics().waiting > 0;
-  if (!is_sending_ && open_.due() > 0)
+  if (!is_sending_ && open_.due() > 0 && !awaits_store())
     take_up(open_.take_due(clock_.date(), lifetime(), AlertPort::held_bytes_max / 8));
   return check();
 }
@@ -105,6 +115,7 @@ Result<bool> AlertmanagerPort::settle() {
 }
 
 Result<void> AlertmanagerPort::deliver() {
+  recovers_until_ = clock_.now();
   for (;;) {
     resent_at_ = clock_.now();
     VARPULIS_CHECK(flush());

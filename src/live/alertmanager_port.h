@@ -39,6 +39,7 @@ class AlertmanagerPort final : public Port {
   [[nodiscard]] std::string overflow_message() const;
   [[nodiscard]] OpenAlerts::Raised raised_by(const data::Rows& rows, std::size_t i, std::int64_t now);
   void follow_store();
+  [[nodiscard]] bool awaits_store();
 
   std::string connector_;
   Clock& clock_;
@@ -48,7 +49,8 @@ class AlertmanagerPort final : public Port {
   OpenAlerts open_;
   std::int64_t resend_interval_ = 60 * ns_per_s;
   std::int64_t resent_at_, flushed_at_, follows_at_;  // as Clock::now()
-  std::uint64_t overflowed_ = 0;
+  std::int64_t recovers_until_;
+  std::uint64_t last_sequence_ = 0, overflowed_ = 0;
   bool is_sending_ = false, skips_ = false;
 };
 

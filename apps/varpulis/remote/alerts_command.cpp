@@ -183,6 +183,11 @@ Result<int> run_alerts(const Invocation& invocation, Session& session) {
   if (invocation.has("duration") && invocation.duration_ns("duration") <= 0)
     return usage_error(session, fmt::format("--duration must be positive, got {}. Hint: use a value such as 2h",
                                             invocation.text("duration")));
+  for (const std::string_view name : {"rule", "key", "pipeline", "group"}) {
+    // An unset shell variable must not select everything.
+    if (invocation.has(name) && invocation.text(name).empty())
+      return usage_error(session, fmt::format("--{} is empty. Hint: pass a value, or omit the option", name));
+  }
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   AlertRequests requests(invocation, session, *remote.server);
   VARPULIS_TRY(const std::string text, std::invoke(form->run, requests));
