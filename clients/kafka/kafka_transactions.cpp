@@ -57,7 +57,10 @@ Outcome TransactionalSink::check_writer(const std::string& writer) const {
 
 Outcome TransactionalSink::taken_over() const {
   // Also a machine that wakes up shuts others out. The next look at the number says which of the two has to end.
-  if (host_.generation > 0) return not_now("another node started a transaction with transactional ID `" + id_ + "`");
+  if (host_.generation > 0)
+    return not_now("another node started a transaction with transactional ID `" + id_ +
+                   "`. Hint: no action is needed after a failover or move, because the outdated node stops by itself; "
+                   "if this repeats, check that no other Kafka producer uses this ID");
   return never("another process took over this pipeline and its transactional ID `" + id_ +
                "`; this process is stopping. Hint: run only one "
                "process per state directory");
@@ -195,7 +198,9 @@ TransactionalSink::Verdict TransactionalSink::take_back(rd_kafka_resp_err_t why,
   if (outcome.result == varpulis_fine) outcome = read_number(there, writer);
   // Before there was a new producer, another process can have sent what comes next.
   if (outcome.result == varpulis_fine && there > last - records.size())
-    outcome = not_now("another process is sending rows with transactional ID `" + id_ + "`");
+    outcome = not_now("another process is sending rows with transactional ID `" + id_ +
+                      "`. Hint: no action is needed after a failover or move, because the outdated node stops by "
+                      "itself; if this repeats, check that no other Kafka producer uses this ID");
   if (outcome.result != varpulis_fine) return Verdict::failed;
   outcome = refused;
   return records.size() > 1 || is_refusal(why) ? Verdict::refused : Verdict::failed;

@@ -42,10 +42,11 @@ std::string with_field_hint(const NoValue& why, const data::Rows& rows) {
   return why.text + hint;
 }
 
+std::string hinted_cause(const NoValue& why) { return with_default_hint(why.text, no_value_remedy(why)); }
+
 std::string no_value_warning(std::string_view subject, const NoValue& why, const data::Rows& rows) {
   const std::string suggested = with_field_hint(why, rows);
-  return fmt::format("{} has no value: {}", subject,
-                     suggested == why.text ? with_default_hint(why.text, no_value_remedy(why)) : suggested);
+  return fmt::format("{} has no value: {}", subject, suggested == why.text ? hinted_cause(why) : suggested);
 }
 
 std::string non_boolean_warning(std::string_view condition, std::string_view found) {

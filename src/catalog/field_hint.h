@@ -13,6 +13,8 @@ namespace varpulis::catalog {
 /// The text of `why`, with that hint if it tells of a missing field.
 [[nodiscard]] std::string with_field_hint(const NoValue& why, const data::Rows& rows);
 
+/// The text of `why` with its own hint, or else with the remedy for its cause.
+[[nodiscard]] std::string hinted_cause(const NoValue& why);
 /// "`subject` has no value: ...", with the suggested field, or else with the remedy for the cause.
 [[nodiscard]] std::string no_value_warning(std::string_view subject, const NoValue& why, const data::Rows& rows);
 [[nodiscard]] std::string non_boolean_warning(std::string_view condition, std::string_view found);

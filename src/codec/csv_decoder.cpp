@@ -389,7 +389,10 @@ class CsvDecoder final : public Decoder {
   /// Of cells().
   bool can_be_event(std::string_view& cause) {
     if (!records_.is_indexed() && !fits_columns()) {
-      cause_ = fmt::format("the record has {} cells, but the header has {}", cells().size(), columns_.size());
+      cause_ = fmt::format(
+          "the record has {} cells, but the header has {}. Hint: write one cell for each column, and quote cells that "
+          "contain the separator",
+          cells().size(), columns_.size());
       cause = cause_;
       return false;
     }

@@ -155,8 +155,9 @@ TEST(CsvDecoder, reports_bad_records_with_their_lines) {
   EXPECT_EQ(read_events(options),
             (Lines{R"(T @0 {"a": Int(1), "b": Str("x\ny")})", R"(T @0 {"a": Int(4), "b": Str("5")})",
                    R"(T @0 {"a": Int(7), "b": Str("8")})"}));
-  EXPECT_EQ(log.lines, (Lines{"5:16 the record has 1 cells, but the header has 2 | 1",
-                              "6:18 the record has 3 cells, but the header has 2 | 1,2,3",
+  const std::string hint = ". Hint: write one cell for each column, and quote cells that contain the separator";
+  EXPECT_EQ(log.lines, (Lines{"5:16 the record has 1 cells, but the header has 2" + hint + " | 1",
+                              "6:18 the record has 3 cells, but the header has 2" + hint + " | 1,2,3",
                               "7:24 unexpected text after a closing quote | \"p\"q,2", "8:31 not valid UTF-8 | \xff,1",
                               "10:39 missing closing quote | 6,\"open"}));
 }

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "base/hinted_message.h"
 #include "plan/division.h"
 #include "plan/make_plan.h"
 #include "sema/check_outputs.h"
@@ -81,9 +82,11 @@ class Loader {
     }
     Result<std::string> text = options_.read_file(path);
     if (!text.ok()) {
-      into_.diagnostics
-          .error("E192", import.path_at, fmt::format("cannot import '{}': {}", import.path, text.error().message()))
-          .help = "paths are relative to the directory of the importing file";
+      const std::string hinted =
+          with_default_hint(text.error().message(), "paths are relative to the directory of the importing file");
+      const std::string cause = without_hint(hinted);
+      into_.diagnostics.error("E192", import.path_at, fmt::format("cannot import '{}': {}", import.path, cause)).help =
+          hinted.substr(cause.size() + hint_marker.size());
       return;
     }
     load(path, std::move(text).value());

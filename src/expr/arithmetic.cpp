@@ -80,9 +80,9 @@ bool either_amount(const Value& a, const Value& b) { return a.as_amount() != nul
 /// An operation on the numbers of amounts.
 Value of_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
   if ((op == BinaryOperator::add || op == BinaryOperator::subtract) && data::differ_in_unit(a, b)) {
-    return none(
-        why, NoValueCause::type_error,
-        fmt::format("`{}` and `{}` have different units; use float(...) to strip the units", a.as_text(), b.as_text()));
+    return none(why, NoValueCause::type_error,
+                fmt::format("`{}` and `{}` have different units. Hint: use float(...) to strip the units", a.as_text(),
+                            b.as_text()));
   }
   return apply(op, data::for_calculation(a), data::for_calculation(b), why);
 }

@@ -2,6 +2,7 @@
 #include "codec/json_value.h"
 #include "expr/arithmetic.h"
 #include "expr/code_points.h"
+#include "expr/operand_error.h"
 
 namespace varpulis::expr {
 namespace {
@@ -17,9 +18,9 @@ Value out_of_range(NoValue* why, std::int64_t index, std::int64_t size) {
   return {};
 }
 
-Value unfit(NoValue* why, const char* text, const Value& value) {
+Value unfit(NoValue* why, const char* text, const Value& value, std::string_view remedy = access_remedy) {
   if (why != nullptr)
-    *why = {NoValueCause::type_error, fmt::format(fmt::runtime(text), name(value.kind())), value.is_null()};
+    *why = operand_error(fmt::format(fmt::runtime(text), name(value.kind())), remedy, value.is_null());
   return {};
 }
 
@@ -39,14 +40,16 @@ Value element(const Value& a, const Value& i, NoValue* why) {
     if (const Value object = codec::json_object_in(a.as_text()); !object.is_missing()) return element(object, i, why);
   }
   if (a.kind() == Kind::map) {
-    if (i.kind() != Kind::text) return unfit(why, "a map key must be a string, found {}", i);
+    if (i.kind() != Kind::text)
+      return unfit(why, "a map key must be a string, found {}", i, "convert the key with `to_string(x)`");
     const Value* found = a.as_map().find(i.as_text());
     if (found != nullptr) return *found;
     if (why != nullptr) *why = {NoValueCause::missing_field, fmt::format("the map has no entry `{}`", i.as_text())};
     return {};
   }
   if (a.kind() != Kind::array && a.kind() != Kind::text) return unfit(why, "cannot index {}", a);
-  if (i.kind() != Kind::integer) return unfit(why, "an index must be an integer, found {}", i);
+  if (i.kind() != Kind::integer)
+    return unfit(why, "an index must be an integer, found {}", i, "convert the index with `to_int(x)`");
   const std::int64_t size =
       a.kind() == Kind::array ? static_cast<std::int64_t>(a.as_array().size()) : count_code_points(a.as_text());
   std::int64_t at = i.as_integer();
@@ -63,10 +66,11 @@ Value slice(const Value& a, const Value* begin, const Value* end, NoValue* why) 
   for (const Value* given : {begin, end}) {
     if (given != nullptr && given->is_missing()) return {};
   }
-  if (a.kind() != Kind::array && a.kind() != Kind::text) return unfit(why, "cannot take a slice of {}", a);
+  if (a.kind() != Kind::array && a.kind() != Kind::text)
+    return unfit(why, "cannot take a slice of {}", a, "slice an array or a string");
   for (const Value* given : {begin, end}) {
     if (given != nullptr && given->kind() != Kind::integer)
-      return unfit(why, "a slice bound must be an integer, found {}", *given);
+      return unfit(why, "a slice bound must be an integer, found {}", *given, "convert the bound with `to_int(x)`");
   }
   const std::int64_t size =
       a.kind() == Kind::array ? static_cast<std::int64_t>(a.as_array().size()) : count_code_points(a.as_text());
@@ -89,8 +93,8 @@ Value member(const Value& a, std::string_view entry, bool null_safe, NoValue* wh
   }
   if (a.kind() != Kind::map) {
     if (why != nullptr)
-      *why = {NoValueCause::type_error, fmt::format("`.{}` requires a map, found {}", entry, name(a.kind())),
-              a.is_null()};
+      *why = operand_error(fmt::format("`.{}` requires a map, found {}", entry, name(a.kind())), access_remedy,
+                           a.is_null());
     return {};
   }
   const Value* found = a.as_map().find(entry);

@@ -99,7 +99,9 @@ TEST_F(Expressions, call_builtins_by_their_rules) {
   expect(call(kind_of(), {field("x")}, 1), rows, {text("int"), text("null"), text("null"), text("string")});
   EXPECT_NE(call(sum_of(), {number(1), number(2)}, 1)->constant(), nullptr);
   EXPECT_EQ(call(draw(), {}, 1)->constant(), nullptr);
-  EXPECT_EQ(reason(call(sum_of(), {field("x"), number(1)}, 1), rows, 3), "`sum_of` has no value for string, int");
+  EXPECT_EQ(reason(call(sum_of(), {field("x"), number(1)}, 1), rows, 3),
+            "`sum_of` has no value for string, int. Hint: check the types and values of the arguments; `varpulis list "
+            "functions` describes each function");
   EXPECT_EQ(reason(call(sum_of(), {field("x"), number(1)}, 1), rows, 1), "field `x` is missing");
 }
 
@@ -176,9 +178,12 @@ TEST_F(Expressions, explain_the_innermost_culprit) {
   EXPECT_EQ(reason(binary(BinaryOperator::less, field("n"), field("i")), rows), "cannot order null and int");
   EXPECT_EQ(reason(binary(BinaryOperator::logical_and, field("n"), literal(boolean(true))), rows),
             "`and` requires booleans, found null");
-  EXPECT_EQ(reason(unary(UnaryOperator::logical_not, field("i")), rows), "`not` requires booleans, found int");
+  EXPECT_EQ(reason(unary(UnaryOperator::logical_not, field("i")), rows),
+            "`not` requires booleans, found int. Hint: write a comparison, such as `x > 0`");
   EXPECT_EQ(reason(index(array({field("i")}), number(4)), rows), "index 4 is out of range for 1 elements");
-  EXPECT_EQ(reason(member(field("i"), "k"), rows), "`.k` requires a map, found int");
+  EXPECT_EQ(reason(member(field("i"), "k"), rows),
+            "`.k` requires a map, found int. Hint: use `x[0]` for an array and `x.name` for a map; `varpulis infer "
+            "FILE` shows the types in the input");
   EXPECT_EQ(reason(binary(BinaryOperator::shift_left, field("i"), number(64)), rows),
             "shift by less than 0 or more than 63 bits");
   EXPECT_EQ(reason(conditional(field("n"), number(1), plus(field("n"), number(1))), rows), "cannot add null and int");

@@ -5,6 +5,7 @@
 #include "expr/arithmetic.h"
 #include "expr/call_context.h"
 #include "expr/machine_frame.h"
+#include "expr/operand_error.h"
 
 namespace varpulis::expr {
 
@@ -197,16 +198,16 @@ catalog::NoValue call_without_value(std::string_view function, const std::vector
     const data::Array& elements = arguments[0].as_array();
     const auto text = std::ranges::find(elements, data::Quantity::text, &data::quantity_of);
     if (text != elements.end()) {
-      kinds =
-          fmt::format("an array of strings such as `{}`: convert them with `map(..., x => float(x))`", text->as_text());
+      kinds = fmt::format("an array of strings such as `{}`. Hint: convert them with `map(..., x => float(x))`",
+                          text->as_text());
     }
   }
   // try_int() and try_float() exist to return no value.
   const bool is_expected = function.starts_with("try_") || std::ranges::any_of(arguments, &Value::is_absent);
-  return {NoValueCause::type_error,
-          kinds.empty() ? fmt::format("`{}` has no value", function)
-                        : fmt::format("`{}` has no value for {}", function, kinds),
-          is_expected};
+  return operand_error(kinds.empty() ? fmt::format("`{}` has no value", function)
+                                     : fmt::format("`{}` has no value for {}", function, kinds),
+                       "check the types and values of the arguments; `varpulis list functions` describes each function",
+                       is_expected);
 }
 
 }  // namespace varpulis::expr

@@ -3,6 +3,7 @@
 #include "expr/by_row.h"
 #include "expr/code_writer.h"
 #include "expr/node.h"
+#include "expr/operand_error.h"
 
 namespace varpulis::expr {
 namespace {
@@ -131,8 +132,9 @@ class Qualified final : public Node {
     NoValue reason;
     if (!object.is_absent()) static_cast<void>(member(object, reference_.name, false, &reason));
     if (reason.cause == NoValueCause::type_error) {
-      return {NoValueCause::type_error, fmt::format("`{}.{}` requires a map, found {}", reference_.alias,
-                                                    reference_.name, data::name(object.kind()))};
+      return operand_error(
+          fmt::format("`{}.{}` requires a map, found {}", reference_.alias, reference_.name, data::name(object.kind())),
+          access_remedy, false);
     }
     return {NoValueCause::missing_field, fmt::format("field `{}.{}` is missing", reference_.alias, reference_.name)};
   }

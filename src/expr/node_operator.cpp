@@ -97,8 +97,10 @@ class Binary final : public Node {
     const Value left = value_of(left_, scope), right = value_of(right_, scope);
     static_cast<void>(apply(op_ == BinaryOperator::not_in ? BinaryOperator::in : op_, left, right, &reason));
     const auto means_number = [](const Value& value) { return value.kind() == data::Kind::text && catalog::spells_number(value.as_text()); };
-    if (is_comparison(op_) && means_number(left) && right.is_number()) reason.text += ": " + as_number(as_node(left_));
-    if (is_comparison(op_) && means_number(right) && left.is_number()) reason.text += ": " + as_number(as_node(right_));
+    if (is_comparison(op_) && means_number(left) && right.is_number())
+      reason.text += ". Hint: " + as_number(as_node(left_));
+    if (is_comparison(op_) && means_number(right) && left.is_number())
+      reason.text += ". Hint: " + as_number(as_node(right_));
     return reason;
   }
   data::Bitmap lacking(const Scope& scope, const data::Bitmap& missing) const override {

@@ -4,6 +4,7 @@
 #include "data/amount.h"
 #include "data/compare.h"
 #include "expr/arithmetic.h"
+#include "expr/operand_error.h"
 
 namespace varpulis::expr {
 namespace {
@@ -20,8 +21,8 @@ bool is_boolean(const Value& value) { return value.kind() == Kind::boolean; }
 Value not_boolean(const char* text, const Value& a, const Value& b, NoValue* why) {
   if (why != nullptr && !a.is_missing() && !b.is_missing()) {
     const Value& culprit = is_boolean(a) ? b : a;
-    *why = {NoValueCause::type_error, fmt::format("`{}` requires booleans, found {}", text, name(culprit.kind())),
-            culprit.is_null()};
+    *why = operand_error(fmt::format("`{}` requires booleans, found {}", text, name(culprit.kind())),
+                         "write a comparison, such as `x > 0`", culprit.is_null());
   }
   return {};
 }
@@ -38,9 +39,9 @@ Value compare_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue
   if (!data::differ_in_unit(a, b)) return compare(op, data::for_calculation(a), data::for_calculation(b), why);
   if (op == BinaryOperator::equal || op == BinaryOperator::not_equal) return Value::boolean(op == BinaryOperator::not_equal);
   if (why != nullptr)
-    *why = {
-        NoValueCause::type_error,
-        fmt::format("`{}` and `{}` have different units; use float(...) to strip the units", a.as_text(), b.as_text())};
+    *why = {NoValueCause::type_error,
+            fmt::format("`{}` and `{}` have different units. Hint: use float(...) to strip the units", a.as_text(),
+                        b.as_text())};
   return {};
 }
 
@@ -75,8 +76,9 @@ Value contains(const Value& a, const Value& b, NoValue* why) {
   if (a.kind() == Kind::text && b.kind() == Kind::text)
     return Value::boolean(b.as_text().find(a.as_text()) != std::string_view::npos);
   if (why != nullptr)
-    *why = {NoValueCause::type_error, fmt::format("cannot look for {} in {}", name(a.kind()), name(b.kind())),
-            a.is_null() || b.is_null()};
+    *why = operand_error(fmt::format("cannot look for {} in {}", name(a.kind()), name(b.kind())),
+                         "use `in` to find any value in an array, or a string in a map or a string",
+                         a.is_null() || b.is_null());
   return {};
 }
 

@@ -72,7 +72,9 @@ class UserCall final : public Node {
   NoValue why(const Scope& scope) const override {
     std::vector<Value> values;
     for (const ExpressionPtr& argument : arguments_) values.push_back(value_of(argument, scope));
-    NoValue reason{catalog::NoValueCause::type_error, fmt::format("`{}` returned no value", function_->name())};
+    NoValue reason{
+        catalog::NoValueCause::type_error,
+        fmt::format("`{}` returned no value. Hint: return a value on every path of the function", function_->name())};
     Machine machine(scope.rows, scope.context);
     machine.explain_to(&reason);
     static_cast<void>(machine.call(function_->code(), values, 0, scope.origin(0), salt_));

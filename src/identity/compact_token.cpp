@@ -89,7 +89,9 @@ Result<void> check_times(const UntrustedJson& claims, std::chrono::sys_seconds n
   for (const auto* date : {&expires, &issued, &begins}) {
     if (!*date)
       return refused(
-          fmt::format("the token has an invalid validity period: {}. Hint: log in again", date->error().message()));
+          fmt::format("the token has an invalid validity period: {}. Hint: configure the issuer to send `exp`, `iat` "
+                      "and the optional `nbf` as seconds since 1970",
+                      date->error().message()));
   }
   if (now >= *expires) return refused("the token has expired. Hint: log in again");
   if (now + leeway < *issued)

@@ -55,7 +55,8 @@ TEST(IdToken, NeedsAllClaims) {
                           name));
   }
   EXPECT_EQ(refusal(R"("exp")", R"("x")"),
-            "the token has an invalid validity period: field `exp` is missing. Hint: log in again");
+            "the token has an invalid validity period: field `exp` is missing. Hint: configure the issuer to send "
+            "`exp`, `iat` and the optional `nbf` as seconds since 1970");
 }
 
 }  // namespace

@@ -60,7 +60,9 @@ Result<UntrustedJson> KeySet::payload_of(std::string_view text) const {
     } else {
       Result<UntrustedJson> payload = UntrustedJson::parse(token.payload);
       return payload ? std::move(payload)
-                     : refused(fmt::format("invalid token payload: {}. Hint: log in again", payload.error().message()));
+                     : refused(fmt::format("invalid token payload: {}. Hint: ask the administrator of the identity "
+                                           "provider to correct the claims that it issues",
+                                           payload.error().message()));
     }
   }
   return refused(std::move(why));

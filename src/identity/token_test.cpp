@@ -92,7 +92,8 @@ TEST(Token, HasToBeWellFormed) {
 
 TEST(Token, HasToHaveAllClaimsOnce) {
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000})")),
-            "the token has an invalid validity period: field `exp` is missing. Hint: log in again");
+            "the token has an invalid validity period: field `exp` is missing. Hint: configure the issuer to send "
+            "`exp`, `iat` and the optional `nbf` as seconds since 1970");
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": "never"})")),
             "the token has an invalid validity period: field `exp` is not a valid Unix timestamp in seconds. Hint: log "
             "in again");

@@ -20,10 +20,9 @@ Result<void> read_saved_places(const state::SavedState& saved, Checkpoint& check
   const state::Blob* const inputs = saved.find({}, inputs_part);
   const state::Blob* const outputs = saved.find({}, outputs_part);
   if (inputs == nullptr || outputs == nullptr)
-    return Error(
-        ErrorCode::invalid_data,
-        "the checkpoint lacks its input or output offsets. Hint: restore the state from a backup, or use a new "
-        "directory");
+    return Error(ErrorCode::invalid_data,
+                 "the checkpoint is corrupt: it lacks its input or output offsets. Hint: restore a backup that is "
+                 "older than this checkpoint, or start with empty state in a new directory");
   if (inputs->name.version > 1 || outputs->name.version > 1)
     return Error(ErrorCode::version_mismatch,
                  "the checkpoint was written by a newer release. Hint: use that release to resume");

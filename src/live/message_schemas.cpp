@@ -30,6 +30,13 @@ std::size_t referenced_offset(std::string_view line) {
 /// Kafka's source passes a record without a value as `null`.
 bool is_tombstone(std::string_view payload) { return payload.empty() || payload == "null"; }
 
+std::string oversize_cause(std::string_view title, std::size_t size, std::size_t limit) {
+  return fmt::format(
+      "the {} message has {} bytes, and the limit is {}. Hint: make the producer split the record or omit its large "
+      "fields",
+      title, size, limit);
+}
+
 std::string corruption_cause(std::string_view title, std::string_view cause) {
   return fmt::format("invalid {} message: {}. Hint: check that the producer writes this schema and framing", title,
                      cause);
@@ -129,8 +136,10 @@ void SchemaMessages::append(std::string& lines, std::string& parsed, std::string
   Known& entry = last_ != nullptr && last_id_ == id ? *last_ : known(id);
   if (!entry.failure.empty()) return MessageReader::append_bad(lines, entry.failure, payload);
   if (!entry.codec) return append_text(lines, payload, schema::frame_bytes, members, is_alone);
+  if (payload.size() > options_.limits.payload_bytes_max)
+    return MessageReader::append_bad(
+        lines, oversize_cause(entry.title, payload.size(), options_.limits.payload_bytes_max), payload);
   schema::Cursor from(payload.substr(id ? schema::frame_bytes : 0));
-  if (payload.size() > options_.limits.payload_bytes_max) from.fail("it exceeds the size limit of an event");
   const schema::RecordType* const type = entry.codec->select(from, id.has_value());
   if (from.error != nullptr)
     return MessageReader::append_bad(lines, corruption_cause(entry.title, from.error), payload);

@@ -20,7 +20,10 @@ Result<std::string> read_program(const std::string& path) {
 Result<std::string> ProgramText::read_import(const std::string& path) const {
   if (!imports) return read_program(path);
   const auto found = imports->find(path);
-  if (found == imports->end()) return Error(ErrorCode::not_found, "the imported file is not part of the recording");
+  if (found == imports->end())
+    return Error(ErrorCode::not_found,
+                 "the imported file is not part of the recording. Hint: record again with a program that imports this "
+                 "file, or copy its declarations into the program");
   return found->second;
 }
 

@@ -1,4 +1,5 @@
 // .pattern(name: body): passes or drops each current list as a whole. Stateless.
+#include "catalog/field_hint.h"
 #include "data/column_builder.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
@@ -78,13 +79,15 @@ class LambdaPattern final : public Operator {
     if (value.is_missing()) {
       const NoValue why = condition_->explain(seen, list, context.evaluation);
       if (why.cause == NoValueCause::fuel || why.cause == NoValueCause::recursion) return;  // evaluate() reported the call
-      context.effects.warn_once(seen, list, fmt::format("pattern: {}", name(why.cause)),
-                                fmt::format("`{}` in .pattern has no value, so its list passes: {}", condition_->text(), why.text));
+      context.effects.warn_once(
+          seen, list, fmt::format("pattern: {}", name(why.cause)),
+          fmt::format("`{}` in .pattern has no value, so its list passes: {}", condition_->text(), hinted_cause(why)));
       if (why.cause == NoValueCause::missing_field) return;
     } else {
       context.effects.warn_once(seen, list, fmt::format("pattern is {}", found),
-                                fmt::format("`{}` in .pattern must be true or false, found {}; such lists pass", condition_->text(),
-                                            found));
+                                fmt::format("`{}` in .pattern must be true or false, found {}; such lists pass. Hint: "
+                                            "write a comparison, such as `x > 0`",
+                                            condition_->text(), found));
       if (value.is_null()) return;
     }
     context.effects.count(Counter::type_error);

@@ -130,6 +130,15 @@ TEST(Runner, warnings_in_released_wording_need_the_same_values) {
   EXPECT_FALSE(run(expecting("name")).passed);
 }
 
+TEST(Runner, an_expected_warning_may_omit_its_hint) {
+  const std::string start =
+      "--- program\nstream S = T .where(a / b > 1) .emit()\n--- input\nT {a: 1, b: 0}\n--- expect\n"
+      "warning S: condition `a / b > 1` has no value: ";
+  expect_passes_with_a_note(start + "division by zero\n");
+  EXPECT_FALSE(run(start + "division by zero. Hint: another remedy\n").passed);
+  EXPECT_FALSE(run(start + "int overflow\n").passed);
+}
+
 TEST(Runner, plans_need_the_same_operators) {
   const std::string start =
       "--- program\nstream S = T .emit(x: 1)\n--- plan\ninput T: reads no field\n\nstream S   stage 0, depth 0\n  from "

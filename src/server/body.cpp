@@ -146,6 +146,8 @@ Result<std::optional<std::int64_t>> Body::number_if_given(std::string_view name)
   const auto member = document_->json.find(name);
   if (member == document_->json.end() || member->is_null()) return std::optional<std::int64_t>();
   if (!member->is_number_integer()) return wrong_field_type(name, Shape::Kind::integer, *member);
+  if (member->is_number_unsigned() && member->get<std::uint64_t>() > std::uint64_t{INT64_MAX})
+    return invalid_body_field(name, fmt::format("at most {}", INT64_MAX), member->dump());
   return std::optional(member->get<std::int64_t>());
 }
 

@@ -102,8 +102,8 @@ class Score(Base):
         rows, told = self.simulate(rules, events)
         self.assertEqual(rows, events[:3] + [{"a": 1, "b": 1, "p": 3.5}] + events[4:])
         self.assertIn("S: 4 rows that .score passed without scores\n", told)
-        self.assertIn('warning: S: events pass without the scores of "m.onnx": field `b` is missing\n', told)
-        self.assertIn('warning: S: events pass without the scores of "m.onnx": field `a` is not a number\n', told)
+        self.assertIn('warning: S: events pass without the scores of "m.onnx": field `b` is missing. Hint: check the names', told)
+        self.assertIn('warning: S: events pass without the scores of "m.onnx": field `a` is not a number. Hint: convert it', told)
 
     def test_batches_make_no_difference(self):
         self.write("three.onnx", linear_model([[1.0, 10.0], [2.0, 20.0]], [0.5, -0.5], rows=3))

@@ -47,7 +47,9 @@ class Sockets(Program):
         api = Api(self, "--workdir", "rules")
         talk = Talk(self, api)
         talk.say("inject_event", event_type="T", data={"v": 1})
-        self.assertEqual(talk.hear("error")["message"], "No engine loaded. Load a .vpl file first.")
+        refusal = talk.hear("error")
+        self.assertEqual(refusal["message"], "No engine loaded. Load a .vpl file first.")
+        self.assertIn("varpulis deploy", refusal["hint"])
         for path in ("../secret.vpl", "missing.vpl", "/etc/hostname"):
             talk.say("load_file", path=path)
             self.assertEqual(talk.hear("load_result")["error"], "Access denied: path outside allowed directory")

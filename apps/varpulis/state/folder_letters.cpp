@@ -79,7 +79,8 @@ class JournalInput {
       if (has_more)
         return Error(ErrorCode::unavailable,
                      fmt::format("{} has changed, but the journal has unprocessed events for the previous "
-                                 "version. Hint: start and stop the pipeline, then retry",
+                                 "version. Hint: run the previous version of the program on this state directory until "
+                                 "it has processed them, stop it, and repeat this command",
                                  program.name));
     }
     return os::write_file(path, version.packed());

@@ -230,8 +230,11 @@ void Coordinator::begin(const Action& action, Done<std::string> done) {
     if (!action.trouble.empty())
       note_failure(record.id, action.trouble, std::holds_alternative<tenancy::Place>(action.command));
     if (action.reason == Reason::restart && !action.trouble.empty())
-      options_.tell(true, fmt::format("restarting pipeline {} on {}: {}", action.placement->program->name,
-                                      record.machine, action.trouble));
+      options_.tell(
+          true, fmt::format("restarting pipeline {} on {} after a failure: {}", action.placement->program->name,
+                            record.machine,
+                            add_to_hint(with_default_hint(action.trouble, "see the log of that worker"),
+                                        "the coordinator retries automatically, so act only if this warning repeats")));
     std::shared_ptr<const tenancy::Placement> after;
     registry_.read([&](const tenancy::Contents& contents) { after = contents.placements.find(record.id); });
     done(after ? migrations_.note(action, *after, scheduler_.now()) : std::string());

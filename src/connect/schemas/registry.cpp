@@ -149,7 +149,10 @@ Result<std::uint32_t> SchemaRegistry::add(std::string_view subject, std::string_
     if (is_last) return number_in(*answer, "id");
     VARPULIS_TRY(versions[file.name], number_in(*answer, "version"));
   }
-  return Error(ErrorCode::invalid_data, "a built-in type cannot be registered");
+  return Error(ErrorCode::invalid_data,
+               fmt::format("cannot register a schema for subject `{}`: the message type is a built-in google.protobuf "
+                           "type. Hint: wrap it in a message of your own .proto file, and use that message",
+                           subject));
 }
 
 }  // namespace varpulis::connect

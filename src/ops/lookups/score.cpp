@@ -1,6 +1,7 @@
 // .score(model: "m.onnx", inputs: [a, b], outputs: [x]): adds the results of a machine-learned model. Stateless.
 #include <algorithm>
 
+#include "base/hinted_message.h"
 #include "client/model.h"
 #include "data/column_builder.h"
 #include "data/text.h"
@@ -42,7 +43,11 @@ class Score final : public Operator {
     data::Bitmap scored(rows.size(), false);
     for (std::size_t k = 0; k < fit.size(); ++k) {
       if (failures[k].empty()) scored.set(fit[k]);
-      else left_out(rows, fit[k], failures[k], "run", context);
+      else
+        left_out(
+            rows, fit[k],
+            with_default_hint(failures[k], "check that the model file is valid and accepts the values of `inputs:`"),
+            "run", context);
     }
     const data::Rows dense = data::compact(rows);
     out.emit(with_events(dense, with_fields(*dense.batch, plan_->outputs, columns(fit, scored, scores, rows.size()))));
@@ -62,9 +67,13 @@ class Score final : public Operator {
           in.push_back(static_cast<float>(value.as_double()));
           continue;
         }
-        left_out(rows, i,
-                 fmt::format("field `{}` {}", plan_->inputs[f], value.is_missing() ? "is missing" : "is not a number"),
-                 plan_->inputs[f], context);
+        left_out(
+            rows, i,
+            fmt::format("field `{}` {}", plan_->inputs[f],
+                        value.is_missing()
+                            ? "is missing. Hint: check the names in `inputs:`, or set a default in an earlier `.select`"
+                            : "is not a number. Hint: convert it with `to_float(x)` in an earlier `.select`"),
+            plan_->inputs[f], context);
         break;
       }
       if (in.size() == before + fields.size()) fit.push_back(i);

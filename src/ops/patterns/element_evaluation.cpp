@@ -1,6 +1,7 @@
 #include "ops/patterns/element_evaluation.h"
 
 #include "catalog/evaluate.h"
+#include "catalog/field_hint.h"
 
 namespace varpulis::ops {
 
@@ -59,13 +60,14 @@ void ElementEvaluation::report_failures(const data::Rows& rows, const std::uint6
     const bool is_array = value_.takes_numbers() && result.kind() == data::Kind::array;
     if (!is_array && (lacks_field || !result.is_missing())) continue;
     const catalog::NoValue why =
-        is_array ? catalog::NoValue{catalog::NoValueCause::type_error, "its value is an array, not a number"}
+        is_array ? catalog::NoValue{catalog::NoValueCause::type_error,
+                                    "its value is an array, not a number. Hint: select one element, as in `x[0]`"}
                  : evaluation_->explain(0, fields_);
     if (why.cause == catalog::NoValueCause::missing_field) continue;
     effects.count(catalog::Counter::type_error);
     effects.failed(rows, i);
     effects.warn_once(rows, i, fmt::format("{}: {}", value_.name, catalog::name(why.cause)),
-                      fmt::format("`{}` skipped an event: {}", value_.name, why.text));
+                      fmt::format("`{}` skipped an event: {}", value_.name, catalog::hinted_cause(why)));
   }
 }
 

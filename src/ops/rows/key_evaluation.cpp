@@ -8,6 +8,12 @@
 namespace varpulis::ops {
 namespace {
 
+std::string missing_key_hint(std::string_view key, const data::Rows& rows) {
+  std::string suggestion = catalog::field_hint(key, rows);
+  if (!suggestion.empty()) return suggestion;
+  return ". Hint: check the field name; if the field is optional, give it a default with `coalesce(field, default)`";
+}
+
 /// Evaluates a key or a part of one. Adds the rows that lack it to `lacking`, and warns once for each event type.
 data::ColumnPtr evaluate_part(const catalog::BoundExpression& part, const data::Rows& rows,
                               catalog::OperatorContext& context, const std::function<bool(std::size_t)>& counts,
@@ -31,7 +37,7 @@ data::ColumnPtr evaluate_part(const catalog::BoundExpression& part, const data::
     context.effects.warn_once(
         affected, i, fmt::format("key {} of {}", text, type),
         fmt::format("`{}` has no value for an event of type `{}`: such events form a separate partition{}", text, type,
-                    catalog::field_hint(text, rows)));
+                    missing_key_hint(text, rows)));
   }
   if (lacking.empty()) lacking = std::move(missing);
   else lacking |= missing;

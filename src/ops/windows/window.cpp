@@ -120,8 +120,10 @@ class WindowBinding {
     const Result<const TimeZone*> found = find_time_zone(zone.constant.as_text());
     if (!found) {
       diagnostics_.error("E225", zone.at, found.error().message()).help =
-          "use an IANA time zone name or an offset, such as "
-          "\"Europe/Copenhagen\", \"UTC\" or \"+01:00\"";
+          found.error().code() == ErrorCode::invalid_data
+              ? "the name is valid; until tzdata is reinstalled, use a fixed offset such as \"+01:00\""
+              : "use an IANA time zone name or an offset, such as "
+                "\"Europe/Copenhagen\", \"UTC\" or \"+01:00\"";
       failed_ = true;
     } else if (align == nullptr || !align->constant.is_true()) {
       error(zone, "`zone` requires an aligned window: add `align: true`");

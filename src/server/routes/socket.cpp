@@ -135,7 +135,10 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
       if (program->is_stopped)
         return say(message("error").set("message", paused_text(*program)).set("code", "pipeline_paused"));
     }
-    fail("No engine loaded. Load a .vpl file first.");
+    say(message("error")
+            .set("message", "No engine loaded. Load a .vpl file first.")
+            .set("hint",
+                 "no pipeline is running; deploy one with `varpulis deploy FILE`, or send a `load_file` message"));
   }
 
   void show(const hosting::Results& results) {
