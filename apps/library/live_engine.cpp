@@ -77,7 +77,9 @@ struct LiveEngine::Implementation {
     how.read_file = [&version](const std::string& path) -> Result<std::string> {
       const auto found = std::ranges::find(version.files, path, &live::ProgramFiles::File::name);
       if (found == version.files.end())
-        return Error(ErrorCode::not_found, "the file was not stored with this program version");
+        return Error(
+            ErrorCode::not_found,
+            "the file was not stored with this program version. Hint: load the program again from its source files");
       return found->text;
     };
     const live::ProgramFiles::File& main = version.files.front();

@@ -12,8 +12,22 @@
 namespace varpulis::codec {
 namespace {
 
+/// The remedy for an error that follows the valid beginning `before`.
+std::string_view json_syntax_remedy(std::string_view before) {
+  bool is_in_string = false;
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    if (before[i] == '"') is_in_string = !is_in_string;
+    else if (before[i] == '\\') ++i;
+  }
+  if (is_in_string)
+    return R"(end each string with a quote; inside it, write a backslash as \\, a tab as \t, and other characters )"
+           R"(as UTF-8 or as complete \u escapes)";
+  return "JSON requires matching brackets, commas between items but not after the last, double quotes around names and "
+         "strings, a colon after each name, numbers such as -1.5, and lowercase true, false and null";
+}
+
 /// Scans a rejected record again, so that decoding does not have to track the position of an error.
-std::string json_error_position(std::string_view cause, std::string_view raw) {
+std::string json_position_and_hint(std::string_view cause, std::string_view raw) {
   if (!raw.starts_with('{')) return {};
   std::string text(raw);
   pad(text);
@@ -24,9 +38,12 @@ std::string json_error_position(std::string_view cause, std::string_view raw) {
   scanner.at = text.data();
   if (scanner.skip_value() || scanner.error() != cause) return {};
   const auto offset = static_cast<std::size_t>(scanner.at - text.data());
-  if (offset >= raw.size()) return " (the record ends too early)";
+  if (offset >= raw.size())
+    return " (the record ends too early). Hint: close every string and bracket, and check that the record was not "
+           "truncated";
   if (raw[offset] == '\n' || raw[offset] == '\r') return {};  // the scanner reads a single line
-  return fmt::format(" (at byte {} of the record: `{}`)", offset + 1, excerpt(raw.substr(offset)));
+  return fmt::format(" (at byte {} of the record: `{}`). Hint: {}", offset + 1, excerpt(raw.substr(offset)),
+                     json_syntax_remedy(raw.substr(0, offset)));
 }
 
 std::string_view bad_record_remedy(std::string_view cause) {
@@ -43,11 +60,8 @@ std::string_view bad_record_remedy(std::string_view cause) {
 
 /// For a cause without a hint of its own. It is not stored with the dead letter.
 std::string bad_record_hint(std::string_view cause, std::string_view raw) {
-  const std::string position = json_error_position(cause, raw);
-  if (position.empty()) return fmt::format("{}{}", hint_marker, bad_record_remedy(cause));
-  return position +
-         ". Hint: JSON requires matching brackets, double quotes around names and strings, lowercase true, false and "
-         "null, and no trailing comma";
+  const std::string of_json = json_position_and_hint(cause, raw);
+  return of_json.empty() ? fmt::format("{}{}", hint_marker, bad_record_remedy(cause)) : of_json;
 }
 
 std::string describe_bad_record(std::string_view cause, std::string_view raw) {

@@ -193,7 +193,10 @@ class CsvMessages final : public MessageFormat {
     if (!splitter_.split(record)) return records.bad("unexpected text after a closing quote", record);
     const std::vector<CsvCell>& cells = splitter_.cells();
     if (cells.size() != columns_.size())
-      return records.bad(fmt::format("the record has {} cells, expected {}", cells.size(), columns_.size()), record);
+      return records.bad(fmt::format("the record has {} cells, expected {}. Hint: write one cell for each column, and "
+                                     "quote cells that contain the separator",
+                                     cells.size(), columns_.size()),
+                         record);
     if (std::ranges::equal(cells, columns_, {}, &CsvCell::text)) return;  // the header again
     fields_.clear();
     std::string_view type, time;

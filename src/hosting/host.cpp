@@ -4,6 +4,7 @@
 #include <condition_variable>
 #include <filesystem>
 
+#include "base/hinted_message.h"
 #include "hosting/crash_watch.h"
 #include "hosting/transfer.h"
 #include "live/identity.h"
@@ -29,7 +30,13 @@ Result<std::unique_ptr<Host>> Host::open(const catalog::Catalog& catalog, Clock&
   if (!host->options_.folder.empty()) {
     host->disk_ = journal::system_disk();
     const auto now = [&clock] { return clock.now(); };
-    VARPULIS_TRY(host->journal_, journal::Journal::open(*host->disk_, host->options_.folder + "/journal", {.now = now}));
+    auto opened = journal::Journal::open(*host->disk_, host->options_.folder + "/journal", {.now = now});
+    if (!opened && opened.error().code() == ErrorCode::invalid_data)
+      return Error(ErrorCode::invalid_data,
+                   with_default_hint("cannot recover the accepted events from the journal: " + opened.error().message(),
+                                     "put back an intact copy of the file, or start with a new --state-dir and run "
+                                     "`varpulis restore`, which loses the events accepted after the backup"));
+    VARPULIS_TRY(host->journal_, std::move(opened));
     host->syncs_ = std::make_unique<journal::SyncThread>(*host->journal_);
     host->shared_journal_ = std::make_unique<journal::SharedJournal>(*host->journal_, host->syncs_.get());
     host->disk_room_ = std::make_unique<DiskRoom>(*host->disk_, *host->journal_, clock);

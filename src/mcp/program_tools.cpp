@@ -59,7 +59,7 @@ struct GivenProgram {
   [[nodiscard]] Result<std::string> read_import(const std::string& path) const {
     if (is_file) return live::read_program(path);
     return Error(ErrorCode::not_found,
-                 "an inline program cannot import files; copy the imported declarations into the program");
+                 "an inline program cannot import files. Hint: copy the imported declarations into the program");
   }
   /// No credentials, no files but imports, and no outside services.
   [[nodiscard]] static sema::Outside outside() {

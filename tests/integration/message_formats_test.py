@@ -33,7 +33,8 @@ class Formats(Program):
                          'format: "csv", columns: "time;a;b", decimal: "comma", time_field: "time", time_format: "%d/%m/%Y %H:%M", time_zone: "Europe/Copenhagen"', declared, records=3)
         self.assertEqual(rows, [{"timestamp": "2026-03-02T09:00:00Z", "a": "007", "b": 71.5}, {"timestamp": "2026-03-02T09:01:00Z", "a": "x;y", "b": None}])
         (bad,) = self.rows("state/dead-letters.jsonl")
-        self.assertEqual((bad["cause"], bad["raw"]), ("the record has 2 cells, expected 3", "Total;1"))
+        hint = "Hint: write one cell for each column, and quote cells that contain the separator"
+        self.assertEqual((bad["cause"], bad["raw"]), (f"the record has 2 cells, expected 3. {hint}", "Total;1"))
 
     def test_a_dead_letter_among_parsed_records_holds_their_json(self) -> None:
         rows = self.read(b'a=1 b=2.0\na=true b="x y"\nts=2199-01-01T00:00:00Z a=3\na=4 b=5\n', 'format: "logfmt"')

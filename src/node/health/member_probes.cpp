@@ -93,7 +93,10 @@ Result<void> MemberProbes::connect() {
 }
 
 Result<void> MemberProbes::check_jetstream() {
-  if (is_forming()) return Error(ErrorCode::unavailable, "JetStream has not started yet");
+  if (is_forming())
+    return Error(ErrorCode::unavailable,
+                 "JetStream, which stores the journals, has not started yet. Hint: it starts automatically when enough "
+                 "coordinators have joined; if this persists, check that they are all running");
   // An existing connection still works when a renewed certificate cannot be saved.
   if (Result<void> connected = connect(); !storage_) return connected;
   return round_trip_.run(storage_->stream());
@@ -103,7 +106,10 @@ Result<void> MemberProbes::check_node() const {
   VARPULIS_CHECK(check_disk_space(context_.folder));
   const Membership::Condition etcd = membership_.condition();
   if (!etcd.trouble.empty()) return Error(ErrorCode::unavailable, etcd.trouble);
-  if (etcd.is_learner) return Error(ErrorCode::unavailable, "the local etcd member is still catching up");
+  if (etcd.is_learner)
+    return Error(ErrorCode::unavailable,
+                 "the local etcd member is still catching up. Hint: this is normal after a coordinator joins; if it "
+                 "persists, check the network between the coordinators");
   return {};
 }
 

@@ -63,7 +63,7 @@ class Sources(WithRegistry):
         good = self.message(SECOND, id=1, note="n")
         bad = {framed(99, b"\xff\n"): "ID 99", good[:-1]: "truncated", good + b"\0": "bytes remain", b"{}": "header", framed(1, b"\2\xff\0"): "UTF-8",
                framed(1, varint(2**40)): "beyond the end", framed(self.registry.add("[7]"), b""): "invalid Avro schema",
-               framed(self.registry.add(PLACE, schemaType="PROTOBUF"), b"\0"): "protobuf", framed(1, bytes(2**20)): "size limit"}
+               framed(self.registry.add(PLACE, schemaType="PROTOBUF"), b"\0"): "protobuf", framed(1, bytes(2**20)): "the limit is"}
         self.connect(self.avro, READ.replace("emit()", "emit(id: id)"))
         self.send(good, *bad, good)
         self.assertEqual(self.events(2), [{"id": 1}] * 2)
