@@ -257,10 +257,11 @@ Result<void> LetterJournal::wait_until_durable(bool includes_queued) {
     if (entry && journal_->durable_up_to() >= *entry) return {};
     VARPULIS_CHECK(journal_->check());
   } while (clock_.now() < deadline && clock_.wait_until(clock_.now() + durability_poll_interval));
-  return Error(ErrorCode::unavailable,
-               fmt::format("the journal did not store the latest change to the dead letters within {} s. Hint: check "
-                           "that it is reachable and has free space, then retry",
-                           durability_timeout / ns_per_s));
+  return Error(
+      ErrorCode::unavailable,
+      fmt::format("the journal did not store the latest change to the dead letters within {} s. Hint: check the disk "
+                  "of the server's --state-dir, or JetStream in `varpulis cluster status` on a cluster, then retry",
+                  durability_timeout / ns_per_s));
 }
 
 Result<Letters::Page> LetterJournal::View::read(const Filter& filter, std::size_t offset,

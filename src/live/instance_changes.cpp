@@ -42,7 +42,8 @@ Result<void> Instance::start_sources(Successor& next) {
   VARPULIS_TRY(const bool is_kept, intake_->hand_over());
   if (!is_kept)
     return Error(ErrorCode::unavailable,
-                 "the journal is full and cannot store the pending input. Hint: free disk space and retry");
+                 "the journal is full and cannot store the pending input. Hint: free disk space in --state-dir (on a "
+                 "cluster, check JetStream in `varpulis cluster status`), then retry");
   VARPULIS_CHECK(next.intake->take_over_from(*intake_, intake_->places()));
   return next.intake->start();
 }

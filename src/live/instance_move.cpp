@@ -19,7 +19,8 @@ Result<bool> Instance::follow(std::uint64_t position) {
   if (answers_->has_unsafe())
     return Error(ErrorCode::unavailable,
                  "the journal is missing lookup results because it had no room for them, so the target cannot "
-                 "reproduce the pipeline's state. Hint: free disk space on the source, wait for the pipeline's next "
+                 "reproduce the pipeline's state. Hint: free disk space in the source's --state-dir, wait for the "
+                 "pipeline's next "
                  "checkpoint, and move it again");
   answers_->forget_before(engine().next_position() - 1);
   return engine().next_position() >= position;

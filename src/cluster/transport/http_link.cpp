@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/base64.h"
+#include "base/hinted_message.h"
 #include "cluster/transport/json_fields.h"
 
 namespace varpulis::cluster {
@@ -30,9 +31,9 @@ void HttpLink::send(const Endpoint& worker, std::string_view name, std::string b
                if (answer->status == 200) return done(std::move(answer->body));
                done(Error(
                    ErrorCode::unavailable,
-                   fmt::format("the worker at {} rejected the request ({}): {}. Hint: check that worker's log and "
-                               "`varpulis cluster status`",
-                               url, answer->status, text_in(Json::parse(answer->body, nullptr, false), "error"))));
+                   with_default_hint(fmt::format("the worker at {} rejected the request ({}): {}", url, answer->status,
+                                                 text_in(Json::parse(answer->body, nullptr, false), "error")),
+                                     "check that worker's log and `varpulis cluster status`")));
              });
 }
 

@@ -87,7 +87,9 @@ class WindowBinding {
     const BoundArgument* early = call_.find("early");
     if (early != nullptr) {
       early_ = early->constant.as_duration();
-      if (early_ == 0) error(*early, "`early` of `.window` must be greater than 0");
+      if (early_ == 0)
+        error(*early, "`early` of `.window` must be greater than 0",
+              "specify the interval between early results, as in `early: 10s`");
     }
     if (zone != nullptr && session == nullptr) find_zone(*zone, align);
     if (session != nullptr) {
@@ -96,7 +98,9 @@ class WindowBinding {
       refuse_beside_session(align);
       refuse_beside_session(zone);
       const std::uint64_t gap = session->constant.as_duration();
-      if (gap == 0) error(*session, "`session` of `.window` must be greater than 0");
+      if (gap == 0)
+        error(*session, "`session` of `.window` must be greater than 0",
+              "specify the inactivity gap, as in `session: 30s`");
       plan_.policy = session_window(gap, early_);
       plan_.text = "session: " + exact_duration(gap) + early_text();
       plan_.event_time = EventTimeWindow{.windows = {.grid = {}, .empty = {}, .text = plan_.text}, .gap = gap};
@@ -126,7 +130,7 @@ class WindowBinding {
                 "\"Europe/Copenhagen\", \"UTC\" or \"+01:00\"";
       failed_ = true;
     } else if (align == nullptr || !align->constant.is_true()) {
-      error(zone, "`zone` requires an aligned window: add `align: true`");
+      error(zone, "`zone` requires an aligned window", "add `align: true`");
     } else {
       zone_ = *found;
     }
@@ -139,17 +143,19 @@ class WindowBinding {
     if (failed_) return;
     const bool by_time = size.kind() == data::Kind::duration;
     if (slide_argument != nullptr && slide.kind() != size.kind()) {
-      error(*slide_argument, by_time ? "`sliding` of a time window must be a duration, found an event count"
-                                     : "`sliding` of a count window must be an event count, found a duration");
+      error(*slide_argument,
+            by_time ? "`sliding` of a time window must be a duration, found an event count"
+                    : "`sliding` of a count window must be an event count, found a duration",
+            "write `.window(5m, sliding: 1m)` or `.window(100, sliding: 10)`");
       return;
     }
     const bool is_aligned = align != nullptr && align->constant.is_true();
     if (is_aligned && !by_time) {
-      error(*align, "`align` does not apply to count windows: remove `align`");
+      error(*align, "`align` does not apply to count windows", "remove `align`");
       return;
     }
     if (early != nullptr && (!by_time || slide_argument != nullptr)) {
-      error(*early, "`early` does not apply to count windows or sliding windows: remove `early`");
+      error(*early, "`early` does not apply to count windows or sliding windows", "remove `early`");
       return;
     }
     if (by_time) {
@@ -208,23 +214,22 @@ class WindowBinding {
     const bool positive = value.kind() == data::Kind::duration ? value.as_duration() > 0
                                                                : value.kind() == data::Kind::integer && value.as_integer() > 0;
     if (!positive) {
-      error(argument, fmt::format("`{}` of `.window` must be a positive duration or event count, found {}",
-                                  argument.name, argument.expression->text()));
+      error(argument,
+            fmt::format("`{}` of `.window` must be a positive duration or event count, found {}", argument.name,
+                        argument.expression->text()),
+            "specify a duration without quotes (5s, 10m, 2h or 1d) or an event count, optionally with a `sliding:` "
+            "step; or specify `session:` with an inactivity gap");
     }
     return value;
   }
 
   void refuse_beside_session(const BoundArgument* argument) {
     if (argument != nullptr)
-      error(*argument, fmt::format("`{}` cannot be combined with `session`: remove one of them", argument->name));
+      error(*argument, fmt::format("`{}` cannot be combined with `session`", argument->name), "remove one of them");
   }
 
-  void error(const BoundArgument& argument, std::string message) {
-    diagnostics_.error("E154", argument.at, std::move(message)).help =
-        "specify a duration without quotes (5s, 10m, 2h or 1d) or an event count, optionally with a `sliding:` step; "
-        "or "
-        "specify `session:` with an "
-        "inactivity gap";
+  void error(const BoundArgument& argument, std::string message, std::string_view help) {
+    diagnostics_.error("E154", argument.at, std::move(message)).help = help;
     failed_ = true;
   }
 
