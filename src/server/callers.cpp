@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/json_writer.h"
 #include "server/origin.h"
 #include "server/request_text.h"
 #include "server/services.h"
@@ -11,6 +12,13 @@ namespace varpulis::server {
 namespace {
 
 constexpr std::string_view socket_key = "varpulis-auth.";
+
+/// For messages that existing clients compare, which therefore cannot end with a hint.
+net::HttpAnswer refusal_with_hint(int status, std::string_view code, std::string_view text, std::string_view hint) {
+  return {.status = status,
+          .body = JsonObject().set("error", text).set("code", code).set("hint", hint).text(),
+          .headers = {}};
+}
 
 /// What a request shows as credentials.
 struct ShownCredential {
@@ -70,13 +78,20 @@ std::optional<net::HttpAnswer> check_right(const Services& services, const Route
                    "this route requires a user session, not an API key. Hint: log in at /auth/login");
   }
   if (call.caller.rights.has(route.right)) return std::nullopt;
-  return refusal(403, "forbidden", "Insufficient permissions for this operation");
+  return refusal_with_hint(403, "forbidden", "Insufficient permissions for this operation",
+                           permission_hint(route.right, call.caller.rights));
 }
 
 std::optional<net::HttpAnswer> check_administrator_key(const Secret& expected, std::string_view key, Call& call) {
-  if (expected.empty()) return refusal(403, "admin_disabled", "Admin API is disabled (no --api-key configured)");
-  if (key.empty()) return refusal(401, "invalid_admin_key", "Missing X-Admin-Key header");
-  if (!expected.matches(key)) return refusal(401, "invalid_admin_key", "Invalid admin key");
+  if (expected.empty())
+    return refusal_with_hint(403, "admin_disabled", "Admin API is disabled (no --api-key configured)",
+                             "restart the server with --api-key");
+  if (key.empty())
+    return refusal_with_hint(401, "invalid_admin_key", "Missing X-Admin-Key header",
+                             "send the key that the server was started with (--api-key) in X-Admin-Key");
+  if (!expected.matches(key))
+    return refusal_with_hint(401, "invalid_admin_key", "Invalid admin key",
+                             "send the key that the server was started with (--api-key) in X-Admin-Key");
   call.is_administrator = true;
   return std::nullopt;
 }
@@ -118,6 +133,16 @@ tenancy::Rights rights_of(tenancy::User::Role role) {
   return {};
 }
 
+std::string permission_hint(tenancy::Right needed, tenancy::Rights held) {
+  return fmt::format(
+      "this requires the scope `{}`, and you have `{}`; ask an administrator for an API key with that scope, or for "
+      "the role `{}`",
+      tenancy::Rights{static_cast<std::uint8_t>(needed)}.text(), held.text(),
+      needed == tenancy::Right::administer ? "admin"
+      : needed == tenancy::Right::read     ? "viewer"
+                                           : "operator");
+}
+
 bool shows_session(const net::HttpRequest& request) { return shown_by(request).is_token(); }
 
 bool administers_server(const Services& services, const Call& call) {
@@ -145,13 +170,18 @@ std::optional<net::HttpAnswer> check_caller(const Services& services, const Secr
     shown = {};
   }
   if (route.access == Access::administrator) return check_administrator_key(administrator_key, {}, call);
-  if (shown.text.empty() && services.anonymous_tenant.empty()) return refusal(401, "invalid_api_key", "Missing X-API-Key header");
+  if (shown.text.empty() && services.anonymous_tenant.empty())
+    return refusal_with_hint(401, "invalid_api_key", "Missing X-API-Key header",
+                             "send an API key in that header, or log in");
   if (shown.text.empty()) {
     call.caller = {.key_id = {}, .tenant = services.anonymous_tenant, .name = {}, .rights = tenancy::Rights::all()};
     return check_right(services, route, call);
   }
   std::optional<tenancy::Caller> caller = services.directory.caller_of(shown.text, services.clock.date());
-  if (!caller) return refusal(401, "invalid_api_key", "Invalid API key");
+  if (!caller)
+    return refusal_with_hint(
+        401, "invalid_api_key", "Invalid API key",
+        "check that the key is complete, was issued by this server, and has not expired or been revoked");
   call.caller = std::move(*caller);
   return check_right(services, route, call);
 }

@@ -12,6 +12,8 @@ namespace varpulis::server {
 
 /// What a user of that role may do in the tenant.
 [[nodiscard]] tenancy::Rights rights_of(tenancy::User::Role role);
+/// Tells a caller which right it lacks, and how to get it.
+[[nodiscard]] std::string permission_hint(tenancy::Right needed, tenancy::Rights held);
 
 /// Whether an admitted caller runs the server: with its key, as one of its administrators, or on the machine of a
 /// server without keys.

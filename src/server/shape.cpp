@@ -344,7 +344,7 @@ const std::vector<NamedShape>& named_shapes() {
       {"Pagination", "{total: int, limit: int, offset: int, has_more: bool}", "The position of a page within a list."},
       {"Diagnostic", "{code: text, severity: text, message: text, line?: int, column?: int}",
        "An error or warning in a program, with its location. Additional fields may be present."},
-      {"Error", "{error: text, code: text, request_id?: text}",
+      {"Error", "{error: text, code: text, hint?: text, request_id?: text}",
        "An error response, with a human-readable `error` and a machine-readable `code`."},
   };
   return shapes;

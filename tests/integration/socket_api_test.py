@@ -100,7 +100,9 @@ class Sockets(Program):
         talk = Talk(self, api, f"?token={token}")
         for message in ({"kind": "inject_event", "event_type": "T", "data": {}}, {"kind": "load_file", "path": "own.vpl"}):
             talk.say(**message)
-            self.assertEqual(talk.hear("error")["message"], "Insufficient permissions for this operation")
+            refusal = talk.hear("error")
+            self.assertEqual(refusal["message"], "Insufficient permissions for this operation")
+            self.assertRegex(refusal["hint"], "requires the scope `(inject|deploy)`, and you have `read`")
 
     def test_keys_and_pages(self) -> None:
         api = Api(self, key="secret")

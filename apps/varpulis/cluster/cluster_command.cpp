@@ -201,8 +201,8 @@ Result<int> forget_machine(api_client::Client& server, const std::string& worker
   }
   if (!lost.empty() && !is_confirmed)
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("the state of {} is stored only on {} and would be lost. Hint: if that node is "
-                             "permanently down, pass --yes to restart the pipelines "
+                 fmt::format("the state of {} is stored only on {} and would be lost. Hint: drain the worker first; if "
+                             "that node is permanently down, pass --yes to restart the pipelines "
                              "elsewhere with empty state",
                              fmt::join(lost, ", "), worker));
   VARPULIS_CHECK(ask_cluster(server, "DELETE", fmt::format("workers/{}", api_client::path_part(worker))));

@@ -150,7 +150,10 @@ Result<std::string> output_of(const CaptureOptions& child) {
                                           .input = &input.reader,
                                           .output = &output.writer,
                                           .error = &errors.writer});
-  if (error) return Error(ErrorCode::unavailable, fmt::format("cannot start {}: {}", child.program, error.message()));
+  if (error)
+    return Error(ErrorCode::unavailable, fmt::format("cannot start {}: {}. Hint: check that the executable exists and "
+                                                     "that the host can start more processes, then retry",
+                                                     child.program, error.message()));
   for (File* const unused : {&input.reader, &output.writer, &errors.reader, &errors.writer}) unused->close();
   VARPULIS_TRY(std::string text, feed_and_capture(child, input.writer, output.reader));
   const auto [code, signal] = process.wait();

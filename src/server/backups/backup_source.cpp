@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/hinted_message.h"
 #include "os/process.h"
 #include "server/backups/file_snapshot.h"
 #include "server/cluster/handlers.h"
@@ -52,12 +53,11 @@ class TenantSnapshot {
                                                     .output_bytes_max = snapshot_output_bytes_max,
                                                     .may_go_on = [this] { return !parts_.moves.network.ends_soon; }});
     if (!said)
-      return Error(
-          said.error().code(),
-          fmt::format(
-              "the process that copies the files in {} for the backup failed: {}. Hint: repeat the backup; if it fails "
-              "again, check the server's free memory and disk space, or remove large files from that directory",
-              folder, said.error().message()));
+      return Error(said.error().code(),
+                   with_default_hint(fmt::format("the process that copies the files in {} for the backup failed: {}",
+                                                 folder, said.error().message()),
+                                     "repeat the backup; if it fails again, check the server's free memory and disk "
+                                     "space, or remove large files from that directory"));
     if (!said->empty()) return Error(ErrorCode::io, *said);
     return path_;
   }

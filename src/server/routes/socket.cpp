@@ -8,6 +8,7 @@
 #include "cluster/wire.h"
 #include "os/resources.h"
 #include "server/body.h"
+#include "server/callers.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 #include "server/socket_event.h"
@@ -115,6 +116,11 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   }
   void say(const JsonObject& text) { say(text.text()); }
   void fail(std::string_view why) { say(message("error").set("message", why)); }
+  void deny(tenancy::Right needed) {
+    say(message("error")
+            .set("message", "Insufficient permissions for this operation")
+            .set("hint", permission_hint(needed, call_->caller.rights)));
+  }
 
   struct Running {
     std::shared_ptr<const tenancy::Program> program;
@@ -171,7 +177,7 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   void load(const Body& body) {
     const Result<std::string> path = body.text("path");
     if (!path) return fail(path.error().message());
-    if (!call_->caller.rights.has(tenancy::Right::deploy)) return fail("Insufficient permissions for this operation");
+    if (!call_->caller.rights.has(tenancy::Right::deploy)) return deny(tenancy::Right::deploy);
     const bool is_taken = services_.work.try_add(call_->caller.tenant, [own = shared_from_this(), path = *path] {
       own->services_.load_file(own->call_->caller.tenant, path, [own, path](const Result<std::size_t>& streams) {
         JsonObject answer = message("load_result").set("success", streams.ok()).set("streams_loaded", streams ? *streams : 0);
@@ -201,7 +207,7 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
 
   void inject(Result<SocketEvent> event) {
     if (!event) return fail(event.error().message());
-    if (!call_->caller.rights.has(tenancy::Right::inject)) return fail("Insufficient permissions for this operation");
+    if (!call_->caller.rights.has(tenancy::Right::inject)) return deny(tenancy::Right::inject);
     std::vector<Running> running = programs();
     if (running.empty()) return fail_without_programs();
     // Such pipelines reject events, which is an error only if no other pipeline takes them.

@@ -1,5 +1,6 @@
 // `/api/v1/trials`, `/plan` and `/lsp`: what a tenant asks about a program that is not deployed.
 #include "server/trials.h"
+#include "base/hinted_message.h"
 
 #include "server/body.h"
 #include "server/editors.h"
@@ -28,6 +29,14 @@ void ask_for_tenant(Services& services, const CallPtr& call, JsonObject head) {
             });
 }
 
+std::string sandbox_failure_text(const Error& error) {
+  const std::string_view advice = error.code() == ErrorCode::limit_exceeded
+                                      ? "emit fewer or smaller results"
+                                      : "the usual cause is the memory limit of 1 GB; use fewer events";
+  return with_default_hint("the sandbox could not finish the program: " + error.message(),
+                           fmt::format("{}, or run the program locally with `varpulis simulate`", advice));
+}
+
 }  // namespace
 
 void ask_trial(Services& services, const CallPtr& call, std::string_view owner, std::string request,
@@ -39,13 +48,7 @@ void ask_trial(Services& services, const CallPtr& call, std::string_view owner, 
                                       "run it locally with `varpulis simulate`",
                                       Trials::time_max / ns_per_s));
     }
-    if (!answer) {
-      return call->refuse(400, "too_much",
-                          fmt::format("the sandbox failed or exceeded a resource limit: {}. Hint: if it could not "
-                                      "start, retry later; otherwise use fewer events (the memory limit is 1 GB), or "
-                                      "run the program locally with `varpulis simulate`",
-                                      answer.error().message()));
-    }
+    if (!answer) { return call->refuse(400, "too_much", sandbox_failure_text(answer.error())); }
     const std::string_view all = *answer;
     const Result<Body> head = Body::parse(all.substr(0, all.find('\n')));
     if (!head) return call->refuse(head.error());
