@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/hinted_message.h"
 #include "base/mutex.h"
 #include "codec/json_answer.h"
 #include "data/text.h"
@@ -42,7 +43,8 @@ LookupAnswer answer_of(varpulis_outcome outcome, std::string_view text) {
         answer.outcome = LookupAnswer::Outcome::found;
         answer.fields = std::move(*fields);
       } else {
-        answer.cause = fields.error().message();
+        answer.cause =
+            with_default_hint(fields.error().message(), "make the source return one flat JSON object for each key");
       }
       break;
     case varpulis_missing: answer.cause = "key not found"; break;

@@ -110,7 +110,8 @@ TEST_F(LookupPoolTest, failures_have_a_cause) {
   EXPECT_EQ(answers[0].cause, "key not found");
   EXPECT_EQ(answers[1].cause, "because");
   EXPECT_EQ(answers[2].outcome, LookupAnswer::Outcome::timed_out);
-  EXPECT_EQ(answers[3].cause, "the response is not a JSON object");
+  EXPECT_EQ(answers[3].cause,
+            "the response is not a JSON object. Hint: make the source return one flat JSON object for each key");
   for (const LookupAnswer& each : answers) EXPECT_NE(each.outcome, LookupAnswer::Outcome::found);
 }
 

@@ -101,7 +101,8 @@ class Lowering {
         return {expr::unary(expr::UnaryOperator::bit_not, operand.expression), {StaticKind::integer}};
       case vpl::UnaryOperator::logical_not:
         if (is_known(kind) && kind != StaticKind::boolean)
-          never(fmt::format("`not` requires a boolean, found {}", describe(kind)));
+          never(fmt::format("`not` requires a boolean, found {}", describe(kind))).help =
+              "write a comparison, such as `x > 0`";
         return {expr::unary(expr::UnaryOperator::logical_not, operand.expression), {StaticKind::boolean}};
     }
     return no_value();
@@ -161,7 +162,8 @@ class Lowering {
         for (const auto& [kind, side] : {std::pair{a, node.left.get()}, std::pair{b, node.right.get()}}) {
           if (is_known(kind) && kind != StaticKind::boolean) {
             never_at(side->at, fmt::format("`{}` requires boolean operands, found {}",
-                                           node.op == Op::logical_or ? "or" : "and", describe(kind)));
+                                           node.op == Op::logical_or ? "or" : "and", describe(kind)))
+                .help = "write a comparison, such as `x > 0`";
           }
         }
         break;

@@ -78,7 +78,10 @@ std::vector<Option> with_history_options(std::vector<Option> own) {
 
 int deploy_as_group(const Invocation& invocation, const std::string& path, Session& session) {
   if (invocation.has("backfill"))
-    return usage_error(session, "--backfill does not apply to a group. Hint: send the history as events");
+    return usage_error(
+        session,
+        "--backfill does not apply to a group. Hint: deploy without --backfill, then send the history to POST "
+        "/api/v1/cluster/pipeline-groups/ID/inject-batch; or deploy each pipeline separately with --backfill");
   if (!partition_settings(invocation).empty())
     return usage_error(session, "partition options do not apply to a group. Hint: set `replicas` in the group file");
   const Result<std::string> report = deploy_group_file(invocation, path, session);
