@@ -23,7 +23,8 @@ const unsigned char* bytes_of(std::string_view text) { return reinterpret_cast<c
 
 Error no_chance() {
   return Error(ErrorCode::unavailable,
-               "the secure random number generator failed. Hint: check the OpenSSL configuration of this host");
+               "the secure random number generator failed. Hint: check that `openssl list -providers` shows the "
+               "default provider; if not, correct openssl.cnf or unset OPENSSL_CONF");
 }
 
 }  // namespace
@@ -72,8 +73,8 @@ Result<std::string> seal(std::string_view secret, const MasterKey& key) {
                           bytes_of(bytes, nonce_bytes + secret.size())) == 1;
   if (!is_done)
     return Error(ErrorCode::unavailable,
-                 "AES-256-GCM encryption failed. Hint: check that the OpenSSL configuration of this host "
-                 "enables this cipher");
+                 "AES-256-GCM encryption failed. Hint: check that `openssl list -providers` shows the default "
+                 "provider; if not, correct openssl.cnf or unset OPENSSL_CONF");
   return fmt::format("{}{}{}", sealed_begin, to_base64(bytes), sealed_end);
 }
 

@@ -14,7 +14,7 @@ Result<std::string> read_schema_text(const std::string& path, bool follows_links
   if (file.error) return failure(file.error.message());
   const os::FileStatus status = file.value.status().value;
   if (!status.is_regular) return failure("it is not a regular file");
-  if (status.size > bytes_left) return failure("the schema and its imports exceed 4 MB");
+  if (status.size > bytes_left) return failure("the schema and its imports exceed 4 MB; remove unused definitions");
   bytes_left -= status.size;
   auto text = file.value.read_to_end();
   if (text.error) return failure(text.error.message());

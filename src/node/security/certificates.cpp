@@ -1,5 +1,6 @@
 #include "node/security/certificates.h"
 
+#include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/sha.h>
@@ -12,6 +13,12 @@
 
 namespace varpulis::node {
 namespace {
+
+std::string_view certificate_failure_reason() {
+  const char* const reason = ::ERR_reason_error_string(::ERR_peek_last_error());
+  ::ERR_clear_error();
+  return reason != nullptr ? reason : "no reason given";
+}
 
 using OwnedKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 using OwnedCertificate = std::unique_ptr<X509, decltype(&X509_free)>;
@@ -116,7 +123,9 @@ Result<std::string> authority_pin(const Secret& key) {
   if (Certified made; make_authority(made, "etcd", key)) return net::certificate_pin(made.certificate.get());
   return Error(
       ErrorCode::internal,
-      "OpenSSL cannot create the cluster's certificate authority. Hint: check the OpenSSL configuration of this host");
+      fmt::format("OpenSSL cannot create the cluster's certificate authority: {}. Hint: check that `openssl list "
+                  "-providers` shows the default provider; if not, correct openssl.cnf or unset OPENSSL_CONF",
+                  certificate_failure_reason()));
 }
 
 std::string with_private_key(const std::string& certificate, const Secret& key) {
@@ -136,10 +145,12 @@ Result<Certificates> issue_certificates(const AuthorityKeys& keys, std::string_v
                                     {{NID_subject_alt_name, names}, {NID_ext_key_usage, "serverAuth,clientAuth"}}) &&
                         make_holder(client, issuer, life, "Varpulis machine", {{NID_ext_key_usage, "clientAuth"}});
   if (!are_made)
-    return Error(ErrorCode::internal,
-                 fmt::format("OpenSSL cannot create the certificates for {}. Hint: check the node's address and "
-                             "the OpenSSL configuration of this host",
-                             engine));
+    return Error(
+        ErrorCode::internal,
+        fmt::format("OpenSSL cannot create the certificates for {} at `{}`: {}. Hint: the address that the node "
+                    "advertises must be a host name or an IP address; also check that `openssl list -providers` shows "
+                    "the default provider; if not, correct openssl.cnf or unset OPENSSL_CONF",
+                    engine, host, certificate_failure_reason()));
   return Certificates{.authority = certificate_text(issuer) + (other.key ? certificate_text(other) : std::string()),
                       .server = certificate_text(server),
                       .server_key = key_text(server),
