@@ -100,9 +100,7 @@ void SnapshotWriter::put(const data::Value& value) {
 }
 
 Error SnapshotReader::damaged(std::string_view wanted) const {
-  return {
-      ErrorCode::invalid_data,
-      fmt::format("the snapshot is corrupt or belongs to a different program: expected {} at byte {}", wanted, at_)};
+  return {ErrorCode::invalid_data, fmt::format("the snapshot is corrupt: expected {} at byte {}", wanted, at_)};
 }
 
 [[gnu::noinline]] Error SnapshotReader::missing_tag(std::uint8_t tag) const {

@@ -116,8 +116,10 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
     changes.emplace_back(std::make_shared<const Program>(move.program));
   } else if (!is(MoveState::leaving, MoveState::called_off) && !is(MoveState::moved, MoveState::confirmed)) {
     return Error(ErrorCode::invalid_argument,
-                 "invalid state transition for a move. Hint: check the current state with `varpulis moves`, and start "
-                 "the move again if it was aborted");
+                 fmt::format("the move of pipeline {} cannot change from `{}` to `{}`, so it was left unchanged. Hint: "
+                             "`varpulis moves` shows which server has the pipeline; repeat the move if it is still on "
+                             "the source, and report this as a bug",
+                             move.program.name, name(command.from), name(command.to)));
   }
   move.state = command.to;
   if (!move.has_state()) move.program.source.clear();

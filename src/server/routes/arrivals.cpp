@@ -59,7 +59,8 @@ void take_decision(Services& services, const CallPtr& call) {
     VARPULIS_TRY(const std::optional<bool> has_moved, body.truth_if_given("moved"));
     VARPULIS_TRY(const std::optional<std::int64_t> generation, body.number_if_given("generation"));
     if (!has_moved || !generation)
-      return Error(ErrorCode::invalid_argument, "Invalid request body: missing field `moved` or `generation`");
+      return Error(ErrorCode::invalid_argument, fmt::format("Invalid request body: missing field `{}`",
+                                                            has_moved.has_value() ? "generation" : "moved"));
     VARPULIS_TRY(const std::optional<std::string> source, body.text_if_given("source"));
     VARPULIS_TRY(const bool is_settled,
                  services.arrivals.decide(call->move->id, *has_moved, static_cast<std::uint64_t>(*generation),
