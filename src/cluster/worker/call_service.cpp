@@ -48,9 +48,9 @@ void answer_call(const CallService& service, PullCall call, const Done<PullCall:
 void answer_call(const CallService& service, PushCall call, const Done<PushCall::Answer>& done) {
   if (const auto holding = service.agent.holding_of(call.program)) return holding->push(std::move(call), done);
   done(Error(ErrorCode::unavailable,
-             fmt::format("the pipeline was reassigned or removed while its worker was receiving the state. Hint: wait "
+             fmt::format("pipeline {} was reassigned or removed while its worker was receiving the state. Hint: wait "
                          "until `varpulis cluster status` shows stable workers, then repeat the {}",
-                         call.is_restore ? "restore" : "move")));
+                         call.program, call.is_restore ? "restore" : "move")));
 }
 void answer_call(const CallService& service, const RenewRowNumbersCall& call, const Done<Nothing>& done) {
   const Result<void> renewed = service.worker.renew_row_numbers(call.program);

@@ -29,8 +29,8 @@ class Restorer {
     if (done) return std::move(notes_);
     return Error(done.error().code(),
                  add_to_hint(with_default_hint(before_hint(done.error().message(), "; the restore is incomplete"),
-                                               "fix the cause"),
-                             "then restore again with --replace, which overwrites what was already restored"));
+                                               "fix the cause and repeat the restore"),
+                             "the next attempt needs --replace, which overwrites what was already restored"));
   }
 
  private:
