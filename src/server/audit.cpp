@@ -139,11 +139,10 @@ Result<tenancy::AuditPage> Audit::read_memory(const tenancy::AuditFilter& filter
 std::string Audit::take_trouble() {
   const MutexLock lock(mutex_);
   const std::uint64_t lost = std::exchange(lost_, 0);
-  return lost == 0
-             ? std::string()
-             : with_default_hint(
-                   fmt::format("failed to write {} audit log entries: {}", lost, trouble_),
-                   "these entries are lost; check that the storage of the audit log is writable and has free space");
+  return lost == 0 ? std::string()
+                   : with_default_hint(
+                         fmt::format("failed to write {} audit log entries, which are lost: {}", lost, trouble_),
+                         "check that the storage of the audit log is writable and has free space");
 }
 
 }  // namespace varpulis::server

@@ -12,7 +12,10 @@ using MoveState = Move::State;
 Result<Move> move_in_state(const std::string& id, MoveState state, const Contents& now) {
   const std::shared_ptr<const Move> move = now.moves.find(id);
   if (!move)
-    return Error(ErrorCode::not_found, fmt::format("move '{}' not found. Hint: `varpulis moves` lists the moves", id));
+    return Error(ErrorCode::not_found,
+                 fmt::format("move '{}' was canceled or removed in the meantime. Hint: run `varpulis pipelines` on "
+                             "both servers, and start the move again if the pipeline is still on the source",
+                             id));
   if (move->state != state)
     return Error(ErrorCode::unavailable,
                  "the state of the move changed during the request. Hint: check `varpulis moves` "

@@ -133,8 +133,10 @@ Result<RowEncoder::Version> RowEncoder::extend(const std::string& subject, const
   const schema::SchemaSource source{.files = {{.name = "derived.proto", .text = std::move(text)}}};
   VARPULIS_TRY(version, version_of(source));
   if (!version.derived)
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("the derived schema would exceed {} fields", schema::derived_nodes_max));
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format("the derived schema would exceed {} fields. Hint: emit fewer distinct fields, or set `schema`",
+                    schema::derived_nodes_max));
   VARPULIS_TRY(version.id, registry_->add(subject, language_.registry_type, source.files));
   return version;
 }

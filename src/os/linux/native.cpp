@@ -41,7 +41,9 @@ std::error_code File::reserve(std::uint64_t size) const {
 
 Result<Pipe> make_pipe() {
   if (int ends[2] = {}; ::pipe2(ends, O_CLOEXEC) == 0) return Pipe{adopt(ends[0]).value, adopt(ends[1]).value};
-  return Error(ErrorCode::unavailable, "cannot create a pipe: " + last_error().message());
+  return Error(ErrorCode::unavailable,
+               "cannot create a pipe: " + last_error().message() +
+                   ". Hint: retry; if this persists, raise the open-file limit of the process (`ulimit -n`)");
 }
 
 bool die_with_parent() { return ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0; }

@@ -29,7 +29,9 @@ constexpr std::size_t message_bytes_max = 4000;  // fits into a pipe without a r
 Result<SnapshotProcess> SnapshotProcess::begin(const std::function<Result<void>()>& work) {
   VARPULIS_TRY(Pipe errors, make_pipe());
   const pid_t parent = ::getpid(), child = ::fork();
-  if (child < 0) return Error(ErrorCode::unavailable, "cannot start the snapshot process: " + last_error().message());
+  if (child < 0)
+    return Error(ErrorCode::unavailable, "cannot start the snapshot process: " + last_error().message() +
+                                             ". Hint: free memory, or raise the process limit (`ulimit -u`)");
   if (child == 0) run_in_snapshot(work, parent, errors.writer);
   return SnapshotProcess(child, std::move(errors.reader));
 }
