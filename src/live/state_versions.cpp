@@ -2,6 +2,7 @@
 // next one begins.
 #include <filesystem>
 
+#include "base/hinted_message.h"
 #include "live/state_folder.h"
 #include "os/text_file.h"
 
@@ -28,9 +29,12 @@ Result<void> StateFolder::begin_version(const ProgramFiles& version, const catal
   const std::string& name = version.files.front().name;
   const Result<std::shared_ptr<const plan::Plan>> plan = compile();
   if (!plan) {
-    options_.tell(Severity::note,
-                  fmt::format("{} has changed, and the new version processes the pending journal entries: {}", name,
-                              plan.error().message()));
+    options_.tell(
+        Severity::note,
+        fmt::format(
+            "{} has changed, and the new version processes the pending journal entries: {}. Hint: no action is needed "
+            "and no event is lost, but the results since the last checkpoint may differ from those already sent",
+            name, without_hint(plan.error().message())));
     return keep_version(version, catalog);
   }
   options_.tell(

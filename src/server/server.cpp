@@ -256,7 +256,10 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
   if (found.route == nullptr)
     return refusal(
         404, "not_found",
-        "there is no such path. Hint: check the URL; GET /api/v1/openapi.json lists the routes of this server");
+        options_.has_probes_alone
+            ? "there is no such path. Hint: this port serves only health checks and metrics; send the request to the "
+              "API port (--port)"
+            : "there is no such path. Hint: check the URL; GET /api/v1/openapi.json lists the routes of this server");
   Call call;
   call.peer = peer;
   if (std::optional<net::HttpAnswer> refused = turn_away(found, request, call)) return refused;

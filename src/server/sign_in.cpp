@@ -233,9 +233,11 @@ Result<void> SignIn::keep_administrator(std::string_view password) {
     return added ? Result<void>() : std::move(added).error();
   }
   if (!user->tenant.empty())
-    return Error(ErrorCode::already_exists, fmt::format("a tenant has a user named `{}`, which is reserved for "
-                                                        "--admin-password. Hint: remove that user first",
-                                                        administrator));
+    return Error(
+        ErrorCode::already_exists,
+        fmt::format("tenant {0} has a user named `{1}`, which is reserved for --admin-password. Hint: start the "
+                    "server without that option, and remove the user with DELETE /api/v1/orgs/{0}/members/{2}",
+                    user->tenant, administrator, user->id));
   VARPULIS_TRY(const bool is_same, identity::is_password(password, user->password_hash));
   return change(
       *user,

@@ -69,9 +69,9 @@ std::optional<net::HttpAnswer> StandbyFront::check(const net::HttpRequest& reque
   if (is_own_probe(request)) return options_.has_probes_alone ? std::nullopt : check_probe(request, options_.key);
   if (is_about_peers(request)) return std::nullopt;
   if (options_.has_probes_alone)
-    return refusal(
-        404, "not_found",
-        "there is no such path. Hint: check the URL against /api/v1/openapi.json on the leading coordinator");
+    return refusal(404, "not_found",
+                   "there is no such path. Hint: this port serves only health checks and metrics; send the request to "
+                   "the API port (--port)");
   return proxy_->take_seat(request, body_bytes_max(request));
 }
 

@@ -75,9 +75,9 @@ std::optional<net::HttpAnswer> WorkerFront::check(const net::HttpRequest& reques
   if (std::optional<net::HttpAnswer> rejected = check_transport(request)) return rejected;
   if (is_own_probe(request)) return options_.has_probes_alone ? std::nullopt : check_probe(request, options_.key);
   if (options_.has_probes_alone)
-    return refusal(
-        404, "not_found",
-        "there is no such path. Hint: check the URL against /api/v1/openapi.json on the leading coordinator");
+    return refusal(404, "not_found",
+                   "there is no such path. Hint: this port serves only health checks and metrics; send the request to "
+                   "the API port (--port)");
   if (!is_call(request)) {
     const bool is_direct = direct() != nullptr && data_path_.load()->serves(request);
     return is_direct ? direct()->check(request) : proxy_->take_seat(request, Route::large_body);
