@@ -256,9 +256,10 @@ class TableFileSink final : public catalog::Sink {
   Result<std::uint64_t> rows_at(std::string_view place) const {
     if (const std::optional<std::uint64_t> rows = number_between(place, place_prefix, "")) return *rows;
     return Error(ErrorCode::invalid_data,
-                 fmt::format("the checkpoint position `{}` of {} belongs to another format. Hint: set `format` to the "
-                             "previous format, or use another path",
-                             place, name_));
+                 fmt::format("cannot resume the table output {}: the checkpoint (position `{}`) was saved while its "
+                             "file connector wrote another format, such as JSON Lines or CSV. Hint: undo the change of "
+                             "that connector's `format`, or give the connector a new `path`",
+                             name_, place));
   }
 
   Result<os::File> open_staged(const std::string& path, os::Create create) const {
