@@ -120,7 +120,8 @@ SchemaMessages::Known& SchemaMessages::known(std::optional<std::uint32_t> id) {
       entry->failure =
           with_default_hint(fmt::format("cannot use {}: {}", id ? fmt::format("schema ID {}", *id) : "the schema",
                                         opened.error().message()),
-                            "check `format` and `schema`");
+                            "correct the schema in the registry or in the connector's `schema` file; if both are set, "
+                            "they must be compatible");
   }
   last_id_ = id;
   return *(last_ = entry);

@@ -118,7 +118,15 @@ Result<void> Types::load(std::string_view definition) {
       symbols.emplace(integer_in(member_of(symbol, "number")).value_or(0), text_at(symbol, "name"));
   }
   if (load_messages() && load_selection()) return {};
-  return Error(ErrorCode::invalid_data, "the Protobuf schema is corrupt, or a message has more than 4096 fields");
+  for (const data::Value& message : items_at(document_, "messages")) {
+    if (const std::size_t count = items_at(message, "fields").size(); count > message_fields_max)
+      return Error(ErrorCode::invalid_data, fmt::format("the Protobuf message `{}` has {} fields, and the limit is {}. "
+                                                        "Hint: move some fields into nested messages",
+                                                        text_at(message, "name"), count, message_fields_max));
+  }
+  return Error(ErrorCode::invalid_data,
+               "the Protobuf schema is corrupt. Hint: check that `protoc` accepts the .proto file, then register or "
+               "deploy it again");
 }
 
 }  // namespace varpulis::protobuf
