@@ -181,8 +181,9 @@ struct Decision {
     if (program.partitioning != old->partitioning &&
         (program.partitioning.is_by_source || old->partitioning.is_by_source))
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("cannot change the source partitioning of {}. Hint: deploy a new pipeline with the new "
-                               "`partitioned_by`, then remove this one",
+                   fmt::format("cannot change the source partitioning of {}: with `partitioned_by`, the key and the "
+                               "number of tasks are fixed at deployment. Hint: deploy a new pipeline with the "
+                               "--partitions and `partitioned_by` that you need, then remove this one",
                                old->name));
     VARPULIS_CHECK(check_program(program));
     Changes changes = program.source == old->source ? Changes() : version_changes(*old, program);
