@@ -114,7 +114,8 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
     if (move.program.partitioning.is_by_source && !is_task(move.program.id) &&
         tasks_in(now.programs, move.program.id).size() != move.program.partitioning.count)
       return Error(ErrorCode::invalid_data,
-                   fmt::format("the backup lacks tasks of {}. Hint: use another backup", move.program.name));
+                   fmt::format("the backup lacks the state of some partitions of {}. Hint: use another backup",
+                               move.program.name));
   } else if (is(MoveState::moved, MoveState::called_off) || is(MoveState::confirmed, MoveState::called_off)) {
     changes.emplace_back(std::make_shared<const Program>(move.program));
   } else if (!is(MoveState::leaving, MoveState::called_off) && !is(MoveState::moved, MoveState::confirmed)) {

@@ -111,7 +111,9 @@ Result<Mirror::Standing> Mirror::follow(SharedLog::Head head) {
   }
   const auto take = [&](const std::vector<std::string>& records, std::uint64_t number) -> Result<void> {
     if (follower_.is_stopped())
-      return Error(ErrorCode::unavailable, "this coordinator is shutting down. Hint: retry after it has restarted");
+      return Error(ErrorCode::unavailable,
+                   "this coordinator is shutting down. Hint: no action is needed; its replica catches up automatically "
+                   "after the next start");
     standing.number = number;
     return replica_.apply(records, {.log = standing.head.log, .number = number});
   };
