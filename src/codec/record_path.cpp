@@ -14,10 +14,12 @@ Result<RecordPath> RecordPath::parse(std::string_view text) {
   while (true) {
     const std::size_t end = std::min(rest.find(mark), rest.size());
     if (end == 0) {
-      return Error(ErrorCode::invalid_argument, fmt::format("invalid record path `{}`. Hint: use a path such as "
-                                                            "Records[], or resourceLogs[].scopeLogs[].logRecords[] for "
-                                                            "nested arrays",
-                                                            text));
+      return Error(
+          ErrorCode::invalid_argument,
+          fmt::format("invalid record path `{}`: an array has no field name. Hint: write the path inside one record, "
+                      "without a leading `[]`, such as Records[], or resourceLogs[].scopeLogs[].logRecords[] for "
+                      "nested arrays",
+                      text));
     }
     path.lists_.emplace_back(rest.substr(0, end));
     if (end == rest.size()) return path;
