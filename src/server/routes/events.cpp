@@ -96,7 +96,8 @@ void take_event(Services& services, const CallPtr& call) {
     if (!check_taken(*call, *running, answer)) return;
     if (answer->bad_records > 0)
       return call->refuse(400, "invalid_request",
-                          "cannot parse the event. Hint: see the pipeline's dead-letter queue for the cause");
+                          "cannot parse the event. Hint: `varpulis dlq list --program PIPELINE` shows the cause; "
+                          "correct the event and send it again");
     const std::string_view head =
         answer->repeated > 0 ? R"({"accepted": true, "repeated": true)" : R"({"accepted": true)";
     call->answer(200, open_answer(head, answer->results) + '}', headers);

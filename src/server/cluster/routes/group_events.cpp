@@ -117,7 +117,9 @@ void inject_event(Services& services, const CallPtr& call, const GroupPtr& group
                                   "key for each distinct request");
             if (taken->bad_records > 0)
               return call->refuse(400, "invalid_request",
-                                  "cannot parse the event. Hint: see the pipeline's dead-letter queue for the cause");
+                                  fmt::format("pipeline {} cannot parse the event. Hint: `varpulis dlq list --program "
+                                              "{}` shows the cause; correct the event and send it again",
+                                              name, id));
             JsonObject text;
             text.set("routed_to", name).set("worker_id", member_state(services, id).machine);
             text.set("worker_response",
