@@ -1,5 +1,6 @@
 #pragma once
 #include <algorithm>
+#include <compare>
 #include <map>
 #include <memory>
 #include <optional>
@@ -38,6 +39,23 @@ struct Reason {
   data::Value left, right;
   std::optional<SourceSpan> at;  // of the condition in the program
   bool is_negation = false;      // an event of a preceding NOT bars the step
+  std::optional<double> distance = {};  // see distance_of()
+  std::string as_found = {};            // VPL that holds for exactly these values; empty unless both are numbers
+};
+
+/// How far an event was from being accepted. Less is nearer.
+struct Gap {
+  std::int64_t failed = 0;      // conditions and time limits
+  std::int64_t unmeasured = 0;  // those without a distance
+  double distance = 0;          // the sum of the others
+
+  [[nodiscard]] static Gap unknown() { return {.failed = INT64_MAX}; }
+  void add(std::optional<double> of_failure) {
+    ++failed;
+    if (of_failure) distance += *of_failure;
+    else ++unmeasured;
+  }
+  friend auto operator<=>(const Gap&, const Gap&) = default;
 };
 
 /// An event of the type that a run waited for, and why it was not taken.
@@ -63,18 +81,24 @@ struct Run {
   std::vector<Refusal> refusals;       // the nearest ones
   std::uint64_t refused = 0;           // all of them
   std::uint32_t step = 0;              // the furthest that has taken something
+  std::int64_t steps_matched = 0;      // each required repetition counts as a step
+  std::optional<Refusal> nearest;      // of a missing step, by thresholds or time limits only
+  Gap gap = Gap::unknown();            // of `nearest`, or of an event after the timeout
 
   /// How near it came to a match that it did not give; more is nearer.
-  [[nodiscard]] auto nearness() const { return std::make_tuple(!matched, step, events.size() + left_out); }
+  [[nodiscard]] auto nearness() const {
+    return std::make_tuple(!matched, steps_matched, -gap.failed, -gap.distance, step, events.size() + left_out);
+  }
 };
 
 /// Rows that an operator did not let through.
 struct Stop {
   std::string stream, by;   // "where(level > 3)"
   std::uint64_t events = 0;
-  EventPtr example;         // the first
+  EventPtr example;             // the nearest miss
   std::vector<Reason> reasons;  // of the example
   std::optional<SourceSpan> at;  // of the operator in the program
+  std::int64_t depth = 0;        // increases along the path of a row
 };
 
 /// A match that concerns the question.
@@ -95,6 +119,18 @@ struct Change {
   EventTime time;                           // of the match
   std::vector<std::uint64_t> positions;     // of its events
   double cost = 0;                          // how far from the rule, among changes of its kind
+};
+
+/// An attempt to produce output, and why it failed.
+struct Miss {
+  std::int64_t steps = 0;  // as Run::steps_matched
+  Gap gap = {};
+  std::string summary = {};
+  EventPtr event = nullptr;
+  std::vector<Reason> reasons = {};
+
+  /// Less is nearer.
+  [[nodiscard]] auto rank() const { return std::pair(-steps, gap); }
 };
 
 struct Answer {
@@ -123,6 +159,9 @@ struct Answer {
   std::vector<Change> changes;                   // the nearest first
   std::uint64_t changes_tried = 0;
   std::vector<std::string> notes;
+  std::int64_t consumed_depth = 0;  // the greatest Stop::depth in `went_into`
+  std::optional<Miss> late_match;   // the nearest one that only `within` prevented
+  std::optional<Miss> nearest_miss;
 
   /// Whether the rule gave what the question is about.
   [[nodiscard]] bool has_come_out() const {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "data/duration_text.h"
+#include "whynot/distance.h"
 #include "whynot/firings.h"
 #include "whynot/relaxation.h"
 #include "whynot/wording.h"
@@ -27,6 +28,10 @@ class Search {
     }
     for (const FoundMatch& match : answer.matches) {
       if (match.came_out) known_.insert(match.positions);
+    }
+    for (Run& each : answer.runs) {
+      if (each.end == catalog::PatternObserver::End::expired)
+        timed_out_.emplace(each.events.front().event->position, &each);
     }
     for (const SurveyedMatch& match : matches) {
       if (match.came_out) known_events_.insert(match.events);
@@ -84,7 +89,7 @@ class Search {
       case Kind::bound: return add_bound(relaxation, found);
       case Kind::count: return add_count(relaxation, found);
       case Kind::condition:
-      case Kind::filter: add_condition(relaxation, found); return {};
+      case Kind::filter: return add_condition(relaxation, found);
       case Kind::negation: add_negation(relaxation, found); return {};
       case Kind::policy:
       case Kind::operation: add(relaxation.kind, fmt::format("without `{}`", relaxation.text), found.front(), 1); return {};
@@ -112,12 +117,34 @@ class Search {
     return most;
   }
 
+  /// A partial match that timed out never sees its late event, so the distance comes from the rule without `within`.
+  void note_late(const Firing& firing, std::uint64_t bound) {
+    const Firing::Taken &first = firing.events.front(), &last = firing.events.back();
+    const catalog::Obstacle late{.kind = catalog::Obstacle::Kind::within,
+                                 .left = data::Value::duration(elapsed(first.time, last.time)),
+                                 .right = data::Value::duration(bound),
+                                 .why = {}};
+    Miss miss{.summary = fmt::format("event {} at {} was too late to complete the match that started with event {}",
+                                     last.position, format_time(last.time), first.position)};
+    miss.reasons.push_back(reason_of(late, *pattern_, last.step));
+    miss.gap = gap_of(miss.reasons);
+    std::vector<std::uint64_t> taken(pattern_->steps.size());
+    for (const Firing::Taken& each : firing.events) {
+      if (elapsed(first.time, each.time) <= bound && ++taken[each.step] <= pattern_->steps[each.step].min) ++miss.steps;
+    }
+    const auto [begin, end] = timed_out_.equal_range(first.position);
+    for (auto each = begin; each != end; ++each) each->second->gap = std::min(each->second->gap, miss.gap);
+    if (!answer_.late_match || miss.rank() < answer_.late_match->rank()) answer_.late_match = std::move(miss);
+  }
+
   Result<void> add_bound(const Relaxation& relaxation, const std::vector<Firing>& found) {
     std::vector<const Firing*> nearest;
     for (const Firing& each : found) {
       if (needed(relaxation, each) > *relaxation.bound) nearest.push_back(&each);
     }
     std::ranges::stable_sort(nearest, {}, [&](const Firing* each) { return needed(relaxation, *each); });
+    if (!relaxation.step)
+      std::ranges::for_each(nearest, [&](const Firing* each) { note_late(*each, *relaxation.bound); });
     for (std::size_t i = 0; i < nearest.size() && i < 2; ++i) {
       const std::uint64_t bound = needed(relaxation, *nearest[i]);
       VARPULIS_TRY(const std::vector<Firing> exact, firings(relaxation.with(data::duration_literal(bound))));
@@ -199,7 +226,7 @@ class Search {
     return {};
   }
 
-  void add_condition(const Relaxation& relaxation, std::vector<Firing> found) {
+  Result<void> add_condition(const Relaxation& relaxation, std::vector<Firing> found) {
     // Each is looked for among all that was refused or stopped; what is told of its own run, or of the match itself, has the right values.
     std::set<std::uint64_t> begun;
     for (const Run& run : answer_.runs) {
@@ -218,25 +245,59 @@ class Search {
     double best_cost = unequal;
     for (const Firing& each : found) {
       const std::optional<Reason> reason = seen_at(relaxation, each);
-      double cost = unequal;
-      if (reason) {
-        for (const std::string_view comparison : {"<", ">"}) {
-          const std::optional<double> distance = reason->text.find(comparison) == std::string::npos ? std::nullopt : shortfall(comparison, reason->left, reason->right);
-          const std::optional<double> size = distance ? shortfall(comparison, data::Value::integer(0), reason->right) : std::nullopt;
-          if (distance) cost = *distance / std::max(size.value_or(1), 1e-9);
-        }
-      }
+      const double cost = reason ? reason->distance.value_or(unequal) : unequal;
       if (best == nullptr || cost < best_cost || (reason && !best_reason)) {
         best = &each;
         best_reason = reason;
         best_cost = cost;
       }
     }
-    std::string text = fmt::format("without `{}`", relaxation.text);
-    if (best_reason && !best_reason->found.empty()) {
-      text = fmt::format("if `{}` had held: {}{}", relaxation.text, best_reason->found, more_events(*best_reason));
+    VARPULIS_TRY(const bool has_nearer, add_nearer(relaxation, best_cost));
+    if (has_nearer) return {};
+    if (best_reason && !best_reason->found.empty()) add_held(relaxation, *best_reason, *best);
+    else add(relaxation.kind, fmt::format("without `{}`", relaxation.text), *best, best_cost);
+    return {};
+  }
+
+  void add_held(const Relaxation& relaxation, const Reason& reason, const Firing& firing) {
+    add(relaxation.kind, fmt::format("if `{}` had held: {}{}", relaxation.text, reason.found, more_events(reason)),
+        firing, reason.distance.value_or(unequal));
+  }
+
+  /// The cases in which only this condition failed, by distance.
+  [[nodiscard]] std::map<double, const Reason*> sole_failures(SourceSpan condition) const {
+    std::map<double, const Reason*> found;
+    const auto consider = [&](const std::vector<Reason>& reasons) {
+      if (reasons.size() != 1 || reasons.front().as_found.empty()) return;
+      const Reason& reason = reasons.front();
+      if (reason.at->file == condition.file && reason.at->begin == condition.begin)
+        found.emplace(*reason.distance, &reason);
+    };
+    for (const Run& run : answer_.runs) {
+      if (run.nearest) consider(run.nearest->reasons);
     }
-    add(relaxation.kind, std::move(text), *best, best_cost);
+    for (const FoundMatch& match : answer_.matches) {
+      if (match.stop) consider(match.stop->reasons);
+    }
+    for (const Refusal& each : answer_.not_opened) consider(each.reasons);
+    for (const Stop& stop : answer_.stops) consider(stop.reasons);
+    return found;
+  }
+
+  /// Without its condition, a step accepts the first event instead of the nearest. This admits only the nearest values.
+  Result<bool> add_nearer(const Relaxation& relaxation, double known_distance) {
+    constexpr std::uint64_t attempts_max = 2;
+    const std::uint64_t tried_max = std::min<std::uint64_t>(tried_ + attempts_max, changes_tried_max);
+    const SourceSpan condition = *relaxation.reason.at;
+    for (const auto& [distance, reason] : sole_failures(condition)) {
+      if (distance >= known_distance || tried_ >= tried_max) break;
+      const std::string widened = fmt::format("(({}) or ({}))", program_.sources.text(condition), reason->as_found);
+      VARPULIS_TRY(const std::vector<Firing> exact, firings(relaxation.with(widened)));
+      if (exact.empty()) continue;
+      add_held(relaxation, *reason, exact.front());
+      return true;
+    }
+    return false;
   }
 
   // ---- Negations ----
@@ -262,6 +323,7 @@ class Search {
   catalog::PatternPtr pattern_;
   std::set<std::vector<std::uint64_t>> known_;
   std::set<std::vector<std::int64_t>> known_events_;  // SurveyedMatch::events
+  std::multimap<std::uint64_t, Run*> timed_out_;      // by the position of the first event
   std::uint64_t tried_ = 0;
   bool has_too_many_ = false;  // a change gives more matches than were looked at
 };

@@ -44,7 +44,13 @@ void Firings::match(const catalog::MatchRecord& record) {
   else if (may_come_later_) by_root_.insert_or_assign(record.root, std::move(firing));
 }
 
+void Firings::rows_passed(std::string_view /*stream*/, std::size_t /*op*/, const data::Rows& in,
+                          const data::Rows& /*out*/) {
+  if (!is_pattern_) fitting_.add_derived(in);
+}
+
 void Firings::stage_left(std::string_view stream, const data::Rows& rows) {
+  if (!is_pattern_) fitting_.add_derived(rows);
   if (stream != rule_.name) return;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::uint64_t root = rows.root(i);
@@ -56,7 +62,8 @@ void Firings::stage_left(std::string_view stream, const data::Rows& rows) {
         came_out_in_epoch_.insert(root);
       }
     } else if (fitting_.contains(root)) {
-      came_out_.push_back({.id = {}, .time = rows.time(i), .events = {{.position = root, .time = rows.time(i)}}});
+      came_out_.push_back(
+          {.id = {}, .time = rows.time(i), .events = {{.position = position_of(rows, i), .time = rows.time(i)}}});
     }
   }
 }

@@ -52,6 +52,7 @@ class Firings final : public Spectator, public Entrance {
 
   bool before(const data::Epoch& epoch) override;
   void match(const catalog::MatchRecord& record) override;
+  void rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) override;
   void stage_left(std::string_view stream, const data::Rows& rows) override;
   [[nodiscard]] bool may_begin(const data::Rows& /*rows*/, std::size_t /*i*/, std::int64_t row) override { return first_rows_.contains(row); }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "whynot/distance.h"
 #include "whynot/survey.h"
 #include "whynot/wording.h"
 
@@ -10,6 +11,13 @@ namespace {
 
 /// The stream of the program: operators before its first arrow are a stage of their own, named `Stream#1`.
 std::string stream_of(const plan::Stage& stage) { return stage.name.substr(0, stage.name.find('#')); }
+
+/// The Stop::depth of a stage's input filters; its operators follow.
+std::int64_t depth_of_inputs(const plan::Plan& plan, const plan::Stage& stage) {
+  std::int64_t depth = 0;
+  for (const std::uint32_t rank : stage.upstream) depth += std::ssize(plan.stages[rank].operators) + 1;
+  return depth;
+}
 
 }  // namespace
 
@@ -63,11 +71,15 @@ void Inspection::check_filters(std::string_view type, const data::Rows& rows, co
     for (const plan::Input& input : stage.inputs) {
       if (input.type != type || !input.filter) continue;
       const data::ColumnPtr holds = input.filter->evaluate(rows, evaluation_);
+      data::Bitmap dropped(rows.size(), false);
       concerned.for_each([&](std::size_t i) {
         const data::Value value = holds->value(i);
-        if (value.kind() == data::Kind::boolean && value.as_boolean()) return;
-        stopped(stream_of(stage), fmt::format("{} where {}", input.type, input.filter->text()), rows, i, input.conjuncts);
+        dropped.set(i, value.kind() != data::Kind::boolean || !value.as_boolean());
       });
+      stopped({.stream = stream_of(stage),
+               .by = fmt::format("{} where {}", input.type, input.filter->text()),
+               .depth = depth_of_inputs(plan_, stage)},
+              rows, dropped, input.conjuncts);
     }
   }
 }
@@ -90,17 +102,27 @@ EventPtr Inspection::event_of(const data::Rows& rows, std::size_t i, bool fits) 
   return event;
 }
 
-void Inspection::stopped(const std::string& stream, std::string by, const data::Rows& rows, std::size_t i, const catalog::Conjuncts& conjuncts,
-                         std::optional<SourceSpan> at) {
-  const auto [place, is_new] = stop_of_.try_emplace({stream, by}, seen_.stops.size());
-  if (is_new) {
-    seen_.stops.push_back({.stream = stream, .by = std::move(by), .example = event_of(rows, i, true), .reasons = reasons(conjuncts, rows, i), .at = at});
-  }
-  ++seen_.stops[place->second].events;
+void Inspection::stopped(Stop stop, const data::Rows& rows, const data::Bitmap& dropped,
+                         const catalog::Conjuncts& conjuncts) {
+  if (!dropped.any()) return;
+  const auto [place, is_new] = stop_of_.try_emplace({stop.stream, stop.by}, seen_.stops.size());
+  if (is_new) seen_.stops.push_back(std::move(stop));
+  Stop& known = seen_.stops[place->second];
+  known.events += dropped.count();
+  const auto [gap, row] = nearest_row(conjuncts, rows, dropped, evaluation_);
+  if (!is_new && gap >= gap_of(known.reasons)) return;
+  known.example = event_of(rows, row, true);
+  known.reasons = reasons(conjuncts, rows, row);
 }
 
 Stop Inspection::stop_of_match(const catalog::BoundOperator& by, const data::Rows& rows, std::size_t i) {
-  return {.stream = stream_of(rule_), .by = by.spec->describe(), .events = 1, .example = event_of(rows, i, true), .reasons = reasons(by.conjuncts, rows, i), .at = by.at};
+  return {.stream = stream_of(rule_),
+          .by = by.spec->describe(),
+          .events = 1,
+          .example = event_of(rows, i, true),
+          .reasons = reasons(by.conjuncts, rows, i),
+          .at = by.at,
+          .depth = &by - rule_.operators.data()};
 }
 
 // ---- Rows in the streams ----
@@ -113,12 +135,17 @@ void Inspection::rows_passed(std::string_view stream, std::size_t op, const data
   std::unordered_set<std::uint64_t> passed;
   for (std::size_t i = 0; i < out.size(); ++i) passed.insert(out.root(i));
   const bool behind_match = &*stage == &rule_ && pattern_ && op > match_op_;
+  if (!behind_match) setting_.add_derived(in, fitting_);
+  const std::int64_t depth = depth_of_inputs(plan_, *stage) + 1 + static_cast<std::int64_t>(op);
+  data::Bitmap dropped(in.size(), false);
   std::shared_ptr<const data::Rows> kept;  // `in`, where matches of this epoch were stopped
   for (std::size_t i = 0; i < in.size(); ++i) {
     const std::uint64_t root = in.root(i);
     if (passed.contains(root)) continue;
     if (!lets_through(*by.spec)) {
-      if (!behind_match && !by.spec->passes_event() && fitting_.contains(root)) ++seen_.went_into[fmt::format("`{}` of {}", by.spec->describe(), stream_of(*stage))];
+      if (behind_match || by.spec->passes_event() || !fitting_.contains(root)) continue;
+      seen_.consumed_depth = std::max(seen_.consumed_depth, depth);
+      ++seen_.went_into[fmt::format("`{}` of {}", by.spec->describe(), stream_of(*stage))];
     } else if (behind_match) {
       if (const auto match = match_of_root_.find(root); match != match_of_root_.end()) {
         seen_.matches[match->second].stop = stop_of_match(by, in, i);
@@ -127,13 +154,16 @@ void Inspection::rows_passed(std::string_view stream, std::size_t op, const data
         stopped_in_epoch_.insert_or_assign(root, StoppedMatch{.by = &by, .rows = kept, .row = i});
       }
     } else if (fitting_.contains(root)) {
-      stopped(stream_of(*stage), by.spec->describe(), in, i, by.conjuncts, by.at);
+      dropped.set(i, true);
     }
   }
+  stopped({.stream = stream_of(*stage), .by = by.spec->describe(), .at = by.at, .depth = depth}, in, dropped,
+          by.conjuncts);
 }
 
 void Inspection::stage_left(std::string_view stream, const data::Rows& rows) {
   if (!streams_.contains(stream)) return;
+  if (!pattern_ || stream != rule_.name) setting_.add_derived(rows, fitting_);
   data::Bitmap concerned(rows.size(), false);
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::uint64_t root = rows.root(i);
@@ -180,6 +210,7 @@ void Inspection::begin(const data::Rows& rows, catalog::EvaluationContext& evalu
 }
 
 bool Inspection::at(std::size_t i) {
+  comparisons_ += followed_.size() - attended_.size();
   at_ = i;
   has_event_ = true;
   event_ = nullptr;
@@ -226,14 +257,17 @@ void Inspection::took(RunId run, std::uint32_t step) {
     own.events.erase(own.events.begin() + Run::events_kept_max / 2);
     ++own.left_out;
   }
-  ++own.taken[step];
+  const std::uint64_t count = ++own.taken[step], required = pattern_->steps[step].min;
+  if (count <= required) ++own.steps_matched;
+  if (count == required)
+    std::ranges::stable_sort(own.refusals, {}, [&](const Refusal& each) { return rank(&own, each); });
   own.step = std::max(own.step, step);
   if (current()->fits) followed_.insert(run);
   if (followed_.contains(run)) attend(run);
 }
 
 void Inspection::attend(RunId run) {
-  if (follows(run)) return;
+  if (attended_.contains(run)) return;
   const auto nearness = [&](RunId of) { return open_.at(of).nearness(); };
   if (attended_.size() < attended_max) {
     attended_.insert(run);
@@ -268,6 +302,12 @@ void Inspection::close(Run run, End why) {
   run.ended_by = current();
   run.deadline = deadline_;
   describe(run);
+  for (const Refusal& each : run.refusals) {
+    const Gap gap = gap_of(each.reasons);
+    if (is_satisfied(&run, each.step) || gap.unmeasured > 0 || gap >= run.gap) continue;
+    run.gap = gap;
+    run.nearest = each;
+  }
   finished_.push_back(std::move(run));
   if (finished_.size() >= 2 * runs_kept_max) forget_runs();
 }
@@ -311,12 +351,29 @@ void Inspection::describe(Run& run) const {
   if (run.id.alternative < pattern_->alternatives.size()) wait(pattern_->alternatives[run.id.alternative], wait);
 }
 
-void Inspection::add_refusal(std::vector<Refusal>& to, Refusal refusal) const {
-  // The nearest first: those that the question is about, then by how much stands in the way; earlier ones before later ones.
-  const auto rank = [](const Refusal& each) { return std::make_tuple(!each.event->fits, each.reasons.size()); };
-  const auto place = std::ranges::upper_bound(to, rank(refusal), {}, rank);
+/// Whether a step of the run needs no further events, so that its rejections did not prevent a match.
+bool Inspection::is_satisfied(const Run* run, std::uint32_t step) const {
+  if (run == nullptr) return false;
+  const auto taken = run->taken.find(step);
+  return (taken == run->taken.end() ? 0 : taken->second) >= pattern_->steps[step].min;
+}
+
+/// Less is nearer.
+std::tuple<bool, bool, Gap> Inspection::rank(const Run* run, const Refusal& refusal) const {
+  return {is_satisfied(run, refusal.step), !refusal.event->fits, gap_of(refusal.reasons)};
+}
+
+/// Keeps the current event if it is among the `kept_max` nearest. `run` is null for an event that opened none.
+void Inspection::add_refusal(Run* run, std::uint32_t step, const std::vector<catalog::Obstacle>& obstacles,
+                             std::size_t kept_max) {
+  std::vector<Refusal>& to = run == nullptr ? not_opened_ : run->refusals;
+  const std::tuple own(is_satisfied(run, step), !fits_[at_], gap_of(obstacles, *pattern_, step));
+  const auto place = std::ranges::upper_bound(to, own, {}, [&](const Refusal& each) { return rank(run, each); });
+  if (static_cast<std::size_t>(place - to.begin()) >= kept_max) return;
+  Refusal refusal{.event = current(), .step = step};
+  for (const catalog::Obstacle& each : obstacles) refusal.reasons.push_back(reason_of(each, *pattern_, step));
   to.insert(place, std::move(refusal));
-  if (to.size() > refusals_kept_max) to.pop_back();
+  if (to.size() > kept_max) to.pop_back();
 }
 
 void Inspection::refused(RunId run, std::uint32_t step, std::vector<catalog::Obstacle> obstacles) {
@@ -325,18 +382,14 @@ void Inspection::refused(RunId run, std::uint32_t step, std::vector<catalog::Obs
   // Events of another partition say something only where they are what the question is about.
   if (obstacles.front().kind == catalog::Obstacle::Kind::partition && (!setting_.has_condition() || !fits_[at_])) return;
   ++found->second.refused;
-  Refusal refusal{.event = current(), .step = step};
-  for (const catalog::Obstacle& each : obstacles) refusal.reasons.push_back(reason_of(each, *pattern_, step));
-  add_refusal(found->second.refusals, std::move(refusal));
+  add_refusal(&found->second, step, obstacles, attended_.contains(run) ? refusals_kept_max : 1);
 }
 
 void Inspection::not_opened(std::uint32_t /*alternative*/, std::uint32_t step, std::vector<catalog::Obstacle> obstacles) {
   // Runs do not keep each other from beginning where they are chosen: it was passed over.
   if (choice_ != nullptr && obstacles.front().kind == catalog::Obstacle::Kind::occupied) return;
   ++seen_.not_opened_count;
-  Refusal refusal{.event = current(), .step = step};
-  for (const catalog::Obstacle& each : obstacles) refusal.reasons.push_back(reason_of(each, *pattern_, step));
-  add_refusal(not_opened_, std::move(refusal));
+  add_refusal(nullptr, step, obstacles, refusals_kept_max);
 }
 
 void Inspection::conclude(Answer& answer) {
@@ -353,6 +406,7 @@ void Inspection::conclude(Answer& answer) {
   answer.stops = seen_.stops;
   answer.came_out = seen_.came_out;
   answer.went_into = seen_.went_into;
+  answer.consumed_depth = seen_.consumed_depth;
   answer.matches = seen_.matches;
   answer.matches_seen = seen_.matches.size() + matches_counted_;
   answer.has_too_many_matches = seen_.has_too_many_matches;
@@ -372,6 +426,12 @@ void Inspection::conclude(Answer& answer) {
         "only the first {} subsets of a partial match were examined; others may have been emitted. Hint: narrow "
         "the search with --around",
         subsets_looked_at_));
+  }
+  if (!compares_all()) {
+    answer.notes.push_back(fmt::format(
+        "after {} comparisons, rejected events were examined for only {} partial matches at a time, so a nearer miss "
+        "may exist. Hint: narrow the search with --where or --around",
+        comparisons_max, attended_max));
   }
   if (left_out_ > 0) {
     answer.notes.push_back(fmt::format(

@@ -24,6 +24,8 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
   static constexpr std::size_t matches_max = 20'000;      // then it is enough; those that an operator stopped are counted from half of it on
   static constexpr std::size_t refusals_kept_max = 50;    // of one run, and of events that opened none: the nearest ones
   static constexpr std::size_t attended_max = 64;         // open runs of which it is asked what they did not take
+  static constexpr std::uint64_t comparisons_max =
+      2'000'000;  // of events with the other open runs, to find nearer misses
 
   /// All outlive it; `rule` is the stage asked about. `choice`: what decides about the runs of the plan; null: there are all.
   Inspection(const plan::Plan& plan, const plan::Stage& rule, const Setting& setting, std::int64_t slack, RunChoice* choice = nullptr);
@@ -43,8 +45,10 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
   bool at(std::size_t i) override;
   void at_time(EventTime deadline) override;
   void at_end() override;
-  [[nodiscard]] bool follows_some() const override { return !attended_.empty(); }
-  [[nodiscard]] bool follows(RunId run) const override { return attended_.contains(run); }
+  [[nodiscard]] bool follows_some() const override { return compares_all() ? !followed_.empty() : !attended_.empty(); }
+  [[nodiscard]] bool follows(RunId run) const override {
+    return (compares_all() ? followed_ : attended_).contains(run);
+  }
   void opened(RunId run) override;
   void took(RunId run, std::uint32_t step) override;
   void matched(RunId run) override;
@@ -54,14 +58,16 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
 
  private:
   void check_filters(std::string_view type, const data::Rows& rows, const data::Bitmap& concerned);
-  void stopped(const std::string& stream, std::string by, const data::Rows& rows, std::size_t i, const catalog::Conjuncts& conjuncts,
-               std::optional<SourceSpan> at = std::nullopt);
+  void stopped(Stop stop, const data::Rows& rows, const data::Bitmap& dropped, const catalog::Conjuncts& conjuncts);
   [[nodiscard]] std::vector<Reason> reasons(const catalog::Conjuncts& conjuncts, const data::Rows& rows, std::size_t i);
   [[nodiscard]] EventPtr event_of(const data::Rows& rows, std::size_t i, bool fits) const;
   const EventPtr& current();
   [[nodiscard]] Stop stop_of_match(const catalog::BoundOperator& by, const data::Rows& rows, std::size_t i);
   void attend(RunId run);
-  void add_refusal(std::vector<Refusal>& to, Refusal refusal) const;
+  [[nodiscard]] bool compares_all() const { return comparisons_ <= comparisons_max; }
+  [[nodiscard]] bool is_satisfied(const Run* run, std::uint32_t step) const;
+  [[nodiscard]] std::tuple<bool, bool, Gap> rank(const Run* run, const Refusal& refusal) const;
+  void add_refusal(Run* run, std::uint32_t step, const std::vector<catalog::Obstacle>& obstacles, std::size_t kept_max);
   void close(Run run, End why);
   void forget_runs();
   void describe(Run& run) const;
@@ -104,6 +110,7 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
   std::vector<Run> finished_;
   std::vector<Refusal> not_opened_;
   std::uint64_t left_out_ = 0;
+  std::uint64_t comparisons_ = 0;
 };
 
 }  // namespace varpulis::whynot

@@ -7,6 +7,7 @@
 #include "vpl/parser.h"
 #include "whynot/changes.h"
 #include "whynot/inspection.h"
+#include "whynot/ranking.h"
 #include "whynot/survey.h"
 #include "whynot/vocabulary.h"
 #include "whynot/wording.h"
@@ -71,13 +72,12 @@ std::string_view name(catalog::PatternObserver::End end) {
   return {};
 }
 
-/// The nearest runs first: those that came furthest, with most events, and of these the latest to begin.
+/// Keeps the first of the ranked runs that did not match, and counts the others.
 void choose_runs(Answer& answer, std::size_t runs_max) {
   const auto open = std::ranges::stable_partition(answer.runs, [](const Run& run) { return !run.matched; });
   for (auto each = open.begin(); each != open.end(); ++each) ++answer.others[std::string(name(catalog::PatternObserver::End::completed))];
   answer.runs.erase(open.begin(), open.end());
   for (const auto& [end, count] : answer.forgotten) answer.others[std::string(name(end))] += count;
-  std::ranges::stable_sort(answer.runs, std::greater{}, &Run::nearness);
   for (std::size_t i = runs_max; i < answer.runs.size(); ++i) ++answer.others[std::string(name(answer.runs[i].end))];
   if (answer.runs.size() > runs_max) answer.runs.resize(runs_max);
 }
@@ -99,7 +99,12 @@ void correct_outcomes(const std::vector<SurveyedMatch>& surveyed, const plan::St
     match.came_out = known->second->came_out;
     const catalog::BoundOperator* const by = match.came_out || !known->second->stopped_by ? nullptr : &rule.operators[*known->second->stopped_by];
     if (by == nullptr || !lets_through(*by->spec)) match.stop.reset();
-    else if (!match.stop || match.stop->by != by->spec->describe()) match.stop = Stop{.stream = rule.name, .by = by->spec->describe(), .events = 1, .at = by->at};
+    else if (!match.stop || match.stop->by != by->spec->describe())
+      match.stop = Stop{.stream = rule.name,
+                        .by = by->spec->describe(),
+                        .events = 1,
+                        .at = by->at,
+                        .depth = by - rule.operators.data()};
   }
 }
 
@@ -119,10 +124,17 @@ Result<std::vector<SurveyedMatch>> inspect(const Case& of, const engine::Compila
     return std::vector<SurveyedMatch>();
   }
   Survey survey(rule, setting, slack);
-  VARPULIS_CHECK(replay(of, arranged(*compile(of, &program, edits).plan, rule, {.entrance = &survey, .records_matches = false, .tells_events = true}), survey));
+  const engine::Compilation for_survey = compile(of, &program, edits);
+  const std::shared_ptr<const plan::Plan> surveyed =
+      arranged(*for_survey.plan, rule, {.entrance = &survey, .records_matches = false, .tells_events = true});
+  survey.find_nearest_in(**find_rule(*surveyed, rule));
+  VARPULIS_CHECK(replay(of, surveyed, survey));
   // Every match may have dropped runs. Those of `.skip(past_last)` have no events in common, so that they are not much together.
   const bool needs_all = pattern->after_match == catalog::AfterMatch::past_last;
-  RunChoice choice(pattern, setting, needs_all ? survey.first_rows_of_all() : first_rows(survey.matches(), matches_told_max));
+  std::unordered_set<std::int64_t> wanted =
+      needs_all ? survey.first_rows_of_all() : first_rows(survey.matches(), matches_told_max);
+  if (const std::optional<std::int64_t> nearest = survey.nearest_first_row()) wanted.insert(*nearest);
+  RunChoice choice(pattern, setting, std::move(wanted));
   const std::shared_ptr<const plan::Plan> plan = arranged(*own.plan, rule, {.entrance = &choice, .chooses_runs = true});
   Inspection inspection(*plan, **find_rule(*plan, rule), setting, slack, &choice);
   VARPULIS_CHECK(replay(of, plan, inspection));
@@ -198,6 +210,7 @@ Result<Answer> investigate(const Case& of, const Question& question) {
   // Which of the matches that a change gives are new is known only where all are known that the rule gives.
   const bool can_compare = !answer.has_too_many_matches || !answer.has_come_out();
   if (question.tries_changes && !answer.fitting.empty() && can_compare) VARPULIS_CHECK(find_changes(of, program, *rule, setting, slack, matches, answer));
+  rank_misses(answer, pattern.get());
   choose_matches(answer);
   choose_runs(answer, question.runs_max);
   return answer;

@@ -16,6 +16,7 @@ const catalog::Catalog& filled() {
     catalog::Catalog made;
     ops::register_operators(made);
     functions::register_functions(made);
+    functions::register_aggregates(made);
     return made;
   }();
   return catalog;
@@ -64,6 +65,70 @@ TEST(WhyNot, a_value_that_is_too_small) {
   EXPECT_EQ(run.refusals[2].reasons[0].found, "2 is not 1");
   EXPECT_EQ(first_change(answer), "if `v > 5000` had held: 4990 is 10 below 5000");
   EXPECT_EQ(answer.changes.front().positions, (std::vector<std::uint64_t>{0, 1}));
+}
+
+std::string nearest_found(const Answer& answer) {
+  return answer.nearest_miss && !answer.nearest_miss->reasons.empty() ? answer.nearest_miss->reasons.front().found
+                                                                      : "none";
+}
+
+TEST(NearestMiss, is_the_closest_value_wherever_the_condition_is) {
+  // More events than any list keeps; the closest one is neither first nor last.
+  std::string events = "@0s A {}\n";
+  for (int i = 1; i <= 200; ++i) events += fmt::format("@{}s B {{v: {}}}\n", i, i == 150 ? 990 : i);
+  events += "@201s C {}\n";
+  for (const std::string_view rule :
+       {"B .where(v > 1000)", "B where v > 1000", "A as a -> B where v > 1000 as b .within(1h)",
+        "B where v > 1000 as b -> C as c .within(1h)", "B as b -> C as c .within(1h) .where(b.v > 1000)",
+        "B .window(1s) .aggregate(top: max(v)) .where(top > 1000)"}) {
+    const Answer answer = ask(fmt::format("stream R = {} .emit()\n", rule), events);
+    EXPECT_NE(nearest_found(answer).find("is 10 below 1000"), std::string::npos) << render_text(answer);
+    EXPECT_TRUE(first_change(answer).ends_with("is 10 below 1000")) << render_text(answer);
+  }
+}
+
+TEST(NearestMiss, prefers_more_steps_to_a_smaller_distance) {
+  const Answer answer =
+      ask("stream R = A as a -> B where v > 100 as b -> C where v > 100 as c .partition_by(u) .within(1m) .emit()\n",
+          "@0s A {u: 1}\n@1s B {u: 1, v: 99}\n"
+          "@2s A {u: 2}\n@3s B {u: 2, v: 100}\n@4s B {u: 2, v: 101}\n@5s C {u: 2, v: 5}\n");
+  // The B that user 2 missed by nothing is no cause, because a later B matched.
+  ASSERT_EQ(nearest_found(answer), "5 is 95 below 100");
+  EXPECT_EQ(answer.nearest_miss->steps, 2);
+  EXPECT_EQ(answer.runs.front().refusals.front().event->position, 5U);
+}
+
+TEST(NearestMiss, compares_thresholds_and_time_limits_by_their_fraction) {
+  const std::string program = "stream R = A as a -> B where v > 1000 as b .partition_by(u) .within(100s) .emit()\n";
+  const std::string start = "@0s A {u: 1}\n@0s A {u: 2}\n@1s B {u: 1, v: 900}\n";
+  const Answer late = ask(program, start + "@105s B {u: 2, v: 2000}\n");
+  EXPECT_EQ(nearest_found(late), "1m 45s after the first event, 5s too late");
+  EXPECT_EQ(late.runs.front().events.front().event->position, 1U);
+  const Answer low = ask(program, start + "@120s B {u: 2, v: 2000}\n");
+  EXPECT_EQ(nearest_found(low), "900 is 100 below 1000");
+  EXPECT_EQ(low.runs.front().events.front().event->position, 0U);
+}
+
+TEST(NearestMiss, is_found_among_many_open_partial_matches) {
+  std::string events;
+  for (int u = 0; u < 200; ++u) events += fmt::format("@0s A {{u: {}}}\n", u);
+  for (int u = 0; u < 200; ++u) events += fmt::format("@1s B {{u: {}, v: {}}}\n", u, u == 150 ? 999 : u);
+  const Answer answer = ask("stream R = A as a -> B where u == a.u and v > 1000 as b .within(1m) .emit()\n", events);
+  EXPECT_EQ(nearest_found(answer), "999 is 1 below 1000");
+  EXPECT_EQ(answer.changes.at(0).positions, (std::vector<std::uint64_t>{150, 350}));
+}
+
+TEST(NearestMiss, is_at_the_last_filter_reached) {
+  const Answer answer = ask("stream S = A .where(w > 100)\nstream R = S .where(10 < v) .emit()\n",
+                            "@0s A {w: 100, v: 50}\n@1s A {w: 200}\n@2s A {w: 200, v: -90}\n@3s A {w: 200, v: -1}\n");
+  EXPECT_EQ(nearest_found(answer), "10 is 11 above -1");
+}
+
+TEST(NearestMiss, is_absent_when_a_window_emitted) {
+  const Answer answer = ask("stream R = A .where(v > 1) .window(1s) .aggregate(n: count()) .where(n > 1) .emit()\n",
+                            "@0s A {v: 1}\n@0s A {v: 2}\n@0s A {v: 2}\n@5s A {v: 2}\n");
+  EXPECT_EQ(answer.came_out, 1U);
+  EXPECT_FALSE(answer.nearest_miss);
 }
 
 TEST(WhyNot, time_that_was_over) {
@@ -173,9 +238,9 @@ TEST(WhyNot, a_stream_without_a_pattern) {
   const Answer answer = ask("stream R = A where kind == \"x\" .where(v > 3) .emit(v: v)\n", "@0s A {kind: \"x\", v: 2}\n@1s A {kind: \"y\", v: 9}\n@2s A {kind: \"x\"}\n");
   EXPECT_EQ(answer.came_out, 0U);
   ASSERT_EQ(answer.stops.size(), 2U);
-  EXPECT_EQ(answer.stops[0].by, "A where kind == \"x\"");
-  EXPECT_EQ(answer.stops[0].reasons.front().found, "\"y\" is not \"x\"");
-  EXPECT_EQ(answer.stops[1].events, 2U);
+  EXPECT_EQ(answer.stops[1].by, "A where kind == \"x\"");
+  EXPECT_EQ(answer.stops[1].reasons.front().found, "\"y\" is not \"x\"");
+  EXPECT_EQ(answer.stops[0].events, 2U);
   EXPECT_EQ(first_change(answer), "if `v > 3` had held: 2 is 1 below 3");
 }
 
@@ -271,7 +336,7 @@ TEST(WhyNot, changes_that_would_give_very_many_matches) {
   const std::uint64_t first = one.changes.front().positions.front(), last = one.changes.front().positions.back(), needed = first + 50'000;
   EXPECT_EQ(first_change(one), fmt::format("if `n > a.n + 50000` had held: {} is {} below {}", last, needed - last, needed));
   const Answer all = ask("stream R = all A as a -> B where n > 50000 as b .partition_by(u) .within(5m) .selection(any) .emit()\n", events);
-  EXPECT_EQ(first_change(all), "if `n > 50000` had held: 300 is 49700 below 50000");
+  EXPECT_EQ(first_change(all), "if `n > 50000` had held: 599 is 49401 below 50000");
   EXPECT_NE(render_text(all).find(
                 "note: for changes that produce more than 10000 matches, only the first matches were examined\n"),
             std::string::npos);

@@ -103,6 +103,14 @@ JsonObject change(const Change& of) {
       .set("positions", JsonList::of(of.positions));
 }
 
+JsonObject miss_json(const Miss& of) {
+  JsonObject json;
+  json.set("steps_matched", of.steps).set("summary", of.summary);
+  if (of.event) json.set("event", event(*of.event));
+  json.set("reasons", JsonList::of(of.reasons, reason));
+  return json;
+}
+
 JsonObject counts(const std::map<std::string, std::uint64_t>& of) {
   JsonObject json;
   for (const auto& [name, value] : of) json.set(name, value);
@@ -133,6 +141,7 @@ std::string render_json(const Answer& answer) {
   json.set("other_runs", counts(answer.others));
   json.set("not_opened", JsonList::of(answer.not_opened, refusal));
   json.set("not_opened_count", answer.not_opened_count);
+  if (answer.nearest_miss) json.set("nearest_miss", miss_json(*answer.nearest_miss));
   json.set("changes_tried", answer.changes_tried);
   json.set("changes", JsonList::of(answer.changes, change));
   json.set("notes", JsonList::of(answer.notes));

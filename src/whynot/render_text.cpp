@@ -50,6 +50,7 @@ class Text {
 
   std::string render() {
     head();
+    if (answer_.nearest_miss) nearest_miss(*answer_.nearest_miss);
     fitting();
     if (!answer_.fitting.empty()) {
       matches();
@@ -82,6 +83,12 @@ class Text {
     if (matched && !answer_.has_come_out()) told += ", but nothing was emitted";
     line("{}", told);
     if (answer_.is_pattern) line("  {}", answer_.pattern);
+  }
+
+  void nearest_miss(const Miss& miss) {
+    line("\nNearest miss: {}", miss.summary);
+    if (miss.event) line("  {}", event_line(*miss.event, {}));
+    for (const Reason& reason : miss.reasons) line("  {}", reason_text(reason));
   }
 
   void fitting() {

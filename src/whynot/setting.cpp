@@ -50,6 +50,17 @@ data::Bitmap Setting::fitting(const data::Rows& rows, catalog::EvaluationContext
   return fits;
 }
 
+void Setting::add_derived(const data::Rows& rows, std::unordered_set<std::uint64_t>& roots) const {
+  catalog::EvaluationContext evaluation;
+  evaluation.globals = &globals_;
+  std::optional<data::Bitmap> fits;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if ((rows.root(i) & data::Keys::made_root) == 0 || !in_window(rows.time(i))) continue;
+    if (!fits) fits = fitting(rows, evaluation);
+    if ((*fits)[i]) roots.insert(rows.root(i));
+  }
+}
+
 void FittingEvents::add(const data::Epoch& epoch) {
   catalog::EvaluationContext evaluation;
   evaluation.epoch = &epoch;

@@ -39,6 +39,8 @@ class Setting {
 
   /// The rows for which the condition holds.
   [[nodiscard]] data::Bitmap fitting(const data::Rows& rows, catalog::EvaluationContext& context) const;
+  /// Adds the roots of derived rows, such as aggregates, for which the condition holds in the window.
+  void add_derived(const data::Rows& rows, std::unordered_set<std::uint64_t>& roots) const;
   [[nodiscard]] const catalog::Globals& globals() const { return globals_; }
 
  private:
@@ -55,6 +57,7 @@ class FittingEvents {
   FittingEvents(const Setting& setting, std::string_view stream) : setting_(setting), stream_(stream) {}
 
   void add(const data::Epoch& epoch);
+  void add_derived(const data::Rows& rows) { setting_.add_derived(rows, roots_); }
   [[nodiscard]] bool contains(std::uint64_t root) const { return roots_.contains(root); }
 
  private:

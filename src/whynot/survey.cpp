@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "whynot/distance.h"
+
 namespace varpulis::whynot {
 
 std::vector<std::int64_t> events_of(const catalog::MatchRecord& match) {
@@ -24,11 +26,27 @@ void Survey::rows_passed(std::string_view stream, std::size_t op, const data::Ro
   if (stream != rule_) return;
   std::unordered_set<std::uint64_t> passed;
   for (std::size_t i = 0; i < out.size(); ++i) passed.insert(out.root(i));
+  data::Bitmap stopped(in.size(), false);
   for (std::size_t i = 0; i < in.size(); ++i) {
     const auto known = by_root_.find(in.root(i));
-    if (known != by_root_.end() && !passed.contains(in.root(i))) matches_[known->second].stopped_by = op;
+    if (known == by_root_.end() || passed.contains(in.root(i))) continue;
+    matches_[known->second].stopped_by = op;
+    stopped.set(i, true);
   }
+  if (stage_ != nullptr && stopped.any()) note_nearest(op, in, stopped);
   if (!out.empty()) add(out);
+}
+
+void Survey::note_nearest(std::size_t op, const data::Rows& in, const data::Bitmap& stopped) {
+  const catalog::Conjuncts& conjuncts = stage_->operators[op].conjuncts;
+  if (conjuncts.empty()) return;
+  catalog::EvaluationContext evaluation;
+  evaluation.globals = &setting_.globals();
+  const auto [gap, row] = nearest_row(conjuncts, in, stopped, evaluation);
+  const std::pair rank(-static_cast<std::int64_t>(op), gap);
+  if (nearest_first_row_ && rank >= nearest_rank_) return;
+  nearest_rank_ = rank;
+  nearest_first_row_ = matches_[by_root_.at(in.root(row))].first_row;
 }
 
 void Survey::add(const data::Rows& out) {

@@ -4,6 +4,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "whynot/answer.h"
 #include "whynot/entrance.h"
 #include "whynot/replay.h"
 
@@ -30,6 +31,11 @@ class Survey final : public Spectator, public Entrance {
   /// Numbers of the rows that began any match of the rule.
   [[nodiscard]] const std::unordered_set<std::int64_t>& first_rows_of_all() const { return first_rows_; }
 
+  /// Also looks for the stopped match that was the nearest miss. `stage` is the rule, and outlives the pass.
+  void find_nearest_in(const plan::Stage& stage) { stage_ = &stage; }
+  /// The number of the row that began that match.
+  [[nodiscard]] std::optional<std::int64_t> nearest_first_row() const { return nearest_first_row_; }
+
   bool before(const data::Epoch& epoch) override;
   void rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) override;
   void stage_left(std::string_view stream, const data::Rows& rows) override;
@@ -37,11 +43,15 @@ class Survey final : public Spectator, public Entrance {
 
  private:
   void add(const data::Rows& out);
+  void note_nearest(std::size_t op, const data::Rows& in, const data::Bitmap& stopped);
 
   std::string_view rule_;
   const Setting& setting_;
   std::int64_t slack_;
   FittingEvents fitting_;
+  const plan::Stage* stage_ = nullptr;
+  std::optional<std::int64_t> nearest_first_row_;
+  std::pair<std::int64_t, Gap> nearest_rank_;  // the negated index of the operator, and the gap there
   std::vector<SurveyedMatch> matches_;
   std::unordered_set<std::int64_t> first_rows_;
   std::unordered_map<std::uint64_t, std::size_t> by_root_;  // of matches that have not come out yet

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "data/text.h"
+#include "whynot/distance.h"
 
 namespace varpulis::whynot {
 
@@ -95,6 +96,11 @@ std::string comparison_text(std::string_view comparison, const Value& left, cons
 Reason reason_of(const catalog::Conjunct& conjunct, Value left, Value right, std::string_view why) {
   Reason reason{.text = conjunct.text, .left = std::move(left), .right = std::move(right), .at = conjunct.at};
   reason.found = !why.empty() ? fmt::format("no value: {}", why) : comparison_text(conjunct.comparison, reason.left, reason.right);
+  reason.distance = distance_of(conjunct, reason.left, reason.right);
+  const bool is_number = reason.left.kind() == data::Kind::integer || reason.left.kind() == data::Kind::real;
+  if (reason.distance && is_number && conjunct.left && conjunct.right)
+    reason.as_found = fmt::format("({}) == {} and ({}) == {}", conjunct.left->text(), literal(reason.left),
+                                  conjunct.right->text(), literal(reason.right));
   return reason;
 }
 
@@ -116,7 +122,13 @@ std::vector<Reason> unmet(const catalog::Conjuncts& conjuncts, const data::Rows&
 Reason reason_of(const catalog::Obstacle& obstacle, const catalog::PatternDescription& pattern, std::uint32_t step) {
   using Kind = catalog::Obstacle::Kind;
   const auto made = [&](std::string text, std::string found) {
-    return Reason{std::move(text), std::move(found), obstacle.left, obstacle.right, {}, obstacle.kind == Kind::barred};
+    return Reason{std::move(text),
+                  std::move(found),
+                  obstacle.left,
+                  obstacle.right,
+                  {},
+                  obstacle.kind == Kind::barred,
+                  distance_of(obstacle, pattern, step)};
   };
   const auto bound = [&](std::string_view name, std::string_view since) {
     const std::uint64_t elapsed = obstacle.left.as_duration(), limit = obstacle.right.as_duration();
