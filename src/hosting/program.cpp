@@ -8,6 +8,7 @@
 #include "hosting/replicated_checkpoints.h"
 #include "live/backfill.h"
 #include "live/identity.h"
+#include "live/recorded_checkpoints.h"
 #include "os/file_system.h"
 #include "os/signals.h"
 
@@ -106,7 +107,7 @@ Result<void> Program::open() {
   const live::Instance::Surroundings around{.results = *sink_,
                                             .catalog = &surroundings_.catalog,
                                             .clock = &surroundings_.clock,
-                                            .checkpoints = replicated_ ? replicated_.get() : checkpoints_.get(),
+                                            .checkpoints = open_checkpoint_store(),
                                             .journal = journal_.get(),
                                             .dead_letters = dead_letters_.get(),
                                             .identity = who_.state_id,
@@ -124,6 +125,26 @@ Result<void> Program::open() {
   }
   if (!may_go_on) stop(may_go_on.error(), past ? Cause{"crashed"} : Cause());
   return {};
+}
+
+live::CheckpointStore* Program::open_checkpoint_store() {
+  if (!checkpoints_) return nullptr;
+  live::CheckpointStore* const store = replicated_ ? replicated_.get() : checkpoints_.get();
+  const std::string path = who_.folder + std::string(live::recording_name);
+  if (!surroundings_.recent_input) {
+    if (const std::error_code error = os::remove_file(path); error && !os::is_missing(error))
+      tell(os::file_error("remove", path, error).message());
+    return store;
+  }
+  // The journal and checkpoints need the last free space more than the recording does.
+  const auto has_space = [disk = surroundings_.disk](std::uint64_t bytes) {
+    return disk == nullptr || disk->free_bytes() >= bytes + 4 * DiskRoom::free_bytes_min;
+  };
+  recorded_ = std::make_unique<live::RecordedCheckpoints>(
+      *store, *surroundings_.recent_input,
+      live::RecordedCheckpoints::Options{
+          .path = path, .has_space = has_space, .warn = [this](std::string_view text) { tell(text); }});
+  return recorded_.get();
 }
 
 live::Instance::Options Program::instance_options() {

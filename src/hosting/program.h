@@ -213,6 +213,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
 
   Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings);
   [[nodiscard]] Result<void> open();
+  [[nodiscard]] live::CheckpointStore* open_checkpoint_store();
   [[nodiscard]] live::Instance::Options instance_options();
   [[nodiscard]] Result<void> resume();
   [[nodiscard]] Result<void> judge(const live::Past& past);
@@ -294,6 +295,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::shared_ptr<letters::LetterJournal> dead_letters_;
   std::unique_ptr<live::CheckpointFolder> checkpoints_;
   std::unique_ptr<live::CheckpointStore> replicated_;  // over these; null: there is no replica
+  std::unique_ptr<live::CheckpointStore> recorded_;    // over both; null: the recording is not saved
   live::Meter meter_;
   std::optional<AlertCollector> alerts_;  // none: they are not stored
   StreamSamples samples_;

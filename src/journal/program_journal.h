@@ -23,6 +23,10 @@ class ProgramJournal {
 
   /// Gives the number of the entry, and does not wait until it is durable. None: there is no room. Errors as of check().
   [[nodiscard]] virtual Result<std::optional<std::uint64_t>> append(std::uint8_t kind, std::string_view bytes) = 0;
+  /// Appends an entry of another journal. An implementation may keep its original number.
+  [[nodiscard]] virtual Result<std::optional<std::uint64_t>> append_copy(const Entry& entry) {
+    return append(entry.kind, entry.bytes);
+  }
   /// Of the entry that is appended next; the first one has 1.
   [[nodiscard]] virtual std::uint64_t next_number() const = 0;
 

@@ -146,7 +146,8 @@ void Intake::mark_guests(const MessageBatch& batch, std::uint64_t number, std::s
 
 Result<void> Intake::record(std::uint8_t kind, std::string_view bytes) {
   if (options_.recording == nullptr) return {};
-  VARPULIS_TRY(const std::optional<std::uint64_t> appended, options_.recording->append(kind, bytes));
+  const journal::Entry entry{.number = number_, .kind = kind, .bytes = bytes};
+  VARPULIS_TRY(const std::optional<std::uint64_t> appended, options_.recording->append_copy(entry));
   if (!appended) {
     const MutexLock lock(mutex_);
     news_.emplace_back(

@@ -7,27 +7,22 @@
 namespace varpulis::live {
 namespace {
 
+constexpr std::size_t recent_entry_head_bytes = 1 + 2 * sizeof(std::uint64_t);
+
 class BlockReader final : public journal::ProgramJournal::Reader {
  public:
-  explicit BlockReader(std::deque<std::shared_ptr<const std::string>> blocks) : blocks_(std::move(blocks)) {}
+  explicit BlockReader(RecentInput::Snapshot snapshot) : snapshot_(std::move(snapshot)) {}
 
   [[nodiscard]] Result<std::optional<journal::Entry>> next() override {
-    for (; !blocks_.empty() && at_ == blocks_.front()->size(); at_ = 0) blocks_.pop_front();
-    if (blocks_.empty()) return std::optional<journal::Entry>();
-    const std::string_view rest = std::string_view(*blocks_.front()).substr(at_);
-    std::uint64_t size = 0;
-    std::memcpy(&size, &rest[1], sizeof size);
-    at_ += 1 + sizeof size + size;
-    return std::optional(journal::Entry{.program = 1,
-                                        .number = ++number_,
-                                        .kind = static_cast<std::uint8_t>(rest.front()),
-                                        .bytes = rest.substr(1 + sizeof size, size)});
+    if (at_ == snapshot_.entries.size()) return std::optional<journal::Entry>();
+    journal::Entry entry = snapshot_.entries[at_];
+    entry.number = ++at_;
+    return std::optional(entry);
   }
 
  private:
-  std::deque<std::shared_ptr<const std::string>> blocks_;
+  RecentInput::Snapshot snapshot_;
   std::size_t at_ = 0;
-  std::uint64_t number_ = 0;
 };
 
 }  // namespace
@@ -51,18 +46,19 @@ void RecentInput::drop_beyond(std::size_t bytes) {
   }
 }
 
-Result<std::optional<std::uint64_t>> RecentInput::append(std::uint8_t kind, std::string_view bytes) {
+Result<std::optional<std::uint64_t>> RecentInput::append_copy(const journal::Entry& entry) {
   // Ticks are no events, and would push those of a quiet program out.
-  if (kind == tick_entry) return std::optional<std::uint64_t>(1);
-  const std::uint64_t size = bytes.size(), whole = 1 + sizeof size + size;
+  if (entry.kind == tick_entry) return std::optional<std::uint64_t>(1);
+  const std::uint64_t size = entry.bytes.size(), whole = recent_entry_head_bytes + size;
   const MutexLock lock(mutex_);
   if (!open_.empty() && open_.size() + whole > block_bytes) {
     open_.shrink_to_fit();
     full_.push_back(std::make_shared<const std::string>(std::exchange(open_, {})));
   }
-  open_ += static_cast<char>(kind);
+  open_ += static_cast<char>(entry.kind);
+  open_.append(reinterpret_cast<const char*>(&entry.number), sizeof entry.number);
   open_.append(reinterpret_cast<const char*>(&size), sizeof size);
-  open_ += bytes;
+  open_ += entry.bytes;
   bytes_ += whole;
   used_ += whole;
   drop_beyond(bytes_max_);
@@ -70,10 +66,29 @@ Result<std::optional<std::uint64_t>> RecentInput::append(std::uint8_t kind, std:
 }
 
 Result<std::unique_ptr<journal::ProgramJournal::Reader>> RecentInput::read_from(std::uint64_t /*number*/) {
-  const MutexLock lock(mutex_);
-  std::deque<std::shared_ptr<const std::string>> blocks = full_;
-  blocks.push_back(std::make_shared<const std::string>(open_));
-  return std::unique_ptr<Reader>(std::make_unique<BlockReader>(std::move(blocks)));
+  return std::unique_ptr<Reader>(std::make_unique<BlockReader>(snapshot()));
+}
+
+RecentInput::Snapshot RecentInput::snapshot() const {
+  Snapshot all;
+  {
+    const MutexLock lock(mutex_);
+    all.blocks = full_;
+    all.blocks.push_back(std::make_shared<const std::string>(open_));
+  }
+  for (const std::shared_ptr<const std::string>& block : all.blocks) {
+    for (std::string_view rest = *block; !rest.empty();) {
+      std::uint64_t number = 0, size = 0;
+      std::memcpy(&number, &rest[1], sizeof number);
+      std::memcpy(&size, &rest[1 + sizeof number], sizeof size);
+      all.entries.push_back({.program = 1,
+                             .number = number,
+                             .kind = static_cast<std::uint8_t>(rest.front()),
+                             .bytes = rest.substr(recent_entry_head_bytes, size)});
+      rest.remove_prefix(recent_entry_head_bytes + size);
+    }
+  }
+  return all;
 }
 
 }  // namespace varpulis::live

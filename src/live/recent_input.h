@@ -4,6 +4,7 @@
 #include <deque>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/mutex.h"
 #include "journal/program_journal.h"
@@ -23,7 +24,16 @@ class RecentInput final : public journal::ProgramJournal {
   /// The oldest messages go, until it has no more than that, or a last block.
   void shrink_to(std::size_t bytes);
 
-  [[nodiscard]] Result<std::optional<std::uint64_t>> append(std::uint8_t kind, std::string_view bytes) override;
+  struct Snapshot {
+    std::deque<std::shared_ptr<const std::string>> blocks;
+    std::vector<journal::Entry> entries;  // views into `blocks`, with their original numbers
+  };
+  [[nodiscard]] Snapshot snapshot() const;
+
+  [[nodiscard]] Result<std::optional<std::uint64_t>> append(std::uint8_t kind, std::string_view bytes) override {
+    return append_copy({.kind = kind, .bytes = bytes});
+  }
+  [[nodiscard]] Result<std::optional<std::uint64_t>> append_copy(const journal::Entry& entry) override;
   /// Gives all that it has now, numbered from 1.
   [[nodiscard]] Result<std::unique_ptr<Reader>> read_from(std::uint64_t number) override;
   [[nodiscard]] std::uint64_t next_number() const override { return 1; }
@@ -45,7 +55,7 @@ class RecentInput final : public journal::ProgramJournal {
   std::atomic<std::size_t>& used_;
   mutable Mutex mutex_;
   std::deque<std::shared_ptr<const std::string>> full_ VARPULIS_GUARDED_BY(mutex_);  // readers share them
-  std::string open_ VARPULIS_GUARDED_BY(mutex_);  // entries: kind (1 byte), size (8), bytes
+  std::string open_ VARPULIS_GUARDED_BY(mutex_);  // entries: kind (1 byte), number (8), size (8), bytes
   std::size_t bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
 };
 

@@ -38,7 +38,8 @@ constexpr Route history_table[] = {
      .path = "/api/v1/pipelines/{id}/recording",
      .summary = "Get a pipeline's most recent input events in an event-time range, with all fields, as JSON Lines. "
                 "Returns up to `limit` events "
-                "(default: 10,000) and at most 8 MB. The recording is held in memory (--max-recording).",
+                "(default: 10,000) and at most 8 MB. The recording is limited by --max-recording, and survives a "
+                "restart with --state-dir.",
      .query = "{from?: time, until?: time, limit?: count(100000)}",
      .gives = "{events: text, count: int, first?: time, last?: time, truncated: bool}",
      .handle = &with<program_of, show_recording>},
