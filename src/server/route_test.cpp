@@ -69,6 +69,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/sandbox/run",
                                              "/api/v1/sandbox/whynot",
                                              "/api/v1/sandbox/compare",
+                                             "/api/v1/sandbox/backtest",
                                              "/api/v1/sandbox/test",
                                              "/api/v1/playground/session",
                                              "/api/v1/playground/run",

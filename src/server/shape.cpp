@@ -201,7 +201,7 @@ const std::vector<NamedShape>& named_shapes() {
        "A condition or bound that was not met, with the actual values."},
       {"RefusedEvent", "{event: TrialEvent, step: int, reasons: [Reason]}", "An event that a pattern step rejected."},
       {"StoppedEvents", "{stream: text, operator: text, events: int, example?: TrialEvent, reasons: [Reason]}",
-       "Events that an operator filtered out. `reasons` applies to the first event."},
+       "Events that an operator filtered out. `reasons` applies to `example`, the nearest miss."},
       {"WhyNot",
        "{rule: text, hash?: text, where?: text, around?: time, span_ms?: int, pattern?: text, steps: [text], "
        "events: any, types_not_read: [text], unknown_names: [text], stops: [StoppedEvents], went_into: any, "
@@ -210,12 +210,20 @@ const std::vector<NamedShape>& named_shapes() {
        R"(end: "completed" | "expired" | "cancelled" | "broken" | "replaced" | "superseded" | "evicted" | "open", )"
        "ended_by?: TrialEvent, deadline?: time, waited_for: [text], events: [TrialEvent], events_left_out?: int, "
        "refused: int, refusals: [RefusedEvent]}], other_runs: any, not_opened: [RefusedEvent], not_opened_count: int, "
-       "changes_tried: int, "
+       "nearest_miss?: {steps_matched: int, summary: text, event?: TrialEvent, reasons: [Reason]}, changes_tried: int, "
        R"(changes: [{kind: "bound" | "condition" | "count" | "negation" | "policy" | "filter" | "operator", )"
        "change: text, timestamp: time, positions: [int]}], notes: [text]}",
        "The output of `varpulis whynot --json`. `runs` lists the closest partial matches. Each entry of `changes` "
        "would produce a match on its "
        "own. `events`, `went_into` and `other_runs` map names to counts."},
+      {"BacktestPeriod", "{from: time, to: time, events: int, incidents: int}",
+       "The training set or test set of a backtest."},
+      {"BacktestScore",
+       "{alerts: int, hits: int, false_alerts: int, incidents: int, found: int, precision?: number, recall?: number, "
+       "f1?: number, time_to_alert_s?: number}",
+       "The score in one period. Ratios range from 0 to 1, and are null if their denominator is zero."},
+      {"BacktestCombination", "{values: any, earlier: BacktestScore, later: BacktestScore}",
+       "The values of the varied constants by name, and their scores on the training set and the test set."},
       {"DifferingAlert",
        "{event_type: text, timestamp: time, fields?: any, message?: text, severity?: text, sinks?: [SinkRow], "
        "partial?: bool, "

@@ -29,6 +29,7 @@ Result<TrialAnswer> answer_trial(const Session& session) {
   if (kind == "run") return try_run(trial);
   if (kind == "whynot") return try_whynot(trial);
   if (kind == "compare") return try_comparison(trial);
+  if (kind == "backtest") return try_backtest(trial);
   if (kind == "test") return try_scenario(trial);
   if (kind == "plan") return try_plan(trial);
   if (kind == "playground") return try_in_playground(trial);

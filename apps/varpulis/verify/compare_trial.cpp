@@ -54,11 +54,7 @@ Result<TrialAnswer> try_comparison(const Trial& trial) {
   VARPULIS_TRY(compare::Comparison found,
                compare::compare_versions(compared_in_trial(earlier, bad_records), compared_in_trial(trial, bad_records),
                                          {}, count_bad));
-  if (!bad_records.listed.empty()) {
-    const auto& [line, cause] = bad_records.listed.front();
-    found.notes.push_back(
-        fmt::format("malformed records skipped: {}; the first is at line {}: {}", bad_count, line, cause));
-  }
+  if (!bad_records.listed.empty()) found.notes.push_back(bad_records.note(bad_count));
   return TrialAnswer{.rest = comparison_answer(found, static_cast<std::size_t>(limit.value_or(listed_default)))};
 }
 

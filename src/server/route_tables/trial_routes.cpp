@@ -64,6 +64,19 @@ constexpr Route trial_table[] = {
               "same_count: int, gained_count: int, lost_count: int, changed_count: int, notes: [text]}",
      .handle = &run_tenant_trial},
     {.method = "POST",
+     .path = "/api/v1/sandbox/backtest",
+     .body_bytes_max = Route::large_body,
+     .summary = "Score a program against known incidents, as `varpulis backtest --format json` does. `incidents` is "
+                "CSV or JSON Lines with `start` and `end`. `vary` (such as `limit=70..110:5`), `rules` and `split` "
+                "correspond to that command's options. `combinations` is ordered by F1 on the training set "
+                "(`earlier`); `later` is the test set, and `as_written` is the baseline.",
+     .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
+              "incidents: text, vary?: [text], rules?: [text], split?: text}",
+     .gives = "{chosen_on: text, reported_on: text, earlier: BacktestPeriod, later: BacktestPeriod, "
+              "chosen?: BacktestCombination, as_written: BacktestCombination, combinations: [BacktestCombination], "
+              "notes: [text]}",
+     .handle = &run_tenant_trial},
+    {.method = "POST",
      .path = "/api/v1/sandbox/test",
      .former_path = "/api/v1/trials/test",
      .body_bytes_max = Route::large_body,

@@ -9,6 +9,7 @@ namespace varpulis::app {
 [[nodiscard]] Result<TrialAnswer> try_run(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_whynot(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_comparison(const Trial& trial);
+[[nodiscard]] Result<TrialAnswer> try_backtest(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_scenario(const Trial& trial);
 /// The line of the server also has the text that is `running`, and its `version`.
 [[nodiscard]] Result<TrialAnswer> try_plan(const Trial& trial);

@@ -78,6 +78,11 @@ JsonList TrialBadRecords::json() const {
   return records;
 }
 
+std::string TrialBadRecords::note(std::uint64_t skipped) const {
+  const auto& [line, cause] = listed.front();
+  return fmt::format("malformed records skipped: {}; the first is at line {}: {}", skipped, line, cause);
+}
+
 void TrialResults::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
   std::size_t listed = 0;
   for (; listed < count && result_count + listed < listed_max_ && lines.size() < bytes_max; ++listed)

@@ -49,6 +49,8 @@ struct TrialBadRecords final : codec::BadRecords {
   static constexpr std::size_t listed_max = 100;
   void add(const codec::BadRecord& record) override;
   [[nodiscard]] JsonList json() const;
+  /// Reports `skipped` records, and the first one. Requires one.
+  [[nodiscard]] std::string note(std::uint64_t skipped) const;
 
   std::vector<std::pair<std::uint64_t, std::string>> listed;  // line and cause
   std::uint64_t count = 0;

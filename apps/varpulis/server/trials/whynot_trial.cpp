@@ -48,11 +48,7 @@ Result<TrialAnswer> try_whynot(const Trial& trial) {
       .outside = server::outside_of_trial(trial.files)};
   VARPULIS_TRY(whynot::Answer answer, whynot::investigate(of, question));
   const auto furthest = std::ranges::max_element(passes, {}, &TrialBadRecords::count);
-  if (furthest != passes.end() && furthest->count > 0) {
-    const auto& [line, cause] = furthest->listed.front();
-    answer.notes.push_back(
-        fmt::format("malformed records skipped: {}; the first is at line {}: {}", furthest->count, line, cause));
-  }
+  if (furthest != passes.end() && furthest->count > 0) answer.notes.push_back(furthest->note(furthest->count));
   JsonObject text;
   text.set("matched", answer.has_come_out()).set_json("answer", whynot::render_json(answer));
   return TrialAnswer{.rest = text.set("text", whynot::render_text(answer)).text()};
