@@ -12,7 +12,7 @@ target_include_directories(varpulis_small_headers PRIVATE ${PROJECT_SOURCE_DIR}/
 target_precompile_headers(varpulis_small_headers PRIVATE <precompiled.h>)
 target_compile_options(varpulis_small_headers PRIVATE -Os)
 
-foreach(folder IN ITEMS app node api_client detect replay workloads interactive mcp vpl sema lsp report whynot compare chaos scenario coverage mutate letters identity tenancy telemetry)
+foreach(folder IN ITEMS app options node api_client detect replay workloads interactive mcp vpl sema lsp report whynot compare chaos scenario coverage mutate letters identity tenancy telemetry)
   if(TARGET varpulis_${folder})
     target_compile_options(varpulis_${folder} PRIVATE -Os)
     target_precompile_headers(varpulis_${folder} REUSE_FROM varpulis_small_headers)

@@ -67,20 +67,6 @@ const std::vector<Command>& command_table() {
   return table;
 }
 
-const std::vector<Option>& global_options() {
-  static const std::vector<Option> options = {
-      {.name = "config",
-       .letter = 'c',
-       .kind = ValueKind::file,
-       .value_name = "FILE",
-       .environment = "VARPULIS_CONFIG",
-       .summary = "Configuration file (YAML or TOML) with options for run, simulate and server; see config-gen"},
-      {.name = "help", .letter = 'h', .summary = "Show examples and options"},
-      {.name = "version", .letter = 'V', .summary = "Show the version"},
-  };
-  return options;
-}
-
 const Command* find_command(std::string_view name) {
   for (const Command& command : command_table()) {
     if (command.name == name || std::ranges::find(command.aliases, name) != command.aliases.end()) return &command;

@@ -24,12 +24,6 @@ OutputStyle output_style(const Invocation& invocation, const Session& session) {
   return session.out.is_terminal() ? OutputStyle::readable : OutputStyle::json_lines;
 }
 
-/// Whether some stream takes events of the input as they come, not under `.watermark`.
-bool goes_by_arrival(const plan::Plan& plan) {
-  return std::ranges::any_of(plan.stages,
-                             [](const plan::Stage& stage) { return stage.depth == 0 && !stage.settings.event_time; });
-}
-
 std::string short_name(const ProgramText& program) { return std::filesystem::path(program.name).stem().string(); }
 
 }  // namespace

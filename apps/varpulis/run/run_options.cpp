@@ -1,7 +1,5 @@
 #include "apps/varpulis/run/run_options.h"
 
-#include <thread>
-
 #include "apps/varpulis/cli/credentials.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/written_files.h"
@@ -16,39 +14,7 @@ namespace varpulis::app {
 namespace {
 
 std::vector<Option> engine_options() {
-  return {
-      {.name = "batch-size",
-       .kind = ValueKind::integer,
-       .summary = "Maximum number of events per batch, which never affects results. Default: 8192, higher for programs "
-                  "with many streams and "
-                  "lower when there is a lot of output",
-       .minimum = 1,
-       .maximum = 1'000'000},
-      {.name = "seed",
-       .kind = ValueKind::integer,
-       .default_value = "0",
-       .summary = "Seed for uuid() and random() in the program"},
-      {.name = "fuel",
-       .kind = ValueKind::integer,
-       .default_value = "10000000",
-       .summary = "Maximum number of instructions per call of a user-defined function",
-       .minimum = 1},
-      {.name = "max-matches",
-       .kind = ValueKind::integer,
-       .default_value = "10000",
-       .summary = "Maximum number of matches of a pattern that one event can emit. Above it, the last emitted match is "
-                  "marked and the omitted "
-                  "matches are counted",
-       .minimum = 1},
-      {.name = "max-state-memory",
-       .kind = ValueKind::integer,
-       .value_name = "MB",
-       .summary =
-           "Approximate memory limit for the partial matches of each pattern (default: none), and for the joins, "
-           ".distinct and .throttle "
-           "of the program together (default: 1000). Above it, the oldest entries are evicted, counted and reported",
-       .minimum = 1,
-       .maximum = 1'000'000'000},
+  const std::vector<Option> of_run = {
       credentials_option(),
       provenance_option(),
       {.name = "svg",
@@ -95,29 +61,17 @@ std::vector<Option> engine_options() {
        .value_name = "TIME",
        .default_value = "60s",
        .summary = "Interval between checkpoints, such as 90s, 5m or a number of seconds"},
-      {.name = "workers",
-       .letter = 'w',
-       .kind = ValueKind::integer,
-       .default_value = "1",
-       .summary = "Number of worker threads, which never affects results. Two or more enable file read-ahead and "
-                  "parallel processing of "
-                  "independent streams and partitioned rows (see `varpulis explain`). If not set, `.concurrent` can "
-                  "request more threads",
-       .minimum = 1,
-       .maximum = 1024},
-      {.name = "idle-timeout",
-       .kind = ValueKind::duration,
-       .value_name = "TIME",
-       .default_value = "30s",
-       .summary = "Time without events after which a stream is idle, so that its time advances with the other streams "
-                  "or the clock"},
+  };
+  std::vector<Option> options = plain_engine_options();
+  options.insert(std::ranges::find(options, "workers", &Option::name), of_run.begin(), of_run.end());
+  options.push_back(
       {.name = "partition-by",
        .kind = ValueKind::text,
        .value_name = "FIELD",
        .summary = "Field by which worker threads should partition events. The program determines the actual key, and a "
                   "warning explains any "
-                  "difference"},
-  };
+                  "difference"});
+  return options;
 }
 
 }  // namespace
@@ -128,14 +82,6 @@ Option provenance_option() {
               "Add the field _match to every output that derives from a match: the match id, the hash of its rule and "
               "the zero-based positions of "
               "its events in processing order"};
-}
-
-std::vector<Option> plain_engine_options() {
-  static constexpr std::string_view names[] = {"batch-size",       "seed",    "fuel",        "max-matches",
-                                               "max-state-memory", "workers", "idle-timeout"};
-  std::vector<Option> options = engine_options();
-  std::erase_if(options, [](const Option& option) { return std::ranges::find(names, option.name) == std::end(names); });
-  return options;
 }
 
 std::vector<Option> with_run_options(std::vector<Option> own) {
@@ -153,12 +99,6 @@ bool wants_matches(const Invocation& invocation) {
 std::size_t drawings_max_of(const Invocation& invocation) {
   constexpr std::size_t drawings_max = 500;
   return invocation.has("svg") ? drawings_max : 0;
-}
-
-engine::EpochSize epoch_size_of(const Invocation& invocation, std::size_t streams, std::size_t most) {
-  return invocation.has("batch-size")
-             ? engine::EpochSize::fixed(static_cast<std::size_t>(invocation.integer("batch-size")))
-             : engine::EpochSize::for_streams(streams).at_most(most);
 }
 
 live::Deployment::Options deployment_options_of(const Invocation& invocation, const plan::Plan& plan) {
@@ -182,20 +122,6 @@ std::function<void(Severity, std::string_view)> teller_of(Session& session) {
 std::unique_ptr<live::CheckpointFolder> checkpoints_of(const Invocation& invocation, std::string_view name) {
   if (!invocation.has("checkpoint-dir")) return nullptr;
   return std::make_unique<live::CheckpointFolder>(invocation.text("checkpoint-dir"), name);
-}
-
-engine::EngineOptions engine_options_of(const Invocation& invocation) {
-  engine::EngineOptions options;
-  options.seed = static_cast<std::uint64_t>(invocation.integer("seed"));
-  options.idle_timeout = invocation.duration_ns("idle-timeout");
-  options.workers = static_cast<std::size_t>(invocation.integer("workers"));
-  if (!invocation.has("workers")) options.cores = std::thread::hardware_concurrency();
-  options.matches_max = static_cast<std::uint64_t>(invocation.integer("max-matches"));
-  if (invocation.has("max-state-memory"))
-    options.memory_budget = options.state_max =
-        static_cast<std::uint64_t>(invocation.integer("max-state-memory")) * 1'000'000;
-  options.function_limits.fuel = static_cast<std::uint64_t>(invocation.integer("fuel"));
-  return options;
 }
 
 replay::Recording::Settings recorded_settings(const Invocation& invocation) {

@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "apps/varpulis/run/engine_options.h"
 #include "apps/varpulis/run/event_loop.h"
 #include "apps/varpulis/run/live_statistics.h"
 #include "apps/varpulis/run/result_sink.h"
@@ -15,16 +16,11 @@ namespace varpulis::app {
 
 /// A command's own options with those about its input and its engine behind them.
 [[nodiscard]] std::vector<Option> with_run_options(std::vector<Option> own);
-/// Those about the engine alone, in that order: batch-size, seed, fuel, workers, idle-timeout.
-[[nodiscard]] std::vector<Option> plain_engine_options();
 [[nodiscard]] Option provenance_option();
-[[nodiscard]] engine::EngineOptions engine_options_of(const Invocation& invocation);
 /// What is wanted of matches beside outputs: `--provenance`, `--svg`, `--html`, `-o timeline`. The program has to be compiled for it.
 [[nodiscard]] bool wants_matches(const Invocation& invocation);
 /// Matches that are kept for `--svg`.
 [[nodiscard]] std::size_t drawings_max_of(const Invocation& invocation);
-/// --batch-size, or what suits programs of so many streams together; `most`: engine::epoch_events_max().
-[[nodiscard]] engine::EpochSize epoch_size_of(const Invocation& invocation, std::size_t streams, std::size_t most);
 [[nodiscard]] live::Deployment::Options deployment_options_of(const Invocation& invocation, const plan::Plan& plan);
 /// Both together.
 [[nodiscard]] live::Instance::Options instance_options_of(const Invocation& invocation, const plan::Plan& plan);

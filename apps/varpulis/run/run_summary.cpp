@@ -14,6 +14,11 @@ std::string counted_word(std::uint64_t count, std::string_view what) {
 
 }  // namespace
 
+bool goes_by_arrival(const plan::Plan& plan) {
+  return std::ranges::any_of(plan.stages,
+                             [](const plan::Stage& stage) { return stage.depth == 0 && !stage.settings.event_time; });
+}
+
 std::string summary_text(const RunSummary& summary) {
   std::string out =
       fmt::format("{} · {}", counted_word(summary.events, "event"), counted_word(summary.outputs, summary.output_word));

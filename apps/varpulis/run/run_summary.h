@@ -22,6 +22,9 @@ struct RunSummary {
   std::optional<double> seconds;    // only where the output need not be the same twice
 };
 
+/// Whether some stream takes events of the input as they come, not under `.watermark`.
+[[nodiscard]] bool goes_by_arrival(const plan::Plan& plan);
+
 /// `1,000,000 events · 212 outputs · 3.1 s · 0 bad records`, then one line for each kind of loss.
 [[nodiscard]] std::string summary_text(const RunSummary& summary);
 
