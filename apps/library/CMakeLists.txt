@@ -1,5 +1,5 @@
 # libvarpulis: the public interface (include/varpulis) and everything under it in one archive, for programs that embed the engine.
-add_library(varpulis_builtins STATIC builtin_catalog.cpp run_clock.cpp)
+add_library(varpulis_builtins STATIC builtin_catalog.cpp credential_reference.cpp run_clock.cpp)
 target_include_directories(varpulis_builtins PUBLIC ${PROJECT_SOURCE_DIR}/apps)
 target_link_libraries(varpulis_builtins PUBLIC varpulis_functions varpulis_formats varpulis_ops varpulis_connect varpulis_live)
 target_precompile_headers(varpulis_builtins REUSE_FROM varpulis_base)

@@ -22,5 +22,30 @@ TEST(Handlers, an_alert_has_its_severity) {
   EXPECT_EQ(alerts, (std::vector<std::string>{"Field a high", "Argument b low", "Neither c medium"}));
 }
 
+TEST(Handlers, a_batch_follows_waiting_events_and_is_delivered_at_once) {
+  const Program::Result compiled = Program::compile("stream Even = T .where(v % 2 == 0) .emit(v: v)");
+  std::vector<std::int64_t> times, expected = {0};
+  Engine engine(*compiled.program, {.output = [&](const Event& event) { times.push_back(event.time_ns); }},
+                {.batch_events = 100});
+  engine.feed({.type = "T", .time_ns = 0, .fields = {{"v", 0}}});
+  std::vector<Event> events;
+  for (int i = 1; i <= 20'000; ++i) {
+    events.push_back({.type = "T", .time_ns = i, .fields = {{"v", i}}});
+    if (i % 2 == 0) expected.push_back(i);
+  }
+  engine.feed_batch(events);
+  EXPECT_EQ(times, expected);
+}
+
+TEST(EmbeddedProgram, resolves_environment_variables) {
+  const std::string text = "connector Out = file(path: \"${env:VARPULIS_TEST_PATH}\")\nstream S = T .to(Out)";
+  const Program::Result unset = Program::compile(text);
+  ASSERT_FALSE(unset.program.has_value());
+  EXPECT_NE(unset.problems.front().message.find("VARPULIS_TEST_PATH"), std::string::npos);
+  setenv("VARPULIS_TEST_PATH", "out.jsonl", 1);
+  EXPECT_TRUE(Program::compile(text).program.has_value());
+  unsetenv("VARPULIS_TEST_PATH");
+}
+
 }  // namespace
 }  // namespace varpulis

@@ -5,6 +5,7 @@
 
 #include "base/mutex.h"
 #include "engine/compile.h"
+#include "library/credential_reference.h"
 #include "library/embedding.h"
 #include "library/run_clock.h"
 #include "live/state_folder.h"
@@ -15,7 +16,7 @@ namespace {
 using Step = live::Deployment::Step;
 
 std::optional<std::string> wrong_in(const Result<void>& result) {
-  return result ? std::nullopt : std::optional(result.error().message());
+  return result ? std::nullopt : std::optional(mask_process_secrets(result.error().message()));
 }
 
 std::uint64_t random_number() {
@@ -74,6 +75,7 @@ struct LiveEngine::Implementation {
 
   [[nodiscard]] Result<std::shared_ptr<const plan::Plan>> compile_earlier(const live::ProgramFiles& version) const {
     engine::CompileOptions how;
+    how.outside = process_credentials();
     how.read_file = [&version](const std::string& path) -> Result<std::string> {
       const auto found = std::ranges::find(version.files, path, &live::ProgramFiles::File::name);
       if (found == version.files.end())
@@ -175,7 +177,7 @@ struct LiveEngine::Implementation {
   }
   void end(const Error& cause) {
     if (ended) return;
-    ended = (state ? state->with_remedy(cause, *instance->intake()) : cause).message();
+    ended = mask_process_secrets((state ? state->with_remedy(cause, *instance->intake()) : cause).message());
     instance->close_input();
   }
 
@@ -205,7 +207,7 @@ LiveEngine::Started LiveEngine::start(const Program& program, Handlers handlers,
   const Result<void> started = made->start();
   if (started) return {.engine = LiveEngine(std::move(made)), .error = {}};
   if (made->instance) made->end(started.error());
-  return {.engine = std::nullopt, .error = made->ended.value_or(started.error().message())};
+  return {.engine = std::nullopt, .error = made->ended.value_or(mask_process_secrets(started.error().message()))};
 }
 
 std::optional<std::string> LiveEngine::feed(const std::vector<Event>& events) {

@@ -6,6 +6,7 @@
 #include "engine/compile.h"
 #include "engine/engine.h"
 #include "library/builtin_catalog.h"
+#include "library/credential_reference.h"
 #include "library/embedding.h"
 #include "live/deployment.h"
 #include "os/text_file.h"
@@ -74,6 +75,14 @@ Event to_public(const data::Rows& rows, std::size_t i) {
   return event;
 }
 
+void add_event(const Event& event, data::EpochBuilder& builder) {
+  data::TypeBuilder& type = builder.type(event.type);
+  for (const auto& [name, value] : event.fields) {
+    if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), to_internal(value));
+  }
+  builder.end_event(type, {event.time_ns});
+}
+
 Problem to_public(const Diagnostic& diagnostic, const vpl::SourceMap& sources) {
   const vpl::Position place = sources.position(diagnostic.at.file, diagnostic.at.begin);
   return {.code = diagnostic.code,
@@ -115,7 +124,7 @@ void HandlerSink::alert(std::string_view stream, std::string_view message, std::
 }
 
 void HandlerSink::warning(std::string_view stream, std::string_view message) {
-  if (handlers.warning) handlers.warning(stream, message);
+  if (handlers.warning) handlers.warning(stream, mask_process_secrets(message));
 }
 
 const Value* Event::find(std::string_view name) const {
@@ -145,6 +154,7 @@ std::string Event::json() const {
 Program::Result Program::compile(std::string text, std::string name) {
   auto compiled = std::make_shared<Compiled>(Compiled{.catalog = builtin_catalog()});
   engine::CompileOptions options;
+  options.outside = process_credentials();
   options.read_file = [](const std::string& path) { return os::read_file(path); };
   engine::Compilation compilation = engine::compile(std::move(name), std::move(text), compiled->catalog, options);
   Result result;
@@ -194,12 +204,20 @@ Engine& Engine::operator=(Engine&&) noexcept = default;
 void Engine::feed(const Event& event) {
   live::Deployment& deployment = implementation_->deployment;
   data::EpochBuilder& builder = deployment.builder();
-  data::TypeBuilder& type = builder.type(event.type);
-  for (const auto& [name, value] : event.fields) {
-    if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), to_internal(value));
-  }
-  builder.end_event(type, {event.time_ns});
+  add_event(event, builder);
   if (builder.positions() >= implementation_->options.batch_events) deployment.feed();
+}
+
+void Engine::feed_batch(const std::vector<Event>& events) {
+  live::Deployment& deployment = implementation_->deployment;
+  const plan::Plan& plan = *implementation_->compiled->plan;
+  const std::size_t events_max =
+      engine::EpochSize::for_streams(plan.stages.size()).at_most(engine::epoch_events_max(plan)).next();
+  for (const Event& event : events) {
+    add_event(event, deployment.builder());
+    if (deployment.builder().positions() >= events_max || deployment.builder().full()) deployment.feed();
+  }
+  deployment.feed();
 }
 
 void Engine::flush() { implementation_->deployment.feed(); }

@@ -1,24 +1,15 @@
-#include <cstdlib>
-
 #include "apps/varpulis/backup/snapshot_process.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/server/trial.h"
 #include "client/loadable_part.h"
 #include "library/builtin_catalog.h"
+#include "library/credential_reference.h"
 #include "os/memory.h"
 #include "os/signals.h"
 
-namespace {
-
-std::optional<std::string> environment_variable(std::string_view name) {
-  const char* value = std::getenv(std::string(name).c_str());
-  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-}
-
-}  // namespace
-
 int main(int argc, char** argv) {
   namespace os = varpulis::os;
+  using varpulis::environment_variable;
   os::keep_freed_memory();
   const std::atomic<bool>& interrupted = os::install_signal_handlers();
   const bool wants_color = environment_variable("NO_COLOR").value_or("").empty() && environment_variable("TERM") != "dumb";

@@ -79,6 +79,7 @@ class Program {
   struct Compiled;
   struct Result;
   /// Compiles VPL text. `name` is what problems call it; imports are read relative to its folder.
+  /// `${env:NAME}` and `${file:PATH}` in the parameters of connectors are resolved.
   [[nodiscard]] static Result compile(std::string text, std::string name = "<program>");
 
  private:
@@ -130,6 +131,8 @@ class Engine {
 
   /// Feeds one event. Arrival order is the order of the calls.
   void feed(const Event& event);
+  /// Feeds the events in large batches, regardless of `batch_events`. Their outputs are delivered before it returns.
+  void feed_batch(const std::vector<Event>& events);
   /// Runs what is waiting in an incomplete batch.
   void flush();
   /// End of input: flushes and closes what closes then. Nothing may be fed afterwards.

@@ -1,6 +1,7 @@
 #include "apps/varpulis/input/program_file.h"
 
 #include "apps/varpulis/cli/credentials.h"
+#include "library/credential_reference.h"
 #include "os/text_file.h"
 #include "vpl/render_text.h"
 
@@ -23,14 +24,7 @@ Option format_option(std::string_view summary, std::vector<std::string_view> cho
 sema::Outside outside_of(const Session& session) {
   sema::Outside outside;
   outside.credential = [&session](std::string_view reference) -> Result<std::string> {
-    const std::string name(reference.substr(reference.find(':') + 1));
-    if (reference.starts_with("env:")) {
-      if (std::optional<std::string> value = session.environment(name)) return std::move(*value);
-      return Error(ErrorCode::not_found, fmt::format("environment variable {} is not set", name));
-    }
-    VARPULIS_TRY(std::string text, os::read_file(name));
-    while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();
-    return text;
+    return resolve_credential(reference, session.environment);
   };
   outside.profile = [&session](const std::string& name) { return credentials_of(name, session); };
   if (session.secrets != nullptr) outside.keep_secret = [&session](std::string_view secret) { session.secrets->add(secret); };
