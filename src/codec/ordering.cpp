@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t records_per_scan = 8192;
 
 bool can_be_read_twice(const ReaderOptions& options) {
-  if (options.text) return true;
+  if (options.text || options.table.file) return true;
   return options.path != "-" && os::status(options.path).value.is_regular;
 }
 

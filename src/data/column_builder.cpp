@@ -176,6 +176,15 @@ void ColumnBuilder::copy_rows(std::size_t row, const Column& column, std::size_t
   for (const auto& owner : column.owners) {
     if (std::find(owners_.rbegin(), owners_.rend(), owner) == owners_.rend()) owners_.push_back(owner);
   }
+  if (count > 1 && !column.words.empty() && column.complete() && column.numbers != Numbers::mixed) {
+    value(row++, column.value(begin++));  // settles the kind
+    --count;
+    if (kind_ == column.kind && !is_mixed() && !any_missing_ && !any_null_) {
+      words_.append(column.words.data() + begin, count);
+      rows_ += count;
+      return;
+    }
+  }
   for (std::size_t i = begin; i < begin + count; ++i, ++row) {
     if (column.kind == ColumnKind::text && !column.is_absent(i)) text_view(row, column.texts[i].view());
     else value(row, column.value(i));

@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "base/similar_name.h"
 #include "data/member_paths.h"
+#include "data/time_steps.h"
 
 namespace varpulis::data {
 namespace {
@@ -301,15 +302,15 @@ void EpochBuilder::end_events(TypeBuilder& type, std::span<const std::int64_t> t
   if (times.empty()) return;
   end_event(type, {times.front()});  // settles the layout
   times = times.subspan(1);
-  std::int64_t* clocks = extend(clocks_, times.size());
-  std::int64_t latest = clock_.ns, lateness = 0;
-  for (const std::int64_t time : times) {
-    *clocks++ = latest = std::max(latest, time);
-    lateness |= latest ^ time;
+  const bool is_ordered = count_time_steps(clock_.ns, times).back == 0;
+  if (is_ordered) {
+    clocks_.append(times.data(), times.size());
+  } else {
+    std::inclusive_scan(times.begin(), times.end(), extend(clocks_, times.size()), std::ranges::max, clock_.ns);
   }
-  clock_ = {latest};
+  clock_ = {clocks_.back()};
   if (type.wanted()) {
-    in_order_ = in_order_ && lateness == 0;
+    in_order_ = in_order_ && is_ordered;
     std::uint32_t* const added = extend(type.positions_, times.size());
     std::iota(added, added + times.size(), positions());
     type.times_.append(times.data(), times.size());

@@ -87,6 +87,25 @@ ArrowArrayStream export_arrow_stream(std::vector<ArrowField> columns, NextArrowB
           new BatchProducer{ArrowField::of("", "+s", std::move(columns)), std::move(next)}};
 }
 
+ArrowData shared_array(const ArrowArray& array, const ArrowBatchPtr& owner) {
+  ArrowData shared{.length = static_cast<std::size_t>(array.length),
+                   .offset = static_cast<std::size_t>(array.offset),
+                   .null_count = array.null_count};
+  shared.buffers.assign(array.buffers, array.buffers + array.n_buffers);
+  shared.owners.push_back(owner);
+  for (std::int64_t i = 0; i < array.n_children; ++i)
+    shared.children.push_back(shared_array(*array.children[i], owner));
+  if (array.dictionary != nullptr) shared.dictionary.push_back(shared_array(*array.dictionary, owner));
+  return shared;
+}
+
+ArrowBatchPtr adopt_array(const ArrowArray& array) {
+  return ArrowBatchPtr(new ArrowArray(array), [](ArrowArray* owned) {
+    owned->release(owned);
+    delete owned;
+  });
+}
+
 Result<std::vector<ArrowField>> ArrowStream::columns() {
   ArrowSchema schema{};
   if (const int code = stream_.get_schema(&stream_, &schema); code != 0) return last_error(code);
@@ -103,10 +122,7 @@ Result<ArrowBatchPtr> ArrowStream::next() {
   ArrowArray array{};
   if (const int code = stream_.get_next(&stream_, &array); code != 0) return last_error(code);
   if (array.release == nullptr) return ArrowBatchPtr();
-  return ArrowBatchPtr(new ArrowArray(array), [](ArrowArray* owned) {
-    owned->release(owned);
-    delete owned;
-  });
+  return adopt_array(array);
 }
 
 Error ArrowStream::last_error(int code) {

@@ -35,6 +35,9 @@ using NextArrowBatch = std::function<Result<std::optional<ArrowData>>()>;
 
 /// Releases the array with its last owner.
 using ArrowBatchPtr = std::shared_ptr<const ArrowArray>;
+[[nodiscard]] ArrowBatchPtr adopt_array(const ArrowArray& array);
+/// Shares the buffers of `array`, which is `owner` or a part of it.
+[[nodiscard]] ArrowData shared_array(const ArrowArray& array, const ArrowBatchPtr& owner);
 
 /// Owns a stream of struct arrays.
 class ArrowStream {

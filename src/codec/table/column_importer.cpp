@@ -20,13 +20,27 @@ data::Bitmap import_bits(const void* bits, const ArrowSlice& slice) {
   return bitmap;
 }
 
+/// Calls use(i, element) for a slice of fixed-width values. It prefetches, because a data frame is not in the cache.
+template <typename From, typename Use>
+[[gnu::always_inline]] inline void for_each_element(const ArrowSlice& slice, Use use) {
+  constexpr std::size_t line = 64 / sizeof(From);
+  const char* const from = static_cast<const char*>(slice.array.buffers[1]) + slice.first_slot() * sizeof(From);
+  const std::size_t count = slice.count;
+  std::size_t i = 0;
+  for (; i + line <= count; i += line) {
+    data::fetch_ahead(from + i * sizeof(From));
+    From elements[line];
+    std::memcpy(elements, from + i * sizeof(From), sizeof elements);
+    for (std::size_t j = 0; j < line; ++j) use(i + j, elements[j]);
+  }
+  for (; i < count; ++i) use(i, load_element<From>(from, i));
+}
+
 template <typename From, typename Through, typename To>
 bool import_as(const ArrowSlice& slice, const data::Bitmap& nulls, data::Buffer<To>& out) {
-  const std::size_t first = slice.first_slot(), count = slice.count;
-  const void* const from = slice.array.buffers[1];
-  To* const to = data::extend(out, count);
-  for (std::size_t i = 0; i < count; ++i)
-    to[i] = std::bit_cast<To>(static_cast<Through>(load_element<From>(from, first + i)));
+  To* const to = data::extend(out, slice.count);
+  for_each_element<From>(slice,
+                         [to](std::size_t i, From value) { to[i] = std::bit_cast<To>(static_cast<Through>(value)); });
   nulls.for_each([to](std::size_t row) { to[row] = 0; });
   return true;
 }
@@ -58,16 +72,15 @@ bool import_numbers(const ArrowField& field, const ArrowSlice& slice, data::Colu
 
 bool import_timestamps(const ArrowField& field, const ArrowSlice& slice, data::Column& column) {
   column.kind = data::ColumnKind::timestamp;
-  const std::size_t first = slice.first_slot(), count = slice.count;
-  const void* const from = slice.array.buffers[1];
   const auto unit = static_cast<std::uint64_t>(field.unit_ns);
   const std::uint64_t bound = INT64_MAX / unit;
-  std::uint64_t* const to = data::extend(column.words, count);
-  for (std::size_t i = 0; i < count; ++i) {
-    const auto value = load_element<std::uint64_t>(from, first + i);
-    if (value + bound > 2 * bound) return false;
+  std::uint64_t* const to = data::extend(column.words, slice.count);
+  std::size_t out_of_range = 0;
+  for_each_element<std::uint64_t>(slice, [&](std::size_t i, std::uint64_t value) {
+    out_of_range += value + bound > 2 * bound ? 1U : 0U;
     to[i] = value * unit;
-  }
+  });
+  if (out_of_range > 0) return false;
   column.nulls.for_each([to](std::size_t row) { to[row] = 0; });
   return true;
 }

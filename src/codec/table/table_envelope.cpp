@@ -6,6 +6,7 @@
 #include "codec/time_place.h"
 #include "codec/time_sample.h"
 #include "data/text.h"
+#include "data/time_steps.h"
 
 namespace varpulis::codec {
 namespace {
@@ -151,16 +152,10 @@ void TableEnvelope::judge_spelling(std::uint64_t first_row) {
 }
 
 void TableEnvelope::count_steps(std::span<const std::int64_t> times) {
-  std::int64_t last = faults_.times.last.ns;
-  std::uint64_t back = 0, forward = 0;
-  for (const std::int64_t time : times) {
-    back += time < last ? 1U : 0U;
-    forward += time > last ? 1U : 0U;
-    last = time;
-  }
+  const auto [back, forward] = data::count_time_steps(faults_.times.last.ns, times);
   faults_.counts.times_back += back;
   faults_.counts.times_forward += forward;
-  faults_.times.last = {last};
+  faults_.times.last = {times.back()};
 }
 
 std::span<const std::int64_t> TableEnvelope::times_of(const TableBlock& block, std::uint64_t first_row) {

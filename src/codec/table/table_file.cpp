@@ -5,18 +5,6 @@
 namespace varpulis::codec {
 namespace {
 
-ArrowData shared_array(const ArrowArray& array, const ArrowBatchPtr& owner) {
-  ArrowData shared{.length = static_cast<std::size_t>(array.length),
-                   .offset = static_cast<std::size_t>(array.offset),
-                   .null_count = array.null_count};
-  shared.buffers.assign(array.buffers, array.buffers + array.n_buffers);
-  shared.owners.push_back(owner);
-  for (std::int64_t i = 0; i < array.n_children; ++i)
-    shared.children.push_back(shared_array(*array.children[i], owner));
-  if (array.dictionary != nullptr) shared.dictionary.push_back(shared_array(*array.dictionary, owner));
-  return shared;
-}
-
 template <typename T>
 std::vector<T> selected_elements(const std::vector<T>& all, std::span<const std::size_t> selected) {
   std::vector<T> result;
@@ -27,7 +15,7 @@ std::vector<T> selected_elements(const std::vector<T>& all, std::span<const std:
 
 class StreamedTable final : public TableFile {
  public:
-  explicit StreamedTable(ArrowArrayStream stream) : stream_(stream) {}
+  StreamedTable(ArrowArrayStream stream, bool keeps_all) : stream_(stream), keeps_all_(keeps_all) {}
 
   Result<void> open() {
     VARPULIS_TRY(columns_, stream_.columns());
@@ -53,12 +41,13 @@ class StreamedTable final : public TableFile {
       return Error(ErrorCode::unsupported, "an Arrow stream cannot be read twice. Hint: write it to a file");
     VARPULIS_TRY(ArrowBatchPtr batch, stream_.next());
     ++batches_;
-    if (rows_ < TimeSample::records_max) first_batches_.push_back(batch);
+    if (keeps_all_ || rows_ < TimeSample::records_max) first_batches_.push_back(batch);
     if (batch) rows_ += static_cast<std::size_t>(batch->length);
     return batch;
   }
 
   ArrowStream stream_;
+  bool keeps_all_;
   std::vector<ArrowField> columns_;
   std::vector<ArrowBatchPtr> first_batches_;  // which the search for the time field reads, too
   std::size_t batches_ = 0, rows_ = 0;
@@ -66,8 +55,8 @@ class StreamedTable final : public TableFile {
 
 }  // namespace
 
-Result<std::shared_ptr<TableFile>> table_of_stream(ArrowArrayStream stream) {
-  const auto table = std::make_shared<StreamedTable>(stream);
+Result<std::shared_ptr<TableFile>> table_of_stream(ArrowArrayStream stream, bool keeps_all) {
+  const auto table = std::make_shared<StreamedTable>(stream, keeps_all);
   VARPULIS_CHECK(table->open());
   return std::shared_ptr<TableFile>(table);
 }

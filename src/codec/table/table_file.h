@@ -28,7 +28,7 @@ class TableFile {
 };
 
 /// Takes over a stream from another producer, for TableOptions::file. Only its first rows are kept for a second
-/// reading, so it suits open_reader() with one projection, but not the readers that sort.
-[[nodiscard]] Result<std::shared_ptr<TableFile>> table_of_stream(ArrowArrayStream stream);
+/// reading, so it suits open_reader() with one projection. The readers that sort require `keeps_all`.
+[[nodiscard]] Result<std::shared_ptr<TableFile>> table_of_stream(ArrowArrayStream stream, bool keeps_all = false);
 
 }  // namespace varpulis::codec
