@@ -35,6 +35,7 @@ endfunction()
 
 set(documents ${CMAKE_INSTALL_DATAROOTDIR}/doc/libvarpulis-dev)
 varpulis_strip(development lib/libvarpulis.a)
+varpulis_strip(development lib/libvarpulis_c.so.1)
 install(DIRECTORY examples/embedding DESTINATION ${documents}/examples COMPONENT development)
 install(FILES docs/guide/embedding.md ${VARPULIS_GENERATED}/copyright DESTINATION ${documents} COMPONENT development)
 if(NOT VARPULIS_PROGRAM)

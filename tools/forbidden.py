@@ -49,7 +49,7 @@ STANDARD_HEADERS = """
     forward_list fstream functional future initializer_list iomanip ios iosfwd iostream istream iterator latch limits list locale map
     memory memory_resource mutex new numbers numeric optional ostream queue random ranges ratio regex semaphore set shared_mutex
     source_location span sstream stack stdexcept stop_token streambuf string string_view system_error thread tuple type_traits
-    typeindex typeinfo unordered_map unordered_set utility variant vector version"""
+    typeindex typeinfo unordered_map unordered_set utility variant vector version stddef.h stdint.h"""
 PROCESSOR_HEADERS = "arm_acle.h arm_neon.h emmintrin.h immintrin.h"
 LIBRARY_HEADERS = """
     boost/ curl/ expat.h fmt/ google/ hiredis/ libpq-fe.h librdkafka/ mysql.h nats/ nlohmann/ onnxruntime_c_api.h openssl/ re2/ sqlite3.h toml++/

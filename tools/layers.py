@@ -41,7 +41,7 @@ APP_LAYERS = [
     ["varpulis/run", "varpulis/remote", "varpulis/server", "varpulis/manual", "varpulis/demo", "varpulis/interactive"],
     ["varpulis/detect", "varpulis/replay", "varpulis/verify", "varpulis/state", "varpulis/backup",
      "varpulis/connectors", "varpulis/mcp"],
-    ["varpulis/check", "varpulis/cluster"],
+    ["varpulis/check", "varpulis/cluster", "c_api"],
     ["varpulis", "fleet"],  # the files beside each main.cpp
 ]
 APP_LAYER_OF = {directory: level for level, directories in enumerate(APP_LAYERS) for directory in directories}

@@ -1,0 +1,46 @@
+# libvarpulis_c: the C API, linked from the same archives as the executable.
+file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+list(FILTER sources EXCLUDE REGEX "_(test|fuzzer)\\.cpp$")
+varpulis_group(groups c FILES ${sources})
+add_library(varpulis_c SHARED ${groups})
+add_library(varpulis::c ALIAS varpulis_c)
+add_dependencies(product varpulis_c)
+set_target_properties(varpulis_c PROPERTIES EXPORT_NAME c SOVERSION 1 DEFINE_SYMBOL "" LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
+target_include_directories(varpulis_c
+  PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
+  PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/apps)
+target_compile_definitions(varpulis_c PRIVATE VARPULIS_VERSION="${PROJECT_VERSION}")
+target_precompile_headers(varpulis_c REUSE_FROM varpulis_base)
+
+# The distribution's archives are not position-independent. Naming our archives as files keeps them out of the link.
+foreach(archive IN ITEMS varpulis_options varpulis_report varpulis_embedded)
+  add_dependencies(varpulis_c ${archive})
+  target_link_libraries(varpulis_c PRIVATE $<TARGET_FILE:${archive}>)
+endforeach()
+get_target_property(abseil external_re2 INTERFACE_LINK_LIBRARIES)
+list(FILTER abseil INCLUDE REGEX "/libabsl_")
+list(TRANSFORM abseil REPLACE ".*/lib(absl_.*)\\.a$" "\\1")
+target_link_libraries(varpulis_c PRIVATE re2 ${abseil} z zstd expat snappy lz4 brotlidec minizip Threads::Threads ${CMAKE_DL_LIBS})
+if(VARPULIS_CONNECTIONS)
+  target_link_libraries(varpulis_c PRIVATE ssl crypto)
+endif()
+
+# RE2 brings the shared C++ library, and objects must not pass between two copies of it.
+get_directory_property(link_options LINK_OPTIONS)
+list(FILTER link_options EXCLUDE REGEX "^-static-lib")
+set_target_properties(varpulis_c PROPERTIES LINK_OPTIONS "${link_options}")
+target_link_options(varpulis_c PRIVATE LINKER:--as-needed,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
+if(NOT VARPULIS_SANITIZE)
+  target_link_options(varpulis_c PRIVATE LINKER:--gc-sections,--no-undefined)
+endif()
+
+if(PROJECT_IS_TOP_LEVEL)
+  install(TARGETS varpulis_c EXPORT varpulisTargets LIBRARY DESTINATION lib COMPONENT development)
+endif()
+if(VARPULIS_TESTS)
+  varpulis_test(varpulis_c_test SOURCES varpulis_c_test.cpp DEPS c)
+  set_target_properties(varpulis_c_test PROPERTIES LINK_OPTIONS "${link_options}")
+endif()
+if(VARPULIS_FUZZERS)
+  varpulis_fuzzers(c ${CMAKE_CURRENT_SOURCE_DIR}/typed_json_fuzzer.cpp)
+endif()

@@ -1,0 +1,16 @@
+#pragma once
+#include "apps/c_api/output_tables.h"
+#include "apps/varpulis/cli/command_line.h"
+
+namespace varpulis::c_api {
+
+/// The implementation of varpulis_program.
+struct CompiledProgram {
+  std::shared_ptr<const plan::Plan> plan;  // null: there are errors
+  std::shared_ptr<const OutputFields> outputs;
+  std::string diagnostics_json, diagnostics_text;
+};
+
+[[nodiscard]] CompiledProgram compile_program(std::string source, const app::Invocation& options);
+
+}  // namespace varpulis::c_api

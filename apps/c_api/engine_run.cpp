@@ -1,0 +1,114 @@
+#include "apps/c_api/engine_run.h"
+
+#include "apps/varpulis/input/absent_types.h"
+#include "apps/varpulis/run/engine_options.h"
+#include "apps/varpulis/run/run_summary.h"
+#include "apps/varpulis/text/program_changes.h"
+#include "engine/loss_report.h"
+
+namespace varpulis::c_api {
+
+EngineRun::EngineRun(CompiledProgram program, const app::Invocation& options)
+    : program_(std::move(program)),
+      deployment_(std::make_unique<engine::Engine>(program_.plan, app::engine_options_of(options), sink_), {},
+                  {.epoch_size = app::epoch_size_of(options, program_.plan->stages.size(),
+                                                    engine::epoch_events_max(*program_.plan)),
+                   .before_epoch = [this](const data::Epoch& epoch) { observe_order(epoch); }}) {
+  for (const std::string& note : deployment_.engine().notes()) sink_.warning({}, note);
+  if (!program_.plan->sources.empty()) sink_.note("the .from connectors are not opened");
+}
+
+Result<void> EngineRun::load(std::string_view state) {
+  if (const Result<void> loaded = deployment_.load(state); !loaded)
+    return Error(ErrorCode::invalid_data, fmt::format("cannot load the state: {}", loaded.error().message()));
+  if (const std::string changes = app::changes_text(deployment_.resumed().changes, false); !changes.empty())
+    sink_.warning({}, fmt::format("the program has changed since the state was saved:\n{}", changes));
+  return {};
+}
+
+Result<void> EngineRun::feed(std::span<const varpulis_input> inputs, bool sorts) {
+  if (inputs.empty()) return {};
+  VARPULIS_TRY(const auto reader, open_inputs(inputs, *program_.plan, sorts, input_types_));
+  begins_input_ = true;
+  Result<void> result = read_all(*reader);
+  deployment_.drain();
+  report_input(*reader);
+  return result;
+}
+
+Result<void> EngineRun::read_all(codec::EventReader& reader) {
+  using Step = live::Deployment::Step;
+  for (Step step = Step::went_on; step == Step::went_on;) {
+    if (should_stop && should_stop())
+      return Error(ErrorCode::cancelled, fmt::format("interrupted after {} events", deployment_.events()));
+    VARPULIS_CHECK(sink_.tables.check_limits());
+    VARPULIS_TRY(step, deployment_.step(reader));
+  }
+  return {};
+}
+
+/// A reader counts only the steps back within its own input.
+void EngineRun::observe_order(const data::Epoch& epoch) {
+  if (epoch.ticks > 0) return;
+  const data::Rows& first = epoch.types[epoch.type_of_position[0]];
+  const data::Rows& last = epoch.types[epoch.type_of_position.back()];
+  if (std::exchange(begins_input_, false) && !first.empty() && last_time_ && first.time(0) < *last_time_)
+    ++read_counts_.times_back;
+  if (!last.empty()) last_time_ = last.time(last.size() - 1);
+}
+
+void EngineRun::report_input(const codec::EventReader& reader) {
+  read_counts_ += reader.counts();
+  const std::size_t reported = findings_.size();
+  codec::add_findings(findings_, reader.findings());
+  for (const codec::Finding& finding : std::span(findings_).subspan(reported)) {
+    if (finding.severity == Severity::note) sink_.note(finding.text);
+    else sink_.warning({}, finding.text);
+  }
+}
+
+Result<void> EngineRun::advance_time(EventTime time) {
+  if (time == EventTime::max())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the time {} is out of range. Hint: to end the input, call finish", time.ns));
+  // As in a live run, the clock starts with the first event.
+  if (deployment_.builder().next_position() > 0) deployment_.builder().tick(time);
+  deployment_.feed();
+  deployment_.drain();
+  return {};
+}
+
+void EngineRun::finish() {
+  const engine::Engine& engine = deployment_.engine();
+  // A restored engine does not know the types of its earlier events.
+  if (engine.events() == deployment_.events()) {
+    for (const std::string& text : app::absent_types(engine.projection(), deployment_.types_occurred()))
+      sink_.warning({}, text);
+  }
+  deployment_.finish();
+}
+
+Outputs EngineRun::take_outputs() {
+  return {.collected = std::exchange(sink_.tables, {}).finish(),
+          .drawings = std::exchange(sink_.drawings, {}),
+          .declared = program_.outputs,
+          .input_types = input_types_};
+}
+
+std::string EngineRun::summary() const {
+  const engine::Statistics statistics = deployment_.engine().statistics();
+  app::RunSummary totals{.events = statistics.events,
+                         .outputs = statistics.outputs,
+                         .read = read_counts_,
+                         .could_be_sorted = app::goes_by_arrival(*program_.plan),
+                         .losses = engine::loss_report(statistics)};
+  for (const auto& [sink, rows] : sink_.unsent)
+    totals.losses.push_back(fmt::format("{} rows for the connector {} were not sent: an embedded engine opens no sinks",
+                                        rows, program_.plan->sinks[sink].connector));
+  return JsonObject()
+      .set_json("counters", app::summary_json(totals, statistics))
+      .set("text", app::summary_text(totals))
+      .text();
+}
+
+}  // namespace varpulis::c_api

@@ -1,0 +1,81 @@
+#include "apps/c_api/inputs.h"
+
+#include "apps/c_api/option_list.h"
+#include "apps/c_api/typed_json.h"
+#include "apps/varpulis/input/input_options.h"
+#include "base/split.h"
+#include "codec/merge.h"
+#include "codec/ordering.h"
+#include "codec/table/table_file.h"
+
+namespace varpulis::c_api {
+namespace {
+
+/// A stream declares its columns, so these mistakes need not wait for the first row.
+Result<void> check_stream_columns(const codec::ReaderOptions& options) {
+  std::vector<std::string_view> names;
+  for (const codec::ArrowField& column : options.table.file->columns()) names.push_back(column.name);
+  const auto has = [&names](std::string_view path) {
+    return std::ranges::any_of(names, [path](std::string_view name) {
+      return path == name || (path.starts_with(name) && path[name.size()] == '.');
+    });
+  };
+  if (options.decode.event_type.empty() && !has("event_type"))
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("{} has no event_type column. Hint: specify --event-type", options.path));
+  const std::string& time = options.times.front().field;
+  if (time.empty() || time == "none" || has(time) || std::ranges::all_of(split_at(time, ','), has)) return {};
+  return Error(ErrorCode::invalid_data, fmt::format("{} has no time column `{}`. Hint: its columns are {}",
+                                                    options.path, time, fmt::join(names, ", ")));
+}
+
+void add_input_types(const codec::ReaderOptions& options, InputTypes& types) {
+  const codec::TimeWords& time = options.times.front();
+  const bool is_settled = types.event_time.has_value();
+  for (codec::ArrowField column : options.table.file->columns()) {
+    if (column.is_local_timestamp()) column.format += time.zone;
+    const bool is_named = column.name == (time.field.empty() ? "timestamp" : time.field);
+    if (column.type == codec::ArrowType::timestamp && !is_settled && (is_named || !types.event_time))
+      types.event_time = column;
+    types.by_name.try_emplace(column.name, column);
+  }
+}
+
+Result<codec::ReaderOptions> reader_options_of(const varpulis_input& input, bool sorts) {
+  VARPULIS_TRY(const app::Invocation invocation, parse_options(OptionScope::input, input.options));
+  if (invocation.has("tie-order") && !sorts)
+    return Error(ErrorCode::invalid_argument, "--tie-order has no effect without sorting. Hint: add --order time");
+  codec::ReaderOptions options = app::reader_options(invocation, input.path == nullptr ? "" : input.path);
+  if (invocation.text("format") == typed_json_format().name) options.format = &typed_json_format();
+  if (input.stream != nullptr) {
+    if (input.stream->release == nullptr)
+      return Error(ErrorCode::invalid_argument, "the Arrow stream was already consumed. Hint: create a new one");
+    VARPULIS_TRY(options.table.file, codec::table_of_stream(std::exchange(*input.stream, {}), sorts));
+    if (options.path.empty()) options.path = "<table>";
+    options.text = "";  // the path is only a name
+    VARPULIS_CHECK(check_stream_columns(options));
+  } else if (input.data != nullptr) {
+    options.text.emplace(input.data, input.size);
+  } else if (options.path.empty()) {
+    return Error(ErrorCode::invalid_argument, "an input is unspecified. Hint: pass a stream, data or a path");
+  }
+  constexpr std::size_t chunk_bytes_min = 4096;
+  if (options.text) options.chunk_bytes = std::min(options.chunk_bytes, options.text->size() + chunk_bytes_min);
+  return options;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis_input> inputs, const plan::Plan& plan,
+                                                        bool sorts, InputTypes& types) {
+  std::vector<codec::ReaderOptions> all;
+  for (const varpulis_input& input : inputs) {
+    VARPULIS_TRY(all.emplace_back(), reader_options_of(input, sorts));
+    live::use_declarations(all.back(), plan);
+    if (all.back().table.file) add_input_types(all.back(), types);
+  }
+  if (sorts) return codec::open_ordered_reader(all, {.temporary_directory = all.front().table.temporary_directory});
+  return all.size() == 1 ? codec::open_reader(all.front()) : codec::open_merged_reader(all);
+}
+
+}  // namespace varpulis::c_api

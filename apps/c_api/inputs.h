@@ -1,0 +1,17 @@
+#pragma once
+// Opens the inputs of the C API with the readers of `varpulis run`.
+#include <span>
+
+#include "apps/c_api/arrow_output.h"
+#include "codec/reader.h"
+#include "plan/plan.h"
+#include "varpulis/varpulis_c.h"
+
+namespace varpulis::c_api {
+
+/// Takes over the Arrow streams that it reaches, and adds their columns to `types`.
+[[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis_input> inputs,
+                                                                      const plan::Plan& plan, bool sorts,
+                                                                      InputTypes& types);
+
+}  // namespace varpulis::c_api
