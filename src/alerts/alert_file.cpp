@@ -1,8 +1,13 @@
 #include "alerts/alert_file.h"
 
 #include <filesystem>
+#include <set>
 
+#include "alerts/alert_groups.h"
+#include "alerts/alert_states.h"
+#include "alerts/alert_transfer.h"
 #include "cluster/calls.h"
+#include "data/fingerprint.h"
 #include "os/file_system.h"
 
 namespace varpulis::alerts {
@@ -12,13 +17,48 @@ auto members(cluster::Wire /*wire*/, cluster::A<AlertChange::Addition> auto& of)
 }
 auto members(cluster::Wire /*wire*/, cluster::A<AlertChange> auto& of) {
   return std::tie(of.date, of.bytes_max, of.additions, of.gone_programs, of.gone_tenants, of.outgrown_tenants,
-                  of.stored_since);
+                  of.stored_since, of.transitions, of.silences, of.removed_silences, of.imports, of.expires);
 }
 
 namespace {
 
 constexpr std::size_t swept_max = 20'000;  // alerts at a time, so that others wait briefly
 constexpr std::string_view alert_file_name = "alerts.db";
+
+/// Releases with format 1 skip unknown members, so their replicas would silently diverge. They read this prefix as an
+/// impossible size, and stop applying the log until they are upgraded.
+constexpr std::string_view lifecycle_record_prefix = "\xff\xff\xff\xff";
+
+bool uses_lifecycle(const AlertChange& change) {
+  const auto has_state = [](const hosting::Alert& alert) {
+    return alert.is_silenced || alert.resolve_after != 0 || !alert.trackers.empty();
+  };
+  for (const AlertChange::Addition& each : change.additions) {
+    if (!each.alerts.resolutions.empty() || std::ranges::any_of(each.alerts.list, has_state)) return true;
+  }
+  return !change.transitions.empty() || !change.silences.empty() || !change.removed_silences.empty() ||
+         !change.imports.empty() || change.expires;
+}
+
+Result<void> change_lifecycle(AlertTable& table, const AlertChange& change) {
+  for (const AlertBatch& batch : change.imports) {
+    VARPULIS_CHECK(import_batch(table, batch));
+    VARPULIS_CHECK(table.shrink(batch.tenant, change.bytes_max, INT64_MIN, SIZE_MAX));
+  }
+  for (const Transition& each : change.transitions) VARPULIS_CHECK(table.advance(each));
+  for (const hosting::Silence& each : change.silences) VARPULIS_CHECK(table.add_silence(each));
+  for (const hosting::Silence& each : change.removed_silences) VARPULIS_CHECK(table.remove_silence(each));
+  return change.expires ? table.expire(change.date) : Result<void>();
+}
+
+/// Their alerts are here although the directory may not list them.
+std::set<std::string> moving_pipelines(const tenancy::Directory& directory) {
+  std::set<std::string> ids;
+  for (const auto& move : directory.moves({})) {
+    if (move->has_state() || move->state == tenancy::Move::State::leaving) ids.insert(move->program.id);
+  }
+  return ids;
+}
 
 /// What is to be removed may be gone already.
 Result<void> change_table(AlertTable& table, const AlertChange& change) {
@@ -39,7 +79,7 @@ Result<void> change_table(AlertTable& table, const AlertChange& change) {
     if (table.tenants().contains(tenant))
       VARPULIS_CHECK(table.shrink(tenant, change.bytes_max, change.stored_since, swept_max));
   }
-  return {};
+  return change_lifecycle(table, change);
 }
 
 }  // namespace
@@ -64,14 +104,28 @@ Result<void> AlertFile::open() {
     table = AlertTable::open(path());
   }
   VARPULIS_TRY(table_, std::move(table));
-  note_newest();
-  return {};
+  std::vector<std::string> tenants;
+  for (const auto& each : table_->tenants()) tenants.push_back(each.first);
+  Result<void> summarized = summarize(tenants, true);
+  if (!summarized) table_.reset();
+  return summarized;
 }
 
-void AlertFile::note_newest() {
+Result<void> AlertFile::summarize(const std::vector<std::string>& tenants, bool with_silences) {
+  for (const std::string& tenant : tenants) {
+    VARPULIS_TRY(std::vector<OpenAlerts> counts, count_open(*table_, tenant));
+    const MutexLock lock(mutex_);
+    Summary& summary = summaries_[tenant];
+    summary = {.newest = table_->last_number(tenant), .revision = summary.revision + 1, .open = std::move(counts)};
+  }
+  if (!with_silences) return {};
+  auto loaded = std::make_shared<Silences>();
+  VARPULIS_TRY(loaded->all, table_->silences({}));
+  if (!loaded->all.empty()) loaded->version = data::fingerprint(cluster::wire_bytes(loaded->all));
   const MutexLock lock(mutex_);
-  newest_.clear();
-  for (const auto& [tenant, totals] : table_->tenants()) newest_.emplace_hint(newest_.end(), tenant, totals.last);
+  silences_ = std::move(loaded);
+  std::erase_if(summaries_, [&stored = table_->tenants()](const auto& each) { return !stored.contains(each.first); });
+  return {};
 }
 
 Result<void> AlertFile::check_room() const {
@@ -81,29 +135,35 @@ Result<void> AlertFile::check_room() const {
                                           free_bytes_min >> 20U));
 }
 
-Result<void> AlertFile::transact(const std::function<Result<void>(AlertTable& table)>& changes) {
+Result<void> AlertFile::transact(std::span<const AlertChange> changes, const Place* place) {
   const MutexLock lock(table_mutex_);
   VARPULIS_CHECK(open());
   Result<void> done = table_->begin();
-  if (done) done = changes(*table_);
+  for (const AlertChange& each : changes) {
+    if (done) done = change_table(*table_, each);
+  }
+  if (done && place != nullptr) done = table_->set_place(*place);
+  const std::vector<std::string> tenants = table_->changed_tenants();
   if (done) done = table_->commit();
   is_synced_ = false;
-  if (done) note_newest();
-  else if (!folder_.empty()) table_.reset();
+  if (done) done = summarize(tenants, std::ranges::any_of(changes, &AlertChange::affects_silences));
+  if (!done && !folder_.empty()) table_.reset();
   return done;
 }
 
 Result<void> AlertFile::change(const AlertChange& change) {
-  if (!change.additions.empty()) VARPULIS_CHECK(check_room());
-  return transact([&change](AlertTable& table) { return change_table(table, change); });
+  if (change.adds_alerts()) VARPULIS_CHECK(check_room());
+  return transact({&change, 1}, nullptr);
 }
 
 Result<void> AlertFile::find_removals(const tenancy::Directory& directory, AlertChange& change) {
   const MutexLock lock(table_mutex_);
   if (!is_there()) return {};
   VARPULIS_CHECK(open());
+  VARPULIS_TRY(change.expires, has_expirations(table_->sql(), change.date));
+  const std::set<std::string> moving = moving_pipelines(directory);
   for (const auto& [program, tenant] : table_->programs()) {
-    if (!directory.program(program)) change.gone_programs.push_back(program);
+    if (!directory.program(program) && !moving.contains(program)) change.gone_programs.push_back(program);
   }
   for (const auto& [tenant, totals] : table_->tenants()) {
     if (change.gone_programs.empty() && !directory.tenant(tenant)) change.gone_tenants.push_back(tenant);
@@ -129,20 +189,35 @@ Result<AlertFile::Found> AlertFile::search(const std::string& tenant, const Aler
   return found;
 }
 
-Result<std::optional<StoredAlert>> AlertFile::find(const std::string& tenant, std::int64_t number) {
-  const MutexLock lock(table_mutex_);
-  if (!is_there()) return std::optional<StoredAlert>();
-  VARPULIS_CHECK(open());
-  return table_->find(tenant, number);
-}
-
 std::int64_t AlertFile::newest(const std::string& tenant) const {
   const MutexLock lock(mutex_);
-  const auto found = newest_.find(tenant);
-  return found == newest_.end() ? 0 : found->second;
+  const auto found = summaries_.find(tenant);
+  return found == summaries_.end() ? 0 : found->second.newest;
 }
 
-std::string AlertFile::record_of(const AlertChange& change) { return cluster::wire_bytes(change); }
+std::uint64_t AlertFile::revision(const std::string& tenant) const {
+  const MutexLock lock(mutex_);
+  const auto found = summaries_.find(tenant);
+  return found == summaries_.end() ? 0 : found->second.revision;
+}
+
+std::vector<OpenAlerts> AlertFile::open_alerts(const std::string& tenant) const {
+  const MutexLock lock(mutex_);
+  const auto [begin, end] =
+      tenant.empty() ? std::pair(summaries_.begin(), summaries_.end()) : summaries_.equal_range(tenant);
+  std::vector<OpenAlerts> all;
+  for (auto each = begin; each != end; ++each) std::ranges::copy(each->second.open, std::back_inserter(all));
+  return all;
+}
+
+std::shared_ptr<const AlertFile::Silences> AlertFile::silences() const {
+  const MutexLock lock(mutex_);
+  return silences_;
+}
+
+std::string AlertFile::record_of(const AlertChange& change) {
+  return std::string(uses_lifecycle(change) ? lifecycle_record_prefix : "") + cluster::wire_bytes(change);
+}
 
 Result<cluster::Replica::Holding> AlertFile::holding() {
   const MutexLock lock(table_mutex_);
@@ -154,13 +229,12 @@ Result<cluster::Replica::Holding> AlertFile::holding() {
 
 Result<void> AlertFile::apply(const std::vector<std::string>& records, const Place& place) {
   if (!records.empty()) VARPULIS_CHECK(check_room());
-  return transact([&](AlertTable& table) -> Result<void> {
-    for (const std::string& record : records) {
-      VARPULIS_TRY(const AlertChange change, cluster::wire_value<AlertChange>(record));
-      VARPULIS_CHECK(change_table(table, change));
-    }
-    return table.set_place(place);
-  });
+  std::vector<AlertChange> changes;
+  for (std::string_view record : records) {
+    if (record.starts_with(lifecycle_record_prefix)) record.remove_prefix(lifecycle_record_prefix.size());
+    VARPULIS_TRY(changes.emplace_back(), cluster::wire_value<AlertChange>(record));
+  }
+  return transact(changes, &place);
 }
 
 Result<void> AlertFile::copy_to(const std::string& folder) {

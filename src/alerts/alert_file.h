@@ -1,8 +1,10 @@
 #pragma once
 // The file `alerts.db`, changed in steps that give the same at every coordinator.
 #include <functional>
+#include <span>
 
 #include "alerts/alert_table.h"
+#include "alerts/open_alerts.h"
 #include "base/mutex.h"
 #include "cluster/replica.h"
 #include "tenancy/directory.h"
@@ -23,9 +25,17 @@ struct AlertChange {
   std::vector<std::string> gone_programs = {}, gone_tenants = {};
   std::vector<std::string> outgrown_tenants = {};  // which have too much, or alerts from before `stored_since`
   std::int64_t stored_since = INT64_MIN;
+  std::vector<Transition> transitions = {};
+  std::vector<hosting::Silence> silences = {}, removed_silences = {};
+  std::vector<AlertBatch> imports = {};
+  bool expires = false;  // the silences and groups that are due at `date`
 
+  [[nodiscard]] bool adds_alerts() const { return !additions.empty() || !imports.empty(); }
+  [[nodiscard]] bool affects_silences() const {
+    return !silences.empty() || !removed_silences.empty() || !imports.empty() || !gone_tenants.empty() || expires;
+  }
   [[nodiscard]] bool removes() const {
-    return !gone_programs.empty() || !gone_tenants.empty() || !outgrown_tenants.empty();
+    return !gone_programs.empty() || !gone_tenants.empty() || !outgrown_tenants.empty() || expires;
   }
 };
 
@@ -50,9 +60,27 @@ class AlertFile final : public cluster::Replica {
     AlertTable::Totals totals;
   };
   [[nodiscard]] Result<Found> search(const std::string& tenant, const AlertQuery& query);
-  [[nodiscard]] Result<std::optional<StoredAlert>> find(const std::string& tenant, std::int64_t number);
   /// The number of the last one; 0: there is none. Does not wait.
   [[nodiscard]] std::int64_t newest(const std::string& tenant) const;
+  /// As in AlertStore, but including removed pipelines. Neither waits.
+  [[nodiscard]] std::vector<OpenAlerts> open_alerts(const std::string& tenant) const;
+  [[nodiscard]] std::uint64_t revision(const std::string& tenant) const;
+
+  struct Silences {
+    std::string version;  // a hash, so it is the same on every coordinator; empty if there are none
+    std::vector<hosting::Silence> all;
+  };
+  /// Empty until the file has been opened. Does not wait.
+  [[nodiscard]] std::shared_ptr<const Silences> silences() const;
+
+  /// Runs a query. Returns T() if there is no file yet.
+  template <typename T>
+  [[nodiscard]] Result<T> read(const std::function<Result<T>(AlertTable& table)>& query) {
+    const MutexLock lock(table_mutex_);
+    if (!is_there()) return T();
+    VARPULIS_CHECK(open());
+    return query(*table_);
+  }
 
   [[nodiscard]] static std::string record_of(const AlertChange& change);
   [[nodiscard]] Result<Holding> holding() override;
@@ -61,13 +89,21 @@ class AlertFile final : public cluster::Replica {
   [[nodiscard]] Result<void> exchange(const std::string& fresh, const std::string& old) override;
 
  private:
+  struct Summary {
+    std::int64_t newest = 0;
+    std::uint64_t revision = 0;
+    std::vector<OpenAlerts> open = {};
+  };
+
   [[nodiscard]] std::string path() const;
   [[nodiscard]] bool is_there() const VARPULIS_REQUIRES(table_mutex_);
   [[nodiscard]] Result<void> open() VARPULIS_REQUIRES(table_mutex_);
   [[nodiscard]] Result<void> check_room() const;
   /// All of it or nothing.
-  [[nodiscard]] Result<void> transact(const std::function<Result<void>(AlertTable& table)>& changes);
-  void note_newest() VARPULIS_REQUIRES(table_mutex_);
+  [[nodiscard]] Result<void> transact(std::span<const AlertChange> changes, const Place* place);
+  /// Updates what is read without waiting.
+  [[nodiscard]] Result<void> summarize(const std::vector<std::string>& tenants, bool with_silences)
+      VARPULIS_REQUIRES(table_mutex_);
 
   const std::string folder_;
   const std::function<void(const std::string& sentence)> tell_;
@@ -77,7 +113,8 @@ class AlertFile final : public cluster::Replica {
   bool is_synced_ VARPULIS_GUARDED_BY(table_mutex_) = true;
 
   mutable Mutex mutex_;
-  std::map<std::string, std::int64_t> newest_ VARPULIS_GUARDED_BY(mutex_);
+  std::map<std::string, Summary> summaries_ VARPULIS_GUARDED_BY(mutex_);  // by tenant
+  std::shared_ptr<const Silences> silences_ VARPULIS_GUARDED_BY(mutex_) = std::make_shared<Silences>();
 };
 
 }  // namespace varpulis::alerts

@@ -14,12 +14,6 @@ AlertStore::Options within_memory(AlertStore::Options options) {
   return options;
 }
 
-std::size_t bytes_of_alerts(const hosting::Alerts& alerts) {
-  std::size_t bytes = 0;
-  for (const hosting::Alert& alert : alerts.list) bytes += alert.bytes();
-  return bytes;
-}
-
 }  // namespace
 
 AlertStore::AlertStore(const tenancy::Directory& directory, Clock& clock, Options options)
@@ -39,7 +33,7 @@ std::optional<AlertStore::Waiting> AlertStore::addition_of(hosting::Alerts alert
   }
   const std::shared_ptr<const tenancy::Program> program = directory_.program(alerts.program);
   if (!program || options_.days == 0) return std::nullopt;
-  if (!has_room()) alerts.missed += std::exchange(alerts.list, {}).size();
+  if (!has_room()) alerts.count_as_missed();
   if (alerts.missed > 0)
     tell(
         fmt::format("some alerts of pipeline {} are counted but not stored: alerts arrive faster than they can be "
@@ -58,13 +52,14 @@ std::optional<AlertStore::Waiting> AlertStore::addition_of(hosting::Alerts alert
 void AlertStore::add(hosting::Alerts alerts) {
   std::optional<Waiting> next = addition_of(std::move(alerts));
   if (!next) return;
-  waiting_bytes_ += bytes_of_alerts(next->alerts);
+  waiting_bytes_ += next->alerts.bytes();
   const MutexLock lock(mutex_);
+  added_ += next->alerts.count();
   if (waiting_.empty()) {
     work_.add([this] { write(); });
-  } else if (hosting::Alerts& last = waiting_.back().alerts; last.program == next->alerts.program &&
-                                                             waiting_.back().version == next->version &&
-                                                             last.may_be_repeated == next->alerts.may_be_repeated) {
+  } else if (hosting::Alerts& last = waiting_.back().alerts;
+             last.program == next->alerts.program && last.resolutions.empty() && next->alerts.resolutions.empty() &&
+             waiting_.back().version == next->version && last.may_be_repeated == next->alerts.may_be_repeated) {
     last.missed += next->alerts.missed;
     std::ranges::move(next->alerts.list, std::back_inserter(last.list));
     return;
@@ -112,10 +107,10 @@ void AlertStore::write() {
     for (const Waiting& each : change.additions) {
       hosting::Alerts& counted = unwritten_[each.tenant];
       counted.program = each.alerts.program;
-      counted.missed += each.alerts.missed + each.alerts.list.size();
+      counted.missed += each.alerts.missed + each.alerts.count();
     }
   }
-  for (const Waiting& each : change.additions) waiting_bytes_ -= bytes_of_alerts(each.alerts);
+  for (const Waiting& each : change.additions) waiting_bytes_ -= each.alerts.bytes();
 }
 
 bool AlertStore::secure() {
@@ -143,15 +138,16 @@ Result<AlertStore::Found> AlertStore::search(const std::string& tenant, const Al
 }
 
 Result<std::optional<StoredAlert>> AlertStore::find(const std::string& tenant, std::int64_t number) {
-  VARPULIS_CHECK(settle());
-  return file_.find(tenant, number);
+  return read<std::optional<StoredAlert>>([&](AlertTable& table) { return table.find(tenant, number); });
 }
 
 Result<void> AlertStore::sweep() {
+  const MutexLock lock(editing_);
   AlertChange change = empty_change();
   // With no days nothing is added, and what an earlier run has stored stays.
   if (options_.days > 0) change.stored_since = change.date - (options_.days * 24 * ns_per_hour);
   VARPULIS_CHECK(file_.find_removals(directory_, change));
+  if (!retainers_.expired()) change.gone_programs.clear();
   return change.removes() ? make(change) : Result<void>();
 }
 
@@ -163,6 +159,8 @@ std::string AlertStore::look_after() {
         tell(fmt::format(
             "cannot remove expired alerts: {}",
             with_default_hint(swept.error().message(), "check the free space and permissions of --state-dir")));
+      if (const Result<void> refreshed = refresh_cache(); !refreshed)
+        tell("cannot read the silences and open alerts: " + refreshed.error().message());
       is_sweeping_ = false;
     });
   }

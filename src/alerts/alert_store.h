@@ -5,6 +5,7 @@
 #include "alerts/alert_file.h"
 #include "alerts/open_alerts.h"
 #include "base/clock.h"
+#include "hosting/alert_cache.h"
 #include "hosting/work_queue.h"
 
 namespace varpulis::alerts {
@@ -25,6 +26,8 @@ class AlertStore final : public hosting::AlertOutlet {
  public:
   static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;
   static constexpr std::uint64_t memory_bytes_max = std::uint64_t{16} << 20U;  // of a tenant, without a folder
+  static constexpr std::size_t silences_max = 1'000;                           // active ones of a tenant
+  static constexpr std::size_t sent_groups_max = 10'000;                       // of a pipeline, in a view
 
   struct Options {
     std::string folder;  // empty: in memory
@@ -35,10 +38,14 @@ class AlertStore final : public hosting::AlertOutlet {
   /// Both outlive it.
   AlertStore(const tenancy::Directory& directory, Clock& clock, Options options);
   virtual ~AlertStore() = default;
+  /// Loads the silences. Called before any pipeline runs; links to alerts begin with `server_url`.
+  void start(std::string server_url);
 
   [[nodiscard]] bool has_room() const override { return waiting_bytes_ < waiting_bytes_max; }
   void add(hosting::Alerts alerts) override;
   bool secure() override;
+  [[nodiscard]] std::uint64_t sequence() const override { return added_; }
+  [[nodiscard]] std::shared_ptr<hosting::AlertCache> cache() const override { return cache_; }
   /// From a worker. Waits until they survive the process, and among several coordinators this machine. After an error the
   /// worker has to bring them again.
   [[nodiscard]] Result<void> take(std::vector<hosting::Alerts> all);
@@ -47,6 +54,12 @@ class AlertStore final : public hosting::AlertOutlet {
   /// With all that was added before. Alerts of programs that are gone may still be among them.
   [[nodiscard]] Result<Found> search(const std::string& tenant, const AlertQuery& query);
   [[nodiscard]] Result<std::optional<StoredAlert>> find(const std::string& tenant, std::int64_t number);
+  /// Likewise for any other query. Returns T() if nothing was ever stored.
+  template <typename T>
+  [[nodiscard]] Result<T> read(const std::function<Result<T>(AlertTable& table)>& query) {
+    VARPULIS_CHECK(settle());
+    return file_.read(query);
+  }
   /// The number of the last one; 0: there is none. Does not wait.
   [[nodiscard]] std::int64_t newest(const std::string& tenant) const { return file_.newest(tenant); }
   /// Of one tenant, or of all if `tenant` is empty. Omits pipelines without any. Does not wait.
@@ -54,6 +67,26 @@ class AlertStore final : public hosting::AlertOutlet {
   /// Changes whenever the tenant's alerts, their states or its silences do. Does not wait.
   [[nodiscard]] std::uint64_t revision(const std::string& tenant) const;
   [[nodiscard]] const Options& options() const { return options_; }
+
+  // alert_store_lifecycle.cpp. Changes are durable when the call returns.
+  /// Sets the time of the action, and returns the number of alerts changed.
+  [[nodiscard]] Result<std::int64_t> advance(Transition transition);
+  /// The active ones.
+  [[nodiscard]] Result<std::vector<hosting::Silence>> silences(const std::string& tenant);
+  [[nodiscard]] Result<void> add_silence(hosting::Silence silence);
+  /// Returns what it removed.
+  [[nodiscard]] Result<std::optional<hosting::Silence>> remove_silence(const std::string& tenant,
+                                                                       const std::string& id);
+  [[nodiscard]] Result<AlertBatch> export_alerts(const ExportQuery& query);
+  [[nodiscard]] Result<void> import_alerts(AlertBatch batch);
+  /// While the result lives, alerts outlast their pipeline, so that a restore can replace it.
+  [[nodiscard]] std::shared_ptr<const void> retain_removed_pipelines();
+
+  // alert_store_views.cpp
+  [[nodiscard]] Result<hosting::AlertView> view_for(const std::string& worker,
+                                                    const hosting::AlertViewRequest& request);
+  /// Waits a few seconds for the workers to confirm the current silences. Returns how many have not.
+  [[nodiscard]] std::size_t await_workers(std::vector<std::string> workers);
 
   /// About once a second: has what is too old removed, and what belongs to programs that are gone. Gives a sentence
   /// for the operator, or an empty text.
@@ -75,12 +108,23 @@ class AlertStore final : public hosting::AlertOutlet {
   [[nodiscard]] Result<void> settle();
   [[nodiscard]] Result<void> sweep();
   void tell(std::string text);
+  [[nodiscard]] Result<void> make_durable(const AlertChange& change);
+  [[nodiscard]] Result<void> check_silence_limit(const std::string& tenant, const std::vector<hosting::Silence>& added);
+  [[nodiscard]] Result<void> refresh_cache();
+  [[nodiscard]] Result<hosting::AlertView> view(const hosting::AlertViewRequest& request);
+  [[nodiscard]] Result<std::vector<catalog::SentAlertGroup>> sent_groups(const tenancy::Program& program);
 
   const tenancy::Directory& directory_;
   Clock& clock_;
   const Options options_;
   const std::unique_ptr<AlertFile> own_file_;  // null: the history has it
   AlertFile& file_;
+  const std::shared_ptr<hosting::AlertCache> cache_ = std::make_shared<hosting::AlertCache>();
+  const std::int64_t created_at_ = clock_.date();  // distinguishes its revisions from those of other leaders
+
+  Mutex editing_;  // serializes changes that depend on a read; taken first
+  std::weak_ptr<const void> retainers_ VARPULIS_GUARDED_BY(editing_);
+  Mutex refreshing_;  // taken before writing_
 
   Mutex writing_;                                                                   // taken before mutex_
   std::map<std::string, hosting::Alerts> unwritten_ VARPULIS_GUARDED_BY(writing_);  // by tenant: only `missed`
@@ -90,6 +134,10 @@ class AlertStore final : public hosting::AlertOutlet {
   std::map<std::string, Version> versions_ VARPULIS_GUARDED_BY(mutex_);
   std::string trouble_ VARPULIS_GUARDED_BY(mutex_);
   std::optional<std::int64_t> told_at_ VARPULIS_GUARDED_BY(mutex_);
+  std::string server_url_ VARPULIS_GUARDED_BY(mutex_);
+  std::map<std::string, std::string> worker_silences_ VARPULIS_GUARDED_BY(mutex_);  // the version that each has
+  std::atomic<std::uint64_t> added_ = 0;
+  std::atomic<bool> is_loaded_ = false;
   std::atomic<std::size_t> waiting_bytes_ = 0;
   std::atomic<bool> is_sweeping_ = false;
 

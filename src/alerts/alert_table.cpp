@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "alerts/alert_states.h"
+
 namespace varpulis::alerts {
 namespace {
 
@@ -14,26 +16,13 @@ CREATE INDEX alerts_of_program ON alerts (program, time, fingerprint);
 CREATE TABLE programs (id TEXT PRIMARY KEY, tenant TEXT);
 CREATE TABLE tenants (id TEXT PRIMARY KEY, last INTEGER, bytes INTEGER, removed INTEGER, missed INTEGER, oldest_at INTEGER);
 )";
-constexpr std::string_view listed_columns = "number, program, version, stored_at, rule, key, time, summary";
+constexpr std::string_view listed_columns = "number, program, version, stored_at, rule, key, alerts.time, summary";
 
 template <typename... Values>
 Result<tenancy::Statement> statement_with(tenancy::Database& database, std::string_view text, const Values&... values) {
   VARPULIS_TRY(tenancy::Statement statement, database.prepare(text));
   (statement.put(values), ...);
   return statement;
-}
-
-template <typename... Values>
-Result<bool> step_with(tenancy::Statement& statement, const Values&... values) {
-  (statement.put(values), ...);
-  return statement.step();
-}
-
-template <typename... Values>
-Result<void> execute_with(tenancy::Database& database, std::string_view text, const Values&... values) {
-  VARPULIS_TRY(tenancy::Statement statement, database.prepare(text));
-  VARPULIS_CHECK(step_with(statement, values...));
-  return {};
 }
 
 /// False: there is no further row.
@@ -81,8 +70,15 @@ Result<void> AlertTable::set_up() {
   }
   if (found == 0) {
     // Opening has written the first page, so it takes a VACUUM until the file can shrink.
-    VARPULIS_CHECK(database_.execute(fmt::format(
-        "PRAGMA auto_vacuum = FULL; VACUUM; BEGIN; {} PRAGMA user_version = {}; COMMIT", alert_schema, format)));
+    VARPULIS_CHECK(database_.execute(
+        fmt::format("PRAGMA auto_vacuum = FULL; VACUUM; BEGIN; {} PRAGMA user_version = 1; COMMIT", alert_schema)));
+  }
+  // Triggers need temporary storage, and the system may have no writable directory for it.
+  VARPULIS_CHECK(database_.execute("PRAGMA temp_store = MEMORY"));
+  if (found < format) {
+    VARPULIS_CHECK(begin());
+    VARPULIS_CHECK(add_lifecycle_tables(database_));
+    VARPULIS_CHECK(database_.execute(fmt::format("PRAGMA user_version = {}; COMMIT", format)));
   }
   return database_.execute(
       "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 8388608");
@@ -116,34 +112,80 @@ AlertTable::Totals& AlertTable::change(const std::string& tenant) {
 Result<void> AlertTable::commit() {
   for (const std::string& tenant : std::exchange(changed_, {})) {
     const Totals& totals = tenants_.at(tenant);
-    VARPULIS_CHECK(execute_with(database_, "REPLACE INTO tenants VALUES (?, ?, ?, ?, ?, ?)", tenant, totals.last,
-                                totals.bytes, totals.removed, totals.missed, totals.oldest_at));
+    VARPULIS_CHECK(database_.run("REPLACE INTO tenants VALUES (?, ?, ?, ?, ?, ?)", tenant, totals.last, totals.bytes,
+                                 totals.removed, totals.missed, totals.oldest_at));
   }
   return database_.execute("COMMIT");
 }
 
 Result<void> AlertTable::add(const std::string& tenant, const hosting::Alerts& alerts, std::uint64_t version,
                              std::int64_t now) {
+  // A move or restore can give a pipeline to another tenant before its old alerts are removed.
+  if (const auto known = programs_.find(alerts.program); known != programs_.end() && known->second != tenant)
+    VARPULIS_CHECK(remove_program(alerts.program, INT32_MAX));
   Totals& totals = change(tenant);
   totals.missed += alerts.missed;
   if (programs_.emplace(alerts.program, tenant).second)
-    VARPULIS_CHECK(execute_with(database_, "INSERT INTO programs VALUES (?, ?)", alerts.program, tenant));
-  VARPULIS_TRY(tenancy::Statement insert,
-               database_.prepare("INSERT INTO alerts VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"));
+    VARPULIS_CHECK(database_.run("INSERT INTO programs VALUES (?, ?)", alerts.program, tenant));
+  const std::int64_t earlier = totals.last;
+  AlertPlace newest{.tenant = tenant, .program = alerts.program, .number = earlier, .stored_at = now};
   for (const hosting::Alert& alert : alerts.list) {
     if (alerts.may_be_repeated) {
-      VARPULIS_TRY(tenancy::Statement known,
-                   database_.prepare("SELECT 1 FROM alerts WHERE program = ? AND time = ? AND fingerprint = ?"));
-      VARPULIS_TRY(const bool is_known, step_with(known, alerts.program, alert.time, alert.fingerprint));
-      if (is_known) continue;
+      VARPULIS_TRY(const std::int64_t known,
+                   database_.integer("SELECT 1 FROM alerts WHERE program = ? AND time = ? AND fingerprint = ?",
+                                     alerts.program, alert.time, alert.fingerprint));
+      if (known != 0) continue;
     }
     const std::uint64_t bytes = alert.bytes();
-    VARPULIS_CHECK(step_with(insert, tenant, ++totals.last, alerts.program, version, now, bytes, alert.rule, alert.key,
-                             alert.time, alert.fingerprint, alert.summary, alert.values, alert.details));
+    newest.number = ++totals.last;
+    VARPULIS_CHECK(database_.run("INSERT INTO alerts VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", tenant,
+                                 newest.number, alerts.program, version, now, bytes, alert.rule, alert.key, alert.time,
+                                 alert.fingerprint, alert.summary, alert.values, alert.details));
+    VARPULIS_CHECK(add_open_state(database_, newest, alert));
     totals.bytes += bytes;
     if (totals.oldest_at == 0) totals.oldest_at = now;
   }
+  for (const hosting::AlertResolution& each : alerts.resolutions)
+    VARPULIS_CHECK(apply_resolution(database_, newest, earlier, each));
   return {};
+}
+
+void AlertTable::skip_to(const std::string& tenant, std::int64_t number) {
+  if (Totals& totals = change(tenant); number > totals.last) totals.last = number - 1;
+}
+
+std::int64_t AlertTable::last_number(const std::string& tenant) const {
+  const auto found = tenants_.find(tenant);
+  return found == tenants_.end() ? 0 : found->second.last;
+}
+
+Result<void> AlertTable::advance(const Transition& transition) {
+  change(transition.tenant);
+  return apply_transition(database_, transition);
+}
+
+Result<void> AlertTable::expire(std::int64_t date) {
+  VARPULIS_TRY(const std::vector<std::string> concerned, apply_expirations(database_, date));
+  for (const std::string& tenant : concerned) change(tenant);
+  return {};
+}
+
+Result<void> AlertTable::add_silence(const hosting::Silence& silence) {
+  change(silence.tenant);
+  const auto insert = [this](const auto&... columns) {
+    return database_.run("INSERT OR IGNORE INTO silences VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", columns...);
+  };
+  return std::apply(insert, hosting::Silence::wire_members(silence));
+}
+
+Result<void> AlertTable::remove_silence(const hosting::Silence& silence) {
+  change(silence.tenant);
+  return database_.run("DELETE FROM silences WHERE tenant = ? AND id = ?", silence.tenant, silence.id);
+}
+
+Result<std::vector<hosting::Silence>> AlertTable::silences(const std::string& tenant) {
+  return database_.select<hosting::Silence>(
+      "SELECT * FROM silences WHERE ? IN ('', tenant) ORDER BY created_at DESC, id", tenant);
 }
 
 Result<void> AlertTable::shrink(const std::string& tenant, std::uint64_t bytes_max, std::int64_t stored_since,
@@ -166,7 +208,8 @@ Result<void> AlertTable::shrink(const std::string& tenant, std::uint64_t bytes_m
       ++totals.removed;
     }
   }
-  return execute_with(database_, "DELETE FROM alerts WHERE tenant = ? AND number <= ?", tenant, last_removed);
+  VARPULIS_CHECK(database_.run("DELETE FROM alerts WHERE tenant = ? AND number <= ?", tenant, last_removed));
+  return remove_unused_actions(database_, tenant);
 }
 
 Result<void> AlertTable::remove_program(const std::string& program, std::size_t alerts_max) {
@@ -186,14 +229,16 @@ Result<void> AlertTable::remove_program(const std::string& program, std::size_t 
   }
   VARPULIS_CHECK(shrink(programs_.at(program), UINT64_MAX, INT64_MIN, 0));  // finds the oldest one that is left
   if (count == alerts_max) return {};
+  VARPULIS_CHECK(database_.run("DELETE FROM tallies WHERE tenant = ? AND program = ?", programs_.at(program), program));
   programs_.erase(program);
-  return execute_with(database_, "DELETE FROM programs WHERE id = ?", program);
+  return database_.run("DELETE FROM programs WHERE id = ?", program);
 }
 
 Result<void> AlertTable::remove_tenant(const std::string& tenant) {
   std::erase(changed_, tenant);
   tenants_.erase(tenant);
-  return execute_with(database_, "DELETE FROM tenants WHERE id = ?", tenant);
+  VARPULIS_CHECK(database_.run("DELETE FROM silences WHERE tenant = ?", tenant));
+  return database_.run("DELETE FROM tenants WHERE id = ?", tenant);
 }
 
 Result<cluster::Replica::Place> AlertTable::place() {
@@ -207,7 +252,7 @@ Result<cluster::Replica::Place> AlertTable::place() {
 
 Result<void> AlertTable::set_place(const cluster::Replica::Place& place) {
   VARPULIS_CHECK(database_.execute("CREATE TABLE IF NOT EXISTS place (log TEXT, number INTEGER); DELETE FROM place"));
-  return execute_with(database_, "INSERT INTO place VALUES (?, ?)", place.log, place.number);
+  return database_.run("INSERT INTO place VALUES (?, ?)", place.log, place.number);
 }
 
 Result<AlertTable::Page> AlertTable::search(const std::string& tenant, const AlertQuery& query) {
@@ -219,17 +264,22 @@ Result<AlertTable::Page> AlertTable::search(const std::string& tenant, const Ale
                statement_with(database_, "SELECT min(number) FROM alerts WHERE tenant = ?", tenant));
   VARPULIS_CHECK(next_row(oldest, first));
   const std::int64_t after = std::max(query.after, first - 1), before = std::min(query.before, totals->second.last + 1);
-  const std::int64_t searched_after = std::max(after, before - 1 - searched_max);
+  // Scanning `states` alone is fast enough to need no limit.
+  const bool filters_rows = !(query.program + query.rule + query.key + query.value).empty() ||
+                            query.from != INT64_MIN || query.until != INT64_MAX;
+  const std::int64_t searched_after = filters_rows ? std::max(after, before - 1 - searched_max) : after;
   std::string value = query.value;
   for (char& c : value) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   const std::string text = fmt::format(
-      "SELECT {}, iif(?9 = '', '', words) FROM alerts INDEXED BY alerts_in_order WHERE tenant = ?1 AND number > ?2 AND "
-      "number < ?3 "
-      "AND time BETWEEN ?4 AND ?5 AND ?6 IN ('', program) AND ?7 IN ('', rule) AND ?8 IN ('', key) "
-      "AND (?9 = '' OR instr(words, ?9)) ORDER BY number DESC",
-      listed_columns);
-  VARPULIS_TRY(tenancy::Statement rows, statement_with(database_, text, tenant, searched_after, before, query.from,
-                                                       query.until, query.program, query.rule, query.key, value));
+      "SELECT {}, iif(?9 = '', '', words) FROM {} USING (tenant, number) WHERE tenant = ?1 AND number > ?2 "
+      "AND number < ?3 AND alerts.time BETWEEN ?4 AND ?5 AND ?6 IN ('', program) AND ?7 IN ('', rule) "
+      "AND ?8 IN ('', key) AND (?9 = '' OR instr(words, ?9)) AND ?10 >> state & 1 AND ?11 >> severity & 1 "
+      "AND (?12 = '' OR grp = (SELECT id FROM alert_groups WHERE name = ?12)) ORDER BY number DESC",
+      listed_columns,
+      filters_rows ? "alerts INDEXED BY alerts_in_order CROSS JOIN states" : "states CROSS JOIN alerts");
+  VARPULIS_TRY(tenancy::Statement rows,
+               statement_with(database_, text, tenant, searched_after, before, query.from, query.until, query.program,
+                              query.rule, query.key, value, query.states, query.severities, query.group));
   for (std::string values;;) {
     StoredAlert found;
     VARPULIS_TRY(const bool has_row, next_alert(rows, found, values));
@@ -239,18 +289,20 @@ Result<AlertTable::Page> AlertTable::search(const std::string& tenant, const Ale
       page.next = found.number + 1;
       return page;
     }
+    VARPULIS_CHECK(read_state(database_, tenant, found));
     page.alerts.push_back(std::move(found));
   }
   if (first > 0 && searched_after > after) page.next = searched_after + 1;
   return page;
 }
 
-Result<std::optional<StoredAlert>> AlertTable::find(const std::string& tenant, std::int64_t number) {
-  const std::string text =
-      fmt::format("SELECT {}, details FROM alerts WHERE tenant = ? AND number = ?", listed_columns);
+Result<std::optional<StoredAlert>> AlertTable::find(const std::string& tenant, std::int64_t number, Details details) {
+  const std::string text = fmt::format("SELECT {}, {} FROM alerts WHERE tenant = ? AND number = ?", listed_columns,
+                                       details == Details::include ? "details" : "''");
   VARPULIS_TRY(tenancy::Statement rows, statement_with(database_, text, tenant, number));
   StoredAlert found;
   VARPULIS_TRY(const bool has_row, next_alert(rows, found, found.alert.details));
+  if (has_row) VARPULIS_CHECK(read_state(database_, tenant, found));
   return has_row ? std::optional(std::move(found)) : std::nullopt;
 }
 

@@ -5,32 +5,15 @@
 #include <string>
 #include <vector>
 
+#include "alerts/alert_records.h"
+#include "alerts/statements.h"
 #include "cluster/replica.h"
-#include "hosting/alerts.h"
-#include "tenancy/database.h"
 
 namespace varpulis::alerts {
 
-struct StoredAlert {
-  std::int64_t number = 0;  // within its tenant, from 1; never given twice
-  std::string program;
-  std::uint64_t version = 0;  // of the program
-  std::int64_t stored_at = 0;
-  hosting::Alert alert;  // of a search: without details
-};
-
-/// Empty texts ask for nothing.
-struct AlertQuery {
-  std::string program, rule, key;
-  std::string value;  // a part of any value or message, or `field=value`; A to Z are a to z
-  std::int64_t from = INT64_MIN, until = INT64_MAX;  // event time, both included
-  std::int64_t before = INT64_MAX, after = 0;        // numbers, neither included
-  std::size_t alerts_max = 0;
-};
-
 class AlertTable {
  public:
-  static constexpr std::int64_t format = 1;
+  static constexpr std::int64_t format = 2;
   static constexpr std::int64_t searched_max = 50'000;  // alerts for one page, so that others wait briefly
 
   /// What a tenant has.
@@ -57,6 +40,14 @@ class AlertTable {
 
   [[nodiscard]] Result<void> add(const std::string& tenant, const hosting::Alerts& alerts, std::uint64_t version,
                                  std::int64_t now);
+  /// The tenant's next alert gets this number, unless it has been used.
+  void skip_to(const std::string& tenant, std::int64_t number);
+  [[nodiscard]] Result<void> advance(const Transition& transition);
+  /// Ends the silences and resolves the groups that have expired.
+  [[nodiscard]] Result<void> expire(std::int64_t date);
+  /// Does nothing if the tenant has a silence with that id.
+  [[nodiscard]] Result<void> add_silence(const hosting::Silence& silence);
+  [[nodiscard]] Result<void> remove_silence(const hosting::Silence& silence);
   /// Removes the oldest ones, `alerts_max` at most, while it has more bytes or they were stored earlier.
   [[nodiscard]] Result<void> shrink(const std::string& tenant, std::uint64_t bytes_max, std::int64_t stored_since,
                                     std::size_t alerts_max);
@@ -70,7 +61,16 @@ class AlertTable {
   [[nodiscard]] Result<void> set_place(const cluster::Replica::Place& place);
 
   [[nodiscard]] Result<Page> search(const std::string& tenant, const AlertQuery& query);
-  [[nodiscard]] Result<std::optional<StoredAlert>> find(const std::string& tenant, std::int64_t number);
+  enum class Details : bool { omit, include };
+  [[nodiscard]] Result<std::optional<StoredAlert>> find(const std::string& tenant, std::int64_t number,
+                                                        Details details = Details::include);
+  /// Of all tenants if `tenant` is empty; the newest first.
+  [[nodiscard]] Result<std::vector<hosting::Silence>> silences(const std::string& tenant);
+  [[nodiscard]] std::int64_t last_number(const std::string& tenant) const;
+  /// Since begin().
+  [[nodiscard]] const std::vector<std::string>& changed_tenants() const { return changed_; }
+  /// For the queries in alert_groups.h and alert_transfer.h.
+  [[nodiscard]] Statements& sql() { return database_; }
   [[nodiscard]] const std::map<std::string, Totals>& tenants() const { return tenants_; }
   /// The tenant of each.
   [[nodiscard]] const std::map<std::string, std::string>& programs() const { return programs_; }
@@ -79,9 +79,9 @@ class AlertTable {
   explicit AlertTable(tenancy::Database database) : database_(std::move(database)) {}
   [[nodiscard]] Result<void> set_up();
   [[nodiscard]] Result<void> load();
-  [[nodiscard]] Totals& change(const std::string& tenant);
+  Totals& change(const std::string& tenant);
 
-  tenancy::Database database_;
+  Statements database_;
   std::map<std::string, Totals> tenants_;
   std::map<std::string, std::string> programs_;
   std::vector<std::string> changed_;  // tenants, since begin()

@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "catalog/alert.h"
@@ -32,16 +33,16 @@ class AlertLifecycleObserver {
 
 /// How the alert store files a row of `.alert`.
 struct AlertIdentity {
-  std::string rule, key, severity;
   std::string link;            // the console page of the group's newest alert; empty: unknown
   std::uint64_t sequence = 0;  // see AlertSnapshot
 };
 
-/// A group of alerts that was sent to a connector. Severity and message are those of the last alert sent.
+/// A group of alerts that was sent to a connector.
 struct SentAlertGroup {
-  std::string connector, rule, key, severity, message, link;
-  std::int64_t sent_at = 0;      // wall clock, ns
-  std::int64_t resolved_at = 0;  // likewise; 0: open or acknowledged
+  std::string connector, rule, key;
+  std::int64_t resolved_at = 0;  // wall clock, ns; 0: open or acknowledged
+
+  static auto wire_members(auto& of) { return std::tie(of.connector, of.rule, of.key, of.resolved_at); }
 };
 
 /// The unresolved and the recently resolved groups of one pipeline.

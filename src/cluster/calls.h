@@ -79,10 +79,11 @@ auto members(Wire /*wire*/, A<hosting::Results> auto& of) { return std::tie(of.k
 auto members(Wire /*wire*/, A<hosting::Sample> auto& of) { return std::tie(of.rows, of.seen); }
 auto members(Wire /*wire*/, A<hosting::CheckpointFile> auto& of) { return std::tie(of.name, of.bytes, of.saved_at); }
 auto members(Wire /*wire*/, A<hosting::Alert> auto& of) {
-  return std::tie(of.rule, of.key, of.time, of.fingerprint, of.summary, of.details, of.values);
+  return std::tie(of.rule, of.key, of.time, of.fingerprint, of.summary, of.details, of.values, of.position,
+                  of.is_silenced, of.resolve_after, of.trackers);
 }
 auto members(Wire /*wire*/, A<hosting::Alerts> auto& of) {
-  return std::tie(of.program, of.list, of.missed, of.may_be_repeated);
+  return std::tie(of.program, of.list, of.missed, of.may_be_repeated, of.resolutions);
 }
 auto members(Wire /*wire*/, A<live::Stretch> auto& of) {
   return std::tie(of.from, of.until, of.events_max, of.bytes_max);

@@ -15,6 +15,31 @@ void add_result(Finding& finding, const data::Rows& rows, std::size_t row) {
   finding.level.add_result(finding.results.emplace_back(ShownEvent::of(rows, row)).fields);
 }
 
+void add_connector(std::vector<std::string>& names, const sema::BoundSink& sink) {
+  // The address of a webhook may be a secret.
+  const std::string_view name = sink.connector.empty() ? std::string_view("webhook") : sink.connector;
+  if (std::ranges::find(names, name) == names.end()) names.emplace_back(name);
+}
+
+/// A rule may resolve on every normal reading. Of a group's consecutive resolutions, only the latest matters.
+std::vector<AlertResolution> resolutions_in(const std::deque<Finding>& findings) {
+  std::vector<AlertResolution> all;
+  std::map<std::pair<std::string_view, std::string_view>, std::size_t> latest;
+  for (const Finding& each : findings) {
+    if (each.is_missed) continue;
+    if (!each.lifecycle.resolves) {
+      latest.erase({each.rule, each.key});
+      continue;
+    }
+    const auto [entry, is_new] = latest.try_emplace({each.rule, each.key}, all.size());
+    if (is_new) all.push_back({.rule = each.rule, .key = each.key, .time = each.time.ns});
+    AlertResolution& resolution = all[entry->second];
+    resolution.time = std::max(resolution.time, each.time.ns);
+    resolution.position = each.position;
+  }
+  return all;
+}
+
 /// A fork may contain any operator.
 bool may_alert_after_rows(const plan::Stage& stage) {
   bool has_rows = false;
@@ -40,6 +65,7 @@ bool gives_type(const plan::Plan& plan, std::string_view stream, std::string_vie
 
 void AlertCollector::use(std::shared_ptr<const plan::Plan> plan) {
   plan_ = std::move(plan);
+  gate_->use(*plan_);
   patterns_.clear();
   key_fields_.clear();
   matches_.clear();
@@ -56,6 +82,13 @@ void AlertCollector::use(std::shared_ptr<const plan::Plan> plan) {
   }
 }
 
+void AlertCollector::begin_epoch(const data::Epoch& epoch, bool is_history, std::int64_t date) {
+  epoch_ = &epoch;
+  first_position_ = epoch.first_position;
+  is_history_ = is_history;
+  gate_->begin_epoch(date);
+}
+
 void AlertCollector::match(const catalog::MatchRecord& record) {
   matches_.insert_or_assign(record.root, std::make_shared<const catalog::MatchRecord>(record));
   match_order_.push_back(record.root);
@@ -64,10 +97,12 @@ void AlertCollector::match(const catalog::MatchRecord& record) {
 Finding* AlertCollector::add(Finding finding) {
   if (findings_.size() >= findings_max || !outlet_.has_room()) {
     if (std::exchange(last_missed_, finding.root) != finding.root) ++missed_;
-    return nullptr;
+    if (!gate_->is_active()) return nullptr;
+    finding.is_missed = true;
   }
   Finding& added = findings_.emplace_back(std::move(finding));
   added.is_backfill = is_history_;
+  added.position = position_;
   by_root_.emplace(added.root, &added);
   return &added;
 }
@@ -96,12 +131,46 @@ std::optional<ShownEvent> AlertCollector::input_at(std::uint64_t root) const {
   return row == numbers.end() ? std::nullopt : std::optional(ShownEvent::of(rows, *row));
 }
 
-void AlertCollector::alert(std::string_view stream, const catalog::AlertOrigin& origin, std::string_view message) {
+std::vector<Finding*> AlertCollector::siblings(const Finding& finding) const {
+  std::vector<Finding*> found;
+  const auto [begin, end] = by_root_.equal_range(finding.root);
+  for (auto each = begin; each != end; ++each) {
+    if (each->second->stream == finding.stream) found.push_back(each->second);
+  }
+  return found;
+}
+
+std::string_view AlertCollector::key_field_of(const Finding& finding) const {
+  const auto found = key_fields_.find(finding.stream);
+  return found == key_fields_.end() ? std::string_view() : found->second;
+}
+
+Finding* AlertCollector::find_for_alert(std::string_view stream, const catalog::AlertOrigin& origin,
+                                        const catalog::AlertLifecycle& lifecycle) {
+  const Finding* const known = find(origin.root, stream);
+  if (known == nullptr) return add({.stream = std::string(stream), .root = origin.root, .time = origin.time});
+  const auto group = [&](const catalog::AlertLifecycle& of) {
+    return std::pair(rule_and_key(*known, of, key_field_of(*known)), of.resolves);
+  };
+  for (Finding* const each : siblings(*known)) {
+    if (each->raised == 0 || group(each->lifecycle) == group(lifecycle)) return each;
+  }
+  return add({.stream = known->stream,
+              .root = known->root,
+              .time = known->time,
+              .match = known->match,
+              .results = known->results});
+}
+
+void AlertCollector::alert(std::string_view stream, const catalog::AlertOrigin& origin,
+                           const catalog::AlertLifecycle& lifecycle, std::string_view message) {
   const std::uint64_t root = origin.root;
   forgotten_.take(root);
-  Finding* about = find(root, stream);
-  if (about == nullptr) about = add({.stream = std::string(stream), .root = root, .time = origin.time});
+  position_ = first_position_ + origin.position;
+  Finding* const about = find_for_alert(stream, origin, lifecycle);
   if (about == nullptr) return;
+  if (about->raised == 0 || lifecycle.resolve_after != 0) about->lifecycle = lifecycle;
+  about->raised = ++raised_;
   about->level.add_alert(origin.severity);
   if (!about->match && !about->event) about->event = input_at(root);
   if (about->messages.size() < Finding::parts_max) about->messages.emplace_back(message);
@@ -122,20 +191,48 @@ void AlertCollector::take(const data::Rows& rows, std::size_t begin, std::size_t
 }
 
 bool AlertCollector::attach(const data::Rows& rows, std::size_t row, std::optional<std::size_t> sink) {
-  // Rows that `.alert` sends have a type of their own, and name their stream in a field.
-  Finding* const about = sink && plan_->sinks[*sink].for_alerts
-                             ? find(rows.root(row), data::display(*ShownEvent::of(rows, row).fields.find("stream")))
-                             : find(rows.root(row), rows.type_of(row));
-  if (about == nullptr) return false;
-  if (sink) {
-    // The address of a webhook may be a secret.
-    const std::string& connector = plan_->sinks[*sink].connector;
-    const std::string_view name = connector.empty() ? std::string_view("webhook") : connector;
-    if (std::ranges::find(about->told, name) == about->told.end()) about->told.emplace_back(name);
-  } else {
-    add_result(*about, rows, row);
+  position_ = first_position_ + rows.position(row);
+  if (sink && plan_->sinks[*sink].for_alerts) return attach_sent_alert(rows, row, plan_->sinks[*sink]);
+  const Finding* const known = find(rows.root(row), rows.type_of(row));
+  if (known == nullptr) return false;
+  for (Finding* const about : siblings(*known)) {
+    if (sink) {
+      add_connector(about->told, plan_->sinks[*sink]);
+      add_connector(about->written, plan_->sinks[*sink]);
+    } else {
+      add_result(*about, rows, row);
+    }
   }
   return true;
+}
+
+bool AlertCollector::attach_sent_alert(const data::Rows& rows, std::size_t row, const sema::BoundSink& sink) {
+  // Rows that `.alert` sends have a type of their own, and name their stream in a field.
+  const ShownEvent sent = ShownEvent::of(rows, row);
+  const Finding* const known = find(rows.root(row), data::display(*sent.fields.find("stream")));
+  if (known == nullptr) return false;
+  // The row follows its alert, unless several rows of one event pass the operator together.
+  const std::string text = data::display(*sent.fields.find("text"));
+  Finding& about = *std::ranges::max(siblings(*known), {}, [&text](const Finding* each) {
+    return std::pair(!each->messages.empty() && each->messages.back() == text, each->raised);
+  });
+  add_connector(about.told, sink);
+  if (tracks_alerts(sink)) add_connector(about.trackers, sink);
+  gate_->add_row(rows, row, about);
+  return true;
+}
+
+Alerts AlertCollector::complete_findings() {
+  Alerts alerts{.program = program_, .missed = std::exchange(missed_, 0)};
+  for (Finding& finding : findings_) {
+    std::tie(finding.rule, finding.key) = rule_and_key(finding, finding.lifecycle, key_field_of(finding));
+    finding.is_silenced = gate_->silences(finding);
+    if (finding.is_missed || finding.lifecycle.resolves) continue;
+    const auto pattern = finding.match ? patterns_.find(finding.match->pattern.get()) : patterns_.end();
+    alerts.list.push_back(alert_of(finding, pattern == patterns_.end() ? std::string_view() : pattern->second));
+  }
+  alerts.resolutions = resolutions_in(findings_);
+  return alerts;
 }
 
 void AlertCollector::end_epoch(bool may_be_repeated) {
@@ -149,17 +246,13 @@ void AlertCollector::end_epoch(bool may_be_repeated) {
     matches_.erase(match_order_.front());
     forgotten_.add(match_order_.front());
   }
-  if (findings_.empty() && missed_ == 0) return;
-  Alerts alerts{.program = program_, .missed = std::exchange(missed_, 0), .may_be_repeated = may_be_repeated};
-  for (const Finding& finding : findings_) {
-    const auto pattern = finding.match ? patterns_.find(finding.match->pattern.get()) : patterns_.end();
-    const auto key_field = key_fields_.find(finding.stream);
-    alerts.list.push_back(alert_of(finding, pattern == patterns_.end() ? std::string_view() : pattern->second,
-                                   key_field == key_fields_.end() ? std::string_view() : key_field->second));
-  }
+  if (findings_.empty() && missed_ == 0) return gate_->end_epoch(0);
+  Alerts alerts = complete_findings();
+  alerts.may_be_repeated = may_be_repeated;
+  outlet_.add(std::move(alerts));
+  gate_->end_epoch(outlet_.sequence());
   findings_.clear();
   by_root_.clear();
-  outlet_.add(std::move(alerts));
 }
 
 }  // namespace varpulis::hosting

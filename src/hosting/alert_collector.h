@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "hosting/alert_text.h"
+#include "hosting/pipeline_alert_gate.h"
 #include "plan/plan.h"
 
 namespace varpulis::hosting {
@@ -42,17 +43,18 @@ class AlertCollector {
   static constexpr std::size_t waiting_max = 1'000;  // matches of earlier epochs of which something may still come out
 
   /// `outlet` outlives it.
-  AlertCollector(std::string program, AlertOutlet& outlet) : program_(std::move(program)), outlet_(outlet) {}
+  AlertCollector(const AlertSource& source, AlertOutlet& outlet)
+      : program_(source.id), outlet_(outlet), gate_(std::make_shared<PipelineAlertGate>(source, outlet.cache())) {}
+
+  [[nodiscard]] std::shared_ptr<live::AlertGate> gate() const { return gate_; }
 
   void use(std::shared_ptr<const plan::Plan> plan);
 
-  /// `epoch` lives until end_epoch().
-  void begin_epoch(const data::Epoch& epoch, bool is_history = false) {
-    epoch_ = &epoch;
-    is_history_ = is_history;
-  }
+  /// `epoch` lives until end_epoch(). `date` decides which silences are active.
+  void begin_epoch(const data::Epoch& epoch, bool is_history, std::int64_t date);
   void match(const catalog::MatchRecord& record);
-  void alert(std::string_view stream, const catalog::AlertOrigin& origin, std::string_view message);
+  void alert(std::string_view stream, const catalog::AlertOrigin& origin, const catalog::AlertLifecycle& lifecycle,
+             std::string_view message);
   /// Rows [begin, end) that go to `sink`; none: they are outputs.
   void take(const data::Rows& rows, std::size_t begin, std::size_t end, std::optional<std::size_t> sink);
   void end_epoch(bool may_be_repeated);
@@ -70,11 +72,19 @@ class AlertCollector {
   bool attach(const data::Rows& rows, std::size_t row, std::optional<std::size_t> sink);
   /// Null: the row stems from neither a match nor an `.alert` of its stream.
   [[nodiscard]] Finding* find(std::uint64_t root, std::string_view stream);
+  [[nodiscard]] Finding* find_for_alert(std::string_view stream, const catalog::AlertOrigin& origin,
+                                        const catalog::AlertLifecycle& lifecycle);
+  /// The findings of the same row, including this one. A row has one for each name and key of its alerts.
+  [[nodiscard]] std::vector<Finding*> siblings(const Finding& finding) const;
+  bool attach_sent_alert(const data::Rows& rows, std::size_t row, const sema::BoundSink& sink);
+  [[nodiscard]] std::string_view key_field_of(const Finding& finding) const;
+  [[nodiscard]] Alerts complete_findings();
   [[nodiscard]] Finding* add(Finding finding);
   [[nodiscard]] std::optional<ShownEvent> input_at(std::uint64_t root) const;
 
   const std::string program_;
   AlertOutlet& outlet_;
+  const std::shared_ptr<PipelineAlertGate> gate_;
   std::shared_ptr<const plan::Plan> plan_;
   std::map<const catalog::PatternDescription*, std::string> patterns_;  // as pattern_members() writes them
   std::map<std::string, std::string, std::less<>> key_fields_;          // by stream
@@ -82,6 +92,8 @@ class AlertCollector {
 
   const data::Epoch* epoch_ = nullptr;
   bool is_history_ = false;
+  std::uint64_t first_position_ = 0, position_ = 0;  // of the epoch, and of the current row
+  std::uint64_t raised_ = 0;
   std::unordered_map<std::uint64_t, MatchPtr> matches_;  // by root
   std::deque<std::uint64_t> match_order_;
   ForgottenRoots forgotten_;  // a result of one of them is an alert that is missed

@@ -32,18 +32,19 @@ std::string key_of(const Finding& finding, std::string_view key_field) {
   return key == nullptr ? std::string() : data::display(*key);
 }
 
+std::string listed_message(const std::string& message) {
+  std::size_t end = std::min(message.size(), listed_bytes_max);
+  while (end > 0 && end < message.size() && (static_cast<unsigned char>(message[end]) & 0xc0U) == 0x80U) --end;
+  return end == message.size() ? message : message.substr(0, end) + "…";
+}
+
 std::string summary_of(const Finding& finding) {
   const std::size_t events = finding.match   ? finding.match->events.size() + finding.match->left_out
                              : finding.event ? 1
                                              : 0;
   JsonObject json = JsonObject().set("severity", finding.level.name()).set("event_count", events);
   if (finding.is_backfill) json.set("backfill", true);
-  if (!finding.messages.empty()) {
-    const std::string& message = finding.messages.front();
-    std::size_t end = std::min(message.size(), listed_bytes_max);
-    while (end > 0 && end < message.size() && (static_cast<unsigned char>(message[end]) & 0xc0U) == 0x80U) --end;
-    json.set("message", end == message.size() ? message : message.substr(0, end) + "…");
-  }
+  if (!finding.messages.empty()) json.set("message", listed_message(finding.messages.front()));
   std::string fields;
   if (!finding.results.empty()) fields = fields_json(finding.results.front().fields).text();
   else if (finding.event) fields = fields_json(finding.event->fields).text();
@@ -68,7 +69,8 @@ class Details {
       if (add_element(result.json().text())) add_values(result.fields);
     }
     alert_.details += "], \"told\": [";
-    for (const std::string& connector : finding.told) add_element(json_quoted(connector));
+    for (const std::string& connector : finding.is_silenced ? finding.written : finding.told)
+      add_element(json_quoted(connector));
     alert_.details += "], \"events\": [";
     if (finding.event) add_event(*finding.event, finding.root, {});
     if (finding.match) add_events(*finding.match);
@@ -141,16 +143,30 @@ std::string pattern_members(const catalog::PatternDescription& pattern, std::str
   return text + ", \"steps\": " + steps.text();
 }
 
-Alert alert_of(const Finding& finding, std::string_view pattern, std::string_view key_field) {
+std::pair<std::string, std::string> rule_and_key(const Finding& finding, const catalog::AlertLifecycle& given,
+                                                 std::string_view key_field) {
+  return {given.name.empty() ? finding.stream.substr(0, finding.stream.find('#')) : given.name,
+          given.key && (!given.name.empty() || !finding.match) ? *given.key : key_of(finding, key_field)};
+}
+
+Alert alert_of(const Finding& finding, std::string_view pattern) {
   std::string identity;
   data::append_bytes(identity, finding.stream);
   data::append_bytes(identity, finding.root);
   data::append_bytes(identity, static_cast<std::uint64_t>(finding.time.ns));
-  Alert alert{.rule = finding.stream.substr(0, finding.stream.find('#')),
-              .key = key_of(finding, key_field),
+  if (!finding.lifecycle.name.empty()) {
+    data::append_bytes(identity, finding.rule);
+    data::append_bytes(identity, finding.key);
+  }
+  Alert alert{.rule = finding.rule,
+              .key = finding.key,
               .time = finding.time.ns,
               .fingerprint = data::fingerprint(identity),
-              .summary = summary_of(finding)};
+              .summary = summary_of(finding),
+              .position = finding.position,
+              .is_silenced = finding.is_silenced,
+              .resolve_after = finding.lifecycle.resolve_after};
+  if (!finding.is_silenced) alert.trackers = finding.trackers;
   Details(alert).write(finding, pattern);
   return alert;
 }

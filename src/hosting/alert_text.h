@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/alert.h"
+#include "catalog/alert_lifecycle.h"
 #include "catalog/match_record.h"
 #include "hosting/alerts.h"
 #include "hosting/event_text.h"
@@ -26,12 +26,26 @@ struct Finding {
   std::uint64_t left_out = 0;          // results and messages
   catalog::SeverityLevel level = {};
   bool is_backfill = false;
+  std::uint64_t position = 0;
+  catalog::AlertLifecycle lifecycle = {};
+  std::uint64_t raised = 0;                // orders the last `.alert` of each finding; 0: it has none
+  std::vector<std::string> written = {};   // those of `told` that `.to` wrote to
+  std::vector<std::string> trackers = {};  // as in Alert
+  bool is_missed = false;                  // not stored, and only kept to apply silences
+  // Set at the end of the epoch.
+  std::string rule = {}, key = {};
+  bool is_silenced = false;
 };
 
 /// The members `pattern`, `within_ms` and `steps` of a match. `described` is what its operator says of itself.
 [[nodiscard]] std::string pattern_members(const catalog::PatternDescription& pattern, std::string_view described);
 
-/// `pattern`: those of its match. `key_field`: by which its stream is partitioned, where it has none; may be empty.
-[[nodiscard]] Alert alert_of(const Finding& finding, std::string_view pattern, std::string_view key_field);
+/// The rule and key. `key_field` partitions the stream of a finding without a match; it may be empty.
+[[nodiscard]] std::pair<std::string, std::string> rule_and_key(const Finding& finding,
+                                                               const catalog::AlertLifecycle& given,
+                                                               std::string_view key_field);
+
+/// `pattern`: the pattern_members() of its match.
+[[nodiscard]] Alert alert_of(const Finding& finding, std::string_view pattern);
 
 }  // namespace varpulis::hosting

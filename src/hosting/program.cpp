@@ -40,7 +40,8 @@ std::shared_ptr<letters::LetterJournal> letters_in(const std::string& directory,
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
   account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
-  if (surroundings_.alerts != nullptr) alerts_.emplace(who_.id, *surroundings_.alerts);
+  if (surroundings_.alerts != nullptr)
+    alerts_.emplace(AlertSource{.id = who_.id, .name = who_.name, .tenant = who_.tenant}, *surroundings_.alerts);
   use(std::move(plan));
   const MutexLock lock(mutex_);
   is_replaced_ = surroundings_.opening == Opening::as_standby;
@@ -153,6 +154,7 @@ live::Instance::Options Program::instance_options() {
                                   .must_go_on = [this] { return must_answer(); }};
   options.partitions = {.count = surroundings_.tenure.tasks.count, .linker = tasks_};
   options.backfill = std::make_shared<live::Backfill>(surroundings_.tenure.awaits_backfill);
+  if (alerts_) options.alert_gate = alerts_->gate();
   options.engine.seed = live::seed_of(who_.state_id);
   options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
@@ -175,7 +177,7 @@ live::Instance::Options Program::instance_options() {
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
             samples_.look_at(epoch);
-            if (alerts_) alerts_->begin_epoch(epoch, instance_->backfill().is_history());
+            if (alerts_) alerts_->begin_epoch(epoch, instance_->backfill().is_history(), surroundings_.clock.date());
           },
       .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
       .may_save = [this] { return may_save(); }};

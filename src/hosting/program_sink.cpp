@@ -50,8 +50,14 @@ void Program::Sink::end_epoch(const engine::HandedOut& /*so_far*/) {
   program_.alerts_->end_epoch(intake == nullptr || !intake->has_started());
 }
 
+void Program::Sink::alert_lifecycle(std::string_view stream, const catalog::AlertLifecycle& lifecycle,
+                                    std::string_view message) {
+  if (!lifecycle.resolves) next_lifecycle_ = lifecycle;
+  else if (program_.alerts_) program_.alerts_->alert(stream, next_alert_, lifecycle, message);
+}
+
 void Program::Sink::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
-  if (program_.alerts_) program_.alerts_->alert(stream, next_alert_, message);
+  if (program_.alerts_) program_.alerts_->alert(stream, next_alert_, std::exchange(next_lifecycle_, {}), message);
   JsonObject json;
   json.set("stream", stream).set("timestamp", format_time(next_alert_.time)).set("message", message);
   if (!next_alert_.severity.is_default()) json.set("severity", next_alert_.severity.text());

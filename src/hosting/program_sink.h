@@ -7,7 +7,7 @@ namespace varpulis::hosting {
 
 /// Alerts and notes go to the listeners at once. Rows are written once, and kept apart by the request whose event has
 /// set them off, so that many requests can share an epoch.
-class Program::Sink final : public engine::OutputSink {
+class Program::Sink final : public engine::OutputSink, public catalog::AlertLifecycleObserver {
  public:
   /// Rows that follow each other, of one request or of none.
   struct Piece {
@@ -21,6 +21,8 @@ class Program::Sink final : public engine::OutputSink {
   void print(std::string_view line) override { program_.tell(line); }
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override;
   void alert_origin(const catalog::AlertOrigin& origin) override { next_alert_ = origin; }
+  void alert_lifecycle(std::string_view stream, const catalog::AlertLifecycle& lifecycle,
+                       std::string_view message) override;
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
@@ -42,6 +44,7 @@ class Program::Sink final : public engine::OutputSink {
   std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
   std::vector<Piece> pieces_;
   catalog::AlertOrigin next_alert_;
+  catalog::AlertLifecycle next_lifecycle_;
 };
 
 }  // namespace varpulis::hosting

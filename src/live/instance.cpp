@@ -84,7 +84,7 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
                            *surroundings_.clock, host);
   };
   VARPULIS_TRY(SinkPorts ports, SinkPorts::open(plan, *surroundings_.catalog, host, *surroundings_.clock,
-                                                receipts_ ? &*receipts_ : nullptr, open_route));
+                                                receipts_ ? &*receipts_ : nullptr, open_route, options_.alert_gate));
   return std::optional(std::move(ports));
 }
 

@@ -10,6 +10,7 @@
 #include "base/diagnostic.h"
 #include "codec/dead_letter.h"
 #include "codec/forwarding_reader.h"
+#include "live/alert_gate.h"
 #include "live/answer_journal.h"
 #include "live/deployment.h"
 #include "live/intake.h"
@@ -63,6 +64,7 @@ class Instance {
     std::function<bool()> must_go_on = nullptr;
     std::shared_ptr<Backfill> backfill = nullptr;  // null: only what the state has recorded of one
     std::optional<Partitions> partitions = {};     // overrides those of `engine`
+    std::shared_ptr<const AlertGate> alert_gate = nullptr;  // null: alerts are not stored
 
     /// The input is the rest of the journal, and no time passes. No sink holds it up: the version that follows may be the
     /// one that mends its address, and sees to the rows in the checkpoint.

@@ -42,6 +42,23 @@ void Instance::Exit::write(std::size_t sink, const data::Rows& rows, std::size_t
   if (is_muted(sink)) return;
   results().write(sink, rows, begin, count);
   if (!instance_.ports_) return;
+  // Rows of `.to` wait too, because they may share a port with alerts and must keep their order.
+  if (const auto& gate = instance_.options_.alert_gate; gate && gate->is_active())
+    deferred_.emplace_back([this, sink, rows, begin, count] { write_unsilenced(sink, rows, begin, count); });
+  else write_to_port(sink, rows, begin, count);
+}
+
+void Instance::Exit::write_unsilenced(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
+  if (!instance_.plan_->sinks[sink].for_alerts) return write_to_port(sink, rows, begin, count);
+  for (const std::size_t limit = begin + count; begin < limit;) {
+    std::size_t end = begin;
+    while (end < limit && !instance_.options_.alert_gate->is_silenced(rows, end)) ++end;
+    if (end > begin) write_to_port(sink, rows, begin, end - begin);
+    begin = end + 1;
+  }
+}
+
+void Instance::Exit::write_to_port(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
   if (!instance_.options_.rows_for_sinks) return instance_.ports_->write(sink, marked(rows), begin, count);
   const data::Rows own = instance_.options_.rows_for_sinks(marked(rows), begin, count);
   instance_.ports_->write(sink, own, 0, own.size());
@@ -51,8 +68,12 @@ void Instance::Exit::alert_lifecycle(std::string_view stream, const catalog::Ale
                                      std::string_view message) {
   if (auto* const observer = dynamic_cast<catalog::AlertLifecycleObserver*>(&results()))
     observer->alert_lifecycle(stream, lifecycle, message);
-  if (lifecycle.resolves && instance_.ports_)
-    instance_.ports_->resolve_alerts(lifecycle.name, lifecycle.key.value_or(""), alert_time_);
+  if (!lifecycle.resolves || !instance_.ports_) return;
+  const auto resolve = [this, lifecycle, time = alert_time_] {
+    instance_.ports_->resolve_alerts(lifecycle.name, lifecycle.key.value_or(""), time);
+  };
+  if (deferred_.empty()) resolve();
+  else deferred_.emplace_back(resolve);
 }
 
 void Instance::Exit::begin_epoch(const data::Epoch& epoch) {
@@ -64,8 +85,9 @@ void Instance::Exit::begin_epoch(const data::Epoch& epoch) {
 }
 
 void Instance::Exit::end_epoch(const engine::HandedOut& so_far) {
-  marked_.clear();
   instance_.surroundings_.results.end_epoch(so_far);
+  for (const auto& call : std::exchange(deferred_, {})) call();
+  marked_.clear();
   if (routes_ && instance_.ports_) routes_->end_epoch(*instance_.ports_);
 }
 

@@ -52,6 +52,8 @@ class Instance::Exit final : public engine::OutputSink, public catalog::AlertLif
   void repeat(const std::vector<OutputPlace>& places) override;
 
  private:
+  void write_to_port(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count);
+  void write_unsilenced(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count);
   /// The driver's sink, once the answers are safe on which the next result may depend.
   [[nodiscard]] engine::OutputSink& results();
   [[nodiscard]] Result<void> check() const;
@@ -63,6 +65,7 @@ class Instance::Exit final : public engine::OutputSink, public catalog::AlertLif
   std::unordered_map<data::KeysPtr, data::KeysPtr> marked_;  // of this epoch, whose rows may leave one by one
   data::Rows marked_rows_;
   EventTime alert_time_;  // of the last alert_origin()
+  std::vector<std::function<void()>> deferred_;  // calls to the ports, until the alert gate has decided
 
   std::shared_ptr<const plan::Plan> routed_plan_;
   std::unique_ptr<RouteOutput> routes_;  // of that plan; null if it has none

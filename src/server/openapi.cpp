@@ -113,7 +113,10 @@ std::string security_of(const Route& route) {
 std::string operation_text(const Route& route) {
   JsonObject text;
   text.set("operationId", id_of(route)).set("summary", route.summary).set_json("parameters", parameters_of(route).text());
-  if (!route.takes.empty()) text.set("requestBody", JsonObject().set("required", true).set("content", content("application/json", shape_of(route.takes).schema())));
+  if (!route.takes.empty())
+    text.set("requestBody", JsonObject()
+                                .set("required", !route.is_body_optional)
+                                .set("content", content("application/json", shape_of(route.takes).schema())));
   if (route.takes_bytes) {
     const JsonObject bytes = content("application/octet-stream", R"({"type": "string", "format": "binary"})");
     text.set("requestBody", JsonObject().set("required", true).set("content", bytes));

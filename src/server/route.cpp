@@ -31,10 +31,10 @@ bool matches(std::string_view pattern, std::string_view path, std::vector<std::s
 std::vector<const Route*> joined_tables(bool is_coordinator) {
   std::vector<const Route*> all;
   for (const std::span<const Route> table :
-       {route_tables::program_routes(), route_tables::history_routes(), route_tables::trial_routes(),
-        route_tables::transfer_routes(), route_tables::user_routes(), route_tables::tenant_routes(),
-        route_tables::visitor_routes(), route_tables::console_routes(), route_tables::group_routes(),
-        is_coordinator ? route_tables::cluster_routes() : std::span<const Route>()}) {
+       {route_tables::program_routes(), route_tables::alert_routes(), route_tables::history_routes(),
+        route_tables::trial_routes(), route_tables::transfer_routes(), route_tables::user_routes(),
+        route_tables::tenant_routes(), route_tables::visitor_routes(), route_tables::console_routes(),
+        route_tables::group_routes(), is_coordinator ? route_tables::cluster_routes() : std::span<const Route>()}) {
     for (const Route& route : table) all.push_back(&route);
   }
   return all;

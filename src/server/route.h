@@ -38,6 +38,7 @@ struct Route {
   std::string_view summary;
   std::string_view query = {};  // as a Shape; `{limit?: int}`
   std::string_view takes = {};  // the body, likewise; empty: there is none. Slow handlers are called with bodies that look like that
+  bool is_body_optional = false;
   bool takes_bytes = false;     // a body that is no JSON
   int status = 200;             // when all went well
   std::string_view gives = {};  // then, likewise; empty: another kind of text

@@ -61,6 +61,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/pipelines/{id}/backfill",
                                              "/api/v1/pipelines/{id}/checkpoint",
                                              "/api/v1/moves/incoming/state",
+                                             "/api/v1/moves/incoming/alerts",
                                              "/api/v1/moves/incoming/decision",
                                              "/api/v1/moves/incoming/events",
                                              "/api/v1/restores/{id}/content",
@@ -85,6 +86,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/cluster/workers/{id}/socket",
                                              "/api/v1/cluster/workers/{id}/results",
                                              "/api/v1/cluster/workers/{id}/alerts",
+                                             "/api/v1/cluster/workers/{id}/alert-view",
                                              "/api/v1/cluster/workers/{id}/model",
                                              "/api/v1/cluster/backup/{id}"};
   for (const Route* const route : all_routes(true))

@@ -60,7 +60,7 @@ std::optional<net::HttpAnswer> check_room(const Services& services, const Route&
 }
 
 Result<void> check_body(const Call& call) {
-  if (call.route->takes.empty()) return {};
+  if (call.route->takes.empty() || (call.route->is_body_optional && call.body.empty())) return {};
   VARPULIS_TRY(const Shape shape, Shape::parse(call.route->takes));
   VARPULIS_TRY(const Body body, Body::parse(call.body));
   return body.check(shape);

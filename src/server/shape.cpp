@@ -269,11 +269,27 @@ const std::vector<NamedShape>& named_shapes() {
       {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any}",
        "An `.alert` message, with the fields of the related result if they are known."},
       {"StoredAlert",
-       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int, backfill?: bool})",
+       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int, backfill?: bool, state: AlertState, silenced: bool, group: text, acknowledged?: AlertAction, resolved?: AlertAction})",
        "An `.alert` message, or a match that produced output. `version` is the pipeline version and `key` the "
        "partition key. `severity` comes "
        "from the `.alert` argument, or else from the row's `severity` field (default: medium). `fields` comes from the "
        "first result or the event."},
+      {"AlertState", R"("open" | "acknowledged" | "resolved")", "The lifecycle of an alert, which only moves forward."},
+      {"AlertAction", "{by: text, at: time, comment?: text}",
+       "An acknowledgment or resolution. `by` is a user, the name of a key, `rule` or `timeout`."},
+      {"AlertRule",
+       R"({pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: "critical" | "high" | "medium" | "low" | "info"})",
+       "The stored alerts of one rule. `state` is the least advanced among them, and `severity` the highest among the "
+       "unresolved ones."},
+      {"AlertGroup",
+       R"({id: text, key: text, pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: "critical" | "high" | "medium" | "low" | "info", first: time, last: time, silenced: bool, latest: StoredAlert})",
+       "The stored alerts of one rule and key, summarized as in AlertRule. `first` and `last` are the event times of "
+       "the first and last one. `silenced` means that an active silence matches."},
+      {"Silence",
+       "{id: text, rule: text, key?: text, pipeline_id?: text, comment?: text, created_by: text, created_at: time, "
+       "expires_at: time, pending_workers?: int}",
+       "A period in which alerts are not sent. On creation, `pending_workers` counts the workers that have not "
+       "confirmed it."},
       {"PlainEvent", "{event_type: text, timestamp: time, fields: any}", "An event or a result."},
       {"HealthLevel", R"("inactive" | "ok" | "unknown" | "warning" | "critical")",
        "The level of the worst issue. Without issues it is `ok`, or `inactive` if nothing is supposed to run."},

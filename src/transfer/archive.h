@@ -2,7 +2,7 @@
 // The form of a backup: the line `varpulis backup N`, with transfer_form as N, and frames (journal/frames.h).
 //
 //   head; cluster, unless it is of a single server; for each tenant: account, each program with the pieces of its
-//   state, each file with its bytes; if it has all tenants: an account without one, and the audit log; end
+//   state, its alerts, each file with its bytes; if it has all tenants: an account without one, and the audit log; end
 //
 // Readers reject unknown kinds before they change anything, so a new kind needs no new N.
 #include <cstdint>
@@ -25,6 +25,7 @@ enum class ArchiveKind : std::uint8_t {
   audit_file = 36,  // its name
   file_bytes = 37,  // the next ones of the last file
   cluster = 38,     // ClusterRecords
+  alerts = 39,      // alerts::AlertBatch, in its own encoding
   end = 63,
 };
 

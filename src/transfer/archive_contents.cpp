@@ -41,6 +41,7 @@ bool index_frame(const journal::Frame& frame, ArchiveContents& contents) {
       contents.files.back().bytes += frame.bytes.size();
       if (const std::string& model = contents.files.back().model; !model.empty()) contents.models[model] += frame.bytes;
       return true;
+    case ArchiveKind::alerts:
     case ArchiveKind::end: return true;
   }
   if (contents.programs.empty() || frame.kind == 0 || frame.kind > static_cast<std::uint8_t>(hosting::PieceKind::end))

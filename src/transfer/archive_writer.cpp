@@ -60,6 +60,15 @@ void ArchiveWriter::add_tenant(const tenancy::Contents& records, const std::stri
     if (!source_.cluster.empty() && !model->hash.empty())
       steps_.emplace_back([this, model] { return write_model(*model); });
   }
+  // After the states, so that no alert is missing from both the journal and these frames.
+  if (source_.open_alerts && !tenant.empty()) {
+    steps_.emplace_back([this, next_batch = source_.open_alerts(tenant)]() -> Result<Step> {
+      VARPULIS_TRY(const std::string batch, next_batch());
+      if (batch.empty()) return Step::done;
+      VARPULIS_CHECK(write(ArchiveKind::alerts, batch));
+      return Step::goes_on;
+    });
+  }
   // After the checkpoints, which record where the files ended.
   steps_.emplace_back([this, tenant] { return find_files(tenant); });
   steps_.emplace_back([this, tenant] { return write_files(tenant); });

@@ -17,6 +17,8 @@ struct ArchiveSource {
     std::vector<tenancy::Version> versions;                                  // the earlier ones
     std::function<Result<std::optional<hosting::Piece>>()> state = nullptr;  // as StateExport::next(); null: none
   };
+  /// The result returns the next `alerts` frame of a tenant, or an empty string at the end.
+  using OpenAlerts = std::function<std::function<Result<std::string>()>(const std::string& tenant)>;
 
   ArchiveHead head;
   std::string cluster = {};  // its id; empty: a single server
@@ -25,6 +27,7 @@ struct ArchiveSource {
   std::function<Result<std::string>(const tenancy::Model& model)> read_model = nullptr;
   /// A directory with the files of a tenant, or for an empty tenant with the audit log. Empty: there is none.
   std::function<Result<std::string>(const std::string& tenant)> open_files = nullptr;
+  OpenAlerts open_alerts = nullptr;  // must not block itself; null: the archive has no alerts
 };
 
 /// For one thread at a time, which may block.

@@ -276,6 +276,11 @@ Result<void> WorkerRun::join() {
   alerts_.start([this](const std::vector<hosting::Alerts>& alerts, cluster::Done<void> done) {
     uplink_.relay(id_, "alerts", cluster::wire_bytes(alerts), std::move(done));
   });
+  alerts_.start_polling(
+      [this](std::string request, cluster::Done<std::string> done) {
+        uplink_.request(id_, "alert-view", std::move(request), std::move(done));
+      },
+      parts_->tell);
   const auto describe = [this](cluster::Report& report) {
     const hosting::Shortage shortage = worker_->shortage();
     report.is_short = shortage.disk || shortage.memory;

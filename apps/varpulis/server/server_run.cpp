@@ -251,6 +251,7 @@ Result<void> ServerRun::open() {
   services_->own_url = invocation_.has("public-url")
                            ? services_->public_url
                            : node::url_at(tls ? "https" : "http", is_everywhere ? "localhost" : bind, server_->port());
+  alerts_->start(services_->own_url);
   settings_watch_.emplace(invocation_, session_);
   if (session_.catch_question != nullptr) questioned_ = &session_.catch_question();
   return open_probes();

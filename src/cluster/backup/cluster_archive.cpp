@@ -3,7 +3,8 @@
 namespace varpulis::cluster {
 
 Result<journal::ObjectStore::Source> archive_of(const ClusterCopy& copy, const std::string& release,
-                                                const StateReader& read) {
+                                                const StateReader& read,
+                                                transfer::ArchiveSource::OpenAlerts open_alerts) {
   VARPULIS_TRY(const tenancy::Contents records, contents_in(copy));
   transfer::ArchiveSource source{.head = {.release = release, .created_at = copy.taken_at}, .cluster = copy.cluster};
   for (const auto& tenant : records.tenants.all()) {
@@ -26,6 +27,7 @@ Result<journal::ObjectStore::Source> archive_of(const ClusterCopy& copy, const s
                              model.name));
   };
   source.open_files = [](const std::string& /*tenant*/) { return std::string(); };
+  source.open_alerts = std::move(open_alerts);
   const auto writer = std::make_shared<transfer::ArchiveWriter>(std::move(source), records, copy.tenant);
   return journal::ObjectStore::Source([writer] { return writer->next([] { return true; }); });
 }

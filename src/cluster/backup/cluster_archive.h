@@ -11,8 +11,9 @@ inline constexpr std::string_view server_origin = "server-";
 
 using StateReader = std::function<Result<std::deque<hosting::Piece>>(const tenancy::Placement& placement)>;
 /// The archive of a copy with its replicated states. `copy` outlives the result.
-[[nodiscard]] Result<journal::ObjectStore::Source> archive_of(const ClusterCopy& copy, const std::string& release,
-                                                              const StateReader& read);
+[[nodiscard]] Result<journal::ObjectStore::Source> archive_of(
+    const ClusterCopy& copy, const std::string& release, const StateReader& read,
+    transfer::ArchiveSource::OpenAlerts open_alerts = nullptr);
 /// The reverse, without the states. The pipelines of a single server get replicated placements.
 [[nodiscard]] ClusterCopy copy_of(const transfer::ArchiveContents& archive);
 

@@ -1,6 +1,23 @@
 #include "cluster/worker/alert_relay.h"
 
+#include "cluster/wire.h"
+
 namespace varpulis::cluster {
+namespace {
+
+/// Moves leading elements until `bytes` reaches `bytes_max`.
+template <typename Element>
+void fill_alert_request(std::vector<Element>& from, std::vector<Element>& to, std::size_t& bytes,
+                        std::size_t bytes_max) {
+  auto next = from.begin();
+  for (; next != from.end() && bytes < bytes_max; ++next) {
+    bytes += next->bytes();
+    to.push_back(std::move(*next));
+  }
+  from.erase(from.begin(), next);
+}
+
+}  // namespace
 
 void AlertRelay::start(Send send) {
   scheduler_.spawn([this, send = std::move(send)] {
@@ -11,19 +28,55 @@ void AlertRelay::start(Send send) {
   });
 }
 
+Result<bool> AlertRelay::poll(const Fetch& fetch) {
+  const std::uint64_t delivered = delivered_;
+  const hosting::AlertViewRequest request = cache_->request();
+  VARPULIS_TRY(const std::string bytes, scheduler_.awaited<std::string>([&](Done<std::string> done) {
+    fetch(wire_bytes(request), std::move(done));
+  }));
+  VARPULIS_TRY(hosting::AlertView view, wire_value<hosting::AlertView>(bytes));
+  const bool has_changed = view.silences.has_value();
+  cache_->update(request, std::move(view), delivered);
+  return has_changed;
+}
+
+void AlertRelay::start_polling(Fetch fetch, Warn warn) {
+  constexpr std::int64_t start_timeout = 3 * ns_per_s, retry_pause = 200 * ns_per_ms;
+  constexpr int failures_before_warning = 30;
+  // A coordinator of an earlier release lacks the route, and has no silences.
+  const auto has_failed = [](const Result<bool>& polled) {
+    return !polled && polled.error().code() != ErrorCode::invalid_argument;
+  };
+  const std::int64_t deadline = scheduler_.now() + start_timeout;
+  Result<bool> first = poll(fetch);
+  for (; has_failed(first) && scheduler_.now() < deadline; first = poll(fetch)) scheduler_.pause(retry_pause);
+  if (has_failed(first)) warn("cannot load the silences, so all alerts are sent for now: " + first.error().message());
+  scheduler_.spawn([this, has_failed, fetch = std::move(fetch), warn = std::move(warn)] {
+    for (int failures = 0; !ends_;) {
+      const Result<bool> changed = poll(fetch);
+      failures = has_failed(changed) ? failures + 1 : 0;
+      if (failures == failures_before_warning)
+        warn("cannot refresh the silences; the known ones remain in use: " + changed.error().message());
+      // The next request confirms a change, for which the caller of the API is waiting.
+      if (!changed || !*changed) stopped_->wait(ns_per_s);
+    }
+  });
+}
+
 void AlertRelay::stop() {
   ends_ = true;
+  stopped_->raise();
   came_->raise();
 }
 
 void AlertRelay::add(hosting::Alerts alerts) {
-  if (!has_room()) alerts.missed += std::exchange(alerts.list, {}).size();
+  if (!has_room()) alerts.count_as_missed();
   {
     const MutexLock lock(mutex_);
     if (alerts.missed > 0) missed_[alerts.program] += std::exchange(alerts.missed, 0);
-    for (const hosting::Alert& alert : alerts.list) bytes_ += alert.bytes();
-    added_ += alerts.list.size();
-    if (!alerts.list.empty()) waiting_.push_back(std::move(alerts));
+    bytes_ += alerts.bytes();
+    added_ += alerts.count();
+    if (alerts.count() > 0) waiting_.push_back(std::move(alerts));
   }
   came_->raise();
 }
@@ -48,13 +101,9 @@ std::vector<hosting::Alerts> AlertRelay::next_request() {
     hosting::Alerts& first = waiting_.front();
     hosting::Alerts& part =
         request.emplace_back(hosting::Alerts{.program = first.program, .may_be_repeated = first.may_be_repeated});
-    auto next = first.list.begin();
-    for (; next != first.list.end() && bytes < request_bytes; ++next) {
-      bytes += next->bytes();
-      part.list.push_back(std::move(*next));
-    }
-    first.list.erase(first.list.begin(), next);
-    if (first.list.empty()) waiting_.pop_front();
+    fill_alert_request(first.list, part.list, bytes, request_bytes);
+    fill_alert_request(first.resolutions, part.resolutions, bytes, request_bytes);
+    if (first.count() == 0) waiting_.pop_front();
   }
   return request;
 }
@@ -72,8 +121,8 @@ void AlertRelay::deliver(const Send& send) {
     }
     is_failing_ = false;
     for (const hosting::Alerts& alerts : request) {
-      for (const hosting::Alert& alert : alerts.list) bytes_ -= alert.bytes();
-      delivered_ += alerts.list.size();
+      bytes_ -= alerts.bytes();
+      delivered_ += alerts.count();
     }
   }
 }

@@ -6,6 +6,7 @@
 #include "cluster/storage/takeover.h"
 #include "node/backup/cluster_backup.h"
 #include "node/backup/state_access.h"
+#include "node/backup/stored_alerts.h"
 #include "node/random.h"
 
 namespace varpulis::node {
@@ -126,6 +127,7 @@ Result<RestoredCluster> restore_cluster(const BackupContext& context, api_client
   if (const Result<void> written = write_states(plan, archive, access); !written)
     return give_up_restore(plan, access, written.error());
   VARPULIS_CHECK(hand_in(coordinator, plan, access));
+  VARPULIS_CHECK(restore_alerts(coordinator, archive, saved));
   return RestoredCluster{.records = saved, .notes = omitted_files(index, saved)};
 }
 

@@ -7,6 +7,7 @@
 #include "node/backup/cluster_backup.h"
 #include "node/backup/last_machine.h"
 #include "node/backup/state_access.h"
+#include "node/backup/stored_alerts.h"
 
 namespace varpulis::node {
 namespace {
@@ -63,7 +64,8 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
                        fmt::format("cannot back up the state of pipeline {}: {}", name, pieces.error().message()),
                        "check `varpulis cluster status` and that this host can read the checkpoint store, then retry"));
     };
-    VARPULIS_TRY(const auto archive, cluster::archive_of(offer.copy, context.release, read));
+    VARPULIS_TRY(const auto archive, cluster::archive_of(offer.copy, context.release, read,
+                                                         coordinator == nullptr ? nullptr : alerts_from(*coordinator)));
     bool has_changed = false;
     const Result<void> written = store.write(cluster_backup_name, [&]() -> Result<std::string> {
       Result<std::string> bytes = archive();

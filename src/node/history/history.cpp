@@ -89,7 +89,7 @@ Result<tenancy::AuditPage> HistoryTerm::read_audit(const tenancy::AuditFilter& f
 Result<void> HistoryTerm::add(const alerts::AlertChange& change) {
   const auto time_for = [](std::int64_t bytes) { return bytes * ns_per_s / alert_bytes_per_s; };
   const std::int64_t now = history_.scheduler_.now();
-  if (const MutexLock lock(mutex_); !change.additions.empty() && alerts_paid_at_ > now + time_for(alert_burst_bytes)) {
+  if (const MutexLock lock(mutex_); change.adds_alerts() && alerts_paid_at_ > now + time_for(alert_burst_bytes)) {
     return Error(ErrorCode::unavailable,
                  fmt::format("the alert rate exceeds the replication limit of {} MB of compressed alerts per second. "
                              "Hint: reduce the number of alerts, for example with `.throttle`",

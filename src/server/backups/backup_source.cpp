@@ -2,6 +2,8 @@
 
 #include <filesystem>
 
+#include "alerts/alert_store.h"
+#include "alerts/alert_transfer.h"
 #include "base/hinted_message.h"
 #include "os/process.h"
 #include "server/backups/file_snapshot.h"
@@ -84,7 +86,12 @@ transfer::ArchiveSource backup_source(const BackupParts& parts, const std::strin
           .open_files = [&parts, snapshot](const std::string& tenant) -> Result<std::string> {
             if (tenant.empty()) return parts.state + "/audit";
             return parts.cluster == nullptr ? snapshot->take(tenant) : std::string();
-          }};
+          },
+          .open_alerts =
+              [&server](const std::string& tenant) {
+                return alerts::encoded_batches(std::bind_front(&alerts::AlertStore::export_alerts, server.alert_store),
+                                               tenant);
+              }};
 }
 
 }  // namespace varpulis::server

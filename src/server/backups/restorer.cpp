@@ -1,11 +1,13 @@
 // Carries a RestorePlan out. A crash leaves each pipeline whole or missing, and the same restore once more mends that.
 #include <filesystem>
 
+#include "alerts/alert_store.h"
 #include "base/hinted_message.h"
 #include "journal/disk.h"
 #include "server/backups/file_snapshot.h"
 #include "server/backups/restore_plan.h"
 #include "server/cluster/handlers.h"
+#include "server/moves/alert_copy.h"
 #include "server/moves/arrival.h"
 
 namespace varpulis::server {
@@ -17,6 +19,7 @@ class Restorer {
 
   [[nodiscard]] Result<std::vector<std::string>> restore(const transfer::ArchiveInput& archive) {
     const std::shared_ptr<const void> held = parts_.global_programs.hold();
+    const std::shared_ptr<const void> retained = parts_.moves.alert_store->retain_removed_pipelines();
     VARPULIS_CHECK(take_turns());
     for (const tenancy::Account& account : plan_.accounts)
       VARPULIS_CHECK(parts_.moves.directory.apply_and_wait(tenancy::AddAccount{account}));
@@ -71,6 +74,7 @@ class Restorer {
       return file_ ? journal::write_all(*file_, at, frame.bytes) : Result<void>();
     }
     VARPULIS_CHECK(end_file());
+    if (kind == ArchiveKind::alerts) return restore_alerts(frame.bytes);
     std::string tenant, path;
     if (tenancy::Program record; kind == ArchiveKind::program) {
       VARPULIS_CHECK(transfer::read_records(frame.bytes, record));
@@ -82,6 +86,23 @@ class Restorer {
     else return end_tenant();
     const bool is_planned = plan_.file_tenants.contains(tenant) && (parts_.cluster == nullptr || tenant.empty());
     return is_planned ? begin_file(tenant, path) : Result<void>();
+  }
+
+  [[nodiscard]] Result<void> restore_alerts(std::string_view bytes) {
+    VARPULIS_TRY(alerts::AlertBatch batch, checked_alert_batch(bytes));
+    if (!plan_.file_tenants.contains(batch.tenant)) return {};
+    batch.tenant = plan_.ids.here(batch.tenant);
+    const auto keep_planned = [this](auto& records) {
+      std::erase_if(records, [this](const auto& each) {
+        return !each.program.empty() && !plan_.programs.contains(each.program);
+      });
+      for (auto& each : records) {
+        if (!each.program.empty()) each.program = plan_.programs.at(each.program).record.id;
+      }
+    };
+    keep_planned(batch.alerts);
+    keep_planned(batch.silences);
+    return parts_.moves.alert_store->import_alerts(std::move(batch));
   }
 
   [[nodiscard]] Result<void> begin_program(const RestorePlan::Program& program) {

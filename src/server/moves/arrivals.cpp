@@ -4,6 +4,7 @@
 #include "server/accounts.h"
 #include "server/awaited.h"
 #include "server/body.h"
+#include "server/moves/alert_copy.h"
 
 namespace varpulis::server {
 namespace {
@@ -121,15 +122,24 @@ Result<void> Arrivals::make_room(const Offer& offer, const Turns::Turn& /*turn*/
   return {};
 }
 
+Result<std::shared_ptr<Arrivals::Session>> Arrivals::session_of(const std::string& id) {
+  const MutexLock lock(mutex_);
+  if (const auto found = sessions_.find(id); found != sessions_.end()) return found->second;
+  return unknown_arrival();
+}
+
+Result<void> Arrivals::receive_alerts(const std::string& id, std::string_view bytes) {
+  VARPULIS_TRY(const std::shared_ptr<Session> session, session_of(id));
+  const MutexLock lock(session->mutex);
+  if (!session->arrival) return unknown_arrival();
+  session->heard_at = parts_.clock.now();
+  return import_moved_alerts(parts_, session->arrival->move(), bytes);
+}
+
 Result<hosting::StateImport::Progress> Arrivals::receive(const std::string& id, std::uint64_t offset,
                                                          std::string_view bytes, bool waits) {
   using Progress = hosting::StateImport::Progress;
-  std::shared_ptr<Session> session;
-  {
-    const MutexLock lock(mutex_);
-    if (const auto found = sessions_.find(id); found != sessions_.end()) session = found->second;
-  }
-  if (!session) return unknown_arrival();
+  VARPULIS_TRY(const std::shared_ptr<Session> session, session_of(id));
   const MutexLock lock(session->mutex);
   if (!session->arrival) return unknown_arrival();
   session->heard_at = parts_.clock.now();

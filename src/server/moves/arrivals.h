@@ -24,6 +24,8 @@ class Arrivals {
   /// The bytes of its state from `offset` on. With `waits` the standby gets a second to take them.
   [[nodiscard]] Result<hosting::StateImport::Progress> receive(const std::string& id, std::uint64_t offset,
                                                                std::string_view bytes, bool waits);
+  /// An encoded alerts::AlertBatch.
+  [[nodiscard]] Result<void> receive_alerts(const std::string& id, std::string_view bytes);
   /// The source has decided, as often as it tells it. Gives whether this server needs its copy no more.
   /// `source`: where to read the decision if the address of the offer fails, as after a change of leader.
   [[nodiscard]] Result<bool> decide(const std::string& id, bool has_moved, std::uint64_t generation,
@@ -48,6 +50,7 @@ class Arrivals {
     std::atomic<std::int64_t> heard_at = 0;
   };
 
+  [[nodiscard]] Result<std::shared_ptr<Session>> session_of(const std::string& id);
   /// Gives its plan.
   [[nodiscard]] Result<std::shared_ptr<const plan::Plan>> check(const tenancy::Program& program) const;
   /// Errors: the directory of the source does not have the move in this state, or cannot be read.

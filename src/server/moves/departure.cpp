@@ -93,24 +93,36 @@ Result<void> Departure::offer(const Request& request) {
   if (const Result<std::string> notes = Body::parse(answer)->text("notes"); notes && !notes->empty())
     notes_.push_back(fmt::format("{} reports: {}", move_->target, *notes));
   VARPULIS_TRY(peer_, Peer::open(parts_.network, *move_));
+  if (truth_in(answer, "takes_alerts").ok()) alerts_.emplace(parts_, *peer_, *program);
+  else
+    notes_.push_back(
+        fmt::format("{} runs an earlier build, so stored alerts and silences are not moved", move_->target));
+  VARPULIS_CHECK(send_alerts(false));
   VARPULIS_TRY(state_, parts_.worker.export_state(program_, hosting::StateExport::Purpose::move));
   return {};
+}
+
+Result<void> Departure::check_wanted() const {
+  if (progress_.is_cancelled)
+    return Error(ErrorCode::cancelled,
+                 "the move was canceled. Hint: the pipeline stays on this server; `varpulis move` starts a new move");
+  return parts_.network.ends_soon
+             ? Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted")
+             : Result<void>();
+}
+
+Result<void> Departure::send_alerts(bool is_final) {
+  return alerts_ ? alerts_->send(is_final, [this] { return check_wanted(); }) : Result<void>();
 }
 
 Result<void> Departure::migrate() {
   transfer::Migration migration;
   migration.target_name = move_->target;
   migration.now = [this] { return parts_.clock.now(); };
-  migration.check = [this]() -> Result<void> {
-    if (progress_.is_cancelled)
-      return Error(ErrorCode::cancelled,
-                   "the move was canceled. Hint: the pipeline stays on this server; `varpulis move` starts a new move");
-    return parts_.network.ends_soon
-               ? Error(ErrorCode::unavailable, "the server is shutting down. Hint: retry after it has restarted")
-               : Result<void>();
-  };
+  migration.check = [this] { return check_wanted(); };
   migration.hold_input = [this] { return hold_input(); };
   migration.commit = [this]() -> Result<void> {
+    VARPULIS_CHECK(send_alerts(true));
     VARPULIS_TRY(move_, parts_.change(*move_, tenancy::Move::State::moved));
     return {};
   };
@@ -125,6 +137,7 @@ Result<void> Departure::migrate() {
 }
 
 Result<void> Departure::hold_input() {
+  VARPULIS_CHECK(send_alerts(false));  // leaves little to send while events wait
   // Requests that this server forwarded while the pipeline was elsewhere may be on their way back.
   while (parts_.detours.has(program_.id)) {
     if (!parts_.pause(ns_per_ms))

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/secret.h"
+#include "server/moves/alert_copy.h"
 #include "server/moves/move_parts.h"
 
 namespace varpulis::server {
@@ -43,6 +44,8 @@ class Departure {
 
  private:
   [[nodiscard]] Result<void> offer(const Request& request);
+  [[nodiscard]] Result<void> check_wanted() const;
+  [[nodiscard]] Result<void> send_alerts(bool is_final);
   [[nodiscard]] Result<void> migrate();
   [[nodiscard]] Result<void> hold_input();
   [[nodiscard]] Result<void> confirm();
@@ -54,6 +57,7 @@ class Departure {
   Progress& progress_;
   hosting::Assignment program_;
   std::unique_ptr<Peer> peer_;
+  std::optional<AlertCopy> alerts_;  // none: the target does not accept them
   std::unique_ptr<hosting::StateExport> state_;
   std::vector<std::string> notes_;
   std::optional<std::int64_t> held_since_;

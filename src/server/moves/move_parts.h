@@ -6,6 +6,10 @@
 #include "server/programs.h"
 #include "tenancy/directory.h"
 
+namespace varpulis::alerts {
+class AlertStore;
+}
+
 namespace varpulis::server {
 
 /// All of it outlives its users. The functions wait, and are for threads that may.
@@ -23,6 +27,7 @@ struct MoveParts {
   const std::string& release;     // of this server
   const std::string& own_tenant;  // its id
   const std::string& own_url;
+  alerts::AlertStore* const& alert_store;
 
   /// Waits so many ns. False: the server ends.
   [[nodiscard]] bool pause(std::int64_t time) const {

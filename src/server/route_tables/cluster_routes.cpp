@@ -1,6 +1,7 @@
 // The routes that a coordinator has beside those of a server.
 #include "server/cluster/handlers.h"
 #include "server/route_tables/route_tables.h"
+#include "server/routes/alert_handlers.h"
 
 namespace varpulis::server::route_tables {
 namespace {
@@ -197,6 +198,13 @@ constexpr Route cluster_table[] = {
      .gives = "{acknowledged: bool}",
      .handle = &take_alerts},
     {.method = "POST",
+     .path = "/api/v1/cluster/workers/{id}/alert-view",
+     .access = Access::worker,
+     .summary = "Get changes to the silences and to the alerts that were sent to Alertmanager. Used by workers.",
+     .takes_bytes = true,
+     .gives_type = "application/octet-stream",
+     .handle = &give_alert_view},
+    {.method = "POST",
      .path = "/api/v1/cluster/workers/{id}/model",
      .access = Access::worker,
      .summary = "Download a model. Used by workers.",
@@ -227,6 +235,22 @@ constexpr Route cluster_table[] = {
      .gives = "{restored: bool}",
      .handle = &take_restoration,
      .action = "cluster_restore"},
+    {.method = "GET",
+     .path = "/api/v1/cluster/stored-alerts",
+     .access = Access::own_key,
+     .summary = "Export a batch of a tenant's alerts and silences. Used by `varpulis cluster backup`.",
+     .query = "{tenant: text, after?: count, through?: count}",
+     .gives_type = "application/octet-stream",
+     .handle = &export_stored_alerts},
+    {.method = "POST",
+     .path = "/api/v1/cluster/stored-alerts",
+     .access = Access::own_key,
+     .body_bytes_max = Route::large_body,
+     .summary = "Import a batch of alerts and silences. Used by `varpulis cluster restore`.",
+     .takes_bytes = true,
+     .gives = "{restored: bool}",
+     .handle = &import_stored_alerts,
+     .action = "alerts_restore"},
 
     {.method = "POST",
      .path = "/api/v1/cluster/validate",

@@ -1,4 +1,4 @@
-// What pipelines have found, and what they have seen.
+// What pipelines have seen.
 #include "server/route_tables/route_tables.h"
 #include "server/routes/handlers.h"
 
@@ -6,34 +6,6 @@ namespace varpulis::server::route_tables {
 namespace {
 
 constexpr Route history_table[] = {
-    {.method = "GET",
-     .path = "/api/v1/alerts",
-     .summary = "Search the tenant's stored alerts, most recently stored first. Alerts are `.alert` messages and "
-                "matches that produced output. "
-                "`pipeline` is an id; `value` is a substring of any value or message, or `field=value`; `from` and "
-                "`until` are event times. Pass "
-                "`next` as `before` to get the next page; even a short or empty page may have a `next`. `removed` "
-                "counts alerts evicted by age or "
-                "size, and `missed` counts alerts that were never stored.",
-     .query = "{pipeline?: text, rule?: text, key?: text, value?: text, from?: time, until?: time, before?: text, "
-              "after?: text, "
-              "limit?: count(1000)}",
-     .gives = "{alerts: [StoredAlert], next?: text, kept: {days: int, bytes: int, bytes_max: int, on_disk: bool, "
-              "oldest?: time, "
-              "removed: int, missed: int}}",
-     .handle = &search_alerts},
-    {.method = "GET",
-     .path = "/api/v1/alerts/{id}",
-     .summary = "Get a stored alert with its events. An event's `step` is an index into `steps`. `told` lists the "
-                "notified connectors. `left_out` counts "
-                "the events, results and messages omitted because of count or size limits.",
-     .gives =
-         "{alert: StoredAlert, messages: [text], results: [PlainEvent], told: [text], match?: {id: text, pattern: "
-         "text, "
-         "within_ms?: int, deadline?: time, timed_out: bool, steps: [{name: text, event_type: text, condition?: text, "
-         "absent: bool, repeats: bool}]}, events: [{position: int, timestamp: time, event_type: text, step?: int, "
-         "fields: any}], left_out: int}",
-     .handle = &show_alert},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/recording",
      .summary = "Get a pipeline's most recent input events in an event-time range, with all fields, as JSON Lines. "

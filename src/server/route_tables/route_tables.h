@@ -12,6 +12,7 @@ using tenancy::Right;
 inline constexpr std::string_view paged = "{limit?: count(1000), offset?: count}";
 
 [[nodiscard]] std::span<const Route> program_routes();
+[[nodiscard]] std::span<const Route> alert_routes();
 [[nodiscard]] std::span<const Route> history_routes();
 [[nodiscard]] std::span<const Route> trial_routes();
 [[nodiscard]] std::span<const Route> transfer_routes();

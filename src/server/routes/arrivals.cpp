@@ -38,7 +38,10 @@ void take_offer(Services& services, const CallPtr& call) {
   work_for_arrival(services, call, call->caller.tenant, [&services, call, message = *offer]() -> Result<JsonObject> {
     VARPULIS_TRY(const std::vector<std::string> notes,
                  services.arrivals.take_offer(message, call->caller.tenant, administers_server(services, *call)));
-    return JsonObject().set("accepted", true).set("notes", fmt::format("{}", fmt::join(notes, "; ")));
+    return JsonObject()
+        .set("accepted", true)
+        .set("takes_alerts", true)
+        .set("notes", fmt::format("{}", fmt::join(notes, "; ")));
   });
 }
 
@@ -50,6 +53,13 @@ void take_arriving_state(Services& services, const CallPtr& call) {
     const bool waits = call->query_value("wait") == "true";
     VARPULIS_TRY(const Progress progress, services.arrivals.receive(call->move->id, offset, call->body, waits));
     return JsonObject().set("caught_up", progress != Progress::behind).set("complete", progress == Progress::complete);
+  });
+}
+
+void take_arriving_alerts(Services& services, const CallPtr& call) {
+  work_for_arrival(services, call, call->move->id, [&services, call]() -> Result<JsonObject> {
+    VARPULIS_CHECK(services.arrivals.receive_alerts(call->move->id, call->body));
+    return JsonObject().set("stored", true);
   });
 }
 

@@ -58,7 +58,7 @@ Handler move_program, list_moves, show_move, show_decision, take_move_back, remo
 [[nodiscard]] bool check_state_is_kept(const Services& services, const Call& call);
 
 // arrivals.cpp
-Handler take_offer, take_arriving_state, take_decision, take_forwarded;
+Handler take_offer, take_arriving_state, take_arriving_alerts, take_decision, take_forwarded;
 
 // backups.cpp
 Handler begin_backup, read_backup, end_backup, begin_restore, take_restored_bytes, apply_restore, show_restore;
@@ -119,8 +119,8 @@ Handler add_key, list_keys, revoke_key;
 // members.cpp
 Handler add_member, list_members, change_member, remove_member;
 
-// alerts.cpp, audit.cpp, looks.cpp
-Handler search_alerts, show_alert, show_audit;
+// audit.cpp, looks.cpp
+Handler show_audit;
 ProgramHandler show_recording, show_sample, list_checkpoints;
 
 // socket.cpp

@@ -1,9 +1,8 @@
 // `/api/v1/orgs/{id}/api-keys`: what the programs of a tenant show to the server.
-#include <charconv>
-
 #include "base/time.h"
 #include "server/body.h"
 #include "server/list_answer.h"
+#include "server/request_duration.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 
@@ -23,14 +22,8 @@ JsonObject description(const tenancy::Key& key) {
 /// How long a key counts, in ns; 0: for ever.
 Result<std::int64_t> life_of(std::string_view text) {
   constexpr std::int64_t days_max = 36'500;
-  constexpr std::pair<char, std::int64_t> units[] = {{'s', ns_per_s}, {'m', ns_per_minute}, {'h', ns_per_hour}, {'d', ns_per_day}};
   if (text == life_without_end) return std::int64_t{0};
-  std::int64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [behind, failure] = std::from_chars(text.data(), end, number);
-  for (const auto& [letter, unit] : units) {
-    if (failure == std::errc() && behind + 1 == end && *behind == letter && number > 0 && number <= days_max * (ns_per_day / unit)) return number * unit;
-  }
+  if (const std::optional<std::int64_t> life = request_duration(text, days_max)) return *life;
   return Error(ErrorCode::invalid_argument,
                fmt::format("`expires_in` must be a duration such as 12h or 30d, up to {}d, or `{}`, got '{}'", days_max,
                            life_without_end, text));

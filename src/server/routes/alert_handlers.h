@@ -1,0 +1,16 @@
+#pragma once
+#include "server/route.h"
+
+namespace varpulis::server {
+
+// alerts.cpp. The last part of the route's path selects the state to advance to.
+Handler search_alerts, show_alert, list_alert_groups, list_alert_rules;
+Handler advance_alert, advance_alert_group, advance_alert_rule;
+
+// silences.cpp
+Handler create_silence, list_silences, delete_silence;
+
+// cluster/routes/alert_calls.cpp
+Handler give_alert_view, export_stored_alerts, import_stored_alerts;
+
+}  // namespace varpulis::server
