@@ -8,6 +8,7 @@
 #include "hosting/replicated_checkpoints.h"
 #include "live/backfill.h"
 #include "live/identity.h"
+#include "live/recorded_checkpoints.h"
 #include "os/file_system.h"
 #include "os/signals.h"
 
@@ -39,7 +40,8 @@ std::shared_ptr<letters::LetterJournal> letters_in(const std::string& directory,
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
   account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
-  if (surroundings_.alerts != nullptr) alerts_.emplace(who_.id, *surroundings_.alerts);
+  if (surroundings_.alerts != nullptr)
+    alerts_.emplace(AlertSource{.id = who_.id, .name = who_.name, .tenant = who_.tenant}, *surroundings_.alerts);
   use(std::move(plan));
   const MutexLock lock(mutex_);
   is_replaced_ = surroundings_.opening == Opening::as_standby;
@@ -106,7 +108,7 @@ Result<void> Program::open() {
   const live::Instance::Surroundings around{.results = *sink_,
                                             .catalog = &surroundings_.catalog,
                                             .clock = &surroundings_.clock,
-                                            .checkpoints = replicated_ ? replicated_.get() : checkpoints_.get(),
+                                            .checkpoints = open_checkpoint_store(),
                                             .journal = journal_.get(),
                                             .dead_letters = dead_letters_.get(),
                                             .identity = who_.state_id,
@@ -126,12 +128,33 @@ Result<void> Program::open() {
   return {};
 }
 
+live::CheckpointStore* Program::open_checkpoint_store() {
+  if (!checkpoints_) return nullptr;
+  live::CheckpointStore* const store = replicated_ ? replicated_.get() : checkpoints_.get();
+  const std::string path = who_.folder + std::string(live::recording_name);
+  if (!surroundings_.recent_input) {
+    if (const std::error_code error = os::remove_file(path); error && !os::is_missing(error))
+      tell(os::file_error("remove", path, error).message());
+    return store;
+  }
+  // The journal and checkpoints need the last free space more than the recording does.
+  const auto has_space = [disk = surroundings_.disk](std::uint64_t bytes) {
+    return disk == nullptr || disk->free_bytes() >= bytes + 4 * DiskRoom::free_bytes_min;
+  };
+  recorded_ = std::make_unique<live::RecordedCheckpoints>(
+      *store, *surroundings_.recent_input,
+      live::RecordedCheckpoints::Options{
+          .path = path, .has_space = has_space, .warn = [this](std::string_view text) { tell(text); }});
+  return recorded_.get();
+}
+
 live::Instance::Options Program::instance_options() {
   live::Instance::Options options{.opens_sinks = true,
                                   .is_standby = surroundings_.opening == Opening::as_standby,
                                   .must_go_on = [this] { return must_answer(); }};
   options.partitions = {.count = surroundings_.tenure.tasks.count, .linker = tasks_};
   options.backfill = std::make_shared<live::Backfill>(surroundings_.tenure.awaits_backfill);
+  if (alerts_) options.alert_gate = alerts_->gate();
   options.engine.seed = live::seed_of(who_.state_id);
   options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
@@ -154,7 +177,7 @@ live::Instance::Options Program::instance_options() {
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
             samples_.look_at(epoch);
-            if (alerts_) alerts_->begin_epoch(epoch, instance_->backfill().is_history());
+            if (alerts_) alerts_->begin_epoch(epoch, instance_->backfill().is_history(), surroundings_.clock.date());
           },
       .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
       .may_save = [this] { return may_save(); }};

@@ -60,7 +60,7 @@ std::optional<net::HttpAnswer> check_room(const Services& services, const Route&
 }
 
 Result<void> check_body(const Call& call) {
-  if (call.route->takes.empty()) return {};
+  if (call.route->takes.empty() || (call.route->is_body_optional && call.body.empty())) return {};
   VARPULIS_TRY(const Shape shape, Shape::parse(call.route->takes));
   VARPULIS_TRY(const Body body, Body::parse(call.body));
   return body.check(shape);
@@ -256,7 +256,10 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
   if (found.route == nullptr)
     return refusal(
         404, "not_found",
-        "there is no such path. Hint: check the URL; GET /api/v1/openapi.json lists the routes of this server");
+        options_.has_probes_alone
+            ? "there is no such path. Hint: this port serves only health checks and metrics; send the request to the "
+              "API port (--port)"
+            : "there is no such path. Hint: check the URL; GET /api/v1/openapi.json lists the routes of this server");
   Call call;
   call.peer = peer;
   if (std::optional<net::HttpAnswer> refused = turn_away(found, request, call)) return refused;

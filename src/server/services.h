@@ -14,6 +14,7 @@
 #include "server/console/console_files.h"
 #include "server/console/live_overviews.h"
 #include "server/global_programs.h"
+#include "server/health/sampler.h"
 #include "server/known_numbers.h"
 #include "server/measurements.h"
 #include "server/moves/arrivals.h"
@@ -62,7 +63,8 @@ class Services {
                    .chance = chance,
                    .release = version,
                    .own_tenant = own_tenant,
-                   .own_url = own_url},
+                   .own_url = own_url,
+                   .alert_store = alerts},
         backup_parts{.moves = move_parts,
                      .files = tenant_files,
                      .global_programs = global_programs,
@@ -106,6 +108,7 @@ class Services {
   Programs programs;
   GlobalPrograms global_programs;
   KnownNumbers numbers{worker, clock};
+  HealthSampler health_sampler{directory, numbers};
   Autoscaler autoscaler{*this};
   ComponentHealth health;
   ConsoleFiles console;

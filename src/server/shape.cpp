@@ -201,7 +201,7 @@ const std::vector<NamedShape>& named_shapes() {
        "A condition or bound that was not met, with the actual values."},
       {"RefusedEvent", "{event: TrialEvent, step: int, reasons: [Reason]}", "An event that a pattern step rejected."},
       {"StoppedEvents", "{stream: text, operator: text, events: int, example?: TrialEvent, reasons: [Reason]}",
-       "Events that an operator filtered out. `reasons` applies to the first event."},
+       "Events that an operator filtered out. `reasons` applies to `example`, the nearest miss."},
       {"WhyNot",
        "{rule: text, hash?: text, where?: text, around?: time, span_ms?: int, pattern?: text, steps: [text], "
        "events: any, types_not_read: [text], unknown_names: [text], stops: [StoppedEvents], went_into: any, "
@@ -210,12 +210,20 @@ const std::vector<NamedShape>& named_shapes() {
        R"(end: "completed" | "expired" | "cancelled" | "broken" | "replaced" | "superseded" | "evicted" | "open", )"
        "ended_by?: TrialEvent, deadline?: time, waited_for: [text], events: [TrialEvent], events_left_out?: int, "
        "refused: int, refusals: [RefusedEvent]}], other_runs: any, not_opened: [RefusedEvent], not_opened_count: int, "
-       "changes_tried: int, "
+       "nearest_miss?: {steps_matched: int, summary: text, event?: TrialEvent, reasons: [Reason]}, changes_tried: int, "
        R"(changes: [{kind: "bound" | "condition" | "count" | "negation" | "policy" | "filter" | "operator", )"
        "change: text, timestamp: time, positions: [int]}], notes: [text]}",
        "The output of `varpulis whynot --json`. `runs` lists the closest partial matches. Each entry of `changes` "
        "would produce a match on its "
        "own. `events`, `went_into` and `other_runs` map names to counts."},
+      {"BacktestPeriod", "{from: time, to: time, events: int, incidents: int}",
+       "The training set or test set of a backtest."},
+      {"BacktestScore",
+       "{alerts: int, hits: int, false_alerts: int, incidents: int, found: int, precision?: number, recall?: number, "
+       "f1?: number, time_to_alert_s?: number}",
+       "The score in one period. Ratios range from 0 to 1, and are null if their denominator is zero."},
+      {"BacktestCombination", "{values: any, earlier: BacktestScore, later: BacktestScore}",
+       "The values of the varied constants by name, and their scores on the training set and the test set."},
       {"DifferingAlert",
        "{event_type: text, timestamp: time, fields?: any, message?: text, severity?: text, sinks?: [SinkRow], "
        "partial?: bool, "
@@ -261,14 +269,37 @@ const std::vector<NamedShape>& named_shapes() {
       {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any}",
        "An `.alert` message, with the fields of the related result if they are known."},
       {"StoredAlert",
-       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int, backfill?: bool})",
+       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int, backfill?: bool, state: AlertState, silenced: bool, group: text, acknowledged?: AlertAction, resolved?: AlertAction})",
        "An `.alert` message, or a match that produced output. `version` is the pipeline version and `key` the "
        "partition key. `severity` comes "
        "from the `.alert` argument, or else from the row's `severity` field (default: medium). `fields` comes from the "
        "first result or the event."},
+      {"AlertState", R"("open" | "acknowledged" | "resolved")", "The lifecycle of an alert, which only moves forward."},
+      {"AlertAction", "{by: text, at: time, comment?: text}",
+       "An acknowledgment or resolution. `by` is a user, the name of a key, `rule` or `timeout`."},
+      {"AlertRule",
+       R"({pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: "critical" | "high" | "medium" | "low" | "info"})",
+       "The stored alerts of one rule. `state` is the least advanced among them, and `severity` the highest among the "
+       "unresolved ones."},
+      {"AlertGroup",
+       R"({id: text, key: text, pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: "critical" | "high" | "medium" | "low" | "info", first: time, last: time, silenced: bool, latest: StoredAlert})",
+       "The stored alerts of one rule and key, summarized as in AlertRule. `first` and `last` are the event times of "
+       "the first and last one. `silenced` means that an active silence matches."},
+      {"Silence",
+       "{id: text, rule: text, key?: text, pipeline_id?: text, comment?: text, created_by: text, created_at: time, "
+       "expires_at: time, pending_workers?: int}",
+       "A period in which alerts are not sent. On creation, `pending_workers` counts the workers that have not "
+       "confirmed it."},
       {"PlainEvent", "{event_type: text, timestamp: time, fields: any}", "An event or a result."},
+      {"HealthLevel", R"("inactive" | "ok" | "unknown" | "warning" | "critical")",
+       "The level of the worst issue. Without issues it is `ok`, or `inactive` if nothing is supposed to run."},
+      {"HealthIssue",
+       "{level: HealthLevel, message: text, cause: Cause, tenant_id: text, pipeline_id?: text, pipeline?: text, "
+       "stream?: text, counter?: text, event_type?: text, count?: int, total?: int, since?: time}",
+       "One reason why a pipeline or tenant is not healthy. Lists contain the 50 worst issues; `issue_count` counts "
+       "all."},
       {"ProgramOverview",
-       R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, sums: Sums, numbers_of?: time, event_time?: time, )"
+       R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, level: HealthLevel, issues: [HealthIssue], issue_count: int, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "
        "results: [any]}",
        "The status and metrics of a pipeline. `numbers_of` is when the metrics were collected, which lags while the "
@@ -337,7 +368,7 @@ const std::vector<NamedShape>& named_shapes() {
       {"Pagination", "{total: int, limit: int, offset: int, has_more: bool}", "The position of a page within a list."},
       {"Diagnostic", "{code: text, severity: text, message: text, line?: int, column?: int}",
        "An error or warning in a program, with its location. Additional fields may be present."},
-      {"Error", "{error: text, code: text, request_id?: text}",
+      {"Error", "{error: text, code: text, hint?: text, request_id?: text}",
        "An error response, with a human-readable `error` and a machine-readable `code`."},
   };
   return shapes;

@@ -12,7 +12,10 @@ using MoveState = Move::State;
 Result<Move> move_in_state(const std::string& id, MoveState state, const Contents& now) {
   const std::shared_ptr<const Move> move = now.moves.find(id);
   if (!move)
-    return Error(ErrorCode::not_found, fmt::format("move '{}' not found. Hint: `varpulis moves` lists the moves", id));
+    return Error(ErrorCode::not_found,
+                 fmt::format("move '{}' was canceled or removed in the meantime. Hint: run `varpulis pipelines` on "
+                             "both servers, and start the move again if the pipeline is still on the source",
+                             id));
   if (move->state != state)
     return Error(ErrorCode::unavailable,
                  "the state of the move changed during the request. Hint: check `varpulis moves` "
@@ -111,13 +114,16 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
     if (move.program.partitioning.is_by_source && !is_task(move.program.id) &&
         tasks_in(now.programs, move.program.id).size() != move.program.partitioning.count)
       return Error(ErrorCode::invalid_data,
-                   fmt::format("the backup lacks tasks of {}. Hint: use another backup", move.program.name));
+                   fmt::format("the backup lacks the state of some partitions of {}. Hint: use another backup",
+                               move.program.name));
   } else if (is(MoveState::moved, MoveState::called_off) || is(MoveState::confirmed, MoveState::called_off)) {
     changes.emplace_back(std::make_shared<const Program>(move.program));
   } else if (!is(MoveState::leaving, MoveState::called_off) && !is(MoveState::moved, MoveState::confirmed)) {
     return Error(ErrorCode::invalid_argument,
-                 "invalid state transition for a move. Hint: check the current state with `varpulis moves`, and start "
-                 "the move again if it was aborted");
+                 fmt::format("the move of pipeline {} cannot change from `{}` to `{}`, so it was left unchanged. Hint: "
+                             "`varpulis moves` shows which server has the pipeline; repeat the move if it is still on "
+                             "the source, and report this as a bug",
+                             move.program.name, name(command.from), name(command.to)));
   }
   move.state = command.to;
   if (!move.has_state()) move.program.source.clear();

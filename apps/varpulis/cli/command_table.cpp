@@ -56,8 +56,8 @@ const std::vector<Command>& command_table() {
        {server_command, deploy_command, deploy_rules_command, plan_command, versions_command, rollback_command,
         undeploy_command, init_command}},
       {"Operate",
-       {pipelines_command, status_command, logs_command, pause_command, resume_command, scale_command, dlq_command,
-        state_command, backup_command, restore_command, move_command, moves_command}},
+       {pipelines_command, status_command, alerts_command, logs_command, pause_command, resume_command, scale_command,
+        dlq_command, state_command, backup_command, restore_command, move_command, moves_command}},
       {"Cluster", {cluster_command, coordinator_command}},
       {"Tools",
        {connector_command, config_gen_command, encrypt_credentials_command, generate_master_key_command,
@@ -65,20 +65,6 @@ const std::vector<Command>& command_table() {
 #endif
   });
   return table;
-}
-
-const std::vector<Option>& global_options() {
-  static const std::vector<Option> options = {
-      {.name = "config",
-       .letter = 'c',
-       .kind = ValueKind::file,
-       .value_name = "FILE",
-       .environment = "VARPULIS_CONFIG",
-       .summary = "Configuration file (YAML or TOML) with options for run, simulate and server; see config-gen"},
-      {.name = "help", .letter = 'h', .summary = "Show examples and options"},
-      {.name = "version", .letter = 'V', .summary = "Show the version"},
-  };
-  return options;
 }
 
 const Command* find_command(std::string_view name) {

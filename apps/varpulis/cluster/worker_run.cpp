@@ -276,12 +276,20 @@ Result<void> WorkerRun::join() {
   alerts_.start([this](const std::vector<hosting::Alerts>& alerts, cluster::Done<void> done) {
     uplink_.relay(id_, "alerts", cluster::wire_bytes(alerts), std::move(done));
   });
+  alerts_.start_polling(
+      [this](std::string request, cluster::Done<std::string> done) {
+        uplink_.request(id_, "alert-view", std::move(request), std::move(done));
+      },
+      parts_->tell);
   const auto describe = [this](cluster::Report& report) {
     const hosting::Shortage shortage = worker_->shortage();
     report.is_short = shortage.disk || shortage.memory;
     report.lacks_disk = shortage.disk.has_value();
     report.events = allowances_.events();
     report.throttled = allowances_.throttled(program_clock_.now());
+    report.limited = allowances_.take_limited();
+    if (const hosting::DiskRoom* const disk = host_->disk_room())
+      report.is_disk_low = disk->free_bytes() < hosting::WorkerNumbers::Disk::low_bytes;
     report.serves_clients = true;
   };
   const bool may_begin_anew = welcome.cluster.starts_with(transient_cluster) && !invocation_.has("state-dir");

@@ -2,6 +2,9 @@
 
 #include <filesystem>
 
+#include "alerts/alert_store.h"
+#include "alerts/alert_transfer.h"
+#include "base/hinted_message.h"
 #include "os/process.h"
 #include "server/backups/file_snapshot.h"
 #include "server/cluster/handlers.h"
@@ -52,12 +55,11 @@ class TenantSnapshot {
                                                     .output_bytes_max = snapshot_output_bytes_max,
                                                     .may_go_on = [this] { return !parts_.moves.network.ends_soon; }});
     if (!said)
-      return Error(
-          said.error().code(),
-          fmt::format(
-              "the process that copies the files in {} for the backup failed: {}. Hint: repeat the backup; if it fails "
-              "again, check the server's free memory and disk space, or remove large files from that directory",
-              folder, said.error().message()));
+      return Error(said.error().code(),
+                   with_default_hint(fmt::format("the process that copies the files in {} for the backup failed: {}",
+                                                 folder, said.error().message()),
+                                     "repeat the backup; if it fails again, check the server's free memory and disk "
+                                     "space, or remove large files from that directory"));
     if (!said->empty()) return Error(ErrorCode::io, *said);
     return path_;
   }
@@ -84,7 +86,12 @@ transfer::ArchiveSource backup_source(const BackupParts& parts, const std::strin
           .open_files = [&parts, snapshot](const std::string& tenant) -> Result<std::string> {
             if (tenant.empty()) return parts.state + "/audit";
             return parts.cluster == nullptr ? snapshot->take(tenant) : std::string();
-          }};
+          },
+          .open_alerts =
+              [&server](const std::string& tenant) {
+                return alerts::encoded_batches(std::bind_front(&alerts::AlertStore::export_alerts, server.alert_store),
+                                               tenant);
+              }};
 }
 
 }  // namespace varpulis::server

@@ -1,6 +1,7 @@
 // The routes that a coordinator has beside those of a server.
 #include "server/cluster/handlers.h"
 #include "server/route_tables/route_tables.h"
+#include "server/routes/alert_handlers.h"
 
 namespace varpulis::server::route_tables {
 namespace {
@@ -10,9 +11,10 @@ constexpr Route cluster_table[] = {
      .path = "/api/v1/cluster/status",
      .access = Access::operators,
      .summary = "Get the status and issues of the nodes, JetStream and the pipelines of all tenants, as shown by "
-                "`varpulis cluster status`.",
+                "`varpulis cluster status`. `health=true` adds the health level and issues of all tenants.",
+     .query = "{health?: bool}",
      .gives =
-         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text, stalled?: text, degraded?: text, task?: text, cause?: Cause}], routes?: [GroupRoute], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, member_tls?: text, trouble?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, replicas: int, replicas_in_sync: int, pid?: int, trouble?: text}})",
+         R"({id: text, workers: [Worker], level?: HealthLevel, issues?: [HealthIssue], issue_count?: int, pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text, stalled?: text, degraded?: text, task?: text, cause?: Cause}], routes?: [GroupRoute], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, member_tls?: text, trouble?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, replicas: int, replicas_in_sync: int, pid?: int, trouble?: text}})",
      .handle = &show_cluster_status},
     {.method = "GET",
      .path = "/api/v1/cluster/summary",
@@ -196,6 +198,13 @@ constexpr Route cluster_table[] = {
      .gives = "{acknowledged: bool}",
      .handle = &take_alerts},
     {.method = "POST",
+     .path = "/api/v1/cluster/workers/{id}/alert-view",
+     .access = Access::worker,
+     .summary = "Get changes to the silences and to the alerts that were sent to Alertmanager. Used by workers.",
+     .takes_bytes = true,
+     .gives_type = "application/octet-stream",
+     .handle = &give_alert_view},
+    {.method = "POST",
      .path = "/api/v1/cluster/workers/{id}/model",
      .access = Access::worker,
      .summary = "Download a model. Used by workers.",
@@ -226,6 +235,22 @@ constexpr Route cluster_table[] = {
      .gives = "{restored: bool}",
      .handle = &take_restoration,
      .action = "cluster_restore"},
+    {.method = "GET",
+     .path = "/api/v1/cluster/stored-alerts",
+     .access = Access::own_key,
+     .summary = "Export a batch of a tenant's alerts and silences. Used by `varpulis cluster backup`.",
+     .query = "{tenant: text, after?: count, through?: count}",
+     .gives_type = "application/octet-stream",
+     .handle = &export_stored_alerts},
+    {.method = "POST",
+     .path = "/api/v1/cluster/stored-alerts",
+     .access = Access::own_key,
+     .body_bytes_max = Route::large_body,
+     .summary = "Import a batch of alerts and silences. Used by `varpulis cluster restore`.",
+     .takes_bytes = true,
+     .gives = "{restored: bool}",
+     .handle = &import_stored_alerts,
+     .action = "alerts_restore"},
 
     {.method = "POST",
      .path = "/api/v1/cluster/validate",

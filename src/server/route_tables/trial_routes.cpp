@@ -7,6 +7,20 @@ namespace {
 
 constexpr Route trial_table[] = {
     {.method = "POST",
+     .path = "/api/v1/sandbox/infer",
+     .body_bytes_max = Route::large_body,
+     .summary = "Read a file in a sandbox, with the options of `varpulis infer`. The response lists the earliest "
+                "`limit` events (default: 1,000; at most 24 MB) in event-time order, as the ingestion routes accept "
+                "them; `truncated` indicates more. `time_field` is set if the time field had to be detected.",
+     .takes = R"({events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, type_field?: "auto" | "none", )"
+              R"(time_field?: text, time_format?: text, time_zone?: text, decimal?: "auto" | "comma" | "point", )"
+              R"(columns?: [{name: text, type: "int" | "float" | "str" | "bool"}], header_line?: count, )"
+              "sheet?: text, limit?: count(100000)}",
+     .gives = "{declarations: text, has_times: bool, time_field?: text, "
+              "events: [{event_type: text, timestamp: time, fields: any}], truncated: bool, "
+              "bad_records: [{line: int, cause: text}], bad_record_count: int, notes: [{text: text, warning: bool}]}",
+     .handle = &run_tenant_trial},
+    {.method = "POST",
      .path = "/api/v1/sandbox/run",
      .former_path = "/api/v1/trials/run",
      .body_bytes_max = Route::large_body,
@@ -23,6 +37,7 @@ constexpr Route trial_table[] = {
      .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [OutputEvent], "
               "result_count: int, alerts: [Alert], alert_count: int, streams: [{name: text, rows_in: int, "
               "rows_out: int, results: int}], bad_records: [{line: int, cause: text}], bad_record_count: int, "
+              "operators: [{stream: text, text: text, rows_in: int, rows_out: int}], event_types: [text], "
               "notes: [text], truncated: bool}",
      .handle = &run_tenant_trial},
     {.method = "POST",
@@ -47,6 +62,19 @@ constexpr Route trial_table[] = {
               "event_type?: text, limit?: count(1000)}",
      .gives = "{gained: [DifferingAlert], lost: [DifferingAlert], changed: [DifferingAlert], events: int, "
               "same_count: int, gained_count: int, lost_count: int, changed_count: int, notes: [text]}",
+     .handle = &run_tenant_trial},
+    {.method = "POST",
+     .path = "/api/v1/sandbox/backtest",
+     .body_bytes_max = Route::large_body,
+     .summary = "Score a program against known incidents, as `varpulis backtest --format json` does. `incidents` is "
+                "CSV or JSON Lines with `start` and `end`. `vary` (such as `limit=70..110:5`), `rules` and `split` "
+                "correspond to that command's options. `combinations` is ordered by F1 on the training set "
+                "(`earlier`); `later` is the test set, and `as_written` is the baseline.",
+     .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
+              "incidents: text, vary?: [text], rules?: [text], split?: text}",
+     .gives = "{chosen_on: text, reported_on: text, earlier: BacktestPeriod, later: BacktestPeriod, "
+              "chosen?: BacktestCombination, as_written: BacktestCombination, combinations: [BacktestCombination], "
+              "notes: [text]}",
      .handle = &run_tenant_trial},
     {.method = "POST",
      .path = "/api/v1/sandbox/test",

@@ -38,7 +38,10 @@ void take_offer(Services& services, const CallPtr& call) {
   work_for_arrival(services, call, call->caller.tenant, [&services, call, message = *offer]() -> Result<JsonObject> {
     VARPULIS_TRY(const std::vector<std::string> notes,
                  services.arrivals.take_offer(message, call->caller.tenant, administers_server(services, *call)));
-    return JsonObject().set("accepted", true).set("notes", fmt::format("{}", fmt::join(notes, "; ")));
+    return JsonObject()
+        .set("accepted", true)
+        .set("takes_alerts", true)
+        .set("notes", fmt::format("{}", fmt::join(notes, "; ")));
   });
 }
 
@@ -53,13 +56,21 @@ void take_arriving_state(Services& services, const CallPtr& call) {
   });
 }
 
+void take_arriving_alerts(Services& services, const CallPtr& call) {
+  work_for_arrival(services, call, call->move->id, [&services, call]() -> Result<JsonObject> {
+    VARPULIS_CHECK(services.arrivals.receive_alerts(call->move->id, call->body));
+    return JsonObject().set("stored", true);
+  });
+}
+
 void take_decision(Services& services, const CallPtr& call) {
   work_for_arrival(services, call, call->move->id, [&services, call]() -> Result<JsonObject> {
     VARPULIS_TRY(const Body body, Body::parse(call->body));
     VARPULIS_TRY(const std::optional<bool> has_moved, body.truth_if_given("moved"));
     VARPULIS_TRY(const std::optional<std::int64_t> generation, body.number_if_given("generation"));
     if (!has_moved || !generation)
-      return Error(ErrorCode::invalid_argument, "Invalid request body: missing field `moved` or `generation`");
+      return Error(ErrorCode::invalid_argument, fmt::format("Invalid request body: missing field `{}`",
+                                                            has_moved.has_value() ? "generation" : "moved"));
     VARPULIS_TRY(const std::optional<std::string> source, body.text_if_given("source"));
     VARPULIS_TRY(const bool is_settled,
                  services.arrivals.decide(call->move->id, *has_moved, static_cast<std::uint64_t>(*generation),
