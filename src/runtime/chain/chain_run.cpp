@@ -250,9 +250,21 @@ bool can_chain_stage(const ChainShard& chain, std::uint32_t rank) {
   return true;
 }
 
+bool has_stepwise_operator(const ChainShard& chain) {
+  for (const std::uint32_t rank : chain.component.stages) {
+    StageRunner& runner = chain.state.stage(chain.shard, rank);
+    for (std::size_t op = 0; op < runner.operator_count(); ++op) {
+      if (as_stepwise(runner.operator_at(op)) != nullptr) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 bool can_run_chain(const ChainShard& chain) {
+  // Every timed operator would still be called per position, so collecting its results would only add copies.
+  if (chain.component.one_by_one && !has_stepwise_operator(chain)) return false;
   return chain.component.timers.empty() &&
          std::ranges::all_of(chain.component.stages, [&](std::uint32_t rank) { return can_chain_stage(chain, rank); });
 }
