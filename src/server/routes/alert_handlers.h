@@ -9,6 +9,8 @@ Handler advance_alert, advance_alert_group, advance_alert_rule;
 
 // silences.cpp
 Handler create_silence, list_silences, delete_silence;
+/// Responds when the change applies to the next event on every worker, or reports how many have not confirmed it.
+void answer_when_distributed(Services& services, const CallPtr& call, const JsonObject& json);
 
 // cluster/routes/alert_calls.cpp
 Handler give_alert_view, export_stored_alerts, import_stored_alerts;

@@ -42,7 +42,8 @@ void audit_silence(const Call& call, const hosting::Silence& silence) {
   if (!silence.comment.empty()) call.entry->detail += ": " + silence.comment;
 }
 
-/// Responds when the change applies to the next event on every worker, or reports how many have not confirmed it.
+}  // namespace
+
 void answer_when_distributed(Services& services, const CallPtr& call, const JsonObject& json) {
   if (services.cluster == nullptr) return call->answer(call->route->status, json);
   services.cluster->waiting().add(call->caller.tenant, [&services, call, answer = json]() mutable {
@@ -56,8 +57,6 @@ void answer_when_distributed(Services& services, const CallPtr& call, const Json
     call->answer(call->route->status, answer);
   });
 }
-
-}  // namespace
 
 void create_silence(Services& services, const CallPtr& call) {
   if (services.alerts->options().days == 0) {

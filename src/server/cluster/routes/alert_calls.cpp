@@ -39,9 +39,12 @@ void import_stored_alerts(Services& services, const CallPtr& call) {
     const auto program = services.directory.program(each.program);
     return !program || program->tenant != batch->tenant;
   });
+  const bool has_silences = !batch->silences.empty();
   if (const Result<void> done = services.alerts->import_alerts(std::move(*batch)); !done)
     return call->refuse(done.error());
-  call->answer(200, JsonObject().set("restored", true));
+  const JsonObject restored = JsonObject().set("restored", true);
+  if (has_silences) answer_when_distributed(services, call, restored);
+  else call->answer(200, restored);
 }
 
 }  // namespace varpulis::server
