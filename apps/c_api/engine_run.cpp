@@ -2,8 +2,8 @@
 
 #include "apps/varpulis/input/absent_types.h"
 #include "apps/varpulis/run/engine_options.h"
-#include "apps/varpulis/run/run_summary.h"
 #include "apps/varpulis/text/program_changes.h"
+#include "base/split.h"
 #include "engine/loss_report.h"
 
 namespace varpulis::c_api {
@@ -95,8 +95,7 @@ Outputs EngineRun::take_outputs() {
           .input_types = input_types_};
 }
 
-std::string EngineRun::summary() const {
-  const engine::Statistics statistics = deployment_.engine().statistics();
+app::RunSummary EngineRun::totals_of(const engine::Statistics& statistics) const {
   app::RunSummary totals{.events = statistics.events,
                          .outputs = statistics.outputs,
                          .read = read_counts_,
@@ -105,10 +104,25 @@ std::string EngineRun::summary() const {
   for (const auto& [sink, rows] : sink_.unsent)
     totals.losses.push_back(fmt::format("{} rows for the connector {} were not sent: an embedded engine opens no sinks",
                                         rows, program_.plan->sinks[sink].connector));
-  return JsonObject()
-      .set_json("counters", app::summary_json(totals, statistics))
-      .set("text", app::summary_text(totals))
-      .text();
+  return totals;
+}
+
+std::string EngineRun::summary() const {
+  engine::Statistics statistics = deployment_.engine().statistics();
+  const app::RunSummary totals = totals_of(statistics);
+  JsonObject object;
+  object.set_json("counters", app::summary_json(totals, statistics)).set("text", app::summary_text(totals));
+  // Nearly every pattern has these counts, and they indicate no problem.
+  for (engine::StreamStatistics& stream : statistics.streams) {
+    for (const catalog::Counter usual : {catalog::Counter::left_open, catalog::Counter::timed_out})
+      stream.counters.at(static_cast<std::size_t>(usual)) = 0;
+  }
+  const std::string text = app::summary_text(totals_of(statistics));
+  JsonList warnings;
+  for (const std::string_view line : split_at(std::string_view(text).substr(text.find('\n')), '\n')) {
+    if (!line.empty()) warnings.add(line.substr(line.find_first_not_of(' ')));
+  }
+  return object.set("warnings", warnings).text();
 }
 
 }  // namespace varpulis::c_api

@@ -3,6 +3,7 @@
 #include "apps/c_api/compiled_program.h"
 #include "apps/c_api/inputs.h"
 #include "apps/c_api/outputs.h"
+#include "apps/varpulis/run/run_summary.h"
 #include "live/deployment.h"
 
 namespace varpulis::c_api {
@@ -28,6 +29,7 @@ class EngineRun {
 
  private:
   [[nodiscard]] Result<void> read_all(codec::EventReader& reader);
+  [[nodiscard]] app::RunSummary totals_of(const engine::Statistics& statistics) const;
   void observe_order(const data::Epoch& epoch);
   void report_input(const codec::EventReader& reader);
 

@@ -150,7 +150,8 @@ VARPULIS_API varpulis_status varpulis_engine_take_outputs(varpulis_engine* engin
 /// Removes the collected messages: a JSON array of objects with `kind` (warning, note, print, log or alert), `stream`,
 /// `level` (the log level or the severity of an alert) and `text`.
 VARPULIS_API varpulis_status varpulis_engine_take_messages(varpulis_engine* engine, varpulis_buffer* json);
-/// A JSON object: `counters` as in `varpulis run --stats=json`, and the printed summary as `text`.
+/// A JSON object: `counters` as in `varpulis run --stats=json`, the printed summary as `text`, and those of its lines
+/// that report dropped or changed data as `warnings`.
 VARPULIS_API varpulis_status varpulis_engine_summary(varpulis_engine* engine, varpulis_buffer* json);
 
 /// A JSON object with the number of rows of each event type, including the types that have none.
