@@ -165,6 +165,11 @@ Result<void> AlertFile::find_removals(const tenancy::Directory& directory, Alert
   for (const auto& [program, tenant] : table_->programs()) {
     if (!directory.program(program) && !moving.contains(program)) change.gone_programs.push_back(program);
   }
+  const std::shared_ptr<const Silences> current = silences();
+  for (const hosting::Silence& each : current->all) {
+    if (!each.program.empty() && !directory.program(each.program) && !moving.contains(each.program))
+      change.removed_silences.push_back(each);
+  }
   for (const auto& [tenant, totals] : table_->tenants()) {
     if (change.gone_programs.empty() && !directory.tenant(tenant)) change.gone_tenants.push_back(tenant);
     else if (totals.bytes > change.bytes_max || (totals.oldest_at != 0 && totals.oldest_at < change.stored_since))

@@ -147,8 +147,11 @@ Result<void> AlertStore::sweep() {
   // With no days nothing is added, and what an earlier run has stored stays.
   if (options_.days > 0) change.stored_since = change.date - (options_.days * 24 * ns_per_hour);
   VARPULIS_CHECK(file_.find_removals(directory_, change));
-  if (!retainers_.expired()) change.gone_programs.clear();
-  return change.removes() ? make(change) : Result<void>();
+  if (!retainers_.expired()) {
+    change.gone_programs.clear();
+    change.removed_silences.clear();
+  }
+  return change.removes() || change.affects_silences() ? make(change) : Result<void>();
 }
 
 std::string AlertStore::look_after() {

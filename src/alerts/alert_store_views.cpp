@@ -28,7 +28,9 @@ Result<void> AlertStore::refresh_cache() {
   const std::uint64_t added = added_;
   const hosting::AlertViewRequest request = cache_->request();
   VARPULIS_TRY(hosting::AlertView answer, view(request));
-  cache_->update(request, std::move(answer), added);
+  // Sinks must not mistake an alert that could not be written for a resolved one.
+  const MutexLock writing(writing_);
+  cache_->update(request, std::move(answer), unwritten_.empty() ? added : 0);
   return {};
 }
 

@@ -33,16 +33,18 @@ Result<void> import_alert(AlertTable& table, const std::string& tenant, const St
           "SELECT number FROM alerts a INDEXED BY alerts_of_program CROSS JOIN states USING (tenant, number) "
           "WHERE program = ?1 AND a.time = ?2 AND fingerprint = ?3 AND tenant = ?4 AND (?5 = 0 OR position IN (0, ?5))",
           stored.program, alert.time, alert.fingerprint, tenant, alert.position));
+  const std::string group = hosting::alert_group_id(stored.program, alert.rule, alert.key);
   if (number == 0) {
+    // The pipeline may already have raised newer alerts, whose timeout must not be shortened.
+    VARPULIS_TRY(const std::int64_t expires_at,
+                 table.sql().integer("SELECT expires_at FROM alert_groups WHERE name = ?", group));
     table.skip_to(tenant, stored.number);
     VARPULIS_CHECK(table.add(tenant, {.program = stored.program, .list = {alert}}, stored.version, stored.stored_at));
+    VARPULIS_CHECK(table.sql().run("UPDATE alert_groups SET expires_at = ?1 WHERE name = ?2 AND expires_at < ?1",
+                                   expires_at, group));
     number = table.last_number(tenant);
   }
-  Transition step{.tenant = tenant,
-                  .action = stored.acknowledged,
-                  .group = hosting::alert_group_id(stored.program, alert.rule, alert.key),
-                  .first = number,
-                  .last = number};
+  Transition step{.tenant = tenant, .action = stored.acknowledged, .group = group, .first = number, .last = number};
   if (step.action.at != 0) VARPULIS_CHECK(table.advance(step));
   step.to = AlertState::resolved;
   step.action = stored.resolved;

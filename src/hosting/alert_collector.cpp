@@ -21,6 +21,13 @@ void add_connector(std::vector<std::string>& names, const sema::BoundSink& sink)
   if (std::ranges::find(names, name) == names.end()) names.emplace_back(name);
 }
 
+/// One event may resolve a group and then raise it again.
+void exclude_position(AlertResolution& resolution, std::uint64_t position) {
+  if (resolution.position != position) return;
+  if (position > 0) --resolution.position;
+  else resolution.time = INT64_MIN;
+}
+
 /// A rule may resolve on every normal reading. Of a group's consecutive resolutions, only the latest matters.
 std::vector<AlertResolution> resolutions_in(const std::deque<Finding>& findings) {
   std::vector<AlertResolution> all;
@@ -28,7 +35,8 @@ std::vector<AlertResolution> resolutions_in(const std::deque<Finding>& findings)
   for (const Finding& each : findings) {
     if (each.is_missed) continue;
     if (!each.lifecycle.resolves) {
-      latest.erase({each.rule, each.key});
+      const auto preceding = latest.extract({each.rule, each.key});
+      if (preceding) exclude_position(all[preceding.mapped()], each.position);
       continue;
     }
     const auto [entry, is_new] = latest.try_emplace({each.rule, each.key}, all.size());
@@ -249,6 +257,10 @@ void AlertCollector::end_epoch(bool may_be_repeated) {
   if (findings_.empty() && missed_ == 0) return gate_->end_epoch(0);
   Alerts alerts = complete_findings();
   alerts.may_be_repeated = may_be_repeated;
+  if (!outlet_.has_room()) {
+    alerts.count_as_missed();
+    for (Finding& finding : findings_) finding.is_missed = true;
+  }
   outlet_.add(std::move(alerts));
   gate_->end_epoch(outlet_.sequence());
   findings_.clear();
