@@ -34,6 +34,7 @@ std::optional<AlertStore::Waiting> AlertStore::addition_of(hosting::Alerts alert
   const std::shared_ptr<const tenancy::Program> program = directory_.program(alerts.program);
   if (!program || options_.days == 0) return std::nullopt;
   if (!has_room()) alerts.count_as_missed();
+  if (alerts.missed > 0) note_loss(program->tenant);
   if (alerts.missed > 0)
     tell(
         fmt::format("some alerts of pipeline {} are counted but not stored: alerts arrive faster than they can be "
@@ -75,10 +76,23 @@ Result<void> AlertStore::take(std::vector<hosting::Alerts> all) {
     if (std::optional<Waiting> next = addition_of(std::move(alerts))) change.additions.push_back(std::move(*next));
   }
   Result<void> made = change.additions.empty() ? Result<void>() : make(change);
+  has_take_failed_ = !made;
   if (!made)
     tell(fmt::format("cannot store alerts, so the workers keep them buffered: {}",
                      with_default_hint(made.error().message(), "check the free space and permissions of --state-dir")));
   return made;
+}
+
+void AlertStore::note_loss(const std::string& tenant) {
+  const MutexLock lock(mutex_);
+  lost_at_[tenant] = clock_.now();
+}
+
+bool AlertStore::is_incomplete(const std::string& tenant) const {
+  if (has_take_failed_ || has_sweep_failed_) return true;
+  const MutexLock lock(mutex_);
+  const auto lost = lost_at_.find(tenant);
+  return lost != lost_at_.end() && clock_.now() - lost->second < 15 * ns_per_minute;
 }
 
 void AlertStore::tell(std::string text) {
@@ -105,6 +119,7 @@ void AlertStore::write() {
         "cannot store alerts, so they are only counted: {}",
         with_default_hint(written.error().message(), "check the free space and permissions of --state-dir")));
     for (const Waiting& each : change.additions) {
+      note_loss(each.tenant);
       hosting::Alerts& counted = unwritten_[each.tenant];
       counted.program = each.alerts.program;
       counted.missed += each.alerts.missed + each.alerts.count();
@@ -158,12 +173,13 @@ std::string AlertStore::look_after() {
   constexpr std::int64_t telling_interval = 60 * ns_per_s;
   if (!is_sweeping_.exchange(true)) {
     work_.add([this] {
-      if (const Result<void> swept = sweep(); !swept)
+      const Result<void> swept = sweep(), refreshed = refresh_cache();
+      has_sweep_failed_ = !swept || !refreshed;
+      if (!swept)
         tell(fmt::format(
             "cannot remove expired alerts: {}",
             with_default_hint(swept.error().message(), "check the free space and permissions of --state-dir")));
-      if (const Result<void> refreshed = refresh_cache(); !refreshed)
-        tell("cannot read the silences and open alerts: " + refreshed.error().message());
+      if (!refreshed) tell("cannot read the silences and open alerts: " + refreshed.error().message());
       is_sweeping_ = false;
     });
   }

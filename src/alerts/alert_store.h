@@ -64,6 +64,8 @@ class AlertStore final : public hosting::AlertOutlet {
   [[nodiscard]] std::int64_t newest(const std::string& tenant) const { return file_.newest(tenant); }
   /// Of one tenant, or of all if `tenant` is empty. Omits pipelines without any. Does not wait.
   [[nodiscard]] std::vector<OpenAlerts> open_alerts(const std::string& tenant = {}) const;
+  /// Whether open_alerts() may miss some: the store is failing, or has lost alerts in the last 15 minutes. Does not wait.
+  [[nodiscard]] bool is_incomplete(const std::string& tenant) const;
   /// Changes whenever the tenant's alerts, their states or its silences do. Does not wait.
   [[nodiscard]] std::uint64_t revision(const std::string& tenant) const;
   [[nodiscard]] const Options& options() const { return options_; }
@@ -108,6 +110,7 @@ class AlertStore final : public hosting::AlertOutlet {
   [[nodiscard]] Result<void> settle();
   [[nodiscard]] Result<void> sweep();
   void tell(std::string text);
+  void note_loss(const std::string& tenant);
   [[nodiscard]] Result<void> make_durable(const AlertChange& change);
   [[nodiscard]] Result<void> check_silence_limit(const std::string& tenant, const std::vector<hosting::Silence>& added);
   [[nodiscard]] Result<void> refresh_cache();
@@ -139,6 +142,8 @@ class AlertStore final : public hosting::AlertOutlet {
   std::atomic<std::uint64_t> added_ = 0;
   std::atomic<bool> is_loaded_ = false;
   std::atomic<std::size_t> waiting_bytes_ = 0;
+  std::map<std::string, std::int64_t> lost_at_ VARPULIS_GUARDED_BY(mutex_);  // by tenant
+  std::atomic<bool> has_take_failed_ = false, has_sweep_failed_ = false;
   std::atomic<bool> is_sweeping_ = false;
 
   hosting::WorkQueue work_{1};  // last, as it ends after all that waits

@@ -244,6 +244,25 @@ void check_expected_interval(Analysis& analysis, const BoundSource& source) {
   }
 }
 
+/// Messages are counted by connector and event type, so one such topic would hide the silence of the other.
+void check_shared_interval(Analysis& analysis, const BoundSource& source) {
+  const auto setting = [](const BoundSource& of, std::string_view name) {
+    const auto found = std::ranges::find(of.parameters, name, &std::pair<std::string, data::Value>::first);
+    return found == of.parameters.end() ? std::string() : data::display(found->second);
+  };
+  for (const BoundSource& other : analysis.bound.sources) {
+    if (other.connector != source.connector || other.event != source.event) continue;
+    if (setting(other, "topic") == setting(source, "topic")) continue;
+    if (setting(other, "expect_every").empty() && setting(source, "expect_every").empty()) continue;
+    analysis
+        .warning(code::connector_parameter_name, source.at,
+                 fmt::format("`expect_every` applies to all topics of connector `{}` with `{}` events together",
+                             source.connector, source.event))
+        .help = "to monitor each topic separately, declare a connector for each";
+    return;
+  }
+}
+
 void check_direction(Analysis& analysis, const ConnectorSymbol& connector, SourceSpan at, bool possible,
                      std::string_view use) {
   if (connector.descriptor == nullptr || possible) return;
@@ -428,6 +447,7 @@ void bind_from(Analysis& analysis, std::string_view event, const vpl::Call& from
   analysis.bound.sources.push_back({.event = std::string(event), .connector = *name, .type = type_of(*connector), .parameters = settings.take(), .at = from.at});
   check_words(analysis, *connector, analysis.bound.sources.back());
   check_expected_interval(analysis, analysis.bound.sources.back());
+  check_shared_interval(analysis, analysis.bound.sources.back());
 }
 
 bool is_computed(const vpl::Argument& argument) {

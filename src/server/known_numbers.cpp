@@ -47,6 +47,11 @@ std::shared_ptr<KnownNumbers::Entry> KnownNumbers::ask_one(const std::string& id
 
 void KnownNumbers::sample(const std::string& id) {
   const std::optional<hosting::Status> status = worker_.status(id);
+  if (status && status->state == hosting::Status::State::paused) {
+    // The time of a pause is not silence.
+    const MutexLock guard(shared_->mutex);
+    shared_->entry(id, status->run)->silence = SilenceWatch();
+  }
   if (!status || status->state != hosting::Status::State::running || !status->waits_for.empty()) return;
   const std::uint64_t activity = status->events + status->outputs + status->bad_records;
   MutexLock lock(shared_->mutex);
@@ -77,7 +82,8 @@ void KnownNumbers::sweep() {
 std::shared_ptr<KnownNumbers::Entry> KnownNumbers::Shared::entry(const std::string& id, std::uint64_t run) {
   std::shared_ptr<Entry>& kept = entries[id];
   if (!kept || kept->run != run) {
-    kept = std::make_shared<Entry>();
+    const std::shared_ptr<Entry> former = std::exchange(kept, std::make_shared<Entry>());
+    if (former) kept->silence = former->silence;  // a failover must not hide a dead source
     kept->run = run;
   }
   return kept;

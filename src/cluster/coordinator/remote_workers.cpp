@@ -1,6 +1,7 @@
 #include "cluster/coordinator/remote_workers.h"
 
 #include "cluster/wire_numbers.h"
+#include "hosting/unknown_count.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -205,7 +206,7 @@ void RemoteWorkers::count_letters(std::vector<std::string> ids, std::function<vo
   const auto counting = std::make_shared<Counting>();
   {
     const MutexLock lock(counting->mutex);
-    counting->counts.resize(ids.size());
+    counting->counts.resize(ids.size(), hosting::unknown_count);
     counting->left = by_machine.size();
   }
   for (const auto& [machine, places] : by_machine) {

@@ -5,6 +5,7 @@
 #include <future>
 
 #include "alerts/alert_store.h"
+#include "hosting/unknown_count.h"
 #include "server/cluster/cluster.h"
 #include "server/services.h"
 
@@ -61,7 +62,8 @@ std::vector<AssessedProgram> assess_programs(Services& services,
   for (std::size_t i = 0; i < programs.size(); ++i) {
     AssessedProgram& each = all.emplace_back(AssessedProgram{.program = programs[i], .known = std::move(known[i])});
     ProgramFacts facts = each.known.facts(*each.program);
-    facts.dead_letters = i < letters.size() ? std::optional(letters[i]) : std::nullopt;
+    facts.dead_letters =
+        i < letters.size() && letters[i] != hosting::unknown_count ? std::optional(letters[i]) : std::nullopt;
     facts.alerts = unhandled[each.program->id];
     facts.low_disk_worker = worker_with_low_disk(services, each.program->id);
     each.judgement = judge(facts, services.clock.date());
@@ -83,6 +85,7 @@ TenantAssessor::TenantAssessor(Services& services) : services_(services) {
 
 std::vector<HealthIssue> TenantAssessor::issues(const std::string& tenant) const {
   TenantFacts facts = common_;
+  facts.lacks_alerts = services_.alerts != nullptr && services_.alerts->is_incomplete(tenant);
   facts.limited_at = services_.quotas.limited_at(tenant);
   facts.month_events = services_.quotas.events_of_month(tenant);
   if (const auto family = services_.directory.tenant(tenancy::family_of(tenant)))

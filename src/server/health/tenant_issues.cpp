@@ -21,6 +21,9 @@ std::vector<HealthIssue> judge_tenant(const TenantFacts& facts, std::int64_t now
     issues.push_back(
         {HealthLevel::warning, {"quota_limited", "events over the tenant's quota are being rejected or delayed"}});
   }
+  if (facts.lacks_alerts)
+    issues.push_back({HealthLevel::warning,
+                      {"metrics_unavailable", "some alerts could not be stored or read (see the server log)"}});
   if (!facts.coordinator.empty()) issues.push_back({HealthLevel::warning, facts.coordinator});
   return issues;
 }

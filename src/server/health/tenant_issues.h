@@ -16,6 +16,7 @@ struct TenantFacts {
   std::uint64_t month_events = 0, month_events_max = 0;   // 0: no limit
   std::optional<hosting::WorkerNumbers::Disk> disk = {};  // of a single server
   bool lacks_memory = false;
+  bool lacks_alerts = false;        // the counts of open alerts may be too low
   hosting::Cause coordinator = {};  // its failing storage
 };
 

@@ -1,5 +1,6 @@
 #include "server/partitions/source_tasks.h"
 
+#include "hosting/unknown_count.h"
 #include "server/partitions/gather.h"
 #include "server/partitions/task_answers.h"
 
@@ -101,7 +102,10 @@ class SourceTasks final : public hosting::Worker {
     }
     inner_.count_letters(std::move(parts), [pipelines, size = ids.size(), done = std::move(done)](const auto& counts) {
       std::vector<std::uint64_t> sums(size);
-      for (std::size_t i = 0; i < counts.size(); ++i) sums[pipelines[i]] += counts[i];
+      for (std::size_t i = 0; i < counts.size(); ++i) {
+        std::uint64_t& sum = sums[pipelines[i]];
+        sum = std::max(sum, counts[i]) == hosting::unknown_count ? hosting::unknown_count : sum + counts[i];
+      }
       done(std::move(sums));
     });
   }
