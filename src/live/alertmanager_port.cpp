@@ -47,6 +47,7 @@ OpenAlerts::Raised AlertmanagerPort::raised_by(const data::Rows& rows, std::size
       std::cmp_less(delay.as_duration(), INT64_MAX - now))
     raised.ends_at = now + static_cast<std::int64_t>(delay.as_duration());
   if (!feed_) return raised;
+  raised.may_be_replayed = clock_.now() < recovers_until_;
   const std::optional<catalog::AlertIdentity> stored = feed_->identify(rows, i);
   if (stored) raised.sequence = last_sequence_ = stored->sequence;
   raised.record = with_pipeline_and_link(raised.record, feed_->pipeline(), stored ? stored->link : std::string());

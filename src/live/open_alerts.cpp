@@ -36,7 +36,8 @@ bool OpenAlerts::raise(const Raised& raised, std::int64_t now) {
   if (starts) entry.starts_at = now;
   entry.time = starts ? raised.time : std::max(entry.time, raised.time);
   entry.ends_at = raised.ends_at;
-  entry.sequence = raised.sequence;
+  if (starts || raised.sequence) entry.sequence = raised.sequence;
+  if (starts) entry.may_be_replayed = raised.may_be_replayed;
   entry.unlisted_since = INT64_MAX;
   if (bytes > bytes_max) return false;
   bytes_ = bytes;
@@ -57,18 +58,21 @@ void OpenAlerts::resolve(const std::string& name, const std::string& key, EventT
 std::size_t OpenAlerts::follow(const catalog::AlertSnapshot& snapshot, std::int64_t now) {
   if (!snapshot.groups) return 0;
   using Group = std::pair<std::string_view, std::string_view>;
-  std::map<Group, bool> is_open;
+  constexpr std::int64_t clock_skew = 5 * ns_per_s;
+  std::map<Group, std::int64_t> ends;
   for (const catalog::SentAlertGroup& group : *snapshot.groups) {
-    bool& known = is_open[Group(group.rule, group.key)];
-    known = known || group.resolved_at == 0;
+    std::int64_t& known = ends[Group(group.rule, group.key)];
+    known = group.resolved_at == 0 ? INT64_MAX : std::max(known, group.resolved_at);
   }
   std::size_t deleted = 0;
   for (auto& [identity, entry] : alerts_) {
     if (entry.ends_at <= now || !entry.sequence || *entry.sequence > snapshot.sequence) continue;
-    const auto found = is_open.find(Group(std::get<0>(identity), std::get<1>(identity)));
-    const bool is_listed = found != is_open.end();
+    const auto found = ends.find(Group(std::get<0>(identity), std::get<1>(identity)));
+    // An older resolution means that the store failed to write this alert.
+    const bool is_listed =
+        found != ends.end() && (entry.may_be_replayed || found->second >= entry.starts_at - clock_skew);
     entry.unlisted_since = is_listed ? INT64_MAX : std::min(entry.unlisted_since, now);
-    if (is_listed ? found->second : now - entry.unlisted_since < unlisted_max) continue;
+    if (is_listed ? found->second == INT64_MAX : now - entry.unlisted_since < unlisted_max) continue;
     if (!is_listed) ++deleted;
     entry.ends_at = now;
     note_change(identity);

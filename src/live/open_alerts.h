@@ -23,6 +23,7 @@ class OpenAlerts {
     EventTime time = {};
     std::int64_t ends_at = INT64_MAX;
     std::optional<std::uint64_t> sequence = {};  // of catalog::AlertIdentity; none: the store does not have it
+    bool may_be_replayed = true;                 // so its resolution may precede its start
   };
   /// Replaces an alert with equal labels. False: the record does not fit in bytes_max.
   [[nodiscard]] bool raise(const Raised& raised, std::int64_t now);

@@ -54,6 +54,17 @@ TEST_F(OpenAlertsTest, the_store_resolves_only_what_it_has_seen) {
   EXPECT_EQ(due_at(4), OpenAlerts::timed(record("a"), 2, 4));
 }
 
+TEST_F(OpenAlertsTest, alerts_that_the_store_missed_neither_end_early_nor_stay_forever) {
+  constexpr std::int64_t start = 60 * ns_per_s;
+  ASSERT_TRUE(alerts.raise({.record = record("a"), .sequence = 1, .may_be_replayed = false}, start));
+  ASSERT_TRUE(alerts.raise({.record = record("a")}, start));
+  due_at(start);
+  alerts.follow(snapshot(1, {{.connector = "C", .rule = "Hot", .key = "a", .resolved_at = 1}}), start);
+  EXPECT_EQ(alerts.due(), 0U);
+  alerts.follow(snapshot(1, {{.connector = "C", .rule = "Hot", .key = "a", .resolved_at = start}}), start);
+  EXPECT_EQ(alerts.due(), 1U);
+}
+
 TEST_F(OpenAlertsTest, an_alert_ends_after_the_store_has_deleted_it) {
   ASSERT_TRUE(alerts.raise({.record = record("stored"), .sequence = 1}, 1));
   ASSERT_TRUE(alerts.raise({.record = record("never stored")}, 1));
