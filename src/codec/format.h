@@ -53,7 +53,7 @@ struct DecoderContext {
   const DecodeOptions& options;
   const CsvOptions& csv;
   Faults& faults;
-  std::string_view front;  // the bytes read so far
+  std::string_view front;               // the bytes read so far
   const RowFilters* filters = nullptr;  // rows that fail them need not be converted
 };
 

@@ -24,7 +24,7 @@ data::Value random_sort_key(std::mt19937& random, std::uint32_t odd_every) {
 void expect_same_ranking(const std::string& program, std::uint32_t odd_every) {
   SCOPED_TRACE(fmt::format("{}, odd_every {}", program, odd_every));
   constexpr std::size_t count = 400;
-  std::mt19937 random;
+  std::mt19937 random(odd_every);
   const auto add = [&](data::EpochBuilder& builder, std::size_t i) {
     if (i == 0) random.seed(odd_every);
     data::TypeBuilder& type = builder.type("T");

@@ -51,8 +51,8 @@ struct AlertSource {
 struct Alerts {
   std::string program;
   std::vector<Alert> list = {};
-  std::uint64_t missed = 0;      // further ones, for which there was no room
-  bool may_be_repeated = false;  // they may have been given before
+  std::uint64_t missed = 0;                       // further ones, for which there was no room
+  bool may_be_repeated = false;                   // they may have been given before
   std::vector<AlertResolution> resolutions = {};  // applied after `list`
 
   [[nodiscard]] std::size_t count() const { return list.size() + resolutions.size(); }

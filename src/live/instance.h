@@ -62,8 +62,8 @@ class Instance {
     std::function<data::Rows(const data::Rows& rows, std::size_t begin, std::size_t count)> rows_for_sinks = nullptr;
     /// While it says so, epochs begin although a sink has no room; their rows are held for the next checkpoint.
     std::function<bool()> must_go_on = nullptr;
-    std::shared_ptr<Backfill> backfill = nullptr;  // null: only what the state has recorded of one
-    std::optional<Partitions> partitions = {};     // overrides those of `engine`
+    std::shared_ptr<Backfill> backfill = nullptr;           // null: only what the state has recorded of one
+    std::optional<Partitions> partitions = {};              // overrides those of `engine`
     std::shared_ptr<const AlertGate> alert_gate = nullptr;  // null: alerts are not stored
 
     /// The input is the rest of the journal, and no time passes. No sink holds it up: the version that follows may be the

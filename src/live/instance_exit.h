@@ -64,7 +64,7 @@ class Instance::Exit final : public engine::OutputSink, public catalog::AlertLif
   Instance& instance_;
   std::unordered_map<data::KeysPtr, data::KeysPtr> marked_;  // of this epoch, whose rows may leave one by one
   data::Rows marked_rows_;
-  EventTime alert_time_;  // of the last alert_origin()
+  EventTime alert_time_;                         // of the last alert_origin()
   std::vector<std::function<void()>> deferred_;  // calls to the ports, until the alert gate has decided
 
   std::shared_ptr<const plan::Plan> routed_plan_;

@@ -18,9 +18,8 @@ Result<bool> Instance::follow(std::uint64_t position) {
   // The program had no room for these answers. The standby has asked again, and its state may be another one.
   if (answers_->has_unsafe())
     return Error(ErrorCode::unavailable,
-                 "the journal is missing lookup results because it had no room for them, so the target cannot "
-                 "reproduce the pipeline's state. Hint: free disk space in the source's --state-dir, wait for the "
-                 "pipeline's next "
+                 "the journal is missing lookup results because it was full, so the target cannot reproduce the "
+                 "pipeline's state. Hint: free disk space in the source's --state-dir, wait for the pipeline's next "
                  "checkpoint, and move it again");
   answers_->forget_before(engine().next_position() - 1);
   return engine().next_position() >= position;

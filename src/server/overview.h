@@ -29,10 +29,10 @@ struct ProgramFacts {
   std::int64_t unanswered = 0;                           // ns since it was asked for newer ones; 0: it has answered
   /// For each sink of the numbers, for how many ns no row has arrived although some wait.
   std::span<const std::int64_t> stalls = {};
-  hosting::Cause waits_for = {};    // as in hosting::Status
-  hosting::Cause degradation = {};  // likewise
-  hosting::Cause stall = {};        // likewise
-  bool has_request_failed = false;  // the last one for numbers
+  hosting::Cause waits_for = {};                   // as in hosting::Status
+  hosting::Cause degradation = {};                 // likewise
+  hosting::Cause stall = {};                       // likewise
+  bool has_request_failed = false;                 // the last one for numbers
   std::span<const HealthIssue> input_issues = {};  // from SilenceWatch and LossWatch
   UnhandledAlerts alerts = {};
   std::optional<std::uint64_t> dead_letters = 0;  // none: unknown
@@ -42,7 +42,7 @@ struct ProgramFacts {
 struct Judgement {
   Health health = Health::fine;
   std::string status;  // a sentence about the program
-  hosting::Cause cause = {};  // of a failed or late one; summary() lists the messages of late ones
+  hosting::Cause cause = {};             // of a failed or late one; summary() lists the messages of late ones
   std::vector<HealthIssue> issues = {};  // the worst first; includes `cause`
 
   [[nodiscard]] HealthLevel level() const;

@@ -37,7 +37,7 @@ struct ProgramNumbers {
   std::optional<double> queue_pressure;  // how full the queue in front of it is, 0 to 1; none: it has none
   std::optional<bool> is_up;             // whether it runs, where it should; none: it need not, or is all that the process does
   bool is_paused = false;
-  std::optional<bool> is_stalled;  // none outside a server
+  std::optional<bool> is_stalled;       // none outside a server
   std::optional<bool> is_healthy = {};  // likewise, and if it is inactive
   std::vector<IssueLabels> issues = {};
   std::chrono::steady_clock::time_point taken;

@@ -22,19 +22,19 @@ std::string path_of(const std::string& machine, std::string_view what) {
 }  // namespace
 
 void HttpLink::send(const Endpoint& worker, std::string_view name, std::string bytes, Done<std::string> done) {
-  pool_.send({.url = worker.url,
-              .path = fmt::format("{}{}", calls_path, name),
-              .headers = fmt::format("{}: {}\r\n", token_header, worker.token.reveal()),
-              .body = std::move(bytes)},
-             [url = worker.url, done = std::move(done)](Result<HttpPool::Answer> answer) {
-               if (!answer) return done(answer.error());
-               if (answer->status == 200) return done(std::move(answer->body));
-               done(Error(
-                   ErrorCode::unavailable,
+  pool_.send(
+      {.url = worker.url,
+       .path = fmt::format("{}{}", calls_path, name),
+       .headers = fmt::format("{}: {}\r\n", token_header, worker.token.reveal()),
+       .body = std::move(bytes)},
+      [url = worker.url, done = std::move(done)](Result<HttpPool::Answer> answer) {
+        if (!answer) return done(answer.error());
+        if (answer->status == 200) return done(std::move(answer->body));
+        done(Error(ErrorCode::unavailable,
                    with_default_hint(fmt::format("the worker at {} rejected the request ({}): {}", url, answer->status,
                                                  text_in(Json::parse(answer->body, nullptr, false), "error")),
                                      "check that worker's log and `varpulis cluster status`")));
-             });
+      });
 }
 
 HttpUplink::HttpUplink(HttpPool& pool, std::vector<std::string> urls, const Secret& key)

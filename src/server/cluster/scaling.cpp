@@ -50,20 +50,20 @@ void Scaling::look_after(const cluster::Coordinator& coordinator, std::int64_t d
   const bool is_stable = given.target == given.workers;
   due_ = now + (is_stable ? ns_per_s : ns_per_minute);
   if (is_stable) return;
-  pool_.send({.url = policy_.webhook,
-              .path = {},
-              .headers = "Content-Type: application/json\r\n",
-              .body = given.json(coordinator.scheduler().date()).text()},
-             [tell = tell_](const Result<cluster::HttpPool::Answer>& answer) {
-               if (answer && answer->status / 100 == 2) return;
-               tell(true,
-                    fmt::format("cannot deliver the scaling recommendation to --scaling-webhook-url: {}",
-                                answer ? fmt::format("HTTP status {}. Hint: check the URL and the receiver's log",
-                                                     answer->status)
-                                       : with_default_hint(
-                                             answer.error().message(),
-                                             "check that the receiver is running and reachable from the coordinator")));
-             });
+  pool_.send(
+      {.url = policy_.webhook,
+       .path = {},
+       .headers = "Content-Type: application/json\r\n",
+       .body = given.json(coordinator.scheduler().date()).text()},
+      [tell = tell_](const Result<cluster::HttpPool::Answer>& answer) {
+        if (answer && answer->status / 100 == 2) return;
+        tell(true,
+             fmt::format(
+                 "cannot deliver the scaling recommendation to --scaling-webhook-url: {}",
+                 answer ? fmt::format("HTTP status {}. Hint: check the URL and the receiver's log", answer->status)
+                        : with_default_hint(answer.error().message(),
+                                            "check that the receiver is running and reachable from the coordinator")));
+      });
 }
 
 }  // namespace varpulis::server
