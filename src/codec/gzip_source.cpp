@@ -36,6 +36,7 @@ class GzipInflater {
     state.next_out = out.data();
     state.avail_out = static_cast<std::uint32_t>(out.size());
     const int code = step(&state);
+    if (state.avail_in > in.size()) state.avail_in = 0;  // ISA-L can underflow it when it reports corrupt data
     in = in.last(state.avail_in);
     out = out.last(state.avail_out);
     return code;

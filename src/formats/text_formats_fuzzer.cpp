@@ -1,5 +1,6 @@
 // W3C logs, line protocol and XML: files do not depend on chunks, and messages yield valid UTF-8 on one line.
 #include "codec/message_format.h"
+#include "codec/parsed_message.h"
 #include "codec/testing/check_any_chunks.h"
 #include "codec/utf8.h"
 
@@ -8,7 +9,9 @@ namespace {
 
 struct CheckedRecords final : MessageRecords {
   void event(std::string_view type, std::string_view time, std::string_view fields) override {
-    VARPULIS_ASSERT(is_utf8(type) && is_utf8(time) && is_utf8(fields) && fields.find('\n') == std::string_view::npos);
+    std::string json;
+    append_parsed_members(json, fields);
+    VARPULIS_ASSERT(is_utf8(type) && is_utf8(time) && is_utf8(json) && json.find('\n') == std::string::npos);
   }
   void bad(std::string_view cause, std::string_view /*raw*/) override { VARPULIS_ASSERT(!cause.empty()); }
 };

@@ -29,8 +29,8 @@ class Tables(Program):
         names, told = self.names([1, 2])
         self.assertEqual(names, ["One", "?"])
         for sentence in ("table.csv: 1 line is not a valid row", "table.csv: 1 row has no key, 1 row has a duplicate key (`1`: the first row is used)",
-                         "a lookup in `table.csv` failed: no row has `2` in column `id`; such events get the fallback. "
-                         "Hint: check that the source is available and returns a record for this event's `key:`"):
+                         ("a lookup in `table.csv` failed: no row has `2` in column `id`; such events get the fallback. "
+                          "Hint: check that the source is available and returns a record for this event's `key:`")):
             self.assertIn(f"warning: S: {sentence}\n", told)
 
     def test_what_is_wrong_with_a_table_is_said_before_the_run(self) -> None:
