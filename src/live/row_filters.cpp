@@ -13,6 +13,8 @@ bool is_call_free(const catalog::ExpressionPtr& expression) {
   return expression->with_parameters(literals) != nullptr;
 }
 
+}  // namespace
+
 bool depends_only_on_row(const catalog::BoundOperator& bound) {
   if (const catalog::ExpressionPtr condition = bound.spec->condition()) return is_call_free(condition);
   const std::optional<catalog::EmittedEvents> emitted = bound.spec->emitted();
@@ -20,7 +22,6 @@ bool depends_only_on_row(const catalog::BoundOperator& bound) {
   return std::ranges::all_of(emitted->fields, [](const auto& field) { return is_call_free(field.second); });
 }
 
-/// False: part of the condition is not a bound.
 bool collect_field_bounds(const catalog::ExpressionPtr& condition, std::vector<codec::FieldBound>& bounds) {
   using Op = expr::BinaryOperator;
   if (const std::optional<expr::Operands> sides = expr::as_node(condition).operands_of(Op::logical_and)) {
@@ -45,8 +46,6 @@ bool collect_field_bounds(const catalog::ExpressionPtr& condition, std::vector<c
   }
   return false;
 }
-
-}  // namespace
 
 std::shared_ptr<const codec::RowFilters> row_filters(const plan::Plan& plan) {
   if (!plan.timers.empty() || !plan.fast_paths) return nullptr;

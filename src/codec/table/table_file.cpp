@@ -39,7 +39,10 @@ class StreamedTable final : public TableFile {
     if (index < first_batches_.size()) return first_batches_[index];
     if (index != batches_)
       return Error(ErrorCode::unsupported, "an Arrow stream cannot be read twice. Hint: write it to a file");
-    VARPULIS_TRY(ArrowBatchPtr batch, stream_.next());
+    if (failure_) return *failure_;
+    Result<ArrowBatchPtr> next = stream_.next();
+    if (!next) return failure_.emplace(next.error());
+    ArrowBatchPtr batch = std::move(*next);
     ++batches_;
     if (keeps_all_ || rows_ < TimeSample::records_max) first_batches_.push_back(batch);
     if (batch) rows_ += static_cast<std::size_t>(batch->length);
@@ -48,6 +51,7 @@ class StreamedTable final : public TableFile {
 
   ArrowStream stream_;
   bool keeps_all_;
+  std::optional<Error> failure_;  // a sample ignores it, and the stream may report its end next
   std::vector<ArrowField> columns_;
   std::vector<ArrowBatchPtr> first_batches_;  // which the search for the time field reads, too
   std::size_t batches_ = 0, rows_ = 0;
