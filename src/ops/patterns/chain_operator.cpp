@@ -50,7 +50,7 @@ bool ChainOperator::accepts_unmerged_inputs(std::span<const catalog::RowsOfType>
     const Rows& rows = *each.rows;
     return !rows.types && rows.time(0).ns >= time_ && rows.keys->flags.empty() && rows.keys->deadline.empty();
   };
-  return by_type.size() > 1 && std::ranges::all_of(by_type, is_plain);
+  return !by_type.empty() && std::ranges::all_of(by_type, is_plain);
 }
 
 /// Events are in order and no earlier than stream time: it is theirs.
