@@ -20,6 +20,40 @@ const catalog::Catalog& shared_catalog() {
   return *catalog;
 }
 
+void add_emitted_types(const vpl::Call& call, const std::string& stream, OutputFields& fields) {
+  if (call.name.text == "emit") fields.try_emplace(call.as_type ? call.as_type->text : stream);
+  for (const vpl::Argument& argument : call.arguments) {
+    for (const vpl::Call& inner : argument.branch) {
+      if (inner.as_type) add_emitted_types(inner, stream, fields);
+    }
+  }
+}
+
+void add_emitted_fields(const catalog::EmittedEvents& emitted, OutputFields& fields) {
+  std::vector<std::string>& names = fields[emitted.type];
+  for (const auto& field : emitted.fields) {
+    if (std::ranges::count(names, field.first) == 0) names.push_back(field.first);
+  }
+}
+
+OutputFields output_fields(const engine::Compilation& compilation) {
+  OutputFields fields;
+  for (const vpl::Statement& statement : compilation.program.statements) {
+    const auto* const stream = std::get_if<vpl::StreamDeclaration>(&statement.node);
+    if (stream == nullptr) continue;
+    for (const vpl::Link& link : stream->links) {
+      if (const auto* const call = std::get_if<vpl::Call>(&link)) add_emitted_types(*call, stream->name.text, fields);
+    }
+  }
+  for (const plan::Stage& stage : compilation.plan->stages) {
+    if (stage.outputs_final) fields.try_emplace(stage.name);
+    for (const catalog::BoundOperator& bound : stage.operators) {
+      if (const auto emitted = bound.spec->emitted()) add_emitted_fields(*emitted, fields);
+    }
+  }
+  return fields;
+}
+
 }  // namespace
 
 CompiledProgram compile_program(std::string source, const app::Invocation& options) {
@@ -30,7 +64,7 @@ CompiledProgram compile_program(std::string source, const app::Invocation& optio
   const engine::Compilation result =
       engine::compile(options.text("name"), std::move(source), shared_catalog(), settings);
   return {.plan = result.plan,
-          .outputs = result.plan ? std::make_shared<OutputFields>(output_fields(*result.plan)) : nullptr,
+          .outputs = result.plan ? std::make_shared<OutputFields>(output_fields(result)) : nullptr,
           .diagnostics_json = vpl::render_json(result.diagnostics, result.sources),
           .diagnostics_text = mask_process_secrets(vpl::diagnostic_text(result.diagnostics, result.sources, false))};
 }

@@ -1,6 +1,7 @@
 #pragma once
 #include "apps/c_api/output_tables.h"
 #include "apps/varpulis/cli/command_line.h"
+#include "plan/plan.h"
 
 namespace varpulis::c_api {
 

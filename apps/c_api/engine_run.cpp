@@ -7,13 +7,24 @@
 #include "engine/loss_report.h"
 
 namespace varpulis::c_api {
+namespace {
+
+engine::EngineOptions with_late_observer(engine::EngineOptions options, live::LateEvents& observer) {
+  options.late_observer = &observer;
+  return options;
+}
+
+}  // namespace
 
 EngineRun::EngineRun(CompiledProgram program, const app::Invocation& options)
     : program_(std::move(program)),
-      deployment_(std::make_unique<engine::Engine>(program_.plan, app::engine_options_of(options), sink_), {},
+      deployment_(std::make_unique<engine::Engine>(
+                      program_.plan, with_late_observer(app::engine_options_of(options), late_events_), sink_),
+                  {},
                   {.epoch_size = app::epoch_size_of(options, program_.plan->stages.size(),
                                                     engine::epoch_events_max(*program_.plan)),
-                   .before_epoch = [this](const data::Epoch& epoch) { observe_order(epoch); }}) {
+                   .before_epoch = [this](const data::Epoch& epoch) { observe_order(epoch); }}),
+      limits_state_(options.has("max-state-memory")) {
   for (const std::string& note : deployment_.engine().notes()) sink_.warning({}, note);
   if (!program_.plan->sources.empty()) sink_.note("the .from connectors are not opened");
 }
@@ -26,14 +37,29 @@ Result<void> EngineRun::load(std::string_view state) {
   return {};
 }
 
-Result<void> EngineRun::feed(std::span<const varpulis_input> inputs, bool sorts) {
-  if (inputs.empty()) return {};
-  VARPULIS_TRY(const auto reader, open_inputs(inputs, *program_.plan, sorts, input_types_));
-  begins_input_ = true;
-  Result<void> result = read_all(*reader);
-  deployment_.drain();
-  report_input(*reader);
+Result<void> EngineRun::feed(std::span<const varpulis_input> inputs, const app::Invocation& options) {
+  Result<void> result;
+  if (!inputs.empty()) {
+    // Evictions depend on the memory that rows occupy.
+    const bool may_skip = options.has("complete") && deployment_.engine().next_position() == 0 && !limits_state_;
+    VARPULIS_TRY(const auto reader, open_inputs(inputs, *program_.plan, options.text("order") == "time", input_types_,
+                                                may_skip ? &skipped_ : nullptr));
+    begins_input_ = true;
+    result = read_all(*reader);
+    deployment_.drain();
+    report_input(*reader);
+    report_late_events();
+  }
+  if (options.has("complete")) finish();
   return result;
+}
+
+void EngineRun::report_late_events() {
+  const auto origin = [&engine = deployment_.engine()](std::uint64_t position) {
+    const bool has_ticks = engine.events() != engine.next_position();
+    return has_ticks ? std::string() : fmt::format("event {} of the input", position + 1);
+  };
+  for (const std::string& text : late_events_.take_notes(origin)) sink_.warning({}, text);
 }
 
 Result<void> EngineRun::read_all(codec::EventReader& reader) {
@@ -86,6 +112,7 @@ void EngineRun::finish() {
       sink_.warning({}, text);
   }
   deployment_.finish();
+  report_late_events();
 }
 
 Outputs EngineRun::take_outputs() {
@@ -109,6 +136,7 @@ app::RunSummary EngineRun::totals_of(const engine::Statistics& statistics) const
 
 std::string EngineRun::summary() const {
   engine::Statistics statistics = deployment_.engine().statistics();
+  skipped_.add_to(statistics);
   const app::RunSummary totals = totals_of(statistics);
   JsonObject object;
   object.set_json("counters", app::summary_json(totals, statistics)).set("text", app::summary_text(totals));

@@ -5,6 +5,7 @@
 #include "apps/c_api/outputs.h"
 #include "apps/varpulis/run/run_summary.h"
 #include "live/deployment.h"
+#include "live/late_events.h"
 
 namespace varpulis::c_api {
 
@@ -15,7 +16,7 @@ class EngineRun {
 
   /// After an error the object must not be used.
   [[nodiscard]] Result<void> load(std::string_view state);
-  [[nodiscard]] Result<void> feed(std::span<const varpulis_input> inputs, bool sorts);
+  [[nodiscard]] Result<void> feed(std::span<const varpulis_input> inputs, const app::Invocation& options);
   [[nodiscard]] Result<void> advance_time(EventTime time);
   void finish();
   [[nodiscard]] bool is_finished() const { return deployment_.is_finished(); }
@@ -30,12 +31,16 @@ class EngineRun {
  private:
   [[nodiscard]] Result<void> read_all(codec::EventReader& reader);
   [[nodiscard]] app::RunSummary totals_of(const engine::Statistics& statistics) const;
+  void report_late_events();
   void observe_order(const data::Epoch& epoch);
   void report_input(const codec::EventReader& reader);
 
   CompiledProgram program_;
   CollectingSink sink_;
+  live::LateEvents late_events_;
   live::Deployment deployment_;
+  bool limits_state_;
+  SkippedRows skipped_;
   InputTypes input_types_;
   codec::ReadCounts read_counts_;
   std::vector<codec::Finding> findings_;

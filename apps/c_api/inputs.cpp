@@ -4,6 +4,7 @@
 #include "apps/c_api/typed_json.h"
 #include "apps/varpulis/input/input_options.h"
 #include "base/split.h"
+#include "base/time_zone.h"
 #include "codec/merge.h"
 #include "codec/ordering.h"
 #include "codec/table/table_file.h"
@@ -41,16 +42,20 @@ void add_input_types(const codec::ReaderOptions& options, InputTypes& types) {
   }
 }
 
-Result<codec::ReaderOptions> reader_options_of(const varpulis_input& input, bool sorts) {
+Result<codec::ReaderOptions> reader_options_of(const varpulis_input& input, bool sorts, bool keeps_batches) {
   VARPULIS_TRY(const app::Invocation invocation, parse_options(OptionScope::input, input.options));
   if (invocation.has("tie-order") && !sorts)
     return Error(ErrorCode::invalid_argument, "--tie-order has no effect without sorting. Hint: add --order time");
+  if (invocation.has("time-zone")) {
+    if (const auto zone = find_time_zone(invocation.text("time-zone")); !zone)
+      return Error(ErrorCode::invalid_argument, zone.error().message());
+  }
   codec::ReaderOptions options = app::reader_options(invocation, input.path == nullptr ? "" : input.path);
   if (invocation.text("format") == typed_json_format().name) options.format = &typed_json_format();
   if (input.stream != nullptr) {
     if (input.stream->release == nullptr)
       return Error(ErrorCode::invalid_argument, "the Arrow stream was already consumed. Hint: create a new one");
-    VARPULIS_TRY(options.table.file, codec::table_of_stream(std::exchange(*input.stream, {}), sorts));
+    VARPULIS_TRY(options.table.file, codec::table_of_stream(std::exchange(*input.stream, {}), keeps_batches));
     if (options.path.empty()) options.path = "<table>";
     options.text = "";  // the path is only a name
     VARPULIS_CHECK(check_stream_columns(options));
@@ -67,13 +72,15 @@ Result<codec::ReaderOptions> reader_options_of(const varpulis_input& input, bool
 }  // namespace
 
 Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis_input> inputs, const plan::Plan& plan,
-                                                        bool sorts, InputTypes& types) {
+                                                        bool sorts, InputTypes& types, SkippedRows* skipped) {
+  const bool pushes_down = skipped != nullptr && !sorts && inputs.size() == 1 && inputs[0].stream != nullptr;
   std::vector<codec::ReaderOptions> all;
   for (const varpulis_input& input : inputs) {
-    VARPULIS_TRY(all.emplace_back(), reader_options_of(input, sorts));
+    VARPULIS_TRY(all.emplace_back(), reader_options_of(input, sorts, sorts || pushes_down));
     live::use_declarations(all.back(), plan);
     if (all.back().table.file) add_input_types(all.back(), types);
   }
+  if (pushes_down) return open_with_pushdown(std::move(all.front()), plan, *skipped);
   if (sorts) return codec::open_ordered_reader(all, {.temporary_directory = all.front().table.temporary_directory});
   return all.size() == 1 ? codec::open_reader(all.front()) : codec::open_merged_reader(all);
 }

@@ -3,15 +3,17 @@
 #include <span>
 
 #include "apps/c_api/arrow_output.h"
+#include "apps/c_api/pushdown.h"
 #include "codec/reader.h"
 #include "plan/plan.h"
 #include "varpulis/varpulis_c.h"
 
 namespace varpulis::c_api {
 
-/// Takes over the Arrow streams that it reaches, and adds their columns to `types`.
+/// Takes over the Arrow streams that it reaches, and adds their columns to `types`. `skipped` allows pushdown, unless
+/// it is null.
 [[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis_input> inputs,
                                                                       const plan::Plan& plan, bool sorts,
-                                                                      InputTypes& types);
+                                                                      InputTypes& types, SkippedRows* skipped);
 
 }  // namespace varpulis::c_api

@@ -20,7 +20,8 @@ const app::Command& declarations_of(OptionScope scope) {
   static const app::Command by_scope[] = {
       {.options = {app::file_option("name", "Name of the program").or_default("<program>"), {.name = "matches"}}},
       {.options = app::plain_engine_options()},
-      {.options = {app::choice_option("order", "ORDER", {"arrival", "time"}, "Processing order")}},
+      {.options = {app::choice_option("order", "ORDER", {"arrival", "time"}, "Processing order"),
+                   {.name = "complete"}}},
       {.options = options_of_inputs()}};
   return by_scope[static_cast<std::size_t>(scope)];
 }

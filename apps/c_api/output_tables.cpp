@@ -5,36 +5,50 @@
 namespace varpulis::c_api {
 namespace {
 
-/// Strings are copied, because a view would keep a whole chunk of the input alive.
-void append_output_column(data::ColumnBuilder& to, std::size_t row, const data::ColumnPtr& column) {
-  if (column->kind != data::ColumnKind::text) return to.append(row, column, 0, column->rows);
-  for (std::size_t i = 0; i < column->rows; ++i) {
-    const data::TextView& text = column->texts[i];
-    if (column->is_absent(i)) to.value(row + i, column->value(i));
-    else if (text.is_inline()) to.text_view(row + i, text.view());
-    else to.text(row + i, text.view());
-  }
+template <typename Word>
+void append_selected(data::Buffer<Word>& to, const data::Buffer<Word>& from, const data::Selection& selected) {
+  // Untouched pages cost nothing, whereas doubling would copy a large result several times.
+  constexpr std::size_t large_rows = 65'536, reserved_rows = 2'097'152;
+  if (to.size() + selected.size() > large_rows) to.reserve(reserved_rows);
+  if (selected.is_all()) return to.append(from.data(), selected.size());
+  std::transform(selected.rows(), selected.rows() + selected.size(), data::extend(to, selected.size()),
+                 [words = from.data()](std::uint32_t row) { return words[row]; });
 }
 
 }  // namespace
 
-OutputFields output_fields(const plan::Plan& plan) {
-  OutputFields fields;
-  for (const plan::Stage& stage : plan.stages) {
-    if (stage.outputs_final) fields.try_emplace(stage.name);
-    for (const catalog::BoundOperator& bound : stage.operators) {
-      if (const std::optional<catalog::EmittedEvents> emitted = bound.spec->emitted()) {
-        std::vector<std::string>& names = fields[emitted->type];
-        for (const auto& field : emitted->fields) {
-          if (std::ranges::count(names, field.first) == 0) names.push_back(field.first);
-        }
-      } else if (bound.name == "emit") {
-        if (stage.routes.empty()) fields.try_emplace(stage.name);
-        for (const std::string& type : stage.routes) fields.try_emplace(type);
-      }
-    }
+bool OutputColumn::stays_plain(std::size_t row, const data::Column& column) {
+  if (row != words_.size() || column.words.empty() || !column.complete() || column.numbers == data::Numbers::mixed)
+    return false;
+  if (row == 0) {
+    kind_ = column.kind;
+    numbers_ = column.numbers;
   }
-  return fields;
+  const bool has_words =
+      kind_ == data::ColumnKind::number || kind_ == data::ColumnKind::timestamp || kind_ == data::ColumnKind::duration;
+  return has_words && kind_ == column.kind && numbers_ == column.numbers;
+}
+
+data::ColumnBuilder& OutputColumn::general() {
+  if (const std::size_t rows = words_.size(); rows > 0)
+    general_.append(0, data::column_of_words(kind_, std::exchange(words_, {}), numbers_), 0, rows);
+  return general_;
+}
+
+void OutputColumn::append_row(std::size_t row, const data::Column& column, std::size_t from) {
+  if (stays_plain(row, column)) words_.push_back(column.words[from]);
+  else general().value(row, column.value(from));
+}
+
+void OutputColumn::append(std::size_t row, const data::Column& column, const data::Selection& selected) {
+  if (stays_plain(row, column)) return append_selected(words_, column.words, selected);
+  data::ColumnBuilder& to = general();
+  for (std::size_t i = 0; i < selected.size(); ++i) {
+    const std::size_t from = selected[i];
+    if (column.kind != data::ColumnKind::text || column.is_absent(from)) to.value(row + i, column.value(from));
+    else if (column.texts[from].is_inline()) to.text_view(row + i, column.texts[from].view());
+    else to.text(row + i, column.texts[from].view());  // a view would keep a whole chunk of the input alive
+  }
 }
 
 std::uint32_t OutputTableBuilder::Table::column_of(const std::string& name) {
@@ -59,7 +73,7 @@ void OutputTableBuilder::Table::add_row(const data::Rows& rows, std::size_t i) {
   const data::Batch& batch = *rows.batch;
   batch.for_each_field(rows.row(i), [&](std::size_t c) {
     shape_.push_back(column_of(batch.schema->name(c)));
-    columns_[shape_.back()].value(size(), batch.columns[c]->value(rows.row(i)));
+    columns_[shape_.back()].append_row(size(), *batch.columns[c], rows.row(i));
   });
   add_shape(1);
   keys_.time.push_back(rows.time(i).ns);
@@ -80,20 +94,17 @@ void OutputTableBuilder::Table::add(const data::Rows& rows, std::size_t begin, s
   const data::Selection selected = rows.selection.slice(begin, count);
   batch.for_each_field(selected[0], [&](std::size_t c) {
     shape_.push_back(column_of(batch.schema->name(c)));
-    append_output_column(columns_[shape_.back()], size(), data::gather(batch.columns[c], selected));
+    columns_[shape_.back()].append(size(), *batch.columns[c], selected);
   });
   add_shape(count);
-  const std::int64_t* const times = rows.keys->time.data();
-  if (selected.is_all()) return keys_.time.append(times, count);
-  std::transform(selected.rows(), selected.rows() + count, data::extend(keys_.time, count),
-                 [times](std::uint32_t row) { return times[row]; });
+  append_selected(keys_.time, rows.keys->time, selected);
 }
 
 data::Rows OutputTableBuilder::Table::finish(const std::string& type) {
   const auto batch = std::make_shared<data::Batch>();
   batch->rows = size();
   batch->schema = std::make_shared<data::Schema>(std::move(names_));
-  for (data::ColumnBuilder& column : columns_) batch->columns.push_back(column.finish(size()));
+  for (OutputColumn& column : columns_) batch->columns.push_back(column.finish(size()));
   batch->shapes.resize(shapes_.size());
   for (const auto& [shape, number] : shapes_) batch->shapes[number] = shape;
   batch->shape_of_row = std::move(shape_of_row_);

@@ -5,13 +5,11 @@
 #include "base/result.h"
 #include "data/batch.h"
 #include "data/column_builder.h"
-#include "plan/plan.h"
 
 namespace varpulis::c_api {
 
 /// The fields of each output type, as far as `.emit` lists them.
 using OutputFields = std::map<std::string, std::vector<std::string>, std::less<>>;
-[[nodiscard]] OutputFields output_fields(const plan::Plan& plan);
 
 struct OutputTables {
   /// Consecutive outputs of one type.
@@ -20,6 +18,23 @@ struct OutputTables {
   };
   std::vector<data::Rows> tables;  // their keys have only times and flags
   std::vector<Run> order;
+};
+
+/// A ColumnBuilder that gathers plain numbers and times straight into one large buffer.
+class OutputColumn {
+ public:
+  void append(std::size_t row, const data::Column& column, const data::Selection& selected);
+  void append_row(std::size_t row, const data::Column& column, std::size_t from);
+  [[nodiscard]] data::ColumnPtr finish(std::size_t rows) { return general().finish(rows); }
+
+ private:
+  [[nodiscard]] bool stays_plain(std::size_t row, const data::Column& column);
+  [[nodiscard]] data::ColumnBuilder& general();
+
+  data::Buffer<std::uint64_t> words_;  // all rows, until general() is used
+  data::ColumnKind kind_ = data::ColumnKind::number;
+  data::Numbers numbers_ = data::Numbers::integers;
+  data::ColumnBuilder general_;
 };
 
 class OutputTableBuilder {
@@ -43,7 +58,7 @@ class OutputTableBuilder {
     void add_row(const data::Rows& rows, std::size_t i);
 
     std::vector<std::string> names_;
-    std::vector<data::ColumnBuilder> columns_;
+    std::vector<OutputColumn> columns_;
     data::Keys keys_;
     data::Shape shape_;  // of the rows that are being added
     std::map<data::Shape, std::uint32_t> shapes_;

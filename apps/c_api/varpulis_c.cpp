@@ -155,7 +155,7 @@ varpulis_status varpulis_engine_feed(varpulis_engine* engine, const varpulis_inp
   if (inputs == nullptr && count > 0) return fail_with_null();
   const varpulis_status status = engine_call(engine, AfterFinish::rejected, {}, [&]() -> Outcome {
     VARPULIS_TRY(const auto settings, c_api::parse_options(OptionScope::feed, options));
-    return engine->feed({inputs, count}, settings.text("order") == "time");
+    return engine->feed({inputs, count}, settings);
   });
   for (const varpulis_input& input : std::span(inputs, count)) {
     if (input.stream != nullptr && input.stream->release != nullptr) input.stream->release(input.stream);

@@ -131,6 +131,8 @@ VARPULIS_API varpulis_status varpulis_engine_set_interrupt(varpulis_engine* engi
 
 /// Processes the inputs, merged by time. Option: "order=time" sorts them first. After an input error or an interrupt,
 /// the events before it are processed and the engine remains usable.
+/// The option "complete" also finishes the engine once reading has begun, even after an error. A single Arrow stream is
+/// then held in memory, which lets a new engine skip the rows that no condition accepts.
 VARPULIS_API varpulis_status varpulis_engine_feed(varpulis_engine* engine, const varpulis_input* inputs, size_t count,
                                                   const char* const* options);
 /// Shorthands for one input with these input options.

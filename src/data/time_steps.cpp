@@ -1,5 +1,7 @@
 #include "data/time_steps.h"
 
+#include "data/buffer.h"
+
 namespace varpulis::data {
 namespace {
 
@@ -14,7 +16,22 @@ namespace {
 #if defined(__x86_64__) && defined(__GNUC__)
 // SSE2 cannot compare 64-bit integers.
 [[gnu::target("avx2")]] TimeSteps add_time_steps_avx2(TimeSteps steps, std::span<const std::int64_t> times) {
-  return add_time_steps(steps, times);
+  using Lanes [[gnu::vector_size(32)]] = std::int64_t;
+  Lanes back{}, forward{};
+  std::size_t i = 0;
+  for (; i + 8 < times.size(); i += 8) {
+    fetch_ahead(&times[i]);
+    for (std::size_t half = 0; half < 8; half += 4) {
+      Lanes before, after;
+      std::memcpy(&before, &times[i + half], sizeof before);
+      std::memcpy(&after, &times[i + half + 1], sizeof after);
+      back -= after < before;
+      forward -= after > before;
+    }
+  }
+  steps.back += static_cast<std::uint64_t>(back[0] + back[1] + back[2] + back[3]);
+  steps.forward += static_cast<std::uint64_t>(forward[0] + forward[1] + forward[2] + forward[3]);
+  return add_time_steps(steps, times.subspan(i));
 }
 #endif
 

@@ -29,6 +29,9 @@ quietly cmake --install "$build" --component development --prefix "$work/prefix"
 against "$work/prefix" "$work/installed"
 sections=$(readelf --section-headers --wide "$work/prefix/lib/libvarpulis.a" | grep -c '\.debug_info' || true)
 [ "$sections" = 0 ] || { echo "there is debug information in the installed libvarpulis.a"; exit 1; }
+quietly cc -std=c99 -pedantic -Wall -Werror "$source/examples/embedding/main.c" -I"$work/prefix/include" -L"$work/prefix/lib" -lvarpulis_c -o "$work/c"
+LD_LIBRARY_PATH=$work/prefix/lib "$work/c" | diff - <(echo '{"event_type": "Hot", "timestamp": "2026-03-02T09:00:00Z", "celsius": 95}')
+if nm -D --defined-only "$work/prefix/lib/libvarpulis_c.so" | grep -iv ' varpulis_'; then echo "libvarpulis_c.so exports these internal symbols"; exit 1; fi
 # A larger project asks for the package in more than one place.
 mkdir "$work/twice"
 cat >"$work/twice/CMakeLists.txt" <<'CMAKE'
