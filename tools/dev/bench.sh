@@ -1,5 +1,5 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
 real_data() {
   require build test
   . tools/dev/shared/test_tools.sh
@@ -32,6 +32,15 @@ if [ "${1:-}" = live ]; then
   kafka_server
   build bench varpulis varpulis_client_kafka kafka_loop
   exec python3 bench/live.py "$@"
+fi
+
+if [ "${1:-}" = python ]; then
+  shift
+  require build
+  . tools/dev/shared/wheel.sh
+  build release varpulis varpulis_c
+  python_package
+  PYTHONPATH=build/wheel/site:build/wheel/frames exec "$python" bench/dataframes.py "$@"
 fi
 
 if [ "${1:-}" = parquet ]; then

@@ -7,7 +7,7 @@ case ${1:-} in
     kafka_server
     say "all servers are installed" ;;
   "")
-    require build clients test lint bench format clang tidy next
+    require build clients test lint bench clang tidy wheel next
     say "all packages are installed" ;;
   *) fail "unknown option '$1'. Hint: setup accepts --services" ;;
 esac

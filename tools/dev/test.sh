@@ -9,6 +9,7 @@ if [ $# = 1 ]; then
   all_test_tools
   build "$preset" product test_drivers
   [[ $1 != *console* ]] || ./dev console --build
+  ! ls python/tests | sed -n 's/\(.*\)_test\.py$/python_\1/p' | grep -E -- "$1" >/dev/null || { . tools/dev/shared/wheel.sh; build ci product; python_package; }
   suite "$preset" "$1"
   exit
 fi
@@ -25,10 +26,11 @@ phase() {
   phases+=" $1=$((SECONDS - start))"
 }
 
-phase packages 15 'require build clients test lint tidy node java go'
+phase packages 15 'require build clients test lint tidy wheel node java go'
 phase lint 5 './dev lint'
 # Installing also waits for the network and the disk, so the compiler runs meanwhile. Unlike a background job, a pipeline receives Ctrl-C.
 phase product 60 '{ gate_tools; console_packages; } >&2 | { configure ci; "$python" tools/group_conflicts.py build/release; build ci product; }'
 phase console 10 './dev console --build && ./dev sbom && build ci test_drivers'
+phase python 10 '. tools/dev/shared/wheel.sh; python_package'
 phase tidy 45 './dev tidy'
 phase tests 45 "suite ci --tier gate --phases '$phases'"

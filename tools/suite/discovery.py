@@ -90,6 +90,14 @@ def scripts(build: pathlib.Path) -> Iterator[Test]:
                    environment={"VARPULIS": str(program_in(build))})
 
 
+def python_package(build: pathlib.Path) -> Iterator[Test]:
+    """They need python_package of tools/dev/shared/wheel.sh."""
+    path = os.pathsep.join(str(ROOT / "build" / "wheel" / directory) for directory in ("site", "frames"))
+    for file in sorted((ROOT / "python" / "tests").glob("*_test.py")):
+        yield Test(f"python_{file.stem.removesuffix('_test')}", Kind.SCRIPTS,
+                   [sys.executable, str(ROOT / "tests/integration/run.py"), str(file), str(program_in(build))], environment={"PYTHONPATH": path})
+
+
 def console(build: pathlib.Path) -> Iterator[Test]:
     for file in sorted((ROOT / "console" / "tests").glob("*.spec.ts")):
         yield Test(f"console_{file.name.removesuffix('.spec.ts')}", Kind.CONSOLE, ["node", "node_modules/@playwright/test/cli.js", "test", f"tests/{file.name}"],
@@ -102,7 +110,7 @@ def trials(build: pathlib.Path) -> Iterator[Test]:
 
 
 def all_tests(build: pathlib.Path) -> list[Test]:
-    return [*registered(build), *scenarios(build, list(SCENARIOS)), *scripts(build), *console(build), *trials(build)]
+    return [*registered(build), *scenarios(build, list(SCENARIOS)), *scripts(build), *python_package(build), *console(build), *trials(build)]
 
 
 if __name__ == "__main__":  # for ./dev scn --rewrite

@@ -31,6 +31,7 @@ packages_of() {
     trials) echo iproute2 nftables ;;  # networks between the machines of a cluster, and their faults
     images) echo buildah curl git mosquitto prometheus qemu-user-static "$(packages_of browser)" ;;
     lint) echo git python3 "clang-format-$clang" ;;
+    wheel) echo python3 python3-dev python3-pip python3-venv ;;
     docs) echo python3 python3-pip ;;
     package) echo dpkg-dev file ;;
     release) echo git openssl python3 ;;

@@ -1,7 +1,7 @@
 # The stages of `./dev ci --full`; docs/development/testing.md describes them. Each installs and builds what it needs.
 . tools/dev/shared/test_tools.sh
 
-stages=(gate docs slow sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm)
+stages=(gate docs slow python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm)
 last_release=$(<tools/last_release)
 
 stage_gate() { ./dev test; }
@@ -21,6 +21,17 @@ stage_slow() {
   configure ci -U 'VARPULIS_ONNX_*' -DVARPULIS_ONNX_ROOT="$PWD/build/onnx"
   build ci product test_drivers
   suite ci --tier slow
+}
+
+stage_python() {
+  . tools/dev/shared/wheel.sh
+  local oldest stable newest
+  oldest=$(python_of_version 3.11)
+  stable=$(python_of_version 3.12)
+  newest=$(python_of_version 3.14)
+  ./dev wheel "$oldest" "$stable"
+  ./dev wheel --sdist
+  "$python" python/tests/installation.py "$oldest" "$newest" -v
 }
 
 stage_sensitivity() {

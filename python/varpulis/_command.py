@@ -1,0 +1,105 @@
+"""Runs the `varpulis` executable of the wheel, with temporary files for data in memory."""
+import csv
+import functools
+import importlib.metadata
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import urllib.parse
+import weakref
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from . import _frames
+from ._engine import Program, Source
+from ._errors import Error, InputError
+from ._inputs import Data, Events, by_type, checked_events, option_list
+from ._values import Encoder
+
+
+@functools.cache
+def executable() -> pathlib.Path:
+    """Never one from PATH, which may belong to another release."""
+    installed = [pathlib.Path(file.locate()) for file in importlib.metadata.files("varpulis") or () if file.name == "varpulis"]
+    of_pip_target = pathlib.Path(__file__).parents[1] / "bin" / "varpulis"
+    for path in (of_pip_target, *installed):
+        if path.is_file():
+            return path
+    raise Error("the varpulis executable of this package is missing. Hint: reinstall the wheel")
+
+
+def execute(arguments: Sequence[str], options: Mapping[str, object]) -> tuple[str, str]:
+    """Returns the standard output and the standard error."""
+    done = subprocess.run([executable(), *arguments, *(f"--{option}" for option in option_list(options))], check=False,
+                          stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace")
+    if done.returncode != 0:
+        raise InputError(done.stderr.strip() or f"varpulis {arguments[0]} ended with status {done.returncode}")
+    return done.stdout, done.stderr
+
+
+class Workspace:
+    """A temporary directory, which is removed with the object. The methods return paths for the command line."""
+
+    def __init__(self) -> None:
+        self._directory = pathlib.Path(tempfile.mkdtemp(prefix="varpulis-"))
+        weakref.finalize(self, shutil.rmtree, self._directory, ignore_errors=True)
+
+    def program(self, source: Source, name: str = "program") -> str:
+        program = source if isinstance(source, Program) else Program(source)
+        if program.path and program.path.is_file() and program.path.read_text(encoding="utf-8") == program.source:
+            return os.path.abspath(program.path)
+        path = self._directory / f"{name}.vpl"
+        path.write_text(program.source, encoding="utf-8")
+        return str(path)
+
+    def events(self, data: Data, event_type: str | None) -> str:
+        """Several inputs become a directory, which the command merges by time."""
+        if isinstance(data, str | os.PathLike):
+            return os.path.abspath(data)
+        root = self._directory / "events"
+        root.mkdir()
+        sources = by_type(data, event_type)
+        if not isinstance(data, Mapping):
+            return str(_write_events(sources[0][1], event_type, root))
+        for index, (name, events) in enumerate(sources):
+            if isinstance(events, str | os.PathLike | bytes):
+                raise InputError(f"the input of {name} is a file, but here a dict accepts only frames and dicts. "
+                                 "Hint: read the file into a frame")
+            # A Hive partition adds the column to a table.
+            directory = root / f"{index:06}" / f"event_type={urllib.parse.quote(str(name), safe='')}"
+            directory.mkdir(parents=True)
+            _write_events(events, name, directory)
+        return str(root)
+
+    def incidents(self, incidents: Events) -> str:
+        if isinstance(incidents, str | os.PathLike):
+            return os.path.abspath(incidents)
+        path = self._directory / "incidents.csv"
+        if isinstance(incidents, bytes):
+            path.write_bytes(incidents)
+            return str(path)
+        table = _frames.normalize(incidents)
+        rows = list(checked_events(_frames.rows(table) if _frames.is_frame(table) else table, "Incident"))
+        with path.open("w", encoding="utf-8", newline="") as file:
+            writer = csv.DictWriter(file, list(dict.fromkeys(name for row in rows for name in row)))
+            writer.writeheader()
+            writer.writerows(rows)
+        return str(path)
+
+
+def _write_events(events: Any, event_type: str | None, directory: pathlib.Path) -> pathlib.Path:
+    if isinstance(events, bytes):
+        path = directory / "events"
+        path.write_bytes(events)
+    elif _frames.is_frame(events):
+        path = directory / "events.arrow"
+        _frames.write_arrow(events, path)
+    else:
+        path = directory / "events.jsonl"
+        encoder = Encoder(typed=False)
+        with path.open("wb") as file:
+            file.writelines(encoder.encode({"event_type": event_type or event.get("type"), **event}) + b"\n"
+                            for event in checked_events(events, event_type))
+    return path

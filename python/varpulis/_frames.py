@@ -1,0 +1,82 @@
+"""Adapts pandas, Polars and pyarrow, which are all optional."""
+import importlib
+import importlib.util
+import pathlib
+import sys
+from collections.abc import Iterator
+from typing import Any
+
+from ._errors import InputError, warn
+from ._values import Event
+
+
+def library(name: str) -> Any:
+    if not is_installed(name):
+        raise ImportError(f"this operation requires {name}. Hint: pip install {name}", name=name)
+    return importlib.import_module(name)
+
+
+def is_installed(name: str) -> bool:
+    return importlib.util.find_spec(name) is not None
+
+
+def is_frame(data: object) -> bool:
+    return hasattr(data, "__arrow_c_stream__")
+
+
+def _is_instance(data: object, module: str, name: str) -> bool:
+    return isinstance(data, getattr(sys.modules.get(module), name, ()))
+
+
+def is_in_memory(data: object) -> bool:
+    frames = (("pandas", "DataFrame"), ("polars", "DataFrame"), ("pyarrow", "Table"), ("pyarrow", "RecordBatch"))
+    return any(_is_instance(data, *frame) for frame in frames)
+
+
+def normalize(data: Any) -> Any:
+    """Makes the frames of pandas and the lazy frames of Polars readable. Returns other data as it is."""
+    if _is_instance(data, "polars", "LazyFrame"):
+        return data.collect()
+    return _from_pandas(data) if _is_instance(data, "pandas", "DataFrame") else data
+
+
+def _from_pandas(frame: Any) -> Any:
+    if frame.index.name is None and _is_instance(frame.index, "pandas", "DatetimeIndex"):
+        frame = frame.rename_axis("timestamp")
+    if levels := [name for name in frame.index.names if name is not None and name not in frame.columns]:
+        frame = frame.reset_index(levels)
+    if not is_installed("pyarrow"):
+        if len(frame) > 10_000:
+            warn("without pyarrow, a pandas frame is converted row by row. Hint: pip install pyarrow")
+        return frame.astype(object).where(frame.notna(), None).to_dict("records")
+    try:
+        return library("pyarrow").Table.from_pandas(frame, preserve_index=False)
+    except (ValueError, TypeError, OverflowError, NotImplementedError) as error:
+        raise InputError(f"cannot convert the data frame: {'; '.join(map(str, error.args))}. "
+                         "Hint: give each column a unique name and one type, for example with astype(str)") from error
+
+
+def _prefers_polars(frame: object) -> bool:
+    return _is_instance(frame, "polars", "DataFrame") or (not is_installed("pyarrow") and is_installed("polars"))
+
+
+def rows(frame: object) -> Iterator[Event]:
+    if _prefers_polars(frame):
+        yield from library("polars").DataFrame(frame).iter_rows(named=True)
+        return
+    step = 10_000
+    for batch in library("pyarrow").RecordBatchReader.from_stream(frame):
+        for begin in range(0, len(batch), step):
+            yield from batch.slice(begin, step).to_pylist()
+
+
+def write_arrow(frame: object, path: pathlib.Path) -> None:
+    """Writes small batches, because the reader of files limits their size."""
+    if _prefers_polars(frame):
+        library("polars").DataFrame(frame).write_ipc(path)
+        return
+    pyarrow = library("pyarrow")
+    reader = pyarrow.RecordBatchReader.from_stream(frame)
+    with pyarrow.ipc.new_stream(str(path), reader.schema) as writer:
+        for batch in reader:
+            writer.write_table(pyarrow.Table.from_batches([batch]), max_chunksize=65_536)

@@ -1,0 +1,32 @@
+# usage: ./dev wheel [--sdist | PYTHON...]
+# build manylinux wheels from the release build into build/wheel/dist, for the system's Python and later ones, or for the given ones; --sdist: the source archive
+[[ ${1:-} != -* || $1 = --sdist ]] || fail "unknown option '$1'. Hint: wheel accepts --sdist, or Python interpreters"
+exec </dev/null
+. tools/dev/shared/wheel.sh
+require wheel
+
+if [ "${1:-}" = --sdist ]; then
+  wheel_tools
+  with_wheel_tools "$python" -m build --sdist --no-isolation --skip-dependency-check --outdir build/wheel/dist
+  exec ls build/wheel/dist/*.tar.gz
+fi
+
+interpreters=("$@")
+if [ $# = 0 ]; then
+  interpreters=("$python")
+  if [[ $("$python" --version) == "Python 3.11."* ]]; then
+    if command -v micromamba >/dev/null; then
+      interpreters+=("$(python_of_version 3.12)")
+    else
+      say "note: building only for Python 3.11. Hint: for the abi3 wheel, install micromamba or pass the path of a later Python"
+    fi
+  fi
+fi
+
+[ -n "${VARPULIS_RELEASE_BUILD:-}" ] || ./dev console --build
+rm -f build/wheel/dist/*.whl
+for interpreter in "${interpreters[@]}"; do
+  plain_wheel "$interpreter"
+  with_wheel_tools "$python" -m auditwheel repair --wheel-dir build/wheel/dist build/wheel/plain/*.whl
+done
+ls build/wheel/dist/*.whl
