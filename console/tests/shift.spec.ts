@@ -64,7 +64,7 @@ test('on shift: from the first look to the events of an alert', async ({
   await test.step('the sentence names the cause, and the pipeline in trouble stands first', async () => {
     pager.status = 503;
     await north.send(presses, trip(60, 'press-2'));
-    await expect(sentence).toHaveText(/^1 pipeline lagging: sink Pager .*; 1 healthy$/);
+    await expect(sentence).toHaveText(/^1 pipeline lagging: sink Pager .*; 1 needs attention: 42 open alerts$/);
     await expect(page).toHaveTitle(/^1 pipeline lagging/);
     await expect(page.locator('[data-test=pipeline]').first()).toContainText(/presses\s*lagging/);
     await expect(alerts.first()).toContainText('press-2 tripped after 3 hot readings');
@@ -81,7 +81,7 @@ test('on shift: from the first look to the events of an alert', async ({
     await page.getByRole('button', { name: 'Account and settings' }).click();
     await page.getByLabel('Theme').selectOption('dark');
     await page.getByLabel('Language').selectOption('de');
-    await expect(sentence).toHaveText('1 Pipeline verzögert: presses; 1 Pipeline fehlerfrei');
+    await expect(sentence).toHaveText('1 Pipeline verzögert: presses; 1 Pipeline mit Handlungsbedarf: ovens');
     await expect(page.locator('html')).toHaveAttribute('lang', 'de');
     await expect(page.locator('[data-test=pipeline] .status [lang=en]')).toContainText('Pager');
     await check();

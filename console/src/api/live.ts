@@ -3,12 +3,13 @@
 import { defineStore } from 'pinia';
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
 import { asApiError, open, request, send, type ApiError } from './client';
+import { connectionDeadline, useHeartbeat } from './heartbeat';
 import { parseJson } from './json';
 import { serverEvents } from './server-events';
 import type { Overview, PipelineOverview } from './types';
 
 const retryMsMin = 1000;
-const retryMsMax = 15_000;
+const retryMsMax = 10_000;
 
 export const useLive = defineStore('live', () => {
   const overview = shallowRef<Overview>();
@@ -19,11 +20,15 @@ export const useLive = defineStore('live', () => {
   const tick = ref(0);
   /** Why what is shown may be old. */
   const trouble = shallowRef<ApiError>();
+  const heartbeat = useHeartbeat();
+  /** Nothing may be shown as healthy while this is true. */
+  const isStale = computed(() => heartbeat.isOverdue.value || trouble.value !== undefined);
   const isWanted = ref(false);
   const isVisible = ref(!document.hidden);
   document.addEventListener('visibilitychange', () => (isVisible.value = !document.hidden));
 
   function take(name: string, body: unknown): void {
+    heartbeat.beat();
     if (name === 'pipeline') pipeline.value = body as PipelineOverview;
     if (name !== 'overview') return;
     overview.value = body as Overview;
@@ -35,10 +40,12 @@ export const useLive = defineStore('live', () => {
   async function follow(signal: AbortSignal): Promise<void> {
     let named = pipelineId.value;
     for (let retryMs = retryMsMin; !signal.aborted; retryMs = Math.min(2 * retryMs, retryMsMax)) {
+      const deadline = connectionDeadline(signal);
       try {
         const url = `/api/v1/live${named ? `?pipeline=${encodeURIComponent(named)}` : ''}`;
-        for await (const { name, data } of serverEvents(await open({ method: 'get', url }, signal))) {
+        for await (const { name, data } of serverEvents(await open({ method: 'get', url }, deadline.signal))) {
           if (signal.aborted) return;
+          deadline.extend();
           take(name, parseJson(data));
           trouble.value = undefined;
           retryMs = retryMsMin;
@@ -54,14 +61,20 @@ export const useLive = defineStore('live', () => {
         }
         trouble.value = error;
         // A server that has no room for one more stream may still answer.
-        const once = error.status > 0 && (await send(request('get', '/api/v1/overview'), signal).catch(() => null));
+        const once =
+          error.status > 0 && (await send(request('get', '/api/v1/overview'), deadline.signal).catch(() => null));
         if (once) take('overview', once);
+      } finally {
+        deadline.end();
       }
       await new Promise((resolve) => setTimeout(resolve, retryMs));
     }
   }
 
   watch([isWanted, isVisible, pipelineId], (_now, _before, onCleanup) => {
+    if (!isWanted.value) heartbeat.stop();
+    else if (heartbeat.heardAt.value === undefined) heartbeat.beat();
+    else heartbeat.check();
     if (!isWanted.value) overview.value = trouble.value = undefined;
     if (!isWanted.value || pipeline.value?.program.id !== pipelineId.value) pipeline.value = undefined;
     if (!isWanted.value || !isVisible.value) return;
@@ -70,7 +83,7 @@ export const useLive = defineStore('live', () => {
     void follow(control.signal);
   });
 
-  return { overview, pipeline, pipelineId, tick, trouble, isWanted };
+  return { overview, pipeline, pipelineId, tick, trouble, isStale, heardAt: heartbeat.heardAt, isVisible, isWanted };
 });
 
 let namer: symbol | undefined;

@@ -2,7 +2,7 @@
 import { computed, watch } from 'vue';
 import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
-import { useLivePipeline } from '@/api/live';
+import { useLive, useLivePipeline } from '@/api/live';
 import ConnectorsOfPipeline from '@/connectors/ConnectorsOfPipeline.vue';
 import HealthBadge from '@/frame/components/HealthBadge.vue';
 import Page from '@/frame/components/Page.vue';
@@ -11,6 +11,8 @@ import Words from '@/frame/components/Words.vue';
 import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import LettersTab from '@/letters/LettersTab.vue';
+import Issues from '@/shift/Issues.vue';
+import { statusOf } from '@/shift/sentences';
 import Causes from './Causes.vue';
 import CheckpointsTab from './CheckpointsTab.vue';
 import FlowTab from './FlowTab.vue';
@@ -23,6 +25,14 @@ const props = defineProps<{ id: string; tab?: string }>();
 const pipeline = useAnswer(() => request('get', '/api/v1/pipelines/{id}', { path: { id: props.id } }));
 const details = useLivePipeline(() => pipeline.data?.id);
 const program = computed(() => details.value?.program);
+const live = useLive();
+/** The tenant's issues, and those of the pipeline that `Causes` does not show. */
+const issues = computed(() => [
+  ...(live.overview?.issues ?? []).filter(({ pipeline_id }) => !pipeline_id),
+  ...(program.value?.issues ?? []).filter(
+    ({ cause: { code } }) => code !== 'dead_letters' && code !== program.value?.cause?.code,
+  ),
+]);
 // Another user has removed it, which the server then says.
 watch(details, (now) => now || pipeline.reload());
 const tabs = ['', 'connectors', 'letters', 'checkpoints', 'partitions', 'versions'];
@@ -36,9 +46,9 @@ const tabs = ['', 'connectors', 'letters', 'checkpoints', 'partitions', 'version
     <template v-if="pipeline.data" #title>{{ pipeline.data.name }}</template>
     <template v-if="program" #lead>
       <p data-test="status">
-        <HealthBadge :health="program.health" class="mr-2" />
+        <HealthBadge :pipeline="program" class="mr-2" />
         <span v-if="program.health === 'paused'">{{ t('pipelines.isPaused') }}</span>
-        <Words v-else lang="en" :text="program.status" />
+        <Words v-else-if="!live.isStale" v-bind="statusOf(program)" />
         <span v-if="program.worker_id"> · {{ t('pipelines.on', { worker: program.worker_id }) }}</span>
       </p>
       <p v-if="pipeline.data?.read_only">{{ t('pipelines.ofAdministration') }}</p>
@@ -50,6 +60,7 @@ const tabs = ['', 'connectors', 'letters', 'checkpoints', 'partitions', 'version
     <p v-else-if="!details" class="muted" role="status">{{ t('frame.loading') }}</p>
     <div v-if="details && pipeline.data" :key="pipeline.data.id" class="stack">
       <Causes :programs="[details.program]" alone />
+      <Issues :issues="issues" :omitted="details.program.issue_count - details.program.issues.length" />
       <nav class="tabs" :aria-label="t('pipelines.parts')">
         <router-link v-for="name in tabs" :key="name" :to="`/pipelines/${encodeURIComponent(id)}${name && `/${name}`}`">
           {{ t(`pipelines.tabs.${name || 'flow'}`) }}

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { mdiSitemapOutline } from '@mdi/js';
 import { computed } from 'vue';
+import { useLive } from '@/api/live';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
 import Pager from '@/controls/Pager.vue';
 import Empty from '@/frame/components/Empty.vue';
@@ -16,6 +17,7 @@ import MovesPanel from './MovesPanel.vue';
 import { useOverviewPage } from './overview-page';
 import { formatRate, useRates } from './rates';
 
+const live = useLive();
 const session = useSession();
 const { asked, command, overview } = useOverviewPage();
 const programs = computed(() => overview.value?.programs ?? []);
@@ -35,7 +37,7 @@ const columns = computed((): Column[] => [
 
 <template>
   <Page :title="t('pipelines.titles.list')">
-    <template v-if="overview" #lead><Words lang="en" :text="overview.summary" /></template>
+    <template v-if="overview && !live.isStale" #lead><Words lang="en" :text="overview.summary" /></template>
     <Causes :programs="programs" />
     <Panel :title="t('pipelines.all')" :asked="asked" :request="command" flush>
       <p v-if="!overview" class="muted pa-4" role="status">{{ t('frame.loading') }}</p>
@@ -48,7 +50,7 @@ const columns = computed((): Column[] => [
             <router-link :to="`/pipelines/${row.id}`" class="font-weight-bold">{{ row.name }}</router-link>
             <div v-if="row.worker_id" class="muted">{{ t('pipelines.on', { worker: row.worker_id }) }}</div>
           </template>
-          <template #state="{ row }"><HealthBadge :health="row.health" /></template>
+          <template #state="{ row }"><HealthBadge :pipeline="row" /></template>
           <template #rate="{ row }">{{ formatRate(rates.get(row.id)) }}</template>
           <template #events="{ row }">{{ formatNumber(row.sums.events) }}</template>
           <template #results="{ row }">{{ formatNumber(row.sums.results) }}</template>

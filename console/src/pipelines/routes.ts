@@ -15,6 +15,6 @@ export default [
     path: '/pipelines/:id/:tab(connectors|letters|checkpoints|partitions|versions)?',
     component: () => import('./PipelinePage.vue'),
     props: true,
-    meta: { title: 'pipelines.titles.one', texts: ['controls', 'connectors', 'letters'] },
+    meta: { title: 'pipelines.titles.one', texts: ['controls', 'connectors', 'letters', 'shift'] },
   },
 ] satisfies RouteRecordRaw[];

@@ -2,6 +2,7 @@
 <script setup lang="ts">
 import { mdiChevronDown, mdiChevronUp } from '@mdi/js';
 import { computed, defineAsyncComponent } from 'vue';
+import { useLive } from '@/api/live';
 import type { Shape } from '@/api/types';
 import HealthBadge from '@/frame/components/HealthBadge.vue';
 import Words from '@/frame/components/Words.vue';
@@ -14,6 +15,7 @@ const PipelineDetails = defineAsyncComponent(() => import('./PipelineDetails.vue
 const props = defineProps<{ pipeline: Shape<'ProgramOverview'>; rates?: Rates; isOpen: boolean }>();
 const emit = defineEmits<{ toggle: [] }>();
 
+const live = useLive();
 const status = computed(() => statusOf(props.pipeline));
 const facts = computed(() => {
   const { sums, event_time, held_back, worker_id, survives } = props.pipeline;
@@ -40,12 +42,12 @@ const facts = computed(() => {
 </script>
 
 <template>
-  <li class="card" :class="pipeline.health" data-test="pipeline">
+  <li class="card" :class="pipeline.level" data-test="pipeline">
     <div class="head">
       <h3>
         <router-link :to="`/pipelines/${pipeline.id}`">{{ pipeline.name }}</router-link>
       </h3>
-      <HealthBadge :health="pipeline.health" />
+      <HealthBadge :pipeline="pipeline" />
       <v-btn
         :icon="isOpen ? mdiChevronUp : mdiChevronDown"
         variant="text"
@@ -57,7 +59,7 @@ const facts = computed(() => {
         @click="emit('toggle')"
       />
     </div>
-    <p class="status"><Words :text="status.text" :lang="status.lang" /></p>
+    <p v-if="!live.isStale" class="status"><Words :text="status.text" :lang="status.lang" /></p>
     <ul class="facts muted">
       <li v-if="pipeline.sums.dead_letters" class="text-error font-weight-medium">
         {{ t('shift.facts.dead_letters', { count: pipeline.sums.dead_letters }) }}
@@ -74,10 +76,10 @@ const facts = computed(() => {
   border-top: 1px solid var(--line);
   overflow-wrap: anywhere;
 }
-.failed {
+.critical {
   box-shadow: inset 3px 0 rgb(var(--v-theme-error));
 }
-.late {
+.warning {
   box-shadow: inset 3px 0 rgb(var(--v-theme-warning));
 }
 .head {

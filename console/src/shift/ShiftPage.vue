@@ -1,11 +1,13 @@
 <script setup lang="ts">
-import { mdiAlert, mdiAlertOctagon, mdiCheckCircle, mdiCircleOutline } from '@mdi/js';
+import { mdiAlert, mdiAlertOctagon, mdiCheckCircle, mdiCircleOutline, mdiHelpCircle } from '@mdi/js';
 import { computed } from 'vue';
 import { useLive } from '@/api/live';
 import Page from '@/frame/components/Page.vue';
 import Words from '@/frame/components/Words.vue';
+import { levelTones } from '@/frame/health';
 import { t } from '@/frame/texts';
 import FirstSteps from './FirstSteps.vue';
+import Issues from './Issues.vue';
 import LastAlerts from './LastAlerts.vue';
 import Pipelines from './Pipelines.vue';
 import { useRates } from './rates';
@@ -14,14 +16,20 @@ import Tiles from './Tiles.vue';
 
 const live = useLive();
 const rates = useRates();
-const sentence = computed(() => (live.overview ? summaryOf(live.overview) : t('frame.loading')));
+const sentence = computed(() => {
+  if (live.isStale) return t('frame.live.unknown');
+  return live.overview ? summaryOf(live.overview) : t('frame.loading');
+});
+const icons = {
+  inactive: mdiCircleOutline,
+  ok: mdiCheckCircle,
+  unknown: mdiHelpCircle,
+  warning: mdiAlert,
+  critical: mdiAlertOctagon,
+};
 const sign = computed(() => {
-  // What was fine when the server was last heard of is not shown as fine now.
-  const worst = live.trouble ? undefined : live.overview?.programs[0]?.health;
-  if (worst === 'failed') return { icon: mdiAlertOctagon, color: 'error' };
-  if (worst === 'late') return { icon: mdiAlert, color: 'warning' };
-  if (worst === 'fine' || worst === 'silent') return { icon: mdiCheckCircle, color: 'success' };
-  return { icon: mdiCircleOutline, color: 'secondary' };
+  const level = live.isStale ? 'unknown' : (live.overview?.level ?? 'inactive');
+  return { icon: icons[level], color: levelTones[level] };
 });
 </script>
 
@@ -32,6 +40,11 @@ const sign = computed(() => {
         ><v-icon v-bind="sign" size="1.15em" /><Words :text="sentence" aria-live="polite" aria-atomic="true"
       /></span>
     </template>
+    <Issues
+      v-if="live.overview"
+      :issues="live.overview.issues"
+      :omitted="live.overview.issue_count - live.overview.issues.length"
+    />
     <FirstSteps v-if="live.overview?.total === 0" />
     <template v-else-if="live.overview">
       <Tiles :sums="live.overview.sums" :rates="rates" :is-part="live.overview.pagination.has_more" />

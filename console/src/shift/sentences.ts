@@ -1,7 +1,8 @@
 // How pipelines are, in words. The server's sentences are English; other languages get theirs from its fields.
-import type { Health, Overview, Shape } from '@/api/types';
+import type { Overview, Shape } from '@/api/types';
 import { preferences } from '@/frame/preferences';
-import { t } from '@/frame/texts';
+import { hasText, t } from '@/frame/texts';
+import { formatTime } from '@/frame/time';
 
 const namedMax = 3;
 
@@ -13,21 +14,44 @@ function some(names: string[]): string {
   return names.length > namedMax ? t('shift.summary.andMore', { named, count: names.length - namedMax }) : named;
 }
 
-export function summaryOf({ summary, programs, total }: Overview): string {
+/** Falls back to the server's message for causes that have no translation. */
+export function issueText(issue: Shape<'HealthIssue'>): { text: string; lang?: string } {
+  const { cause, count, total, stream, counter, event_type, since } = issue;
+  const key = `shift.causes.${cause.code}`;
+  if (!hasText(key)) return { text: issue.message, lang: 'en' };
+  const { connector } = cause;
+  const source = t(`shift.sources.${event_type ? 'type' : connector ? 'connector' : 'http'}`, {
+    connector,
+    event_type,
+  });
+  const reason = hasText(`shift.drops.${counter}`) ? t(`shift.drops.${counter}`) : counter;
+  const text = t(key, { count, total, stream, connector, source, reason, since: since && formatTime(since) });
+  return { text: cause.worker_id ? `${text} (\`${cause.worker_id}\`)` : text };
+}
+
+function kindOf({ health, issue_count }: Shape<'ProgramOverview'>): string {
+  if (health === 'failed' || health === 'late' || health === 'starting') return health;
+  if (issue_count > 0) return 'attention';
+  return health === 'silent' ? 'fine' : health;
+}
+
+export function summaryOf({ summary, programs, total, issues }: Overview): string {
   if (preferences.language === 'en') return summary;
-  if (total === 0) return t('shift.summary.none');
-  const kindOf = (health: Health) => (health === 'silent' ? 'fine' : health);
-  const parts = (['failed', 'late', 'starting', 'fine', 'paused', 'stopped'] as const).flatMap((kind) => {
-    const names = programs.filter(({ health }) => kindOf(health) === kind).map(({ name }) => name);
+  const shared = issues.filter(({ pipeline_id }) => !pipeline_id).map((issue) => issueText(issue).text);
+  const parts = ['failed', 'late', 'attention', 'starting', 'fine', 'paused', 'stopped'].flatMap((kind) => {
+    const names = programs.filter((each) => kindOf(each) === kind).map(({ name }) => name);
+    if (kind === 'fine' && (shared.length > 0 || total === 0)) return [];
     if (kind === 'fine' && names.length === total) return [t('shift.summary.allFine', { count: total })];
     return names.length > 0 ? [t(`shift.summary.${kind}`, { count: names.length, names: some(names) })] : [];
   });
+  if (total === 0) parts.push(t('shift.summary.none'));
   if (total > programs.length) parts.push(t('shift.summary.uncounted', { count: total - programs.length }));
-  return parts.join('; ');
+  return [...shared, ...parts].join('; ');
 }
 
 /** Causes are the server's own words. */
-export function statusOf({ health, status }: Shape<'ProgramOverview'>): { text: string; lang?: string } {
+export function statusOf({ health, status, issues }: Shape<'ProgramOverview'>): { text: string; lang?: string } {
+  if (issues.length > 0 && (health === 'fine' || health === 'silent')) return issueText(issues[0]);
   const isOwn = preferences.language === 'en' || health === 'failed' || health === 'late';
   return isOwn ? { text: status, lang: 'en' } : { text: t(`shift.status.${health}`) };
 }

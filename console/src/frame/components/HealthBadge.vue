@@ -1,20 +1,19 @@
 <script setup lang="ts">
-import type { Health } from '@/api/types';
+import { computed } from 'vue';
+import { useLive } from '@/api/live';
+import type { Shape } from '@/api/types';
+import { levelTones, stateOf } from '../health';
 import { t } from '../texts';
-import Badge, { type Tone } from './Badge.vue';
+import Badge from './Badge.vue';
 
-defineProps<{ health: Health }>();
-const tones: Record<Health, Tone> = {
-  failed: 'error',
-  late: 'warning',
-  starting: 'info',
-  silent: 'secondary',
-  fine: 'success',
-  paused: 'secondary',
-  stopped: 'secondary',
-};
+const props = defineProps<{ pipeline: Shape<'ProgramOverview'> }>();
+const live = useLive();
+const state = computed(() => (live.isStale ? 'unknown' : stateOf(props.pipeline)));
+const tone = computed(() =>
+  state.value === 'unknown' || state.value === 'silent' ? 'secondary' : levelTones[props.pipeline.level],
+);
 </script>
 
 <template>
-  <Badge :tone="tones[health]">{{ t(`frame.health.${health}`) }}</Badge>
+  <Badge :tone="tone">{{ t(`frame.health.${state}`) }}</Badge>
 </template>

@@ -3,6 +3,7 @@ import { mdiMenu } from '@mdi/js';
 import { defineAsyncComponent, ref, watch, watchEffect } from 'vue';
 import { useRoute } from 'vue-router';
 import { useDisplay, useLocale, useTheme } from 'vuetify';
+import { useLive } from '@/api/live';
 import Empty from '../components/Empty.vue';
 import Page from '../components/Page.vue';
 import Trouble from '../components/Trouble.vue';
@@ -18,6 +19,7 @@ import Settings from './Settings.vue';
 
 const SignIn = defineAsyncComponent(() => import('./SignIn.vue'));
 const session = useSession();
+const live = useLive();
 const route = useRoute();
 const theme = useTheme();
 const locale = useLocale();
@@ -64,7 +66,7 @@ watch(
     </v-app-bar>
     <Navigation v-if="session.state === 'in'" v-model="showsNavigation" :permanent="isWide" />
     <v-main>
-      <div id="content" ref="content" tabindex="-1">
+      <div id="content" ref="content" tabindex="-1" :class="{ unverified: live.isStale }">
         <Connection />
         <SignIn v-if="session.state === 'out'" />
         <Page v-else-if="session.state === 'failed'" :title="t('frame.noServer')">
@@ -93,6 +95,10 @@ watch(
   margin: 0 auto;
   padding: clamp(12px, 2.2vw, 28px);
   outline: none;
+}
+/* Stale data is never green. */
+.unverified :deep(*) {
+  --v-theme-success: var(--v-theme-secondary);
 }
 .v-main {
   min-width: 0;

@@ -1,0 +1,50 @@
+// Health issues that appear and clear without a long wait. The others are in health_timeouts.spec.ts.
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from './fixture';
+import { event, hot, reading } from './fixture/plant';
+import { expectGreen, expectIssue, issue, sendNormal } from './health';
+
+test('the status names each issue, and is green again after recovery', async ({
+  page,
+  server,
+  north,
+  signIn,
+  check,
+}) => {
+  const ovens = await north.deploy('ovens', hot);
+  await sendNormal(north, ovens);
+  await signIn(north.key);
+  await expectGreen(page);
+
+  await test.step('rows that lack a field', async () => {
+    await north.send(ovens, Array(3).fill(event(0, 'Reading', { machine: 'oven', temperature: 95 })));
+    await expectIssue(page, 'rows_dropped', /Hot dropped 3 of \d recent rows.*missing/);
+    await sendNormal(north, ovens, 500);
+    await expectGreen(page);
+  });
+
+  await test.step('300 open alerts of the default severity', async () => {
+    await north.send(ovens, Array(300).fill(reading(0, 'oven', 95)));
+    await expectIssue(page, 'open_alerts', '300 open alerts');
+    await expect(page.locator('[data-test=pipeline] .badge')).toHaveText('warning');
+    await check();
+    await issue(page, 'open_alerts').getByRole('link').press('Enter');
+    await expect(page).toHaveURL(new RegExp(`/alerts.*pipeline=${ovens}`));
+    await page.goBack();
+    await north.call('POST', '/api/v1/alert-rules/acknowledge', { rule: 'Hot' });
+    await expectGreen(page);
+  });
+
+  await test.step('a source that misses its expect_every', async () => {
+    await north.call('DELETE', `/api/v1/pipelines/${ovens}`);
+    await north.deploy(
+      'gate',
+      'connector Gate = file(path: "gate.jsonl")\nstream All = T .from(Gate, expect_every: 2s) .emit(v: v)',
+    );
+    await expectIssue(page, 'source_silent', /Gate has been silent since/);
+    const file = join(server.folder, 'state/tenants', north.id, 'files/gate.jsonl');
+    const writer = setInterval(() => appendFileSync(file, '{"v": 1}\n'), 200);
+    await expectGreen(page).finally(() => clearInterval(writer));
+  });
+});
