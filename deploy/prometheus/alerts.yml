@@ -88,6 +88,39 @@ groups:
           description: "{{ $labels.instance }} {{ $labels.pipeline }}: its timers are held, so windows and absence alerts are delayed."
           runbook: docs/runbook/alerts.md#varpulispipelinestalled
 
+      # The issues that the console shows. Failed pipelines, disks, memory and connectors have their own rules.
+      - alert: VarpulisHealthCritical
+        expr: |
+          varpulis_pipeline_issues{level="critical",cause="critical_alerts"} > 0
+            or varpulis_tenant_issues{level="critical",cause=~"quota_.*"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A pipeline or tenant has a critical health issue
+          description: "{{ $labels.instance }} {{ or $labels.pipeline $labels.tenant_id }}: the cause is {{ $labels.cause }}."
+          runbook: docs/runbook/alerts.md#varpulishealthcritical
+
+      - alert: VarpulisHealthWarning
+        expr: |
+          varpulis_pipeline_issues{level="warning",cause!~"disk_low|(source|sink)_unreachable"} > 0
+            or varpulis_tenant_issues{level="warning",cause=~"quota_.*|metrics_unavailable"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: A pipeline or tenant needs attention
+          description: "{{ $labels.instance }} {{ or $labels.pipeline $labels.tenant_id }}: the cause is {{ $labels.cause }}."
+          runbook: docs/runbook/alerts.md#varpulishealthwarning
+
+      - alert: VarpulisHealthUnknown
+        expr: |
+          varpulis_pipeline_issues{level="unknown"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The health of a pipeline is unknown
+          description: "{{ $labels.instance }} {{ or $labels.pipeline $labels.tenant_id }}: the cause is {{ $labels.cause }}."
+          runbook: docs/runbook/alerts.md#varpulishealthunknown
+
       - alert: VarpulisNoEventsReceived
         expr: sum by (job, instance, tenant_id, pipeline) (rate(varpulis_events_processed_total[5m])) == 0
         for: 10m

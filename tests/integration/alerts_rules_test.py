@@ -126,6 +126,11 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({ETCD_PROBE: stays(0)}, {"ClusterProbeFailing"}),
     ({JETSTREAM_PROBE: stays(0)}, {"ClusterProbeFailing"}),
     ({of_cluster("jetstream_replicas_in_sync"): stays(2)}, {"ClusterReplicaOutOfSync"}),
+    ({'varpulis_pipeline_issues{cause="critical_alerts",level="critical"}': stays(1)}, {"HealthCritical"}),
+    ({'varpulis_tenant_issues{cause="quota_exhausted",level="critical"}': stays(1)}, {"HealthCritical"}),
+    ({'varpulis_pipeline_issues{cause="source_silent",level="warning"}': stays(1)}, {"HealthWarning"}),
+    ({'varpulis_tenant_issues{cause="quota_limited",level="warning"}': stays(1)}, {"HealthWarning"}),
+    ({'varpulis_pipeline_issues{cause="source_idle",level="unknown"}': stays(1)}, {"HealthUnknown"}),
     ({STALLED: stays(1)}, {"PipelineStalled"}),
     ({"up": ENDS, COORDINATOR: ENDS}, {"Absent", "RoleAbsent"}),
 ]
@@ -306,6 +311,7 @@ class Scraped(Program):
         for port in ports[1:]:
             cluster.add_worker("--metrics", "--metrics-port", port)
         cluster.deploy(SUMS)
+        cluster.inject("rules", "Unread")  # without any input, its health becomes unknown
         prometheus = Prometheus("cluster.yml", {listed: f"127.0.0.1:{port}" for listed, port in zip(("10.0.0.1:9090", "10.0.0.1:9092", "10.0.0.2:9092"), ports, strict=True)})
         self.addCleanup(prometheus.close)
         wait_until(lambda: all(prometheus.ask("query", query=query)["result"] for query in filled_in(CLUSTER_DASHBOARD)), "an answer to each query")

@@ -1,0 +1,106 @@
+"""The overview, the status commands and the metrics report the same issues, and probes ignore them.   usage: health_model_test.py PROGRAM"""
+import json
+import pathlib
+import re
+import urllib.request
+
+from api import Api
+from clusters import Cluster
+from connectors import wait_until
+from crowded import KEY
+from program import Program, assert_names, main
+from small_machine import SmallDisk
+
+ALERTING = 'stream Hot = T .where(v > 1) .alert(message: "hot", severity: "critical")'
+READING = 'connector In = file(path: "in.jsonl")\nstream All = T .from(In, expect_every: {}) .emit(v: v)'
+
+
+def issues(api: Api, **headers: str) -> set[str]:
+    return {each["cause"]["code"] for each in api.call("GET", "/api/v1/overview", **headers).json["issues"]}
+
+
+class Health(Program):
+    def status(self, api: Api, *words: str, code: int = 0) -> str:
+        return self.run_program(*words, "--server", api.url, "--api-key", KEY, code=code).stdout
+
+    def expect_everywhere(self, api: Api, level: str, *codes: str) -> None:
+        wait_until(lambda: issues(api) == set(codes), f"the issues {codes}")
+        for command in [["status"], ["cluster", "status"]] if isinstance(api, Cluster) else [["status"]]:
+            shown = json.loads(self.status(api, *command, "--json", "--check", code=3 if codes else 0))
+            self.assertEqual((shown["level"], {each["cause"]["code"] for each in shown["issues"]}), (level, set(codes)))
+            self.assertEqual(len(re.findall(r"(?m)^  (critical|warning|unknown) ", self.status(api, *command))), len(codes))
+        with urllib.request.urlopen(urllib.request.Request(f"{api.url}/metrics", headers={"x-api-key": KEY}), timeout=30) as answer:
+            self.assertEqual(set(re.findall(r'_issues\{.*cause="(\w+)"', answer.read().decode())), set(codes))
+        self.assertEqual(api.call("GET", "/health/ready").status, 200)
+        self.assertIn(api.call("GET", "/health").json["status"], ("healthy", "up"))
+
+    def check_alerts_drops_and_quota(self, api: Api, ingestion: Api) -> None:
+        api.deploy(ALERTING)
+        api.inject("rules", "T", v=2)
+        api.inject("rules", "T", other=2)
+        self.expect_everywhere(api, "critical", "critical_alerts", "rows_dropped")
+        other = api.call("POST", "/api/v1/tenants", {"name": "other"}, x_admin_key=KEY).json["api_key"]
+        self.assertEqual(issues(api, x_api_key=other), set())
+
+        batch = ("POST", "/api/v1/pipelines/rules/events-batch", {"events": [{"event_type": "T", "fields": {"v": 0}}] * 200})
+        api.call(*batch)
+        api.call("POST", "/api/v1/alert-rules/acknowledge", {"rule": "Hot"})
+        self.expect_everywhere(api, "ok")
+
+        tenant = api.call("GET", "/api/v1/usage").json["tenant_id"]
+        self.assertEqual(api.call("PUT", f"/api/v1/admin/tenants/{tenant}/limits", {"events_per_second_limit": 1}, x_admin_key=KEY).status, 200)
+        wait_until(lambda: ingestion.call(*batch, x_api_key=KEY).status == 429, "a rejection")
+        self.expect_everywhere(api, "warning", "quota_limited")
+        self.assertEqual(issues(api, x_api_key=other), set())
+
+    def test_on_a_server(self) -> None:
+        api = Api(self, key=KEY)
+        self.check_alerts_drops_and_quota(api, api)
+
+    def test_in_a_cluster_whose_worker_receives_the_events(self) -> None:
+        cluster = Cluster(self, workers=0, survives=False, key=KEY)
+        self.check_alerts_drops_and_quota(cluster, cluster.add_worker())
+
+    def test_silence_bad_records_and_dead_letters(self) -> None:
+        api = Api(self, "--state-dir", "state", key=KEY)
+        api.deploy(READING.format("1s"))
+        (next(pathlib.Path(self.path("state")).glob("tenants/*/files")) / "in.jsonl").write_text('{"v": 1}\n{"v": \n')
+        self.expect_everywhere(api, "warning", "source_silent", "bad_records", "dead_letters")
+        api.call("POST", "/api/v1/pipelines/rules/pause")
+        self.expect_everywhere(api, "warning", "dead_letters")
+        api.call("DELETE", "/api/v1/pipelines/rules/dlq")
+        self.expect_everywhere(api, "inactive")
+
+    def test_disk_space(self) -> None:
+        disk = SmallDisk(self, 90)
+        api = Api(self, "--state-dir", disk.state, key=KEY)
+        self.expect_everywhere(api, "warning", "disk_low")
+        disk.fill()
+        wait_until(lambda: issues(api) == {"disk_full"}, "the full disk")
+
+    def test_disk_space_of_a_worker(self) -> None:
+        disk = SmallDisk(self, 90)
+        cluster = Cluster(self, workers=1, survives=False, key=KEY, worker_options=("--state-dir", disk.state))
+        cluster.deploy(ALERTING)
+        cluster.inject("rules", "T", v=0)
+        self.expect_everywhere(cluster, "warning", "disk_low")
+
+    def test_an_alert_that_cannot_be_stored(self) -> None:
+        api = Api(self, "--state-dir", SmallDisk(self, 60).state, key=KEY)  # the store leaves 64 MB free
+        api.deploy(ALERTING)
+        api.inject("rules", "T", v=2)
+        self.expect_everywhere(api, "warning", "disk_low", "metrics_unavailable")
+
+    def test_topics_that_cannot_be_monitored_separately_cause_a_warning(self) -> None:
+        streams = "".join(f'stream {each} = T .from(Bus, topic: "{each}", expect_every: 5m) .emit(v: v)\n' for each in "AB")
+        done = self.run_program("check", self.path("rules.vpl", 'connector Bus = mqtt(url: "mqtt://127.0.0.1")\n' + streams))
+        assert_names(done.stdout + done.stderr, "`expect_every`", "all topics")
+
+    def test_an_invalid_interval_is_rejected(self) -> None:
+        for value in ('"5m"', "300", "10ms"):
+            done = self.run_program("check", self.path("rules.vpl", READING.format(value)), code=1)
+            assert_names(done.stdout + done.stderr, "`expect_every`", "at least 1s")
+
+
+if __name__ == "__main__":
+    main()
