@@ -85,7 +85,7 @@ class AlertStatesTest : public ::testing::Test {
 };
 
 TEST_F(AlertStatesTest, counters_equal_a_recount_after_random_changes) {
-  std::mt19937_64 random(64);
+  std::mt19937_64 random(64);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   std::vector<Modeled> model;
   for (std::int64_t number = 1; number <= 400 && !HasFailure(); ++number) {
     model.push_back({number, std::to_string(random() % 5), random() % 5, random() % 4 == 0});

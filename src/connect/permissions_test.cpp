@@ -29,7 +29,7 @@ const catalog::Catalog& all() {
 }
 
 /// How addresses of this machine are written for the types that can connect.
-const std::map<std::string_view, std::string_view> addresses = {{"elasticsearch.url", "http://127.0.0.1:{}/"},
+constexpr std::pair<std::string_view, std::string_view> addresses[] = {{"elasticsearch.url", "http://127.0.0.1:{}/"},
                                                                 {"email.host", "127.0.0.1"},
                                                                 {"http.base_url", "http://127.0.0.1:{}/"},
                                                                 {"http.url", "http://127.0.0.1:{}/"},

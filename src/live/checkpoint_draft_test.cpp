@@ -55,7 +55,7 @@ class IncrementalCheckpoints : public ::testing::Test {
 
   TestFolder folder;
   CheckpointFolder store{folder / "state", "test"};
-  std::mt19937_64 random{1};
+  std::mt19937_64 random{1};  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   std::string content = noise(1'200'000);
   std::uint64_t saves = 0;
   std::vector<std::string> damaged;

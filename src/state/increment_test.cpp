@@ -74,7 +74,7 @@ TEST(Increment, is_small_when_one_percent_of_similar_records_change) {
       }
       return sealed_state(first + second + third);
     };
-    std::mt19937_64 random(1);
+    std::mt19937_64 random(1);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
     Table before, after, moved;
     for (int key = 0; key < 30'000; ++key) {
       before.emplace_back(key, 1);

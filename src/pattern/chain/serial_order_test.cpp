@@ -9,7 +9,7 @@ namespace varpulis::pattern {
 namespace {
 
 TEST(SerialOrder, sorts_dense_and_sparse_serials) {
-  std::mt19937_64 generator(1);
+  std::mt19937_64 generator(1);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   for (const std::uint64_t gap_max : {1U, 5U, 128U, 1'000'000U}) {
     for (std::size_t size = 0; size < 200; ++size) {
       std::vector<std::uint32_t> runs(size);
