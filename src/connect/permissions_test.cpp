@@ -30,17 +30,17 @@ const catalog::Catalog& all() {
 
 /// How addresses of this machine are written for the types that can connect.
 constexpr std::pair<std::string_view, std::string_view> addresses[] = {{"elasticsearch.url", "http://127.0.0.1:{}/"},
-                                                                {"email.host", "127.0.0.1"},
-                                                                {"http.base_url", "http://127.0.0.1:{}/"},
-                                                                {"http.url", "http://127.0.0.1:{}/"},
-                                                                {"kinesis.url", "http://127.0.0.1:{}/"},
-                                                                {"alertmanager.url", "http://127.0.0.1:{}/"},
-                                                                {"mqtt.host", "127.0.0.1"},
-                                                                {"s3.url", "http://127.0.0.1:{}/"},
-                                                                {"mqtt.url", "mqtt://127.0.0.1:{}"},
-                                                                {"slack.webhook_url", "http://127.0.0.1:{}/"},
-                                                                {"syslog.host", "127.0.0.1"},
-                                                                {"websocket.url", "ws://127.0.0.1:{}/"}};
+                                                                       {"email.host", "127.0.0.1"},
+                                                                       {"http.base_url", "http://127.0.0.1:{}/"},
+                                                                       {"http.url", "http://127.0.0.1:{}/"},
+                                                                       {"kinesis.url", "http://127.0.0.1:{}/"},
+                                                                       {"alertmanager.url", "http://127.0.0.1:{}/"},
+                                                                       {"mqtt.host", "127.0.0.1"},
+                                                                       {"s3.url", "http://127.0.0.1:{}/"},
+                                                                       {"mqtt.url", "mqtt://127.0.0.1:{}"},
+                                                                       {"slack.webhook_url", "http://127.0.0.1:{}/"},
+                                                                       {"syslog.host", "127.0.0.1"},
+                                                                       {"websocket.url", "ws://127.0.0.1:{}/"}};
 /// The names of parameters with an address. tests/integration/connectors/unopened_connectors_test.py tries those of every type.
 constexpr std::array<std::string_view, 8> address_names = {"base_url", "bind", "brokers",     "host",
                                                            "servers",  "url",  "webhook_url", "schema_registry"};
