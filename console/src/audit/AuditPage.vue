@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { useAnswer } from '@/api/answer';
-import { request } from '@/api/client';
+import { request, send } from '@/api/client';
 import { useLive } from '@/api/live';
 import AskAgain from '@/controls/AskAgain.vue';
 import Awaited from '@/controls/Awaited.vue';
-import DataTable from '@/controls/DataTable.vue';
+import DataTable, { type Column } from '@/controls/DataTable.vue';
 import FieldGrid from '@/controls/FieldGrid.vue';
 import FilterField from '@/controls/FilterField.vue';
 import { useTenantNames } from '@/controls/tenant-names';
@@ -47,9 +47,27 @@ const nameOf = (id: string) =>
   people.data?.users.find((person) => person.id === id)?.username ??
   tenants.nameOf(id);
 const tones: Record<string, Tone> = { success: 'success', failure: 'warning', denied: 'error' };
-const columns = computed(() =>
-  ['time', 'actor', 'action', 'target', 'outcome'].map((name) => ({ name, title: t(`audit.${name}`) })),
-);
+type Row = NonNullable<typeof audit.data>['entries'][number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'time', title: t('audit.time'), value: (row) => row.timestamp },
+  { name: 'actor', title: t('audit.actor') },
+  { name: 'action', title: t('audit.action') },
+  { name: 'target', title: t('audit.target'), value: (row) => nameOf(row.target) },
+  { name: 'outcome', title: t('audit.outcome') },
+]);
+const exported = computed((): Column<Row>[] => [
+  { name: 'tenant', title: t('controls.tenant'), value: (row) => row.tenant && nameOf(row.tenant) },
+  { name: 'ip', title: t('controls.export.columns.address') },
+  { name: 'detail', title: t('controls.export.columns.details') },
+]);
+async function* pages(signal: AbortSignal) {
+  const query = { limit: 1000, action: action.value, actor: actor.value, tenant: tenant.value, from: '' };
+  do {
+    const page = await send(request('get', '/api/v1/audit', { query }), signal);
+    yield page.entries;
+    query.from = page.next ?? '';
+  } while (query.from);
+}
 </script>
 
 <template>
@@ -74,7 +92,14 @@ const columns = computed(() =>
       </FieldGrid>
       <Awaited :asked="audit">
         <Empty v-if="audit.data!.count === 0" :text="t('audit.none')" />
-        <DataTable v-else :columns="columns" :rows="audit.data!.entries">
+        <DataTable
+          v-else
+          name="audit-log"
+          :columns="columns"
+          :details="exported"
+          :pages="pages"
+          :rows="audit.data!.entries"
+        >
           <template #time="{ row }"><Moment :time="row.timestamp" /></template>
           <template #actor="{ row }">
             {{ row.actor }}

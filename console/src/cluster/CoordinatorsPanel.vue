@@ -13,12 +13,18 @@ type Coordinators = NonNullable<Answer<'get', '/api/v1/cluster/status'>['coordin
 const tones: Record<string, Tone> = { leader: 'success', follower: 'secondary', unknown: 'error' };
 
 const props = defineProps<{ coordinators: Coordinators; wanted: number }>();
-const columns = computed((): Column[] => [
+type Row = Coordinators[number];
+const columns = computed((): Column<Row>[] => [
   { name: 'name', title: t('cluster.coordinators.name') },
   { name: 'role', title: t('cluster.coordinators.role') },
-  { name: 'engines', title: t('cluster.coordinators.engines') },
-  { name: 'release', title: t('cluster.coordinators.release') },
+  {
+    name: 'engines',
+    title: t('cluster.coordinators.engines'),
+    value: (row) => row.trouble ?? t('cluster.coordinators.noTrouble'),
+  },
+  { name: 'release', title: t('cluster.coordinators.release'), value: (row) => row.version },
 ]);
+const exported = computed((): Column<Row>[] => [{ name: 'url', title: t('controls.export.columns.address') }]);
 const count = computed(() => Math.max(props.wanted, props.coordinators.length));
 const fine = computed(() => props.coordinators.filter(({ trouble }) => !trouble).length);
 const isMixed = computed(() => new Set(props.coordinators.map(({ version }) => version)).size > 1);
@@ -30,7 +36,13 @@ const isMixed = computed(() => new Set(props.coordinators.map(({ version }) => v
       <p :class="{ 'text-warning': fine < count }">{{ t('cluster.coordinators.fine', { fine, count }) }}</p>
       <p v-if="isMixed" class="muted"><Words :text="t('cluster.coordinators.mixed')" /></p>
     </div>
-    <DataTable :columns="columns" :rows="coordinators" :key-of="(row) => row.url">
+    <DataTable
+      name="coordinators"
+      :columns="columns"
+      :details="exported"
+      :rows="coordinators"
+      :key-of="(row) => row.url"
+    >
       <template #name="{ row }">
         {{ row.name }}
         <div class="muted">{{ row.url }}</div>

@@ -29,14 +29,17 @@ const props = defineProps<{
 const emit = defineEmits<{ changed: [] }>();
 const session = useSession();
 const path = computed(() => ({ id: props.worker.id }));
-const columns = computed((): Column[] => [
+const columns = computed((): Column<Placed>[] => [
   { name: 'name', title: t('cluster.pipeline') },
-  { name: 'tenant', title: t('controls.tenant') },
-  { name: 'state', title: t('cluster.state') },
-  { name: 'survives', title: t('cluster.survives') },
-  { name: 'events', title: t('cluster.events'), kind: 'number' },
+  { name: 'tenant', title: t('controls.tenant'), value: (row) => props.tenantName(row.tenant_id) },
+  { name: 'state', title: t('cluster.state'), value: (row) => row.status },
+  { name: 'survives', title: t('cluster.survives'), value: (row) => survivalOf(row) },
+  { name: 'events', title: t('cluster.events'), kind: 'number', value: (row) => row.events_processed },
   { name: 'actions', title: t('controls.actions'), kind: 'actions' },
 ]);
+const exported = computed((): Column<Placed>[] => [{ name: 'trouble', title: t('controls.export.columns.details') }]);
+const survivalOf = ({ survives }: Placed) =>
+  t(survives === 'its machine' ? 'cluster.itsMachine' : 'cluster.itsProcess');
 const migrating = shallowRef<Placed>();
 const left = shallowRef<{ pipeline_name: string; reason: string }[]>([]);
 
@@ -75,7 +78,14 @@ async function drain(): Promise<void> {
       <p v-if="worker.status === 'unhealthy'"><Words :text="t('cluster.ifSilent')" /></p>
       <p v-if="worker.status === 'draining'">{{ t('cluster.ifDrained') }}</p>
     </div>
-    <DataTable v-if="pipelines.length" :columns="columns" :rows="pipelines" :key-of="(row) => row.id">
+    <DataTable
+      v-if="pipelines.length"
+      name="worker-pipelines"
+      :columns="columns"
+      :details="exported"
+      :rows="pipelines"
+      :key-of="(row) => row.id"
+    >
       <template #name="{ row }">
         <router-link
           v-if="row.tenant_id === session.me?.org_id"
@@ -93,7 +103,7 @@ async function drain(): Promise<void> {
         </div>
       </template>
       <template #survives="{ row }">
-        {{ t(row.survives === 'its machine' ? 'cluster.itsMachine' : 'cluster.itsProcess') }}
+        {{ survivalOf(row) }}
       </template>
       <template #events="{ row }">{{ formatNumber(row.events_processed) }}</template>
       <template #actions="{ row }">

@@ -4,6 +4,7 @@ import { computed, ref, watch } from 'vue';
 import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { offsetPages } from '@/controls/pages';
 import { followWhile } from '@/controls/follow';
 import Badge, { type Tone } from '@/frame/components/Badge.vue';
 import Panel from '@/frame/components/Panel.vue';
@@ -30,20 +31,32 @@ const stateOf = (status: string) => status.split(':')[0];
 followWhile(moves, (now) => now.migrations.some(({ status }) => !tones[stateOf(status)]));
 
 const rows = computed(() => [...(moves.data?.migrations ?? [])].reverse());
-const columns = computed((): Column[] => [
-  { name: 'name', title: t('cluster.pipeline') },
-  { name: 'from', title: t('cluster.moves.from') },
-  { name: 'to', title: t('cluster.moves.to') },
+type Row = (typeof rows.value)[number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'name', title: t('cluster.pipeline'), value: (row) => row.pipeline_name },
+  { name: 'from', title: t('cluster.moves.from'), value: (row) => row.source_worker },
+  { name: 'to', title: t('cluster.moves.to'), value: (row) => row.target_worker },
   { name: 'reason', title: t('cluster.moves.reason') },
-  { name: 'state', title: t('cluster.state') },
-  { name: 'time', title: t('cluster.moves.time'), kind: 'number' },
+  { name: 'state', title: t('cluster.state'), value: (row) => row.status },
+  { name: 'time', title: t('cluster.moves.time'), kind: 'number', value: (row) => row.elapsed_ms / 1000 },
 ]);
+const pages = offsetPages(
+  (query) => request('get', '/api/v1/cluster/migrations', { query }),
+  (page) => page.migrations,
+);
 </script>
 
 <template>
   <Panel :title="t('cluster.moves.title')" :asked="moves" flush>
     <p class="px-4 pb-3 muted">{{ t('cluster.moves.shown', { shown: rows.length, count: moves.data!.total }) }}</p>
-    <DataTable v-if="rows.length" :columns="columns" :rows="rows" :key-of="(row) => row.id">
+    <DataTable
+      v-if="rows.length"
+      name="migrations"
+      :columns="columns"
+      :pages="pages"
+      :rows="rows"
+      :key-of="(row) => row.id"
+    >
       <template #name="{ row }">{{ row.pipeline_name }}</template>
       <template #from="{ row }">{{ row.source_worker }}</template>
       <template #to="{ row }">{{ row.target_worker }}</template>

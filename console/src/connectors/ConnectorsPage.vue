@@ -10,15 +10,15 @@ import Panel from '@/frame/components/Panel.vue';
 import Trouble from '@/frame/components/Trouble.vue';
 import { t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
-import { useOverviewPage } from '@/pipelines/overview-page';
+import { overviewPages, useOverviewPage } from '@/pipelines/overview-page';
 import { runs } from '@/pipelines/runs';
 import ConnectorTable from './ConnectorTable.vue';
 
 const { asked, overview } = useOverviewPage();
 const running = computed(() => overview.value?.programs.filter(runs));
-const requests = computed(() =>
-  running.value?.map(({ id }) => request('get', '/api/v1/overview/{id}', { path: { id }, query: { limit: 1 } })),
-);
+const requestOf = ({ id }: { id: string }) =>
+  request('get', '/api/v1/overview/{id}', { path: { id }, query: { limit: 1 } });
+const requests = computed(() => running.value?.map(requestOf));
 const found = shallowRef<{ pipelines: PipelineOverview[]; ms: number }>();
 const error = shallowRef<ApiError>();
 const round = ref(0);
@@ -40,6 +40,12 @@ watch(
   },
   { immediate: true },
 );
+
+async function* all(signal: AbortSignal) {
+  for await (const programs of overviewPages(signal)) {
+    for (const program of programs.filter(runs)) yield [await send(requestOf(program), signal)];
+  }
+}
 </script>
 
 <template>
@@ -51,7 +57,7 @@ watch(
       </template>
       <Trouble v-if="error" :error="error" :retry="() => round++" class="ma-4 mt-0" />
       <p v-else-if="!found" class="muted pa-4" role="status">{{ t('frame.loading') }}</p>
-      <ConnectorTable v-if="found" :pipelines="found.pipelines" />
+      <ConnectorTable v-if="found" :pipelines="found.pipelines" :all="all" />
       <Pager v-if="overview" :pagination="overview.pagination" />
     </Panel>
   </Page>

@@ -1,4 +1,7 @@
 // Reads a paginated list for an export.
+import { send, type ApiRequest } from '@/api/client';
+import type { Shape } from '@/api/types';
+
 export const exportRowsMax = 100_000;
 
 /** Yields every page of a list, starting with the first. */
@@ -14,4 +17,19 @@ export async function collectPages<Row>(pages: AsyncIterable<readonly Row[]>) {
     }
   }
   return { rows, isTruncated: false };
+}
+
+/** The pages of a route with `offset` and `limit`. */
+export function offsetPages<Page extends { pagination: Shape<'Pagination'> }, Row>(
+  make: (query: { offset: number; limit: number }) => ApiRequest<Page>,
+  rowsOf: (page: Page) => readonly Row[],
+): Pages<Row> {
+  return async function* (signal) {
+    for (let offset = 0, hasMore = true; hasMore;) {
+      const page = await send(make({ offset, limit: 1000 }), signal);
+      yield rowsOf(page);
+      offset += page.pagination.limit;
+      hasMore = page.pagination.has_more;
+    }
+  };
 }

@@ -5,6 +5,7 @@ import { request } from '@/api/client';
 import type { Shape } from '@/api/types';
 import Awaited from '@/controls/Awaited.vue';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { offsetPages } from '@/controls/pages';
 import FieldGrid from '@/controls/FieldGrid.vue';
 import KeyShownOnce from '@/controls/KeyShownOnce.vue';
 import { useOffset } from '@/controls/offset';
@@ -34,10 +35,22 @@ const keys = useAnswer(() =>
     query: { offset: offset.value || undefined },
   }),
 );
-const columns = computed((): Column[] => [
-  ...['name', 'rights', 'state', 'made', 'expires'].map((name) => ({ name, title: t(`keys.${name}`) })),
+const columns = computed((): Column<Key>[] => [
+  { name: 'name', title: t('keys.name') },
+  { name: 'rights', title: t('keys.rights'), value: (row) => row.scopes },
+  { name: 'state', title: t('keys.state'), value: (row) => stateOf(row) },
+  { name: 'made', title: t('keys.made'), value: (row) => row.created_at },
+  { name: 'expires', title: t('keys.expires'), value: (row) => row.revoked_at ?? row.expires_at },
   { name: 'actions', title: t('controls.actions'), kind: 'actions' },
 ]);
+const exported = computed((): Column<Key>[] => [{ name: 'key_prefix', title: t('controls.export.columns.prefix') }]);
+const pages = computed(() => {
+  const path = { id: tenant.value };
+  return offsetPages(
+    (query) => request('get', '/api/v1/orgs/{id}/api-keys', { path, query }),
+    (page) => page.api_keys,
+  );
+});
 const isAdding = ref(false);
 const secret = ref('');
 
@@ -86,7 +99,15 @@ async function revoke(key: Key): Promise<void> {
       </FieldGrid>
       <Awaited :asked="keys">
         <Empty v-if="keys.data!.total === 0" :text="t('keys.none')" />
-        <DataTable v-else :columns="columns" :rows="keys.data!.api_keys" :key-of="(row) => row.id">
+        <DataTable
+          v-else
+          name="api-keys"
+          :columns="columns"
+          :details="exported"
+          :pages="pages"
+          :rows="keys.data!.api_keys"
+          :key-of="(row) => row.id"
+        >
           <template #name="{ row }">
             <strong>{{ row.name }}</strong>
             <div v-if="row.key_prefix" class="mono muted">{{ row.key_prefix }}…</div>

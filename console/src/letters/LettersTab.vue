@@ -6,6 +6,7 @@ import { request } from '@/api/client';
 import type { Shape } from '@/api/types';
 import Awaited from '@/controls/Awaited.vue';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { offsetPages } from '@/controls/pages';
 import FieldGrid from '@/controls/FieldGrid.vue';
 import FilterField from '@/controls/FilterField.vue';
 import { useOffset } from '@/controls/offset';
@@ -47,10 +48,25 @@ const letters = useAnswer(() =>
 watch(() => props.program.sums.dead_letters, letters.reload);
 const { outcome, sendAll, removeAll } = useBulkChanges(() => props.program, filter, letters);
 
-const columns = computed((): Column[] => [
-  ...['kept', 'way', 'cause', 'record'].map((name) => ({ name, title: t(`letters.${name}`) })),
+type Row = NonNullable<typeof letters.data>['entries'][number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'kept', title: t('letters.kept'), value: (row) => row.timestamp },
+  { name: 'way', title: t('letters.way'), value: (row) => wayOf(row) },
+  { name: 'cause', title: t('letters.cause'), value: (row) => row.error },
+  { name: 'record', title: t('letters.record') },
   { name: 'actions', title: t('controls.actions'), kind: 'actions' },
 ]);
+const exported = computed((): Column<Row>[] => [
+  { name: 'record_base64', title: t('controls.export.columns.base64') },
+  { name: 'truncated', title: t('controls.export.columns.truncated'), value: (row) => row.truncated ?? false },
+]);
+const pages = computed(() => {
+  const [path, wanted] = [{ id: props.program.id }, filter.value];
+  return offsetPages(
+    (query) => request('get', '/api/v1/pipelines/{id}/dlq', { path, query: { ...wanted, ...query } }),
+    (page) => page.entries,
+  );
+});
 </script>
 
 <template>
@@ -86,7 +102,14 @@ const columns = computed((): Column[] => [
     <Awaited :asked="letters">
       <Empty v-if="!letters.data!.kept" :text="t('letters.notKept')" />
       <Empty v-else-if="letters.data!.total === 0" :text="t(isFiltered ? 'letters.noneFits' : 'letters.none')" />
-      <DataTable v-else :columns="columns" :rows="letters.data!.entries">
+      <DataTable
+        v-else
+        name="dead-letters"
+        :columns="columns"
+        :details="exported"
+        :pages="pages"
+        :rows="letters.data!.entries"
+      >
         <template #kept="{ row }"><Moment :time="row.timestamp" /></template>
         <template #way="{ row }">{{ wayOf(row) }}</template>
         <template #cause="{ row }"><Words lang="en" :text="row.error" /></template>

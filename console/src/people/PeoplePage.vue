@@ -4,6 +4,7 @@ import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import type { Shape } from '@/api/types';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { offsetPages } from '@/controls/pages';
 import { useOffset } from '@/controls/offset';
 import Pager from '@/controls/Pager.vue';
 import { useTenantNames } from '@/controls/tenant-names';
@@ -22,13 +23,24 @@ const session = useSession();
 const tenants = useTenantNames();
 const offset = useOffset();
 const people = useAnswer(() => request('get', '/auth/users', { query: { offset: offset.value || undefined } }));
-const columns = computed((): Column[] => [
-  { name: 'name', title: t('people.name') },
-  ...(session.may('server') ? [{ name: 'tenant', title: t('controls.tenant') }] : []),
+type Row = Shape<'User'>;
+const columns = computed((): Column<Row>[] => [
+  { name: 'name', title: t('people.name'), value: (row) => row.display_name || row.username },
+  ...(session.may('server')
+    ? [{ name: 'tenant', title: t('controls.tenant'), value: (row: Row) => tenants.nameOf(row.org_id) }]
+    : []),
   { name: 'role', title: t('people.role') },
-  { name: 'since', title: t('people.since') },
+  { name: 'since', title: t('people.since'), value: (row) => row.created_at },
   { name: 'actions', title: t('controls.actions'), kind: 'actions' },
 ]);
+const exported = computed((): Column<Row>[] => [
+  { name: 'email', title: t('controls.export.columns.email') },
+  { name: 'disabled', title: t('people.isShutOut') },
+]);
+const pages = offsetPages(
+  (query) => request('get', '/auth/users', { query }),
+  (page) => page.users,
+);
 const isAdding = ref(false);
 const changed = shallowRef<Shape<'User'>>();
 
@@ -51,7 +63,15 @@ async function switchAccess({ id, username: name, disabled }: Shape<'User'>): Pr
     </template>
     <Panel :title="t('people.all')" :asked="people" flush>
       <Empty v-if="people.data!.total === 0" :text="t('people.none')" />
-      <DataTable v-else :columns="columns" :rows="people.data!.users" :key-of="(row) => row.id">
+      <DataTable
+        v-else
+        name="users"
+        :columns="columns"
+        :details="exported"
+        :pages="pages"
+        :rows="people.data!.users"
+        :key-of="(row) => row.id"
+      >
         <template #name="{ row }">
           <strong>{{ row.display_name || row.username }}</strong>
           <div v-if="row.email" class="muted">{{ row.email }}</div>

@@ -20,10 +20,11 @@ const session = useSession();
 const parts = computed(() => ({ path: { id: props.program.id } }));
 const saved = useAnswer(() => request('get', '/api/v1/pipelines/{id}/checkpoints', parts.value));
 const state = computed(() => request('post', '/api/v1/pipelines/{id}/checkpoint', parts.value));
-const columns = computed((): Column[] => [
-  { name: 'saved', title: t('pipelines.checkpoints.saved') },
+type Row = NonNullable<typeof saved.data>['checkpoints'][number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'saved', title: t('pipelines.checkpoints.saved'), value: (row) => row.saved_at },
   { name: 'name', title: t('pipelines.checkpoints.name') },
-  { name: 'size', title: t('pipelines.checkpoints.size'), kind: 'number' },
+  { name: 'size', title: t('pipelines.checkpoints.size'), kind: 'number', value: (row) => row.bytes },
 ]);
 const isDownloading = ref(false);
 const isRestoring = ref(false);
@@ -58,7 +59,7 @@ async function download(): Promise<void> {
             {{ t('pipelines.checkpoints.unsaved', { time: formatDuration(saved.data.unsaved_ms) }) }}
           </template>
         </p>
-        <DataTable :columns="columns" :rows="saved.data.checkpoints">
+        <DataTable name="checkpoints" :columns="columns" :rows="saved.data.checkpoints">
           <template #saved="{ row }"><Moment :time="row.saved_at" /></template>
           <template #name="{ row }"
             ><code>{{ row.name }}</code></template

@@ -5,6 +5,7 @@ import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import type { Shape } from '@/api/types';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { offsetPages } from '@/controls/pages';
 import { followWhile } from '@/controls/follow';
 import Badge from '@/frame/components/Badge.vue';
 import Moment from '@/frame/components/Moment.vue';
@@ -16,13 +17,19 @@ import { t } from '@/frame/texts';
 
 const session = useSession();
 const moves = useAnswer(() => request('get', '/api/v1/moves', { query: { limit: 1000 } }));
-const columns = computed((): Column[] => [
+type Row = Shape<'Move'>;
+const columns = computed((): Column<Row>[] => [
   { name: 'name', title: t('pipelines.titles.one') },
-  { name: 'to', title: t('pipelines.move.to') },
+  { name: 'to', title: t('pipelines.move.to'), value: (row) => row.to ?? t('pipelines.moves.here') },
   { name: 'state', title: t('pipelines.state') },
-  { name: 'begun', title: t('pipelines.moves.begun') },
+  { name: 'begun', title: t('pipelines.moves.begun'), value: (row) => row.created_at },
   { name: 'actions', title: t('controls.actions'), kind: 'actions' },
 ]);
+const exported = computed((): Column<Row>[] => [{ name: 'error', title: t('controls.export.columns.details') }]);
+const pages = offsetPages(
+  (query) => request('get', '/api/v1/moves', { query }),
+  (page) => page.moves,
+);
 
 followWhile(moves, (now) => now.moves.some((move) => move.under_way));
 
@@ -43,7 +50,14 @@ async function end(move: Shape<'Move'>): Promise<void> {
 
 <template>
   <Panel v-if="moves.data?.moves.length" :title="t('pipelines.moves.title')" :asked="moves" flush>
-    <DataTable :columns="columns" :rows="moves.data.moves" :key-of="(row) => row.id">
+    <DataTable
+      name="moves"
+      :columns="columns"
+      :details="exported"
+      :pages="pages"
+      :rows="moves.data.moves"
+      :key-of="(row) => row.id"
+    >
       <template #name="{ row }">{{ row.name }}</template>
       <template #to="{ row }">{{ row.to ?? t('pipelines.moves.here') }}</template>
       <template #state="{ row }">

@@ -22,13 +22,18 @@ watch(
   () => scaling.reload(),
 );
 const isScaling = ref(false);
-const columns = computed((): Column[] => [
-  { name: 'task', title: t('pipelines.partitions.task') },
-  ...(props.program.worker_id ? [{ name: 'worker', title: t('pipelines.partitions.worker') }] : []),
+type Row = NonNullable<NonNullable<typeof scaling.data>['tasks']>[number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'task', title: t('pipelines.partitions.task'), value: (row) => row.name },
+  ...(props.program.worker_id
+    ? [{ name: 'worker', title: t('pipelines.partitions.worker'), value: (row: Row) => row.worker_id }]
+    : []),
   { name: 'events', title: t('pipelines.numbers.events'), kind: 'number' },
   { name: 'share', title: t('pipelines.partitions.share'), kind: 'number' },
-  { name: 'state', title: t('pipelines.partitions.state'), kind: 'number' },
-  ...(scaling.data?.mode === 'shuffle' ? [{ name: 'keys', title: t('pipelines.partitions.keys') }] : []),
+  { name: 'state', title: t('pipelines.partitions.state'), kind: 'number', value: (row) => row.state_bytes },
+  ...(scaling.data?.mode === 'shuffle'
+    ? [{ name: 'keys', title: t('pipelines.partitions.keys'), value: (row: Row) => row.top_keys }]
+    : []),
 ]);
 const percent = (share: number) => t('pipelines.partitions.percent', { value: Math.round(100 * share) });
 const ifKnown = (value: number | null | undefined, format: (known: number) => string) =>
@@ -74,7 +79,7 @@ const ifKnown = (value: number | null | undefined, format: (known: number) => st
           <Moment :time="scaling.data.last_change_at" />: <Words lang="en" :text="scaling.data.last_change" />
         </p>
       </div>
-      <DataTable v-if="scaling.data.tasks" :columns="columns" :rows="scaling.data.tasks">
+      <DataTable v-if="scaling.data.tasks" name="partitions" :columns="columns" :rows="scaling.data.tasks">
         <template #task="{ row }">{{ row.name }}</template>
         <template #worker="{ row }">{{ row.worker_id ?? '–' }}</template>
         <template #events="{ row }">{{ ifKnown(row.events, formatNumber) }}</template>

@@ -14,7 +14,7 @@ import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
 import Causes from './Causes.vue';
 import MovesPanel from './MovesPanel.vue';
-import { useOverviewPage } from './overview-page';
+import { overviewPages, useOverviewPage } from './overview-page';
 import { formatRate, useRates } from './rates';
 
 const live = useLive();
@@ -24,14 +24,20 @@ const programs = computed(() => overview.value?.programs ?? []);
 const rates = useRates(() =>
   programs.value.map(({ id, sums, numbers_of }) => ({ name: id, value: sums.events, time: numbers_of })),
 );
-const columns = computed((): Column[] => [
+type Row = (typeof programs.value)[number];
+const columns = computed((): Column<Row>[] => [
   { name: 'name', title: t('pipelines.titles.one') },
-  { name: 'state', title: t('pipelines.state') },
-  ...['rate', 'events', 'results', 'waiting', 'letters'].map((name): Column => ({
-    name,
-    title: t(`pipelines.numbers.${name}`),
+  { name: 'state', title: t('pipelines.state'), value: (row) => row.health },
+  { name: 'rate', title: t('pipelines.numbers.rate'), kind: 'number', value: (row) => rates.value.get(row.id) },
+  { name: 'events', title: t('pipelines.numbers.events'), kind: 'number', value: (row) => row.sums.events },
+  { name: 'results', title: t('pipelines.numbers.results'), kind: 'number', value: (row) => row.sums.results },
+  {
+    name: 'waiting',
+    title: t('pipelines.numbers.waiting'),
     kind: 'number',
-  })),
+    value: (row) => row.sums.waiting_events + row.sums.waiting_rows,
+  },
+  { name: 'letters', title: t('pipelines.numbers.letters'), kind: 'number', value: (row) => row.sums.dead_letters },
 ]);
 </script>
 
@@ -45,7 +51,13 @@ const columns = computed((): Column[] => [
         <v-btn v-if="session.may('deploy')" to="/rules" color="primary">{{ t('pipelines.write') }}</v-btn>
       </Empty>
       <template v-else>
-        <DataTable :columns="columns" :rows="programs" :key-of="(row) => row.id">
+        <DataTable
+          name="pipelines"
+          :columns="columns"
+          :pages="overviewPages"
+          :rows="programs"
+          :key-of="(row) => row.id"
+        >
           <template #name="{ row }">
             <router-link :to="`/pipelines/${row.id}`" class="font-weight-bold">{{ row.name }}</router-link>
             <div v-if="row.worker_id" class="muted">{{ t('pipelines.on', { worker: row.worker_id }) }}</div>

@@ -4,7 +4,8 @@ import { computed, onScopeDispose, watch } from 'vue';
 import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import { useLive } from '@/api/live';
-import DataTable from '@/controls/DataTable.vue';
+import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { fieldColumns } from '@/controls/csv';
 import Fields from '@/frame/components/Fields.vue';
 import Moment from '@/frame/components/Moment.vue';
 import Panel from '@/frame/components/Panel.vue';
@@ -21,7 +22,11 @@ watch(() => live.tick, sample.reload);
 const renewal = setInterval(() => document.hidden || sample.reload(), 45_000);
 onScopeDispose(() => clearInterval(renewal));
 const rows = computed(() => [...(sample.data?.rows ?? [])].reverse());
-const columns = computed(() => ['time', 'fields'].map((name) => ({ name, title: t(`pipelines.sample.${name}`) })));
+type Row = (typeof rows.value)[number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'time', title: t('pipelines.sample.time'), value: (row) => row.timestamp },
+  { name: 'fields', title: t('pipelines.sample.fields') },
+]);
 </script>
 
 <template>
@@ -37,7 +42,13 @@ const columns = computed(() => ['time', 'fields'].map((name) => ({ name, title: 
       }}
     </p>
     <div v-if="rows.length" class="rows" tabindex="0">
-      <DataTable :columns="columns" :rows="rows">
+      <DataTable
+        name="sample"
+        :columns="columns"
+        :details="fieldColumns(rows)"
+        :partial="sample.data!.seen > rows.length"
+        :rows="rows"
+      >
         <template #time="{ row }"><Moment :time="row.timestamp" precise /></template>
         <template #fields="{ row }"><Fields :fields="row.fields" /></template>
       </DataTable>

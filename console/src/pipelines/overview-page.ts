@@ -3,6 +3,12 @@ import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import { useLive } from '@/api/live';
 import { useOffset } from '@/controls/offset';
+import { offsetPages } from '@/controls/pages';
+
+export const overviewPages = offsetPages(
+  (query) => request('get', '/api/v1/overview', { query }),
+  (page) => page.programs,
+);
 
 /** The part of the overview that the address names. The live stream has the first; others are asked for on its ticks. */
 export function useOverviewPage() {

@@ -16,7 +16,7 @@ export default [
     path: '/rules/:id',
     component: () => import('./EditorPage.vue'),
     props: true,
-    meta: { title: 'rules.titles.editor', right: 'read' },
+    meta: { title: 'rules.titles.editor', right: 'read', texts: ['controls'] },
   },
   {
     path: '/rules/:id/versions',

@@ -5,6 +5,7 @@ import { request } from '@/api/client';
 import type { Shape } from '@/api/types';
 import AskAgain from '@/controls/AskAgain.vue';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { collectPages, offsetPages } from '@/controls/pages';
 import KeyShownOnce from '@/controls/KeyShownOnce.vue';
 import Meter from '@/controls/Meter.vue';
 import { useOffset } from '@/controls/offset';
@@ -32,11 +33,44 @@ const rows = computed(() =>
     use: usage.data?.usage.find(({ tenant_id }) => tenant_id === tenant.id),
   })),
 );
-const columns = computed((): Column[] => [
-  ...['name', 'status', 'pipelines', 'month'].map((name) => ({ name, title: t(`tenants.${name}`) })),
-  { name: 'second', title: t('tenants.second'), kind: 'number' },
+type Row = (typeof rows.value)[number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'name', title: t('tenants.name') },
+  { name: 'status', title: t('tenants.status') },
+  { name: 'pipelines', title: t('tenants.pipelines'), value: (row) => row.use?.active_pipelines },
+  { name: 'month', title: t('tenants.month'), value: (row) => row.use?.events_this_month },
+  {
+    name: 'second',
+    title: t('tenants.second'),
+    kind: 'number',
+    value: (row) => row.quota.max_events_per_second || null,
+  },
   { name: 'actions', title: t('controls.actions'), kind: 'actions' },
 ]);
+const exported = computed((): Column<Row>[] => [
+  { name: 'tier', title: t('controls.export.columns.tier') },
+  {
+    name: 'maxPipelines',
+    title: t('controls.export.columns.pipelineLimit'),
+    value: (row) => row.quota.max_pipelines || null,
+  },
+  {
+    name: 'maxEvents',
+    title: t('controls.export.columns.monthlyLimit'),
+    value: (row) => row.quota.max_events_per_month || null,
+  },
+]);
+const usagePages = offsetPages(
+  (query) => request('get', '/api/v1/admin/usage', { query }),
+  (page) => page.usage,
+);
+async function* pages(signal: AbortSignal) {
+  const uses = new Map((await collectPages(usagePages(signal))).rows.map((use) => [use.tenant_id, use]));
+  yield* offsetPages(
+    (query) => request('get', '/api/v1/tenants', { query }),
+    (page) => page.tenants.map((tenant) => ({ ...tenant, use: uses.get(tenant.id) })),
+  )(signal);
+}
 
 const isAdding = ref(false);
 const limited = shallowRef<Shape<'Tenant'>>();
@@ -56,7 +90,14 @@ async function showKey(tenant: Shape<'Tenant'>): Promise<void> {
     <Trouble v-if="usage.error && !tenants.error" :error="usage.error" :retry="usage.reload" />
     <Panel :title="t('tenants.all')" :asked="tenants" :request="[tenants.request!, usage.request!]" flush>
       <template #actions><AskAgain @click="reload" /></template>
-      <DataTable :columns="columns" :rows="rows" :key-of="(row) => row.id">
+      <DataTable
+        name="tenants"
+        :columns="columns"
+        :details="exported"
+        :pages="pages"
+        :rows="rows"
+        :key-of="(row) => row.id"
+      >
         <template #name="{ row }">
           <strong>{{ row.name }}</strong>
           <div class="muted">{{ row.tier }}</div>

@@ -3,7 +3,7 @@ import { computed, watch } from 'vue';
 import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import { useLive } from '@/api/live';
-import DataTable from '@/controls/DataTable.vue';
+import DataTable, { type Column } from '@/controls/DataTable.vue';
 import Meter from '@/controls/Meter.vue';
 import Page from '@/frame/components/Page.vue';
 import Panel from '@/frame/components/Panel.vue';
@@ -27,7 +27,15 @@ const rows = computed(() => {
     { name: 'streams', used: undefined, limit: quota.max_streams_per_pipeline },
   ];
 });
-const columns = computed(() => ['what', 'use', 'beyond'].map((name) => ({ name, title: t(`usage.${name}`) })));
+type Row = (typeof rows.value)[number];
+const columns = computed((): Column<Row>[] => [
+  { name: 'what', title: t('usage.what'), value: (row) => t(`usage.limits.${row.name}.what`) },
+  { name: 'use', title: t('usage.use'), value: (row) => row.used },
+  { name: 'beyond', title: t('usage.beyond'), value: (row) => t(`usage.limits.${row.name}.beyond`) },
+]);
+const exported = computed((): Column<Row>[] => [
+  { name: 'limit', title: t('controls.export.columns.limit'), value: (row) => row.limit || null },
+]);
 </script>
 
 <template>
@@ -36,7 +44,7 @@ const columns = computed(() => ['what', 'use', 'beyond'].map((name) => ({ name, 
       <v-btn to="/tenants" variant="tonal">{{ t('usage.change') }}</v-btn>
     </template>
     <Panel :title="t('usage.ofTenant')" :asked="usage" flush>
-      <DataTable :columns="columns" :rows="rows">
+      <DataTable name="usage" :columns="columns" :details="exported" :rows="rows">
         <template #what="{ row }"
           ><strong>{{ t(`usage.limits.${row.name}.what`) }}</strong></template
         >

@@ -1,4 +1,4 @@
-import { mdiHelpCircleOutline, mdiReplay } from '@mdi/js';
+import { mdiHelpCircleOutline, mdiReplay, mdiTuneVariant } from '@mdi/js';
 import type { RouteRecordRaw } from 'vue-router';
 
 export default [
@@ -18,8 +18,18 @@ export default [
     meta: {
       title: 'why.titles.replay',
       right: 'read',
-      texts: ['rules'],
+      texts: ['rules', 'controls'],
       navigation: { icon: mdiReplay, section: 'watch', order: 40 },
+    },
+  },
+  {
+    path: '/backtest',
+    component: () => import('./backtest/BacktestPage.vue'),
+    meta: {
+      title: 'why.titles.backtest',
+      right: 'read',
+      texts: ['rules', 'controls'],
+      navigation: { icon: mdiTuneVariant, section: 'build', order: 30 },
     },
   },
 ] satisfies RouteRecordRaw[];

@@ -1,13 +1,22 @@
 <!-- Results and alerts of a trial, some at a time. -->
 <script setup lang="ts">
-import { ref } from 'vue';
+import { computed, ref } from 'vue';
+import { fieldColumns } from '@/controls/csv';
+import ExportButton from '@/controls/ExportButton.vue';
 import Badge from '@/frame/components/Badge.vue';
 import Fields from '@/frame/components/Fields.vue';
 import Moment from '@/frame/components/Moment.vue';
 import { t } from '@/frame/texts';
 import type { Output } from './outputs';
 
-defineProps<{ outputs: Output[] }>();
+const props = defineProps<{ outputs: Output[]; partial?: boolean }>();
+const columns = computed(() => [
+  { name: 'timestamp', title: t('controls.export.columns.time') },
+  { name: 'name', title: t('rules.stream') },
+  { name: 'message', title: t('controls.export.columns.message') },
+  { name: 'severity', title: t('controls.export.columns.severity') },
+  ...fieldColumns(props.outputs),
+]);
 const shown = ref(20);
 </script>
 
@@ -28,6 +37,7 @@ const shown = ref(20);
     <v-btn v-if="outputs.length > shown" variant="text" size="small" color="primary" @click="shown += 200">
       {{ t('rules.results.more', { count: outputs.length - shown }) }}
     </v-btn>
+    <ExportButton name="results" :columns="columns" :rows="outputs" :partial="partial" />
   </div>
 </template>
 

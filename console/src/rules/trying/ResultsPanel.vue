@@ -2,6 +2,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { request } from '@/api/client';
+import ExportButton from '@/controls/ExportButton.vue';
 import Empty from '@/frame/components/Empty.vue';
 import Panel from '@/frame/components/Panel.vue';
 import { formatNumber } from '@/frame/numbers';
@@ -15,6 +16,11 @@ import { useTrial, withoutBulk } from './trial';
 const props = defineProps<{ source: string; sample?: Sample }>();
 const run = useTrial(() => request('post', '/api/v1/sandbox/run', { body: { source: props.source, ...props.sample } }));
 const outputs = computed(() => (run.data ? outputsOf(run.data) : []));
+const columns = computed(() => [
+  { name: 'name', title: t('rules.stream') },
+  { name: 'rows_in', title: t('rules.results.in') },
+  { name: 'rows_out', title: t('rules.results.out') },
+]);
 </script>
 
 <template>
@@ -42,7 +48,8 @@ const outputs = computed(() => (run.data ? outputsOf(run.data) : []));
             </tr>
           </tbody>
         </v-table>
-        <OutputList :outputs="outputs" />
+        <ExportButton name="streams" class="mt-n3" :columns="columns" :rows="run.data.streams" />
+        <OutputList :outputs="outputs" :partial="run.data.truncated" />
         <p class="muted">{{ t('rules.results.fromEmpty') }}</p>
       </template>
     </div>

@@ -16,9 +16,8 @@ import { usePipelines } from '../pipelines';
 import RecordingNote from './RecordingNote.vue';
 import { eventsOf, formatOf, isTable, linesOf, sampleBytesMax, type Sample } from './sample';
 
-const props = defineProps<{ own?: string }>();
+const props = withDefaults(defineProps<{ own?: string; latestCount?: number }>(), { latestCount: 1000 });
 const emit = defineEmits<{ taken: [sample: Sample | undefined] }>();
-const latestCount = 1000;
 const shownLines = 20;
 
 const pipelines = usePipelines();
@@ -26,7 +25,7 @@ const origin = useQuery('sample', props.own ?? '');
 const origins = computed(() => [...(props.own ? [] : [{ value: '', title: '–' }]), ...pipelines.items.value]);
 const minutes = useQuery('minutes');
 const stretches = computed(() => [
-  { value: '', title: t('rules.sample.latest', { count: latestCount }) },
+  { value: '', title: t('rules.sample.latest', { count: props.latestCount }) },
   ...[5, 15, 60].map((count) => ({ value: String(count), title: t('rules.sample.minutes', { count }) })),
 ]);
 const now = ref(Date.now());
@@ -41,7 +40,7 @@ const chooser = ref<HTMLInputElement>();
 const recording = useAnswer(() => {
   if (file.value || !origin.value) return null;
   const ms = Number(minutes.value) * 60_000;
-  const query = ms > 0 ? { from: isoTime(now.value - ms) } : { limit: latestCount };
+  const query = ms > 0 ? { from: isoTime(now.value - ms) } : { limit: props.latestCount };
   return request('get', '/api/v1/pipelines/{id}/recording', { path: { id: origin.value }, query });
 });
 
@@ -59,7 +58,7 @@ const sample = computed((): Sample | undefined => {
   };
 });
 const lines = computed(() => (hasTable.value ? [] : linesOf(sample.value?.events ?? '')));
-watch(sample, (taken) => emit('taken', taken));
+watch(sample, (taken) => emit('taken', taken), { immediate: true });
 
 async function take(given: File | undefined): Promise<void> {
   if (!given) return;

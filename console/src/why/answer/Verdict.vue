@@ -39,6 +39,14 @@ const verdict = computed(() => {
     </div>
     <pre v-if="answer.pattern" class="block">{{ answer.pattern }}</pre>
 
+    <section v-if="answer.nearest_miss" class="nearest" data-test="nearest">
+      <h3>
+        {{ t(answer.pattern ? 'why.nearestSteps' : 'why.nearest', { count: answer.nearest_miss.steps_matched }) }}
+      </h3>
+      <p class="mb-1"><Words lang="en" :text="answer.nearest_miss.summary" /></p>
+      <EventLine :event="answer.nearest_miss.event" :reasons="answer.nearest_miss.reasons" />
+    </section>
+
     <section v-if="!matched && answer.changes.length" class="changes" data-test="changes">
       <h3>{{ t('why.wouldHave') }}</h3>
       <ol>
@@ -97,6 +105,10 @@ h3 {
   margin-bottom: 4px;
   font-size: inherit;
   font-weight: 600;
+}
+.nearest {
+  padding: 4px 14px;
+  border-left: 3px solid rgb(var(--v-theme-warning));
 }
 .changes {
   padding: 10px 14px;

@@ -118,7 +118,7 @@ async function replay(): Promise<void> {
         >
           <div v-if="run.data" class="stack">
             <RunSummary :run="run.data" />
-            <OutputList :outputs="outputsOf(run.data)" />
+            <OutputList :outputs="outputsOf(run.data)" :partial="run.data.truncated || recording.data?.truncated" />
           </div>
         </Panel>
       </template>
