@@ -166,6 +166,7 @@ class Routes(Program):
                        "POST /api/v1/sandbox/infer": {"events": "T {v: 1}"},
                        "POST /api/v1/sandbox/run": {"source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/sandbox/whynot": {"source": SOURCE, "events": "T {v: 1}", "rule": "S"},
+                       "POST /api/v1/sandbox/backtest": {"source": SOURCE, "events": "@0s T {v: 1}\n@9s T {v: 1}", "incidents": "start,end\n1970-01-01,1970-01-01\n"},
                        "POST /api/v1/sandbox/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/sandbox/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
                        "POST /api/v1/pipelines/{id}/scale": {"partitions": 2},
