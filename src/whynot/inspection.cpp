@@ -427,6 +427,12 @@ void Inspection::conclude(Answer& answer) {
         "the search with --around",
         subsets_looked_at_));
   }
+  if (matches_counted_ > 0) {
+    answer.notes.push_back(
+        fmt::format("{} stopped matches were only counted, so a nearer miss may exist. Hint: narrow the search with "
+                    "--where or --around",
+                    matches_counted_));
+  }
   if (!compares_all()) {
     answer.notes.push_back(fmt::format(
         "after {} comparisons, rejected events were examined for only {} partial matches at a time, so a nearer miss "

@@ -194,6 +194,9 @@ Result<Answer> investigate(const Case& of, const Question& question) {
     answer.matches = std::move(real.matches);
     answer.matches_seen = real.matches_seen;
     answer.has_too_many_matches = real.has_too_many_matches;
+    for (std::string& note : real.notes) {
+      if (std::ranges::find(answer.notes, note) == answer.notes.end()) answer.notes.push_back(std::move(note));
+    }
   } else {
     VARPULIS_TRY(matches, inspect(of, program, {}, question.rule, setting, slack, answer));
   }

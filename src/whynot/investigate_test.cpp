@@ -372,6 +372,7 @@ TEST(WhyNot, a_rule_that_gives_very_many_matches) {
   const Answer stopped = ask("stream R = A as a -> B as b .within(5m) .selection(any) .where(a.u > 1) .emit()\n", events);
   EXPECT_FALSE(stopped.has_come_out());
   EXPECT_EQ(stopped.matches_seen, 90'000U);
+  EXPECT_NE(render_text(stopped).find("note: 80000 stopped matches were only counted"), std::string::npos);
   EXPECT_EQ(first_change(stopped), "if `a.u > 1` had held: 1 is equal to 1");
 }
 
