@@ -26,13 +26,15 @@ Result<backtest::Question> backtest_question(const Trial& trial, const backtest:
   if (!table.text->starts_with('{') && !table.text->starts_with('[')) table.format = &codec::csv_format();
   VARPULIS_TRY(backtest::Incidents incidents, backtest::read_incidents(std::move(table)));
   VARPULIS_TRY(std::optional<std::string> split, trial.body.text_if_given("split"));
+  std::vector<codec::TimeWords> words(1);  // the default, for event types without `@time`
+  words.insert(words.end(), events.times.begin(), events.times.end());
   return backtest::Question{.program = program,
                             .written = plan,
                             .grid = std::move(grid),
                             .incidents = std::move(incidents),
                             .rules = strings_of_trial(trial, "rules"),
                             .split = std::move(split),
-                            .notation = {.words = events.times, .unit = events.decode.time_unit}};
+                            .notation = {.words = std::move(words), .unit = events.decode.time_unit}};
 }
 
 }  // namespace
