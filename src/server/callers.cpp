@@ -99,7 +99,7 @@ std::optional<net::HttpAnswer> check_administrator_key(const Secret& expected, s
 std::optional<net::HttpAnswer> check_ticket(const Services& services, const Route& route, std::string_view ticket,
                                             Call& call) {
   call.move = services.directory.move(tenancy::hash_of(ticket));
-  if (!call.move || call.move->is_arrival() != route.former_path.starts_with(arrivals_path))
+  if (!call.move || call.move->is_arrival() != route.path.starts_with("/api/v1/moves/incoming/"))
     return refusal(401, "unknown_move",
                    "unknown move ticket. Hint: check `varpulis moves` on both servers, and start the move again with "
                    "`varpulis move` if it was aborted");
