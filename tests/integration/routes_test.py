@@ -61,6 +61,14 @@ def new_alert(tenant: Tenant) -> str:
     return str(tenant.call("GET", "/alerts").json["alerts"][0]["id"])
 
 
+def new_alert_group(tenant: Tenant) -> str:
+    return str(tenant.call("GET", f"/alerts/{new_alert(tenant)}").json["alert"]["group"])
+
+
+def new_silence(tenant: Tenant) -> str:
+    return str(tenant.call("POST", "/silences", {"rule": tenant.name, "duration": "1h"}).json["id"])
+
+
 def new_move(tenant: Tenant) -> str:
     """Of which the source has its copy: the target saves no checkpoint."""
     program = tenant.api.deploy(SOURCE, new_name(), x_api_key=tenant.key)
@@ -102,6 +110,8 @@ NAMED: dict[str, Callable[[Tenant], str]] = {
     "/api/v1/pipelines/{id}": new_program,
     "/api/v1/overview/{id}": new_program,
     "/api/v1/alerts/{id}": new_alert,
+    "/api/v1/alert-groups/{id}": new_alert_group,
+    "/api/v1/silences/{id}": new_silence,
     "/api/v1/cluster/pipeline-groups/{id}": new_group,
     "/api/v1/moves/{id}": new_move,
     "/api/v1/backups/{id}": new_backup,
@@ -123,7 +133,7 @@ def values() -> dict[str, Any]:
     """What members of requests are, by their names, where any text or number would not do."""
     return {"name": new_name(), "username": new_name(), "admin_username": new_name(), "email": f"{new_name()}@example.org",
             "password": PASSWORD, "admin_password": PASSWORD, "current_password": PASSWORD, "new_password": PASSWORD,
-            "source": SOURCE, "vpl": SOURCE, "vpl_source": SOURCE, "role": "viewer", "scopes": "read", "expires_in": "1d"}
+            "source": SOURCE, "vpl": SOURCE, "vpl_source": SOURCE, "role": "viewer", "scopes": "read", "expires_in": "1d", "duration": "1h"}
 
 
 class Caller(NamedTuple):
