@@ -1,5 +1,6 @@
 // How large the first view is, how soon it can be used, and how a list of 100,000 alerts scrolls.
 import { loadavg } from 'node:os';
+import type { Locator } from '@playwright/test';
 import { expect, test } from '../tests/fixture';
 import { bytesLoaded, hot, reading } from '../tests/fixture/plant';
 
@@ -82,5 +83,22 @@ test('size and speed', async ({ page, context, north, signIn }) => {
   await report('at the pace of a wheel, 120 pixels each', -120, frames);
   await browser.send('HeapProfiler.collectGarbage');
   console.log(`heap with all of them: ${((await browser.send('Runtime.getHeapUsage')).usedSize / 1e6).toFixed(1)} MB`);
+
+  const groups = page.locator('[data-test=alert-group]').first();
+  const rule = page.locator('[data-test=alert-rule]');
+  const time = async (what: string, control: Locator, result: Locator) => {
+    const begun = performance.now();
+    await control.dispatchEvent('click');
+    await result.waitFor();
+    console.log(`${what}: ${(performance.now() - begun).toFixed(0)} ms`);
+  };
+  const link = (name: string) => page.getByRole('link', { name, exact: true });
+  await time('first page of 100,000 groups', link('Groups'), groups);
+  await time('summary by rule', link('List'), rule.getByText('100,000 open'));
+  await time(
+    'acknowledging all',
+    rule.getByRole('button', { name: 'Acknowledge' }),
+    rule.getByText('100,000 acknowledged'),
+  );
   console.log(`load of the machine in the last minute: ${loadavg()[0].toFixed(1)}`);
 });

@@ -14,10 +14,13 @@ import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
 import { rowOf } from './alert';
 import EventItem from './EventItem.vue';
+import History from './History.vue';
 import { courseOf, takenEvents } from './lanes';
 import { replayOf, whyNotOf } from './onward';
 import Outcome from './Outcome.vue';
+import { followAlerts } from './revision';
 import Severity from './Severity.vue';
+import State from './State.vue';
 import Steps from './Steps.vue';
 import Timeline from './Timeline.vue';
 
@@ -27,6 +30,7 @@ const router = useRouter();
 const session = useSession();
 
 const asked = useAnswer(() => request('get', '/api/v1/alerts/{id}', { path: { id: props.id } }));
+followAlerts(asked);
 const link = computed(() => location.origin + router.resolve(route.fullPath).href);
 
 const details = computed(() => asked.data);
@@ -47,7 +51,7 @@ const ways = computed(() =>
 );
 
 const chosen = useQuery('event');
-watch([chosen, details], async () => {
+watch([chosen, () => details.value?.alert.id], async () => {
   await nextTick();
   document.getElementById(`event-${chosen.value}`)?.scrollIntoView({ block: 'nearest' });
 });
@@ -59,6 +63,7 @@ watch([chosen, details], async () => {
     <template v-if="details" #lead>
       <div class="row origin">
         <Severity :severity="details.alert.severity" />
+        <State :state="details.alert.state" :silenced="details.alert.silenced" />
         <Moment :time="details.alert.timestamp" dated />
         <span>
           {{ t('alerts.rule') }}
@@ -90,6 +95,7 @@ watch([chosen, details], async () => {
     <Empty v-if="asked.error?.status === 404" :icon="mdiBellOffOutline" :text="t('alerts.gone')" />
     <Panel v-else-if="!details" :title="t('alerts.events')" :asked="asked" />
     <template v-else>
+      <History :alert="details.alert" @changed="asked.reload" />
       <Panel
         v-if="course"
         :title="t(details.match!.timed_out ? 'alerts.timeline.timedOut' : 'alerts.timeline.title')"

@@ -4,18 +4,23 @@ export const rowHeight = 60;
 </script>
 
 <script setup lang="ts">
+import { t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
 import type { Row } from './alert';
 import Severity from './Severity.vue';
 
 defineProps<{ row: Row }>();
+const originOf = ({ state, silenced, rule, key, pipeline }: Row) =>
+  [state !== 'open' && t(`alerts.states.${state}`), silenced && t('alerts.states.silenced'), rule, key, pipeline]
+    .filter(Boolean)
+    .join(' · ');
 </script>
 
 <template>
   <router-link :to="`/alerts/${row.id}`" class="alert-row" :style="{ height: `${rowHeight}px` }" data-test="alert">
-    <span class="text">{{ row.text }}</span>
+    <span class="text" :class="{ handled: row.state !== 'open' }">{{ row.text }}</span>
     <Severity :severity="row.severity" class="severity" />
-    <span class="origin muted">{{ [row.rule, row.key, row.pipeline].filter(Boolean).join(' · ') }}</span>
+    <span class="origin muted">{{ originOf(row) }}</span>
     <time class="muted" :datetime="row.timestamp">{{ formatTime(row.timestamp) }}</time>
   </router-link>
 </template>
@@ -45,6 +50,10 @@ a.alert-row[href] {
 .text {
   grid-column: 1 / 3;
   font-weight: 500;
+}
+.handled {
+  color: var(--muted);
+  font-weight: 400;
 }
 .severity {
   justify-self: end;

@@ -2,42 +2,26 @@
 <script setup lang="ts">
 import { mdiMagnify, mdiTuneVariant } from '@mdi/js';
 import { computed, reactive, ref, watch } from 'vue';
-import { useAnswer } from '@/api/answer';
-import { request } from '@/api/client';
-import { useLive } from '@/api/live';
 import { setQuery } from '@/frame/address';
 import Choice from '@/frame/components/Choice.vue';
 import TimeField from '@/frame/components/TimeField.vue';
 import { t } from '@/frame/texts';
 import type { Search } from './alert';
+import { severityItems, stateItems, usePipelineItems } from './choices';
 
 const props = defineProps<{ search: Required<Search>; rules: string[] }>();
-const live = useLive();
 const typed = reactive({ ...props.search });
 watch(
   () => props.search,
   (now) => Object.assign(typed, now),
 );
 
-// The live overview has a first page of pipelines only.
-const all = useAnswer(() =>
-  live.overview?.pagination.has_more ? request('get', '/api/v1/pipelines', { query: { limit: 1000 } }) : null,
-);
-const pipelines = computed(() => {
-  const known = (all.data?.pipelines ?? live.overview?.programs ?? []).map(({ id, name }) => ({
-    value: id,
-    title: name,
-  }));
-  const isKnown = !typed.pipeline || known.some(({ value }) => value === typed.pipeline);
-  return [
-    { value: '', title: t('alerts.search.all') },
-    ...known.sort((a, b) => a.title.localeCompare(b.title)),
-    ...(isKnown ? [] : [{ value: typed.pipeline, title: typed.pipeline }]),
-  ];
-});
+const pipelines = usePipelineItems(() => typed.pipeline);
 
 /** On a telephone, where all fields would fill the screen. */
-const showsAll = ref(Object.entries(props.search).some(([name, value]) => name !== 'value' && value !== ''));
+const showsAll = ref(
+  Object.entries(props.search).some(([name, value]) => name !== 'value' && name !== 'group' && value !== ''),
+);
 const isNarrowed = computed(() => Object.values(props.search).some(Boolean));
 const isBackwards = computed(() => Date.parse(typed.from) > Date.parse(typed.until));
 
@@ -49,7 +33,6 @@ const clear = () => setQuery(Object.fromEntries(Object.keys(typed).map((name) =>
   <form role="search" :class="{ folded: !showsAll }" @submit.prevent="submit">
     <v-text-field
       v-model="typed.value"
-      class="value"
       :label="t('alerts.search.value')"
       :placeholder="t('alerts.search.valueHint')"
       persistent-placeholder
@@ -80,6 +63,20 @@ const clear = () => setQuery(Object.fromEntries(Object.keys(typed).map((name) =>
       spellcheck="false"
       autocapitalize="off"
     />
+    <div class="further pair">
+      <Choice
+        v-model="typed.state"
+        :label="t('alerts.columns.state')"
+        :items="stateItems(typed.state)"
+        @change="submit"
+      />
+      <Choice
+        v-model="typed.severity"
+        :label="t('alerts.columns.severity')"
+        :items="severityItems(typed.severity)"
+        @change="submit"
+      />
+    </div>
     <TimeField v-model="typed.from" class="further" :label="t('alerts.search.from')" />
     <TimeField
       v-model="typed.until"
@@ -99,6 +96,7 @@ const clear = () => setQuery(Object.fromEntries(Object.keys(typed).map((name) =>
         @click="showsAll = true"
         >{{ t('alerts.search.more') }}</v-btn
       >
+      <span v-if="search.group" class="muted">{{ t('alerts.search.oneGroup') }}</span>
     </div>
   </form>
 </template>
@@ -114,10 +112,10 @@ form {
   border-radius: 10px;
   background: rgb(var(--v-theme-surface));
 }
-@media (min-width: 1480px) {
-  .value {
-    grid-column: span 2;
-  }
+.pair {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  gap: 12px;
 }
 @media (max-width: 599px) {
   .folded .further {

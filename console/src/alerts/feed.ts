@@ -16,6 +16,8 @@ export interface FeedState {
   kept: Kept | undefined;
   /** The tenant's newest alert when newer ones were last asked for. */
   askedUpTo: string | undefined;
+  /** The overview's `alerts_revision` when the states of the rows were read. */
+  revision?: number;
 }
 
 export interface FeedOptions {
@@ -31,6 +33,7 @@ export interface FeedOptions {
 export function useFeed({ search, liveRows, isHeld, restored }: FeedOptions) {
   const live = useLive();
   const newest = () => live.overview?.newest_alert ?? undefined;
+  const revision = () => live.overview?.alerts_revision;
   const blank: FeedState = { rows: undefined, next: undefined, kept: undefined, askedUpTo: undefined };
   const feed = shallowReactive({
     ...(restored ?? blank),
@@ -41,6 +44,8 @@ export function useFeed({ search, liveRows, isHeld, restored }: FeedOptions) {
   });
   let control = new AbortController();
   let olderWanted = 0;
+  let refreshPause: ReturnType<typeof setTimeout> | undefined;
+  const isOutdated = computed(() => feed.rows !== undefined && feed.revision !== revision());
 
   const requestOf = (more: { before?: string; after?: string; limit: number }) =>
     request('get', '/api/v1/alerts', { query: { ...search(), ...more } });
@@ -54,8 +59,25 @@ export function useFeed({ search, liveRows, isHeld, restored }: FeedOptions) {
   }
 
   async function loadFirst(): Promise<void> {
-    const askedUpTo = newest();
-    Object.assign(feed, await ask({ limit: liveRows }), { askedUpTo, hasNewer: false });
+    const asOf = { askedUpTo: newest(), revision: revision(), hasNewer: false };
+    Object.assign(feed, await ask({ limit: liveRows }), asOf);
+  }
+
+  /** Reads the first rows again for their states. The pause limits what a slow search costs a busy server. */
+  async function refresh(): Promise<void> {
+    const asOf = { askedUpTo: newest(), revision: revision(), hasNewer: false };
+    const begun = performance.now();
+    let { rows, next } = await ask({ limit: liveRows });
+    while (next !== undefined && rows.length < liveRows) {
+      const page = await ask({ before: next, limit: liveRows - rows.length });
+      [rows, next] = [rows.concat(page.rows), page.next];
+    }
+    if (!isHeld()) Object.assign(feed, { rows, next }, asOf);
+    const pauseMs = Math.min(15_000, 1000 + 10 * (performance.now() - begun));
+    refreshPause = setTimeout(() => {
+      refreshPause = undefined;
+      void catchUp();
+    }, pauseMs);
   }
 
   async function loadNewer(rows: Row[]): Promise<void> {
@@ -84,6 +106,7 @@ export function useFeed({ search, liveRows, isHeld, restored }: FeedOptions) {
   function nextStep(): (() => Promise<void>) | undefined {
     const { rows } = feed;
     if (!rows) return loadFirst;
+    if (isOutdated.value && !isHeld() && refreshPause === undefined) return refresh;
     const isBehind = live.overview !== undefined && newest() !== feed.askedUpTo;
     if (isBehind && !(feed.hasNewer && isHeld())) return () => loadNewer(rows);
     const wanted = Math.min(Math.max(olderWanted, liveRows), rowsMax);
@@ -121,13 +144,16 @@ export function useFeed({ search, liveRows, isHeld, restored }: FeedOptions) {
   }
 
   watch(() => JSON.stringify(search()), restart);
-  watch([newest, () => live.trouble, isHeld], catchUp, { immediate: true });
+  watch([newest, revision, () => live.trouble, isHeld], catchUp, { immediate: true });
   // Alerts go with their pipeline.
   watch(
     () => live.overview?.total,
     (now = Infinity, before = 0) => now < before && restart(),
   );
-  onScopeDispose(() => control.abort());
+  onScopeDispose(() => {
+    control.abort();
+    clearTimeout(refreshPause);
+  });
 
-  return { feed, request: computed(() => requestOf({ limit: liveRows })), need, restart, retry: catchUp };
+  return { feed, isOutdated, request: computed(() => requestOf({ limit: liveRows })), need, restart, retry: catchUp };
 }
