@@ -9,6 +9,7 @@ import HealthBadge from '@/frame/components/HealthBadge.vue';
 import Page from '@/frame/components/Page.vue';
 import Panel from '@/frame/components/Panel.vue';
 import Words from '@/frame/components/Words.vue';
+import { stateOf } from '@/frame/health';
 import { formatNumber } from '@/frame/numbers';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
@@ -27,7 +28,7 @@ const rates = useRates(() =>
 type Row = (typeof programs.value)[number];
 const columns = computed((): Column<Row>[] => [
   { name: 'name', title: t('pipelines.titles.one') },
-  { name: 'state', title: t('pipelines.state'), value: (row) => row.health },
+  { name: 'state', title: t('pipelines.state'), value: stateOf },
   { name: 'rate', title: t('pipelines.numbers.rate'), kind: 'number', value: (row) => rates.value.get(row.id) },
   { name: 'events', title: t('pipelines.numbers.events'), kind: 'number', value: (row) => row.sums.events },
   { name: 'results', title: t('pipelines.numbers.results'), kind: 'number', value: (row) => row.sums.results },
