@@ -200,6 +200,12 @@ class StoredServers(Program):
         (match,) = api.call("GET", "/api/v1/alerts?value=ip%3D203.0.113.7").json["alerts"]
         self.assertEqual([each["event_type"] for each in api.call("GET", f"/api/v1/alerts/{match['id']}").json["events"]], ["Failed", "Login"])
 
+    def test_a_recording_is_loaded(self) -> None:
+        (example,) = STORED.glob("*/recording.tar.gz")
+        unpack(example, self.folder.name)
+        events = Api(self, "--state-dir", "state").call("GET", "/api/v1/pipelines/rules/recording").json["events"]
+        self.assertEqual([json.loads(line)["data"]["v"] for line in events.splitlines()], [1, 2, 3])
+
     def test_a_cluster_goes_on_from_its_directory_its_stream_and_the_disks_of_its_workers(self) -> None:
         """Each pipeline has taken 1 and 2: one is in a checkpoint, the other in the journal alone. `local` is on w2."""
         (example,) = STORED.glob("*/cluster.tar.gz")
