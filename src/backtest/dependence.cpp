@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "catalog/row_limit.h"
+
 namespace varpulis::backtest {
 namespace {
 
@@ -26,6 +28,15 @@ bool has_positional_call(const vpl::TreeNode& node) {
     if (text != nullptr) return *text == "now" || *text == "random" || *text == "uuid";
     return std::ranges::any_of(field.nodes, has_positional_call);
   });
+}
+
+/// The window into which the planner may have pushed the limit of operator `op`, or else `op`.
+std::size_t first_limited_operator(const plan::Stage& stage, std::size_t op) {
+  for (std::size_t i = op + 1; i-- > 0;) {
+    if (dynamic_cast<const catalog::RowLimitSpec*>(stage.operators[i].spec.get()) == nullptr) break;
+    if (stage.operators[i].name == "window") return i;
+  }
+  return op;
 }
 
 }  // namespace
@@ -112,7 +123,7 @@ std::size_t Dependence::operator_of(const plan::Stage& stage, const vpl::Call& c
   if (descriptor == nullptr || descriptor->traits.setting) return 0;
   std::size_t before = 0;
   for (std::size_t op = 0; op < stage.operators.size(); ++op) {
-    if (stage.operators[op].at == call.at) return op;
+    if (stage.operators[op].at == call.at) return first_limited_operator(stage, op);
     if (stage.operators[op].at < call.at) before = op;
   }
   return call.name.text == "aggregate" ? before : 0;  // which is fused with its window
