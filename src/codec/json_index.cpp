@@ -43,7 +43,10 @@ bool skip_json_number(const char*& at) {
   at += *at == '-' ? 1 : 0;
   const char* const digits = at;
   if (!skip_json_digits(at) || (*digits == '0' && at > digits + 1)) return false;
-  if (*at == '.' && !skip_json_digits(++at)) return false;
+  if (*at == '.') {
+    ++at;
+    if (!skip_json_digits(at)) return false;
+  }
   if ((*at | 0x20) != 'e') return true;
   at += at[1] == '+' || at[1] == '-' ? 2 : 1;
   return skip_json_digits(at);

@@ -383,7 +383,7 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool 
     rank = rank_of(special);
   }
   if (!options_.time_field.empty() && key.size() == options_.time_field.size() &&
-      same_bytes(key.data(), options_.time_field))
+      same_bytes(&key.front(), options_.time_field))
     rank = rank_of_time_field;
   const bool is_beside_data = !holds_fields && is_field_beside_data(key);
   if (rank >= 0) {

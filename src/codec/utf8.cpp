@@ -50,7 +50,7 @@ bool is_utf8_scalar(std::string_view text) {
 [[VARPULIS_WIDE]] bool is_utf8_vectorized(std::string_view text) {
   constexpr std::size_t step = wide::Utf8Validator::block_bytes;
   wide::Utf8Validator validator;
-  for (; text.size() >= step; text.remove_prefix(step)) validator.add(text.data());
+  for (; text.size() >= step; text.remove_prefix(step)) validator.add(&text.front());
   char tail[step] = {};  // the zeros expose a truncated last character
   std::memcpy(tail, text.data(), text.size());
   validator.add(tail);

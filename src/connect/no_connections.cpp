@@ -64,6 +64,7 @@ OpenedSink open_s3_sink(const ConnectorSettings& settings, const SinkHost& /*hos
 OpenedSink open_email_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_http_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_http_sink(const ConnectorSettings& settings, const SinkHost& /*host*/, RowText /*text*/) { return no_network(settings.connector); }
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the real definition moves it
 OpenedSink open_http_array_sink(const ConnectorSettings& settings, const SinkHost& /*host*/, RowText /*text*/,
                                 std::size_t /*rows_max*/) {
   return no_network(settings.connector);
