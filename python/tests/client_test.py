@@ -50,6 +50,7 @@ class Client(Program):
         client = varpulis.Client(api.url, KEY, retries=1)
         self.assertRaisesRegex(varpulis.ApiError, "wher", client.deploy, "bad", "stream S = T .wher(1)")
         pipeline = client.deploy("hot", RULE)
+        self.assertRaisesRegex(varpulis.InputError, "time='ts'", pipeline.send, {"event_type": "T", "ts": "2026-03-02"})
         with pipeline.results(timeout=60) as results:
             outputs = pipeline.send([{"v": 2}, {"v": 3}], event_type="T").outputs
             self.assertEqual([next(results), next(results)], outputs)

@@ -55,9 +55,13 @@ class Installation(unittest.TestCase):
         self.pip("pyarrow", "nbclient", "ipykernel")
         notebook = self.directory / "notebook.ipynb"
         notebook.write_bytes((ROOT / "examples/python/machine_temperature.ipynb").read_bytes())
-        self.call(self.python.with_name("jupyter-execute"), "--inplace", notebook, PATH=f"{self.python.parent}:{os.environ['PATH']}")
-        outputs = [output.get("data", {}) for cell in json.loads(notebook.read_text())["cells"] for output in cell.get("outputs", [])]
-        self.assertTrue(any("image/svg+xml" in output for output in outputs))
+        data = ROOT / os.environ.get("NAB_DATA", "data")
+        self.call(self.python.with_name("jupyter-execute"), "--inplace", notebook, NAB_DATA=str(data), PATH=f"{self.python.parent}:{os.environ['PATH']}")
+        outputs = [output for cell in json.loads(notebook.read_text())["cells"] for output in cell.get("outputs", [])]
+        self.assertTrue(any("image/svg+xml" in output.get("data", {}) for output in outputs))
+        if not (data / "machine_temperature_system_failure.csv").exists():
+            self.skipTest(f"the notebook passed only on generated data, because {data} lacks the NAB file")
+        self.assertNotIn("GENERATED", str(outputs))
 
     def test_git_url_on_the_oldest_python(self):
         self.install(OLDEST, f"git+{ROOT.as_uri()}")

@@ -20,6 +20,7 @@ from ._inputs import ArrowStreamable, checked_events, option_text
 from ._values import Encoder, Event
 
 _BATCH_BYTES_MAX = 4 << 20
+_TIME_KEYS = ("@timestamp", "UtcTime", "TimeCreated", "ts", "time")
 
 
 @dataclasses.dataclass
@@ -47,6 +48,11 @@ def _envelope(event: Mapping[str, Any], event_type: str | None, time: str | None
     name = fields.pop("_event_type", None) or fields.pop("event_type", None) or event_type or fields.pop("type")
     if time is None:
         moment = fields.pop("_timestamp" if "_timestamp" in fields else "timestamp", None)
+        if moment is None and (found := [key for key, value in fields.items() if key in _TIME_KEYS or isinstance(value, dt.datetime)]):
+            raise InputError(f"an event has no `timestamp`, and a server does not detect the time field. "
+                             f"Hint: pass time={found[0]!r}, or time='none' for the arrival time")
+    elif time == "none":
+        moment = None
     elif (moment := fields.get(time)) is None:
         raise InputError(f"an event has no time in `{time}`. Hint: its keys are {list(event)}")
     return {"event_type": name, **({} if moment is None else {"timestamp": moment}), "fields": fields}
