@@ -20,6 +20,8 @@ stage_slow() {
   trap 'configure ci -U "VARPULIS_ONNX_*"; rm -f build/release/apps/varpulis/varpulis_onnx.so build/release/maps/varpulis_onnx.so.map' EXIT
   configure ci -U 'VARPULIS_ONNX_*' -DVARPULIS_ONNX_ROOT="$PWD/build/onnx"
   build ci product test_drivers
+  . tools/dev/shared/wheel.sh
+  python_package
   suite ci --tier slow
 }
 
