@@ -30,11 +30,12 @@ async function alertsInWords(running: string, source: string, sample?: Sample): 
   );
 }
 
-/** The id of the new pipeline, if the author agrees. */
-export async function deployPipeline(name: string, source: string): Promise<string | undefined> {
-  const deployed = await confirmAndSend(request('post', '/api/v1/pipelines', { body: { name, source } }), {
+/** The id of the new pipeline, if the author agrees. `backfill` describes history that the caller then has to send. */
+export async function deployPipeline(name: string, source: string, backfill?: string): Promise<string | undefined> {
+  const body = { name, source, backfill: backfill ? true : undefined };
+  const deployed = await confirmAndSend(request('post', '/api/v1/pipelines', { body }), {
     title: t('rules.deploy.newTitle', { name }),
-    text: t('rules.deploy.newText'),
+    text: backfill ?? t('rules.deploy.newText'),
     action: t('rules.deploy.action'),
   });
   if (deployed) notify(t('rules.deploy.done', { name }));

@@ -4,6 +4,7 @@ import Panel from '@/frame/components/Panel.vue';
 import Words from '@/frame/components/Words.vue';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
+import DropZone from '@/start/DropZone.vue';
 
 const session = useSession();
 const example = `stream Hot = Reading
@@ -14,8 +15,9 @@ const example = `stream Hot = Reading
 <template>
   <Panel :title="t('shift.first.title')">
     <div v-if="session.may('deploy')" class="stack">
+      <DropZone />
       <div>
-        <v-btn color="primary" to="/rules">{{ t('shift.first.write') }}</v-btn>
+        <v-btn variant="tonal" to="/rules">{{ t('shift.first.write') }}</v-btn>
       </div>
       <p><Words :text="t('shift.first.file')" /></p>
       <pre class="block" tabindex="0">{{ example }}</pre>

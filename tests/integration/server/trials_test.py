@@ -44,6 +44,33 @@ class Served(Program):
         self.assertEqual(list(reference.complaints(answer, shape)), [], answer)
 
 
+class Inference(Served):
+    def test_a_spreadsheet_export(self) -> None:
+        text = "Datum;Uhrzeit;Öl (°C);Preis\n04.03.2025;09:00;73,5;3,50 €\n03.03.2025;09:00;72,5;2,50 €\n02.03.2025;09:00;71,5;1,50 €\n"
+        for encoding in ("utf-8-sig", "utf-16", "cp1252"):
+            events = "data:application/octet-stream;base64," + base64.b64encode(text.encode(encoding)).decode()
+            read = self.ask("/sandbox/infer", events=events, format="csv", event_type="Hall", time_zone="Europe/Berlin")
+            self.assertEqual((read["time_field"], read["has_times"], len(read["events"])), ("Datum,Uhrzeit", True, 3))
+            self.assertEqual(read["events"][0], {"event_type": "Hall", "timestamp": "2025-03-02T08:00:00Z",
+                                                 "fields": {"Datum": "02.03.2025", "Uhrzeit": "09:00", "Öl (°C)": 71.5, "Preis": 1.5}})
+            self.assertIn("`Öl (°C)`: float", read["declarations"])
+        self.assert_documented("/sandbox/infer", read)
+
+    def test_corrections(self) -> None:
+        read = self.ask("/sandbox/infer", events="x;y;z\nat;zip;kg\n2 3 25;1234;1,234\n", format="csv", event_type="T", header_line=2,
+                        time_field="at", time_format="%d %m %y", decimal="point", columns=[{"name": "zip", "type": "str"}])
+        self.assertEqual(read["events"], [{"event_type": "T", "timestamp": "2025-03-02T00:00:00Z", "fields": {"at": "2 3 25", "zip": "1234", "kg": 1234}}])
+        read = self.ask("/sandbox/infer", events='{"type": "refund"}\n{broken\n', event_type="T", type_field="none")
+        self.assertEqual((read["events"][0]["event_type"], read["has_times"], read["bad_records"][0]["line"]), ("T", False, 2))
+        self.assertIn("Mars/Olympus", self.ask("/sandbox/infer", 400, events=READINGS, time_zone="Mars/Olympus")["error"])
+
+    def test_limit(self) -> None:
+        for limit, truncated in ((2, True), (3, False)):
+            read = self.ask("/sandbox/infer", events=READINGS, limit=limit)
+            self.assertEqual(([each["fields"]["celsius"] for each in read["events"]], read["truncated"]), ([95, 5, 99][:limit], truncated))
+        self.assertIn("limit", self.ask("/sandbox/infer", 400, events=READINGS, limit=100_001)["error"])
+
+
 class Runs(Served):
     def test_results_alerts_and_counts_in_the_order_of_times(self) -> None:
         done = self.ask("/sandbox/run", source=HOT, events=READINGS)
@@ -56,6 +83,12 @@ class Runs(Served):
         cut = self.ask("/sandbox/run", source=HOT, events=READINGS, limit=1)
         self.assertEqual((len(cut["results"]), cut["result_count"], len(cut["alerts"]), cut["alert_count"], cut["truncated"]), (1, 2, 1, 2, True))
         self.assertEqual(self.tenant.call("GET", "/pipelines").json["total"], 0)
+
+    def test_rows_per_operator(self) -> None:
+        done = self.ask("/sandbox/run", source="stream S = Reading .where(celsius > 90) .limit(1) .where(celsius > 96) .emit()", events=READINGS)
+        self.assertEqual([(each["stream"], each["text"], each["rows_in"], each["rows_out"]) for each in done["operators"][:3]],
+                         [("S", "where(celsius > 90)", 3, 2), ("S", "limit(1)", 2, 1), ("S", "where(celsius > 96)", 1, 0)])
+        self.assertEqual(done["event_types"], ["Reading"])
 
     def test_a_table_as_a_data_url(self) -> None:
         from arrow_tables import pa, pq

@@ -14,10 +14,11 @@ export const brackets: languages.LanguageConfiguration = {
 const words = `stream event type fn let var const connector pattern context config import if elif else then for while
   return break continue and or xor not in is AND OR NOT SEQ as where on all within partition by PARTITION BY WITHIN
   extends from asc desc emit merge join left_join right_join full_join sequence timer true false null`;
+export const keywords = words.split(/\s+/);
 
 export const tokens: languages.IMonarchLanguage = {
   unicode: true,
-  keywords: words.split(/\s+/),
+  keywords,
   tokenizer: {
     root: [
       [/(#|\/\/).*$/, 'comment'],
@@ -49,6 +50,7 @@ function theme(
     rules: Object.entries(colours).map(([token, foreground]) => ({ token, foreground })),
     colors: {
       'editor.background': background,
+      'editorLineNumber.dimmedForeground': `#${colours.comment}`,
       'editorLineNumber.foreground': `#${colours.comment}`,
       'editorSuggestWidget.selectedBackground': '#123a73', // Monaco's own is too light for the details on it
     },

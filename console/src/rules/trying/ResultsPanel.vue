@@ -11,6 +11,7 @@ import OutputList from './OutputList.vue';
 import { outputsOf } from './outputs';
 import RunSummary from './RunSummary.vue';
 import type { Sample } from './sample';
+import StoppedRows from './StoppedRows.vue';
 import { useTrial, withoutBulk } from './trial';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
@@ -32,6 +33,12 @@ const columns = computed(() => [
     <div v-else-if="run.data" class="stack">
       <RunSummary :run="run.data" />
       <template v-if="run.data.ok">
+        <StoppedRows
+          v-if="sample && !outputs.length && !run.loading"
+          :run="run.data"
+          :source="source"
+          :sample="sample"
+        />
         <v-table>
           <thead>
             <tr>

@@ -3,10 +3,10 @@
 import { computed } from 'vue';
 import Words from '@/frame/components/Words.vue';
 import { t } from '@/frame/texts';
+import BadRecords from './BadRecords.vue';
 import type { Run } from './trial';
 
 const props = defineProps<{ run: Run }>();
-const badRecordsShown = 5;
 const mistake = computed(() => props.run.diagnostics.find(({ severity }) => severity === 'error'));
 </script>
 
@@ -26,12 +26,7 @@ const mistake = computed(() => props.run.diagnostics.find(({ severity }) => seve
       }}
     </p>
     <p v-if="run.truncated">{{ t('rules.results.cut', { results: run.results.length, alerts: run.alerts.length }) }}</p>
-    <v-alert v-if="run.bad_record_count" type="warning" :icon="false">
-      {{ t('rules.results.badRecords', { count: run.bad_record_count }) }}
-      <div v-for="{ line, cause } in run.bad_records.slice(0, badRecordsShown)" :key="line">
-        {{ t('rules.line', { line }) }}: <span lang="en">{{ cause }}</span>
-      </div>
-    </v-alert>
+    <BadRecords :count="run.bad_record_count" :records="run.bad_records" />
     <p v-for="note in run.notes" :key="note" class="muted"><Words lang="en" :text="note" /></p>
   </div>
 </template>

@@ -14,7 +14,7 @@ import { t } from '@/frame/texts';
 import { isoTime } from '@/frame/time';
 import { usePipelines } from '../pipelines';
 import RecordingNote from './RecordingNote.vue';
-import { eventsOf, formatOf, isTable, linesOf, sampleBytesMax, type Sample } from './sample';
+import { eventsOf, formatOf, handedOver, isTable, linesOf, sampleBytesMax, type Sample } from './sample';
 
 const props = withDefaults(defineProps<{ own?: string; latestCount?: number }>(), { latestCount: 1000 });
 const emit = defineEmits<{ taken: [sample: Sample | undefined] }>();
@@ -31,7 +31,8 @@ const stretches = computed(() => [
 const now = ref(Date.now());
 watch([origin, minutes], () => (now.value = Date.now()), { flush: 'sync' });
 
-const file = shallowRef<{ name: string; events: string }>();
+const file = shallowRef(handedOver.file);
+delete handedOver.file;
 const hasTable = computed(() => isTable(file.value?.events ?? ''));
 const eventType = ref('');
 const refusal = ref('');

@@ -15,16 +15,40 @@ export const formatOf = (fileName: string) => formats[fileName.toLowerCase().spl
 export const linesOf = (text: string): string[] => (text.trim() ? text.trimEnd().split('\n') : []);
 
 const dataUrl = 'data:application/octet-stream;base64,';
-/** Parquet, Arrow file, Arrow stream, Avro and Excel. */
-const tableMagics = ['PAR1\x15', 'ARROW1\0', '\xff\xff\xff\xff', 'Obj\x01', 'PK\x03\x04'];
+/** Parquet, Arrow file, Arrow stream, Avro, Excel, gzip and zstd. */
+const binaryMagics = [
+  'PAR1\x15',
+  'ARROW1\0',
+  '\xff\xff\xff\xff',
+  'Obj\x01',
+  'PK\x03\x04',
+  '\x1f\x8b',
+  '\x28\xb5\x2f\xfd',
+];
 export const isTable = (events: string): boolean => events.startsWith(dataUrl);
 
-/** The text of a file, or a data URL if it is a binary table. */
-export async function eventsOf(file: Blob): Promise<string> {
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const part = (begin: number) => String.fromCharCode(...bytes.subarray(begin, begin + 8192));
-  if (!tableMagics.some((magic) => part(0).startsWith(magic))) return file.text();
+const latin1 = (bytes: Uint8Array): string => Reflect.apply(String.fromCharCode, undefined, bytes);
+export const isBinary = (bytes: Uint8Array) =>
+  binaryMagics.some((magic) => latin1(bytes.subarray(0, 8)).startsWith(magic));
+
+/** By the byte order mark. */
+export const utf16Of = (bytes: Uint8Array) =>
+  ({ '\xff\xfe': 'utf-16le', '\xfe\xff': 'utf-16be' })[latin1(bytes.subarray(0, 2))];
+
+export function dataUrlOf(bytes: Uint8Array): string {
   let binary = '';
-  while (binary.length < bytes.length) binary += part(binary.length);
+  while (binary.length < bytes.length) binary += latin1(bytes.subarray(binary.length, binary.length + 8192));
   return dataUrl + btoa(binary);
 }
+
+/** The text of a file, or a data URL if it is binary. */
+export async function eventsOf(file: Blob): Promise<string> {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  if (isBinary(bytes)) return dataUrlOf(bytes);
+  const text = new TextDecoder(utf16Of(bytes)).decode(bytes);
+  // As on the server, the first non-ASCII character decides.
+  return /[^\0-\x7f]/.exec(text)?.[0] === '\ufffd' ? new TextDecoder('windows-1252').decode(bytes) : text;
+}
+
+/** A sample that another page leaves for the editor, which removes it when it opens. */
+export const handedOver: { file?: { name: string; events: string } } = {};

@@ -4,7 +4,7 @@ import type { Asked } from '@/api/answer';
 import { asApiError, send, type ApiRequest } from '@/api/client';
 import type { Answer } from '@/api/types';
 import { t } from '@/frame/texts';
-import { linesOf } from './sample';
+import { isTable, linesOf } from './sample';
 
 export type Run = Answer<'post', '/api/v1/sandbox/run'>;
 
@@ -60,7 +60,8 @@ export function withoutBulk(request: ApiRequest | undefined): ApiRequest[] {
   if (!request) return [];
   const body = request.body as { events?: string };
   if (!body.events || body.events.length < 20_000) return [request];
-  return [
-    { ...request, body: { ...body, events: t('rules.sample.inCommand', { count: linesOf(body.events).length }) } },
-  ];
+  const events = isTable(body.events)
+    ? t('rules.sample.fileInCommand')
+    : t('rules.sample.inCommand', { count: linesOf(body.events).length });
+  return [{ ...request, body: { ...body, events } }];
 }
