@@ -2,6 +2,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { textOf } from '@/api/json';
+import ExportButton from '@/controls/ExportButton.vue';
 import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 
@@ -42,6 +43,11 @@ const shown = (value: unknown) => (typeof value === 'number' ? formatNumber(valu
         </tr>
       </tbody>
     </table>
+    <ExportButton
+      :name="title"
+      :columns="columns.map(({ name }) => ({ name, title: t(`shift.columns.${name}`) }))"
+      :rows="rows"
+    />
   </div>
 </template>
 

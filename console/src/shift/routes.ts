@@ -10,7 +10,7 @@ export default [
     beforeEnter: ({ hash }) => (/^#[0-9a-f-]{36}$/.test(hash) ? { path: '/', query: { open: hash.slice(1) } } : true),
     meta: {
       title: 'shift.titles.shift',
-      texts: ['alerts'],
+      texts: ['alerts', 'controls'],
       navigation: { icon: mdiPulse, section: 'watch', order: 10 },
     },
   },
