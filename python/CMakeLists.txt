@@ -21,13 +21,20 @@ if(NOT VARPULIS_BUILD)
       set(jobs 1)
     endif()
   endif()
-  # The build backend sets CXX to the compiler of Python, which would bypass the compiler cache.
-  execute_process(COMMAND ${CMAKE_COMMAND} -E env --unset=CXX ${CMAKE_COMMAND} --preset release ${VARPULIS_CMAKE_ARGS}
+  # The build backend sets CXX, and compiler detection leaves empty locale variables. Both would defeat ccache.
+  set(cmake ${CMAKE_COMMAND} -E env --unset=CXX)
+  foreach(variable IN ITEMS LANG LC_ALL LC_MESSAGES)
+    if("$ENV{${variable}}" STREQUAL "")
+      list(APPEND cmake --unset=${variable})
+    endif()
+  endforeach()
+  list(APPEND cmake ${CMAKE_COMMAND})
+  execute_process(COMMAND ${cmake} --preset release ${VARPULIS_CMAKE_ARGS}
                   WORKING_DIRECTORY ${root} RESULT_VARIABLE status)
   if(NOT status EQUAL 0)
     message(FATAL_ERROR "cannot configure the engine. Hint: ./dev setup in a checkout installs the required libraries")
   endif()
-  execute_process(COMMAND ${CMAKE_COMMAND} --build ${VARPULIS_BUILD} --parallel ${jobs} --target varpulis varpulis_c
+  execute_process(COMMAND ${cmake} --build ${VARPULIS_BUILD} --parallel ${jobs} --target varpulis varpulis_c
                   COMMAND_ERROR_IS_FATAL ANY)
 endif()
 set(library ${VARPULIS_BUILD}/apps/c_api/libvarpulis_c.so.1)

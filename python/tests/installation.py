@@ -27,10 +27,10 @@ class Installation(unittest.TestCase):
         return done.stdout
 
     def pip(self, *requirements):
-        self.call(sys.executable, "-m", "pip", "--python", self.python, "install", "--no-compile", *requirements)
+        self.call(self.python, "-m", "pip", "install", "--no-compile", *requirements)
 
     def install(self, python, source):
-        self.call(python, "-m", "venv", "--without-pip", "env")
+        self.call(python, "-m", "venv", "env")
         self.pip(source)
         version = self.call(self.python, "-c", "import varpulis; varpulis.explain('E030'); print(varpulis.__version__)")
         self.assertIn(version.strip(), self.call(self.python.with_name("varpulis"), "--version"))
