@@ -26,8 +26,8 @@ class CheckpointDraft::Spool {
  public:
   explicit Spool(std::string target) : target_(std::move(target)) {}
   ~Spool() {
-    file_->close();
-    if (!path_.empty()) os::remove_file(path_);
+    static_cast<void>(file_->close());
+    if (!path_.empty()) static_cast<void>(os::remove_file(path_));
   }
   Spool(const Spool&) = delete;
   Spool& operator=(const Spool&) = delete;
@@ -42,7 +42,7 @@ class CheckpointDraft::Spool {
 
   Result<void> rename_to(const std::string& path) {
     VARPULIS_CHECK(outcome(file_->sync()));
-    file_->close();
+    VARPULIS_CHECK(outcome(file_->close()));
     VARPULIS_CHECK(outcome(os::rename_file(path_, path)));
     path_.clear();
     os::sync_parent_directory(path);

@@ -14,7 +14,7 @@ constexpr std::size_t recording_frame_bytes = 21;
 template <typename T>
 T take_recording_field(std::string_view& bytes) {
   T value = 0;
-  std::memcpy(&value, bytes.data(), sizeof value);
+  std::memcpy(&value, &bytes.front(), sizeof value);
   bytes.remove_prefix(sizeof value);
   return value;
 }

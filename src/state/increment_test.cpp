@@ -72,7 +72,7 @@ TEST(Increment, is_small_when_one_percent_of_similar_records_change) {
         (has_columns ? second : first) += fmt::format("{:8}", count);
         (has_columns ? third : first) += fmt::format("{:24}", key / 10 + count);
       }
-      return sealed_state(first + second + third);
+      return sealed_state(fmt::format("{}{}{}", first, second, third));
     };
     std::mt19937_64 random(1);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
     Table before, after, moved;

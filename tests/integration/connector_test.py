@@ -38,7 +38,7 @@ class Connector(Program):
         self.path("in.jsonl", '{"value": 1}\n')
         self.assertEqual(self.tried(FILE_IN + FILE_OUT, "In"), {"In .from": "can read in.jsonl"})
         nowhere = self.tried(FILE_IN + 'connector Out = file(path: "no/out.jsonl")\n', code=1)
-        self.assertEqual(nowhere["Out .to"], "failed: cannot write no/out.jsonl: no: No such file or directory. Hint: check the path and its permissions")
+        self.assertEqual(nowhere["Out .to"], "failed: cannot write no/out.jsonl: no: No such file or directory. Hint: create the directory, or grant this user write access")
         self.assertFalse(pathlib.Path(self.folder.name, "out.jsonl").exists())
 
     def test_broker(self) -> None:

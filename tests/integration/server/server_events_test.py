@@ -52,7 +52,7 @@ class Pipelined(Program):
         for v, (status, answer) in enumerate(pipelined(api, [post(program, body(v)) for v in range(1000)])):
             if v % 7 == 6 or v % 11 == 10:
                 self.assertEqual(status, 400, (v, answer))
-                self.assertIn("missing field" if v % 7 == 6 else "dead-letter queue", answer["error"])
+                self.assertIn("missing field" if v % 7 == 6 else "varpulis dlq list", answer["error"])
                 continue
             expected: list[object] = [] if before is None else [{"first": before, "last": v}]
             self.assertEqual((status, [row["fields"] for row in answer["output_events"]]), (200, expected), v)
