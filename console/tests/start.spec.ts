@@ -135,7 +135,7 @@ test('files work as people save them', async ({ page, server, north, signIn }) =
   ];
   const german = `${rows.map((cells) => cells.join(';').replace(/\.5$/, ',5')).join('\r\n')}\r\n`;
   const parquet = join(server.folder, 'hall.parquet');
-  execFileSync(binary, ['run', '--event-type', 'T', '-e', 'stream S = T .emit()', '-o', parquet], {
+  execFileSync(binary, ['run', '--format', 'csv', '--event-type', 'T', '-e', 'stream S = T .emit()', '-o', parquet], {
     input: german,
     stdio: 'pipe',
   });

@@ -77,7 +77,7 @@ export const useGuide = defineStore('start', () => {
     const outcome = await send(asked).catch(asApiError);
     if (asked !== reading.value) return;
     const file = upload.value!;
-    const isUnread = !(outcome instanceof Error) && !outcome.events.length && outcome.bad_record_count > 0;
+    const isUnread = !(outcome instanceof Error) && outcome.bad_record_count > outcome.events.length;
     if (isUnread && file.kind === 'other' && !/\.(jsonl?|ndjson|evt|xml|parquet|arrow|avro)\b/i.test(file.name)) {
       // Detection by content takes a header such as `Temp (°C)` for the .evt format.
       upload.value = { ...file, kind: 'csv' };
