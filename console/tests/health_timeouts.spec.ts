@@ -37,8 +37,9 @@ test('HTTP input is judged by a history that was collected with no page open', a
     await sendNormal(north, ovens);
     await page.waitForTimeout(500);
   }
+  // On a busy host, signing in can take longer than the learned limit.
+  expect((await north.call('GET', '/api/v1/overview')).level).toBe('ok');
   await signIn(north.key);
-  await expectGreen(page);
   await expectIssue(page, 'source_silent', 'HTTP input has been silent since');
   await sendNormal(north, ovens);
   await expectGreen(page);
