@@ -18,7 +18,7 @@ std::optional<std::string> AlertPartition::key_of(const data::Rows& rows, std::s
   data::Array parts;
   for (const std::string& field : fields_) parts.push_back(value_of(field));
   if (!parts.empty() && std::ranges::none_of(parts, &data::Value::is_missing))
-    return data::display(parts.size() == 1 ? parts.front() : data::Value::array(std::move(parts)));
+    return data::display(parts.size() == 1 ? parts.front() : data::Value::array(parts));
   const data::Value hidden = hidden_column_.empty() ? data::Value() : value_of(hidden_column_);
   return hidden.is_missing() ? std::nullopt : std::optional(data::display(hidden));
 }
