@@ -73,6 +73,9 @@ const why = useAnswer(() =>
       <p v-if="why.data.answer.nearest_miss">
         {{ t('rules.stopped.nearest') }} <Words lang="en" :text="why.data.answer.nearest_miss.summary" />
       </p>
+      <p v-for="(reason, index) in why.data.answer.nearest_miss?.reasons ?? []" :key="index" lang="en">
+        <code>{{ reason.condition }}</code> {{ reason.found && `(${reason.found})` }}
+      </p>
       <details class="mt-1">
         <summary class="muted cursor-pointer">{{ t('rules.stopped.analysis') }}</summary>
         <pre class="block mt-2" lang="en" tabindex="0">{{ why.data.text }}</pre>
