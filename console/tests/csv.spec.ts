@@ -1,6 +1,5 @@
 import { expect, test } from '@playwright/test';
-import { csvCell, csvText, fieldColumns } from '../src/controls/csv';
-import { collectPages, exportRowsMax } from '../src/controls/pages';
+import { collectPages, csvCell, csvText, exportRowsMax, fieldColumns } from '../src/controls/csv';
 
 test('formulas become text, and numbers stay numbers', () => {
   for (const formula of ['=1+1', '+1', '-1+1', '@SUM(A1)', '  =1', '＝1']) expect(csvCell(formula)).toBe(`'${formula}`);

@@ -6,8 +6,8 @@ import { asApiError, type ApiError } from '@/api/client';
 import Trouble from '@/frame/components/Trouble.vue';
 import { notify } from '@/frame/dialogs';
 import { t } from '@/frame/texts';
-import { csvText, type CsvColumn } from './csv';
-import { collectPages, type Pages } from './pages';
+import { collectPages, csvText, type CsvColumn } from './csv';
+import type { Pages } from './pages';
 
 const props = defineProps<{
   /** The file name, without the extension. */

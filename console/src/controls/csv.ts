@@ -37,3 +37,17 @@ export function fieldColumns<Row extends { fields?: unknown }>(rows: readonly Ro
     value: ({ fields }) => Object.getOwnPropertyDescriptor(fields ?? {}, name)?.value,
   }));
 }
+
+export const exportRowsMax = 100_000;
+
+/** The first `exportRowsMax` rows, and whether there are more. */
+export async function collectPages<Row>(pages: AsyncIterable<readonly Row[]>) {
+  const rows: Row[] = [];
+  for await (const page of pages) {
+    for (const row of page) {
+      if (rows.length === exportRowsMax) return { rows, isTruncated: true };
+      rows.push(row);
+    }
+  }
+  return { rows, isTruncated: false };
+}
