@@ -14,7 +14,7 @@ namespace varpulis::server {
       {'s', ns_per_s}, {'m', ns_per_minute}, {'h', ns_per_hour}, {'d', ns_per_day}};
   std::int64_t number = 0;
   const char* const end = text.data() + text.size();
-  const auto [behind, failure] = std::from_chars(text.data(), end, number);
+  const auto [behind, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
   for (const auto& [letter, unit] : units) {
     if (failure == std::errc() && behind + 1 == end && *behind == letter && number > 0 &&
         number <= days_max * (ns_per_day / unit))
