@@ -13,7 +13,8 @@
 namespace varpulis::state {
 namespace {
 
-using namespace tags;
+using tags::Tag;
+using enum Tag;
 
 constexpr std::size_t value_depth_max = 256;
 
