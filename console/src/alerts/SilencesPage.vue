@@ -65,7 +65,7 @@ async function end(silence: Silence): Promise<void> {
         <template #rule="{ row }">{{ row.rule }}</template>
         <template #key="{ row }">{{ row.key || t('alerts.search.all') }}</template>
         <template #pipeline="{ row }">{{ pipelineOf(row) ?? t('alerts.search.all') }}</template>
-        <template #expires_at="{ row }"><Moment :time="row.expires_at" dated /></template>
+        <template #expires_at="{ row }"><Moment :time="row.expires_at" dated class="text-wrap" /></template>
         <template #created_by="{ row }">{{ row.created_by }}</template>
         <template #comment="{ row }">{{ row.comment || '–' }}</template>
         <template #actions="{ row }">
