@@ -26,8 +26,8 @@ class CheckpointDraft::Spool {
  public:
   explicit Spool(std::string target) : target_(std::move(target)) {}
   ~Spool() {
-    static_cast<void>(file_->close());
-    if (!path_.empty()) static_cast<void>(os::remove_file(path_));
+    std::ignore = file_->close();
+    if (!path_.empty()) std::ignore = os::remove_file(path_);
   }
   Spool(const Spool&) = delete;
   Spool& operator=(const Spool&) = delete;

@@ -105,7 +105,7 @@ Result<void> RecordedCheckpoints::load_recording(std::uint64_t next_entry) {
 
 void RecordedCheckpoints::discard_file() {
   // If the file remains, the next load rejects it as older than the checkpoint.
-  static_cast<void>(os::remove_file(options_.path));
+  std::ignore = os::remove_file(options_.path);
   committed_ = 0;
 }
 
