@@ -20,7 +20,9 @@ class Storm(Load):
     def setUp(self) -> None:
         super().setUp()
         # Checkpoints fall into moves at the one, and the other has long journals.
-        self.machines = [Machine(self, "one", "--checkpoint-interval", "200ms"), Machine(self, "two", "--checkpoint-interval", "1h")]
+        # Every move copies the stored alerts, so under this load each would take longer than the last.
+        self.machines = [Machine(self, name, "--checkpoint-interval", interval, "--alert-retention-days", "0")
+                         for name, interval in (("one", "200ms"), ("two", "1h"))]
 
     def owner(self) -> Machine:
         """Once both servers agree."""
