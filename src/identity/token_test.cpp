@@ -95,7 +95,8 @@ TEST(Token, HasToHaveAllClaimsOnce) {
             "the token has an invalid validity period: field `exp` is missing. Hint: configure the issuer to send "
             "`exp`, `iat` and the optional `nbf` as seconds since 1970");
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": "never"})")),
-            "the token has an invalid validity period: field `exp` is not a valid Unix timestamp in seconds. Hint: configure the issuer to send `exp`, `iat` and the optional `nbf` as seconds since 1970");
+            "the token has an invalid validity period: field `exp` is not a valid Unix timestamp in seconds. Hint: "
+            "configure the issuer to send `exp`, `iat` and the optional `nbf` as seconds since 1970");
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000001, "exp": 1900000000})")),
             "invalid token payload: field `exp` appears twice. Hint: log in again");
   EXPECT_EQ(refusal(with_payload(R"({"iat": 1800000000, "exp": 1800000009, "sub": "ada"})")),
