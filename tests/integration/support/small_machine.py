@@ -44,7 +44,8 @@ class SmallDisk:
             test.skipTest(f"this machine does not let the test mount a tmpfs in a namespace of its own: {said}")
         self.folder = pathlib.Path(f"/proc/{holder.pid}/root{place}")  # as seen from outside
         as_user = "--user --preserve-credentials" if as_root else ""
-        start_through(test, "on-small-disk", f"exec nsenter --target {holder.pid} {as_user} --mount")
+        # Entering a mount namespace resets the working directory to /, where relative paths would outlive the test.
+        start_through(test, "on-small-disk", f'exec nsenter --target {holder.pid} {as_user} --mount env --chdir="$PWD"')
 
     def free(self) -> int:
         numbers = os.statvfs(self.folder)
