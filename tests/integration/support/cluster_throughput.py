@@ -24,7 +24,7 @@ from machine_test import TOKEN, Host
 from program import Program, main
 
 KEY = "key-of-the-benchmark"
-BATCH, BATCHES, CLIENTS, USERS, ROUNDS = 1000, 500, 4, 1000, 3
+BATCH, BATCHES, CLIENTS, USERS, ROUNDS = 1000, 1600, 16, 1000, 3
 RULES = "stream Totals = Payment .partition_by(user) .window(100) .aggregate(total: sum(amount)) .emit(user: user, total: total)"
 
 
@@ -116,7 +116,7 @@ class Benchmark(Program):
         wait_until(lambda: call("GET", pipeline)["status"] == "running", "the pipeline")
         url = call("GET", pipeline).get("ingest_url", f"{pipeline}/events") + "-batch"
         time.sleep(3)  # a few heartbeats, so that all workers know the placements
-        send(url, batch, 100)
+        send(url, batch, 400)
         before, start = {pid: cpu_seconds(pid) for pid in processes}, time.monotonic()
         results = send(url, batch, BATCHES)
         seconds, events = time.monotonic() - start, BATCH * BATCHES
