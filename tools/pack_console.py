@@ -1,26 +1,23 @@
 """usage: pack_console.py FOLDER SOURCE
 
-Packs the files of the console into SOURCE.archive, as src/server/console/console_files.h describes it, and writes the
-C++ file SOURCE, which takes that in.
+Writes the C++ file SOURCE, which contains the files of the console as src/server/console/console_files.h describes it.
 """
 
 import gzip
-import hashlib
 import sys
 from pathlib import Path
 
+LINE_BYTES = 1024
 SOURCE = r"""// Made by tools/pack_console.py.
 #include <string_view>
 
-// A compiler cache does not look into the archive: the name of the label tells one from another.
-asm(".pushsection .rodata\n"
-    "console_{mark}: .incbin \"{archive}\"\n"
-    ".popsection");
-extern "C" __attribute__((visibility("hidden"))) const char console_{mark}[];
-
 namespace varpulis::server {{
 std::string_view built_in_console();
-std::string_view built_in_console() {{ return {{&console_{mark}[0], {size}}}; }}
+std::string_view built_in_console() {{
+  return {{
+{literal},
+      {size}}};
+}}
 }}  // namespace varpulis::server
 """
 
@@ -36,9 +33,9 @@ def packed(folder: Path) -> bytes:
 
 def main(folder: Path, source: Path) -> None:
     content = packed(folder)
-    archive = source.with_name(source.name + ".archive")
-    archive.write_bytes(content)
-    source.write_text(SOURCE.format(mark=hashlib.sha256(content).hexdigest()[:16], archive=archive, size=len(content)))
+    # A string literal, because the directives that include a file differ between ELF, COFF and Mach-O.
+    lines = (content[at:at + LINE_BYTES].hex(" ").replace(" ", r"\x") for at in range(0, len(content), LINE_BYTES))
+    source.write_text(SOURCE.format(literal="\n".join(rf'"\x{line}"' for line in lines), size=len(content)))
 
 
 if __name__ == "__main__":

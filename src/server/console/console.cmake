@@ -19,7 +19,7 @@ function(console_source variable)
   if("${VARPULIS_CONSOLE_FOLDER}/index.html" IN_LIST files)
     set(made ${CMAKE_CURRENT_BINARY_DIR}/packed_console.cpp)
     set(packer ${PROJECT_SOURCE_DIR}/tools/pack_console.py)
-    add_custom_command(OUTPUT ${made} BYPRODUCTS ${made}.archive DEPENDS ${files} ${packer}
+    add_custom_command(OUTPUT ${made} DEPENDS ${files} ${packer}
                        COMMAND python3 ${packer} ${VARPULIS_CONSOLE_FOLDER} ${made} COMMENT "Packing the console" VERBATIM)
     set_source_files_properties(${made} PROPERTIES COMPILE_OPTIONS -fno-lto SKIP_PRECOMPILE_HEADERS ON)
   endif()
