@@ -30,6 +30,9 @@ RULES = [
      "add a virtual function, or use a variant"),
     ("using namespace std", re.compile(r"\busing\s+namespace\s+std\b\s*;"), (), "write std::"),
     ("<xxhash.h>", re.compile(r"#\s*include\s*<xxhash\.h>"), ("src/data/xxh3.h",), "include data/xxh3.h, which also compiles at -Og"),
+    ("std::shared_mutex", re.compile(r"\bstd::shared_(?:timed_)?mutex\b"), ("src/base/shared_mutex.h",), "use SharedMutex of base/shared_mutex.h"),
+    ("thread_local with a destructor", re.compile(r"\bthread_local\s+(?:const\s+)?std::(?:string|vector|function|\w*map|\w+_ptr)\b[^;*=]*[;=]"), (),
+     "mingw-w64 frees it before the destructor runs: keep a pointer to an object that the thread owns"),
     MUTEX,
 ]
 # The server knows programs by id, so that they may run on another machine. Its tests may set up a local worker.
@@ -60,12 +63,12 @@ ANGLE_INCLUDE = re.compile(r"#\s*include\s*<([^/>]+/?)[^>]*>")
 # Portable headers leak system functions. Calls into C are written ::name(), so those are checked against the prefixes
 # of our libraries; the names that leak most are also rejected without the ::.
 SYSTEM_NAME = re.compile(
-    r"(?<![\w>)])::(?!sqlite3_|i2d_|d2i_|new\b|delete\b)[a-z_]\w*(?=\s*\()|"
+    r"(?<![\w>)])::(?!sqlite3_|i2d_|d2i_|new\b|delete\b)(?:[a-z_]|[A-Z][a-z]|WSA)\w*(?=\s*\()|"
     r"(?<![\w.>:])(?:sigaction|sigaltstack|(?:set|unset|put)env|mk[sd]temp|mkostemp|fileno|fdopen|popen|realpath|getp?pid|isatty|"
     r"(?:gm|local)time_r|timegm|strptime|clock_gettime|strn?casecmp|strn?dup|strnlen|strsignal|memrchr|memmem|fsync|[gs]etsockopt|"
     r"(?:pthread|posix)_\w+)(?=\s*\()|"
-    r"\b(?:(?:pid|mode|off|ssize|socklen)_t|STD\w+_FILENO|SIG[A-Z]{3,4}\d?|__linux__|__GLIBC__|__APPLE__|_WIN32)\b|"
-    r'\basio::(?:posix|local|signal_set)\b|#\s*include\s*"os/\w+/[^"]*"')
+    r"\b(?:(?:pid|mode|off|ssize|socklen)_t|STD\w+_FILENO|SIG[A-Z]{3,4}\d?|__linux__|__GLIBC__|__APPLE__|__MACH__|_WIN(?:32|64)|__MINGW\w+|_MSC_VER)\b|"
+    r'\basio::(?:posix|local|signal_set)\b|#\s*include\s*"(?:os/\w+/[^"]*|win(?:dows|sock2)\.h)"')
 SYSTEM_PATH = re.compile(r'"/(?:proc|sys)[/"]')
 
 STRINGS_AND_COMMENTS = re.compile(

@@ -4,6 +4,7 @@
 #include <atomic>
 
 #include "apps/c_api/engine_run.h"
+#include "apps/c_api/last_error.h"
 #include "apps/c_api/option_list.h"
 
 namespace c_api = varpulis::c_api;
@@ -24,14 +25,8 @@ using c_api::OptionScope;
 using varpulis::ErrorCode;
 using Outcome = varpulis::Result<void>;
 
-thread_local std::string last_error_text;
-
 varpulis_status fail_with(varpulis_status status, std::string_view message) noexcept {
-  try {
-    last_error_text = varpulis::mask_process_secrets(message);
-  } catch (...) {
-    last_error_text.clear();  // no memory even for the message
-  }
+  c_api::set_last_error(message);
   return status;
 }
 
@@ -105,7 +100,7 @@ varpulis_buffer buffer_of(const std::string& bytes) {
 }  // namespace
 
 const char* varpulis_version() { return VARPULIS_VERSION; }
-const char* varpulis_last_error() { return last_error_text.c_str(); }
+const char* varpulis_last_error() { return c_api::last_error(); }
 
 void varpulis_buffer_free(varpulis_buffer* buffer) {
   if (buffer != nullptr) delete[] std::exchange(*buffer, {}).data;

@@ -12,11 +12,12 @@ namespace varpulis::connect {
 namespace {
 
 // Per thread, because the connector ABI lies between the observer and the exchange.
-thread_local std::function<void()> exchange_observer;
+// A pointer, because mingw-w64 frees thread-local objects before it runs their destructors.
+thread_local const std::function<void()>* exchange_observer = nullptr;
 
 }  // namespace
 
-void HttpExchange::observe_this_thread(std::function<void()> on_success) { exchange_observer = std::move(on_success); }
+void HttpExchange::observe_this_thread(const std::function<void()>* on_success) { exchange_observer = on_success; }
 
 bool HttpExchange::Answer::is_temporary() const {
   constexpr int timed_out = 408, too_many = 429, not_yet = 500;
@@ -89,7 +90,7 @@ Result<HttpExchange::Answer> HttpExchange::ask(std::string request, const std::f
       network().post([work = work_.get(), number = work_->finished] { work->cancel(number); });
   }
   if (!work_->failure.empty()) return Error(ErrorCode::unavailable, work_->failure);
-  if (exchange_observer && work_->answer.is_fine()) exchange_observer();
+  if (exchange_observer != nullptr && work_->answer.is_fine()) (*exchange_observer)();
   return std::move(work_->answer);
 }
 

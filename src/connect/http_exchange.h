@@ -30,8 +30,8 @@ class HttpExchange {
   /// `request` is whole, with headers and body. Errors: no answer came, or a longer one than body_bytes_max.
   /// `is_cancelled` is first polled after a second, so that a request that cleans up can still complete.
   [[nodiscard]] Result<Answer> ask(std::string request, const std::function<bool()>& is_cancelled = {});
-  /// Calls `on_success` for each 2xx response that the calling thread receives, until that thread ends.
-  static void observe_this_thread(std::function<void()> on_success);
+  /// Calls `on_success` for each 2xx response that the calling thread receives. It must outlive those requests.
+  static void observe_this_thread(const std::function<void()>* on_success);
 
  private:
   struct Work;

@@ -71,7 +71,8 @@ class LoadedSource final : public catalog::Source {
         .behind = [](void* to, varpulis_text part, std::uint64_t count) { static_cast<LoadedSource*>(to)->port_->set_lag(text_of(part), count); },
     };
     // One poll can make many requests: the pages of an S3 listing, the shards of a Kinesis stream.
-    HttpExchange::observe_this_thread([this] { liveness_.extend(); });
+    const std::function<void()> extend_liveness = [this] { liveness_.extend(); };
+    HttpExchange::observe_this_thread(&extend_liveness);
     while (wait_for_room(taker)) {
       confirm_to_part();
       std::string cause;

@@ -3,13 +3,13 @@
 #include <functional>
 #include <initializer_list>
 #include <mutex>
-#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <variant>
 
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "base/shared_mutex.h"
 #include "telemetry/log_filter.h"
 #include "telemetry/record.h"
 
@@ -52,7 +52,7 @@ class Log {
  private:
   Clock& clock_;
   Options options_;
-  mutable std::shared_mutex filtering_;  // of options_.filter
+  mutable SharedMutex filtering_;        // of options_.filter
   Mutex writing_;                        // held while options_.write runs
 };
 

@@ -2,9 +2,9 @@
 
 #include <future>
 #include <mutex>
-#include <shared_mutex>
 
 #include "base/assert.h"
+#include "base/shared_mutex.h"
 #include "tenancy/limits.h"
 #include "tenancy/tasks.h"
 #include "tenancy/writer.h"
@@ -12,7 +12,7 @@
 namespace varpulis::tenancy {
 
 struct Directory::State {
-  mutable std::shared_mutex guard;  // of `contents`; taken alone only for moments
+  mutable SharedMutex guard;  // of `contents`; taken alone only for moments
   Contents contents;
   std::function<void(const Change&)> observer;
   std::optional<Writer> writer;  // none in a replica

@@ -1,9 +1,9 @@
 #include "tenancy/meter.h"
 
 #include <mutex>
-#include <shared_mutex>
 
 #include "base/mutex.h"
+#include "base/shared_mutex.h"
 #include "base/time.h"
 
 namespace varpulis::tenancy {
@@ -60,7 +60,7 @@ struct Meter::State {
   using AccountPointer = std::shared_ptr<Account>;
 
   Directory& directory;
-  mutable std::shared_mutex guard;  // of the map alone
+  mutable SharedMutex guard;  // of the map alone
   std::map<std::string, AccountPointer, std::less<>> accounts;
   Mutex flushing;
 
