@@ -115,7 +115,8 @@ Result<ArchiveWriter::Step> ArchiveWriter::find_files(const std::string& tenant)
   std::error_code error;
   if (!fs::exists(folder_, error)) return Step::done;
   for (fs::recursive_directory_iterator at(folder_, error); !error && at != fs::end(at); at.increment(error)) {
-    if (std::error_code gone; at->is_regular_file(gone)) files_.push_back(at->path().lexically_relative(folder_));
+    if (std::error_code gone; at->is_regular_file(gone))
+      files_.push_back(at->path().lexically_relative(folder_).generic_string());
   }
   if (error)
     return Error(ErrorCode::io, fmt::format("cannot read the files in {}: {}. Hint: check that the server can read the "

@@ -328,7 +328,7 @@ Result<int> run_coordinator(const Invocation& invocation, Session& session) {
     }
   }
   if (invocation.has("state-dir"))
-    return CoordinatorRun(invocation, session, std::filesystem::absolute(invocation.text("state-dir"))).go();
+    return CoordinatorRun(invocation, session, std::filesystem::absolute(invocation.text("state-dir")).string()).go();
   const Result<os::TemporaryFolder> folder = os::TemporaryFolder::make(session.temporary_directory());
   return folder ? CoordinatorRun(invocation, session, folder->path()).go() : fail(session, folder.error());
 }

@@ -90,9 +90,10 @@ Result<void> prepare_state_folder(const std::string& folder, Role role) {
   if (error)
     return Error(ErrorCode::io, fmt::format("cannot create the directory {}: {}. Hint: choose a writable --state-dir",
                                             folder, error.message()));
-  return role == Role::server ? Result<void>()
-                              : os::write_file(mark_of(role), fmt::format("This is the state of {}.\n",
-                                                                          names[static_cast<std::size_t>(role)]));
+  return role == Role::server
+             ? Result<void>()
+             : os::write_file(mark_of(role).string(),
+                              fmt::format("This is the state of {}.\n", names[static_cast<std::size_t>(role)]));
 }
 
 }  // namespace varpulis::app

@@ -233,7 +233,7 @@ Result<void> ServerRun::open() {
   services_->has_playground = invocation_.has("playground");
   services_->files = invocation_.has("workdir") ? invocation_.text("workdir") : ".";
   services_->files_are_shared = invocation_.has("workdir");
-  if (!folder.empty()) services_->state = std::filesystem::canonical(folder);
+  if (!folder.empty()) services_->state = std::filesystem::canonical(folder).generic_string();
   VARPULIS_CHECK(find_own_key());
   if (!folder.empty()) services_->restores.clean_up();
   VARPULIS_CHECK(let_people_sign_in());

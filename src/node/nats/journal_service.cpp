@@ -57,7 +57,7 @@ Result<void> JournalService::find_store(const std::string& cluster_id) {
                     "value as before",
                     were_in_stream ? "in `jetstream`" : "in a directory or in S3"));
   if (place == cluster::jetstream_place) return {};
-  if (!place.starts_with("s3://")) place = std::filesystem::absolute(place).lexically_normal();
+  if (!place.starts_with("s3://")) place = std::filesystem::absolute(place).lexically_normal().string();
   place.erase(place.find_last_not_of('/') + 1);
   VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, settings_.open_store(place, access_.s3_url, {}));
   const Result<std::string> owner = read_object(*store, std::string(store_marker));

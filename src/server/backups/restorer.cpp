@@ -144,7 +144,7 @@ class Restorer {
         return {};
       }
     }
-    VARPULIS_CHECK(disk_->make_folder(std::filesystem::path(file_path_).parent_path()));
+    VARPULIS_CHECK(disk_->make_folder(std::filesystem::path(file_path_).parent_path().string()));
     VARPULIS_TRY(file_, disk_->create(file_path_ + ".restored"));
     file_size_ = 0;
     return {};
@@ -160,7 +160,7 @@ class Restorer {
         VARPULIS_CHECK(disk_->remove(beside));
     }
     VARPULIS_CHECK(disk_->rename(file_path_ + ".restored", file_path_));
-    return disk_->sync_folder(std::filesystem::path(file_path_).parent_path());
+    return disk_->sync_folder(std::filesystem::path(file_path_).parent_path().string());
   }
 
   /// The states and the files of a tenant are there: its pipelines start.
