@@ -11,4 +11,5 @@ AREAS = ("support", "cli", "formats", "connectors", "server", "cluster", "transf
 
 if __name__ == "__main__":
     path = [str(HERE), *(str(HERE / area) for area in AREAS), *filter(None, [os.environ.get("PYTHONPATH")])]
-    os.execve(sys.executable, [sys.executable, *sys.argv[1:]], os.environ | {"PYTHONPATH": os.pathsep.join(path)})
+    harness = [str(HERE / "support" / "wine.py")] if sys.argv[2:] and sys.argv[2].endswith(".exe") else []
+    os.execve(sys.executable, [sys.executable, *harness, *sys.argv[1:]], os.environ | {"PYTHONPATH": os.pathsep.join(path)})
