@@ -19,6 +19,21 @@ function(varpulis_client_sources target folder)
   endif()
 endfunction()
 
+# varpulis_client_exports(<name>): a DLL exports the entry points that its sources define.
+function(varpulis_client_exports name)
+  file(GLOB sources ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
+  set(exports "")
+  foreach(source IN LISTS sources)
+    file(READ ${source} text)
+    string(REGEX MATCHALL "varpulis_[a-z]+_[0-9]+" found "${text}")
+    list(APPEND exports ${found})
+  endforeach()
+  if(name STREQUAL "kafka")
+    list(APPEND exports OPENSSL_init_crypto)  # the loader disables OpenSSL's exit handler
+  endif()
+  varpulis_dll_exports(varpulis_client_${name} ${exports})
+endfunction()
+
 function(varpulis_client name)
   cmake_parse_arguments(ARG "" "" "INCLUDES;LINKS;SHARES;BASE" ${ARGN})
   list(APPEND ARG_BASE secret.cpp)
@@ -37,6 +52,9 @@ function(varpulis_client name)
   set_target_properties(varpulis_client_${name} PROPERTIES
     PREFIX "" OUTPUT_NAME varpulis_${name} LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/apps/varpulis
     INSTALL_RPATH_USE_LINK_PATH ON)
+  if(WIN32)
+    varpulis_client_exports(${name})
+  endif()
   add_dependencies(product varpulis_client_${name})
   # Optional: a build of the program alone can be installed too.
   install(TARGETS varpulis_client_${name} LIBRARY DESTINATION lib/varpulis COMPONENT program OPTIONAL)
@@ -123,6 +141,9 @@ endif()
 # Older ones are untested.
 if(VARPULIS_KAFKA AND VARPULIS_KAFKA_LIBRARY AND rdkafka_version STRGREATER_EQUAL 0x02000000)
   varpulis_client(kafka INCLUDES ${VARPULIS_KAFKA_INCLUDE} LINKS ${VARPULIS_KAFKA_LIBRARY})
+  if(NOT LINUX)  # librdkafka is a static library there
+    target_link_libraries(varpulis_client_kafka PRIVATE external::openssl external::lz4)
+  endif()
 else()
   message(STATUS "varpulis_kafka.so is left out: install librdkafka-dev, 2.0 or newer, for connectors of type kafka")
 endif()
@@ -134,6 +155,10 @@ varpulis_find(PROTOBUF google/protobuf/compiler/parser.h VARPULIS_PROTOBUF_LIBRA
 # Versions after 3.21 lack this header and have another API.
 if(VARPULIS_PROTOBUF AND VARPULIS_PROTOBUF_LIBRARY AND EXISTS ${VARPULIS_PROTOBUF_INCLUDE}/google/protobuf/stubs/logging.h)
   varpulis_client(protobuf INCLUDES ${VARPULIS_PROTOBUF_INCLUDE} LINKS ${VARPULIS_PROTOBUF_LIBRARY} BASE base64.cpp)
+  if(VARPULIS_TARGET STREQUAL "portable")  # the distribution's libprotobuf uses libstdc++
+    target_compile_options(varpulis_client_protobuf PRIVATE -stdlib=libstdc++)
+    target_link_options(varpulis_client_protobuf PRIVATE -stdlib=libstdc++)
+  endif()
 else()
   message(STATUS "varpulis_protobuf.so is left out: install libprotobuf-dev and libprotoc-dev 3.21 for the format protobuf")
 endif()

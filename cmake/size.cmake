@@ -18,6 +18,6 @@ foreach(folder IN ITEMS app options node api_client detect replay workloads inte
     target_precompile_headers(varpulis_${folder} REUSE_FROM varpulis_small_headers)
   endif()
 endforeach()
-if(TARGET varpulis)
+if(TARGET varpulis AND LINUX)
   target_link_options(varpulis PRIVATE LINKER:--gc-sections)
 endif()

@@ -15,6 +15,10 @@ option(VARPULIS_FUZZERS "Build the libFuzzer targets (clang only)" OFF)
 option(VARPULIS_HEADERS "Compile every header alone: precompiled headers hide a missing include" OFF)
 set(VARPULIS_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=")
 
+if(VARPULIS_TARGET)
+  include(${CMAKE_CURRENT_LIST_DIR}/cross/options.cmake)
+endif()
+
 # Paths below the source folder are relative to the cache, so that all clones and worktrees share their objects.
 find_program(VARPULIS_CCACHE ccache)
 if(VARPULIS_CCACHE)
@@ -70,7 +74,7 @@ if(VARPULIS_SANITIZE)
   if(VARPULIS_FUZZERS)
     add_compile_options(-fsanitize=fuzzer-no-link)
   endif()
-else()
+elseif(NOT VARPULIS_TARGET)
   add_link_options(-static-libgcc -static-libstdc++)
 endif()
 

@@ -40,6 +40,13 @@ target_link_libraries(varpulis_app PUBLIC varpulis_replay varpulis_workloads var
 add_executable(varpulis main.cpp)
 target_precompile_headers(varpulis REUSE_FROM varpulis_base)
 target_link_libraries(varpulis PRIVATE varpulis_app)
+if(WIN32)
+  # A target of its own, because the resource compiler rejects the options of the C++ compiler.
+  add_library(varpulis_manifest OBJECT ${PROJECT_SOURCE_DIR}/src/os/windows/manifest.rc)
+  set_target_properties(varpulis_manifest PROPERTIES COMPILE_OPTIONS "" INCLUDE_DIRECTORIES ${PROJECT_SOURCE_DIR}/src)
+  target_link_libraries(varpulis PRIVATE varpulis_manifest)
+  varpulis_copy_time_zones(${CMAKE_CURRENT_BINARY_DIR}/zoneinfo)
+endif()
 
 if(VARPULIS_TESTS AND tests)
   varpulis_test(varpulis_app_test SOURCES ${tests} DEPS app)

@@ -1,0 +1,15 @@
+# Toolchain file: Windows x86-64 with mingw-w64, from Debian or from MSYS2.
+set(VARPULIS_TARGET windows)
+include(${CMAKE_CURRENT_LIST_DIR}/prefix.cmake)
+set(CMAKE_SYSTEM_NAME Windows)
+set(CMAKE_SYSTEM_PROCESSOR x86_64)
+if(CMAKE_HOST_WIN32)
+  set(CMAKE_C_COMPILER gcc)
+  set(CMAKE_CXX_COMPILER g++)
+  set(CMAKE_RC_COMPILER windres)
+else()
+  # The other thread model, win32, has no std::thread in GCC 12.
+  set(CMAKE_C_COMPILER x86_64-w64-mingw32-gcc-posix)
+  set(CMAKE_CXX_COMPILER x86_64-w64-mingw32-g++-posix)
+  set(CMAKE_RC_COMPILER x86_64-w64-mingw32-windres)
+endif()
