@@ -4,7 +4,8 @@
 
 #include <malloc.h>
 #include <sys/mman.h>
-#include <unistd.h>
+
+#include "os/posix/native.h"
 
 namespace varpulis::os {
 namespace {
@@ -23,9 +24,7 @@ std::uint64_t least_upwards(const std::string& top, std::string group, std::stri
 }  // namespace
 
 std::uint64_t memory_limit(const std::string& root) {
-  const long pages = ::sysconf(_SC_PHYS_PAGES);
-  std::uint64_t least =
-      pages > 0 ? static_cast<std::uint64_t>(pages) * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)) : UINT64_MAX;
+  std::uint64_t least = physical_memory();
   const std::string top = root + "/sys/fs/cgroup";
   std::ifstream groups(root + "/proc/self/cgroup");
   // number:controllers:group

@@ -2,6 +2,8 @@
 
 #include <csignal>
 
+#include <sys/prctl.h>
+
 #include "os/posix/native.h"
 #include "os/signals.h"
 
@@ -14,7 +16,7 @@ constexpr std::size_t message_bytes_max = 4000;  // fits into a pipe without a r
   // A signal to the whole process group, such as Ctrl-C, must not disturb the work.
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) std::signal(signal, SIG_IGN);
   set_crash_handler(nullptr);
-  die_with_parent();
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(1);
   // Locks and connections belong to the parent alone, even if it ends first.
   const File kept = adopt(::dup2(descriptor(errors), STDERR_FILENO + 1)).value;

@@ -30,10 +30,8 @@ Attempt<File> open_without_links(const std::string& path, int flags, mode_t mode
   return opened;
 }
 
-int poll_file(const File& file, short events, int timeout_ms) {
-  pollfd waited{.fd = descriptor(file), .events = events, .revents = 0};
-  return ::poll(&waited, 1, timeout_ms);
-}
+/// macOS rejects a read or write of 2 GiB or more.
+std::size_t per_call(std::size_t bytes) { return std::min(bytes, std::size_t{1} << 30U); }
 
 /// Waits even if another process has made a shared pipe non-blocking.
 Attempt<std::size_t> transfer_bytes(const File& file, short events, const auto& call) {
@@ -97,13 +95,14 @@ bool File::wait_readable(int timeout_ms) const {
 }
 
 Attempt<std::size_t> File::read(std::span<char> into) const {
-  return transfer_bytes(*this, POLLIN, [&] { return ::read(descriptor(*this), into.data(), into.size()); });
+  return transfer_bytes(*this, POLLIN, [&] { return ::read(descriptor(*this), into.data(), per_call(into.size())); });
 }
 
 Attempt<std::size_t> File::read_at(std::uint64_t offset, std::span<char> into) const {
   std::size_t done = 0;
   while (done < into.size()) {
-    const ssize_t got = ::pread(descriptor(*this), &into[done], into.size() - done, static_cast<off_t>(offset + done));
+    const ssize_t got =
+        ::pread(descriptor(*this), &into[done], per_call(into.size() - done), static_cast<off_t>(offset + done));
     if (got == 0) break;
     if (got > 0) done += static_cast<std::size_t>(got);
     else if (errno != EINTR) return {.error = last_error()};
@@ -112,13 +111,14 @@ Attempt<std::size_t> File::read_at(std::uint64_t offset, std::span<char> into) c
 }
 
 std::error_code File::write(std::string_view bytes) const {
-  return write_fully(*this, bytes.size(),
-                     [&](std::size_t done) { return ::write(descriptor(*this), &bytes[done], bytes.size() - done); });
+  return write_fully(*this, bytes.size(), [&](std::size_t done) {
+    return ::write(descriptor(*this), &bytes[done], per_call(bytes.size() - done));
+  });
 }
 
 std::error_code File::write_at(std::uint64_t offset, std::string_view bytes) const {
   return write_fully(*this, bytes.size(), [&](std::size_t done) {
-    return ::pwrite(descriptor(*this), &bytes[done], bytes.size() - done, static_cast<off_t>(offset + done));
+    return ::pwrite(descriptor(*this), &bytes[done], per_call(bytes.size() - done), static_cast<off_t>(offset + done));
   });
 }
 

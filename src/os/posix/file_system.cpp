@@ -2,10 +2,23 @@
 
 #include <filesystem>
 
-#include "os/posix/native.h"
+#include "base/time.h"
+#include "os/posix/system.h"
 #include "os/temporary_folder.h"
 
 namespace varpulis::os {
+
+FileStatus portable_status(const struct stat& native) {
+  const timespec modified = modification_time(native);
+  return {.is_regular = S_ISREG(native.st_mode),
+          .is_directory = S_ISDIR(native.st_mode),
+          .id = {static_cast<std::uint64_t>(native.st_dev), native.st_ino},
+          .size = static_cast<std::uint64_t>(native.st_size),
+          .modified = modified.tv_sec * ns_per_s + modified.tv_nsec,
+          .permissions = native.st_mode & 07777U,
+          .owner = native.st_uid,
+          .group = native.st_gid};
+}
 
 Attempt<FileStatus> status(const std::string& path) {
   if (struct stat native{}; ::stat(path.c_str(), &native) == 0) return {portable_status(native)};
@@ -21,7 +34,8 @@ std::error_code check_permission(const std::string& path, Permission permission)
 
 std::error_code restrict_to_owner(const std::string& path) {
   const auto [file, error] = status(path);
-  return error ? error : error_of(::chmod(path.c_str(), file.is_directory ? 0700U : file.permissions & 0600U));
+  const auto mode = static_cast<mode_t>(file.is_directory ? 0700U : file.permissions & 0600U);
+  return error ? error : error_of(::chmod(path.c_str(), mode));
 }
 
 std::error_code rename_file(const std::string& from, const std::string& to) {

@@ -16,8 +16,9 @@ namespace {
 constexpr IpBytes v4_mapped = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
 constexpr std::size_t v4_begin = 12;
 
-std::span<const std::uint8_t> address_bytes(const sockaddr* address) {
-  if (address->sa_family == AF_INET6) return reinterpret_cast<const sockaddr_in6*>(address)->sin6_addr.s6_addr;
+/// On macOS a netmask does not state its family.
+std::span<const std::uint8_t> address_bytes(const sockaddr* address, int family) {
+  if (family == AF_INET6) return reinterpret_cast<const sockaddr_in6*>(address)->sin6_addr.s6_addr;
   const in_addr& number = reinterpret_cast<const sockaddr_in*>(address)->sin_addr;
   return {reinterpret_cast<const std::uint8_t*>(&number), sizeof number};
 }
@@ -43,10 +44,12 @@ std::vector<InterfaceAddress> interface_addresses() {
   std::vector<InterfaceAddress> found;
   for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
     if (each->ifa_addr == nullptr || each->ifa_netmask == nullptr || (each->ifa_flags & IFF_UP) == 0) continue;
-    if (each->ifa_addr->sa_family != AF_INET && each->ifa_addr->sa_family != AF_INET6) continue;
+    const int family = each->ifa_addr->sa_family;
+    if (family != AF_INET && family != AF_INET6) continue;
     InterfaceAddress entry{.address = v4_mapped, .is_loopback = (each->ifa_flags & IFF_LOOPBACK) != 0};
-    std::ranges::copy_backward(address_bytes(each->ifa_addr), entry.address.end());
-    for (const std::uint8_t mask : address_bytes(each->ifa_netmask))
+    std::ranges::copy_backward(address_bytes(each->ifa_addr, family), entry.address.end());
+    if (entry.address[0] == 0xfe && (entry.address[1] & 0xc0U) == 0x80) continue;  // link-local
+    for (const std::uint8_t mask : address_bytes(each->ifa_netmask, family))
       entry.prefix_bits -= static_cast<unsigned>(std::countr_zero(mask));
     if (!unstable.contains(fmt::format("{:02x}", fmt::join(entry.address, "")))) found.push_back(entry);
   }

@@ -6,12 +6,12 @@
 #include <spawn.h>
 #include <sys/wait.h>
 
-#include "os/posix/native.h"
+#include "os/posix/system.h"
 
 namespace varpulis::os {
 namespace {
 
-constexpr int exit_not_started = 127, capture_interval_ms = 50;
+constexpr int capture_interval_ms = 50;
 
 /// The list that execve() takes, optionally with a first entry.
 std::vector<char*> exec_list(std::span<const std::string> words, const std::string* first = nullptr) {
@@ -32,14 +32,14 @@ void for_each_redirection(const SpawnOptions& options, const auto& redirect) {
 
 /// posix_spawn() cannot tie a child to its parent. After fork(), only async-signal-safe calls are allowed.
 Attempt<Process> spawn_supervised(const SpawnOptions& options, char* const* arguments, char* const* variables) {
-  const pid_t parent = ::getpid(), child = ::fork();
+  const pid_t child = fork_supervised();
   if (child != 0) return {Process(std::max(child, 0)), error_of(child)};
   sigset_t none;
   sigemptyset(&none);
   ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
   for (int signal = 1; options.resets_signals && signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
   ::setpgid(0, 0);
-  bool is_ready = die_with_parent() && ::getppid() == parent;
+  bool is_ready = true;
   for_each_redirection(options, [&is_ready](int from, int to) { is_ready = is_ready && ::dup2(from, to) >= 0; });
   close_descriptors_above(STDERR_FILENO);
   if (is_ready) ::execve(*arguments, arguments, variables);
@@ -59,6 +59,7 @@ Attempt<Process> spawn_plain(const SpawnOptions& options, char* const* arguments
   ::posix_spawnattr_setsigdefault(&attributes, &all);
   if (options.resets_signals) ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
   pid_t child = 0;
+  const MutexLock lock(spawn_mutex());
   const int error = ::posix_spawn(&child, *arguments, &files, &attributes, arguments, variables);
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&files);
@@ -100,6 +101,17 @@ Result<std::string> feed_and_capture(const CaptureOptions& child, File& input, c
 }
 
 }  // namespace
+
+Error pipe_error() {
+  return {ErrorCode::unavailable,
+          "cannot create a pipe: " + last_error().message() +
+              ". Hint: retry; if this persists, raise the open-file limit of the process (`ulimit -n`)"};
+}
+
+Mutex& spawn_mutex() {
+  static auto* const never_destroyed = new Mutex;
+  return *never_destroyed;
+}
 
 bool process_exists(ProcessId process) {
   return process > 0 && (::kill(static_cast<pid_t>(process), 0) == 0 || errno != ESRCH);

@@ -6,6 +6,7 @@
 
 #include "base/testing/folder.h"
 #include "os/file_system.h"
+#include "os/posix/native.h"
 #include "os/signals.h"
 #include "os/text_file.h"
 
@@ -45,6 +46,22 @@ TEST(Process, ends_on_request_and_with_its_handle) {
   EXPECT_TRUE(process_exists(id));
   child = Process();
   EXPECT_FALSE(process_exists(id));
+}
+
+TEST(Process, a_supervised_child_ends_when_its_parent_is_killed) {
+  Result<Pipe> output = make_pipe();
+  char byte[1];
+  const auto spawn_and_die = [&] {
+    SpawnOptions options = shell_command("echo; exec sleep 60");
+    options.output = &output->writer;
+    options.is_supervised = true;
+    const Attempt<Process> child = Process::spawn(options);
+    if (!child.error && output->reader.read(byte).value == 1) std::raise(SIGKILL);
+  };
+  EXPECT_EXIT(spawn_and_die(), ::testing::KilledBySignal(SIGKILL), "");
+  output->writer.close();
+  ASSERT_TRUE(output->reader.wait_readable(30'000));
+  EXPECT_EQ(output->reader.read(byte).value, 0U);
 }
 
 TEST(Process, captures_more_than_a_pipe_holds_within_limits) {

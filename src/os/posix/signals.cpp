@@ -21,8 +21,9 @@ void on_interrupt(int /*signal*/) {
 }
 
 void on_crash(int signal) {
+  std::signal(signal, SIG_DFL);  // SA_RESETHAND does not do that for SIGILL on macOS
   if (const auto handler = crash_handler.load()) handler(signal);
-  ::raise(signal);  // SA_RESETHAND has restored the default action
+  ::raise(signal);
 }
 
 struct CrashStack {

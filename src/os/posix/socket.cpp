@@ -3,9 +3,15 @@
 #include <algorithm>
 
 #include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include "os/posix/native.h"
+
+#ifndef TCP_KEEPIDLE
+#define TCP_KEEPIDLE TCP_KEEPALIVE  // its name on macOS
+#endif
 
 namespace varpulis::os {
 
@@ -32,6 +38,12 @@ std::error_code start_connect(Socket socket, SocketAddress address) {
   const int result = ::connect(static_cast<int>(socket), static_cast<const sockaddr*>(address.data),
                                static_cast<socklen_t>(address.size));
   return result == 0 || errno == EINPROGRESS ? std::error_code() : last_error();
+}
+
+void set_keepalive_timing(Socket socket, int idle_seconds, int interval_seconds, int probes) {
+  ::setsockopt(static_cast<int>(socket), IPPROTO_TCP, TCP_KEEPIDLE, &idle_seconds, sizeof idle_seconds);
+  ::setsockopt(static_cast<int>(socket), IPPROTO_TCP, TCP_KEEPINTVL, &interval_seconds, sizeof interval_seconds);
+  ::setsockopt(static_cast<int>(socket), IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
 }
 
 std::error_code wait_for(Socket socket, Readiness readiness, std::int64_t timeout_ms) {
