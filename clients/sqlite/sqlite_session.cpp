@@ -92,6 +92,8 @@ std::string SqliteSession::connect() {
     return cause;
   }
   sqlite3_busy_timeout(opened, lock_patience_ms);
+  // On macOS, fsync() alone is not durable. Setting this flag cannot fail.
+  sqlite3_exec(opened, "PRAGMA fullfsync = ON", nullptr, nullptr, nullptr);
   // Else a quoted name that is none counts as a text.
   sqlite3_db_config(opened, SQLITE_DBCONFIG_DQS_DML, 0, nullptr);
   sqlite3_db_config(opened, SQLITE_DBCONFIG_DQS_DDL, 0, nullptr);

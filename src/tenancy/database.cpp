@@ -107,6 +107,7 @@ Result<Database> Database::open(const std::string& path) {
   if (code != SQLITE_OK) return database_error(opened, code);
   // The whole file for us alone, since readers have its contents in memory. Every transaction is synced.
   VARPULIS_CHECK(database.execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; BEGIN IMMEDIATE; COMMIT"));
+  VARPULIS_CHECK(database.execute("PRAGMA fullfsync = ON"));  // on macOS, fsync() alone is not durable
   return database;
 }
 
