@@ -111,7 +111,7 @@ Finding* AlertCollector::add(Finding finding) {
   Finding& added = findings_.emplace_back(std::move(finding));
   added.is_backfill = is_history_;
   added.position = position_;
-  by_root_.emplace(added.root, &added);
+  by_root_.emplace_hint(by_root_.lower_bound(added.root), added.root, &added);
   return &added;
 }
 

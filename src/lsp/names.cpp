@@ -21,14 +21,16 @@ class Collector {
 
   void run() {
     for (const vpl::Statement& statement : program_.program.statements) statements_.push_back(statement.at);
-    std::ranges::sort(statements_);
+    std::ranges::stable_sort(statements_);
     for (const vpl::Statement& statement : program_.program.statements) {
       statement_ = statement.at;
       std::visit([&](const auto& node) { this->declare(node); }, statement.node);
     }
     for (const sema::NamedValue& value : notes_.values) use(value);
     for (std::uint32_t file = 0; file < program_.sources.size(); ++file) use_names_of(file);
-    std::ranges::sort(occurrences, [](const Occurrence& a, const Occurrence& b) { return std::tie(a.at, b.is_declaration) < std::tie(b.at, a.is_declaration); });
+    std::ranges::stable_sort(occurrences, [](const Occurrence& a, const Occurrence& b) {
+      return std::tie(a.at, b.is_declaration) < std::tie(b.at, a.is_declaration);
+    });
     const auto repeated = std::ranges::unique(occurrences, {}, &Occurrence::at);
     occurrences.erase(repeated.begin(), repeated.end());
   }
@@ -151,7 +153,7 @@ class Collector {
     for (const Occurrence& each : occurrences) {
       if (each.at.file == file) told.push_back(each.at);
     }
-    std::ranges::sort(told);
+    std::ranges::stable_sort(told);
     const std::string_view text = program_.sources.text(file);
     const std::vector<vpl::Token> tokens = tokens_of(text);
     for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {

@@ -44,7 +44,7 @@ FindingPtr AlertLog::add(Finding finding) {
   finding.number = ++numbers_;
   auto added = std::make_shared<Finding>(std::move(finding));
   findings_.push_back(added);
-  by_root_.emplace(added->root, added);
+  by_root_.emplace_hint(by_root_.lower_bound(added->root), added->root, added);
   return added;
 }
 
@@ -133,7 +133,7 @@ void AlertLog::forget() {
   }
   findings_ = std::move(kept);
   by_root_.clear();
-  for (const FindingPtr& each : findings_) by_root_.emplace(each->root, each);
+  for (const FindingPtr& each : findings_) by_root_.emplace_hint(by_root_.lower_bound(each->root), each->root, each);
 }
 
 // ---- What the page shows ----

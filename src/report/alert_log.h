@@ -99,7 +99,7 @@ class AlertLog final : public engine::OutputSink, public runtime::StageObserver 
   };
   std::unordered_map<std::uint64_t, Stop> stops_;  // of the epoch at hand, by root
   std::vector<FindingPtr> findings_;
-  std::unordered_multimap<std::uint64_t, FindingPtr> by_root_;
+  std::multimap<std::uint64_t, FindingPtr> by_root_;  // newest first within a root
   OutputTables tables_;
   std::uint64_t alerts_dropped_ = 0, held_back_dropped_ = 0, absorbed_dropped_ = 0;
   std::uint64_t numbers_ = 0;

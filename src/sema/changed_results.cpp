@@ -116,7 +116,7 @@ std::vector<ChangedResult> changed_results(const vpl::Program& program) {
     if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node)) search.look_at(*stream);
     if (const auto* pattern = std::get_if<vpl::PatternDeclaration>(&statement.node)) search.look_at(*pattern);
   }
-  std::ranges::sort(search.found, {}, &ChangedResult::at);
+  std::ranges::stable_sort(search.found, {}, &ChangedResult::at);
   return std::move(search.found);
 }
 

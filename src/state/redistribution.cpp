@@ -264,7 +264,7 @@ class Splicer {
     std::vector<std::vector<Outline::Serial*>> sorted(old_.size());
     for (std::size_t source = 0; source < old_.size(); ++source) {
       for (Outline::Serial& serial : old_[source].outline.pieces[piece].serials) sorted[source].push_back(&serial);
-      std::ranges::sort(sorted[source], {}, &Outline::Serial::value);
+      std::ranges::stable_sort(sorted[source], {}, &Outline::Serial::value);
     }
     std::uint64_t count = 0;
     std::vector<std::optional<std::uint64_t>> last_old(old_.size());

@@ -7,7 +7,7 @@ namespace {
 
 std::string edited(std::string_view text, std::uint32_t file, std::vector<Edit> edits) {
   std::erase_if(edits, [&](const Edit& edit) { return edit.at.file != file; });
-  std::ranges::sort(edits, std::greater{}, [](const Edit& edit) { return edit.at.begin; });
+  std::ranges::stable_sort(edits, std::greater{}, [](const Edit& edit) { return edit.at.begin; });
   std::string result(text);
   for (const Edit& edit : edits) result.replace(edit.at.begin, edit.at.end - edit.at.begin, edit.text);
   return result;
