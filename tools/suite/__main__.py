@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 
-from . import discovery, jobs, results, timings
+from . import discovery, jobs, results, timings, windows
 from .discovery import ROOT, Kind, Test
 from .plan import TIERS, Plan, Selection
 from .results import Case, Outcome
@@ -34,13 +34,16 @@ class Suite:
     def selection(self, test: Test) -> Selection | None:
         return self.plan.selection(test.name, self.options.tier, self.options.sanitizer)
 
-    def tests(self) -> list[Test]:
-        """Those of the tier that the options select. The ones with long limits come first, so that they do not end last."""
+    def named_tests(self) -> list[Test]:
         name = self.options.name
         tests = [test for test in discovery.all_tests(self.build) if not name or re.search(name, test.name)]
         if name and (paths := discovery.scenario_paths(name)):
             tests = [test for test in tests if test.kind != Kind.SCENARIOS] + list(discovery.scenarios(self.build, paths))
-        tests = [test for test in tests if test.kind.value in self.options.kinds and self.selection(test)]
+        return tests
+
+    def tests(self) -> list[Test]:
+        """Those of the tier that the options select. The ones with long limits come first, so that they do not end last."""
+        tests = [test for test in self.named_tests() if test.kind.value in self.options.kinds and self.selection(test)]
         return sorted(tests, key=lambda test: (-self.plan.limit(test.name), list(Kind).index(test.kind)))
 
     def execute(self, job: jobs.Job) -> list[Case]:
@@ -93,6 +96,23 @@ class Suite:
         return f"passed by kind: {', '.join(f'{kind} {count}' for kind, count in sorted(passed.items())) or 'none'}"
 
 
+class WineSuite(Suite):
+    def __init__(self, options: argparse.Namespace) -> None:
+        super().__init__(options)
+        self.windows = windows.WindowsPlan.read(ROOT / "tests" / "windows.toml")
+
+    def selection(self, test: Test) -> Selection | None:
+        return self.windows.selection(test.name)
+
+    def named_tests(self) -> list[Test]:
+        return [test for test in windows.all_tests(self.build) if re.search(self.options.name or "", test.name)]
+
+    def run(self) -> list[Case]:
+        cases = super().run()
+        return [*cases, *self.windows.omissions([test.name for test in self.named_tests()], cases),
+                *self.windows.unmatched([test.name for test in windows.all_tests(self.build)])]
+
+
 def parse_options() -> argparse.Namespace:
     kinds = [kind.value for kind in Kind if kind != Kind.TRIALS]
     parser = argparse.ArgumentParser(prog="python3 -m tools.suite", description=__doc__)
@@ -103,6 +123,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--jobs", type=int, default=2, help="number of processors to use")
     parser.add_argument("--slowdown", type=float, default=1, help="factor for all time limits, for instrumented builds")
     parser.add_argument("--sanitizer", default="", help="omit the cases that cannot run under this one")
+    parser.add_argument("--wine", action="store_true", help="test a Windows build as tests/windows.toml describes; ./dev windows prepares Wine")
     parser.add_argument("--strict", action="store_true", default=bool(os.environ.get("CI")), help="fail on unexpected skips; the default in CI")
     parser.add_argument("--phases", help="'name=seconds ...' of the phases before the tests; prints the timings of the whole run")
     return parser.parse_args()
@@ -114,7 +135,7 @@ def main() -> int:
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
     os.environ["VARPULIS_TEST_SLOWDOWN"] = str(options.slowdown)  # for the timeouts inside tests
-    start, suite = time.monotonic(), Suite(options)
+    start, suite = time.monotonic(), (WineSuite if options.wine else Suite)(options)
     cases = suite.run()
     if not cases:
         cases.append(Case(options.name or options.tier, "", Outcome.FAILED, "no test and no scenario topic matches"))

@@ -7,7 +7,7 @@ import threading
 import time
 import unittest
 
-from tools.suite import discovery, jobs, line_coverage, results, sensitivity, timings
+from tools.suite import discovery, jobs, line_coverage, results, sensitivity, timings, windows
 from tools.suite.plan import Plan, Selection
 from tools.suite.results import Case, Outcome
 from tools.tests.tree_case import TreeCase
@@ -149,3 +149,14 @@ class Coverage(unittest.TestCase):
         rows, has_passed = line_coverage.table(lines, 70)
         self.assertEqual((["below" in row for row in rows], has_passed), ([False, True], False))
         self.assertEqual([line_coverage.table(each, 69)[1] for each in (lines, {})], [True, False])
+
+
+class Windows(unittest.TestCase):
+    def test_every_omission_needs_a_reason(self):
+        plan = windows.WindowsPlan(["kill"], {"kill/*.test_disk": "no rlimit", "cluster*": "no cluster", "gone": "stale"})
+        tests = ["cluster_kill", "kill", "new"]
+        self.assertEqual([plan.selection(test) for test in tests], [None, Selection(omitted=("*.test_disk",)), None])
+        found = list(plan.omissions(tests, [Case("kill", "K.test_disk", Outcome.OTHER_TIER), Case("kill", "K.test_other", PASSED)]))
+        self.assertEqual(found[:2], [Case("cluster_kill", "", SKIPPED, "no cluster"), Case("kill", "K.test_disk", SKIPPED, "no rlimit")])
+        self.assertEqual([(case.test, case.outcome) for case in found[2:]], [("new", FAILED)])
+        self.assertEqual(["'gone'" in case.message for case in plan.unmatched(tests)], [True])
