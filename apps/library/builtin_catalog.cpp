@@ -4,10 +4,12 @@
 #include "formats/register.h"
 #include "functions/register.h"
 #include "ops/register.h"
+#include "os/platform.h"
 
 namespace varpulis {
 
 catalog::Catalog builtin_catalog() {
+  os::locate_time_zones();
   catalog::Catalog catalog;
   functions::register_functions(catalog);
   functions::register_aggregates(catalog);

@@ -1,8 +1,7 @@
 #include "library/credential_reference.h"
 
-#include <cstdlib>
-
 #include "catalog/known_secrets.h"
+#include "os/platform.h"
 #include "os/text_file.h"
 
 namespace varpulis {
@@ -16,8 +15,7 @@ catalog::KnownSecrets& process_secrets() {
 }  // namespace
 
 std::optional<std::string> environment_variable(std::string_view name) {
-  const char* value = std::getenv(std::string(name).c_str());
-  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+  return os::environment_value(std::string(name));
 }
 
 Result<std::string> resolve_credential(std::string_view reference,

@@ -5,11 +5,13 @@
 #include "library/builtin_catalog.h"
 #include "library/credential_reference.h"
 #include "os/memory.h"
+#include "os/platform.h"
 #include "os/signals.h"
 
 int main(int argc, char** argv) {
   namespace os = varpulis::os;
   using varpulis::environment_variable;
+  std::vector<std::string> arguments = os::start_program(argc, argv);
   os::keep_freed_memory();
   const std::atomic<bool>& interrupted = os::install_signal_handlers();
   const bool wants_color = environment_variable("NO_COLOR").value_or("").empty() && environment_variable("TERM") != "dumb";
@@ -27,9 +29,9 @@ int main(int argc, char** argv) {
                                  .catch_hangup = &os::catch_reload_requests,
                                  .catch_question = &os::catch_report_requests,
                                  .secrets = &secrets};
-  std::vector<std::string> arguments(argv + 1, argv + argc);
   // Editors look for a language server by its name.
-  if (std::string_view(argv[0]).ends_with("varpulis-lsp")) arguments.insert(arguments.begin(), "lsp");
+  if (arguments[0].ends_with("varpulis-lsp") || arguments[0].ends_with("varpulis-lsp.exe")) arguments[0] = "lsp";
+  else arguments.erase(arguments.begin());
   if (arguments.size() == 1 && arguments.front() == varpulis::app::trial_argument) return varpulis::app::run_trial(session);
   if (const std::optional<int> code = varpulis::app::run_snapshot_process(arguments, session)) return *code;
   return varpulis::app::run_program(arguments, session);

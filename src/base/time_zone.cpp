@@ -10,11 +10,17 @@
 
 #include "base/edit_distance.h"
 #include "base/mutex.h"
+#include "base/split.h"
+#include "base/time_zone_directory.h"
 
 namespace varpulis {
 namespace {
 
-constexpr const char* zone_folder = "/usr/share/zoneinfo";
+std::string& zone_folder() {
+  static std::string folder = "/usr/share/zoneinfo";
+  return folder;
+}
+
 constexpr std::int64_t day_s = 86'400;
 constexpr int last_year = 2262;  // EventTime ends in it
 
@@ -200,7 +206,7 @@ std::optional<std::string> contents_of(const std::filesystem::path& path) {
 /// The names of zones, such as `Europe/Copenhagen`: those of the data's own list.
 std::vector<std::string> zone_names() {
   std::vector<std::string> names{"UTC"};
-  std::ifstream file(std::filesystem::path(zone_folder) / "tzdata.zi");
+  std::ifstream file(std::filesystem::path(zone_folder()) / "tzdata.zi");
   for (std::string line; std::getline(file, line);) {
     // `Z Europe/Berlin ...` is a zone, `L Europe/Berlin Europe/Copenhagen` another name for one.
     if (line.starts_with("Z ")) names.push_back(line.substr(2, line.find(' ', 2) - 2));
@@ -216,9 +222,9 @@ std::string in_lower_case(std::string text) {
 
 Error unknown_zone(std::string_view name) {
   std::error_code error;
-  if (!std::filesystem::is_directory(zone_folder, error)) {
-    return {ErrorCode::not_found,
-            std::string("no time zone data found in ") + zone_folder + ": install the package tzdata"};
+  if (!std::filesystem::is_directory(zone_folder(), error)) {
+    return {ErrorCode::not_found, std::string("no time zone data found in ") + zone_folder() +
+                                      ": install the package tzdata, or on Windows unpack the whole archive"};
   }
   std::string message = "unknown time zone `" + std::string(name) + "`";
   const std::string wanted = in_lower_case(std::string(name));
@@ -232,6 +238,19 @@ Error unknown_zone(std::string_view name) {
   return {ErrorCode::not_found, std::move(message)};
 }
 
+/// The file systems of Windows and macOS ignore case, but a program must be valid on all systems or on none.
+bool has_exact_zone_file(std::string_view name) {
+  std::filesystem::path place = zone_folder();
+  for (const std::string_view part : split_at(name, '/')) {
+    std::error_code error;
+    std::filesystem::directory_iterator entry(place, error), end;
+    while (!error && entry != end && entry->path().filename().string() != part) entry.increment(error);
+    if (!part.empty() && (error || entry == end)) return false;
+    place /= part;
+  }
+  return true;
+}
+
 Result<TimeZone> load_zone(std::string_view name) {
   const bool is_name = !name.empty() && name.size() < 100 && name.find("..") == std::string_view::npos &&
                        std::isalpha(static_cast<unsigned char>(name.front())) != 0 &&
@@ -239,8 +258,8 @@ Result<TimeZone> load_zone(std::string_view name) {
                          return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("/_+-").find(c) != std::string_view::npos;
                        });
   if (!is_name) return unknown_zone(name);
-  const auto bytes = contents_of(std::filesystem::path(zone_folder) / std::string(name));
-  if (!bytes || !bytes->starts_with("TZif")) return unknown_zone(name);
+  const auto bytes = contents_of(std::filesystem::path(zone_folder()) / std::string(name));
+  if (!bytes || !bytes->starts_with("TZif") || !has_exact_zone_file(name)) return unknown_zone(name);
   return TimeZone::from_tzif(name, *bytes);
 }
 
@@ -354,8 +373,10 @@ Result<const TimeZone*> find_time_zone(std::string_view name) {
   return place->second.get();
 }
 
+void set_time_zone_directory(std::string directory) { zone_folder() = std::move(directory); }
+
 std::string time_zone_data_version() {
-  std::ifstream file(std::filesystem::path(zone_folder) / "tzdata.zi");
+  std::ifstream file(std::filesystem::path(zone_folder()) / "tzdata.zi");
   std::string line;
   constexpr std::string_view mark = "# version ";
   if (!std::getline(file, line) || !line.starts_with(mark)) return {};

@@ -8,6 +8,7 @@
 #include "codec/format_guess.h"
 #include "codec/utf8.h"
 #include "os/file_system.h"
+#include "os/path.h"
 
 namespace varpulis::codec {
 namespace {
@@ -43,7 +44,7 @@ class FileSearch {
   Result<void> add(const std::filesystem::path& base, std::span<const std::string> patterns) {
     static constexpr std::size_t files_max = 100'000;
     if (!patterns.empty() && !has_wildcard(patterns[0])) return add(base / patterns[0], patterns.subspan(1));
-    const std::string path = base.empty() ? "." : base.generic_string();
+    const std::string path = base.empty() ? "." : os::with_slashes(base.string());
     const auto [status, error] = os::status(path);
     if (error && !os::is_missing(error) && error != std::errc::not_a_directory)
       return os::file_error("read", path, error);
@@ -128,9 +129,11 @@ Result<std::vector<ReaderOptions>> expand_file_sets(std::span<const ReaderOption
     }
     const bool is_folder = os::exists(input.path);
     std::vector<std::string> patterns;
-    for (const std::filesystem::path& part : std::filesystem::path(input.path)) patterns.push_back(part.string());
+    const std::size_t root = os::root_length(input.path);
+    for (const std::filesystem::path& part : std::filesystem::path(input.path.substr(root)))
+      patterns.push_back(part.string());
     FileSearch search;
-    VARPULIS_CHECK(is_folder ? search.add(input.path, {}) : search.add({}, patterns));
+    VARPULIS_CHECK(is_folder ? search.add(input.path, {}) : search.add(input.path.substr(0, root), patterns));
     if (search.files.empty())
       return Error(ErrorCode::not_found, fmt::format("no files found in {}. Hint: check the path", input.path));
     for (const std::string& path : search.files) {

@@ -7,6 +7,7 @@
 #include "codec/log_time.h"
 #include "codec/text_decoder.h"
 #include "codec/utf8.h"
+#include "os/path.h"
 
 namespace varpulis::codec {
 namespace {
@@ -133,7 +134,7 @@ bool has_line_suffix(std::string_view path) {
 
 std::string event_type_of_path(std::string_view path) {
   path = without_compression_suffix(path);
-  path = path.substr(path.find_last_of('/') + 1);
+  path = path.substr(os::name_offset(path));
   const std::size_t dot = path.find_last_of('.');
   if (dot != std::string_view::npos && dot > 0) path = path.substr(0, dot);
   return path == "-" ? std::string() : std::string(path);

@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "connect/aws_profile.h"
+#include "os/platform.h"
 #include "os/text_file.h"
 
 namespace varpulis::connect {
@@ -23,8 +24,8 @@ std::optional<AwsWebIdentity> web_identity_in(const AwsEnvironment& environment,
 
 std::string AwsEnvironment::get(std::initializer_list<const char*> names, std::string_view otherwise) const {
   for (const char* const variable : names) {
-    const char* const value = is_visible_ ? std::getenv(variable) : nullptr;
-    if (value != nullptr && *value != '\0') return value;
+    const std::optional<std::string> value = is_visible_ ? os::environment_value(variable) : std::nullopt;
+    if (value && !value->empty()) return *value;
   }
   return std::string(otherwise);
 }

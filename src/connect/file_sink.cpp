@@ -15,6 +15,7 @@
 #include "connect/table_file_sink.h"
 #include "data/xxh3.h"
 #include "os/file_system.h"
+#include "os/path.h"
 
 namespace varpulis::connect {
 namespace {
@@ -562,7 +563,7 @@ std::string target_of_file(const catalog::ConnectorSettings& settings) {
   const std::string path = path_of_sink(settings);
   std::error_code error;
   const std::filesystem::path found = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
-  return error ? path : found.string();
+  return os::with_slashes(error ? path : found.string());
 }
 
 Result<void> check_file_sink(const catalog::ConnectorSettings& settings) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/display_width.h"
+#include "os/path.h"
 
 namespace varpulis::coverage {
 namespace {
@@ -85,7 +86,7 @@ bool Suite::find_texts(Test& test) {
 }
 
 std::string Suite::beside(const Test& test, const std::string& name) const {
-  return locate_(name.starts_with('/') ? name : test.path().substr(0, test.path().rfind('/') + 1) + name);
+  return locate_(os::has_root(name) ? name : test.path().substr(0, test.path().rfind('/') + 1) + name);
 }
 
 std::uint32_t Suite::main_text(const Test& test, std::string_view text) {

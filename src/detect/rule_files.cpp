@@ -6,6 +6,7 @@
 
 #include "base/digits.h"
 #include "live/program_text.h"
+#include "os/path.h"
 
 namespace varpulis::detect {
 namespace {
@@ -48,7 +49,7 @@ Result<std::vector<std::string>> rule_files_at(const std::string& path) {
   }
   std::vector<std::string> found;
   for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error)) {
-    const std::string file = entry->path().string();
+    const std::string file = os::with_slashes(entry->path().string());
     if (file.ends_with(rule_extension) && entry->is_regular_file()) found.push_back(file);
   }
   if (error)

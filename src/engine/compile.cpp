@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/hinted_message.h"
+#include "os/path.h"
 #include "plan/division.h"
 #include "plan/make_plan.h"
 #include "sema/check_outputs.h"
@@ -20,17 +21,18 @@ std::string folder_of(const std::string& path) {
 }
 
 /// `a/./b/../c` as `a/c`, so that one file has one name.
-std::string normalize(const std::string& path) {
-  const bool absolute = !path.empty() && path.front() == '/';
+std::string normalize(const std::string& given) {
+  const std::string path = os::with_slashes(given), root = path.substr(0, os::root_length(path));
+  const bool absolute = root.ends_with('/');
   std::vector<std::string> parts;
-  for (std::size_t begin = 0; begin <= path.size();) {
+  for (std::size_t begin = root.size(); begin <= path.size();) {
     const std::size_t end = std::min(path.find('/', begin), path.size());
     std::string part = path.substr(begin, end - begin);
     if (part == ".." && !parts.empty() && parts.back() != "..") parts.pop_back();
     else if (part == ".." ? !absolute : (!part.empty() && part != ".")) parts.push_back(std::move(part));
     begin = end + 1;
   }
-  return (absolute ? "/" : "") + fmt::format("{}", fmt::join(parts, "/"));
+  return root + fmt::format("{}", fmt::join(parts, "/"));
 }
 
 /// Parses a program and what it imports, depth first, so that imported declarations come before the importing file's.
@@ -56,7 +58,7 @@ class Loader {
 
  private:
   void follow(const vpl::ImportStatement& import) {
-    const bool absolute = !import.path.empty() && import.path.front() == '/';
+    const bool absolute = os::has_root(import.path);
     const std::string path = normalize(absolute ? import.path : folder_of(chain_.back()) + import.path);
     if (const auto open = std::ranges::find(chain_, path); open != chain_.end()) {
       auto& diagnostic =

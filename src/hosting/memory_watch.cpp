@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "os/file_system.h"
 #include "os/memory.h"
 #include "os/resources.h"
 #include "os/text_file.h"
@@ -91,7 +92,7 @@ std::optional<std::uint64_t> MemoryWatch::noted_limit(const std::string& folder)
 }
 
 void MemoryWatch::remove_note(const std::string& folder) {
-  static_cast<void>(std::remove((folder + std::string(note_name)).c_str()));
+  std::ignore = os::remove_file(folder + std::string(note_name));
 }
 
 }  // namespace varpulis::hosting

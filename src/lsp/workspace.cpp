@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "os/path.h"
+
 namespace varpulis::lsp {
 namespace {
 
@@ -29,12 +31,15 @@ std::string path_of(const std::string& uri) {
     path += low < 0 ? uri[i] : static_cast<char>(high * 16 + low);
     if (low >= 0) i += 2;
   }
-  return path;
+  if (os::native_syntax == os::PathSyntax::posix) return path;
+  if (path.starts_with('/') && path.find(':') == 2) return path.substr(1);  // file:///C:/a
+  return os::has_root(path) ? path : "//" + path;                           // file://server/share
 }
 
 std::string uri_of_path(const std::string& path) {
-  if (!path.starts_with('/')) return path;
-  std::string uri(file_scheme);
+  if (!os::has_root(path)) return path;
+  // A drive needs another slash, and a share brings its own two.
+  std::string uri(!path.starts_with('/') ? "file:///" : os::root_length(path) > 1 ? "file:" : file_scheme);
   for (const char each : path) {
     const bool is_plain = (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') || (each >= '0' && each <= '9') || std::string_view("/-._~").find(each) != std::string_view::npos;
     uri += is_plain ? std::string(1, each) : fmt::format("%{:02X}", static_cast<unsigned char>(each));
@@ -99,7 +104,9 @@ engine::Compilation Workspace::compile(const std::string& path, std::string text
   options.notes = &notes;
   options.outside = host_.outside;
   options.read_file = [this](const std::string& imported) -> Result<std::string> {
-    if (const Document* shown = document(uri_of_path(imported))) return with_plain_lines(shown->text());
+    for (const auto& [address, shown] : open_) {  // editors differ in which characters they escape
+      if (path_of(address) == imported) return with_plain_lines(shown.document.text());
+    }
     return host_.read_file(imported);
   };
   return engine::compile(path, with_plain_lines(std::move(text)), host_.catalog, options);

@@ -9,6 +9,7 @@
 #include "live/input_declarations.h"
 #include "live/program_text.h"
 #include "mcp/server.h"
+#include "os/path.h"
 #include "scenario/report.h"
 #include "scenario/runner.h"
 #include "sema/codes.h"
@@ -182,7 +183,7 @@ Result<Json> test(McpServer& server, const Json& arguments) {
                  "Hint: pass exactly one of `scenario` (inline) and `path` (a file or directory)");
   if (path.empty()) return test_text(text_argument(arguments, "scenario"), server.catalog());
   std::error_code error;
-  return Json(server.options().test_report(std::filesystem::absolute(path, error).string()));
+  return Json(server.options().test_report(os::with_slashes(std::filesystem::absolute(path, error).string())));
 }
 
 Result<Json> infer(McpServer& server, const Json& arguments) {

@@ -6,6 +6,7 @@
 #include "net/member_tls.h"
 #include "net/stream_asio.h"
 #include "net/timer.h"
+#include "os/platform.h"
 
 namespace varpulis::net {
 namespace {
@@ -127,7 +128,8 @@ Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& addr
     }
   }
   // A program that was killed comes back while its old connections are still remembered.
-  if (!error) state->acceptor.set_option(tcp::acceptor::reuse_address(true), error);
+  const tcp::acceptor::reuse_address reuse(os::platform.needs_address_reuse);
+  if (!error) state->acceptor.set_option(reuse, error);  // NOLINT(bugprone-unused-return-value)
   if (!error) state->acceptor.bind(endpoint, error);
   if (!error) state->acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
   if (error) return Error(ErrorCode::unavailable, listening_cause(error, address));

@@ -8,6 +8,7 @@
 
 #include "net/pins.h"
 #include "net/stream_asio.h"
+#include "os/platform.h"
 
 namespace varpulis::net {
 namespace {
@@ -28,8 +29,22 @@ Error unreadable(std::string_view what, const std::string& file) {
                   file, what, openssl_cause()));
 }
 
+/// Reads no default path, because any user may be able to create it on such a system.
+void trust_certificate_store(::SSL_CTX* context, const std::vector<std::string>& roots) {
+  for (const std::string& root : roots) {
+    const auto* bytes = reinterpret_cast<const unsigned char*>(root.data());
+    ::X509* const certificate = ::d2i_X509(nullptr, &bytes, static_cast<long>(root.size()));
+    if (certificate != nullptr) ::X509_STORE_add_cert(::SSL_CTX_get_cert_store(context), certificate);
+    ::X509_free(certificate);
+  }
+  if (const auto file = os::environment_value("SSL_CERT_FILE"))
+    ::SSL_CTX_load_verify_locations(context, file->c_str(), nullptr);
+  ::ERR_clear_error();
+}
+
 /// Where distributions keep them; the place that OpenSSL was built with is Debian's.
 void believe_system(::SSL_CTX* context) {
+  if (const auto roots = os::system_root_certificates()) return trust_certificate_store(context, *roots);
   ::SSL_CTX_set_default_verify_paths(context);
   for (const char* const file : {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}) {
     ::SSL_CTX_load_verify_locations(context, file, nullptr);

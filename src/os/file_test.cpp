@@ -4,9 +4,10 @@
 
 #include <gtest/gtest.h>
 
-#include "base/testing/folder.h"
 #include "os/file_system.h"
 #include "os/mapped_file.h"
+#include "os/path.h"
+#include "os/temporary_folder.h"
 #include "os/text_file.h"
 
 namespace varpulis::os {
@@ -16,8 +17,8 @@ class Files : public ::testing::Test {
  public:
   Files() { EXPECT_TRUE(write_file(path, "abcdef").ok()); }
 
-  TestFolder folder;
-  std::string root = std::filesystem::canonical(folder / "").string();
+  TemporaryFolder folder = TemporaryFolder::make(::testing::TempDir()).value();
+  std::string root = resolved_path(folder.path());
   std::string path = root + "/file";
 };
 
@@ -34,8 +35,8 @@ TEST_F(Files, open_options_decide_what_happens_to_existing_bytes) {
 
 TEST_F(Files, a_temporary_file_has_no_name_and_is_accessed_by_offset) {
   ASSERT_FALSE(remove_file(path));
-  const File file = File::temporary(root).value;
-  EXPECT_TRUE(std::filesystem::is_empty(root));
+  File file = File::temporary(root).value;
+  EXPECT_EQ(std::filesystem::is_empty(root), native_syntax == PathSyntax::posix);  // Windows lists it while it is open
   EXPECT_FALSE(file.write_at(2, "abcd"));
   EXPECT_FALSE(file.truncate(5));
   std::string bytes = "....";
@@ -43,9 +44,12 @@ TEST_F(Files, a_temporary_file_has_no_name_and_is_accessed_by_offset) {
   EXPECT_EQ(bytes, "bc..");
   EXPECT_FALSE(file.reserve(4096));
   EXPECT_EQ(file.status().value.size, 4096U);
+  file.close();
+  EXPECT_TRUE(std::filesystem::is_empty(root));
 }
 
 TEST_F(Files, links_can_be_rejected_in_every_component) {
+  if (native_syntax == PathSyntax::windows) GTEST_SKIP() << "creating a symbolic link requires a privilege";
   std::filesystem::create_symlink(path, root + "/to_file");
   std::filesystem::create_directory_symlink(root, root + "/to_root");
   std::filesystem::create_symlink(root + "/absent", root + "/dangling");

@@ -12,6 +12,7 @@
 
 #include "base/assert.h"
 #include "codec/byte_source.h"
+#include "os/path.h"
 #include "os/text_file.h"
 
 namespace varpulis::replay {
@@ -98,7 +99,7 @@ Result<void> add_file(const File& file, Gzip& to) {
   std::memcpy(header.checksum, sum.c_str(), sum.size() + 1);
   header.checksum[sizeof header.checksum - 1] = ' ';
   to.add({reinterpret_cast<const char*>(&header), sizeof header});
-  std::ifstream from(file.path, std::ios::binary);
+  std::ifstream from(fs::path(file.path), std::ios::binary);
   std::string piece(piece_bytes, '\0');
   std::uint64_t left = file.size;
   while (left > 0 && from.read(piece.data(), static_cast<std::streamsize>(std::min<std::uint64_t>(left, piece.size())))) {
@@ -116,7 +117,7 @@ Result<void> add_file(const File& file, Gzip& to) {
 
 bool is_plain(std::string_view name) {
   const auto fits = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.' || c == '/'; };
-  return !name.empty() && !name.starts_with('/') && name.find("..") == std::string_view::npos && std::ranges::all_of(name, fits);
+  return os::stays_inside(name) && name.find("..") == std::string_view::npos && std::ranges::all_of(name, fits);
 }
 
 /// Reads as many bytes as asked for.
@@ -151,7 +152,7 @@ Result<void> unpack(codec::ByteSource& source, const std::string& folder) {
     const std::string path = fmt::format("{}{}", folder, name.substr(name.find('/')));
     std::error_code error;
     fs::create_directories(fs::path(path).parent_path(), error);
-    std::ofstream to(path, std::ios::binary);
+    std::ofstream to(fs::path(path), std::ios::binary);
     std::string piece(piece_bytes, '\0');
     const std::uint64_t size = octal(text_of(header.size, sizeof header.size));
     for (std::uint64_t left = size; left > 0;) {
@@ -173,7 +174,7 @@ Result<void> pack(const std::string& folder, std::string_view name, const std::s
   std::error_code error;
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder, error)) {
     if (!entry.is_regular_file()) continue;
-    const std::string inside = entry.path().lexically_relative(folder).string();
+    const std::string inside = entry.path().lexically_relative(folder).generic_string();
     files.push_back({.path = entry.path().string(), .name = fmt::format("{}/{}", name, inside), .size = entry.file_size()});
     VARPULIS_ASSERT(is_plain(files.back().name) && files.back().name.size() < sizeof(Header::name));
   }

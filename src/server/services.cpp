@@ -5,6 +5,7 @@
 
 #include "alerts/alert_store.h"
 #include "node/history/history.h"
+#include "os/path.h"
 #include "os/text_file.h"
 #include "server/cluster/cluster.h"
 #include "tenancy/confined.h"
@@ -22,7 +23,7 @@ void Services::load_file(const std::string& tenant, const std::string& path, std
   // What is wrong in a file is told with its words: they must not be those of a secret.
   const bool is_program = path.ends_with(".vpl") || path.ends_with(".vql"), may_load = !files.empty() && (files_are_shared || tenant == own_tenant);
   const Result<std::string> inside = is_program && may_load ? tenancy::confined_path(files, path) : Result<std::string>(denied);
-  if (!inside || (!state.empty() && inside->starts_with(state + "/"))) return done(denied);
+  if (!inside || (!state.empty() && os::is_below(*inside, state))) return done(denied);
   const Result<std::string> source = os::read_file(*inside);
   if (!source) return done(denied);  // the same whether it is there or not
   const std::string name = std::filesystem::path(path).stem().string();

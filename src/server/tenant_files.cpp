@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "catalog/permissions.h"
+#include "os/path.h"
 #include "tenancy/confined.h"
 
 namespace varpulis::server {
@@ -42,9 +43,7 @@ Result<std::string> TenantFiles::place_of(std::string_view tenant, std::string_v
 Result<void> TenantFiles::remove(std::string_view tenant) const {
   if (folder_.empty()) return {};
   const std::string folder = folder_of(tenant);
-  std::error_code error;
-  std::filesystem::remove_all(folder, error);
-  if (error)
+  if (const std::error_code error = os::remove_tree(folder))
     return Error(ErrorCode::io,
                  fmt::format("cannot remove {}: {}. Hint: check its permissions, and delete the directory manually",
                              folder, error.message()));

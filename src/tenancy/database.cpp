@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include "os/file_system.h"
+#include "os/path.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -99,7 +100,7 @@ void Database::Close::operator()(sqlite3* database) const { ::sqlite3_close_v2(d
 Result<Database> Database::open(const std::string& path) {
   if (!path.empty()) VARPULIS_CHECK(make_private_file(path));
   // A name such as `:memory:` or `file:a?mode=ro` means something else to SQLite, unless a folder stands before it.
-  const std::string name = path.empty() ? ":memory:" : path.starts_with('/') ? path : "./" + path;
+  const std::string name = path.empty() ? ":memory:" : os::has_root(path) ? path : "./" + path;
   sqlite3* opened = nullptr;
   const int code = ::sqlite3_open_v2(name.c_str(), &opened, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nullptr);
   Database database;

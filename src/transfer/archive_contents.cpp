@@ -1,6 +1,7 @@
 #include "transfer/archive_contents.h"
 
 #include "hosting/transfer.h"
+#include "os/path.h"
 
 namespace varpulis::transfer {
 namespace {
@@ -8,9 +9,9 @@ namespace {
 /// It stays in the folder that it is written to.
 bool is_plain_path(std::string_view path) {
   const std::string closed = fmt::format("/{}/", path);
-  return !path.empty() && path.find('\0') == std::string_view::npos &&
-         std::ranges::none_of(std::array{"//", "/../", "/./"},
-                              [&closed](const char* part) { return closed.find(part) != std::string::npos; });
+  return os::stays_inside(path) && std::ranges::none_of(std::array{"//", "/./"}, [&closed](const char* part) {
+           return closed.find(part) != std::string::npos;
+         });
 }
 
 bool index_file(const journal::Frame& frame, ArchiveContents& contents) {

@@ -5,6 +5,7 @@
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/verify/test_quality.h"
+#include "os/path.h"
 #include "os/text_file.h"
 #include "scenario/report.h"
 #include "scenario/runner.h"
@@ -26,7 +27,8 @@ Result<std::vector<std::string>> files_below(const std::string& folder, bool (*i
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
        entry.increment(error)) {
-    if (entry->is_regular_file() && is_wanted(entry->path().string())) found.push_back(entry->path().string());
+    if (entry->is_regular_file() && is_wanted(entry->path().string()))
+      found.push_back(os::with_slashes(entry->path().string()));
   }
   if (error)
     return Error(ErrorCode::io,
@@ -62,15 +64,14 @@ Result<std::vector<std::string>> find_tests(const std::vector<std::string>& path
 scenario::RunOptions run_options(const std::string& path, const scenario::Configuration& configuration,
                                  const Session& session) {
   const std::string folder = std::filesystem::path(path).parent_path().string();
-  return {
-      .catalog = session.catalog,
-      .configuration = configuration,
-      .read_file =
-          [folder](const std::string& name) {
-            return read_program(folder.empty() || name.starts_with('/') ? name : fmt::format("{}/{}", folder, name));
-          },
-      .render = [](const Diagnostics& diagnostics,
-                   const vpl::SourceMap& sources) { return diagnostic_text(diagnostics, sources, false); }};
+  return {.catalog = session.catalog,
+          .configuration = configuration,
+          .read_file =
+              [folder](const std::string& name) {
+                return read_program(folder.empty() || os::has_root(name) ? name : fmt::format("{}/{}", folder, name));
+              },
+          .render = [](const Diagnostics& diagnostics,
+                       const vpl::SourceMap& sources) { return diagnostic_text(diagnostics, sources, false); }};
 }
 
 Result<coverage::Test> read_test(const std::string& path, const scenario::RunOptions& options) {

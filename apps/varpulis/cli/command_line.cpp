@@ -4,6 +4,8 @@
 #include "apps/varpulis/cli/option_values.h"
 #include "base/edit_distance.h"
 #include "base/split.h"
+#include "os/path.h"
+#include "os/platform.h"
 
 namespace varpulis::app {
 namespace {
@@ -35,6 +37,13 @@ Error wrong_arguments(const Command& command, std::string message) {
   if (command.positionals.empty()) message += ". Hint: this command accepts only options";
   if (!command.examples.empty()) message += fmt::format("\nExample: {}", command.examples.front().command_line);
   return usage(std::move(message));
+}
+
+/// What a value stands for: on Windows, a path gets forward slashes and its wildcards are expanded.
+std::vector<std::string> values_of_argument(ValueKind kind, std::string value, bool may_be_several) {
+  if (kind != ValueKind::file && kind != ValueKind::directory) return {std::move(value)};
+  value = os::with_slashes(std::move(value));
+  return may_be_several ? os::expand_wildcards(value) : std::vector{value};
 }
 
 /// Walks over the arguments once.
@@ -84,7 +93,11 @@ class Parser {
     const std::string_view action = current_spelling(former_actions, word);
     const bool is_action = result_.positionals.empty() && !positionals.empty() &&
                            std::ranges::count(positionals.front().choices, action) > 0;
-    result_.positionals.emplace_back(is_action ? action : word);
+    const ValueKind kind = positionals.empty()
+                               ? ValueKind::text
+                               : positionals[std::min(result_.positionals.size(), positionals.size() - 1)].kind;
+    for (std::string& value : values_of_argument(kind, std::string(is_action ? action : word), true))
+      result_.positionals.push_back(std::move(value));
     return {};
   }
 
@@ -138,7 +151,8 @@ class Parser {
       return usage(fmt::format("{} was specified more than once", origin));
     }
     VARPULIS_CHECK(check_option_value(option, value, origin));
-    result_.set(option.name, std::move(value));
+    for (std::string& each : values_of_argument(option.kind, std::move(value), option.repeated))
+      result_.set(option.name, std::move(each));
     return {};
   }
 
@@ -147,7 +161,7 @@ class Parser {
     std::optional<std::string> value = environment_(variable);
     if (!value || value->empty()) return {};
     VARPULIS_CHECK(check_option_value(option, *value, fmt::format("environment variable {}", variable)));
-    result_.set(option.name, std::move(*value));
+    result_.set(option.name, values_of_argument(option.kind, std::move(*value), false).front());
     return {};
   }
 
@@ -173,7 +187,7 @@ class Parser {
       const Option* option = result_.command->option(name);
       if (option == nullptr || result_.has(name)) continue;
       VARPULIS_CHECK(check_option_value(*option, value, fmt::format("configuration setting {}", name)));
-      result_.set_from_config(name, std::move(value));
+      result_.set_from_config(name, values_of_argument(option->kind, std::move(value), false).front());
     }
     return {};
   }

@@ -1,4 +1,6 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/service_command.h"
+#include "os/platform.h"
 
 namespace varpulis::app {
 namespace {
@@ -11,7 +13,10 @@ struct CommandGroup {
 std::vector<Command> grouped_commands(std::initializer_list<CommandGroup> groups) {
   std::vector<Command> table;
   for (const CommandGroup& group : groups) {
-    for (const auto describe : group.commands) table.emplace_back(describe()).group = group.heading;
+    for (const auto describe : group.commands) {
+      if (describe != &service_command || os::platform.has_service_manager)
+        table.emplace_back(describe()).group = group.heading;
+    }
   }
   return table;
 }
@@ -54,7 +59,7 @@ const std::vector<Command>& command_table() {
         forecast_report_command}},
       {"Deploy",
        {server_command, deploy_command, deploy_rules_command, plan_command, versions_command, rollback_command,
-        undeploy_command, init_command}},
+        undeploy_command, init_command, service_command}},
       {"Operate",
        {pipelines_command, status_command, alerts_command, logs_command, pause_command, resume_command, scale_command,
         dlq_command, state_command, backup_command, restore_command, move_command, moves_command}},

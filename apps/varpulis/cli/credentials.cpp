@@ -4,6 +4,7 @@
 
 #include "catalog/secret.h"
 #include "os/file_system.h"
+#include "os/platform.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {
@@ -20,8 +21,8 @@ Result<void> check_rights(const std::string& path) {
   const auto rights = status.permissions & 0777;
   if ((rights & ~0600U) == 0) return {};
   return Error(ErrorCode::permission_denied,
-               fmt::format("{} contains secrets, but its permissions ({:04o}) are too open. Hint: run `chmod 600 {}`",
-                           path, rights, path));
+               fmt::format("{} contains secrets, but its permissions ({:04o}) are too open. Hint: run `{}`", path,
+                           rights, os::restricting_command(path)));
 }
 
 /// Files with keys that a property names.

@@ -1,6 +1,7 @@
 #include "apps/varpulis/cluster/member_options.h"
 
 #include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/cluster/node_support.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "cluster/threads.h"
 #include "library/run_clock.h"
@@ -59,6 +60,7 @@ Result<int> run_with_certificate(Invocation invocation, Session& session, const 
 }  // namespace
 
 Result<int> run_as_member(const Invocation& invocation, Session& session, RoleMain role_main) {
+  VARPULIS_CHECK(check_node_support());
   VARPULIS_CHECK(check_member_options(invocation));
   if (!invocation.has("member-tls")) return role_main(invocation, session);
   if (invocation.has("state-dir"))

@@ -1,5 +1,7 @@
 #include "apps/varpulis/input/program_watch.h"
 
+#include "os/file_system.h"
+
 namespace varpulis::app {
 namespace {
 
@@ -8,10 +10,9 @@ constexpr std::chrono::milliseconds interval{200};
 }  // namespace
 
 bool ProgramWatch::look_at(const std::string& path, Seen& seen) {
-  std::error_code no_time, no_size;
-  const Seen now{.time = std::filesystem::last_write_time(path, no_time), .size = std::filesystem::file_size(path, no_size)};
-  if (no_time || no_size) return false;
-  seen = now;
+  const os::FileStatus file = os::status(path).value;  // on Windows, std::filesystem has only whole seconds
+  if (!file.is_regular) return false;
+  seen = {.time = std::filesystem::file_time_type(std::chrono::nanoseconds(file.modified)), .size = file.size};
   return true;
 }
 

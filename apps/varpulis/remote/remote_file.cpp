@@ -6,6 +6,7 @@
 
 #include "base/json_quoted.h"
 #include "os/file_system.h"
+#include "os/platform.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {
@@ -75,8 +76,8 @@ Result<std::optional<RemoteFile>> find_remote_file(const std::string& folder, st
         Result<RemoteFile> file = RemoteFile::parse(text);
         if (!file) return Error(file.error().code(), fmt::format("{}: {}", path, file.error().message()));
         if (!file->key.empty() && (status.permissions & 077) != 0)
-          notes.push_back(fmt::format(
-              "{} contains an API key and is accessible to other users. Hint: run `chmod 600 {}`", path, path));
+          notes.push_back(fmt::format("{} contains an API key and is accessible to other users. Hint: run `{}`", path,
+                                      os::restricting_command(path)));
         file->path = path;
         return std::optional(std::move(*file));
       }

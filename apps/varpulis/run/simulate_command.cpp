@@ -12,6 +12,7 @@
 #include "apps/varpulis/text/listing.h"
 #include "codec/ordering.h"
 #include "library/run_clock.h"
+#include "os/file_system.h"
 
 namespace varpulis::app {
 namespace {
@@ -214,10 +215,7 @@ int simulate(const Invocation& invocation, Session& session) {
                     result, session);
 }
 
-std::filesystem::file_time_type change_time(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::last_write_time(path, error);
-}
+std::int64_t change_time(const std::string& path) { return os::status(path).value.modified; }
 
 /// Runs again whenever one of the two files changes, until Ctrl-C.
 int watch(const Invocation& invocation, Session& session) {

@@ -7,6 +7,7 @@
 #include "base/digits.h"
 #include "live/state_folder.h"
 #include "live/stored_states.h"
+#include "os/platform.h"
 
 namespace varpulis::app {
 namespace {
@@ -78,7 +79,7 @@ Result<std::unique_ptr<journal::Lock>> lock(journal::Disk& disk, const std::stri
 int repair(const std::string& folder, bool accepts_loss, Session& session) {
   if (const Result<void> finished = live::finish_repair(folder); !finished) return fail(session, finished.error());
   const std::unique_ptr<journal::Disk> disk = journal::system_disk();
-  const Result<std::unique_ptr<journal::Lock>> locked = lock(*disk, folder);
+  Result<std::unique_ptr<journal::Lock>> locked = lock(*disk, folder);
   if (!locked) return fail(session, locked.error());
   const Result<std::optional<StoredJournal>> found = stored_journal(folder);
   if (!found) return fail(session, found.error());
@@ -101,6 +102,8 @@ int repair(const std::string& folder, bool accepts_loss, Session& session) {
         fmt::format("the repair needs confirmation, so nothing was changed. Hint: pass --accept-loss to let the "
                     "pipeline resume {}",
                     stored.seen > 0 ? "from its newest checkpoint, with " + kept : "with " + kept));
+  // There, an open lock file prevents renaming the journal: ours, but also that of a process that starts meanwhile.
+  if (!os::platform.renames_busy_directories) locked->reset();
   const Result<std::string> old = repair_journal(folder, stored);
   if (!old) return fail(session, old.error());
   session.out.write(fmt::format("retained: {}{}\n", stored.seen > 0 ? "the newest checkpoint and " : "", kept));

@@ -1,5 +1,7 @@
 #include "apps/varpulis/text/text_spool.h"
 
+#include "os/platform.h"
+
 namespace varpulis::app {
 
 void TextSpool::add(std::string_view text) {
@@ -9,17 +11,18 @@ void TextSpool::add(std::string_view text) {
 }
 
 void TextSpool::spill() {
-  if (!file_) file_.reset(std::tmpfile());
-  if (!file_ || std::fwrite(memory_.data(), 1, memory_.size(), file_.get()) != memory_.size()) failed_ = true;
+  if (!file_.is_open()) file_ = os::File::temporary(os::environment_value("TMPDIR").value_or("/tmp")).value;
+  failed_ = static_cast<bool>(file_.write(memory_));
   memory_.clear();
 }
 
 Result<void> TextSpool::read(const std::function<void(std::string_view)>& take) {
-  if (file_ && !failed_) {
-    std::rewind(file_.get());
-    char buffer[64 * 1024];
-    for (std::size_t got = 0; (got = std::fread(buffer, 1, sizeof buffer, file_.get())) > 0;) take({buffer, got});
-    failed_ = std::ferror(file_.get()) != 0;
+  char buffer[64 * 1024];
+  for (std::uint64_t offset = 0; file_.is_open() && !failed_; offset += sizeof buffer) {
+    const auto [count, error] = file_.read_at(offset, buffer);
+    if (error) failed_ = true;
+    if (count == 0) break;
+    take({buffer, count});
   }
   if (failed_)
     return Error(

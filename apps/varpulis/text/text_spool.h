@@ -1,12 +1,10 @@
 #pragma once
 // Text that is written now and read once, later: in memory up to a limit, then in an unnamed temporary file.
-#include <cstdio>
 #include <functional>
-#include <memory>
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "os/file.h"
 
 namespace varpulis::app {
 
@@ -16,18 +14,15 @@ class TextSpool {
   explicit TextSpool(std::size_t memory_bytes_max = memory_bytes_max_default) : memory_bytes_max_(memory_bytes_max) {}
 
   void add(std::string_view text);
-  [[nodiscard]] bool empty() const { return memory_.empty() && !file_ && !failed_; }
+  [[nodiscard]] bool empty() const { return memory_.empty() && !file_.is_open() && !failed_; }
   /// Hands out everything in pieces, in order. An error when the temporary file failed, now or before.
   [[nodiscard]] Result<void> read(const std::function<void(std::string_view)>& take);
 
  private:
-  struct Close {
-    void operator()(std::FILE* file) const { static_cast<void>(std::fclose(file)); }
-  };
   void spill();
   std::size_t memory_bytes_max_;
   std::string memory_;  // what is not in the file yet
-  std::unique_ptr<std::FILE, Close> file_;
+  os::File file_;
   bool failed_ = false;
 };
 

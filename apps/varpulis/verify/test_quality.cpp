@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "coverage/measure.h"
+#include "os/path.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {
@@ -16,7 +17,7 @@ std::string reported_path(const std::string& path) {
   const std::filesystem::path whole = std::filesystem::absolute(path, error).lexically_normal();
   if (error) return path;
   const std::filesystem::path relative = whole.lexically_relative(std::filesystem::current_path(error));
-  return relative.empty() || *relative.begin() == ".." ? whole.string() : relative.string();
+  return os::with_slashes(relative.empty() || *relative.begin() == ".." ? whole.string() : relative.string());
 }
 
 mutate::Verdicts tried_mutations(const coverage::Suite& suite, const Invocation& invocation, Session& session) {

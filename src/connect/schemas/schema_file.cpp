@@ -2,6 +2,7 @@
 
 #include "connect/loaded_lookup.h"
 #include "os/file.h"
+#include "os/path.h"
 
 namespace varpulis::connect {
 namespace {
@@ -23,12 +24,12 @@ Result<std::string> read_schema_text(const std::string& path, bool follows_links
 
 Result<schema::Definition> define_from_path(const std::string& path, std::string message,
                                             const schema::Language& language, bool follows_links) {
-  const std::size_t name_begin = path.rfind('/') + 1;
+  const std::size_t name_begin = os::name_offset(path);
   std::uint64_t bytes_left = schema::schema_bytes_max;
   VARPULIS_TRY(std::string text, read_schema_text(path, follows_links, bytes_left));
   const auto read_import = [&](const std::string& name) -> Result<std::string> {
     const bool has_odd_character = name.find_first_of(std::string_view("\\:\0", 3)) != std::string::npos;
-    if (name.starts_with('/') || name.find("..") != std::string::npos || has_odd_character)
+    if (!os::stays_inside(name) || name.find("..") != std::string::npos || has_odd_character)
       return Error(ErrorCode::invalid_data, "imports must be inside the directory of the schema");
     return read_schema_text(path.substr(0, name_begin) + name, follows_links, bytes_left);
   };

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "os/path.h"
 #include "tenancy/database.h"
 
 namespace varpulis::server {
@@ -19,7 +20,7 @@ bool belongs_to_database(const std::string& path) {
 bool is_database_file(const std::string& path) {
   constexpr std::string_view mark = "SQLite format 3";
   std::string begin(mark.size() + 1, ' ');
-  std::ifstream(path, std::ios::binary).read(begin.data(), std::ssize(begin));
+  std::ifstream(std::filesystem::path(path), std::ios::binary).read(begin.data(), std::ssize(begin));
   return begin.starts_with(mark) && begin.back() == '\0';
 }
 
@@ -27,6 +28,10 @@ Result<void> snapshot_files(const std::string& from, const std::string& to) {
   namespace fs = std::filesystem;
   std::error_code error;
   for (fs::recursive_directory_iterator at(from, error); !error && at != fs::end(at); at.increment(error)) {
+    if (os::is_link(at->path().string())) {
+      at.disable_recursion_pending();
+      continue;
+    }
     std::error_code failure;
     if (!fs::is_regular_file(at->symlink_status(failure)) || belongs_to_database(at->path())) continue;
     const fs::path copy = fs::path(to) / at->path().lexically_relative(from);

@@ -1,5 +1,7 @@
 #include "apps/varpulis/cluster/machine/machine_command.h"
 
+#include "apps/varpulis/cluster/node_support.h"
+
 namespace varpulis::app {
 namespace {
 
@@ -83,6 +85,8 @@ std::optional<int> run_machine_action(const Invocation& invocation, Session& ses
   const std::string& action = invocation.positionals.front();
   const bool is_security = action == "token" || action == "rotate";
   const bool is_own = action == "init" || action == "join" || action == "start" || is_security;
+  if (const Result<void> supported = check_node_support(); is_own && !is_security && !supported)
+    return fail(session, supported.error());
   if (const std::string misuse = machine_misuse(invocation, is_own); !misuse.empty())
     return usage_error(session, misuse);
   if (!is_own) return std::nullopt;
