@@ -51,4 +51,6 @@ apt-get install -y --no-install-recommends ./libvarpulis-dev_*.deb g++ cmake nin
 cmake -G Ninja -S embedding -B /tmp/example >/dev/null
 cmake --build /tmp/example >/dev/null
 /tmp/example/embedding | grep -q '"unit": "B2", "over": 6.5'
-echo "the library: installed, and the example built with it"
+cc embedding/main.c -lvarpulis_c -o /tmp/example/c
+/tmp/example/c | grep -q '"celsius": 95'
+echo "the library: installed, and the C and C++ examples built with it"

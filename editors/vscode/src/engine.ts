@@ -77,7 +77,10 @@ export class Engine implements vscode.Disposable {
       };
       engine.stdout.on('data', hear);
       engine.stderr.on('data', hear);
-      engine.on('error', (error) => reject(new Error(`${enginePath()} could not be started: ${error.message}`)));
+      engine.on('error', (error) => {
+        if (engine.pid === undefined) this.process = undefined; // no exit event follows
+        reject(new Error(`${engine.spawnfile} could not be started: ${error.message}`));
+      });
       engine.on('exit', (code) => {
         this.process = undefined;
         this.log.appendLine(`The engine exited (${code ?? 'killed'}).`);

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { LanguageClient, type ServerOptions, TransportKind } from 'vscode-languageclient/node';
 
 import { runProgram } from './program';
-import { enginePath, setting } from './settings';
+import { enginePath, languageServerPath, setting } from './settings';
 
 /** Commands above streams, whose answers the extension shows in its own way. */
 export type LensCommands = Record<string, (program: vscode.Uri, stream: string, events: string) => Promise<unknown>>;
@@ -23,7 +23,7 @@ export class Language implements vscode.Disposable {
       await Promise.all(vscode.workspace.textDocuments.map((document) => this.check(document)));
       return;
     }
-    const server: ServerOptions = { command: setting('lspServerPath') || enginePath(), args: ['lsp'], transport: TransportKind.stdio };
+    const server: ServerOptions = { command: languageServerPath(), args: ['lsp'], transport: TransportKind.stdio };
     this.client = new LanguageClient('varpulis', 'Varpulis', server, {
       documentSelector: [{ language: 'varpulis' }],
       middleware: {

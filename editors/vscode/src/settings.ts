@@ -1,5 +1,7 @@
 import * as vscode from 'vscode';
 
+import { findExecutable } from './executable';
+
 /** Settings of the extension, as package.json describes them. */
 export interface Settings {
   enginePath: string;
@@ -19,4 +21,13 @@ export function setting<Name extends keyof Settings>(name: Name): Settings[Name]
   return value;
 }
 
-export const enginePath = (): string => setting('enginePath') || 'varpulis';
+/** Searches on every use, so that a new installation needs no restart of the editor. */
+function executableOf(name: 'enginePath' | 'lspServerPath'): string {
+  const configured = setting(name) || 'varpulis';
+  const found = findExecutable(configured);
+  if (!found) throw new Error(`executable not found: ${configured}. Hint: install Varpulis or set varpulis.${name}`);
+  return found;
+}
+
+export const enginePath = (): string => executableOf('enginePath');
+export const languageServerPath = (): string => executableOf(setting('lspServerPath') ? 'lspServerPath' : 'enginePath');

@@ -46,4 +46,15 @@ test('commands, views, panels and tests', async (context) => {
   await editor.runTests({ include }, { onCancellationRequested: () => undefined });
   assert.deepEqual(editor.results.map(({ kind }) => kind), ['passed', 'failed']);
   assert.deepEqual(editor.results[1]?.message?.location.words[1].words, [5, 0]);
+
+  editor.settings['enginePath'] = 'varpulis-next';
+  await run('startEngine');
+  assert.equal(editor.messages.pop(), 'executable not found: varpulis-next. Hint: install Varpulis or set varpulis.enginePath');
+
+  // A failed start must not count as a running engine.
+  editor.settings['enginePath'] = file('missing');
+  for (const attempt of ['first', 'second']) {
+    await run('startEngine');
+    assert.match(editor.messages.pop() ?? '', /missing could not be started/, attempt);
+  }
 });

@@ -1,4 +1,4 @@
-"""docs/guide/kubernetes.md, the Helm chart and the plain manifests, in a Kubernetes whose nodes the test plays.   usage: chart_trial.py PROGRAM"""
+"""docs/guide/kubernetes.md, the Helm chart, Kustomize and the plain manifests, in a Kubernetes whose nodes the test plays.   usage: chart_trial.py PROGRAM"""
 import json
 import os
 import signal
@@ -9,6 +9,7 @@ import urllib.request
 from collections.abc import Callable
 from typing import Any
 
+import yaml
 from connectors import wait_until
 from containers import ContainerTest
 from counted_load import Load, call
@@ -186,6 +187,31 @@ class Chart(ContainerTest):
             self.check_upgraded(URL, workers=3)
         for load in loads:
             load.check()
+
+    def install_overlay(self, mode: str, values: str) -> None:
+        self.assertCountEqual(yaml.safe_load_all(self.page.run(f"kubectl kustomize deploy/kustomize/overlays/{mode}")),
+                              yaml.safe_load_all(self.page.run(f"helm template varpulis {CHART} --no-hooks --set {values}")))
+        self.page.environment["MODE"] = mode
+        self.assertNotIn("Warning", self.page.follow("Installing with Kustomize"))
+        self.assertEqual({pod["spec"]["containers"][0]["image"] for pod in self.kubernetes.get(f"{SPACE}/pods")["items"]}, {f"registry.example.org/varpulis:{self.release}"})
+        self.check_first_alert()
+
+    def test_kustomize_server(self) -> None:
+        self.install_overlay("server", "mode=server")
+        load = Load(self, URL, "total")
+        load.add(10)
+        self.page.run("kubectl delete -k production --cascade=foreground")
+        self.page.follow("Installing with Kustomize")
+        load.check()
+
+    def test_kustomize_cluster(self) -> None:
+        self.install_overlay("cluster", "mode=cluster,memberTls=require")
+        self.page.run("echo 'replicas: [{name: varpulis-worker, count: 2}]' >> production/kustomization.yaml\nkubectl apply -k production")
+        self.assertRegex(self.holder(), "^varpulis-coordinator-")
+        self.check_upgraded(URL, workers=2)
+        self.page.run("kubectl delete -k production")
+        self.page.follow("Deleting the volumes")
+        self.check_nothing_is_left()
 
     def test_plain_manifests(self) -> None:
         for mode, roles in (("server", ["server"]), ("cluster", ["coordinator", "worker"])):

@@ -2,10 +2,13 @@
 
 Compose reads the files, and this test does with its services what Docker's engine would."""
 import concurrent.futures
+import contextlib
+import http.client
 import json
 import pathlib
 import re
 import signal
+import ssl
 import subprocess
 import urllib.parse
 from typing import Any
@@ -48,7 +51,7 @@ class Compose(ContainerTest):
         for name in sorted(names, key=lambda name: "depends_on" in self.services[name]):
             self.up(name, "--no-deps" not in words)
         for name in names if "--wait" in words else []:
-            self.wait_for(name, "service_healthy")
+            self.wait_for(name, "service_healthy" if "healthcheck" in self.services[name] else "service_started")
 
     def up(self, name: str, with_dependencies: bool = True) -> None:
         service = self.services[name]
@@ -106,18 +109,88 @@ class Compose(ContainerTest):
         answers = [json.loads(grafana.output("curl", "-sf", f"{url}/api/v1/query?query={urllib.parse.quote(query)}")) for query in queries]
         self.assertTrue(any(answer["data"]["result"] for answer in answers), queries)
 
-    def test_single(self) -> None:
-        url = "http://127.0.0.1:9000"
-        self.page.follow("Running a server with Compose")
-        wait_until(lambda: bool(call(f"{url}/api/v1/alerts")["alerts"]), "an alert", 120)
-        self.assertNotIn("1970-", json.dumps(call(f"{url}/api/v1/alerts")), "the generator's times are taken for real ones")
+    def check_console(self, url: str, alert: str) -> None:
         if BROWSER:
             tab = Tab(self)
             tab.open(url)
             tab.wait_for("[...document.querySelectorAll('input[type=password]')].pop()?.focus() || document.activeElement.type === 'password'")
             tab.write(KEY)
             tab.press("Enter")
-            tab.wait_for("/s\\d+ in the zone \\w+ is at/.test(document.body.innerText)")
+            tab.wait_for(f"/{alert}/.test(document.body.innerText)")
+
+    def test_demo(self) -> None:
+        url = "http://127.0.0.1:9000"
+        self.page.follow("Running the demo")
+
+        def alerts(rule: str) -> Any:
+            return call(f"{url}/api/v1/alerts?rule={rule}")["alerts"]
+
+        wait_until(lambda: all(map(alerts, ("AccountTakeover", "LargePayment", "ImpossibleTravel"))), "an alert of each rule", 120)
+        self.assertNotIn('"1970-', json.dumps(call(f"{url}/api/v1/alerts")))
+        self.check_console(url, r"acc\d+ paid [\d.]+ in \w+ after a failed login")
+
+        # A restarted generator repeats its events, which the server must not discard as retries.
+        for name in ("generator", "rules", "varpulis"):
+            self.stop(name)
+        self.page.run("docker compose up -d")
+        first = alerts("LargePayment")[-1]["message"]
+        wait_until(lambda: [each["message"] for each in alerts("LargePayment")].count(first) == 2, "the first alert again", 120)
+
+    def https(self, key: str, path: str, body: Any = None) -> tuple[int, Any]:
+        """A request to saas.yml that trusts only the current certificate."""
+        context = ssl.create_default_context(cafile=f"{self.page.environment['VARPULIS_TLS_DIR']}/cert.pem")
+        with contextlib.closing(http.client.HTTPSConnection("localhost", 9443, timeout=30, context=context)) as connection:
+            connection.request("POST" if body else "GET", f"/api/v1/{path}", body and json.dumps(body), {"x-admin-key" if path == "tenants" else "x-api-key": key})
+            response = connection.getresponse()
+            return response.status, json.load(response)
+
+    def check_quotas_and_isolation(self, starter: str, team: str) -> None:
+        pairs = "stream Pair = T .window(2) .aggregate(sum: sum(v)) .emit(sum: sum)"
+        self.assertEqual([self.https(starter, "pipelines", {"name": name, "source": pairs})[0] for name in "abcd"], [201, 201, 201, 429])
+        self.assertEqual(self.https(team, "pipelines")[1]["pipelines"], [])
+        self.assertEqual([self.https(team, "pipelines", {"name": name, "source": pairs})[0] for name in "abcd"], [201] * 4)
+        burst = {"events": [{"event_type": "T", "v": 1}] * 2000}
+        self.assertEqual([self.https(key, "pipelines/b/events-batch", burst)[0] for key in (starter, team)], [429, 200])
+        self.assertEqual([self.https(starter, "tenants")[0], self.https("wrong", "pipelines")[0]], [401, 401])
+        source = f'connector Metrics = http(url: "http://{self.running["prometheus"].address}:9090/")\nstream All = T .emit(v: v) .to(Metrics)'
+        self.assertIn("--allow-network", json.dumps(self.https(team, "pipelines", {"name": "metrics", "source": source})))
+
+    def test_saas(self) -> None:
+        self.page.environment["HOME"] = self.folder.name
+        self.page.follow("Hosting tenants")
+        key = json.loads(self.page.follow("Creating a tenant"))["api_key"]
+        self.assertIsNone(call("http://127.0.0.1:9443/api/v1/pipelines"))
+        self.check_quotas_and_isolation(key, self.https(KEY, "tenants", {"name": "Globex", "quota_tier": "team"})[1]["api_key"])
+        self.check_monitoring()
+
+        def sums(value: int) -> list[int]:
+            return [row["sum"] for row in self.https(key, "pipelines/a/events", {"event_type": "T", "v": value})[1]["output_events"]]
+
+        self.assertEqual(sums(1), [])
+        self.page.follow("Hosting tenants")  # replaces the certificate of the running server
+        renewed = pathlib.Path(self.page.environment["VARPULIS_TLS_DIR"], "cert.pem").read_text()
+        wait_until(lambda: ssl.get_server_certificate(("127.0.0.1", 9443)) == renewed, "the new certificate")
+        self.page.follow("Backing up all tenants")
+        self.image = Image(self)
+        self.page.run("docker compose up -d --wait")
+        self.assertEqual(sums(2), [3])
+        self.page.run("docker compose exec -T varpulis tar -C /tmp -x < monday.tar\n"
+                      "docker compose exec varpulis env SSL_CERT_FILE=/tls/cert.pem varpulis restore /tmp/monday --replace")
+        self.assertEqual(sums(4), [5])
+
+    def test_saas_with_a_host_name(self) -> None:
+        self.page.environment |= {"HOME": self.folder.name, "VARPULIS_HOST": "cep.test", "VARPULIS_HTTPS_PORT": "443"}
+        self.page.text = self.page.text.replace("DNS:localhost", "DNS:cep.test").replace("https://localhost:9443", "--resolve cep.test:443:127.0.0.1 https://cep.test")
+        self.page.follow("Hosting tenants")
+        self.assertEqual(json.loads(self.page.follow("Creating a tenant"))["tier"], "starter")
+        self.page.follow("Backing up all tenants")
+
+    def test_single(self) -> None:
+        url = "http://127.0.0.1:9000"
+        self.page.follow("Running a server with Compose")
+        wait_until(lambda: bool(call(f"{url}/api/v1/alerts")["alerts"]), "an alert", 120)
+        self.assertNotIn("1970-", json.dumps(call(f"{url}/api/v1/alerts")), "the generator's times are taken for real ones")
+        self.check_console(url, r"s\d+ in the zone \w+ is at")
         self.check_monitoring()
 
         load = Load(self, url, "total")
@@ -186,4 +259,4 @@ class Compose(ContainerTest):
 
 
 if __name__ == "__main__":
-    main_with_image("docker-compose", "mosquitto", "prometheus", "curl")
+    main_with_image("docker-compose", "mosquitto", "prometheus", "curl", "openssl")

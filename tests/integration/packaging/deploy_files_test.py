@@ -1,7 +1,9 @@
 """What can be said of deploy/ without building an image.   usage: deploy_files_test.py PROGRAM"""
 import pathlib
 import re
+import shutil
 import subprocess
+import sys
 import unittest
 
 import yaml
@@ -32,6 +34,15 @@ class Files(Program):
             for sensor, celsius, second in readings])
         self.assertEqual(rows, [{"sensor": "s1", "zone": "west", "celsius": 90}])
 
+    def test_the_demo_rules_match_only_fraud(self) -> None:
+        logins = [("stolen", "BR", False), ("typo", "FR", False), ("fast", "FR", True), ("slow", "FR", True)]
+        payments = [(1, "stolen", "BR", 2000), (2, "typo", "FR", 50), (3, "fast", "VN", 50), (11, "slow", "VN", 8500), (12, "rich", "FR", 8501)]
+        rows, _ = self.simulate((ROOT / "deploy/compose/demo/rules/fraud.vpl").read_text(), [
+            *({"type": "Login", "account": account, "country": country, "success": success, "timestamp": "2026-03-02T09:00:00Z"} for account, country, success in logins),
+            *({"type": "Transaction", "account": account, "country": country, "amount": amount, "timestamp": f"2026-03-02T09:00:{second:02}Z"}
+              for second, account, country, amount in payments)])
+        self.assertEqual(rows, [{"account": "stolen", "country": "BR", "amount": 2000}, {"account": "fast", "origin": "FR", "destination": "VN"}, {"account": "rich", "amount": 8501}])
+
 
 @unittest.skipUnless(HELM.exists(), "build/helm has no Helm: ./dev test installs it")
 class Chart(Program):
@@ -41,9 +52,23 @@ class Chart(Program):
     def test_the_manifests_are_those_of_the_chart(self) -> None:
         for mode in ("server", "cluster"):
             self.assertEqual(self.helm("lint", "--strict", CHART, "--set", f"mode={mode}").returncode, 0)
-            made, kept = self.helm("template", "varpulis", CHART, "--no-hooks", "--set", f"mode={mode}").stdout, (ROOT / f"deploy/kubernetes/{mode}.yaml").read_text()
-            # Releases of Helm differ in empty lines.
-            self.assertEqual(made.split(), kept.split(), "deploy/README.md has the command that regenerates them")
+        self.assertEqual(self.generate(ROOT, "--check"), (0, []), "run python3 tools/manifests.py")
+
+    def generate(self, root: pathlib.Path, *options: str) -> tuple[int, list[str]]:
+        """The exit code, and the files that are reported as outdated."""
+        done = subprocess.run([sys.executable, root / "tools/manifests.py", *options], capture_output=True, text=True, check=False)
+        return done.returncode, [line.partition(" does not match")[0] for line in done.stderr.splitlines()]
+
+    def test_outdated_manifests_are_reported_and_regenerated(self) -> None:
+        root = pathlib.Path(self.folder.name)
+        shutil.copytree(ROOT / "deploy", root / "deploy")
+        (root / "tools").mkdir()
+        shutil.copy(ROOT / "tools/manifests.py", root / "tools")
+        (root / "build").symlink_to(ROOT / "build")
+        (root / CHART / "templates/network-policy.yaml").rename(root / CHART / "templates/policy.yaml")
+        stale = ["kubernetes/cluster", "kubernetes/server", "kustomize/base/kustomization", "kustomize/base/network-policy", "kustomize/base/policy"]
+        self.assertEqual(self.generate(root, "--check"), (1, [f"deploy/{name}.yaml" for name in stale]))
+        self.assertEqual([self.generate(root), self.generate(root, "--check")], [(0, [])] * 2)
 
     def test_mistakes_are_refused(self) -> None:
         for value, message in (("mode=clustre", "mode"), ("worker.replica=4", "replica"), ("worker.autoscaling.enabled=true", "set mode=cluster"), ("ingress.enabled=true", "ingress.host")):

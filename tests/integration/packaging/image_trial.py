@@ -1,6 +1,7 @@
 """The image: what it has, and that it runs without rights and stops in order.   usage: image_trial.py PROGRAM
 
 The program in the image is that of the packages in build/package."""
+import gzip
 import os
 import pathlib
 import shutil
@@ -11,7 +12,7 @@ import time
 from connectors import wait_until
 from containers import Bridge, Container, forward, open_folder
 from counted_load import KEY, Load, call
-from images import BUILDAH, IMAGE, ROOT, Image, build, main_with_image
+from images import BUILDAH, IMAGE, ROOT, Image, build, buildah, main_with_image
 from namespaces import OWN_NETWORK
 from program import Program
 
@@ -52,6 +53,19 @@ class Files(Program):
         done = self.inside("run", "-e", "stream All = T .emit(hall: hall)", "--format", "csv", "--event-type", "T", "--encoding", "shift_jis", "--time-zone", "Asia/Tokyo",
                            given="timestamp,hall\n2026-03-02 09:00:00,東\n".encode("shift_jis"))
         self.assertEqual(done.stdout.decode(), '{"event_type": "All", "timestamp": "2026-03-02T00:00:00Z", "hall": "東"}\n', done.stderr)
+
+    def test_gzip_input_uses_isal(self) -> None:
+        buildah("config", "--env", "LD_DEBUG=libs", self.image.container)
+        (self.image.root / "data/events.jsonl.gz").write_bytes(gzip.compress(b'{"event_type": "T", "v": 7}\n'))
+        done = self.inside("run", "-e", "stream All = T .emit(v: v)", "events.jsonl.gz")
+        self.assertIn(b'"v": 7', done.stdout, done.stderr)
+        self.assertRegex(done.stderr, rb"calling init: \S+/libisal\.so\.2")
+
+    def test_it_writes_and_reads_parquet(self) -> None:
+        self.inside("run", "-e", "stream Rows = T .emit(v: v)", "--output", "rows.parquet", given=b'{"event_type": "T", "v": 7}\n').check_returncode()
+        self.assertEqual((self.image.root / "data/rows.parquet").read_bytes()[:4], b"PAR1")
+        done = self.inside("run", "-e", "stream Twice = Rows .emit(v: v * 2)", "rows.parquet")
+        self.assertIn(b'"v": 14', done.stdout, done.stderr)
 
     def test_all_loadable_parts_find_their_libraries(self) -> None:
         (loader,) = self.image.root.glob("usr/lib/*/ld-linux-*")
