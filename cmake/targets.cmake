@@ -101,7 +101,9 @@ function(varpulis_test program)
   # GoogleTest's own macros trip these.
   set(options -Wno-sign-conversion -Wno-conversion)
   # Test code takes longer to compile than to run. The libraries under test keep their flags.
-  if(NOT VARPULIS_OPTIMIZE STREQUAL "0")
+  if(VARPULIS_TARGET)
+    list(APPEND options -O0)
+  else()
     list(APPEND options -Og)
   endif()
   if(NOT VARPULIS_SANITIZE)

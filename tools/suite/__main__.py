@@ -32,7 +32,7 @@ class Suite:
         self.seconds: dict[str, float] = {}
 
     def selection(self, test: Test) -> Selection | None:
-        return self.plan.selection(test.name, self.options.tier, self.options.sanitizer)
+        return self.plan.selection(test.name, self.options.tier, self.options.variant)
 
     def named_tests(self) -> list[Test]:
         name = self.options.name
@@ -122,7 +122,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--kinds", type=lambda text: text.split(","), default=kinds, help=f"{Kind.TRIALS.value}, or some of the default: {','.join(kinds)}")
     parser.add_argument("--jobs", type=int, default=2, help="number of processors to use")
     parser.add_argument("--slowdown", type=float, default=1, help="factor for all time limits, for instrumented builds")
-    parser.add_argument("--sanitizer", default="", help="omit the cases that cannot run under this one")
+    parser.add_argument("--variant", default="", help="asan, tsan or portable: omit the cases that do not apply to that build")
     parser.add_argument("--wine", action="store_true", help="test a Windows build as tests/windows.toml describes; ./dev windows prepares Wine")
     parser.add_argument("--strict", action="store_true", default=bool(os.environ.get("CI")), help="fail on unexpected skips; the default in CI")
     parser.add_argument("--phases", help="'name=seconds ...' of the phases before the tests; prints the timings of the whole run")

@@ -41,17 +41,17 @@ class Plan:
     limits: dict[str, int] = dataclasses.field(default_factory=dict)
     skips: dict[str, str] = dataclasses.field(default_factory=dict)
     quarantine: dict[str, str] = dataclasses.field(default_factory=dict)
-    not_under: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  # by sanitizer
+    not_under: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  # by build variant
 
     @staticmethod
     def read(file: pathlib.Path) -> Plan:
         return Plan(**tomllib.loads(file.read_text()))
 
-    def selection(self, test: str, tier: str, sanitizer: str = "") -> Selection | None:
+    def selection(self, test: str, tier: str, variant: str = "") -> Selection | None:
         """None: the test has no case in this tier."""
         slow = patterns_in(self.slow, test)
         only = slow if tier == "slow" else ("*",)
-        omitted = (slow if tier == "gate" else ()) + patterns_in(self.not_under.get(sanitizer, {}), test)
+        omitted = (slow if tier == "gate" else ()) + patterns_in(self.not_under.get(variant, {}), test)
         return Selection(only, omitted) if only and "*" not in omitted else None
 
     def limit(self, test: str) -> int:

@@ -58,7 +58,7 @@ sanitized_suite() {
   mkdir -p "$logs"
   export ASAN_OPTIONS=log_path=$logs/address UBSAN_OPTIONS=log_path=$logs/undefined:print_stacktrace=1
   export TSAN_OPTIONS=log_path=$logs/thread:suppressions=$PWD/tests/sanitizers/thread_suppressions.txt
-  suite "$1" --tier $tier --kinds unit,programs,scenarios,integration --sanitizer "$1" --slowdown 5 "${@:2}" || status=$?
+  suite "$1" --tier $tier --kinds unit,programs,scenarios,integration --variant "$1" --slowdown 5 "${@:2}" || status=$?
   [ -z "$(ls "$logs")" ] || { head -n 60 "$logs"/* >&2; fail "the sanitizer wrote $(ls "$logs" | wc -l) reports to build/$1/sanitizer"; }
   return $status
 }
