@@ -6,6 +6,7 @@
 #include "live/checkpoint_file.h"
 #include "live/checkpoints.h"
 #include "live/release_0_1.h"
+#include "os/path.h"
 #include "state/snapshot.h"
 
 namespace varpulis::live {
@@ -47,7 +48,7 @@ std::string newest_checkpoint(const std::string& folder) {
     const char* const end = name.data() + name.size();
     if (!name.starts_with(prefix) || std::from_chars(name.data() + prefix.size(), end, number).ptr != end || number < highest) continue;
     highest = number;
-    path = entry.path().string();
+    path = os::with_slashes(entry.path().string());
   }
   return path;
 }

@@ -222,13 +222,15 @@ std::string Stream::certificate_name() {
 
 bool Stream::is_closed_by_peer(const boost::system::error_code& error) {
   return error == boost::asio::error::eof || error == boost::asio::error::connection_reset ||
-         error == boost::asio::error::broken_pipe || error == boost::asio::ssl::error::stream_truncated;
+         error == boost::asio::error::connection_aborted || error == boost::asio::error::broken_pipe || error == boost::asio::ssl::error::stream_truncated;
 }
 
 std::string Stream::cause(const boost::system::error_code& error, const Address& address) {
   namespace failure = boost::asio::error;
   const std::string server = address.text();
-  if (error.category() == failure::get_netdb_category())
+  // On Windows, these have no category of their own.
+  if (error == failure::host_not_found || error == failure::host_not_found_try_again || error == failure::no_data ||
+      error == failure::no_recovery)
     return fmt::format("cannot resolve host name '{}'. Hint: check the name and the DNS configuration", address.host);
   if (error == failure::connection_refused)
     return fmt::format("{} refused the connection. Hint: check the host and port, and that the server is running",

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "os/file_system.h"
+#include "os/path.h"
 #include "os/process.h"
 
 namespace varpulis::os {
@@ -11,12 +12,11 @@ namespace {
 
 /// The path behind symbolic links. None: not a regular file, or a dangling link; those are written to, never replaced.
 std::optional<std::string> replaceable(const std::string& path, const Attempt<FileStatus>& old) {
-  std::error_code error;
-  if (old.error) return std::filesystem::is_symlink(path, error) ? std::nullopt : std::optional(path);
+  if (old.error) return is_link(path) ? std::nullopt : std::optional(path);
   if (!old.value.is_regular) return std::nullopt;
-  const std::string resolved = std::filesystem::canonical(path, error).string();
+  const std::string resolved = resolved_path(path);
   // What a link of /proc names is not always what is behind it.
-  return !error && status(resolved).value.id == old.value.id ? std::optional(resolved) : std::nullopt;
+  return !resolved.empty() && status(resolved).value.id == old.value.id ? std::optional(resolved) : std::nullopt;
 }
 
 /// A new file in the same folder, of an unused name. `path` is its name.

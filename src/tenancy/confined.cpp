@@ -1,5 +1,6 @@
 #include "tenancy/confined.h"
 
+#include "os/file_system.h"
 #include "os/path.h"
 
 namespace varpulis::tenancy {
@@ -19,6 +20,8 @@ Result<std::string> confined_path(const std::string& folder, std::string_view pa
   if (!os::stays_inside(path)) return refused;
   const std::string root = os::resolved_path(folder);
   std::string place = root.empty() ? folder : root;
+  // After the first missing component, nothing can be a link. That bounds the work for a very long path.
+  bool may_exist = true;
   for (std::size_t begin = 0; begin < path.size();) {
     const std::size_t end = std::min(path.find('/', begin), path.size());
     const std::string_view part = path.substr(begin, end - begin);
@@ -26,7 +29,12 @@ Result<std::string> confined_path(const std::string& folder, std::string_view pa
     if (part.empty() || part == ".") continue;
     if (!place.ends_with('/')) place += '/';
     place += part;
-    if (!os::is_link(place)) continue;
+    if (!may_exist) continue;
+    if (!os::is_link(place)) {
+      const std::error_code error = os::status(place).error;
+      may_exist = !error || os::is_denied(error);
+      continue;
+    }
     // A link to nowhere would make a file there.
     place = os::resolved_path(place);
     if (place.empty() || root.empty() || !is_inside(place, root)) return refused;

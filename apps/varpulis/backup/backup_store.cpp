@@ -6,6 +6,7 @@
 #include "cluster/backup/legacy_backup.h"
 #include "connect/bucket_store.h"
 #include "node/backup/cluster_backup.h"
+#include "os/path.h"
 
 namespace varpulis::app {
 
@@ -36,10 +37,10 @@ Result<ChosenBackup> choose_backup(const std::string& place, const Invocation& i
                  fmt::format("backup file or directory {} does not exist. Hint: check the path", place));
   ChosenBackup chosen;
   if (is_object ? place.ends_with(BackupName::suffix) : std::filesystem::is_regular_file(place, error)) {
-    const std::size_t slash = place.rfind('/');
-    VARPULIS_TRY(chosen.store, open_backup_store(slash == std::string::npos ? "." : place.substr(0, slash + 1),
+    const std::size_t name_begin = os::name_offset(place);
+    VARPULIS_TRY(chosen.store, open_backup_store(name_begin == 0 ? "." : place.substr(0, name_begin),
                                                  invocation, interrupted));
-    chosen.name = place.substr(slash + 1);
+    chosen.name = place.substr(name_begin);
     return chosen;
   }
   VARPULIS_TRY(chosen.store, open_backup_store(place, invocation, interrupted));

@@ -9,6 +9,7 @@
 #include "base/display_width.h"
 #include "base/json_writer.h"
 #include "data/members.h"
+#include "os/path.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {
@@ -81,7 +82,7 @@ class GroupFile {
       const std::string key = field.first.Scalar(), value = field.second.Scalar();
       if (key == "file") {
         VARPULIS_TRY(const RemoteText program,
-                     RemoteText::read((std::filesystem::path(path_).parent_path() / value).string(), session));
+                     RemoteText::read(os::with_slashes((std::filesystem::path(path_).parent_path() / value).string()), session));
         object.set("source", program.text());
       } else if (key == "event_types") {
         object.set(key, JsonList::of(field.second, [](const YAML::Node& type) { return type.Scalar(); }));

@@ -6,6 +6,7 @@
 
 #include "base/json_quoted.h"
 #include "os/file_system.h"
+#include "os/path.h"
 #include "os/platform.h"
 #include "os/text_file.h"
 
@@ -68,7 +69,7 @@ std::string RemoteFile::text() const {
 
 Result<std::optional<RemoteFile>> find_remote_file(const std::string& folder, std::vector<std::string>& notes) {
   for (std::filesystem::path place = folder; !place.empty(); place = place.parent_path()) {
-    const std::string path = (place / remote_file_name).string();
+    const std::string path = os::with_slashes((place / remote_file_name).string());
     if (const os::FileStatus status = os::status(path).value; status.is_regular) {
       // Else another user with write access to a folder above could redirect programs and keys to their server.
       if (os::has_trusted_owner(status)) {

@@ -28,16 +28,17 @@ Result<void> snapshot_files(const std::string& from, const std::string& to) {
   namespace fs = std::filesystem;
   std::error_code error;
   for (fs::recursive_directory_iterator at(from, error); !error && at != fs::end(at); at.increment(error)) {
-    if (os::is_link(at->path().string())) {
+    const std::string path = at->path().string();
+    if (os::is_link(path)) {
       at.disable_recursion_pending();
       continue;
     }
     std::error_code failure;
-    if (!fs::is_regular_file(at->symlink_status(failure)) || belongs_to_database(at->path())) continue;
+    if (!fs::is_regular_file(at->symlink_status(failure)) || belongs_to_database(path)) continue;
     const fs::path copy = fs::path(to) / at->path().lexically_relative(from);
     fs::create_directories(copy.parent_path(), failure);
-    if (!failure && is_database_file(at->path())) {
-      VARPULIS_CHECK(tenancy::copy_database(at->path(), copy));
+    if (!failure && is_database_file(path)) {
+      VARPULIS_CHECK(tenancy::copy_database(path, copy.string()));
     } else if (!failure) {
       fs::create_hard_link(at->path(), copy, failure);
       if (failure) fs::copy_file(at->path(), copy, failure);
@@ -48,7 +49,7 @@ Result<void> snapshot_files(const std::string& from, const std::string& to) {
           ErrorCode::io,
           fmt::format(
               "cannot read {}: {}. Hint: check the permissions and free space of the server's --state-dir, then retry",
-              at->path().string(), failure.message()));
+              path, failure.message()));
   }
   if (error)
     return Error(ErrorCode::io, fmt::format("cannot read the files in {}: {}. Hint: check the permissions and free "
