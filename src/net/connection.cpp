@@ -178,7 +178,8 @@ struct Connection::State : std::enable_shared_from_this<State> {
           if (self->events == nullptr) return;
           // The other side may have said why before it closed: the pending read comes to it, and to the end.
           if (self->is_reading &&
-              (failure == boost::asio::error::broken_pipe || failure == boost::asio::error::connection_reset)) {
+              (failure == boost::asio::error::broken_pipe || failure == boost::asio::error::connection_reset ||
+               failure == boost::asio::error::connection_aborted)) {
             return;
           }
           self->is_writing = false;

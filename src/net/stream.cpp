@@ -222,7 +222,8 @@ std::string Stream::certificate_name() {
 
 bool Stream::is_closed_by_peer(const boost::system::error_code& error) {
   return error == boost::asio::error::eof || error == boost::asio::error::connection_reset ||
-         error == boost::asio::error::connection_aborted || error == boost::asio::error::broken_pipe || error == boost::asio::ssl::error::stream_truncated;
+         error == boost::asio::error::connection_aborted || error == boost::asio::error::broken_pipe ||
+         error == boost::asio::ssl::error::stream_truncated;
 }
 
 std::string Stream::cause(const boost::system::error_code& error, const Address& address) {

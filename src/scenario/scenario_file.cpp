@@ -131,11 +131,13 @@ bool ScenarioFile::expects_failure() const {
 
 Result<ScenarioFile> parse_scenario(std::string path, std::string_view text) {
   ScenarioFile file{.path = std::move(path), .title = {}, .preamble = {}, .sections = {}};
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // a byte order mark
   for (std::uint32_t number = 1; !text.empty(); ++number) {
     const std::size_t end = text.find('\n');
-    const std::string_view line = text.substr(0, end);
+    std::string_view line = text.substr(0, end);
     const std::string_view with_end = end == std::string_view::npos ? line : text.substr(0, end + 1);
     text.remove_prefix(with_end.size());
+    if (line.ends_with('\r')) line.remove_suffix(1);
     if (line.starts_with("---") && (line.size() == 3 || line[3] == ' ')) {
       std::vector<std::string> words = words_of(line.substr(3));
       if (words.empty())

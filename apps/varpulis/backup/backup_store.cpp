@@ -38,8 +38,8 @@ Result<ChosenBackup> choose_backup(const std::string& place, const Invocation& i
   ChosenBackup chosen;
   if (is_object ? place.ends_with(BackupName::suffix) : std::filesystem::is_regular_file(place, error)) {
     const std::size_t name_begin = os::name_offset(place);
-    VARPULIS_TRY(chosen.store, open_backup_store(name_begin == 0 ? "." : place.substr(0, name_begin),
-                                                 invocation, interrupted));
+    VARPULIS_TRY(chosen.store,
+                 open_backup_store(name_begin == 0 ? "." : place.substr(0, name_begin), invocation, interrupted));
     chosen.name = place.substr(name_begin);
     return chosen;
   }

@@ -81,8 +81,9 @@ class GroupFile {
     for (const auto& field : node) {
       const std::string key = field.first.Scalar(), value = field.second.Scalar();
       if (key == "file") {
-        VARPULIS_TRY(const RemoteText program,
-                     RemoteText::read(os::with_slashes((std::filesystem::path(path_).parent_path() / value).string()), session));
+        VARPULIS_TRY(
+            const RemoteText program,
+            RemoteText::read(os::with_slashes((std::filesystem::path(path_).parent_path() / value).string()), session));
         object.set("source", program.text());
       } else if (key == "event_types") {
         object.set(key, JsonList::of(field.second, [](const YAML::Node& type) { return type.Scalar(); }));
