@@ -26,6 +26,7 @@ KNOWN = {"image", "build", "pull_policy", "entrypoint", "command", "environment"
          "restart", "read_only", "cap_drop", "security_opt"}
 # The entry points of the images of others. No distribution has Grafana, so its container only has its files and its network.
 OTHERS: dict[str, list[str]] = {"eclipse-mosquitto": [], "prometheus": ["prometheus"], "grafana": ["sleep", "infinity"]}
+PAIRS = "stream Pair = T .window(2) .aggregate(sum: sum(v)) .emit(sum: sum)"
 
 
 def seconds_in(duration: str) -> int:
@@ -136,31 +137,36 @@ class Compose(ContainerTest):
         first = alerts("LargePayment")[-1]["message"]
         wait_until(lambda: [each["message"] for each in alerts("LargePayment")].count(first) == 2, "the first alert again", 120)
 
-    def https(self, key: str, path: str, body: Any = None) -> tuple[int, Any]:
+    def https(self, key: str, path: str, body: Any = None, method: str = "GET") -> tuple[int, Any]:
         """A request to saas.yml that trusts only the current certificate."""
         context = ssl.create_default_context(cafile=f"{self.page.environment['VARPULIS_TLS_DIR']}/cert.pem")
         with contextlib.closing(http.client.HTTPSConnection("localhost", 9443, timeout=30, context=context)) as connection:
-            connection.request("POST" if body else "GET", f"/api/v1/{path}", body and json.dumps(body), {"x-admin-key" if path == "tenants" else "x-api-key": key})
+            connection.request("POST" if body else method, f"/api/v1/{path}", body and json.dumps(body), {"x-admin-key" if path == "tenants" else "x-api-key": key})
             response = connection.getresponse()
             return response.status, json.load(response)
 
-    def check_quotas_and_isolation(self, starter: str, team: str) -> None:
-        pairs = "stream Pair = T .window(2) .aggregate(sum: sum(v)) .emit(sum: sum)"
-        self.assertEqual([self.https(starter, "pipelines", {"name": name, "source": pairs})[0] for name in "abcd"], [201, 201, 201, 429])
-        self.assertEqual(self.https(team, "pipelines")[1]["pipelines"], [])
-        self.assertEqual([self.https(team, "pipelines", {"name": name, "source": pairs})[0] for name in "abcd"], [201] * 4)
-        burst = {"events": [{"event_type": "T", "v": 1}] * 2000}
-        self.assertEqual([self.https(key, "pipelines/b/events-batch", burst)[0] for key in (starter, team)], [429, 200])
+    def check_quotas_and_isolation(self) -> None:
+        starter, team = (self.https(KEY, "tenants", {"name": tier, "quota_tier": tier})[1]["api_key"] for tier in ("starter", "team"))
+        batch = {"events": [{"event_type": "T", "v": 1}] * 5000}
+        for key, deployments, batches in ((starter, [201, 201, 201, 429], [200, 429]), (team, [201] * 4, [200, 200])):
+            self.assertEqual(self.https(key, "pipelines")[1]["pipelines"], [])
+            self.assertEqual([self.https(key, "pipelines", {"name": name, "source": PAIRS})[0] for name in "abcd"], deployments)
+            # An idle tenant may exceed its rate with one request, and must then wait.
+            self.assertEqual([self.https(key, "pipelines/b/events-batch", batch)[0] for _ in batches], batches)
         self.assertEqual([self.https(starter, "tenants")[0], self.https("wrong", "pipelines")[0]], [401, 401])
-        source = f'connector Metrics = http(url: "http://{self.running["prometheus"].address}:9090/")\nstream All = T .emit(v: v) .to(Metrics)'
-        self.assertIn("--allow-network", json.dumps(self.https(team, "pipelines", {"name": "metrics", "source": source})))
+        source = f'connector Metrics = http(url: "http://{self.running["prometheus"].address}:9090/")\nstream All = T.from(Metrics) .emit(v: v)'
+        status, deployed = self.https(team, "pipelines", {"name": "metrics", "source": source})
+        self.assertEqual(status, 201, deployed)
+        wait_until(lambda: "does not allow pipelines to connect" in json.dumps(self.https(team, f"overview/{deployed['id']}")), "the blocked connection to Prometheus")
+        self.assertEqual(self.https(team, f"pipelines/{deployed['id']}", method="DELETE")[0], 200)
 
     def test_saas(self) -> None:
         self.page.environment["HOME"] = self.folder.name
         self.page.follow("Hosting tenants")
         key = json.loads(self.page.follow("Creating a tenant"))["api_key"]
         self.assertIsNone(call("http://127.0.0.1:9443/api/v1/pipelines"))
-        self.check_quotas_and_isolation(key, self.https(KEY, "tenants", {"name": "Globex", "quota_tier": "team"})[1]["api_key"])
+        self.assertEqual(self.https(key, "pipelines", {"name": "a", "source": PAIRS})[0], 201)
+        self.check_quotas_and_isolation()
         self.check_monitoring()
 
         def sums(value: int) -> list[int]:
