@@ -22,8 +22,9 @@ from ._values import Encoder
 @functools.cache
 def executable() -> pathlib.Path:
     """Never one from PATH, which may belong to another release."""
-    installed = [pathlib.Path(file.locate()) for file in importlib.metadata.files("varpulis") or () if file.name == "varpulis"]
-    of_pip_target = pathlib.Path(__file__).parents[1] / "bin" / "varpulis"
+    name = "varpulis.exe" if os.name == "nt" else "varpulis"
+    installed = [pathlib.Path(file.locate()) for file in importlib.metadata.files("varpulis") or () if file.name == name]
+    of_pip_target = pathlib.Path(__file__).parents[1] / "bin" / name
     for path in (of_pip_target, *installed):
         if path.is_file():
             return path

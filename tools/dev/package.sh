@@ -1,5 +1,5 @@
-# usage: ./dev package [--arm | --test]
-# build packages for this distribution in build/package/; --arm: for 64-bit ARM; --test: build for Debian 12 and 13 and test on fresh systems (requires root, 30 minutes)
+# usage: ./dev package [--arm | --cross [TARGET...] | --test]
+# build packages for this distribution in build/package/; --arm: for 64-bit ARM; --cross: for windows, macos-arm64 and macos-x86_64; --test: build for Debian 12 and 13 and test on fresh systems (requires root, 30 minutes)
 
 . tools/dev/shared/engines.sh
 
@@ -93,6 +93,11 @@ try_cluster_on() {
 case ${1:-} in
   "") make_packages; ls -l build/package >&2 ;;
   --arm) make_packages_for_arm; ls -l build/package >&2 ;;
+  --cross)
+    . tools/dev/shared/cross_package.sh
+    for_cross_targets cross_archive "${@:2}"
+    ls -l build/package >&2
+    ;;
   --test)
     . tools/dev/shared/fresh_root.sh
     require lint
@@ -106,5 +111,5 @@ case ${1:-} in
     tests/embedding/run.sh "$PWD" "$PWD/build/release" --whole
     ls -l build/package >&2
     ;;
-  *) fail "unknown option '$1'. Hint: package accepts --arm and --test" ;;
+  *) fail "unknown option '$1'. Hint: package accepts --arm, --cross and --test" ;;
 esac

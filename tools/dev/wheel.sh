@@ -1,6 +1,6 @@
-# usage: ./dev wheel [--sdist | PYTHON...]
-# build manylinux wheels from the release build into build/wheel/dist, for the system's Python and later ones, or for the given ones; --sdist: the source archive
-[[ ${1:-} != -* || $1 = --sdist ]] || fail "unknown option '$1'. Hint: wheel accepts --sdist, or Python interpreters"
+# usage: ./dev wheel [--sdist | --cross [TARGET...] | --wine | PYTHON...]
+# build manylinux wheels from the release build into build/wheel/dist, for the system's Python and later ones, or for the given ones; --sdist: the source archive; --cross: for Windows and macOS, into build/wheel/cross; --wine: build and test the Windows wheel
+[[ ${1:-} != -* || $1 =~ ^--(sdist|cross|wine)$ ]] || fail "unknown option '$1'. Hint: wheel accepts --sdist, --cross, --wine, or Python interpreters"
 exec </dev/null
 . tools/dev/shared/wheel.sh
 require wheel
@@ -10,6 +10,12 @@ if [ "${1:-}" = --sdist ]; then
   with_wheel_tools "$python" -m build --sdist --no-isolation --skip-dependency-check --outdir build/wheel/dist
   exec ls build/wheel/dist/*.tar.gz
 fi
+
+. tools/dev/shared/cross_package.sh
+case ${1:-} in
+  --cross) for_cross_targets cross_wheel "${@:2}"; exit ;;
+  --wine) for_cross_targets cross_wheel windows; try_windows_wheel; exit ;;
+esac
 
 interpreters=("$@")
 if [ $# = 0 ]; then

@@ -89,13 +89,20 @@ def verify(file: pathlib.Path, target: str, provided: Collection[str] = ()) -> l
     return libraries
 
 
+def product(build: pathlib.Path, target: str) -> list[pathlib.Path]:
+    """The executable, and then its plugins."""
+    executable, plugins = ("varpulis.exe", "varpulis_*.dll") if target == "windows" else ("varpulis", "varpulis_*.so")
+    return [build / executable, *sorted(build.glob(plugins))]
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("target", choices=TARGETS)
     parser.add_argument("files", type=pathlib.Path, nargs="+")
+    parser.add_argument("--provided", nargs="+", default=[], help="other libraries that the files may load")
     arguments = parser.parse_args()
     for file in arguments.files:
-        print(f"{file}: {arguments.target}, loads {', '.join(verify(file, arguments.target))}")
+        print(f"{file}: {arguments.target}, loads {', '.join(verify(file, arguments.target, arguments.provided))}")
 
 
 if __name__ == "__main__":

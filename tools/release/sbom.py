@@ -103,11 +103,19 @@ class Bill:
         if time:
             metadata["timestamp"] = datetime.datetime.fromtimestamp(time, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
         content = {"metadata": metadata,
-                   "components": [{"type": "library" if part.endswith(".so") else "application", "bom-ref": part, "name": part} | ours for part in parts]
+                   "components": [{"type": "library" if part.endswith((".so", ".dll")) else "application", "bom-ref": part, "name": part} | ours for part in parts]
                    + [self.components[purl].json() for purl in sorted(self.components)],
                    "dependencies": [{"ref": user, "dependsOn": sorted(needs[user])} for user in sorted(needs)]}
         # The same content has the same number.
         return {"bomFormat": "CycloneDX", "specVersion": "1.5", "serialNumber": uuid.uuid5(uuid.NAMESPACE_URL, json.dumps(content)).urn, "version": 1} | content
+
+    def write(self, file: pathlib.Path, commit: str | None, time: int | None) -> None:
+        if self.missing:
+            sys.exit("\n".join(f"error: {complaint}" for complaint in self.missing.values()))
+        file.write_text(json.dumps(self.json(commit, time), indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+        uses = [each.use for each in self.components.values()]
+        counts = ", ".join(f"{uses.count(use)} {use}" for use in ("linked", "loaded", "shipped"))
+        print(f"{file}: {counts}; linker and compiler have used nothing else")
 
 
 def main() -> None:
@@ -133,12 +141,7 @@ def main() -> None:
             bill.add_engine(arguments.engines / name)
         else:
             print(f"{name} is not built, and not in the bill of materials")
-    if bill.missing:
-        sys.exit("\n".join(f"error: {complaint}" for complaint in bill.missing.values()))
-    arguments.file.write_text(json.dumps(bill.json(arguments.commit, arguments.time), indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
-    uses = [each.use for each in bill.components.values()]
-    counts = ", ".join(f"{uses.count(use)} {use}" for use in ("linked", "loaded", "shipped"))
-    print(f"{arguments.file}: {counts}; linker and compiler have used nothing else")
+    bill.write(arguments.file, arguments.commit, arguments.time)
 
 
 if __name__ == "__main__":

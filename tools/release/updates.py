@@ -7,9 +7,12 @@ import dataclasses
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import urllib.parse
+
+from cross_libraries import SOURCES
 
 WAIT_SECONDS_MAX = 40
 
@@ -21,6 +24,10 @@ class Used:
     architecture: str
     use: str
 
+    def comparable(self, version: str) -> str:
+        """Debian's rebuild of a binary package does not change the source."""
+        return re.sub(r"\+b\d+$", "", version) if self.architecture == "source" else version
+
 
 def packages_in(file: pathlib.Path) -> list[Used]:
     try:
@@ -30,7 +37,8 @@ def packages_in(file: pathlib.Path) -> list[Used]:
         raise SystemExit(f"error: {file} is no bill of materials as ./dev sbom writes it: {error}") from error
     if not found:
         raise SystemExit(f"error: {file} names no package of Debian")
-    return found
+    return [dataclasses.replace(each, name=SOURCES[each.name].binary_package) if each.architecture == "source" and each.name in SOURCES else each
+            for each in found]
 
 
 def fetch_lists(settings: str) -> str:
@@ -63,7 +71,7 @@ def is_newer(version: str, than: str) -> bool:
 def tell(packages: list[Used], offered: dict[str, list[tuple[str, bool]]]) -> None:
     security = others = 0
     for each in packages:
-        newer = [offer for offer in offered.get(each.name, []) if is_newer(offer[0], each.version)]
+        newer = [offer for offer in offered.get(each.name, []) if is_newer(each.comparable(offer[0]), each.version)]
         if not newer:
             continue
         # apt names the newest first. A point release takes security updates over, and has small fixes that got no advisory.
@@ -86,7 +94,7 @@ def main() -> None:
     arguments = parser.parse_args()
     packages = packages_in(arguments.file)
     if arguments.architecture:
-        print(max(each.architecture for each in packages if each.architecture != "all"))
+        print(max({each.architecture for each in packages} - {"all", "source"}, default="amd64"))
         return
     if problem := fetch_lists(arguments.apt):
         print(f"warning: not all lists of packages could be fetched, so that updates may be missing below: {problem}")

@@ -30,6 +30,12 @@ def linked(build: pathlib.Path, result: pathlib.Path) -> set[pathlib.Path]:
     return real(build, found)
 
 
+def link_inputs(build: pathlib.Path, result: str) -> set[pathlib.Path]:
+    """The archives and objects that the linker was given, for linkers that write no map."""
+    inputs = subprocess.check_output(["ninja", "-C", build, "-t", "query", result], text=True).partition("\n  outputs:")[0]
+    return real(build, set(re.findall(r"^    (?:\| )?([^|\n]+\.(?:a|o|obj|lib))$", inputs, re.MULTILINE)))
+
+
 def included(build: pathlib.Path) -> set[pathlib.Path]:
     """The headers that the compiler has read for the targets varpulis and varpulis_*. No linker sees a library that has nothing else."""
     found, counts = set(), False

@@ -14,6 +14,8 @@ sign() {
 export_commit() {
   [ "$(uname -m)" = x86_64 ] || fail "releases must be built on x86-64, which also cross-compiles for ARM"
   require release
+  grep -qsx VERSION_CODENAME=bookworm /etc/os-release || fail "releases for Windows and macOS must be built on Debian 12. Hint: use a debian:12 container"
+  command -v micromamba >/dev/null || fail "micromamba is not installed, and the wheels need Python from conda-forge. Hint: install micromamba"
   git diff --quiet HEAD || fail "cannot release with uncommitted changes. Hint: commit or stash them"
   rm -rf "$1"
   mkdir -p "$1/build"
@@ -28,6 +30,23 @@ take_caches() {
   for cached in build/engines build/engines-arm64 console/node_modules; do
     [ ! -d "$cached" ] || cp -a "$cached/." "$1/$cached"
   done
+}
+
+# cross_release <commit>: with a cache inside the export, so that the libraries are current and optimized, and their headers have relative paths.
+cross_release() (
+  unset LDFLAGS CFLAGS VARPULIS_CROSS_BUILT
+  CCACHE_DIR=$(ccache --get-config cache_dir)
+  export CCACHE_DIR XDG_CACHE_HOME=$PWD/build/cache VARPULIS_COMMIT=$1 VARPULIS_CONSOLE_BUILT=1
+  ./dev package --cross
+  VARPULIS_CROSS_BUILT=1 ./dev wheel --cross
+  mv build/wheel/cross/*.whl build/package/
+)
+
+# finish_release <folder with SHA256SUMS> <key> <URL>: adds the manifests of Homebrew and Scoop, and the signature.
+finish_release() {
+  python3 tools/release/manifests.py "$3" "$1/SHA256SUMS"
+  (cd "$1" && sha256sum varpulis.json varpulis.rb >>SHA256SUMS)
+  sign "$2" "$1/SHA256SUMS" >"$1/SHA256SUMS.sig"
 }
 
 # make_release <folder of export_commit> <folder for the result>
@@ -48,6 +67,7 @@ make_release() (
     [[ $archive != *-aarch64.tar.gz ]] || parts=(build/arm --engines build/engines-arm64 --sysroot build/sysroot)
     python3 tools/release/sbom.py "${parts[0]}" "${archive%.tar.gz}.cdx.json" "${parts[@]:1}" --console build/console --commit "$commit" --time "$SOURCE_DATE_EPOCH"
   done
+  cross_release "$commit"
   (cd build/package && sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .)
   rm -rf "$result"
   mv build/package "$result"

@@ -1,7 +1,8 @@
 # The stages of `./dev ci --full`; docs/development/testing.md describes them. Each installs and builds what it needs.
 . tools/dev/shared/test_tools.sh
 
-stages=(gate docs slow python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm)
+stages=(gate docs slow python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
+  windows macos portable workflow)
 last_release=$(<tools/last_release)
 
 stage_gate() { ./dev test; }
@@ -104,4 +105,23 @@ stage_arm() {
   ./dev arm
   ./dev package --arm
   run_trials image
+}
+
+stage_windows() {
+  ./dev windows
+  VARPULIS_CROSS_BUILT=1 ./dev package --cross windows
+  VARPULIS_CROSS_BUILT=1 ./dev wheel --wine
+}
+
+stage_macos() {
+  ./dev macos
+  VARPULIS_CROSS_BUILT=1 ./dev package --cross macos-arm64 macos-x86_64
+  VARPULIS_CROSS_BUILT=1 ./dev wheel --cross macos-arm64 macos-x86_64
+}
+
+stage_portable() { ./dev portable; }
+
+stage_workflow() {
+  from_conda build/actionlint actionlint=1.7.12
+  build/actionlint/bin/actionlint -shellcheck= .github/workflows/*.yml
 }

@@ -1,0 +1,45 @@
+# The native files of the wheels for Windows and macOS; cross_wheel in tools/dev/shared/cross_package.sh prepares the inputs.
+# nanobind's CMake package is not used, because it queries the interpreter that runs the build.
+cmake_minimum_required(VERSION 3.25)
+project(varpulis_python LANGUAGES CXX)
+file(REAL_PATH ${PROJECT_SOURCE_DIR}/../.. root)
+set(build ${root}/build/${VARPULIS_TARGET})
+set(python ${root}/build/wheel/python-${VARPULIS_TARGET})
+set(nanobind ${root}/build/wheel/tools/nanobind)
+
+add_library(_native MODULE ../native.cpp ${nanobind}/src/nb_combined.cpp)
+set_target_properties(_native PROPERTIES PREFIX "" CXX_STANDARD 20 CXX_VISIBILITY_PRESET hidden)
+target_compile_definitions(_native PRIVATE Py_LIMITED_API=0x030C0000 NB_COMPACT_ASSERTIONS)
+target_compile_options(_native PRIVATE -Os -fno-strict-aliasing -ffile-prefix-map=${root}=.)
+target_include_directories(_native PRIVATE ${root}/include ${nanobind}/include ${nanobind}/ext/robin_map/include)
+
+if(WIN32)
+  set(executable ${build}/varpulis.exe)
+  set(library ${PROJECT_BINARY_DIR}/libvarpulis_c.dll)
+  set(provided --provided libvarpulis_c.dll python3.dll)
+  execute_process(COMMAND ${CMAKE_STRIP} -o ${library} ${build}/apps/c_api/libvarpulis_c.dll COMMAND_ERROR_IS_FATAL ANY)
+  set_target_properties(_native PROPERTIES SUFFIX .pyd)
+  target_include_directories(_native PRIVATE ${python}/include)
+  target_link_libraries(_native PRIVATE ${library} ${python}/python3.dll)
+  target_link_options(_native PRIVATE -static -s LINKER:--no-insert-timestamp)
+  # The library and the executable each look for the time zones relative to themselves.
+  install(DIRECTORY ${build}/zoneinfo DESTINATION varpulis)
+  install(DIRECTORY ${build}/zoneinfo DESTINATION ${SKBUILD_DATA_DIR}/share/varpulis)
+else()
+  set(executable ${build}/varpulis)
+  set(library ${build}/apps/c_api/libvarpulis_c.1.dylib)
+  set(provided --provided @rpath/libvarpulis_c.1.dylib)
+  set_target_properties(_native PROPERTIES SUFFIX .abi3.so)
+  target_include_directories(_native PRIVATE ${python}/include/python3.12)
+  target_link_libraries(_native PRIVATE ${library})
+  # The interpreter provides the symbols of Python.
+  target_link_options(_native PRIVATE LINKER:-undefined,dynamic_lookup LINKER:-rpath,@loader_path)
+endif()
+add_custom_target(verify ALL python3 ${root}/tools/release/binaries.py ${VARPULIS_TARGET} $<TARGET_FILE:_native> ${library} ${provided} VERBATIM)
+
+# install(TARGETS) could edit the module, which would invalidate its signature.
+install(PROGRAMS $<TARGET_FILE:_native> ${library} DESTINATION varpulis)
+install(PROGRAMS ${executable} DESTINATION ${SKBUILD_SCRIPTS_DIR})
+install(FILES ${build}/licenses.txt DESTINATION ${SKBUILD_METADATA_DIR}/licenses)
+file(GLOB notices ${nanobind}-*.dist-info/licenses/*)
+install(FILES ${notices} DESTINATION ${SKBUILD_METADATA_DIR}/licenses/nanobind)

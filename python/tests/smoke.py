@@ -1,0 +1,32 @@
+"""Tests an installed wheel with only the standard library. `./dev wheel --wine` runs it on Windows Python."""
+import pathlib
+import tempfile
+import unittest
+
+import varpulis
+
+RULE = "stream Hot = Reading .where(celsius > 90) .emit(celsius: celsius)"
+LOCAL_MONTH = 'stream Local = Reading .emit(local_month: month(timestamp, "Asia/Tokyo"))'
+
+
+class InstalledWheel(unittest.TestCase):
+    def test_dicts(self):
+        result = varpulis.run(RULE, [{"celsius": 95}, {"celsius": 20}], event_type="Reading")
+        self.assertEqual([row["celsius"] for row in result["Hot"].to_list()], [95])
+
+    def test_unicode_path_and_time_zone(self):
+        with tempfile.TemporaryDirectory() as directory:
+            path = pathlib.Path(directory, "温度.jsonl")
+            path.write_text('{"event_type": "Reading", "timestamp": "2026-01-31T20:00:00Z"}\n')
+            self.assertEqual([row["local_month"] for row in varpulis.run(LOCAL_MONTH, path).to_list()], [2])
+
+    def test_errors_become_exceptions(self):
+        self.assertRaises(varpulis.CompileError, varpulis.compile, "stream S =")
+        self.assertRaises(varpulis.InputError, varpulis.run, RULE, [{"celsius": 95}], event_type="Reading", time_zone="Mars")
+
+    def test_executable(self):
+        self.assertIn("Local", str(varpulis.explain(LOCAL_MONTH)))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,52 @@
+# SBOMs, archives and wheels for Windows and macOS. Sourced by commands.
+. tools/dev/shared/cross.sh
+. tools/dev/shared/wheel.sh
+
+# for_cross_targets <function> [preset...]: builds each preset, or all, with its SBOM and licenses, and calls the function for it.
+# With VARPULIS_CROSS_BUILT, the existing builds are used.
+for_cross_targets() {
+  local action=$1 target
+  shift
+  [ $# -gt 0 ] || set -- windows macos-arm64 macos-x86_64
+  for target in "$@"; do
+    [[ $target =~ ^(windows|macos-arm64|macos-x86_64)$ ]] || fail "unknown target '$target'. Hint: use windows, macos-arm64 or macos-x86_64"
+  done
+  for target in "$@"; do
+    [ -n "${VARPULIS_CROSS_BUILT:-}" ] || cross_product "$target"
+    ! grep -qs '^VARPULIS_OPTIMIZE:.*=.' "build/$target/CMakeCache.txt" || say "warning: build/$target is a quick build (VARPULIS_OPTIMIZE); do not publish it"
+    "$python" tools/release/cross_sbom.py "$target" "build/$target" --cache "$cross_cache" --console build/console \
+      --commit "${VARPULIS_COMMIT:-}" --time "${SOURCE_DATE_EPOCH:-0}"
+    "$action" "$target"
+  done
+}
+
+cross_archive() { "$python" tools/release/archive.py "$1" "build/$1" build/package ${SOURCE_DATE_EPOCH:+--time "$SOURCE_DATE_EPOCH"}; }
+
+# cross_wheel <preset>: an abi3 wheel in build/wheel/cross, compiled against conda-forge's Python for that platform.
+cross_wheel() {
+  local tag platform
+  case $1 in
+    windows) tag=win_amd64 platform=(win-64) ;;
+    macos-arm64) tag=macosx_13_0_arm64 platform=(osx-arm64 --no-deps) ;;
+    macos-x86_64) tag=macosx_13_0_x86_64 platform=(osx-64 --no-deps) ;;
+  esac
+  wheel_tools
+  from_conda "build/wheel/python-$1" python=3.12 --platform "${platform[@]}"
+  rm -f build/wheel/cross/*-"$tag".whl
+  with_wheel_tools "$python" -m build --wheel --no-isolation --skip-dependency-check --outdir build/wheel/cross \
+    -Cbuild-dir="build/wheel/$1" -Cwheel.tags="cp312-abi3-$tag" -Ccmake.source-dir=python/cross -Ccmake.toolchain-file="$PWD/cmake/cross/$1.cmake"
+  ls build/wheel/cross/*-"$tag".whl
+}
+
+# Installs the Windows wheel into a virtual environment under Wine, and tests it there.
+try_windows_wheel() (
+  . tools/dev/shared/wine.sh
+  start_wine
+  rm -rf build/wheel/wine
+  # Pipes, because Python under Wine rejects some other kinds of standard streams.
+  : | {
+    wine build/wheel/python-windows/python.exe -m venv build/wheel/wine &&
+      wine build/wheel/wine/Scripts/python.exe -m pip install --quiet --no-index --disable-pip-version-check build/wheel/cross/*-win_amd64.whl &&
+      wine build/wheel/wine/Scripts/python.exe python/tests/smoke.py -v
+  } 2>&1 | cat
+)
