@@ -42,6 +42,8 @@ cross_wheel() {
 try_windows_wheel() (
   . tools/dev/shared/wine.sh
   start_wine
+  # pip makes Python query WMI, which aborts in Wine 8. Without WMI, Python uses another method.
+  WINEDLLOVERRIDES+=';wbemprox=d'
   rm -rf build/wheel/wine
   # Pipes, because Python under Wine rejects some other kinds of standard streams.
   : | {
