@@ -49,6 +49,9 @@ if(WIN32)
   string(REGEX MATCHALL "\nVARPULIS_API [^(]+" exports "${text}")
   list(TRANSFORM exports REPLACE ".*[ *\n]" "")
   varpulis_dll_exports(varpulis_c ${exports})
+elseif(APPLE)
+  # The Python module loads it from its own directory. The default is the path in the build directory.
+  set_target_properties(varpulis_c PROPERTIES INSTALL_NAME_DIR @loader_path BUILD_WITH_INSTALL_NAME_DIR ON)
 endif()
 
 if(PROJECT_IS_TOP_LEVEL)
