@@ -107,4 +107,4 @@ jobs:
           done
       - if: matrix.unit_tests == 'ON'
         name: Unit tests
-        run: python3 -m tools.suite --build "build/$PRESET" --tier gate --kinds unit
+        run: python3 -m tools.suite --build "build/$PRESET" --tier gate --kinds unit --variant portable
