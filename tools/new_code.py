@@ -23,6 +23,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 NOISE = re.compile(r"^(?:\d+ (?:warning|error)s? .*generated|Suppressed |Use -header-filter|\d+ warnings? treated as error).*\n", re.MULTILINE)
 EXEMPT_AT = "6fdc6e91"
 TEST = re.compile(r"(?:^|/)tests/|_test\.py$")
+# They need the headers of their platform, so the stages windows and macos check them.
+OTHER_PLATFORMS = ("src/os/windows/", "src/os/darwin/")
 FINDING = re.compile(r"^(\S+?):\d+:\d+: (?:error|warning): ", re.MULTILINE)
 
 
@@ -164,7 +166,7 @@ def main() -> int:
     def changed(*patterns: str) -> dict[str, changes.Change]:
         # Chosen afterwards: git finds a rename only if it looks at both names.
         return {name: change for name, change in changes.since(ROOT, arguments.since, *patterns).items()
-                if any(pathlib.Path(name).is_relative_to(path) for path in arguments.paths or ["."])}
+                if not name.startswith(OTHER_PLATFORMS) and any(pathlib.Path(name).is_relative_to(path) for path in arguments.paths or ["."])}
 
     sources = tidy_units.Sources(ROOT, tidy_units.read_commands(ROOT, build), tidy_units.changed_lines(changed(*changes.CPP)))
     tidy = Tidy(sources, build, arguments.tidy)

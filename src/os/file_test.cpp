@@ -44,7 +44,7 @@ TEST_F(Files, a_temporary_file_has_no_name_and_is_accessed_by_offset) {
   EXPECT_EQ(bytes, "bc..");
   EXPECT_FALSE(file.reserve(4096));
   EXPECT_EQ(file.status().value.size, 4096U);
-  file.close();
+  EXPECT_FALSE(file.close());
   EXPECT_TRUE(std::filesystem::is_empty(root));
 }
 

@@ -59,7 +59,7 @@ TEST(Process, a_supervised_child_ends_when_its_parent_is_killed) {
     if (!child.error && output->reader.read(byte).value == 1) std::raise(SIGKILL);
   };
   EXPECT_EXIT(spawn_and_die(), ::testing::KilledBySignal(SIGKILL), "");
-  output->writer.close();
+  std::ignore = output->writer.close();
   ASSERT_TRUE(output->reader.wait_readable(30'000));
   EXPECT_EQ(output->reader.read(byte).value, 0U);
 }
