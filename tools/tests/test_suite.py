@@ -7,7 +7,15 @@ import threading
 import time
 import unittest
 
-from tools.suite import discovery, jobs, line_coverage, results, sensitivity, timings, windows
+from tools.suite import (
+    discovery,
+    jobs,
+    line_coverage,
+    results,
+    sensitivity,
+    timings,
+    windows,
+)
 from tools.suite.plan import Plan, Selection
 from tools.suite.results import Case, Outcome
 from tools.tests.tree_case import TreeCase

@@ -109,12 +109,16 @@ stage_arm() {
 
 stage_windows() {
   ./dev windows
+  . tools/dev/shared/tidy_back_end.sh
+  tidy_back_end windows
   VARPULIS_CROSS_BUILT=1 ./dev package --cross windows
   VARPULIS_CROSS_BUILT=1 ./dev wheel --wine
 }
 
 stage_macos() {
   ./dev macos
+  . tools/dev/shared/tidy_back_end.sh
+  tidy_back_end darwin
   VARPULIS_CROSS_BUILT=1 ./dev package --cross macos-arm64 macos-x86_64
   VARPULIS_CROSS_BUILT=1 ./dev wheel --cross macos-arm64 macos-x86_64
 }
