@@ -28,7 +28,8 @@ std::vector<GeneratedEvent> ClimateSimulation::tick() {
     Zone& zone = zones_[z];
     if (zone.anomaly_ticks_left > 0 && --zone.anomaly_ticks_left == 0) zone.anomaly = 0;
     if (zone.anomaly_ticks_left == 0 && random_.chance(options_.anomaly_probability / climate_ticks_per_second)) {
-      zone.anomaly = random_.between(anomaly_degrees_min, anomaly_degrees_max) * (random_.chance(0.7) ? 1 : -1);
+      zone.anomaly = random_.between(anomaly_degrees_min, anomaly_degrees_max);
+      if (!random_.chance(0.7)) zone.anomaly = -zone.anomaly;
       zone.anomaly_ticks_left =
           anomaly_ticks_min + static_cast<int>(random_.below(anomaly_ticks_max - anomaly_ticks_min + 1));
     }

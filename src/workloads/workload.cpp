@@ -23,6 +23,12 @@ std::string_view pick(RandomNumbers& random, const std::array<std::string_view, 
   return from[random.below(N)];
 }
 
+// One draw per statement, here and below: compilers evaluate arguments and operands in different orders.
+Value random_address(RandomNumbers& random, std::string_view network, std::uint64_t subnets) {
+  const std::uint64_t host = random.below(256);
+  return Value::text(fmt::format("{}.{}.{}", network, random.below(subnets), host));
+}
+
 /// Card payments and logins; an anomaly is a large payment abroad, or a failed login from abroad.
 class Fraud final : public Workload {
  public:
@@ -37,7 +43,7 @@ class Fraud final : public Workload {
       return {.type = "Login",
               .time = {},
               .fields = fields({{"account", Value::text(account)},
-                                {"ip", Value::text(fmt::format("10.0.{}.{}", random_.below(16), random_.below(256)))},
+                                {"ip", random_address(random_, "10.0", 16)},
                                 {"country", country},
                                 {"success", Value::boolean(!anomaly && !random_.chance(0.05))}}),
               .is_anomaly = anomaly};
@@ -65,8 +71,8 @@ class Sensors final : public Workload {
     static constexpr std::array<std::string_view, 4> zones = {"north", "south", "east", "west"};
     const bool anomaly = random_.chance(anomaly_rate_);
     const std::uint64_t sensor = random_.below(40);
-    const double temperature =
-        40 + static_cast<double>(sensor % 10) + random_.noise() + (anomaly ? random_.between(30, 60) : 0);
+    const double usual = 40 + static_cast<double>(sensor % 10) + random_.noise();
+    const double temperature = usual + (anomaly ? random_.between(30, 60) : 0);
     return {.type = "SensorReading",
             .time = {},
             .fields = fields({{"sensor", Value::text(fmt::format("s{:02}", sensor))},
@@ -90,7 +96,9 @@ class Trading final : public Workload {
     static constexpr std::array<std::string_view, 5> symbols = {"AAPL", "GOOG", "IBM", "MSFT", "ORCL"};
     const bool anomaly = random_.chance(anomaly_rate_);
     const std::size_t symbol = random_.below(symbols.size());
-    prices_[symbol] *= 1 + 0.001 * random_.noise() + (anomaly ? (random_.chance(0.5) ? 0.1 : -0.1) : 0);
+    double factor = 1 + 0.001 * random_.noise();
+    if (anomaly) factor += random_.chance(0.5) ? 0.1 : -0.1;
+    prices_[symbol] *= factor;
     const auto volume = static_cast<std::int64_t>((100 + random_.below(900)) * (anomaly ? 20 : 1));
     return {.type = "StockTick",
             .time = {},
@@ -130,11 +138,10 @@ class Sysmon final : public Workload {
     if (!anomaly && random_.chance(0.4)) {
       return {.type = "SysmonNetworkConnect",
               .time = {},
-              .fields = fields(
-                  {{"Computer", host},
-                   {"Image", image},
-                   {"DestinationIp", Value::text(fmt::format("10.1.{}.{}", random_.below(8), random_.below(256)))},
-                   {"DestinationPort", Value::integer(random_.chance(0.8) ? 443 : 80)}}),
+              .fields = fields({{"Computer", host},
+                                {"Image", image},
+                                {"DestinationIp", random_address(random_, "10.1", 8)},
+                                {"DestinationPort", Value::integer(random_.chance(0.8) ? 443 : 80)}}),
               .is_anomaly = false};
     }
     return {.type = "SysmonProcessCreate",

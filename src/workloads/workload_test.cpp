@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "workloads/climate.h"
+#include "workloads/random_numbers.h"
 
 namespace varpulis::workloads {
 namespace {
@@ -25,6 +26,21 @@ TEST(Workload, is_the_same_for_the_same_seed_and_another_for_another) {
     EXPECT_EQ(text, lines(*again, 200)) << name;
     EXPECT_NE(text, lines(*other, 200)) << name;
   }
+}
+
+TEST(Workload, draws_the_host_before_the_subnet_with_every_compiler) {
+  int logins = 0;
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    RandomNumbers random(seed);
+    random.next();  // the anomaly
+    random.next();  // the account
+    if (!random.chance(0.2)) continue;
+    const std::uint64_t host = random.below(256);
+    const std::string address = fmt::format("\"10.0.{}.{}\"", random.below(16), host);
+    EXPECT_NE(lines(*make_workload("fraud", {.seed = seed, .anomaly_rate = 0}), 1).find(address), std::string::npos);
+    ++logins;
+  }
+  EXPECT_GT(logins, 0);
 }
 
 TEST(Workload, honours_the_anomaly_rate) {
