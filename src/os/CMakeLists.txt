@@ -6,6 +6,7 @@ string(TOLOWER ${CMAKE_SYSTEM_NAME} system)
 if(WIN32)
   set(back_end "windows/[^/]+")
   set(libraries ws2_32 iphlpapi crypt32 advapi32 shell32 psapi)
+  set(VARPULIS_TESTS ON)  # for this directory only: the fixtures of other unit tests call POSIX
 elseif(system STREQUAL "linux" AND NOT VARPULIS_PORTABLE)
   set(back_end "(posix|linux)/[^/]+")
 elseif(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${system}/system.cpp)

@@ -49,7 +49,9 @@ extern "C" _wdirent* _wreaddir(_WDIR* directory) {
   auto& [names, next, entry] = *reinterpret_cast<DirectoryStream*>(directory);
   if (next == names.size()) return nullptr;
   entry = {};
-  entry.d_namlen = static_cast<unsigned short>(names[next++].copy(entry.d_name, std::size(entry.d_name) - 1));
+  // NTFS allows unpaired surrogates, for which path::string() would throw.
+  const std::wstring name = to_utf16(to_utf8(names[next++]));
+  entry.d_namlen = static_cast<unsigned short>(name.copy(entry.d_name, std::size(entry.d_name) - 1));
   return &entry;
 }
 
