@@ -112,7 +112,8 @@ struct Connection::State : std::enable_shared_from_this<State> {
     Failure ignored;
     stream.socket().set_option(boost::asio::ip::tcp::no_delay(true), ignored);
     stream.socket().set_option(boost::asio::socket_base::keep_alive(true), ignored);
-    const auto socket = static_cast<os::Socket>(stream.socket().native_handle());
+    // On Windows the handle is a class, which `+` converts to an integer.
+    const auto socket = static_cast<os::Socket>(+stream.socket().native_handle());
     os::set_keepalive_timing(socket, probes.idle_seconds, probes.interval_seconds, probes.count);
   }
   void shake_hands() {

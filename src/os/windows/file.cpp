@@ -115,7 +115,7 @@ File adopt(HANDLE handle) {
 
 // Allocating is safe in a crash handler here: the heap's lock is recursive.
 Attempt<File> File::open(const std::string& path, const OpenOptions& options) {
-  if (!options.follows_links && passes_link(path)) return {.error = windows_error(ERROR_STOPPED_ON_SYMLINK)};
+  if (!options.follows_links && passes_link(path)) return {.error = windows_error(stopped_on_link)};
   return open_with_flags(path, options, options.access == Access::read ? FILE_FLAG_BACKUP_SEMANTICS : 0);
 }
 

@@ -8,6 +8,9 @@
 
 namespace varpulis::os {
 
+/// ERROR_STOPPED_ON_SYMLINK and ERROR_DISK_QUOTA_EXCEEDED, which mingw-w64 10 lacks.
+inline constexpr DWORD stopped_on_link = 681, disk_quota_exceeded = 1295;
+
 /// Errors that POSIX also has get its code and message.
 std::error_code windows_error(DWORD code);
 inline std::error_code last_error() { return windows_error(::GetLastError()); }
