@@ -34,6 +34,10 @@ else()
   add_compile_definitions(BOOST_ASIO_HAS_STD_INVOKE_RESULT BOOST_NO_CXX98_FUNCTION_BASE)
 endif()
 
+# Static as on macOS. Debian's shared libc++ can also be older than its headers.
+if(VARPULIS_TARGET STREQUAL "portable")
+  add_link_options(-static-libstdc++)
+endif()
 if(APPLE)
   add_link_options(LINKER:-dead_strip)
 endif()

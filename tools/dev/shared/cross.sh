@@ -40,6 +40,8 @@ unpack_sources() (
   printf 'Dir::Etc::sourcelist "%s";\nDir::Etc::sourceparts "-";\n' "$PWD/apt/sources.list" >>"$settings"
   apt-get -c "$settings" -qq update || exit
   for package in "${source_packages[@]}"; do unpack_source "$settings" "$package" || exit; done
+  # Our OpenSSL has no engines, which this version of librdkafka does not detect.
+  sed -i 's/^#define WITH_SSL_ENGINE 1/#define WITH_SSL_ENGINE 0/' librdkafka/src/rdkafka_conf.h
   # /usr/include itself has the headers of Linux.
   mkdir include && ln -s "${header_libraries[@]/#//usr/include/}" include/ && ln -s /usr/share/zoneinfo . && generate_sources && rm -r apt
 )
