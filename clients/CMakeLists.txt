@@ -5,7 +5,9 @@
 
 # Libraries behind a part use the shared C++ run-time: with one of its own, the part could not catch what they throw.
 get_directory_property(options LINK_OPTIONS)
-list(FILTER options EXCLUDE REGEX "^-static-lib")
+if(NOT VARPULIS_TARGET STREQUAL "portable")
+  list(FILTER options EXCLUDE REGEX "^-static-lib")
+endif()
 set_directory_properties(PROPERTIES LINK_OPTIONS "${options}")
 
 # varpulis_client_sources(<target> <folder>)
@@ -157,7 +159,7 @@ if(VARPULIS_PROTOBUF AND VARPULIS_PROTOBUF_LIBRARY AND EXISTS ${VARPULIS_PROTOBU
   varpulis_client(protobuf INCLUDES ${VARPULIS_PROTOBUF_INCLUDE} LINKS ${VARPULIS_PROTOBUF_LIBRARY} BASE base64.cpp)
   if(VARPULIS_TARGET STREQUAL "portable")  # the distribution's libprotobuf uses libstdc++
     target_compile_options(varpulis_client_protobuf PRIVATE -stdlib=libstdc++)
-    target_link_options(varpulis_client_protobuf PRIVATE -stdlib=libstdc++)
+    set_target_properties(varpulis_client_protobuf PROPERTIES LINK_OPTIONS -stdlib=libstdc++)
   endif()
 else()
   message(STATUS "varpulis_protobuf.so is left out: install libprotobuf-dev and libprotoc-dev 3.21 for the format protobuf")
