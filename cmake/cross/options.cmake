@@ -24,6 +24,9 @@ if(WIN32)
   # The limits on nesting assume 8 MB of stack. Threads inherit this size.
   add_link_options(-static LINKER:--stack,8388608 LINKER:--no-insert-timestamp)
   string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " -lws2_32 -lmswsock -lcrypt32 -lbcrypt -lsecur32")
+  if(VARPULIS_OPTIMIZE STREQUAL "0")
+    cmake_language(DEFER CALL varpulis_adapt_unoptimized_mingw)
+  endif()
   # GNU ld is much slower with that many sections.
   find_program(VARPULIS_LLD NAMES ld.lld HINTS /usr/lib/llvm-22/bin REQUIRED)
   cmake_path(GET VARPULIS_LLD PARENT_PATH lld_directory)
@@ -44,6 +47,15 @@ endif()
 if(VARPULIS_TARGET STREQUAL "macos-x86_64")
   string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " ${VARPULIS_PREFIX}/lib/libcpu_model.a")
 endif()
+
+function(varpulis_adapt_unoptimized_mingw)
+  # The precompiled header leaves __OPTIMIZE__ defined, so GCC selects SIMD intrinsics that do not compile at -O0.
+  set_target_properties(varpulis_codec PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+  # Without inlining, the largest groups exceed the GNU assembler's limit of 10 MB of section names. LLVM's is also much faster for them.
+  foreach(name IN ITEMS alerts app cluster net node options server tenancy)
+    target_compile_options(varpulis_${name} PRIVATE -B${CMAKE_CURRENT_FUNCTION_LIST_DIR}/llvm/ -specs=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/llvm/assemble.specs)
+  endforeach()
+endfunction()
 
 # varpulis_dll_exports(<target> <name>...): without this list, a DLL exports the symbols of all its static libraries.
 function(varpulis_dll_exports target)

@@ -37,7 +37,7 @@ packages_of() {
     release) echo git openssl python3 ;;
     arm) echo g++-aarch64-linux-gnu qemu-user python3 ;;  # its libraries are not installed: sysroot.sh
     cross) echo dpkg-dev make perl python3 python3-pip python3-six tcl tzdata unicode-data ;;  # to prepare the sources in cross.sh
-    mingw) echo g++-mingw-w64-x86-64-posix lld-22 ;;
+    mingw) echo g++-mingw-w64-x86-64-posix clang-22 lld-22 ;;
     wine) echo wine wine64 ;;
     libcxx) echo clang-22 libc++-22-dev libc++abi-22-dev ;;
     roots) echo debootstrap util-linux ;;
