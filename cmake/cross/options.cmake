@@ -27,10 +27,10 @@ if(WIN32)
   if(VARPULIS_OPTIMIZE STREQUAL "0")
     cmake_language(DEFER CALL varpulis_adapt_unoptimized_mingw)
   endif()
-  # GNU ld is much slower with that many sections.
+  # GNU ld is much slower with that many sections. Debian's GCC ignores -fuse-ld, because it has the linker's path built in.
   find_program(VARPULIS_LLD NAMES ld.lld HINTS /usr/lib/llvm-22/bin REQUIRED)
   cmake_path(GET VARPULIS_LLD PARENT_PATH lld_directory)
-  add_link_options(-B${lld_directory} -fuse-ld=lld -fno-use-linker-plugin)
+  add_link_options(-B${lld_directory} -specs=${CMAKE_CURRENT_LIST_DIR}/llvm/link.specs -fno-use-linker-plugin)
 else()
   add_compile_options(-fpch-instantiate-templates)
   # Boost 1.74 uses std::result_of and std::unary_function, which libc++ has removed.
@@ -51,8 +51,9 @@ endif()
 function(varpulis_adapt_unoptimized_mingw)
   # The precompiled header leaves __OPTIMIZE__ defined, so GCC selects SIMD intrinsics that do not compile at -O0.
   set_target_properties(varpulis_codec PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+  target_compile_options(varpulis_codec PRIVATE "SHELL:-include ${PROJECT_SOURCE_DIR}/cmake/precompiled.h")
   # Without inlining, the largest groups exceed the GNU assembler's limit of 10 MB of section names. LLVM's is also much faster for them.
-  foreach(name IN ITEMS alerts app cluster net node options server tenancy)
+  foreach(name IN ITEMS alerts app cluster codec net node options server tenancy)
     target_compile_options(varpulis_${name} PRIVATE -B${CMAKE_CURRENT_FUNCTION_LIST_DIR}/llvm/ -specs=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/llvm/assemble.specs)
   endforeach()
 endfunction()
