@@ -31,6 +31,8 @@ if(WIN32)
   find_program(VARPULIS_LLD NAMES ld.lld HINTS /usr/lib/llvm-22/bin REQUIRED)
   cmake_path(GET VARPULIS_LLD PARENT_PATH lld_directory)
   add_link_options(-B${lld_directory} -specs=${CMAKE_CURRENT_LIST_DIR}/llvm/link.specs -fno-use-linker-plugin)
+  # So is GNU ar, which takes minutes for one library.
+  set(CMAKE_CXX_CREATE_STATIC_LIBRARY "\"${lld_directory}/lld-link\" -lib -out:<TARGET> <OBJECTS>")
 else()
   add_compile_options(-fpch-instantiate-templates)
   # Boost 1.74 uses std::result_of and std::unary_function, which libc++ has removed.
