@@ -86,11 +86,14 @@ std::error_code apply_access_list(const std::string& path, PSECURITY_DESCRIPTOR 
   if (!::GetSecurityDescriptorDacl(from, &is_present, &list, &is_default) ||
       !::GetSecurityDescriptorControl(from, &control, &revision))
     return last_error();
-  const DWORD inheritance =
-      (control & SE_DACL_PROTECTED) != 0 ? PROTECTED_DACL_SECURITY_INFORMATION : UNPROTECTED_DACL_SECURITY_INFORMATION;
-  return windows_error(::SetNamedSecurityInfoW(native_path(path).data(), SE_FILE_OBJECT,
-                                               DACL_SECURITY_INFORMATION | inheritance, nullptr, nullptr, list,
-                                               nullptr));
+  const bool is_protected = (control & SE_DACL_PROTECTED) != 0;
+  const DWORD inheritance = is_protected ? PROTECTED_DACL_SECURITY_INFORMATION : UNPROTECTED_DACL_SECURITY_INFORMATION;
+  std::wstring name = native_path(path);
+  const DWORD code = ::SetNamedSecurityInfoW(name.data(), SE_FILE_OBJECT, DACL_SECURITY_INFORMATION | inheritance,
+                                             nullptr, nullptr, list, nullptr);
+  if (code != ERROR_SUCCESS || !is_protected) return windows_error(code);
+  // Wine has added the parent's entries despite the flag.
+  return error_unless(::SetFileSecurityW(name.c_str(), DACL_SECURITY_INFORMATION, from));
 }
 
 }  // namespace
@@ -126,10 +129,12 @@ std::error_code File::copy_permissions(const FileStatus& from) const {
   id.dwSize = sizeof id;
   id.FileId.QuadPart = static_cast<LONGLONG>(from.id.number);
   const OwnedHandle source = own(::OpenFileById(file, &id, READ_CONTROL, share_all, nullptr, 0));
-  if (const Security security(source.get()); security.list != nullptr && status().value.id.device == from.id.device)
-    return apply_access_list(path_of_handle(file), security.descriptor.get());
-  // Not every file system opens files by id.
-  return (from.permissions & 0077) == 0 ? restrict_to_owner(path_of_handle(file)) : std::error_code();
+  if (const Security security(source.get()); security.list != nullptr && status().value.id.device == from.id.device) {
+    if (const std::error_code error = apply_access_list(path_of_handle(file), security.descriptor.get())) return error;
+  }
+  // Not every file system opens files by id, and the copy may inherit more entries than the original did.
+  const bool is_exposed = (from.permissions & 0077) == 0 && (status().value.permissions & 0077) != 0;
+  return is_exposed ? restrict_to_owner(path_of_handle(file)) : std::error_code();
 }
 
 std::string restricting_command(const std::string& path) {

@@ -48,8 +48,9 @@ TEST_F(Windows, directories_and_read_only_handles_can_be_synced) {
 
 TEST_F(Windows, an_open_file_keeps_its_identity_and_frees_its_name) {
   File file = File::open(path).value;
+  const FileId id = file.status().value.id;
   ASSERT_FALSE(rename_file(path, path + ".1"));
-  EXPECT_EQ(status(path + ".1").value.id, file.status().value.id);
+  EXPECT_EQ(status(path + ".1").value.id, id);
   ASSERT_FALSE(remove_file(path + ".1"));
   EXPECT_FALSE(create_private_file(path + ".1").error);
   EXPECT_EQ(file.read_to_end().value.size(), 6U);
