@@ -87,7 +87,9 @@ std::error_code remove_tree(const std::string& path) {
 }
 
 Attempt<File> open_directory(const std::string& path) {
-  auto [directory, error] = open_existing(path, FILE_READ_ATTRIBUTES);
+  Attempt<OwnedHandle> opened = open_existing(path, FILE_READ_ATTRIBUTES | FILE_APPEND_DATA);  // as sync() requires
+  if (opened.error) opened = open_existing(path, FILE_READ_ATTRIBUTES);
+  auto& [directory, error] = opened;
   if (error) return {.error = error};
   if (!status_of_handle(directory.get()).value.is_directory) return {.error = windows_error(ERROR_DIRECTORY)};
   return {adopt(directory.release())};

@@ -21,13 +21,17 @@ OVERLAPPED at_offset(std::uint64_t offset) {
   return place;
 }
 
+bool is_open_pipe(HANDLE file) {
+  return ::GetFileType(file) == FILE_TYPE_PIPE && ::PeekNamedPipe(file, nullptr, 0, nullptr, nullptr, nullptr);
+}
+
 Attempt<std::size_t> read_once(HANDLE file, std::optional<std::uint64_t> offset, std::span<char> into) {
   OVERLAPPED place = at_offset(offset.value_or(0));
   const auto size = static_cast<DWORD>(std::min(into.size(), transfer_bytes_max));
   DWORD count = 0;
   while (::ReadFile(file, into.data(), size, &count, offset ? &place : nullptr)) {
     // An empty write to a pipe is not its end.
-    if (count > 0 || size == 0 || ::GetFileType(file) != FILE_TYPE_PIPE) return {count};
+    if (count > 0 || size == 0 || !is_open_pipe(file)) return {count};
   }
   const DWORD code = ::GetLastError();
   if (code == ERROR_HANDLE_EOF || code == ERROR_BROKEN_PIPE || code == ERROR_MORE_DATA) return {count};
@@ -44,14 +48,6 @@ std::error_code write_fully(HANDLE file, std::optional<std::uint64_t> offset, st
     if (offset && *offset != end_of_file) *offset += count;
   }
   return {};
-}
-
-bool passes_link(const std::string& path) {
-  for (std::size_t end = root_length(path); end != std::string::npos;) {
-    end = path.find_first_of("/\\", end + 1);
-    if (is_link(path.substr(0, end))) return true;
-  }
-  return false;
 }
 
 Attempt<File> open_with_flags(const std::string& path, const OpenOptions& options, DWORD flags) {

@@ -21,7 +21,10 @@ inline std::int64_t ticks_of(FILETIME time) { return std::int64_t{time.dwHighDat
 
 /// Absolute, and with the prefix `\\?\` if it is long.
 std::wstring native_path(const std::string& path);
+/// Empty on some RAM disks, and for a long path under Wine.
 std::string path_of_handle(HANDLE file);
+/// Whether any component is a link.
+bool passes_link(const std::string& path);
 /// Null stands for the executable.
 std::string module_path(HMODULE module);
 /// With links resolved.

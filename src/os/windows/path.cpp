@@ -92,9 +92,20 @@ bool is_link(const std::string& path) {
   return tag.ReparseTag == 0 || IsReparseTagNameSurrogate(tag.ReparseTag);
 }
 
+bool passes_link(const std::string& path) {
+  for (std::size_t end = root_length(path); end != std::string::npos;) {
+    end = path.find_first_of("/\\", end + 1);
+    if (is_link(path.substr(0, end))) return true;
+  }
+  return false;
+}
+
 std::string resolved_path(const std::string& path) {
   const auto [file, error] = open_existing(path, FILE_READ_ATTRIBUTES);
-  return error ? std::string() : path_of_handle(file.get());
+  if (error) return {};
+  if (std::string resolved = path_of_handle(file.get()); !resolved.empty()) return resolved;
+  const std::string absolute = with_slashes(to_utf8(native_path(path)));
+  return passes_link(absolute) ? std::string() : absolute;
 }
 
 std::vector<std::string> expand_wildcards(const std::string& argument) {

@@ -10,16 +10,22 @@
 namespace varpulis::os {
 namespace {
 
-/// A line, or keys in KeyMode. Empty: the user ended the input with Ctrl-Z.
+/// A line, or keys in KeyMode. Empty: the user ended the input with Ctrl-D, or with Ctrl-Z and Enter.
 Attempt<std::string> read_typed_text(HANDLE console) {
+  constexpr wchar_t ctrl_d = 4;
+  DWORD mode = 0;
+  const bool reads_lines = ::GetConsoleMode(console, &mode) && (mode & ENABLE_LINE_INPUT) != 0;
+  CONSOLE_READCONSOLE_CONTROL control{.nLength = sizeof control, .dwCtrlWakeupMask = 1U << ctrl_d};
   std::wstring typed;
   // Ctrl-C ends a read without any text.
   while (typed.empty() || IS_HIGH_SURROGATE(typed.back())) {
     wchar_t block[4096];
     DWORD count = 0;
-    if (!::ReadConsoleW(console, block, ARRAYSIZE(block), &count, nullptr)) return {.error = last_error()};
+    if (!::ReadConsoleW(console, block, ARRAYSIZE(block), &count, reads_lines ? &control : nullptr))
+      return {.error = last_error()};
     typed.append(block, count);
   }
+  if (reads_lines) std::erase(typed, ctrl_d);
   if (typed.ends_with(L"\r\n")) typed.erase(typed.size() - 2, 1);
   return {typed == L"\x1a\n" ? std::string() : to_utf8(typed)};
 }

@@ -65,6 +65,11 @@ TEST_F(Windows, a_private_file_stays_private_when_it_is_replaced) {
   EXPECT_TRUE(has_trusted_owner(status(path).value));
 }
 
+TEST_F(Windows, the_standard_library_reads_paths_as_utf8) {
+  EXPECT_TRUE(std::filesystem::exists(path));
+  EXPECT_EQ(std::filesystem::path("å🙂\xff").native(), L"å🙂\uFFFD");
+}
+
 TEST_F(Windows, paths_may_exceed_260_characters) {
   std::string deep = root;
   for (int level = 0; level < 4; ++level) ASSERT_FALSE(make_directory(deep += "/" + std::string(100, 'd')));
