@@ -5,7 +5,7 @@ set(libraries ${CMAKE_DL_LIBS})
 string(TOLOWER ${CMAKE_SYSTEM_NAME} system)
 if(WIN32)
   set(back_end "windows/[^/]+")
-  set(libraries ws2_32 iphlpapi crypt32 advapi32 shell32 psapi)
+  set(libraries ws2_32 iphlpapi crypt32 advapi32 shell32 psapi -Wl,--wrap=pthread_detach)
   set(VARPULIS_TESTS ON)  # for this directory only: the fixtures of other unit tests call POSIX
 elseif(system STREQUAL "linux" AND NOT VARPULIS_PORTABLE)
   set(back_end "(posix|linux)/[^/]+")

@@ -10,6 +10,7 @@ namespace varpulis::os {
 namespace {
 
 constexpr std::size_t transfer_bytes_max = 16 << 20;
+constexpr DWORD ctrl_c_delay_ms = 50;
 constexpr std::uint64_t end_of_file = UINT64_MAX;  // as the offset of a write
 /// Locks are mandatory, so ours cover a byte that no file has.
 constexpr std::uint64_t lock_offset = std::uint64_t{1} << 62U;
@@ -25,18 +26,10 @@ bool is_open_pipe(HANDLE file) {
   return ::GetFileType(file) == FILE_TYPE_PIPE && ::PeekNamedPipe(file, nullptr, 0, nullptr, nullptr, nullptr);
 }
 
-Attempt<std::size_t> read_once(HANDLE file, std::optional<std::uint64_t> offset, std::span<char> into) {
-  OVERLAPPED place = at_offset(offset.value_or(0));
-  const auto size = static_cast<DWORD>(std::min(into.size(), transfer_bytes_max));
-  DWORD count = 0;
-  while (::ReadFile(file, into.data(), size, &count, offset ? &place : nullptr)) {
-    // An empty write to a pipe is not its end.
-    if (count > 0 || size == 0 || !is_open_pipe(file)) return {count};
-  }
-  const DWORD code = ::GetLastError();
-  if (code == ERROR_HANDLE_EOF || code == ERROR_BROKEN_PIPE || code == ERROR_MORE_DATA) return {count};
-  if (status_of_handle(file).value.is_directory) return {.error = std::make_error_code(std::errc::is_a_directory)};
-  return {.error = windows_error(code)};
+bool is_read_in_background(const OpenFile& file) {
+  if (file.type != FILE_TYPE_PIPE || &file != &native(standard_input())) return file.is_console;
+  static const bool cannot_peek = !is_open_pipe(file.handle) && last_error() != std::errc::broken_pipe;
+  return cannot_peek;
 }
 
 std::error_code write_fully(HANDLE file, std::optional<std::uint64_t> offset, std::string_view bytes) {
@@ -97,6 +90,20 @@ const File& standard_stream() {
 
 }  // namespace
 
+Attempt<std::size_t> read_once(HANDLE file, std::optional<std::uint64_t> offset, std::span<char> into) {
+  OVERLAPPED place = at_offset(offset.value_or(0));
+  const auto size = static_cast<DWORD>(std::min(into.size(), transfer_bytes_max));
+  DWORD count = 0;
+  while (::ReadFile(file, into.data(), size, &count, offset ? &place : nullptr)) {
+    // An empty write to a pipe is not its end.
+    if (count > 0 || size == 0 || !is_open_pipe(file)) return {count};
+  }
+  const DWORD code = ::GetLastError();
+  if (code == ERROR_HANDLE_EOF || code == ERROR_BROKEN_PIPE || code == ERROR_MORE_DATA) return {count};
+  if (status_of_handle(file).value.is_directory) return {.error = std::make_error_code(std::errc::is_a_directory)};
+  return {.error = windows_error(code)};
+}
+
 OpenFile& native(const File& file) {
   static OpenFile closed;
   return file.is_open() ? *reinterpret_cast<OpenFile*>(file.handle()) : closed;
@@ -131,14 +138,16 @@ Attempt<FileStatus> File::status() const { return status_of_handle(native(*this)
 
 bool File::wait_readable(int timeout_ms) const {
   const OpenFile& state = native(*this);
-  if (state.is_console) return wait_for_console(state.handle, timeout_ms);
+  if (is_read_in_background(state)) return wait_for_background_input(state, timeout_ms);
   return state.type != FILE_TYPE_PIPE || poll_pipe(state.handle, timeout_ms);
 }
 
 Attempt<std::size_t> File::read(std::span<char> into) const {
   OpenFile& state = native(*this);
-  if (state.is_console) return read_console(state.handle, into);
-  const Attempt<std::size_t> count = read_once(state.handle, state.position, into);
+  const Attempt<std::size_t> count =
+      is_read_in_background(state) ? read_background_input(state, into) : read_once(state.handle, state.position, into);
+  // Ctrl-C also ends the writer of the pipe. Our handler needs time to start, or the input would count as complete.
+  if (count.value == 0 && state.type == FILE_TYPE_PIPE && this == &standard_input()) ::Sleep(ctrl_c_delay_ms);
   if (state.position) *state.position += count.value;
   return count;
 }

@@ -52,8 +52,9 @@ struct OpenFile {
 OpenFile& native(const File& file);
 File adopt(HANDLE handle);
 
-bool wait_for_console(HANDLE console, int timeout_ms);
-Attempt<std::size_t> read_console(HANDLE console, std::span<char> into);
+Attempt<std::size_t> read_once(HANDLE file, std::optional<std::uint64_t> offset, std::span<char> into);
+bool wait_for_background_input(const OpenFile& file, int timeout_ms);
+Attempt<std::size_t> read_background_input(const OpenFile& file, std::span<char> into);
 std::error_code write_console(HANDLE console, std::string_view bytes);
 
 /// For creating a private file or directory.

@@ -1,49 +1,12 @@
 #include "os/terminal.h"
 
 #include <bit>
-#include <future>
-#include <thread>
 
 #include "base/mutex.h"
 #include "os/windows/native.h"
 
 namespace varpulis::os {
 namespace {
-
-/// A line, or keys in KeyMode. Empty: the user ended the input with Ctrl-D, or with Ctrl-Z and Enter.
-Attempt<std::string> read_typed_text(HANDLE console) {
-  constexpr wchar_t ctrl_d = 4;
-  DWORD mode = 0;
-  const bool reads_lines = ::GetConsoleMode(console, &mode) && (mode & ENABLE_LINE_INPUT) != 0;
-  CONSOLE_READCONSOLE_CONTROL control{.nLength = sizeof control, .dwCtrlWakeupMask = 1U << ctrl_d};
-  std::wstring typed;
-  // Ctrl-C ends a read without any text.
-  while (typed.empty() || IS_HIGH_SURROGATE(typed.back())) {
-    wchar_t block[4096];
-    DWORD count = 0;
-    if (!::ReadConsoleW(console, block, ARRAYSIZE(block), &count, reads_lines ? &control : nullptr))
-      return {.error = last_error()};
-    typed.append(block, count);
-  }
-  if (reads_lines) std::erase(typed, ctrl_d);
-  if (typed.ends_with(L"\r\n")) typed.erase(typed.size() - 2, 1);
-  return {typed == L"\x1a\n" ? std::string() : to_utf8(typed)};
-}
-
-/// A console echoes and edits a line only during a read, so waiting for a line means reading it on another thread.
-/// One thread at a time reads the console.
-struct ConsoleInput {
-  void request(HANDLE console) {
-    if (pending.valid()) return;
-    std::packaged_task<Attempt<std::string>(HANDLE)> task(&read_typed_text);
-    pending = task.get_future();
-    std::thread(std::move(task), console).detach();
-  }
-
-  std::future<Attempt<std::string>> pending;
-  std::string unread;
-};
-ConsoleInput console_input;
 
 /// The length without an incomplete last character.
 std::size_t complete_utf8_length(std::string_view text) {
@@ -55,28 +18,6 @@ std::size_t complete_utf8_length(std::string_view text) {
 }
 
 }  // namespace
-
-bool wait_for_console(HANDLE console, int timeout_ms) {
-  if (!console_input.unread.empty()) return true;
-  console_input.request(console);
-  const std::chrono::milliseconds interval(timeout_ms < 0 ? 50 : timeout_ms);
-  while (console_input.pending.wait_for(interval) != std::future_status::ready) {
-    if (timeout_ms >= 0 || stop_requested) return false;
-  }
-  return true;
-}
-
-Attempt<std::size_t> read_console(HANDLE console, std::span<char> into) {
-  if (console_input.unread.empty()) {
-    console_input.request(console);
-    auto [text, error] = console_input.pending.get();
-    if (error) return {.error = error};
-    console_input.unread = std::move(text);
-  }
-  const std::size_t count = console_input.unread.copy(into.data(), into.size());
-  console_input.unread.erase(0, count);
-  return {count};
-}
 
 // UTF-16 does not depend on the console's code page, which the shell shares with us.
 std::error_code write_console(HANDLE console, std::string_view bytes) {

@@ -1,5 +1,6 @@
 // What the tests that all back ends share do not cover.
 #include <filesystem>
+#include <future>
 
 #include <gtest/gtest.h>
 
@@ -122,6 +123,17 @@ TEST(WindowsChild, gets_its_arguments_and_more_than_a_pipe_holds_within_limits) 
   EXPECT_EQ(output_of(echo).error().code(), ErrorCode::limit_exceeded);
   echo.may_go_on = [] { return false; };
   EXPECT_EQ(output_of(echo).error().code(), ErrorCode::cancelled);
+}
+
+TEST(WindowsThreads, every_detached_thread_runs) {
+  for (int round = 0; round < 500; ++round) {
+    std::packaged_task<void()> task([] {});
+    const std::future<void> result = task.get_future();
+    std::thread thread(std::move(task));
+    const std::future_status ran = result.wait_for(std::chrono::seconds(10));
+    thread.detach();
+    ASSERT_EQ(ran, std::future_status::ready) << round;
+  }
 }
 
 TEST_F(Windows, code_pages_leave_an_incomplete_character_and_mark_invalid_bytes) {
