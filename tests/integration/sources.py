@@ -1,5 +1,6 @@
 """What every source of `.enrich` has to do, for the tests of each."""
 import json
+import os
 import pathlib
 import shutil
 from contextlib import AbstractContextManager
@@ -17,7 +18,8 @@ CUSTOMERS = {"ann": {"name": "Ann", "tier": "gold"}, "bob": {"name": "Bob"}} | {
 
 
 def installed(part: str, *programs: str) -> bool:
-    return pathlib.Path(Program.program).with_name(f"varpulis_{part}.so").exists() and all(shutil.which(program) for program in programs)
+    executable = pathlib.Path(os.environ.get("VARPULIS_EXE", Program.program))  # under Wine, the program is a launcher
+    return any(executable.with_name(f"varpulis_{part}.{suffix}").exists() for suffix in ("so", "dll")) and all(shutil.which(program) for program in programs)
 
 
 class Conformance(Part):

@@ -8,6 +8,7 @@ exec </dev/null
 cross_product windows
 [ "${1:-}" != --build ] || exit 0
 
+build windows varpulis_os_test
 require test
 kafka_server
 format_oracles

@@ -4,6 +4,7 @@ from __future__ import annotations
 import argparse
 import collections
 import concurrent.futures
+import dataclasses
 import os
 import re
 import shutil
@@ -100,12 +101,18 @@ class WineSuite(Suite):
     def __init__(self, options: argparse.Namespace) -> None:
         super().__init__(options)
         self.windows = windows.WindowsPlan.read(ROOT / "tests" / "windows.toml")
+        self.plan = dataclasses.replace(self.plan, skips=self.plan.skips | self.windows.skipped)
 
     def selection(self, test: Test) -> Selection | None:
-        return self.windows.selection(test.name)
+        selection = self.windows.selection(test.name)
+        # GoogleTest does not report filtered cases, so its cases skip themselves.
+        return Selection() if selection and test.kind == Kind.GTEST else selection
 
     def named_tests(self) -> list[Test]:
         return [test for test in windows.all_tests(self.build) if re.search(self.options.name or "", test.name)]
+
+    def compile_tests(self) -> list[Case]:
+        return []  # ./dev windows has built those that run
 
     def run(self) -> list[Case]:
         cases = super().run()

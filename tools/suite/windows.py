@@ -22,7 +22,7 @@ def all_tests(build: pathlib.Path) -> Iterator[Test]:
     for file in sorted([*integration.rglob("*_test.py"), *integration.rglob("windows_*_trial.py")]):
         yield Test(file.stem.removesuffix("_test"), Kind.PYTHON, [sys.executable, str(integration / "run.py"), str(file), executable])
     for library in sorted({file.relative_to(ROOT).parts[1] for top in ("src", "apps") for file in (ROOT / top).rglob("*_test.cpp")}):
-        yield Test(f"{library}_test", Kind.GTEST, [])
+        yield Test(f"{library}_test", Kind.GTEST, ["wine", str(build / "src" / library / f"varpulis_{library}_test.exe")])
     yield from discovery.console(build)
     yield from discovery.python_package(build)
 
