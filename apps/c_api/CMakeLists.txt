@@ -32,7 +32,9 @@ if(LINUX)
 
   # RE2 brings the shared C++ library, and objects must not pass between two copies of it.
   get_directory_property(link_options LINK_OPTIONS)
-  list(FILTER link_options EXCLUDE REGEX "^-static-lib")
+  if(NOT VARPULIS_TARGET STREQUAL "portable")
+    list(FILTER link_options EXCLUDE REGEX "^-static-lib")
+  endif()
   set_target_properties(varpulis_c PROPERTIES LINK_OPTIONS "${link_options}")
   target_link_options(varpulis_c PRIVATE LINKER:--as-needed,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
   if(NOT VARPULIS_SANITIZE)

@@ -41,7 +41,7 @@ write_basic_package_version_file(varpulisConfigVersion.cmake COMPATIBILITY SameM
 install(FILES ${PROJECT_SOURCE_DIR}/cmake/varpulisConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/varpulisConfigVersion.cmake
         DESTINATION lib/cmake/varpulis COMPONENT development)
 
-if(VARPULIS_TESTS AND VARPULIS_SANITIZE)
+if(VARPULIS_TESTS AND (VARPULIS_SANITIZE OR VARPULIS_TARGET))
   # run.sh builds the example as a separate project, which has no sanitizer.
   add_executable(embedding_example ${PROJECT_SOURCE_DIR}/examples/embedding/main.cpp)
   target_link_libraries(embedding_example PRIVATE varpulis::varpulis)
