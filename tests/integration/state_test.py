@@ -156,7 +156,8 @@ class State(Program):
         self.assertIn("use a separate directory for each", both)
         self.stop(process)
         self.path("file", "")
-        self.assertIn("cannot create state directory file: Not a directory", self.run_program("run", "rules.vpl", "--state-dir", "file", code=1).stderr)
+        self.assertRegex(self.run_program("run", "rules.vpl", "--state-dir", "file", code=1).stderr,
+                         "cannot create state directory file: (Not a directory|File exists)")  # libstdc++, libc++
 
     def test_tells_that_the_checkpoints_were_deleted(self) -> None:
         process = self.begin("--checkpoint-interval", "10ms")
