@@ -99,7 +99,7 @@ class AlertCollector {
   ForgottenRoots forgotten_;  // a result of one of them is an alert that is missed
   std::deque<Finding> findings_;
   std::multimap<std::uint64_t, Finding*> by_root_;  // newest first within a root
-  std::vector<Unclaimed> unclaimed_;  // of this epoch
+  std::vector<Unclaimed> unclaimed_;                // of this epoch
   std::uint64_t missed_ = 0;
   std::optional<std::uint64_t> last_missed_;  // its root: what stems from it counts once
 };
