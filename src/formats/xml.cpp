@@ -40,6 +40,7 @@ struct XmlToken {
 
   /// Of a tag, without its prefix.
   [[nodiscard]] std::string_view name() const {
+    if (text.empty()) return {};  // Expat also reads UTF-16, in which we find no tag
     const std::string_view rest = text.substr(kind == Kind::end ? 2 : 1);
     return local_name(rest.substr(0, rest.find_first_of(" \t\r\n/>")));
   }

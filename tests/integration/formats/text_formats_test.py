@@ -182,6 +182,9 @@ class Messages(Program):
         messages = [b'<e v="1">\n<i n="1"/><i n="2"/></e>', b"<e><v>", b'<r><e v="2"/><e v="3"/></r>', '<e v="é"/>'.encode("utf-16")]
         self.check('format: "xml"', messages, [1, 2, 3, "é"], bad=1)
 
+    def test_xml_in_utf16_without_a_byte_order_mark(self) -> None:
+        self.check('format: "xml"', ['<e v="1"/>'.encode("utf-16-le"), b'<e v="2"/>'], [1, 2], bad=0)
+
     def test_xml_is_converted_only_once(self) -> None:
         self.check('format: "xml", encoding: "latin1"', [b'<?xml version="1.0" encoding="ISO-8859-1"?><e v="\xe9"/>'], ["é"], bad=0)
 
