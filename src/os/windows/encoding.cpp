@@ -9,6 +9,7 @@ namespace varpulis::os {
 namespace {
 
 constexpr UINT utf16_little = 1200, utf16_big = 1201;
+constexpr UINT utf16_marked = UINT_MAX;  // not a code page
 
 /// 0: unknown.
 UINT code_page_of(std::string name) {
@@ -17,7 +18,7 @@ UINT code_page_of(std::string name) {
       {"usascii", 20127}, {"shiftjis", 932},         {"sjis", 932},          {"gbk", 936},
       {"gb2312", 936},    {"gb18030", 54936},        {"euckr", 949},         {"big5", 950},
       {"eucjp", 20932},   {"koi8r", 20866},          {"koi8u", 21866},       {"latin2", 28592},
-      {"latin9", 28605},  {"macintosh", 10000}};
+      {"latin9", 28605},  {"macintosh", 10000},      {"utf16", utf16_marked}};
   std::erase_if(name, [](char c) { return c == '-' || c == '_'; });
   for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   if (const auto found = named.find(name); found != named.end()) return found->second;
@@ -51,10 +52,23 @@ bool append_decoded(UINT page, std::string_view bytes, std::string& text) {
   return count > 0;
 }
 
+/// A leading byte order mark selects the order, and is dropped.
+Utf8Converter marked_utf16_converter(char replacement) {
+  return [replacement, ordered = Utf8Converter()](const std::string& bytes, std::string& text) mutable -> std::size_t {
+    if (ordered) return ordered(bytes, text);
+    if (bytes.size() < 2) return 0;
+    const bool is_big_endian = bytes.starts_with("\xfe\xff");
+    const std::size_t mark = is_big_endian || bytes.starts_with("\xff\xfe") ? 2 : 0;
+    ordered = utf8_converter(is_big_endian ? "utf16be" : "utf16le", replacement);
+    return mark + ordered(bytes.substr(mark), text);
+  };
+}
+
 }  // namespace
 
 Utf8Converter utf8_converter(const std::string& encoding, char replacement) {
   const UINT page = code_page_of(encoding);
+  if (page == utf16_marked) return marked_utf16_converter(replacement);
   // Stateful code pages fail this probe, because they cannot report invalid bytes.
   if (std::string probe; page <= CP_THREAD_ACP || !append_decoded(page, "00", probe)) return nullptr;
   CPINFO info{};
