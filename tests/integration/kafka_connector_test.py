@@ -259,10 +259,13 @@ class KafkaDetails(KafkaTest):
                 run = self.begin('connector In = file(path: "in.jsonl")\nstream Alert = Order.from(In) .emit(id: id, text: text) .to(C)', "--state-dir", exactly_once,
                                  topic=f'"{topic}"', compression_type='"none"', exactly_once=exactly_once, batch_size="1500", key='"id"')
                 records = self.read(topic, 38)
+                # A stop would keep a row that is still being retried for the next run.
+                letters = f"{exactly_once}/dead-letters.jsonl"
+                wait_until(lambda file=letters: len(self.rows(file)) >= 2, "both rejections")
                 self.assertEqual(run.stop(), 0, run.said())
                 self.assertEqual([row["id"] for row in rows_of(records)], [i for i, size in enumerate(sizes) if size == 10])
                 self.assertEqual(records[0].key(), b"0")
-                refused = [json.loads(row["raw"])["id"] for row in self.rows(f"{exactly_once}/dead-letters.jsonl")]
+                refused = [json.loads(row["raw"])["id"] for row in self.rows(letters)]
                 self.assertEqual(refused, [17, 33])
 
     def test_a_program_that_another_process_has_taken_up(self) -> None:

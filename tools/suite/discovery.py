@@ -44,7 +44,7 @@ class Test:
                 environment |= {"VARPULIS_TEST_REPORT": str(report), "VARPULIS_TEST_ONLY": " ".join(selection.only),
                                 "VARPULIS_TEST_EXCEPT": " ".join(selection.omitted)}
             case Kind.GTEST:
-                command += [f"--gtest_output=xml:{report}", f"--gtest_filter={':'.join(selection.only)}-{':'.join(selection.omitted)}"]
+                command += [f"--gtest_output=xml:{os.path.relpath(report, self.directory)}", f"--gtest_filter={':'.join(selection.only)}-{':'.join(selection.omitted)}"]
             case _ if selection != Selection():
                 raise SystemExit(f"error: tests/plan.toml names cases of {self.name}, which runs only as a whole. Hint: name the test alone")
             case Kind.SCENARIOS:
