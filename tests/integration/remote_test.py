@@ -242,7 +242,7 @@ class Places(Remote):
         self.assertEqual((done.stdout, done.stderr), ("Pipelines (0 total):\n  (none)\n", ""))
 
         file.chmod(0o644)
-        self.assertIn("`chmod 600", self.run_program("pipelines").stderr)
+        self.assertIn("`icacls" if "VARPULIS_EXE" in os.environ else "`chmod 600", self.run_program("pipelines").stderr)
         # The key is for the server of the file alone.
         other = Api(self, key="other-key")
         assert_names(self.ask("pipelines", "--server", other.url, code=1), "401", other.url, "VARPULIS_API_KEY")
