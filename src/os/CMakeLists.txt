@@ -5,7 +5,9 @@ set(libraries ${CMAKE_DL_LIBS})
 string(TOLOWER ${CMAKE_SYSTEM_NAME} system)
 if(WIN32)
   set(back_end "windows/[^/]+")
-  set(libraries ws2_32 iphlpapi crypt32 advapi32 shell32 psapi -Wl,--wrap=pthread_detach)
+  set(libraries ws2_32 iphlpapi crypt32 advapi32 shell32 psapi -Wl,--wrap=pthread_detach
+      -Wl,--wrap=_ZNSt10filesystem10remove_allERKNS_7__cxx114pathERSt10error_code
+      -Wl,--wrap=_ZNSt10filesystem16create_hard_linkERKNS_7__cxx114pathES3_RSt10error_code)
   set(VARPULIS_TESTS ON)  # for this directory only: the fixtures of other unit tests call POSIX
 elseif(system STREQUAL "linux" AND NOT VARPULIS_PORTABLE)
   set(back_end "(posix|linux)/[^/]+")

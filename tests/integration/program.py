@@ -17,6 +17,7 @@ from options import without_taken_away
 
 Row = dict[str, Any]
 SLOWDOWN = float(os.environ.get("VARPULIS_TEST_SLOWDOWN", "1"))  # factor for timeouts, which tools/suite sets for instrumented builds
+PRIVATE_MODE = 0o770 if os.path.basename(sys.argv[0]) == "wine.py" else 0o600  # Wine maps the administrators to the group
 
 
 def read_until(pipe: IO[Any] | None, *texts: str, seconds: float = 60) -> str:

@@ -15,7 +15,7 @@ from typing import IO, Any
 
 from api import Api
 from frozen import freeze
-from program import Program, assert_names, main
+from program import PRIVATE_MODE, Program, assert_names, main
 
 from server import free_port
 
@@ -234,7 +234,7 @@ class Places(Remote):
         api = Api(self, key="right-key")
         self.assertEqual(self.ask("init", "--server", api.url, "--api-key", "right-key"), "Created .varpulis.toml\n")
         file = pathlib.Path(self.path(".varpulis.toml"))
-        self.assertEqual(file.stat().st_mode & 0o777, 0o770 if "VARPULIS_EXE" in os.environ else 0o600)  # Wine maps administrators to the group
+        self.assertEqual(file.stat().st_mode & 0o777, PRIVATE_MODE)
         self.assertIn("already exists", self.ask("init", "--server", api.url, code=1))
         below = pathlib.Path(self.folder.name, "a", "b")
         below.mkdir(parents=True)

@@ -16,7 +16,7 @@ from connectors import wait_until
 from database_servers import PostgreSql
 from frames import Checksums
 from machines import BAD_EVENT, SUMS, Machine
-from program import Program, main
+from program import PRIVATE_MODE, Program, main
 from sources import installed
 from tenants_test import Tenant, administer
 
@@ -76,7 +76,7 @@ class Restore(Base):
                 ends.set()
             for each in loads:
                 each.result()
-        self.assertEqual(os.stat(self.path(f"backups/{self.backups()[0]}")).st_mode & 0o777, 0o600)
+        self.assertEqual(os.stat(self.path(f"backups/{self.backups()[0]}")).st_mode & 0o777, PRIVATE_MODE)
         new = self.empty_machine()
         said = new.command("restore", "backups")
         self.assertRegex(said.stdout, r"2 tenants and 2 pipelines\.\n.*\n(  (acme|default) +rules +running\n){2}\Z")
