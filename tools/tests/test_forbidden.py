@@ -40,7 +40,8 @@ class Forbidden(unittest.TestCase):
         for code in ["mutable std::mutex mutex_;", "const std::lock_guard lock(mutex_);", "std::unique_lock<std::mutex> lock(m);"]:
             with self.subTest(code):
                 self.assertEqual(len(problems(code, "apps/varpulis/main.cpp")), 1)
-        self.assertEqual(problems("Mutex mutex_; const MutexLock lock(mutex_); std::shared_mutex guard;"), [])
+        self.assertEqual(problems("Mutex mutex_; const MutexLock lock(mutex_); SharedMutex guard;"), [])
+        self.assertEqual(len(problems("std::shared_mutex guard;")), 1)
         self.assertEqual(problems("#pragma once\nstd::mutex mutex_;", "src/base/mutex.h"), [])
 
     def test_lets_tests_use_std_regex(self):
