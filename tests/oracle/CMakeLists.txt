@@ -10,8 +10,8 @@ target_precompile_headers(varpulis_oracle_comparison REUSE_FROM varpulis_base)
 set_source_files_properties(${CMAKE_CURRENT_SOURCE_DIR}/matcher.cpp ${CMAKE_CURRENT_SOURCE_DIR}/trends.cpp PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
 add_executable(varpulis_oracle main.cpp)
 target_link_libraries(varpulis_oracle PRIVATE varpulis_oracle_comparison)
-# The gate compares all cases. A sanitized or barely optimized build is much slower, so it runs a sample.
-if(VARPULIS_SANITIZE OR VARPULIS_OPTIMIZE MATCHES "^[01]$")
+# The gate compares all cases. Under a sanitizer that is many times slower, so it runs a sample.
+if(VARPULIS_SANITIZE)
   set(pattern_sample --part 1/37)
   set(trend_sample --random 200)
 endif()

@@ -76,8 +76,7 @@ class Adopting(SecureNodes):
         self.wait(lambda: [json.loads(line)["v"] for line in log.read_text().splitlines()] == [1, 2], "both rows in the file")
 
         first.kill()
-        self.pay(api, "paid", 3)  # a retry during the failover may return no rows; the alerts below verify this match
-        self.assertEqual([self.pay(api, "paid", order) for order in (4, 5, 6)], [[4], [5], []])
+        self.assertEqual([self.pay(api, "paid", order) for order in (3, 4, 5, 6)], [[3], [4], [5], []])
         self.assertEqual(self.pay(NodeApi(others[1], tenant_key), "theirs", 9), [9])
         self.wait(lambda: self.alerts(api) == [f"paid {order}" for order in range(1, 6)], "each alert once")
         self.assertEqual(api.call("GET", "/api/v1/pipelines/paid/dlq").json["total"], 1)
