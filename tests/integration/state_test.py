@@ -148,14 +148,16 @@ class State(Program):
     def test_folders_that_cannot_be_used(self) -> None:
         process = self.begin("--durability", "none")
         self.take(process, 0)
-        in_use = f"state is in use by process {process.pid}. Hint: stop that process, or choose another directory"
-        self.assertIn(in_use, self.run_program("run", "rules.vpl", *STATE, code=1).stderr)
+        holder = r"\d+" if "VARPULIS_EXE" in os.environ else process.pid  # Wine has process ids of its own
+        in_use = rf"state is in use by process {holder}\. Hint: stop that process, or choose another directory"
+        self.assertRegex(self.run_program("run", "rules.vpl", *STATE, code=1).stderr, in_use)
         self.path("orders.jsonl", "")
         both = self.run_program("run", "-e", "stream Seen = Order .emit(id: id)", "orders.jsonl", "--checkpoint-dir", "state").stderr
         self.assertIn("use a separate directory for each", both)
         self.stop(process)
         self.path("file", "")
-        self.assertIn("cannot create state directory file: Not a directory", self.run_program("run", "rules.vpl", "--state-dir", "file", code=1).stderr)
+        self.assertRegex(self.run_program("run", "rules.vpl", "--state-dir", "file", code=1).stderr,
+                         "cannot create state directory file: Not a directory")
 
     def test_tells_that_the_checkpoints_were_deleted(self) -> None:
         process = self.begin("--checkpoint-interval", "10ms")
