@@ -7,16 +7,19 @@
 #include "detect/raised_severities.h"
 #include "engine/loss_report.h"
 #include "engine/match_origins.h"
+#include "runtime/prefilter.h"
 
 namespace varpulis::detect {
 
 /// What came out of a rule file's engine in this epoch. Used by one thread at a time.
-class Detection::RuleRun final : public engine::OutputSink {
+class Detection::RuleRun final : public engine::OutputSink, public runtime::PrefilterProvider {
  public:
-  RuleRun(const RuleFile& file, const Options& options) : file_(file), unsent_(file.plan->sinks.size(), 0) {
+  RuleRun(const RuleFile& file, const Options& options, std::shared_ptr<runtime::Prefilter> shared)
+      : file_(file), prefilter_(std::move(shared)), unsent_(file.plan->sinks.size(), 0) {
     if (options.shows_origins) origins_.emplace(*file.plan);
   }
 
+  [[nodiscard]] std::shared_ptr<runtime::Prefilter> prefilter() const override { return prefilter_; }
   void rows_origin(std::string_view stream) override { stream_ = stream; }
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
     if (origins_)
@@ -92,6 +95,7 @@ class Detection::RuleRun final : public engine::OutputSink {
     std::string_view stream;  // owned by the plan
   };
   const RuleFile& file_;
+  std::shared_ptr<runtime::Prefilter> prefilter_;
   std::optional<engine::MatchOrigins> origins_;
   std::vector<Outputs> outputs_;
   std::size_t next_ = 0;  // in outputs_
@@ -142,9 +146,13 @@ class Detection::Merge final : public live::Outlets {
 Detection::Detection(const std::vector<RuleFile>& files, const Options& options) : files_(files), merge_(std::make_unique<Merge>(runs_)) {
   engine::EngineOptions engine_options = options.engine;
   engine_options.workers = 1;
+  std::vector<const plan::Plan*> plans;
+  plans.reserve(files_.size());
+  for (const RuleFile& file : files_) plans.push_back(file.plan.get());
+  const std::shared_ptr<runtime::Prefilter> prefilter = runtime::Prefilter::make(plans);
   live::Deployment::Engines engines;
   for (const RuleFile& file : files_) {
-    runs_.push_back(std::make_unique<RuleRun>(file, options));
+    runs_.push_back(std::make_unique<RuleRun>(file, options, prefilter));
     engines.push_back(std::make_unique<engine::Engine>(file.plan, engine_options, *runs_.back()));
   }
   const auto executor = [threads = std::min(options.threads, files_.size())](std::size_t count, const std::function<void(std::size_t)>& work) {

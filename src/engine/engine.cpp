@@ -7,6 +7,7 @@
 #include "engine/linked_tasks.h"
 #include "plan/shown_operator.h"
 #include "runtime/graph.h"
+#include "runtime/prefilter.h"
 
 namespace varpulis::engine {
 namespace {
@@ -66,6 +67,8 @@ struct Engine::Implementation final : runtime::EffectSink {
       with.cores = options.cores;
       with.use_contexts = options.use_contexts;
     }
+    if (const auto* const provider = dynamic_cast<const runtime::PrefilterProvider*>(&sink))
+      with.prefilter = provider->prefilter();
     return std::make_unique<runtime::Graph>(std::move(of), with, std::move(tasks));
   }
 

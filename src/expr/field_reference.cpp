@@ -3,25 +3,30 @@
 #include "catalog/notice.h"
 #include "data/member_paths.h"
 #include "expr/arithmetic.h"
+#include "expr/event_text.h"
 
 namespace varpulis::expr {
 
 using data::Value;
 
 void FieldReference::collect_fields(catalog::FieldUse& use) const {
-  if (name.empty() || name == event_time) return;
+  if (name == all_values) use.everything = true;
+  if (name.empty() || name == event_time || name == all_values) return;
   use.fields.insert(global ? catalog::Notice{.kind = catalog::Notice::Kind::hidden, .field = name, .stream = {}}.as_field() : name);
 }
 
 Value BoundField::value(std::size_t row) const {
   if (global != nullptr) return *global;
   if (column != nullptr && !column->is_missing(row)) return column->value(row);
+  if (whole != nullptr) return event_text_value(*whole, row);
   return keys != nullptr ? Value::timestamp({keys->time[row]}) : Value();
 }
 
 BoundField bind(const FieldReference& reference, const data::Rows& rows, const catalog::EvaluationContext& context) {
   BoundField bound;
-  if (!reference.global) {
+  if (reference.name == FieldReference::all_values) {
+    bound.whole = rows.batch.get();
+  } else if (!reference.global) {
     bound.column = rows.batch->find(reference.name);
     if (reference.is_time()) bound.keys = rows.keys.get();
   } else if (context.globals != nullptr && *reference.global < context.globals->entries.size()) {

@@ -13,6 +13,8 @@ namespace varpulis::expr {
 struct FieldReference {
   /// Names the event's time alone; no program can write it.
   static constexpr std::string_view event_time = "#time";
+  /// Names the value of `event_text()`.
+  static constexpr std::string_view all_values = "#values";
   std::string name;
   std::optional<std::size_t> global;
 
@@ -25,6 +27,7 @@ struct BoundField {
   const data::Column* column = nullptr;
   const data::Value* global = nullptr;
   const data::Keys* keys = nullptr;  // whose time it is where there is no field
+  const data::Batch* whole = nullptr;  // set for FieldReference::all_values
   /// `row` counts in the batch.
   [[nodiscard]] data::Value value(std::size_t row) const;
 };

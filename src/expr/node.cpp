@@ -83,6 +83,12 @@ std::vector<std::size_t> Node::jump_unless_true(CodeWriter& to) const {
   return {to.append({.opcode = Opcode::jump_unless_true, .a = condition})};
 }
 
+Structure structure_of(const ExpressionPtr& expression) {
+  // Plans also contain wrappers from other libraries.
+  const auto* const node = dynamic_cast<const Node*>(expression.get());
+  return node == nullptr ? Structure() : node->structure();
+}
+
 void write_operand(std::string& out, const ExpressionPtr& expression, int precedence) {
   const Node& node = as_node(expression);
   const bool parenthesize = node.precedence() < precedence;

@@ -10,6 +10,7 @@
 #include "expr/build.h"
 #include "expr/bytecode.h"
 #include "expr/datum.h"
+#include "expr/structure.h"
 
 namespace varpulis::expr {
 
@@ -112,6 +113,8 @@ class Node : public catalog::BoundExpression {
 
   /// The operands if it is this operator.
   [[nodiscard]] virtual std::optional<Operands> operands_of(BinaryOperator /*op*/) const { return std::nullopt; }
+
+  [[nodiscard]] virtual Structure structure() const { return {}; }
 
   /// The field that it is; empty: it is something else, or may be a global too.
   [[nodiscard]] virtual std::string_view field_name() const { return {}; }

@@ -105,6 +105,10 @@ class Call final : public Node {
     const Register first = compile_arguments(arguments_, to);
     to.append({.opcode = Opcode::call, .a = into, .b = to.call(site_), .c = first});
   }
+  Structure structure() const override {
+    if (!function_.pure) return {};
+    return {.form = Structure::Form::call, .name = std::string(function_.name), .operands = arguments_};
+  }
   Effort effort() const override {
     return std::max(function_.pure ? Effort::costly : Effort::observable, effort_of(arguments_));
   }

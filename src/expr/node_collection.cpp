@@ -250,6 +250,9 @@ class Member final : public Node {
     to.append(
         {.opcode = Opcode::member, .detail = std::uint8_t{null_safe_}, .a = into, .b = object, .c = to.name(name_)});
   }
+  Structure structure() const override {
+    return {.form = Structure::Form::member, .name = (null_safe_ ? "?." : ".") + name_, .operands = {object_}};
+  }
   Effort effort() const override { return effort_of({&object_}); }
   void collect_fields(catalog::FieldUse& use) const override {
     if (use.fields.contains(data::member_paths_request) && !wants_times_ && is_dotted_name(*object_))

@@ -92,6 +92,9 @@ class IsNull final : public Node {
     const Operand operand = as_node(operand_).operand(to);
     to.append({.opcode = Opcode::is_null, .detail = std::uint8_t{negated_}, .a = into, .b = operand});
   }
+  Structure structure() const override {
+    return {.form = Structure::Form::call, .name = negated_ ? "is not null" : "is null", .operands = {operand_}};
+  }
   Effort effort() const override { return effort_of({&operand_}); }
   void collect_fields(catalog::FieldUse& use) const override { operand_->collect_fields(use); }
   int precedence() const override { return is_null_precedence; }

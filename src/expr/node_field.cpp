@@ -41,6 +41,10 @@ class Field final : public Node {
   ExpressionPtr with_parameters(std::vector<Value>&) const override {
     return reference_.global || reference_.name.starts_with('$') ? nullptr : field(reference_.name);
   }
+  Structure structure() const override {
+    if (reference_.is_time()) return {.form = Structure::Form::variable};
+    return {.form = reference_.global ? Structure::Form::variable : Structure::Form::field, .name = reference_.name};
+  }
   Effort effort() const override { return Effort::cheap; }
   void collect_fields(catalog::FieldUse& use) const override { reference_.collect_fields(use); }
   void write(std::string& out) const override { out += reference_.name; }
@@ -145,6 +149,11 @@ class Qualified final : public Node {
     to.append({.opcode = Opcode::qualified, .a = into, .b = to.qualified(reference_)});
   }
   ExpressionPtr with_parameters(std::vector<Value>&) const override { return std::make_shared<Qualified>(reference_); }
+  Structure structure() const override {
+    if (reference_.name == "timestamp" || reference_.alias == "timestamp") return {};
+    return {.form = Structure::Form::member,
+            .name = fmt::format("{} {} {}", reference_.alias_is_event, reference_.alias.size(), text())};
+  }
   Effort effort() const override { return Effort::cheap; }
   void collect_fields(catalog::FieldUse& use) const override { reference_.collect_fields(use); }
   void write(std::string& out) const override {

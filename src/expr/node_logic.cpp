@@ -72,6 +72,9 @@ class Logical final : public Node {
     for (const std::size_t jump : as_node(right_).jump_unless_true(to)) jumps.push_back(jump);
     return jumps;
   }
+  Structure structure() const override {
+    return {.form = Structure::Form::binary, .op = op_, .operands = {left_, right_}};
+  }
   Effort effort() const override { return effort_; }
   void collect_fields(catalog::FieldUse& use) const override {
     left_->collect_fields(use);
@@ -121,6 +124,7 @@ class LogicalNot final : public Node {
     ExpressionPtr operand = operand_->with_parameters(values);
     return operand ? logical_not_node(std::move(operand)) : nullptr;
   }
+  Structure structure() const override { return {.form = Structure::Form::negation, .operands = {operand_}}; }
   Effort effort() const override { return effort_of({&operand_}); }
   void collect_fields(catalog::FieldUse& use) const override { operand_->collect_fields(use); }
   int precedence() const override { return not_precedence; }

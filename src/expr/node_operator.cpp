@@ -171,6 +171,9 @@ class Binary final : public Node {
     ExpressionPtr right = left ? right_->with_parameters(values) : nullptr;
     return right ? binary(op_, std::move(left), std::move(right)) : nullptr;
   }
+  Structure structure() const override {
+    return {.form = Structure::Form::binary, .op = op_, .operands = {left_, right_}};
+  }
   Effort effort() const override { return effort_of({&left_, &right_}); }
   void collect_fields(catalog::FieldUse& use) const override {
     left_->collect_fields(use);

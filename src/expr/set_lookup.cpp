@@ -19,6 +19,7 @@ class LookedUp final : public Node {
   }
   void compile(CodeWriter& to, Register into) const override { as_node(fast_).compile(to, into); }
   bool writes_early() const override { return as_node(fast_).writes_early(); }
+  Structure structure() const override { return structure_of(fast_); }
   Effort effort() const override { return as_node(fast_).effort(); }
   void collect_fields(catalog::FieldUse& use) const override { chain_->collect_fields(use); }
   int precedence() const override { return as_node(chain_).precedence(); }

@@ -3,10 +3,11 @@ varpulis_library(functions DEPS catalog sums regex LINKS external::re2 APART agg
 varpulis_extensions(functions function NAMES
   abs acos asin atan atan2 ceil clamp cos degrees exp floor haversine_km log log10 max min pow radians round sin sqrt tan
   concat ends_with extract format join lower regex_match replace split starts_with substring trim upper
-  avg contains count filter first flatten get keys last len map pop push range reverse set sliding_pairs sort sum unique values variance zip
+  casefold contains_all contains_any ends_with_any equals_any in_cidr regex_match_any starts_with_any wildcard_match
+  all any avg contains count filter first flatten get keys last len map pop push range reverse set sliding_pairs sort sum unique values variance zip
   coalesce if_null is_array is_bool is_float is_int is_map is_null is_string parse_json to_float to_int to_json to_string try_float try_int type_of
   date_trunc day day_of_week duration_between format_time hour minute month parse_time second timestamp year
-  event_time event_type now random uuid)
+  event_text event_time event_type now random uuid)
 
 varpulis_extensions(functions aggregate NAMES
   avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank stddev sum variance)

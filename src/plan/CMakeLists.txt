@@ -1,1 +1,1 @@
-varpulis_library(plan DEPS sema)
+varpulis_library(plan DEPS sema regex)

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "plan/division.h"
 #include "plan/time_marks.h"
+#include "runtime/prefilter.h"
 #include "runtime/stage_groups.h"
 
 namespace varpulis::runtime {
@@ -73,7 +74,8 @@ void Graph::arrange() {
   state_.further.clear();
   for (std::uint32_t shard = 1; shard < shards_most_; ++shard) {
     std::deque<StageRunner>& stages = state_.further.emplace_back();
-    for (const plan::Stage& stage : state_.plan->stages) stages.emplace_back(stage);
+    const auto prefilter = state_.options.prefilter ? state_.options.prefilter->for_other_rows() : nullptr;
+    for (const plan::Stage& stage : state_.plan->stages) stages.emplace_back(stage, prefilter);
   }
   for (std::size_t c = 0; c < shards_.size(); ++c) {
     deadline_schedulers_[c].clear();

@@ -2,12 +2,16 @@
 
 #include <algorithm>
 
+#include "runtime/prefilter.h"
+
 namespace varpulis::runtime {
 
 GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOptions& with)
     : plan(std::move(from)), options(with), raw_types(*plan), globals(plan->globals), timers(*plan) {
+  const plan::Plan* const own = plan.get();
+  if (!options.prefilter) options.prefilter = Prefilter::make({&own, 1});
   for (const plan::Stage& stage : plan->stages) {
-    stages.emplace_back(stage);
+    stages.emplace_back(stage, options.prefilter);
     times.emplace_back(stage, options.idle_timeout);
   }
   is_read.resize(stages.size(), false);

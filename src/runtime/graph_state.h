@@ -26,6 +26,7 @@ struct GraphOptions {
   catalog::AnswerLog* answers = nullptr;                 // both as in catalog::EvaluationContext
   catalog::LateObserver* late_observer = nullptr;
   bool step_everything = false;  // step every component deadline by deadline: slow, the same results; for tests
+  std::shared_ptr<Prefilter> prefilter = nullptr;  // shared with other graphs; null: the graph makes its own if needed
 };
 
 /// Everything that the stages keep between epochs, and what they share while one runs.

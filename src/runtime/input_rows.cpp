@@ -5,6 +5,7 @@
 #include "catalog/evaluate.h"
 #include "data/merge_rows.h"
 #include "runtime/position_order.h"
+#include "runtime/prefilter.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -43,8 +44,9 @@ void start_lists(Rows& rows, std::uint32_t& next_list, bool numbered, bool merge
 /// Adds what one producer offers under one type name: rows `candidates` (all if empty) that some input of that name lets pass.
 class Collector {
  public:
-  Collector(const plan::Stage& stage, catalog::EvaluationContext& context, catalog::Effects& effects)
-      : stage_(stage), context_(context), effects_(effects) {}
+  Collector(const plan::Stage& stage, catalog::EvaluationContext& context, catalog::Effects& effects,
+            Prefilter* prefilter)
+      : stage_(stage), context_(context), effects_(effects), prefilter_(prefilter) {}
 
   /// `offers` are the names under which `rows` are offered, with the rows that carry each (null: all). A row enters once, under the first
   /// name under which an input lets it pass.
@@ -106,7 +108,9 @@ class Collector {
         named.type = std::make_shared<const std::string>(type);
         named.types = nullptr;
         if (carriers != nullptr) named = named.where(keep);
-        const Bitmap passes = catalog::evaluate_condition(*input.filter, named, context_, effects_);
+        const Bitmap passes = prefilter_ != nullptr
+                                  ? prefilter_->evaluate(*input.filter, named, context_, effects_)
+                                  : catalog::evaluate_condition(*input.filter, named, context_, effects_);
         if (carriers == nullptr) {
           keep = passes;
         } else {
@@ -184,6 +188,7 @@ class Collector {
   const plan::Stage& stage_;
   catalog::EvaluationContext& context_;
   catalog::Effects& effects_;
+  Prefilter* prefilter_;
   std::vector<Rows> chunks_;
   std::vector<const catalog::ShardNotes*> notes_;  // by chunk: of the stage that made it, where rows are divided
 };
@@ -198,15 +203,16 @@ bool is_usual(const plan::Stage& stage, const Rows& raw, const ProducedRows& pro
 
 }  // namespace
 
-Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> raw_rows, const std::vector<plan::Stage>& stages,
-                   const ProducedRows& produced, catalog::EvaluationContext& context, catalog::Effects& effects, std::uint32_t& next_list,
-                   MergeOrder order, std::vector<catalog::ShardNotes>* notes) {
+Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> raw_rows,
+                   const std::vector<plan::Stage>& stages, const ProducedRows& produced,
+                   catalog::EvaluationContext& context, catalog::Effects& effects, std::uint32_t& next_list,
+                   MergeOrder order, std::vector<catalog::ShardNotes>* notes, Prefilter* prefilter) {
   if (notes == nullptr && raw_rows.size() == 1 && is_usual(stage, *raw_rows.front(), produced)) {
     Rows rows = *raw_rows.front();
     start_lists(rows, next_list, false, false);
     return rows;
   }
-  Collector collector(stage, context, effects);
+  Collector collector(stage, context, effects, prefilter);
   for (const Rows* const raw : raw_rows) {
     if (raw->keys && !raw->empty()) collector.offer(*raw, {{*raw->type, nullptr}});
   }

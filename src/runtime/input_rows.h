@@ -9,6 +9,8 @@
 
 namespace varpulis::runtime {
 
+class Prefilter;
+
 /// The rows that one stage left in this epoch.
 struct Produced {
   data::Rows rows;    // final rows of the stage, under its name; Rows::types may hold the types under which they are routed
@@ -56,8 +58,11 @@ enum class MergeOrder : std::uint8_t { deadlines, production };
 /// producer, in the order in which it made them. Lists start anew: each row is a list of its own,
 /// numbered from `next_list` where numbers are needed. Where rows are divided among shards, `notes` are those of the shard, by rank: the
 /// rows' lists keep the turns of those that they come from. What filters miss goes to `effects`.
-[[nodiscard]] data::Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> raw, const std::vector<plan::Stage>& stages,
-                                       const ProducedRows& produced, catalog::EvaluationContext& context, catalog::Effects& effects,
-                                       std::uint32_t& next_list, MergeOrder order, std::vector<catalog::ShardNotes>* notes);
+/// `prefilter` may be null.
+[[nodiscard]] data::Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> raw,
+                                       const std::vector<plan::Stage>& stages, const ProducedRows& produced,
+                                       catalog::EvaluationContext& context, catalog::Effects& effects,
+                                       std::uint32_t& next_list, MergeOrder order,
+                                       std::vector<catalog::ShardNotes>* notes, Prefilter* prefilter);
 
 }  // namespace varpulis::runtime

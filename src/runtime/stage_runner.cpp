@@ -6,6 +6,7 @@
 #include "data/event_times.h"
 #include "data/merge_rows.h"
 #include "data/result_marks.h"
+#include "runtime/prefilter.h"
 
 namespace varpulis::runtime {
 
@@ -153,9 +154,11 @@ StageRunner::Counts StageRunner::no_counts() const {
 
 StageRunner::~StageRunner() = default;
 
-StageRunner::StageRunner(const plan::Stage& stage) : stage_(stage), name_(std::make_shared<const std::string>(stage.name)) {
+StageRunner::StageRunner(const plan::Stage& stage, std::shared_ptr<Prefilter> prefilter)
+    : stage_(stage), prefilter_(std::move(prefilter)), name_(std::make_shared<const std::string>(stage.name)) {
   for (const catalog::BoundOperator& each : stage.operators) {
-    operators_.push_back(each.spec->make());
+    std::unique_ptr<catalog::Operator> prefiltered = prefilter_ ? prefilter_->make_operator(*each.spec) : nullptr;
+    operators_.push_back(prefiltered ? std::move(prefiltered) : each.spec->make());
     needs_time_ = needs_time_ || each.spec->needs_time();
     follows_time_ = follows_time_ || each.spec->needs_time();
   }
@@ -178,7 +181,8 @@ StageRunner::StageRunner(const plan::Stage& stage) : stage_(stage), name_(std::m
 Rows StageRunner::collect_input(std::span<const Rows* const> raw, const std::vector<plan::Stage>& stages, const ProducedRows& produced,
                                 catalog::EvaluationContext& context, MergeOrder order, std::vector<catalog::ShardNotes>* notes) {
   OperatorEffects effects(*this, 0);
-  Rows rows = runtime::collect_input(stage_, raw, stages, produced, context, effects, next_list_, order, notes);
+  Rows rows = runtime::collect_input(stage_, raw, stages, produced, context, effects, next_list_, order, notes,
+                                     prefilter_.get());
   return shows_times_ ? data::with_event_times(std::move(rows)) : rows;
 }
 

@@ -34,7 +34,7 @@ struct StageCall {
 class StageRunner {
  public:
   /// `stage` outlives the runner.
-  explicit StageRunner(const plan::Stage& stage);
+  explicit StageRunner(const plan::Stage& stage, std::shared_ptr<Prefilter> prefilter = nullptr);
   ~StageRunner();
   StageRunner(const StageRunner&) = delete;
   StageRunner& operator=(const StageRunner&) = delete;
@@ -142,6 +142,7 @@ class StageRunner {
   [[nodiscard]] data::Rows take_late();
   [[nodiscard]] data::Rows with_passed_by(data::Rows rows);
   const plan::Stage& stage_;
+  std::shared_ptr<Prefilter> prefilter_;  // may be null
   std::shared_ptr<const std::string> name_;
   EffectBuffer effects_;
   std::vector<OperatorEffects> operator_effects_;

@@ -2,6 +2,7 @@
 // names of aggregates come before those of builtins.
 #include <algorithm>
 
+#include "expr/event_text.h"
 #include "sema/lower_expression.h"
 #include "sema/lower_function.h"
 #include "sema/other_words.h"
@@ -168,6 +169,7 @@ class CallLowering {
       if (!lambda) return {no_value().expression, type};
       return {expr::call_lambda(function, std::move(arguments), std::move(*lambda), call_site()), type};
     }
+    if (function.name == "event_text") return {expr::event_text(), type};
     check_domain(function, arguments);
     return {expr::call(function, std::move(arguments), call_site()), type};
   }

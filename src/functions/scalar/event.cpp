@@ -42,6 +42,24 @@ FunctionDescriptor event_time_function() {
   };
 }
 
+FunctionDescriptor event_text_function() {
+  return {
+      .name = "event_text",
+      .result = "string",
+      .summary = "The values of all fields of the current event, one per line, for keyword searches.",
+      .details =
+          "Includes the values in arrays and maps, in display form. Omits field names, nulls and fields whose names "
+          "start "
+          "with `#`. A program that calls it decodes every field of the event type.",
+      .example = "type_of(event_text())",
+      .example_result = "string",
+      .category = "event",
+      .pure = false,
+      // Programs use expr::event_text(), which sees the row. A call without a row has no value.
+      .call = [](Arguments, const CallContext&) { return Value(); },
+  };
+}
+
 FunctionDescriptor event_type_function() {
   return {
       .name = "event_type",

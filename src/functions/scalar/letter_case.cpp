@@ -1,6 +1,7 @@
 // lower and upper: case mapping of texts.
 #include "functions/case_mapping.h"
 
+#include "data/text.h"
 #include "functions/kernel.h"
 
 namespace varpulis::functions {
@@ -44,6 +45,27 @@ ColumnPtr columns(ColumnArguments arguments, std::size_t rows) {
   return finish(std::move(result));
 }
 
+Value casefolded(const Value& value) {
+  if (value.is_absent()) return value;
+  if (value.kind() == Kind::array) {
+    Array elements;
+    for (const Value& element : value.as_array()) elements.push_back(casefolded(element));
+    return Value::array(std::move(elements));
+  }
+  if (value.kind() == Kind::map) {
+    Map entries;
+    for (const auto& [key, entry] : value.as_map().entries()) entries.set(key, casefolded(entry));
+    return Value::map(std::move(entries));
+  }
+  std::string result;
+  append_lower(result, data::display(value));
+  return Value::text(result);
+}
+
+Value call_casefold(Arguments arguments, const CallContext&) {
+  return arguments[0].is_absent() ? Value() : casefolded(arguments[0]);
+}
+
 template <typename Case>
 FunctionDescriptor describe(std::string_view name, std::vector<std::string_view> aliases, std::string_view summary, std::string_view example,
                             std::string_view example_result) {
@@ -72,6 +94,22 @@ FunctionDescriptor describe(std::string_view name, std::vector<std::string_view>
 FunctionDescriptor lower_function() {
   return describe<Lower>("lower", {"lowercase", "to_lower"}, "Converts a string to lowercase.", "lower(\"ÉTÉ 7\")",
                          "été 7");
+}
+
+FunctionDescriptor casefold_function() {
+  return {
+      .name = "casefold",
+      .parameters = {{.name = "x", .summary = "Any value."}},
+      .result = "string, array or map",
+      .summary = "Converts any value to lowercase strings, for case-insensitive matching.",
+      .details =
+          "Applies lower to the display form of a scalar, and to each value in an array or a map. No value for null.",
+      .example = "casefold(\"CMD.exe\")",
+      .example_result = "cmd.exe",
+      .category = "text",
+      .call = &call_casefold,
+      .columns = &columns<Lower>,
+  };
 }
 
 FunctionDescriptor upper_function() {

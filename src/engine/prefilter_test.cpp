@@ -1,0 +1,159 @@
+// Without fast paths there is no prefilter, so those runs are the reference.
+#include "runtime/prefilter.h"
+
+#include <random>
+
+#include "engine/testing/program_run.h"
+#include "plan/prefilter_plan.h"
+
+namespace varpulis::engine {
+namespace {
+
+class RandomStringRules {
+ public:
+  explicit RandomStringRules(std::uint32_t seed) : random_(seed) {}
+
+  std::string program() {
+    std::string text =
+        "const PARTS = [\"ab\", \"1\"]\nvar part = \"b\"\nfn odd(v):\n    return v / 0 > 1\n\n"
+        "stream Some = T .where(n > 0)\n";
+    for (int i = 0; i < 60; ++i) {
+      text += fmt::format("stream R{} = ", i);
+      text += expand(pick({"T .where(C)", "T .where(C)", "T .where(C) .where(C)", "T where (C)", "Some .where(C)",
+                           "Some where (C)", "T .where(C) .where(prev(n) == 1)", "Some .where(C) .where(C)",
+                           "merge(T where (C), Some where (C))",
+                           "T .where(C) .partition_by(n) .window(9s) .aggregate(n: count())"}),
+                     0);
+      text += " .emit(n: n)\n";
+    }
+    return text;
+  }
+
+  data::Value value(bool is_regular) {
+    using data::Value;
+    switch (is_regular ? 9 : random_() % 16) {
+      case 0: return {};
+      case 1: return Value::null();
+      case 2: return Value::integer(1);
+      case 3: return Value::array({Value::text(word()), Value::text(word())});
+      case 4: return Value::text(R"({"k": "ab"})");
+      case 5: {
+        data::Map map;
+        map.set("k", Value::text(word()));
+        return Value::map(std::move(map));
+      }
+      default: return Value::text(word());
+    }
+  }
+
+ private:
+  std::string_view pick(const std::vector<std::string_view>& choices) { return choices[random_() % choices.size()]; }
+
+  std::string word() {
+    std::string text;
+    for (std::size_t left = random_() % 4; left > 0; --left) text += pick({"a", "a", "b", "A", "1", "2", "É"});
+    return text;
+  }
+
+  std::string_view condition(int depth) {
+    if (depth < 3 && random_() % 3 != 0) return pick({"(C and C)", "(C and C)", "(C or C)", "(not (C))"});
+    if (random_() % 6 == 0) {
+      return pick({"n > 1", "X is null", "X is not null", "x < y", "odd(n)", "random() < 0.5", "any([x], e => e > 1)",
+                   "contains(X, part)", "equals_any(X, X)", "true", "y"});
+    }
+    return pick({"contains(X, W)", "starts_with(X, W)", "ends_with(X, W)", "X == W", "W != X", "W in X", "X in W",
+                 "X not in [W, W]", "contains_any(X, L)", "contains_all(X, L)", "equals_any(X, L)",
+                 "starts_with_any(X, L)", "ends_with_any(X, L)", "wildcard_match(X, [G, G])", "regex_match(X, R)",
+                 "regex_match_any(X, [R, R])"});
+  }
+
+  /// Replaces the capital letters that stand for random parts.
+  std::string expand(std::string_view form, int depth) {
+    std::string text;
+    for (const char c : form) {
+      switch (c) {
+        case 'C': text += expand(condition(depth), depth + 1); break;
+        case 'X':
+          text += pick({"x", "y", "lower(x)", "casefold(x)", "casefold(y)", "y.k", "T.x", "n", "absent",
+                        "coalesce(y, \"a\")", "coalesce(y, \"b\")", "event_text()"});
+          break;
+        case 'W': text += '"' + word() + '"'; break;
+        case 'L': text += random_() % 6 == 0 ? "PARTS" : expand(pick({"[W, W]", "[W, W, 1]", "W", "[]"}), depth); break;
+        case 'G': text += fmt::format("\"{}\"", pick({"a*", "*b", "*ab*", "a*a", "?a*", "??", "", "*1*a*"})); break;
+        case 'R': text += fmt::format("\"{}\"", pick({"^a+b", "(?i)aa", "A.?1", "(?i)é", "b|12", "^..$"})); break;
+        default: text += c;
+      }
+    }
+    return text;
+  }
+
+  std::mt19937 random_;
+};
+
+std::shared_ptr<runtime::Prefilter> prefilter_for(const std::vector<const plan::Plan*>& plans) {
+  return runtime::Prefilter::make(plans);
+}
+
+std::shared_ptr<const plan::Plan> string_rule_plan(const std::string& program) {
+  return compile("main.vpl", program, testing::every_extension(), {}).plan;
+}
+
+void put_event_field(data::TypeBuilder& type, std::string_view name, const data::Value& value) {
+  if (auto* const column = type.field(name); column != nullptr && !value.is_missing()) column->value(type.row(), value);
+}
+
+TEST(Prefilter, changes_no_output_counter_or_warning) {
+  for (std::uint32_t seed = 0; seed < 20; ++seed) {
+    RandomStringRules random(seed);
+    const std::string program = random.program();
+    SCOPED_TRACE(fmt::format("seed {}\n{}", seed, program));
+    const auto plan = string_rule_plan(program);
+    ASSERT_NE(plan, nullptr);
+    ASSERT_NE(prefilter_for({plan.get()}), nullptr);
+    const bool is_long = seed % 10 == 0;  // enough for dictionary codes, and for evaluation in pieces
+    std::vector<std::array<data::Value, 2>> events(is_long ? 1200 : 70);
+    for (auto& event : events) event = {random.value(seed % 2 == 0), random.value(is_long)};
+    const auto add_event = [&](data::EpochBuilder& builder, std::size_t i) {
+      data::TypeBuilder& type = builder.type("T");
+      put_event_field(type, "x", events[i][0]);
+      put_event_field(type, "y", events[i][1]);
+      put_event_field(type, "n", data::Value::integer(static_cast<std::int64_t>(i % 3)));
+      builder.end_event(type, {static_cast<std::int64_t>(i) * ns_per_s});
+    };
+    const std::uint32_t epoch = std::array{2000U, 1U, 7U, 20U, 66U}[seed % 5];
+    const EngineOptions options{.workers = seed % 3 == 1 ? 3U : 1U, .step_everything = seed % 7 == 6};
+    const auto actual = testing::run(program, events.size(), add_event, epoch, options, 9);
+    const auto expected = testing::run(program, events.size(), add_event, epoch, options, 9, {.fast_paths = false});
+    ASSERT_EQ(actual.counts, expected.counts);
+    ASSERT_EQ(actual.told, expected.told);
+    ASSERT_EQ(actual.in_order, expected.in_order);
+  }
+}
+
+TEST(Prefilter, is_shared_by_programs_and_leaves_only_candidates) {
+  std::vector<std::shared_ptr<const plan::Plan>> owned;
+  std::vector<const plan::Plan*> plans;
+  const data::Projection projection = data::Projection::all();
+  data::EpochBuilder builder(projection);
+  for (std::size_t i = 0; i < plan::prefiltered_conditions_min; ++i) {
+    EXPECT_EQ(prefilter_for(plans), nullptr);
+    owned.push_back(string_rule_plan(
+        fmt::format("const TOOL = \"tool{}.\"\nstream R = T .where(contains(lower(x), TOOL)) .emit(x: x)\n", i)));
+    plans.push_back(owned.back().get());
+    data::TypeBuilder& type = builder.type("T");
+    put_event_field(type, "x", data::Value::text(fmt::format("run Tool{}.exe", i)));
+    builder.end_event(type, {0});
+  }
+  const data::Epoch epoch = builder.finish();
+  const auto prefilter = prefilter_for(plans);
+  ASSERT_NE(prefilter, nullptr);
+  for (std::size_t i = 0; i < plans.size(); ++i) {
+    const catalog::ExpressionPtr condition = plans[i]->stages.front().operators.front().spec->condition();
+    const data::Rows candidates = prefilter->candidates(*condition, epoch.types.front(), {.epoch = &epoch});
+    ASSERT_EQ(candidates.size(), 1U);
+    EXPECT_EQ(candidates.row(0), i);
+  }
+}
+
+}  // namespace
+}  // namespace varpulis::engine

@@ -1,0 +1,74 @@
+#include "expr/event_text.h"
+
+#include "data/text.h"
+#include "expr/code_writer.h"
+#include "expr/node.h"
+
+namespace varpulis::expr {
+namespace {
+
+void append_value_lines(std::string& out, const data::Value& value) {
+  if (value.kind() == data::Kind::array) {
+    for (const data::Value& element : value.as_array()) append_value_lines(out, element);
+  } else if (value.kind() == data::Kind::map) {
+    for (const auto& entry : value.as_map().entries()) append_value_lines(out, entry.second);
+  } else if (!value.is_absent()) {
+    data::append_display(out, value);
+    out += '\n';
+  }
+}
+
+void append_event_text(std::string& out, const data::Batch& batch, std::size_t row) {
+  const std::size_t before = out.size();
+  batch.for_each_field(row, [&](std::size_t index) {
+    const data::Column& column = *batch.columns[index];
+    const std::string_view name = batch.schema->name(index);
+    if (column.is_null(row) || name.starts_with('#') || name.starts_with("prev(")) return;  // internal columns
+    if (column.kind != data::ColumnKind::text) return append_value_lines(out, column.value(row));
+    out += column.texts[row].view();
+    out += '\n';
+  });
+  if (out.size() > before) out.pop_back();
+}
+
+class EventText final : public Node {
+ public:
+  Datum run(const Scope& scope) const override {
+    auto column = std::make_shared<data::Column>();
+    auto arena = std::make_shared<data::TextArena>();
+    column->kind = data::ColumnKind::text;
+    column->rows = static_cast<std::uint32_t>(scope.size());
+    column->texts.resize(scope.size());
+    std::string lines;
+    for (std::size_t i = 0; i < scope.size(); ++i) {
+      lines.clear();
+      append_event_text(lines, *scope.rows.batch, scope.rows.row(i));
+      column->texts[i] = arena->add(lines);
+    }
+    column->owners.push_back(std::move(arena));
+    return data::ColumnPtr(std::move(column));
+  }
+  catalog::NoValue why(const Scope&) const override { return {catalog::NoValueCause::type_error, "no value"}; }
+  void compile(CodeWriter& to, Register into) const override {
+    to.append({.opcode = Opcode::field, .a = into, .b = to.field(reference_)});
+  }
+  Structure structure() const override { return {.form = Structure::Form::field, .name = reference_.name}; }
+  Effort effort() const override { return Effort::costly; }
+  void collect_fields(catalog::FieldUse& use) const override { reference_.collect_fields(use); }
+  void write(std::string& out) const override { out += "event_text()"; }
+
+ private:
+  FieldReference reference_{.name = std::string(FieldReference::all_values), .global = std::nullopt};
+};
+
+}  // namespace
+
+ExpressionPtr event_text() { return std::make_shared<EventText>(); }
+
+data::Value event_text_value(const data::Batch& batch, std::size_t row) {
+  std::string lines;
+  append_event_text(lines, batch, row);
+  return data::Value::text(lines);
+}
+
+}  // namespace varpulis::expr
