@@ -51,6 +51,7 @@ if(TARGET external_minizip)
 endif()
 varpulis_external(expat ARCHIVE libexpat.a HINT libexpat1-dev)
 varpulis_external(yaml ARCHIVE libyaml-cpp.a HINT libyaml-cpp-dev)
+varpulis_external(libyaml ARCHIVE libyaml.a HINT libyaml-dev)
 
 # What a server knows of its tenants.
 varpulis_external(sqlite ARCHIVE libsqlite3.a HINT libsqlite3-dev)

@@ -56,7 +56,7 @@ STANDARD_HEADERS = """
 PROCESSOR_HEADERS = "arm_acle.h arm_neon.h emmintrin.h immintrin.h"
 LIBRARY_HEADERS = """
     boost/ curl/ expat.h fmt/ google/ hiredis/ libpq-fe.h librdkafka/ mysql.h nats/ nlohmann/ onnxruntime_c_api.h openssl/ re2/ sqlite3.h toml++/
-    varpulis/ xxhash.h yaml-cpp/ zlib.h zstd.h zstd_errors.h
+    varpulis/ xxhash.h yaml.h yaml-cpp/ zlib.h zstd.h zstd_errors.h
     brotli/ flatbuffers/ isa-l/ lz4.h lz4frame.h minizip/ snappy-c.h"""
 PORTABLE_HEADERS = frozenset(f"{STANDARD_HEADERS} {PROCESSOR_HEADERS} {LIBRARY_HEADERS}".split())
 ANGLE_INCLUDE = re.compile(r"#\s*include\s*<([^/>]+/?)[^>]*>")

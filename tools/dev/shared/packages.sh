@@ -8,7 +8,7 @@ packages_of() {
   case $1 in
     demo) echo g++ cmake ninja-build ccache mold pkg-config libfmt-dev nlohmann-json3-dev libxxhash-dev libre2-dev \
       libsnappy-dev liblz4-dev libbrotli-dev libminizip-dev libflatbuffers-dev libisal-dev \
-      zlib1g-dev libzstd-dev libexpat1-dev libyaml-cpp-dev libtomlplusplus-dev ;;
+      zlib1g-dev libzstd-dev libexpat1-dev libyaml-cpp-dev libyaml-dev libtomlplusplus-dev ;;
     # The whole program also needs what connects it.
     build) echo "$(packages_of demo)" libboost-dev libssl-dev libsqlite3-dev ;;
     # Clients of other systems, built if they are there (docs/adr/0009-clients-as-loadable-parts.md).

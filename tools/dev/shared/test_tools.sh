@@ -39,6 +39,9 @@ api_fuzzer() { from_pypi build/schemathesis schemathesis==4.32.5; }
 # The oracle of the differential test.
 sql_engine() { from_pypi build/duckdb duckdb==2.0.1; }
 
+# The oracle for Sigma rules.
+sigma_converter() { from_pypi build/pysigma pysigma==1.5.1 pysigma-backend-sqlite==2.0.0 pysigma-pipeline-sysmon==2.0.0 pysigma-pipeline-windows==2.0.1; }
+
 # A peer of the benchmarks.
 dataframe_engine() { from_pypi build/polars polars==2.2.0; }
 
@@ -140,6 +143,7 @@ all_test_tools() {
   gate_tools
   api_fuzzer
   sql_engine
+  sigma_converter
   schema_registry
   assistant_clients
   editor_tools

@@ -1,0 +1,1 @@
+varpulis_library(sigma DEPS vpl codec regex LINKS external::libyaml)

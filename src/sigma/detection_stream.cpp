@@ -1,0 +1,90 @@
+// From a detection rule to a `.where`.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sigma/log_sources.h"
+#include "sigma/predicate.h"
+#include "sigma/program.h"
+
+namespace varpulis::sigma {
+namespace {
+
+Result<Draft> filtered_draft(const Document& document, const Strings& fields) {
+  Draft draft{.document = &document,
+              .source = document.source,
+              .shown_fields = context_fields(document.source),
+              .correlated_fields = fields};
+  VARPULIS_TRY(const Strings listed, document.yaml["fields"].strings());
+  draft.shown_fields.insert(draft.shown_fields.end(), listed.begin(), listed.end());
+  draft.detection.operands.push_back(document.detection);
+  for (const Document* filter : document.filters) {
+    VARPULIS_CHECK(draft.budget.charge(size_bytes(filter->detection)));
+    draft.detection.operands.push_back(filter->detection);
+  }
+  return draft;
+}
+
+/// Pipelines decide which built-in condition applies, and also rename its fields. They therefore run twice.
+Result<void> map_draft(Draft& draft, const Pipeline& pipeline) {
+  Draft trial = pipeline.empty() ? Draft{.source = draft.source} : draft;
+  VARPULIS_CHECK(pipeline.apply(trial));
+  if (!trial.is_source_mapped) {
+    VARPULIS_TRY(draft.source_condition, built_in_condition(trial.source, draft.detection));
+  }
+  VARPULIS_CHECK(pipeline.apply(draft));
+  simplify(draft.source_condition);
+  simplify(draft.detection);
+  if (draft.detection.is_empty())
+    return refusal("a pipeline drops every test of the rule", "", "restrict `drop_detection_item`");
+  // The service already fixes the event's own channel, so the rule means the data item, as in event 104.
+  return change_leaves(draft.detection, [&](Detection& leaf) {
+    leaf.item.prefers_event_data =
+        leaf.item.field == "Channel" && draft.source.product == "windows" && !draft.source.service.empty();
+    return Result<void>();
+  });
+}
+
+Result<std::vector<ShownField>> fields_to_show(const Draft& draft, std::string_view event_type) {
+  Strings names = draft.shown_fields;
+  for (const Item* item : items_of(draft.detection))
+    names.push_back(item->prefers_event_data ? "EventData_" + item->field : item->field);
+  std::vector<ShownField> shown;
+  std::set<std::string_view> seen;
+  for (const std::string& field : names) {
+    if (!seen.insert(field).second) continue;
+    VARPULIS_TRY(std::string text,
+                 field.empty() ? std::string("event_text()") : nullable_field_text(field, event_type));
+    shown.push_back({.name = field.empty() ? "event_text" : field, .expression = std::move(text)});
+  }
+  return shown;
+}
+
+}  // namespace
+
+Result<StreamText> detection_stream(const Document& document, const Strings& fields, ProgramText& program) {
+  const std::string& type = program.options.event_type;
+  VARPULIS_TRY(Draft draft, filtered_draft(document, fields));
+  VARPULIS_CHECK(map_draft(draft, program.pipeline));
+
+  Expression condition{.logic = Logic::all};
+  LogSource source{.name = document.source.text()};
+  if (!draft.source_condition.is_empty()) {
+    VARPULIS_TRY(Expression selects, predicate(draft.source_condition, type));
+    VARPULIS_TRY(source.condition, expression_text(selects));
+    condition.add(std::move(selects));
+  }
+  if (std::ranges::count(program.rule.log_sources, source) == 0) program.rule.log_sources.push_back(std::move(source));
+  VARPULIS_TRY(Expression detects, predicate(draft.detection, type));
+  condition.add(std::move(detects));
+  VARPULIS_TRY(const std::string text, expression_text(condition));
+
+  StreamText stream{.definition = fmt::format("{}\n{}", name_text(type), operator_text("where", {text}))};
+  for (const std::string& field : draft.correlated_fields) {
+    VARPULIS_TRY(stream.fields.emplace_back(), nullable_field_text(field, type));
+  }
+  VARPULIS_TRY(stream.shown, fields_to_show(draft, type));
+  return stream;
+}
+
+}  // namespace varpulis::sigma

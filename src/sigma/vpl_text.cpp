@@ -1,0 +1,124 @@
+#include "sigma/vpl_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/name.h"
+#include "base/split.h"
+#include "vpl/literals.h"
+
+namespace varpulis::sigma {
+namespace {
+
+// These stay below vpl::nesting_max and vpl::expression_depth_max, with room for the leaves.
+constexpr std::size_t expression_levels_max = 24;
+constexpr std::size_t expression_height_max = 800;
+constexpr std::size_t field_bytes_max = 256;
+constexpr std::size_t list_columns_max = 92;
+
+void append_indented(std::string& out, std::string_view text, std::size_t levels) {
+  for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
+    out.append(text.substr(0, end + 1)).append(4 * levels, ' ');
+    text.remove_prefix(end + 1);
+  }
+  out.append(text);
+}
+
+/// False if the expression is too large.
+bool append_expression(std::string& out, const Expression& expression, std::size_t level, std::size_t height) {
+  height += expression.operands.size();
+  if (level > expression_levels_max || height > expression_height_max) return false;
+  append_indented(out, expression.text, level);
+  for (const Expression& operand : expression.operands) {
+    if (expression.logic == Logic::negation) out += "not ";
+    else if (&operand != expression.operands.data())
+      append_indented(out, expression.logic == Logic::all ? "\nand " : "\nor ", level);
+    const bool is_group = operand.operands.size() > 1;
+    if (is_group) append_indented(out, "(\n", level + 1);
+    if (!append_expression(out, operand, is_group ? level + 1 : level, height)) return false;
+    if (is_group) append_indented(out, "\n)", level);
+  }
+  return true;
+}
+
+}  // namespace
+
+void Expression::add(Expression operand) {
+  const bool is_chain = operand.logic == Logic::all || operand.logic == Logic::any;
+  if (is_chain && (operand.logic == logic || operand.operands.size() == 1)) {
+    for (Expression& inner : operand.operands) add(std::move(inner));
+  } else {
+    operands.push_back(std::move(operand));
+  }
+}
+
+Result<std::string> expression_text(const Expression& expression) {
+  if (expression.logic != Logic::negation && expression.operands.size() == 1)
+    return expression_text(expression.operands[0]);
+  std::string text;
+  if (append_expression(text, expression, 0, 0)) return text;
+  return refusal("the detection has more than {}",
+                 fmt::format("{} levels or {} operands in a chain", expression_levels_max, expression_height_max),
+                 "use lists of values, or split the rule");
+}
+
+std::string string_text(std::string_view value) {
+  const auto needs_escape = [](char c) { return c == '"' || c == '\n' || c == '\r' || c == '\t'; };
+  return vpl::string_literal(value,
+                             value.find('\\') != std::string_view::npos && std::ranges::none_of(value, needs_escape));
+}
+
+std::string list_text(std::string_view head, const Strings& elements, std::string_view tail) {
+  std::size_t width = head.size();
+  for (const std::string& element : elements)
+    width += element.find('\n') == std::string::npos ? element.size() + 2 : list_columns_max;
+  const bool wraps = width > list_columns_max && !elements.empty();
+  std::string text(head);
+  for (const std::string& element : elements) {
+    if (&element != elements.data()) text += wraps ? "," : ", ";
+    if (wraps) text += "\n    ";
+    append_indented(text, element, 1);
+  }
+  text.append(wraps ? "\n" : "").append(tail);
+  return text;
+}
+
+std::string operator_text(std::string_view name, const Strings& arguments) {
+  std::string text = "    .";
+  append_indented(text, list_text(fmt::format("{}(", name), arguments, ")"), 1);
+  text += '\n';
+  return text;
+}
+
+std::string name_text(std::string_view name) {
+  constexpr std::string_view keywords[] = {"and", "as",  "asc", "desc", "else", "emit",  "if",     "in",
+                                           "is",  "not", "on",  "or",   "then", "where", "within", "xor"};
+  return std::ranges::count(keywords, name) > 0 ? fmt::format("`{}`", name) : written_name(name);
+}
+
+Result<Strings> field_spellings(std::string_view field, std::string_view event_type) {
+  if (field.empty() || field.size() > field_bytes_max || single_line(field) != field)
+    return refusal("`{}` is not a valid name", field,
+                   fmt::format("use 1 to {} bytes without control characters", field_bytes_max));
+  const auto parts = split_at(field, '.');
+  // A leading type name would mean the event itself.
+  std::string path = parts[0] == event_type ? name_text(event_type) : "";
+  for (const std::string_view part : parts) {
+    if (part.empty() || field.ends_with('.')) return Strings{name_text(field)};
+    path.append(path.empty() ? "" : ".").append(name_text(part));
+  }
+  return parts.size() == 1 ? Strings{path} : Strings{name_text(field), path};
+}
+
+Result<std::string> field_text(std::string_view field, std::string_view event_type) {
+  VARPULIS_TRY(const Strings spellings, field_spellings(field, event_type));
+  return spellings.size() == 1 ? spellings[0] : fmt::format("coalesce({}, {})", spellings[0], spellings[1]);
+}
+
+Result<std::string> nullable_field_text(std::string_view field, std::string_view event_type) {
+  VARPULIS_TRY(const Strings spellings, field_spellings(field, event_type));
+  return fmt::format("coalesce({}, {})", spellings[0], spellings.size() == 1 ? "null" : spellings[1]);
+}
+
+}  // namespace varpulis::sigma
