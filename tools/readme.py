@@ -36,6 +36,7 @@ SERVED = {"docs/guide/high-availability.md": "tests/integration/cluster/guide_th
 OPERATED = {f"docs/runbook/{page}.md": "tests/integration/server/runbook_test.py" for page in ("backup", "does-not-start", "full-disk", "lost-keys", "memory", "way-back")}
 OPERATED |= {"docs/guide/kubernetes.md": "tests/integration/packaging/chart_trial.py", "docs/guide/containers.md": "tests/integration/packaging/compose_trial.py"}
 OPERATED |= {"docs/runbook/dead-node.md": "tests/integration/packaging/chart_operations_trial.py"}
+OPERATED |= {"docs/guide/sigma.md": "tests/integration/cli/sigma_commands_test.py"}
 # Written by the program itself, and tested with it.
 GENERATED = {"docs/guide/cli.md", "docs/reference/operators.md", *(f"docs/reference/connectors/{file.name}" for file in (ROOT / "docs/reference/connectors").glob("*.md"))}
 

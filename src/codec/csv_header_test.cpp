@@ -27,6 +27,17 @@ TEST(CsvHeader, is_missing_if_the_first_row_has_the_types_of_the_others) {
   EXPECT_EQ(table("a;71,5\nb;72,5\n").events.front(), R"(T @0 {"column1": Str("a"), "column2": Float(71.5)})");
 }
 
+TEST(CsvHeader, may_have_brackets_in_a_file_without_extension) {
+  for (const char* const text :
+       {"Datum;Öl (°C)\nMo;71\n", "day,oil(C)\nMo,71\n", "day\toil {C}\nMo\t71\n", "Öl (°C);Datum\n71;Mo\n",
+        "\"oil (C)\",\"day\"\n71,Mo\n", "oil (C),air (C)\n71,20\n"}) {
+    ASSERT_EQ(table(text).events.size(), 1U) << text;
+    EXPECT_EQ(outcome_of(input_named("export.txt", text)).events, table(text).events) << text;
+  }
+  for (const char* const text : {"Tick(1, 2)\n", "Tick {a: \"),\", b: [1, 2]};\n", "Tick\t{a: 1}\n"})
+    EXPECT_TRUE(outcome_of(input_named("export.txt", text)).events.at(0).starts_with("Tick @0")) << text;
+}
+
 TEST(CsvHeader, may_consist_of_numbers_and_dates) {
   for (const char* const text :
        {"country,2024,2025\nDE,1,2\n", "0,1,2\n5,6,7\n", ",0,1\n0,0.5,0.7\n", "name,1,2,3\nada,5,6,7\n",

@@ -27,7 +27,7 @@ constexpr Kind kinds[] = {
      "an SQLite database cannot be read as an event file. Hint: export a table with sqlite3 -header -csv FILE 'select "
      "* "
      "from ...'"},
-    {"ElfFile\0"sv, "binary Windows event logs are not supported. Hint: export the events as CSV or JSON Lines"},
+    {"ElfFile\0"sv, "a Windows event log cannot be read as text. Hint: pass it as an event file, without a format"},
     {"\xd4\xc3\xb2\xa1",
      "packet captures are not supported. Hint: export the packets as CSV or JSON, for example with tshark"},
     {"\x0a\x0d\x0d\x0a",

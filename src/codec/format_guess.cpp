@@ -88,6 +88,19 @@ bool may_be_event(std::string_view line) {
   return name.substr(0, name.find_last_not_of(" \t") + 1).find_first_of(" \t") == std::string_view::npos;
 }
 
+/// Whether the first bracket of a line belongs to a cell, as in `Date;Oil (°C)`, and not to an event.
+bool is_in_cell(std::string_view line, std::size_t bracket) {
+  if (line.starts_with('`')) return false;
+  std::string_view name = line.substr(0, bracket);
+  name = name.substr(0, name.find_last_not_of(" \t") + 1);
+  if (name.starts_with('"') || name.find_first_of(cell_separators) != std::string_view::npos) return true;
+  const std::size_t close = line.find_first_of("()\"'", bracket + 1);
+  if (line[bracket] != '(' || close == std::string_view::npos || line[close] != ')') return false;
+  std::string_view rest = line.substr(close + 1);
+  rest = rest.substr(0, std::min(rest.find('#'), rest.find("//")));
+  return rest.find_first_not_of(" \t\r,;|", rest.find_first_of(cell_separators)) != std::string_view::npos;
+}
+
 }  // namespace
 
 std::string_view without_compression_suffix(std::string_view path) {
@@ -151,7 +164,8 @@ const FormatDescriptor* format_of_first_line(std::string_view bytes, const Forma
   if (is_above_csv(line)) return &csv_format();
   if (is_of_evt(line)) return &evt_format();
   if (const FormatDescriptor* const log = formats.detect(DetectionStage::first_line, line)) return log;
-  return line.find_first_of("{(") != std::string_view::npos ? &evt_format() : &csv_format();
+  const std::size_t bracket = line.find_first_of("{(");
+  return bracket == std::string_view::npos || is_in_cell(line, bracket) ? &csv_format() : &evt_format();
 }
 
 bool may_be_log(std::string_view bytes, const FormatDescriptor* by_first_line, const TimeFormat* time_format) {

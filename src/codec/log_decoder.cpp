@@ -13,6 +13,13 @@ std::string_view without_trailing_blanks(std::string_view text) {
   return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
 }
 
+/// For long lines, searching is several times faster than std::count.
+int count_line_feeds(std::string_view text) {
+  int count = 0;
+  for (std::size_t at = text.find('\n'); at != std::string_view::npos; at = text.find('\n', at + 1)) ++count;
+  return count;
+}
+
 /// Appends the value at a path such as `payload.ts`. False: there is none.
 bool append_nested_text(const LogRecord& record, std::string_view path, std::string& text) {
   const LogRecord::Field* const field = record.find(path.substr(0, path.find('.')));
@@ -76,7 +83,7 @@ Frame LogDecoder::take_frame(const Chunk& chunk, std::size_t used, FramePlace& p
   if (frame.bytes == 0 && chunk.is_last && !rest.empty()) frame = {.bytes = rest.size()};
   if (frame.bytes == 0 && frame.fault.empty()) return frame;
   const auto lines = framing_ == LogFormat::Framing::binary ? (frame.is_record ? 1 : 0)
-                                                            : std::ranges::count(rest.substr(0, frame.bytes), '\n');
+                                                            : count_line_feeds(rest.substr(0, frame.bytes));
   place = {.state = std::move(state), .line = place.line + static_cast<std::uint64_t>(lines)};
   return frame;
 }

@@ -19,6 +19,12 @@ bool can_be_read_twice(const ReaderOptions& options) {
   return options.path != "-" && os::status(options.path).value.is_regular;
 }
 
+/// Sorting an event log costs less than decoding it a second time.
+bool is_costly_to_scan(const ReaderOptions& options) {
+  const FormatDescriptor* const format = options.format ? options.format : options.formats->find_by_path(options.path);
+  return format != nullptr && format->name == "evtx";
+}
+
 /// Keeps a copy of what is read.
 class SpoolingSource final : public ByteSource {
  public:
@@ -61,7 +67,7 @@ void widen(TimeSpan* span, std::span<const Record> records) {
   }
 }
 
-enum class Order : std::uint8_t { sorted, unsorted };
+enum class Order : std::uint8_t { sorted, unsorted, unknown };
 
 /// Whether the times never go back. Reads to the end, or to where they do, or to the record where strict reading ends.
 Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource> source, TimeSpan* span) {
@@ -263,7 +269,9 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
   if (is_file_set(options)) return open_ordered_reader(std::span(&options, 1), ordering);
   std::unique_ptr<ByteSource> again;
   Order order = Order::unsorted;
-  if (can_be_read_twice(options)) {
+  if (is_costly_to_scan(options)) {
+    order = Order::unknown;
+  } else if (can_be_read_twice(options)) {
     VARPULIS_TRY(order, order_of(options, nullptr, ordering.span));
   } else {
     std::unique_ptr<ByteSource> live;

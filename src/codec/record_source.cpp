@@ -7,6 +7,7 @@
 #include "codec/log_decoder.h"
 #include "codec/opened_input.h"
 #include "codec/second_decoder.h"
+#include "codec/sigma_input.h"
 #include "codec/table/table_decoder.h"
 #include "codec/text_decoder.h"
 #include "os/file_system.h"
@@ -81,6 +82,10 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   result->options_.table.file = std::move(input.table);
   result->options_.decode = std::move(decode);
   result->options_.decode.is_utf8 = input.text.is_utf8;
+  if (reads_sigma_events(options.decode)) {
+    use_sigma_type(result->options_.decode, result->faults_);
+    result->names_type_by_path_ = false;
+  }
   if (!input.note.empty())
     result->faults_.tell(input.note, fmt::format("{}: {}", result->name(), input.note), Severity::note);
   const os::FileStatus status = has_path ? os::status(options.path).value : os::FileStatus();
@@ -120,6 +125,19 @@ Result<void> RecordSource::begin() {
                              options_.decode.records->text()));
   }
   if (options_.format == &json_lines_format() && !is_told && !options_.decode.records) VARPULIS_CHECK(look_for_list());
+  const bool may_be_export = !is_told && (format_by_name_ == nullptr || format_by_name_ == &json_lines_format());
+  if (may_be_export && !options_.decode.records && reads_sigma_events(options_.decode)) {
+    static constexpr std::size_t export_lines_judged = 1000;
+    // An indented event may still be arriving.
+    if (front_lines(input_.bytes(), 1, true).find('}') == std::string_view::npos)
+      VARPULIS_CHECK(read_front(2 * log_lines_judged, pause_ms));
+    VARPULIS_CHECK(read_front(export_lines_judged, 0));
+    const std::string_view front = front_lines(input_.bytes(), export_lines_judged, true);
+    if (const FormatDescriptor* const windows = detect_windows_export(front, *options_.formats)) {
+      format_by_text_ = windows;
+      use_guess();
+    }
+  }
   return renew_decoder();
 }
 

@@ -1,1 +1,1 @@
-varpulis_library(detect DEPS live)
+varpulis_library(detect DEPS live sigma)

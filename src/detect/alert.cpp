@@ -2,6 +2,7 @@
 
 #include "catalog/alert.h"
 #include "data/text.h"
+#include "detect/sigma_rules.h"
 
 namespace varpulis::detect {
 
@@ -21,6 +22,7 @@ Alert make_alert(const data::Rows& rows, std::size_t i, std::string_view file, s
     const std::string_view name = rows.batch->schema->name(column);
     if (name == catalog::severity_field) return;
     data::Value value = rows.batch->columns[column]->value(row);
+    if (value.is_absent() && is_yaml_path(file)) return;  // a Sigma rule emits the fields that the event lacks as null
     const auto* const text = std::ranges::find(texts, name, &std::pair<std::string_view, std::string*>::first);
     if (text == std::end(texts)) alert.fields.emplace_back(name, std::move(value));
     else if (!value.is_absent()) *text->second = data::display(value);

@@ -62,7 +62,8 @@ class Detection::RuleRun final : public engine::OutputSink, public runtime::Pref
     Outputs& outputs = outputs_[next_];
     std::string raised =
         severities_.has_arguments() ? severities_.take(outputs.stream, outputs.rows, outputs.at) : std::string();
-    Alert alert = make_alert(outputs.rows, outputs.at, file_.path, std::move(raised));
+    Alert alert =
+        make_alert(outputs.rows, outputs.at, file_.path_of(outputs.rows.type_of(outputs.at)), std::move(raised));
     if (++outputs.at == outputs.end) ++next_;
     return alert;
   }
@@ -196,6 +197,8 @@ std::vector<Detection::Count> Detection::counts() const {
   }
   return counts;
 }
+
+engine::Statistics Detection::statistics(std::size_t file) const { return deployment_->engine(file).statistics(); }
 
 std::vector<std::string> Detection::losses() const {
   std::vector<std::string> lines;

@@ -44,6 +44,7 @@ class Detection {
   };
   /// What became of each rule: by file, then in declaration order.
   [[nodiscard]] std::vector<Count> counts() const;
+  [[nodiscard]] engine::Statistics statistics(std::size_t file) const;
   /// What rules could not take or did not send, and what they warned of: one line each, by rule file.
   [[nodiscard]] std::vector<std::string> losses() const;
   [[nodiscard]] std::vector<std::string> warnings() const;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/digits.h"
+#include "detect/log_sources.h"
 #include "live/program_text.h"
 #include "os/path.h"
 
@@ -33,9 +34,39 @@ std::vector<std::string> rules_of(const vpl::Program& program, const catalog::Ca
   return names;
 }
 
+/// One engine for all rules starts much faster than thousands of engines.
+Result<void> add_sigma_program(RuleFiles& rules, const catalog::Catalog& catalog, const engine::CompileOptions& options,
+                               const LoadSettings& settings) {
+  if (settings.translated) settings.translated(rules.sigma);
+  if (rules.sigma.rules.empty()) return {};
+  RuleFile file{.path = "<sigma>", .plan = nullptr, .rules = {}};
+  const engine::Compilation compilation =
+      engine::compile(file.path, rules.sigma.program() + log_source_counters(rules.sigma.rules), catalog, options);
+  if (settings.compiled) settings.compiled(file.path, compilation);
+  if (!compilation.plan)
+    return Error(ErrorCode::invalid_data,
+                 "the translated Sigma rules do not compile. Hint: remove the rules that the errors above refer to");
+  file.plan = compilation.plan;
+  for (const sigma::Rule& rule : rules.sigma.rules) {
+    file.rules.push_back(rule.stream);
+    file.sigma_paths.emplace(rule.stream, rule.file);
+  }
+  rules.files.push_back(std::move(file));
+  return {};
+}
+
 }  // namespace
 
+std::string_view RuleFile::path_of(std::string_view rule) const {
+  const auto found = sigma_paths.find(rule);
+  return found == sigma_paths.end() ? path : found->second;
+}
+
 Result<std::vector<std::string>> rule_files_at(const std::string& path) {
+  return rule_files_at(path, [](std::string_view file) { return file.ends_with(rule_extension); });
+}
+
+Result<std::vector<std::string>> rule_files_at(const std::string& path, bool (*accepts)(std::string_view)) {
   std::error_code error;
   if (!std::filesystem::is_directory(path, error)) {
     if (!std::filesystem::exists(path, error)) {
@@ -50,7 +81,7 @@ Result<std::vector<std::string>> rule_files_at(const std::string& path) {
   std::vector<std::string> found;
   for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error)) {
     const std::string file = os::with_slashes(entry->path().string());
-    if (file.ends_with(rule_extension) && entry->is_regular_file()) found.push_back(file);
+    if (accepts(file) && entry->is_regular_file()) found.push_back(file);
   }
   if (error)
     return Error(ErrorCode::io,
@@ -78,6 +109,7 @@ Result<RuleFiles> load_rule_files(const std::vector<std::string>& paths, const c
   for (const std::string& path : paths) {
     VARPULIS_TRY(const std::vector<std::string> files, rule_files_at(path));
     for (const std::string& file : files) {
+      if (is_yaml_path(file)) continue;
       std::error_code unresolved;
       if (!seen.insert(std::filesystem::weakly_canonical(file, unresolved)).second) continue;
       ++found;
@@ -99,12 +131,17 @@ Result<RuleFiles> load_rule_files(const std::vector<std::string>& paths, const c
                              "valid files",
                              result.invalid, counted(found, "rule file"), result.invalid == 1 ? "is" : "are"));
   }
+  VARPULIS_TRY(result.sigma, read_sigma_rules(paths, settings.pipelines));
+  VARPULIS_CHECK(add_sigma_program(result, catalog, options, settings));
   if (result.files.empty()) {
     const std::string where = fmt::format("{}", fmt::join(paths, ", "));
+    if (!result.sigma.empty())
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("no Sigma rule in {} could be translated. Hint: see the warnings above", where));
     if (found == 0)
       return Error(ErrorCode::not_found,
                    fmt::format("no rules found in {}. Hint: set --rules to a rule file or a directory that "
-                               "contains {} files",
+                               "contains {} files or Sigma rules",
                                where, rule_extension));
     return Error(
         ErrorCode::not_found,

@@ -1,6 +1,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/text/partitioning_report.h"
 #include "os/text_file.h"
 #include "sema/changed_results.h"
@@ -67,8 +68,10 @@ Result<int> run(const Invocation& invocation, Session& session) {
     return usage_error(session, "--fix cannot modify standard input. Hint: pass the path of the program file");
   if (invocation.has("partitioning") && invocation.text("format") != "text")
     return usage_error(session, "--partitioning supports only text output. Hint: remove --format");
-  VARPULIS_TRY(const std::string text, read_program(path));
-  engine::Compilation compilation = compile({.name = path, .text = text}, sema::Purpose::check, session);
+  if (invocation.has("fix") && has_sigma_rules(path))
+    return usage_error(session, "--fix cannot modify Sigma rules. Hint: remove the option");
+  VARPULIS_TRY(const ProgramText program, read_rules(path, invocation, session));
+  engine::Compilation compilation = compile(program, sema::Purpose::check, session);
   if (invocation.has("fix")) {
     VARPULIS_TRY(const std::size_t applied, apply_fixes(path, compilation, session));
     session.error.write(fmt::format("applied {} to {}\n", counted(applied, "change"), path));
@@ -109,6 +112,7 @@ Command check_command() {
                       {.name = "partitioning",
                        .summary = "Report the key by which the program can be partitioned, or the operator that "
                                   "prevents it and a rewrite"},
+                      sigma_pipeline_option(),
                       {.name = "fix", .summary = "Apply safe fixes to the file in place"}},
           .failure = "the program has errors, or cannot be read",
           .run = &run};

@@ -1,4 +1,5 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/import_command.h"
 #include "apps/varpulis/cli/service_command.h"
 #include "os/platform.h"
 
@@ -53,7 +54,7 @@ const std::vector<Command>& command_table() {
       {"Run", {run_command, simulate_command, detect_command, demo_command}},
       {"Develop",
        {check_command, test_command, interactive_command, fmt_command, explain_command, infer_command, gen_command,
-        list_command, parse_command}},
+        import_command, list_command, parse_command}},
       {"Analyze",
        {whynot_command, replay_command, compare_command, backtest_command, analyze_command, chaos_command,
         forecast_report_command}},

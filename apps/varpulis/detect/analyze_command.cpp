@@ -66,7 +66,7 @@ std::vector<TableColumn> table_of(const std::vector<Comparison>& comparisons, co
                                       {.heading = "source"}};
   for (const Comparison& each : comparisons) {
     add_row(columns, {upper(each.verdict()), one_line(each.rule), grouped(each.baseline), grouped(each.variant),
-                      one_line(fmt::format("{} ({})", rules.files[each.file].path, each.stream))});
+                      one_line(fmt::format("{} ({})", rules.files[each.file].path_of(each.stream), each.stream))});
   }
   return columns;
 }
@@ -82,7 +82,7 @@ std::string json_of(const std::vector<Comparison>& comparisons, const RuleFiles&
         .set("baseline", each.baseline)
         .set("variant", each.variant)
         .set("stream", each.stream)
-        .set("file", rules.files[each.file].path);
+        .set("file", rules.files[each.file].path_of(each.stream));
   });
   return JsonObject().set("baseline", totals(baseline)).set("variant", totals(variant)).set("rules", list).text() +
          "\n";

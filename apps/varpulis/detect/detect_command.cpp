@@ -13,7 +13,15 @@ constexpr std::size_t alert_table_rows_max = 1000;
 
 std::string details(const detect::Alert& alert) {
   std::string out;
-  for (const auto& [name, value] : alert.fields) {
+  auto fields = alert.fields;
+  if (detect::is_yaml_path(alert.file)) {
+    // The title has its own column, and the event matters more than the metadata of the rule.
+    std::erase_if(fields, [](const auto& field) { return field.first == "title"; });
+    std::ranges::rotate(fields, std::ranges::find_if(fields, [](const auto& field) {
+                          return field.first != "id" && field.first != "author" && field.first != "tags";
+                        }));
+  }
+  for (const auto& [name, value] : fields) {
     if (!out.empty()) out += ", ";
     out += fmt::format("{}: {}", name, data::display(value));
   }
@@ -59,7 +67,8 @@ std::unique_ptr<detect::AlertWriter> writer_of(const Invocation& invocation) {
 std::string counts_table(const RuleFiles& rules, const Detection& detection) {
   std::vector<TableColumn> columns{{.heading = "rule"}, {.heading = "alerts", .is_number = true}, {.heading = "file"}};
   for (const Detection::Count& count : detection.counts()) {
-    add_row(columns, {std::string(count.rule), grouped(count.alerts), one_line(rules.files[count.file].path)});
+    add_row(columns,
+            {std::string(count.rule), grouped(count.alerts), one_line(rules.files[count.file].path_of(count.rule))});
   }
   return text_table(columns, 2);
 }
@@ -126,13 +135,18 @@ Command detect_command() {
           "are independent, so they can "
           "use the same stream names. A single event file is sorted by timestamp; multiple files are merged by "
           "timestamp, preserving the order "
-          "within each file. No connectors are opened.",
+          "within each file. No connectors are opened.\n\n"
+          "Files that end in .yml or .yaml are Sigma rules. Those that cannot be translated are reported and skipped. "
+          "With Sigma rules, every event file is sorted.",
       .examples = {{"run all rules in a directory on one day of events", "varpulis detect -r rules/ monday.jsonl"},
+                   {"run Sigma rules on a directory of Windows event logs", "varpulis detect -r sigma/ logs/"},
                    {"process the alerts as JSON",
                     "varpulis detect -r rules/ -f json monday.jsonl | jq 'select(.severity == \"high\")'"},
                    {"in CI: fail if these events raise an alert",
                     "varpulis detect -r rules/ --fail-on-alert harmless.jsonl"}},
-      .positionals = {{.name = "EVENTS", .summary = "Event files, or - for standard input", .repeated = true}},
+      .positionals = {{.name = "EVENTS",
+                       .summary = "Event files or directories, or - for standard input",
+                       .repeated = true}},
       .options = with_detection_options(std::move(options)),
       .failure =
           "a rule file is invalid, no rules were found, a file cannot be read, or --strict found a malformed record",

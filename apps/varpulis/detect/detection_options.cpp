@@ -4,27 +4,27 @@
 #include "apps/varpulis/input/input_findings.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
-#include "codec/merge.h"
-#include "codec/ordering.h"
+#include "apps/varpulis/input/rule_source.h"
+#include "base/display_width.h"
+#include "detect/log_sources.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::app {
 namespace {
 
-constexpr std::string_view input_format = "input-format";
-
-Result<std::unique_ptr<codec::EventReader>> open_events(const RuleFiles& rules, const std::vector<std::string>& paths, const Invocation& invocation,
-                                                        codec::BadRecords* bad_records, Session& session) {
-  std::vector<codec::ReaderOptions> inputs;
-  for (const std::string& path : paths) {
-    codec::ReaderOptions& input = inputs.emplace_back(reader_options(invocation, path, input_format));
-    for (const detect::RuleFile& file : rules.files) use_declarations(input, *file.plan);
-    input.bad_records = bad_records;
+/// The log sources with the most rules come first.
+std::string idle_rules_summary(const detect::LogSourceReport& report, bool lists_all) {
+  if (report.idle_rules == 0) return {};
+  std::vector<std::pair<std::string, std::size_t>> sources(report.absent.begin(), report.absent.end());
+  std::ranges::sort(
+      sources, [](const auto& a, const auto& b) { return std::tie(b.second, a.first) < std::tie(a.second, b.first); });
+  std::vector<std::string> shown;
+  for (const auto& [name, rules] : sources) {
+    if (lists_all || shown.size() < 5) shown.push_back(fmt::format("{} ({})", one_line(name), grouped(rules)));
   }
-  if (inputs.size() > 1 && !invocation.gave("tie-order")) return codec::open_merged_reader(inputs);
-  codec::OrderingOptions ordering{.temporary_directory = session.temporary_directory()};
-  ordering.note = [&session](std::string_view note) { session.error.write(fmt::format("note: {}\n", note)); };
-  return codec::open_ordered_reader(inputs, ordering);
+  if (shown.size() < sources.size()) shown.push_back(fmt::format("and {} more", sources.size() - shown.size()));
+  return fmt::format("Sigma: {} whose log source never occurred: {}\n", counted(report.idle_rules, "rule"),
+                     fmt::join(shown, ", "));
 }
 
 }  // namespace
@@ -35,14 +35,15 @@ std::vector<Option> with_detection_options(std::vector<Option> own) {
        .letter = 'r',
        .kind = ValueKind::file,
        .value_name = "PATH",
-       .summary = "Rule file, or a directory to search recursively for .vpl files; may be repeated",
+       .summary = "Rule file, or a directory to search recursively for .vpl files and Sigma rules; may be repeated",
        .required = true,
        .repeated = true}};
   const Option skip = {.name = "skip-invalid", .summary = "Skip invalid rule files with a warning instead of failing"};
+  own.push_back(sigma_pipeline_option());
   own.push_back(skip);
   own.push_back(credentials_option());
   own.push_back(equal_times_option());
-  for (std::vector<Option> more : {std::move(own), input_options(input_format), plain_engine_options()}) {
+  for (std::vector<Option> more : {std::move(own), input_options(detection_format_option), plain_engine_options()}) {
     options.insert(options.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
   }
   for (Option& option : options) {
@@ -64,6 +65,10 @@ Result<RuleFiles> rules_of(const Invocation& invocation, Session& session) {
     session.error.write(fmt::format("{}: {} in {}\n", settings.skips_invalid ? "warning: skipped" : "Error",
                                     counted(compilation.diagnostics.count(Severity::error), "error"), path));
   };
+  settings.pipelines = invocation.all("pipeline");
+  settings.translated = [&](const detect::SigmaRules& sigma) {
+    report_untranslated(sigma, invocation.has("verbose"), session);
+  };
   VARPULIS_TRY(RuleFiles rules, load_rule_files(invocation.all("rules"), session.catalog, settings));
   for (const std::string& line : contrary_declarations(rules.files)) session.error.write(fmt::format("warning: {}\n", line));
   return rules;
@@ -80,7 +85,8 @@ Result<std::unique_ptr<DetectionPass>> DetectionPass::open(const RuleFiles& rule
   options.epoch_size = epoch_size_of(invocation, rules.rules(), most);
   std::unique_ptr<DetectionPass> pass(new DetectionPass(rules, options));
   if (keeps_bad_records(invocation)) pass->dead_letters_ = std::make_unique<codec::DeadLetterFile>(invocation.text("dead-letter"));
-  VARPULIS_TRY(pass->reader_, open_events(rules, paths, invocation, pass->dead_letters_.get(), session));
+  VARPULIS_TRY(pass->input_, open_detection_input(rules, paths, invocation, pass->dead_letters_.get(), session));
+  pass->is_verbose_ = invocation.has("verbose");
   return pass;
 }
 
@@ -92,36 +98,49 @@ Result<void> DetectionPass::run(const Detection::AlertUse& use, Session& session
     if (session.out.is_terminal()) line.clear();
     use(alert, file);
   };
-  WarningReader reader(*reader_, session);
+  WarningReader reader(*input_.reader, session);
   const auto pass =
       detection_.run(reader, {.alert = counting,
                               .is_interrupted = [&] { return session.interrupted.load(); },
                               .wants_alerts = [&] { return session.out.is_open(); },
-                              .progress = [&](std::uint64_t read) { line.update(read, reader_->progress()); }});
+                              .progress = [&](std::uint64_t read) { line.update(read, input_.reader->progress()); }});
   line.clear();
   seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   const Result<void> closed = dead_letters_ ? dead_letters_->close() : Result<void>();
   if (!pass) return pass.error();
   events_ = pass->events;
+  if (input_.is_decoded_twice) events_ = sigma_events();
   if (pass->interrupted)
     session.error.write(
         "Interrupted: the remaining input was skipped, and open windows and partial matches were closed\n");
   return closed;
 }
 
+std::uint64_t DetectionPass::sigma_events() const {
+  const auto file = std::ranges::find_if(rules_.files, &is_sigma_program);
+  return detection_.statistics(static_cast<std::size_t>(file - rules_.files.begin())).streams.front().rows_in;
+}
+
 void DetectionPass::write_summary(std::vector<std::string> losses, Session& session) const {
-  InputFindings().tell(*reader_, session);
+  InputFindings().tell(*input_.reader, session);
   for (const std::string& line : detection_.warnings()) session.error.write(fmt::format("warning: {}\n", line));
   RunSummary summary;
   summary.events = events_;
   summary.outputs = alerts_;
   summary.output_word = "alert";
-  summary.read = reader_->counts();
+  summary.read = input_.reader->counts();
   if (dead_letters_ && dead_letters_->written() > 0) summary.dead_letter_file = dead_letters_->path();
   summary.losses = detection_.losses();
   summary.losses.insert(summary.losses.end(), std::make_move_iterator(losses.begin()), std::make_move_iterator(losses.end()));
   if (session.error.is_terminal()) summary.seconds = seconds_;
   session.error.write(summary_text(summary));
+  if (input_.is_decoded_twice && summary.read.bad_records > 0)
+    session.error.write(
+        "note: Sigma rules and VPL rules decode the input separately, and bad records count for each\n");
+  if (!rules_.sigma.empty()) session.error.write(translation_summary(rules_.sigma));
+  if (rules_.sigma.rules.empty()) return;
+  const auto report = detect::report_log_sources(rules_.sigma.rules, detection_.statistics(rules_.files.size() - 1));
+  session.error.write(idle_rules_summary(report, is_verbose_));
 }
 
 }  // namespace varpulis::app

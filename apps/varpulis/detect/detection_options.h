@@ -1,5 +1,6 @@
 #pragma once
 // What detect and analyze share: rules, the events they look at, and the summary of a pass.
+#include "apps/varpulis/detect/detection_input.h"
 #include "apps/varpulis/run/run_options.h"
 #include "detect/detection.h"
 
@@ -28,10 +29,14 @@ class DetectionPass {
   void write_summary(std::vector<std::string> losses, Session& session) const;
 
  private:
-  DetectionPass(const RuleFiles& rules, const Detection::Options& options) : detection_(rules.files, options) {}
+  DetectionPass(const RuleFiles& rules, const Detection::Options& options)
+      : rules_(rules), detection_(rules.files, options) {}
+  [[nodiscard]] std::uint64_t sigma_events() const;
 
+  const RuleFiles& rules_;
+  bool is_verbose_ = false;
   std::unique_ptr<codec::DeadLetterFile> dead_letters_;  // null: none is asked for
-  std::unique_ptr<codec::EventReader> reader_;
+  DetectionInput input_;
   Detection detection_;
   std::uint64_t events_ = 0, alerts_ = 0;
   double seconds_ = 0;

@@ -2,6 +2,7 @@
 
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/remote/group_file.h"
 #include "apps/varpulis/remote/history_upload.h"
 #include "apps/varpulis/remote/partition_options.h"
@@ -47,7 +48,8 @@ Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, co
 /// `history_summary` is set with --backfill.
 Result<Deployed> deploy_file(const Invocation& invocation, const std::string& path, std::string& history_summary,
                              Session& session) {
-  VARPULIS_TRY(const RemoteText text, RemoteText::read(path, session));
+  VARPULIS_TRY(const ProgramText program, read_rules(path, invocation, session));
+  VARPULIS_TRY(const RemoteText text, RemoteText::of(program, session));
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   if (!invocation.has("backfill")) return deploy(invocation, text, remote, nullptr, session);
   // The declarations determine how the files are read.
@@ -82,6 +84,8 @@ int deploy_as_group(const Invocation& invocation, const std::string& path, Sessi
         session,
         "--backfill does not apply to a group. Hint: deploy without --backfill, then send the history to POST "
         "/api/v1/cluster/pipeline-groups/ID/inject-batch; or deploy each pipeline separately with --backfill");
+  if (invocation.gave("pipeline"))
+    return usage_error(session, "--pipeline does not apply to a group. Hint: remove the option");
   if (!partition_settings(invocation).empty())
     return usage_error(session, "partition options do not apply to a group. Hint: set `replicas` in the group file");
   const Result<std::string> report = deploy_group_file(invocation, path, session);
@@ -102,7 +106,7 @@ int run(const Invocation& invocation, Session& session) {
     if (invocation.gave(option.name) && !invocation.has("backfill"))
       return usage_error(session, fmt::format("--{} requires --backfill", option.name));
   }
-  if (is_group_file(path)) return deploy_as_group(invocation, path, session);
+  if (is_group_file(path) && !has_sigma_rules(path)) return deploy_as_group(invocation, path, session);
   std::string history;
   const Result<Deployed> deployed = deploy_file(invocation, path, history, session);
   if (!deployed) return fail(session, fmt::format("Deploy failed: {}", deployed.error().message()));
@@ -124,7 +128,8 @@ Command deploy_command() {
       .description =
           "If a pipeline with the same name exists, the new version replaces it and preserves all compatible state. "
           "Imported files are uploaded "
-          "with the program. A .yaml, .yml or .json file describes a group of pipelines and their routes. "
+          "with the program. A file or directory of Sigma rules becomes one pipeline. Any other .yaml, .yml or .json "
+          "file describes a group of pipelines and their routes. "
           "The options from --format on describe the files of --backfill.",
       .examples = {{"deploy or update a program", "varpulis deploy rules.vpl"},
                    {"deploy under a different name", "varpulis deploy -f rules.vpl -n plant"}},
@@ -135,6 +140,7 @@ Command deploy_command() {
             .kind = ValueKind::file,
             .summary = "Program file, as an alternative to the argument"},
            text_option("name", "NAME", "Pipeline name. Default: the file name without .vpl").or_letter('n'),
+           sigma_pipeline_option(),
            {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"}}))),
       .failure = "the program has errors, or the server rejected it",
       .run = &run};

@@ -20,7 +20,12 @@ vpl::TextStyle style(bool is_colored) { return {.layout = vpl::TextLayout::check
 
 Result<RemoteText> RemoteText::read(const std::string& path, Session& session) {
   VARPULIS_TRY(std::string text, read_program(path));
-  engine::Compilation compilation = compile({.name = path, .text = std::move(text)}, sema::Purpose::check, session);
+  return of({.name = path, .text = std::move(text)}, session);
+}
+
+Result<RemoteText> RemoteText::of(const ProgramText& program, Session& session) {
+  const std::string& path = program.name;
+  engine::Compilation compilation = compile(program, sema::Purpose::check, session);
   Diagnostics imports;
   for (const Diagnostic& each : compilation.diagnostics.all()) {
     if (is_about_import(each)) imports.add(each);

@@ -15,6 +15,7 @@ class RemoteText {
   /// Reads the program and what it imports. Mistakes are left to the server, which may know another release of the language; only imports that cannot be
   /// followed are an error here, and are printed.
   [[nodiscard]] static Result<RemoteText> read(const std::string& path, Session& session);
+  [[nodiscard]] static Result<RemoteText> of(const ProgramText& program, Session& session);
 
   [[nodiscard]] const std::string& text() const { return text_; }
   [[nodiscard]] const std::string& path() const { return path_; }

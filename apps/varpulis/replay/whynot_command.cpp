@@ -1,6 +1,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/run_options.h"
 #include "base/digits.h"
 #include "codec/ordering.h"
@@ -49,7 +50,8 @@ Result<int> run(const Invocation& given, Session& session) {
   }
   if (invocation.has("span")) question.span = invocation.duration_ns("span");
   const std::string path = invocation.text("events");
-  const bool is_recorded = replay::names_recording(invocation.positionals[0]);
+  const bool is_recorded =
+      replay::names_recording(invocation.positionals[0]) && !has_sigma_rules(invocation.positionals[0]);
   if (path.empty() != is_recorded || path == "-")
     return usage_error(
         session,
@@ -57,13 +59,15 @@ Result<int> run(const Invocation& given, Session& session) {
         : path.empty() ? "no events specified. Hint: add --events FILE, or pass a recording instead of the program"
                        : "--events cannot be standard input, because the events are read several times. Hint: save "
                          "them to a file first");
+  if (is_recorded && invocation.gave("pipeline"))
+    return usage_error(session, "--pipeline does not apply to a recording. Hint: remove the option");
   std::unique_ptr<replay::Recording> recording;
   ProgramText program{.name = invocation.positionals[0], .text = {}};
   if (is_recorded) {
     VARPULIS_TRY(recording, load_recording(program.name, invocation, session));
     program = recording->program_without_state();
   } else {
-    VARPULIS_TRY(program.text, read_program(program.name));
+    VARPULIS_TRY(program, read_rules(program.name, invocation, session));
   }
   if (!load(program, sema::Purpose::simulate, session)) return exit_failed;
 
@@ -101,6 +105,7 @@ Command whynot_command() {
        .value_name = "STREAM",
        .summary = "The stream that was expected to match",
        .required = true},
+      sigma_pipeline_option(),
       {.name = "events",
        .letter = 'e',
        .kind = ValueKind::file,

@@ -1,4 +1,5 @@
 // A changed program takes the place of the one that runs, or of the one that ran before a crash.
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/program_run.h"
 #include "apps/varpulis/text/program_changes.h"
 #include "base/digits.h"
@@ -9,14 +10,14 @@ Result<void> ProgramRun::take_over_changes() {
   if (instance_->change_waits_until()) return {};
   const bool is_asked = hung_up_ != nullptr && hung_up_->exchange(false);
   if (!(watch_ && watch_->has_changed()) && !is_asked) return {};
-  const Result<ProgramText> next = program_of(invocation_);
+  const Result<ProgramText> next = program_of(invocation_, session_);
   if (!next) {
     // Unless a person has asked, a file that is not there for a moment is no change.
-    if (is_asked)
+    if (is_asked || has_sigma_rules(invocation_.text("file")))
       tell(fmt::format("cannot reload the program; the previous version keeps running: {}", next.error().message()));
     return {};
   }
-  if (watch_) watch_->watch(files_of(*next, session_));
+  if (watch_) watch_->watch(watched_files(*next, invocation_, session_));
   const Result<void> done = take_over(*next);
   VARPULIS_CHECK(instance_->check());
   if (!done) {

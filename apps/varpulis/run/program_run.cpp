@@ -4,6 +4,7 @@
 
 #include "apps/varpulis/input/history_files.h"
 #include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/statistics_table.h"
 #include "live/backfill.h"
@@ -28,10 +29,9 @@ std::string short_name(const ProgramText& program) { return std::filesystem::pat
 
 }  // namespace
 
-Result<ProgramText> program_of(const Invocation& invocation) {
+Result<ProgramText> program_of(const Invocation& invocation, Session& session) {
   if (invocation.has("expr")) return ProgramText{.name = "<expr>", .text = invocation.text("expr")};
-  VARPULIS_TRY(std::string text, read_program(invocation.text("file")));
-  return ProgramText{.name = invocation.text("file"), .text = std::move(text)};
+  return read_rules(invocation.text("file"), invocation, session);
 }
 
 ProgramRun::ProgramRun(const Invocation& invocation, ProgramText program, std::shared_ptr<const plan::Plan> plan,
@@ -75,7 +75,7 @@ Result<void> ProgramRun::open() {
   VARPULIS_CHECK(open_input_into(options));
   VARPULIS_TRY(instance_, open_instance(plan_, results, *console_, std::move(options)));
   watch_crashes();
-  if (invocation_.has("watch")) watch_.emplace(files_of(program_, session_));
+  if (invocation_.has("watch")) watch_.emplace(watched_files(program_, invocation_, session_));
   if (metrics_) metrics_->give(numbers());
   return {};
 }

@@ -21,7 +21,7 @@
 namespace varpulis::app {
 
 /// The program of --file or --expr.
-[[nodiscard]] Result<ProgramText> program_of(const Invocation& invocation);
+[[nodiscard]] Result<ProgramText> program_of(const Invocation& invocation, Session& session);
 
 class ProgramRun {
  public:

@@ -3,6 +3,7 @@
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/input/history_files.h"
 #include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/program_run.h"
 #include "os/terminal.h"
 
@@ -15,6 +16,8 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     return exit_usage;
   };
   if (invocation.has("expr") && invocation.gave("file")) return misused("--file and --expr cannot be used together");
+  if (invocation.has("expr") && invocation.gave("pipeline"))
+    return misused("--pipeline and --expr cannot be used together");
   for (const std::string_view other : {"expr", "report"}) {
     if (invocation.has("watch") && invocation.has(other))
       return misused(fmt::format("--watch and --{} cannot be used together", other));
@@ -33,7 +36,7 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     if (const Result<void> address = MetricsServer::check_address(invocation.text("metrics")); !address)
       return misused(address.error().message());
   }
-  Result<ProgramText> program = program_of(invocation);
+  Result<ProgramText> program = program_of(invocation, terminal);
   if (!program) return fail(terminal, program.error());
   std::string findings;
   auto plan = load(*program, sema::Purpose::run, terminal, &findings, wants_matches(invocation));
@@ -58,7 +61,7 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
 int run(const Invocation& invocation, Session& session) {
   if (invocation.has("expr") || invocation.has("file")) return run_program_of(invocation, session);
   const std::vector<std::string>& files = invocation.positionals;
-  if (!files.empty() && files.front().ends_with(".vpl")) {
+  if (!files.empty() && (files.front().ends_with(".vpl") || has_sigma_rules(files.front()))) {
     Invocation with_program = invocation;
     with_program.set("file", files.front());
     with_program.positionals.erase(with_program.positionals.begin());
@@ -82,7 +85,12 @@ int run(const Invocation& invocation, Session& session) {
 
 Command run_command() {
   std::vector<Option> options = {
-      {.name = "file", .letter = 'f', .kind = ValueKind::file, .value_name = "FILE", .summary = "Program file"},
+      {.name = "file",
+       .letter = 'f',
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "Program file, or a file or directory of Sigma rules"},
+      sigma_pipeline_option(),
       {.name = "expr",
        .aliases = {"code"},
        .letter = 'e',
@@ -140,7 +148,7 @@ Command run_command() {
           .positionals = {{.name = "EVENTS",
                            .summary = "Event files, or - for standard input (the default). Without --file or --expr, "
                                       "the first file is the program if "
-                                      "its name ends in .vpl",
+                                      "its name ends in .vpl or it holds Sigma rules",
                            .repeated = true}},
           .options = with_run_options(with_backfill_options(std::move(options))),
           .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",

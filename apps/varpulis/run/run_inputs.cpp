@@ -3,6 +3,7 @@
 #include "apps/varpulis/input/input_options.h"
 #include "codec/merge.h"
 #include "codec/ordering.h"
+#include "codec/sigma_input.h"
 #include "live/row_filters.h"
 
 namespace varpulis::app {
@@ -24,6 +25,16 @@ bool observes_all_events(const Invocation& invocation) {
   static constexpr std::string_view observers[] = {"watch", "record", "metrics",    "stats",         "report",
                                                    "html",  "svg",    "provenance", "checkpoint-dir"};
   return std::ranges::any_of(observers, [&invocation](std::string_view option) { return invocation.has(option); });
+}
+
+void warn_of_hidden_types(const plan::Plan& plan, const Session& session) {
+  for (const std::string& type : plan.projection.types()) {
+    if (type == codec::sigma_event_type || type.starts_with("Timer_")) continue;
+    session.error.write(
+        fmt::format("warning: all records are read as {0}, so streams that read {1} receive none. "
+                    "Hint: read {0} there too, or use `varpulis detect`\n",
+                    codec::sigma_event_type, type));
+  }
 }
 
 }  // namespace
@@ -53,6 +64,7 @@ Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocat
     inputs.back().idle_wait_ms = idle_wait_ms;
     if (!wait_for_input(session)) inputs.back().text = "";
   }
+  if (codec::reads_sigma_events(inputs[0].decode)) warn_of_hidden_types(plan, session);
   if (invocation.text("order") == "time")
     return codec::open_ordered_reader(inputs, {.temporary_directory = session.temporary_directory()});
   if (inputs.size() == 1) return codec::open_reader(inputs[0]);

@@ -1,4 +1,5 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/verify/compared_versions.h"
 #include "compare/render.h"
@@ -10,9 +11,9 @@ namespace {
 
 /// Empty: they go together.
 std::string_view misuse_of_compare(const std::vector<std::string>& files) {
-  if (replay::names_recording(files[1]))
+  if (replay::names_recording(files[1]) && !has_sigma_rules(files[1]))
     return "NEW must be a program file, got a recording. Hint: pass the recording as OLD or as EVENTS";
-  if (replay::names_recording(files[0]))
+  if (replay::names_recording(files[0]) && !has_sigma_rules(files[0]))
     return files.size() > 2 ? "event files cannot be used with a recording, which contains its own events. Hint: omit "
                               "the event files"
                             : "";
@@ -57,6 +58,7 @@ Result<int> run_compare(const Invocation& invocation, Session& session) {
 Command compare_command() {
   std::vector<Option> options = {
       format_option("Output format", {"text", "json"}),
+      sigma_pipeline_option(),
       {.name = "html", .kind = ValueKind::file, .summary = "Also write a self-contained HTML report"},
       {.name = "fail-on",
        .kind = ValueKind::choice,

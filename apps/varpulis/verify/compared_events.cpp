@@ -4,6 +4,7 @@
 
 #include "apps/varpulis/input/absent_types.h"
 #include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/run_options.h"
 #include "base/digits.h"
 #include "codec/merge.h"
@@ -106,10 +107,10 @@ Result<void> ComparedEvents::open_recording(const std::string& path) {
 
 Result<whynot::Case> ComparedEvents::program(const std::string& path) {
   ProgramText text{.name = path, .text = {}};
-  if (recording_ && replay::names_recording(path)) {
+  if (recording_ && replay::names_recording(path) && !has_sigma_rules(path)) {
     text = recording_->program();
   } else {
-    VARPULIS_TRY(text.text, read_program(path));
+    VARPULIS_TRY(text, read_rules(path, invocation_, session_));
     if (recording_) text.answers = recording_->answers();
   }
   const std::shared_ptr<const plan::Plan> plan = load(text, sema::Purpose::simulate, session_);

@@ -17,7 +17,7 @@ packages_of() {
     services) echo python3 "$(plugin_packages services)" mosquitto mosquitto-clients openssl ;;
     test)
       echo "$(packages_of services)" git curl jq iproute2 libgtest-dev libgmock-dev python3-aiosmtpd python3-websocket python3-yaml python3-cryptography \
-        python3-pip prometheus prometheus-alertmanager neovim libfaketime mount nftables systemd tzdata util-linux
+        python3-pip prometheus prometheus-alertmanager neovim libevtx-dev libfaketime mount nftables systemd tzdata util-linux
       # A machine has one log daemon: apt would remove the one that is there.
       if ! dpkg-query -W -f '${db:Status-Status} ${Provides}\n' 2>/dev/null | grep -q '^installed .*system-log-daemon'; then echo syslog-ng-core; fi
       packages_of browser ;;

@@ -1,0 +1,120 @@
+#include "apps/varpulis/input/rule_source.h"
+
+#include <filesystem>
+
+#include "base/display_width.h"
+#include "data/to_json.h"
+#include "detect/rule_files.h"
+#include "detect/sigma_rules.h"
+#include "os/file_system.h"
+
+namespace varpulis::app {
+
+Option sigma_pipeline_option() {
+  return {.name = "pipeline",
+          .kind = ValueKind::file,
+          .summary = "pySigma processing pipeline that maps the log sources and fields of Sigma rules; may be repeated",
+          .repeated = true};
+}
+
+#ifdef VARPULIS_DEMO  // built without the translator, to start sooner
+
+bool has_sigma_rules(const std::string& /*path*/) { return false; }
+
+Result<ProgramText> read_rules(const std::string& path, const Invocation& invocation, Session& /*session*/) {
+  if (invocation.has("pipeline") || path.ends_with(".yml") || path.ends_with(".yaml"))
+    return Error(ErrorCode::unsupported, "the demo build cannot run Sigma rules. Hint: use `./dev build --release`");
+  VARPULIS_TRY(std::string text, read_program(path));
+  return ProgramText{.name = path, .text = std::move(text)};
+}
+
+std::vector<std::string> watched_files(const ProgramText& program, const Invocation& /*invocation*/,
+                                       const Session& session) {
+  return files_of(program, session);
+}
+
+#else
+
+namespace {
+
+bool may_hold_sigma(const std::string& path) {
+  return detect::is_yaml_path(path) || os::status(path).value.is_directory;
+}
+
+/// Imports are relative to the parent of the program's name, which is the directory itself.
+Result<std::string> vpl_imports(const std::filesystem::path& directory) {
+  VARPULIS_TRY(const std::vector<std::string> files, detect::rule_files_at(directory.string()));
+  std::string text;
+  for (const std::string& file : files) {
+    if (!file.ends_with(detect::rule_extension)) continue;
+    const auto relative = directory.filename() / std::filesystem::path(file).lexically_relative(directory);
+    text += fmt::format("import {}\n", data::to_json(data::Value::text(relative.generic_string())));
+  }
+  return text;
+}
+
+}  // namespace
+
+bool has_sigma_rules(const std::string& path) {
+  const Result<std::vector<std::string>> files = detect::yaml_files_at({path});
+  return files && std::ranges::any_of(*files, [](const std::string& file) {
+           const Result<std::string> text = read_program(file);
+           return text && detect::looks_like_sigma(*text);
+         });
+}
+
+Result<ProgramText> read_rules(const std::string& path, const Invocation& invocation, Session& session) {
+  detect::SigmaRules sigma;
+  if (may_hold_sigma(path) || invocation.has("pipeline")) {
+    VARPULIS_TRY(sigma, detect::read_sigma_rules({path}, invocation.all("pipeline")));
+  }
+  if (sigma.empty()) {
+    VARPULIS_TRY(std::string text, read_program(path));
+    return ProgramText{.name = path, .text = std::move(text)};
+  }
+  report_untranslated(sigma, false, session);
+  if (sigma.rules.empty())
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("no Sigma rule in {} could be translated. Hint: see the warnings above", path));
+  session.error.write(translation_summary(sigma));
+  std::filesystem::path name(path);
+  if (!name.has_filename()) name = name.parent_path();
+  VARPULIS_TRY(const std::string imports, vpl_imports(name));
+  return ProgramText{.name = name.generic_string(), .text = imports + sigma.program()};
+}
+
+std::vector<std::string> watched_files(const ProgramText& program, const Invocation& invocation,
+                                       const Session& session) {
+  std::vector<std::string> files = files_of(program, session);
+  std::ranges::copy(invocation.all("pipeline"), std::back_inserter(files));
+  // If the rules have become unreadable, the next reload reports it.
+  if (const auto rules = detect::yaml_files_at({program.name})) std::ranges::copy(*rules, std::back_inserter(files));
+  return files;
+}
+
+void report_untranslated(const detect::SigmaRules& sigma, bool lists_all, Session& session) {
+  const std::size_t total = sigma.rejections.size(), shown = lists_all ? total : std::min<std::size_t>(total, 10);
+  for (const sigma::Rejection& each : std::span(sigma.rejections).first(shown)) {
+    const std::string title = each.title.empty() ? "" : fmt::format(" ({})", each.title);
+    session.error.write(one_line(fmt::format("warning: {}{} was not translated: {}", each.file, title, each.reason)) +
+                        "\n");
+  }
+  if (shown < total)
+    session.error.write(fmt::format("warning: {} not translated. Hint: `varpulis import sigma` lists all\n",
+                                    counted(total - shown, "more rule")));
+  if (!lists_all || sigma.empty()) return;
+  for (const std::string& file : sigma.other_files)
+    session.error.write(fmt::format("note: {} is not a Sigma rule and was ignored\n", one_line(file)));
+}
+
+std::string translation_summary(const detect::SigmaRules& sigma) {
+  std::string text = fmt::format("Sigma: {} translated, {} not translated", counted(sigma.rules.size(), "rule"),
+                                 grouped(sigma.rejections.size()));
+  if (!sigma.other_files.empty())
+    text += fmt::format(", {} ignored", counted(sigma.other_files.size(), "other YAML file"));
+  return text + "\n";
+}
+
+#endif
+
+}  // namespace varpulis::app

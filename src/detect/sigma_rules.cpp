@@ -1,0 +1,70 @@
+#include "detect/sigma_rules.h"
+
+#include <filesystem>
+#include <set>
+
+#include "codec/sigma_input.h"
+#include "codec/utf8.h"
+#include "detect/rule_files.h"
+#include "live/program_text.h"
+
+namespace varpulis::detect {
+
+bool is_yaml_path(std::string_view path) { return path.ends_with(".yml") || path.ends_with(".yaml"); }
+
+bool looks_like_sigma(std::string_view text) {
+  text = codec::without_byte_order_mark(text);
+  const auto has = [text](std::string_view part) { return text.find(part) != std::string_view::npos; };
+  for (const std::string_view key : {"\nlogsource:", "\ndetection:", "\ncorrelation:"}) {
+    if (has(key) || text.starts_with(key.substr(1))) return true;
+  }
+  // Indented, or in flow style.
+  return has("title") &&
+         ((has("logsource") && has("condition") && !has("transformations")) || (has("correlation") && has("timespan")));
+}
+
+std::string SigmaRules::program() const {
+  std::string text;
+  for (const sigma::Rule& rule : rules) text.append(rule.vpl).append("\n");
+  return text;
+}
+
+Result<std::vector<std::string>> yaml_files_at(const std::vector<std::string>& paths) {
+  std::vector<std::string> found;
+  std::set<std::filesystem::path> seen;
+  for (const std::string& path : paths) {
+    VARPULIS_TRY(std::vector<std::string> files, rule_files_at(path, &is_yaml_path));
+    for (std::string& file : files) {
+      std::error_code unresolved;
+      if (is_yaml_path(file) && (seen.insert(std::filesystem::canonical(file, unresolved)).second || unresolved))
+        found.push_back(std::move(file));
+    }
+  }
+  return found;
+}
+
+Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths, const std::vector<std::string>& pipelines) {
+  SigmaRules result;
+  std::vector<sigma::SourceFile> sources;
+  VARPULIS_TRY(const std::vector<std::string> files, yaml_files_at(paths));
+  for (const std::string& file : files) {
+    VARPULIS_TRY(std::string text, live::read_program(file));
+    if (looks_like_sigma(text) || std::ranges::count(paths, file) > 0) sources.push_back({file, std::move(text)});
+    else result.other_files.push_back(file);
+  }
+  if (sources.empty() && pipelines.empty()) return result;
+  if (sources.empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("--pipeline applies to Sigma rules, and there are none in {}. Hint: remove the option",
+                             fmt::join(paths, ", ")));
+  sigma::Options options;
+  options.event_type = codec::sigma_event_type;
+  for (const std::string& pipeline : pipelines) {
+    VARPULIS_TRY(std::string text, live::read_program(pipeline));
+    options.pipelines.push_back({pipeline, std::move(text)});
+  }
+  VARPULIS_TRY(static_cast<sigma::Translation&>(result), sigma::translate(sources, options));
+  return result;
+}
+
+}  // namespace varpulis::detect

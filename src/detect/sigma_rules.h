@@ -1,0 +1,31 @@
+#pragma once
+// Sigma rules on disk, translated to VPL.
+#include <string>
+#include <vector>
+
+#include "sigma/translate.h"
+
+namespace varpulis::detect {
+
+[[nodiscard]] bool is_yaml_path(std::string_view path);
+/// Whether a YAML text is meant as a rule, a correlation or a filter, even if it is malformed.
+[[nodiscard]] bool looks_like_sigma(std::string_view text);
+
+struct SigmaRules : sigma::Translation {
+  std::vector<std::string> other_files;  // YAML files in the directories that are not Sigma
+
+  /// Whether no Sigma file was found.
+  [[nodiscard]] bool empty() const { return rules.empty() && rejections.empty(); }
+  /// All rules as one program.
+  [[nodiscard]] std::string program() const;
+};
+
+/// The YAML files among the paths, and below those that are directories. Each is listed once.
+[[nodiscard]] Result<std::vector<std::string>> yaml_files_at(const std::vector<std::string>& paths);
+
+/// Translates those files together, so that correlations and filters can refer to any rule. Fails if a file cannot be
+/// read, if a pipeline is invalid, or if there are pipelines but no Sigma files.
+[[nodiscard]] Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths,
+                                                  const std::vector<std::string>& pipelines);
+
+}  // namespace varpulis::detect

@@ -1,0 +1,149 @@
+#include "formats/windows/event_json.h"
+
+#include "codec/padding.h"
+
+namespace varpulis::formats::windows {
+
+EventJsonReader::EventJsonReader(const codec::DecodeOptions& options, FlatEvent& event)
+    : options_(options), event_(event), scanner_(options.limits, counts_) {
+  for (const std::string_view name : {"Event", "System", "EventData", "UserData", "winlog", "_source"}) {
+    if (std::ranges::count(options.names_read, name) > 0) kept_sections_.push_back(name);
+  }
+}
+
+std::string_view EventJsonReader::read(std::string_view json, codec::ReadCounts& counts) {
+  buffer_ = json;
+  for (std::size_t at = json.find('\n'); at != std::string_view::npos; at = json.find('\n', at + 1)) buffer_[at] = ' ';
+  codec::pad(buffer_);
+  scanner_.at = buffer_.data();
+  counts_ = {};
+  if (!take('{')) return "expected a JSON object or an Event element";
+  if (!object(Section::top, {}, 0)) return scanner_.error();
+  counts = counts_;
+  return event_.is_satisfied() || take('\n') ? "" : "invalid JSON: unexpected text after the object";
+}
+
+bool EventJsonReader::take(char c) {
+  scanner_.skip_space();
+  if (*scanner_.at != c) return false;
+  ++scanner_.at;
+  return true;
+}
+
+bool EventJsonReader::string(std::string_view& text) {
+  char* const begin = buffer_.data() + (scanner_.at - buffer_.data());
+  codec::JsonScanner::Text scanned;
+  if (!scanner_.text(scanned)) return false;
+  if (!scanned.in_input) std::memcpy(begin, scanned.view.data(), scanned.view.size());
+  text = {begin, scanned.view.size()};
+  return true;
+}
+
+bool EventJsonReader::value(Section section, std::string_view name, std::size_t depth) {
+  std::string_view text;
+  if (take('"')) {
+    if (!string(text)) return false;
+  } else if (depth > options_.limits.depth_max) {
+    return scanner_.fail("the event is nested too deeply");
+  } else if (take('{')) {
+    return object(section, name, depth + 1);
+  } else if (take('[')) {
+    return array(section, name, depth + 1);
+  } else {
+    const char* const begin = scanner_.at;
+    if (!scanner_.skip_value()) return false;
+    if (*begin == 'n' && (section != Section::data || name.empty())) return true;
+    text = {begin, *begin == 'n' ? begin : scanner_.at};  // evtx_dump writes an empty element as null
+  }
+  add_scalar(section, name, text);
+  return true;
+}
+
+bool EventJsonReader::object(Section section, std::string_view name, std::size_t depth) {
+  if (take('}')) return true;
+  // Converters from XML write an item as {"@Name": "Image", "#text": "..."}, in either order.
+  const bool is_item = section == Section::data && name == "Data";
+  const std::size_t first_item = event_.item_count();
+  std::string_view item_name;
+  do {
+    std::string_view key;
+    if (!take('"')) return scanner_.fail("invalid JSON: expected a name in quotes");
+    if (!string(key)) return false;
+    if (!take(':')) return scanner_.fail("invalid JSON: expected ':'");
+    if (is_item && (key == "@Name" || key == "Name") && take('"')) {
+      if (!string(item_name)) return false;
+    } else if (!member(section, key == "#text" ? name : key, depth)) {
+      return false;
+    }
+    if (event_.is_satisfied()) return true;
+  } while (take(','));
+  if (!item_name.empty()) event_.name_item(first_item, item_name);
+  return take('}') || scanner_.fail("invalid JSON: expected ',' or '}'");
+}
+
+bool EventJsonReader::array(Section section, std::string_view name, std::size_t depth) {
+  if (take(']')) return true;
+  do {
+    if (!value(section, name, depth)) return false;
+    if (event_.is_satisfied()) return true;
+  } while (take(','));
+  return take(']') || scanner_.fail("invalid JSON: expected ',' or ']'");
+}
+
+bool EventJsonReader::member(Section section, std::string_view name, std::size_t depth) {
+  scanner_.skip_space();
+  if (section == Section::top) return top_member(name, depth);
+  if (name.starts_with('@')) name.remove_prefix(1);
+  if (section == Section::data) {
+    if (name.starts_with("xmlns")) return scanner_.skip_value();
+    if (*scanner_.at == '[' && name != "Data") return keep_value(name);
+    if (name == "#attributes") section = Section::data_attributes;
+  } else if (section == Section::winlog) {
+    if (name == "event_data" || name == "user_data") return value(Section::data, {}, depth);
+    if (*scanner_.at == '{' && name != "process" && name != "thread" && name != "user") return scanner_.skip_value();
+  }
+  return value(section, name, depth);
+}
+
+bool EventJsonReader::top_member(std::string_view name, std::size_t depth) {
+  const char* const begin = scanner_.at;
+  if (*begin != '{' && *begin != '[' && *begin != 'n') return value(Section::top, name, depth);
+  static constexpr std::pair<std::string_view, Section> sections[] = {
+      {"Event", Section::top},           {"System", Section::system},
+      {"EventData", Section::data},      {"UserData", Section::data},
+      {"winlog", Section::winlog},       {"RenderingInfo", Section::rendering},
+      {"#attributes", Section::ignored}, {"Event_attributes", Section::ignored},
+      {"_source", Section::top},         {"EventData_attributes", Section::ignored}};
+  const auto* const found = std::ranges::find(sections, name, &std::pair<std::string_view, Section>::first);
+  if (found == std::end(sections) || (*begin == '[' && found->second != Section::data)) return keep_value(name);
+  if (std::ranges::count(kept_sections_, name) > 0 && !keep_value(name)) return false;
+  scanner_.at = begin;
+  return value(found->second, {}, depth);
+}
+
+bool EventJsonReader::keep_value(std::string_view name) {
+  data::Value kept;
+  if (!scanner_.value(kept, 1)) return false;
+  event_.add_value(name, std::move(kept));
+  return true;
+}
+
+void EventJsonReader::add_scalar(Section section, std::string_view name, std::string_view text) {
+  switch (section) {
+    case Section::data: return event_.add_item(name, text);
+    case Section::system: return event_.set(name == "TimeCreated" ? SystemField::time : system_field(name), text);
+    case Section::winlog: return event_.set(winlog_field(name), text);
+    case Section::rendering: return event_.set(name == "Message" ? SystemField::message : SystemField::none, text);
+    case Section::data_attributes:
+      if (name != "Name" && !name.starts_with("xmlns")) event_.add_item(name, text);
+      return;
+    case Section::ignored: return;
+    case Section::top: break;
+  }
+  if (const SystemField field = flat_field(name); field != SystemField::none) return event_.set(field, text);
+  // The member stays, because it may be an item that only has the same name.
+  if (const SystemField field = nxlog_field(name); event_.get(field).empty()) event_.set(field, text);
+  event_.add_item(name, text);
+}
+
+}  // namespace varpulis::formats::windows

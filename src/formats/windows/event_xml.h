@@ -1,0 +1,10 @@
+#pragma once
+#include "formats/windows/event.h"
+
+namespace varpulis::formats::windows {
+
+/// Reads one `Event` element. Returns why it is invalid, or nothing. `record` keeps decoded text.
+/// Windows writes control characters that XML forbids, so a conforming parser would lose such events.
+[[nodiscard]] std::string_view read_event_xml(std::string_view xml, FlatEvent& event, codec::LogRecord& record);
+
+}  // namespace varpulis::formats::windows
