@@ -1,12 +1,13 @@
 #include "detect/sigma_rules.h"
 
-#include <filesystem>
+#include <algorithm>
 #include <set>
 
 #include "codec/sigma_input.h"
 #include "codec/utf8.h"
 #include "detect/rule_files.h"
 #include "live/program_text.h"
+#include "os/path.h"
 
 namespace varpulis::detect {
 
@@ -31,13 +32,13 @@ std::string SigmaRules::program() const {
 
 Result<std::vector<std::string>> yaml_files_at(const std::vector<std::string>& paths) {
   std::vector<std::string> found;
-  std::set<std::filesystem::path> seen;
+  std::set<std::string> seen;
   for (const std::string& path : paths) {
     VARPULIS_TRY(std::vector<std::string> files, rule_files_at(path, &is_yaml_path));
     for (std::string& file : files) {
-      std::error_code unresolved;
-      if (is_yaml_path(file) && (seen.insert(std::filesystem::canonical(file, unresolved)).second || unresolved))
-        found.push_back(std::move(file));
+      if (!is_yaml_path(file)) continue;
+      const std::string resolved = os::resolved_path(file);
+      if (resolved.empty() || seen.insert(resolved).second) found.push_back(std::move(file));
     }
   }
   return found;

@@ -10,6 +10,7 @@
 #include "base/display_width.h"
 #include "detect/sigma_rules.h"
 #include "os/file.h"
+#include "os/path.h"
 
 namespace varpulis::app {
 namespace {
@@ -41,12 +42,14 @@ class ImportedNames {
 Result<void> write_imported(const std::filesystem::path& path, std::string_view text) {
   std::error_code error;
   std::filesystem::create_directories(path.parent_path(), error);
-  if (error) return os::file_error("create", path.parent_path().string(), error);
+  if (error) return os::file_error("create", os::with_slashes(path.parent_path().string()), error);
   // os::write_file() would wait for the disk twice for each of thousands of files.
   std::ofstream file(path, std::ios::binary);
   file << text;
   file.close();
-  return file ? Result<void>() : os::file_error("write", path.string(), {errno, std::generic_category()});
+  if (file) return {};
+  error.assign(errno, std::generic_category());
+  return os::file_error("write", os::with_slashes(path.string()), error);
 }
 
 std::string import_report(const detect::SigmaRules& sigma) {
@@ -73,7 +76,7 @@ Result<int> run_import(const Invocation& invocation, Session& session) {
   for (const sigma::Rule& rule : sigma.rules) VARPULIS_CHECK(write_imported(output / names.next(rule.file), rule.vpl));
   VARPULIS_CHECK(write_imported(report, import_report(sigma)));
   report_untranslated(sigma, true, session);
-  session.out.write(fmt::format("{}Report: {}\n", translation_summary(sigma), report.generic_string()));
+  session.out.write(fmt::format("{}Report: {}\n", translation_summary(sigma), os::with_slashes(report.string())));
   return sigma.rules.empty() ? fail(session, "no rule could be translated. Hint: see the warnings above") : exit_fine;
 }
 

@@ -7,6 +7,7 @@
 #include "detect/rule_files.h"
 #include "detect/sigma_rules.h"
 #include "os/file_system.h"
+#include "os/path.h"
 
 namespace varpulis::app {
 
@@ -80,7 +81,7 @@ Result<ProgramText> read_rules(const std::string& path, const Invocation& invoca
   std::filesystem::path name(path);
   if (!name.has_filename()) name = name.parent_path();
   VARPULIS_TRY(const std::string imports, vpl_imports(name));
-  return ProgramText{.name = name.generic_string(), .text = imports + sigma.program()};
+  return ProgramText{.name = os::with_slashes(name.string()), .text = imports + sigma.program()};
 }
 
 std::vector<std::string> watched_files(const ProgramText& program, const Invocation& invocation,

@@ -1,5 +1,6 @@
 #include "formats/windows/libevtx.h"
 
+#include <array>
 #include <filesystem>
 #include <tuple>
 
@@ -7,6 +8,7 @@
 #include "codec/utf8.h"
 #include "os/dynamic_library.h"
 #include "os/file_system.h"
+#include "os/path.h"
 #include "os/temporary_folder.h"
 
 namespace varpulis::formats::windows {
@@ -39,8 +41,11 @@ struct Libevtx {
 
 const std::optional<Libevtx>& loaded_libevtx() {
   static const std::optional<Libevtx> loaded = []() -> std::optional<Libevtx> {
-    for (const char* const name :
-         {"libevtx.so.1", "libevtx.dll", "libevtx-1.dll", "libevtx.1.dylib", "/usr/local/lib/libevtx.1.dylib"}) {
+    // On Windows, any user may create /usr/local/lib.
+    const auto names = os::native_syntax == os::PathSyntax::windows
+                           ? std::array{"libevtx.dll", "libevtx-1.dll"}
+                           : std::array{"/usr/local/lib/libevtx.1.dylib", "libevtx.so.1"};
+    for (const char* const name : names) {
       const Result<os::DynamicLibrary> library = os::DynamicLibrary::load(name);
       if (Libevtx functions; library && functions.bind(*library)) return functions;
     }
@@ -116,14 +121,14 @@ Result<std::vector<std::string>> render_evtx_chunk(const EvtxChunk& chunk) {
   if (records.empty()) return records;
   // Only some builds of the library can read from memory.
   std::error_code error;
-  const std::string parent = std::filesystem::temp_directory_path(error).string();
+  const std::string parent = os::with_slashes(std::filesystem::temp_directory_path(error).string());
   if (error)
     return Error(ErrorCode::io, fmt::format("cannot use the temporary directory: {}. Hint: set TMPDIR to a writable "
                                             "directory",
                                             error.message()));
   VARPULIS_TRY(const os::TemporaryFolder folder, os::TemporaryFolder::make(parent));
   const std::filesystem::path path = (std::filesystem::path(folder.path()) / "chunk.evtx").make_preferred();
-  VARPULIS_CHECK(write_chunk_file(path.string(), chunk.file));
+  VARPULIS_CHECK(write_chunk_file(os::with_slashes(path.string()), chunk.file));
   const Libevtx& library = *loaded_libevtx();
   Libevtx::Handle file = nullptr;
   if (library.file_initialize(&file, nullptr) == 1 &&
