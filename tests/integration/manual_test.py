@@ -86,6 +86,8 @@ class Commands(Program):
             (folder / name).mkdir(parents=True, exist_ok=True)
         for name in ("rules.vpl", "new-rules.vpl", "clean.vpl", "rules/hot.vpl"):
             self.path(name, RULES if name != "clean.vpl" else "stream Clean = Reading .where(value > 0) .emit as Reading (value: value)\n")
+        for source, name in (("rules", "sigma"), ("logs", "logs")):
+            shutil.copytree(PAGE.parents[2] / "examples/sigma" / source, folder / name, dirs_exist_ok=True)
         self.path("rules/hot.scn", TEST)
         for name in ("e", "events", "monday", "tuesday", "day", "history", "attack", "slow"):
             self.path(f"{name}.jsonl", EVENTS)

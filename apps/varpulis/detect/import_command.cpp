@@ -89,7 +89,7 @@ Command import_command() {
               "Writes one program per rule, in the directory layout of the source, and report.md, which lists each "
               "rule that could not be translated with the reason. To run Sigma rules unchanged, pass them to detect, "
               "run or deploy instead.",
-          .examples = {{"translate a directory of rules", "varpulis import sigma rules/ --output vpl/"}},
+          .examples = {{"translate a directory of rules", "varpulis import sigma sigma/ --output vpl/"}},
           .positionals = {{.name = "LANGUAGE",
                            .kind = ValueKind::choice,
                            .summary = "Language of the rules",
