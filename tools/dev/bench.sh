@@ -1,5 +1,5 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
 real_data() {
   require build test
   . tools/dev/shared/test_tools.sh
@@ -51,6 +51,16 @@ if [ "${1:-}" = parquet ]; then
   sql_engine
   build release varpulis
   exec "$python" bench/parquet.py --program "$(program release)" "$@"
+fi
+
+if [ "${1:-}" = sigma ]; then
+  shift
+  [ $# -gt 0 ] || fail "no rules specified. Hint: pass a checkout of SigmaHQ/sigma"
+  require build
+  . tools/dev/shared/test_tools.sh
+  sigma_engine
+  build release varpulis
+  exec "$python" bench/sigma_rules.py --program "$(program release)" --rsigma build/rsigma/bin/rsigma "$@"
 fi
 
 if [ "${1:-}" = cluster ]; then

@@ -42,6 +42,12 @@ sql_engine() { from_pypi build/duckdb duckdb==2.0.1; }
 # The oracle for Sigma rules.
 sigma_converter() { from_pypi build/pysigma pysigma==1.5.1 pysigma-backend-sqlite==2.0.0 pysigma-pipeline-sysmon==2.0.0 pysigma-pipeline-windows==2.0.1; }
 
+# The peer of the Sigma benchmark.
+sigma_engine() {
+  command -v cargo >/dev/null || fail "cargo is not installed. Hint: install Rust 1.95 or later to build rsigma"
+  install_once build/rsigma 0.23.0 cargo install --quiet --locked --root build/rsigma --no-default-features --features daachorse-index rsigma@0.23.0
+}
+
 # A peer of the benchmarks.
 dataframe_engine() { from_pypi build/polars polars==2.2.0; }
 
