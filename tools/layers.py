@@ -15,7 +15,7 @@ LAYERS = [
     ["client", "journal"],
     ["data", "vpl", "net"],
     ["codec", "state", "sums", "regex", "pattern", "mqtt", "identity", "workloads"],
-    ["trend", "forecast", "api_client", "schema"],
+    ["trend", "forecast", "api_client", "schema", "sigma"],
     ["catalog", "avro", "protobuf"],
     ["expr", "functions", "formats", "connect"],
     ["sema", "ops"],
