@@ -8,6 +8,7 @@
 #include "alerts/alert_transfer.h"
 #include "cluster/calls.h"
 #include "data/fingerprint.h"
+#include "os/disk_space.h"
 #include "os/file_system.h"
 
 namespace varpulis::alerts {
@@ -129,8 +130,8 @@ Result<void> AlertFile::summarize(const std::vector<std::string>& tenants, bool 
 }
 
 Result<void> AlertFile::check_room() const {
-  std::error_code unknown;
-  if (folder_.empty() || std::filesystem::space(folder_, unknown).available >= free_bytes_min) return {};
+  if (folder_.empty()) return {};
+  if (const auto [bytes, unknown] = os::available_bytes(folder_); unknown || bytes >= free_bytes_min) return {};
   return Error(ErrorCode::io, fmt::format("the disk of {} has less than {} MB free. Hint: free up disk space", folder_,
                                           free_bytes_min >> 20U));
 }

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "journal/disk.h"
+#include "os/disk_space.h"
 #include "os/file_system.h"
 #include "os/process.h"
 
@@ -122,8 +123,7 @@ class SystemDisk final : public Disk {
     return Locked{.lock = std::make_unique<SystemLock>(std::move(file))};
   }
   Result<std::uint64_t> free_bytes(const std::string& folder) override {
-    std::error_code error;
-    const std::uint64_t bytes = std::filesystem::space(folder, error).available;
+    const auto [bytes, error] = os::available_bytes(folder);
     VARPULIS_CHECK(disk_result("read", folder, error));
     return bytes;
   }

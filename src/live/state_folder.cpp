@@ -58,6 +58,7 @@ Result<void> StateFolder::take_folder() {
   const bool is_live = options_.is_live;
   std::error_code error;
   std::filesystem::create_directories(folder, error);
+  if (error == std::errc::file_exists) error = std::make_error_code(std::errc::not_a_directory);  // libc++
   if (error && is_live)
     return Error(ErrorCode::io, fmt::format("cannot create state directory {}: {}. Hint: choose another directory",
                                             folder, error.message()));

@@ -5,6 +5,7 @@
 #include "codec/json_answer.h"
 #include "journal/disk.h"
 #include "journal/owner_only.h"
+#include "os/disk_space.h"
 #include "os/file_system.h"
 #include "os/text_file.h"
 
@@ -48,8 +49,7 @@ Result<void> make_empty_folder(const std::string& folder) {
 Result<void> check_disk_space(const std::string& directory) {
   // Low, because JetStream has to run in order to purge its own data.
   constexpr std::uintmax_t required_megabytes = 4;
-  std::error_code error;
-  const std::uintmax_t available = std::filesystem::space(directory, error).available;
+  const auto [available, error] = os::available_bytes(directory);
   if (error || available >= required_megabytes << 20U) return {};
   return Error(ErrorCode::io,
                fmt::format("the disk of {} has less than {} MB free. Hint: free some space; recovery is automatic",

@@ -5,7 +5,9 @@
 #include <crt_externs.h>
 #include <mach-o/dyld.h>
 #include <mach/mach.h>
+#include <malloc/malloc.h>
 
+#include "os/memory.h"
 #include "os/process.h"
 
 // Deprecated, but the only sandbox for a program without an application bundle. Zig does not ship <sandbox.h>.
@@ -55,6 +57,8 @@ std::optional<std::uint64_t> private_memory_bytes() {
   const auto info = task_memory();
   return info ? std::optional(std::uint64_t{info->phys_footprint}) : std::nullopt;
 }
+
+void release_freed_memory() { ::malloc_zone_pressure_relief(nullptr, 0); }
 
 bool has_arm_crc32() { return true; }  // all Apple silicon has it
 

@@ -47,12 +47,6 @@ void keep_freed_memory([[maybe_unused]] int block_bytes_max) {
 #endif
 }
 
-void release_freed_memory() {
-#ifdef __GLIBC__
-  ::malloc_trim(0);
-#endif
-}
-
 void prefer_huge_pages(void* memory, std::size_t bytes) { ::madvise(memory, bytes, MADV_HUGEPAGE); }
 
 std::size_t find_last(std::string_view text, char byte) {

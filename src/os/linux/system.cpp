@@ -2,11 +2,13 @@
 
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <malloc.h>
 #include <sys/auxv.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 
 #include "os/linux/proc_file.h"
+#include "os/memory.h"
 #include "os/process.h"
 #include "os/text_file.h"
 
@@ -40,11 +42,17 @@ ProcessUsage memory_usage() {
 }
 
 std::optional<std::uint64_t> private_memory_bytes() {
-  // Stays open, so that it works when the process has run out of descriptors.
-  static const File file = File::open("/proc/self/statm").value;
+  // Never closed: the process may run out of descriptors, and a sandbox's monitor thread still reads during exit.
+  static const File& file = *std::make_unique<File>(File::open("/proc/self/statm").value).release();
   std::array<char, 128> text{};
   const std::string_view statm(text.data(), file.read_at(0, text).value);
   return statm.empty() ? std::nullopt : std::optional(statm_bytes(statm, 1) - statm_bytes(statm, 2));
+}
+
+void release_freed_memory() {
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
 }
 
 #ifdef __aarch64__

@@ -40,6 +40,17 @@ TEST(Portable, the_sandbox_ends_a_process_that_exceeds_its_memory) {
   EXPECT_EXIT(exceed(), ::testing::KilledBySignal(SIGABRT), "");
 }
 
+TEST(Portable, the_sandbox_allows_a_slow_exit) {
+  const auto exit_slowly = [] {
+    // Registered first, so it runs after the destructors of the sandbox's statics.
+    if (std::atexit([] { ::sleep(1); }) != 0) std::_Exit(1);
+    if (!enter_sandbox({.memory_bytes = 1 << 30, .cpu_seconds = 15, .open_files = 16})) std::_Exit(2);
+    std::exit(0);  // NOLINT(concurrency-mt-unsafe): exiting beside the monitor thread is the subject
+  };
+  GTEST_FLAG_SET(death_test_style, "threadsafe");  // a new process, in which no static exists yet
+  EXPECT_EXIT(exit_slowly(), ::testing::ExitedWithCode(0), "");
+}
+
 TEST(Portable, the_limit_on_open_files_is_raised) {
   const auto raise_from_256 = [] {
     const rlimit files{.rlim_cur = 256, .rlim_max = 1000};

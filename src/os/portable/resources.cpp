@@ -24,7 +24,6 @@ std::int64_t time_since_boot() {
 
 std::uint64_t memory_limit(const std::string& /*root*/) { return physical_memory(); }
 void keep_freed_memory(int /*block_bytes_max*/) {}
-void release_freed_memory() {}
 void prefer_huge_pages(void* /*memory*/, std::size_t /*bytes*/) {}
 std::size_t find_last(std::string_view text, char byte) { return text.rfind(byte); }
 

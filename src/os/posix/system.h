@@ -1,6 +1,6 @@
 #pragma once
 // What POSIX has no interface for. The system.cpp of each Unix defines these functions, as well as File::sync(),
-// File::sync_data(), invoked_executable(), private_memory_bytes() and has_arm_crc32().
+// File::sync_data(), invoked_executable(), private_memory_bytes(), release_freed_memory() and has_arm_crc32().
 #include "os/posix/native.h"
 #include "os/resources.h"
 
