@@ -8,7 +8,7 @@ namespace varpulis::runtime {
 namespace {
 
 /// Shared expressions are evaluated in pieces, so that the strings that they make are searched while in the cache.
-constexpr std::size_t searched_rows_max = 1024;
+constexpr std::size_t searched_rows_max = 256;
 
 data::Rows rows_in_mask(data::Rows rows, const data::Bitmap& mask) {
   rows.selection = data::Selection::all(mask.rows()).where(mask);

@@ -111,6 +111,9 @@ bool read_body(std::string_view text, LoopText& loop) {
 }  // namespace
 
 std::optional<LoopText> find_loop(std::string_view text, std::size_t from) {
+  // Most programs have no loop, and this search is much faster than skipping strings and comments.
+  if (text.substr(from, 6).find("for") == std::string_view::npos && text.find("\nfor", from) == std::string_view::npos)
+    return std::nullopt;
   std::size_t i = from;
   bool line_start = i == 0 || text[i - 1] == '\n';
   if (i == 0 && text.starts_with("\xEF\xBB\xBF")) i = 3;  // a byte order mark takes no column
