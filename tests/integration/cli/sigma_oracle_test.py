@@ -152,7 +152,12 @@ class Oracle(Program):
 
     def compare(self, chance, texts, pipeline, *options):
         """Returns the number of alerts for each rule that pySigma supports."""
-        backend = sqliteBackend(pipeline)
+        class Backend(sqliteBackend):
+            def convert_condition_field_eq_val_cidr(self, *arguments):
+                # Version 2.0.0 omits the parentheses around a network's alternatives: `a AND b OR c`.
+                return f"({super().convert_condition_field_eq_val_cidr(*arguments)})"
+
+        backend = Backend(pipeline)
         queries, fields, events = {}, set(), []
         for text in texts:
             with contextlib.suppress(SigmaError):
