@@ -20,17 +20,18 @@ phase() {
   local start=$SECONDS status=0 limit=()
   [ -z "${CI:-}" ] || limit=(timeout --kill-after 30 "$2m")
   say "== $1"
-  "${limit[@]}" bash -euo pipefail -c ". tools/dev/shared/shell.sh; . tools/dev/shared/test_tools.sh; $3" || status=$?
+  "${limit[@]}" bash -euo pipefail -c ". tools/dev/shared/shell.sh; . tools/dev/shared/wheel.sh; $3" || status=$?
   [ $status != 124 ] || fail "phase $1 timed out after $2 minutes"
   [ $status = 0 ] || fail "phase $1 failed"
   phases+=" $1=$((SECONDS - start))"
 }
 
-phase packages 15 'require build clients test lint tidy wheel node java go'
+phase packages 15 'require build clients test lint'
 phase lint 5 './dev lint'
 # Installing also waits for the network and the disk, so the compiler runs meanwhile. Unlike a background job, a pipeline receives Ctrl-C.
-phase product 60 '{ gate_tools; console_packages; } >&2 | { configure ci; "$python" tools/group_conflicts.py build/release; build ci product; }'
+phase product 60 '{ require tidy wheel node java go; gate_tools; console_packages; wheel_tools; frame_libraries; } >&2 |
+  { configure ci; "$python" tools/group_conflicts.py build/release; build ci product; }'
 phase console 10 './dev console --build && ./dev sbom && build ci test_drivers'
-phase python 10 '. tools/dev/shared/wheel.sh; python_package'
+phase python 10 python_package
 phase tidy 45 './dev tidy'
 phase tests 45 "suite ci --tier gate --phases '$phases'"

@@ -11,6 +11,8 @@ preset=${VARPULIS_PRESET:-ci}
 # Another python3 on the PATH would not see the modules that the distribution's packages install.
 python=python3
 ! command -v dpkg-query >/dev/null || python=/usr/bin/python3
+# Many container images set it. Test tools are installed without bytecode, and each test would compile them again.
+unset PYTHONDONTWRITEBYTECODE
 
 say() { printf '%s\n' "$*" >&2; }
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
