@@ -1,4 +1,5 @@
 // `evtx`: Windows event logs. libevtx renders each record as XML, which is then decoded like an export.
+#include <algorithm>
 #include <deque>
 
 #include "codec/decoder.h"
@@ -67,7 +68,7 @@ class EvtxDecoder final : public codec::Decoder {
     const std::size_t size = offset_ == 0 ? windows::evtx_header_bytes : windows::evtx_chunk_bytes;
     const std::string_view block = chunk.bytes.substr(used, size);
     if (block.size() < size && !chunk.is_last) return false;
-    if (block.empty()) {
+    if (block.empty() && offset_ > 0) {
       if (chunks_due_ > 0)
         pending_.push_back({offset_, fmt::format("missing chunks of 64 KB: {}", std::exchange(chunks_due_, 0)),
                             "the event log is truncated"});
@@ -76,7 +77,7 @@ class EvtxDecoder final : public codec::Decoder {
     if (offset_ == 0) take_header(block);
     else take_chunk(block);
     used += block.size();
-    offset_ += block.size();
+    offset_ += std::max<std::size_t>(block.size(), 1);  // also past the missing header of an empty file
     return true;
   }
 

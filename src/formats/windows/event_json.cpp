@@ -54,6 +54,8 @@ bool EventJsonReader::value(Section section, std::string_view name, std::size_t 
     if (!scanner_.skip_value()) return false;
     if (*begin == 'n' && (section != Section::data || name.empty())) return true;
     text = {begin, *begin == 'n' ? begin : scanner_.at};  // evtx_dump writes an empty element as null
+    // pandas writes the integers of a column with gaps as floats.
+    if (text.ends_with(".0")) text.remove_suffix(2);
   }
   add_scalar(section, name, text);
   return true;

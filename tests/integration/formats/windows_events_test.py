@@ -55,6 +55,10 @@ class Exports(Reading):
         [row] = self.read(json.dumps(event.nxlog() | {"Keywords": -2**63}))
         self.assertEqual(row, row | self.read(event.xml())[0] | {"Keywords": "0x8000000000000000"})
 
+    def test_integers_exported_as_floats(self) -> None:
+        [row] = self.read('{"EventID": 4624.0, "LogonType": 10.0, "Ratio": 1.05, "HostVersion": "2.0"}')
+        self.assertEqual(row, row | {"EventID": 4624, "LogonType": "10", "Ratio": "1.05", "HostVersion": "2.0"})
+
     def test_unnamed_data_and_user_data(self) -> None:
         for xml, members, fields in (
                 ("<EventData><Data>a</Data><Data>&#x62;</Data></EventData>", {"EventData": {"Data": {"#text": ["a", "b"]}}}, {"Data": "a\nb"}),
@@ -118,6 +122,9 @@ class Logs(Reading):
         self.assertEqual(self.numbers(self.damaged(HEADER, b"\xff" * 512), name="a.evtx"), list(range(1, 10)))
         self.assertIn("checksum", self.said)
         self.run_program("run", "--strict", "-e", "stream S = WindowsEvent .emit()", "a.evtx", code=1)
+
+    def test_a_file_without_bytes_is_damaged(self) -> None:
+        self.assertEqual(self.numbers(b"", bad=1, name="a.evtx"), [])
 
     def test_missing_parts(self) -> None:
         self.assertEqual(self.numbers(self.damaged(HEADER + CHUNK, bytes(CHUNK)), bad=1), [1, 2, 3, 7, 8, 9])
