@@ -60,6 +60,16 @@ Result<std::vector<ShownField>> fields_to_show(const Draft& draft, std::string_v
   return shown;
 }
 
+/// Whether the log source admits events without a channel only because the rule itself tests EventID.
+bool relies_on_event_id(const Draft& draft) {
+  const auto admits_no_channel = [](const Item* item) {
+    return item->field == "Channel" && std::ranges::any_of(item->values, &ItemValue::is_null);
+  };
+  return draft.source.product == "windows" && draft.source.category.empty() &&
+         std::ranges::any_of(items_of(draft.source_condition), admits_no_channel) &&
+         std::ranges::count(items_of(draft.detection), std::string_view("EventID"), &Item::field) > 0;
+}
+
 }  // namespace
 
 Result<StreamText> detection_stream(const Document& document, const Strings& fields, ProgramText& program) {
@@ -72,6 +82,8 @@ Result<StreamText> detection_stream(const Document& document, const Strings& fie
   if (!draft.source_condition.is_empty()) {
     VARPULIS_TRY(Expression selects, predicate(draft.source_condition, type));
     VARPULIS_TRY(source.condition, expression_text(selects));
+    if (relies_on_event_id(draft))
+      source.condition = fmt::format("({}) and (coalesce(Channel, EventID) is not null)", source.condition);
     condition.add(std::move(selects));
   }
   if (std::ranges::count(program.rule.log_sources, source) == 0) program.rule.log_sources.push_back(std::move(source));

@@ -13,6 +13,7 @@
 namespace varpulis::sigma {
 namespace {
 
+constexpr std::string_view rule_stream_prefix = "Sigma";
 constexpr std::size_t stream_name_bytes_max = 80;
 // Leaves room for what callers add to the concatenated programs.
 constexpr std::size_t translation_bytes_max = vpl::program_bytes_max - (1U << 20U);
@@ -23,7 +24,7 @@ class StreamNames {
 
   /// The prefix keeps streams apart from event types and keywords.
   std::string take(const std::string& title) {
-    std::string stem = "Sigma";
+    std::string stem(rule_stream_prefix);
     const std::string upper = ascii_upper(title);
     for (std::size_t i = 0; i < title.size() && stem.size() < stream_name_bytes_max; ++i)
       if (is_ascii_alphanumeric(title[i])) stem += i > 0 && is_ascii_alphanumeric(title[i - 1]) ? title[i] : upper[i];
@@ -108,6 +109,10 @@ Result<Rule> translate_document(const Document& document, ProgramText program, s
 }
 
 }  // namespace
+
+bool is_rule_stream(std::string_view name) {
+  return name.starts_with(rule_stream_prefix) && !is_digits(name.substr(name.rfind('_') + 1));
+}
 
 Result<Translation> translate(std::span<const SourceFile> files, const Options& options) {
   VARPULIS_TRY(const Pipeline pipeline, Pipeline::read(options.pipelines));

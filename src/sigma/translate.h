@@ -40,7 +40,7 @@ struct Rule {
   Metadata metadata;
   std::vector<LogSource> log_sources;  // a correlation can have several
   std::string stream;                  // the only stream that emits: ASCII, and unique even if case is ignored
-  std::string vpl;                     // a complete program; those of one translation can be concatenated
+  std::string vpl;                     // a program that ends with `stream`; those of one translation can be concatenated
 };
 
 /// A file or document that was not translated.
@@ -57,5 +57,8 @@ struct Translation {
 
 /// Correlations and filters can refer to rules in any of the files. Fails only if a pipeline is invalid.
 [[nodiscard]] Result<Translation> translate(std::span<const SourceFile> files, const Options& options = {});
+
+/// Whether the name has the form of a Rule::stream. The input streams of a correlation do not.
+[[nodiscard]] bool is_rule_stream(std::string_view name);
 
 }  // namespace varpulis::sigma

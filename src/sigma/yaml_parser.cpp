@@ -8,6 +8,7 @@
 #include <yaml.h>
 
 #include "base/assert.h"
+#include "base/split.h"
 #include "sigma/refusal.h"
 #include "sigma/translate.h"
 #include "sigma/yaml.h"
@@ -17,10 +18,28 @@ namespace {
 
 std::string yaml_string(const yaml_char_t* text) { return text == nullptr ? "" : reinterpret_cast<const char*>(text); }
 
+/// Text copied from a web page has no-break spaces where YAML needs spaces. It may then parse with another meaning.
+bool has_no_break_separator(std::string_view plain) {
+  return plain.starts_with("\xc2\xa0") || plain.starts_with("-\xc2\xa0") ||
+         plain.find(":\xc2\xa0") != std::string_view::npos;
+}
+
+/// For a syntax error in the line with this index.
+std::string_view yaml_syntax_hint(std::string_view text, std::size_t index) {
+  std::size_t at = 0;
+  for (std::string_view line : split_at(text, '\n')) {
+    if (at++ != index) continue;
+    while (line.starts_with(' ')) line.remove_prefix(1);
+    if (line.starts_with('\t')) return "indent with spaces instead of tabs";
+    if (line.starts_with("```")) return "remove the Markdown code fence";
+  }
+  return "check the indentation, and put values with special characters in single quotes";
+}
+
 class YamlParser {
  public:
   /// The text outlives the parser.
-  explicit YamlParser(std::span<const char> text) {
+  explicit YamlParser(std::span<const char> text) : text_(text.data(), text.size()) {
     const int initialized = yaml_parser_initialize(&parser_);
     VARPULIS_ASSERT(initialized != 0);
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text.data()), text.size());
@@ -58,7 +77,7 @@ class YamlParser {
     yaml_event_delete(&event_);
     if (yaml_parser_parse(&parser_, &event_) != 0) return {};
     return fail(parser_.problem == nullptr ? "out of memory" : parser_.problem,
-                "check the indentation, and put values with special characters in single quotes");
+                yaml_syntax_hint(text_, parser_.problem_mark.line));
   }
 
   Result<void> check_depth(std::size_t depth) const {
@@ -108,6 +127,9 @@ class YamlParser {
     const std::string_view text = node.text;
     if (text.size() != event_.data.scalar.length)
       return fail("a string contains NUL", "match it with the regular expression '\\x00'");
+    if (node.is_plain && has_no_break_separator(text))
+      return fail(fmt::format("a no-break space (U+00A0) in `{}`", text),
+                  "replace it with a space, or put the value in quotes");
     if (node.is_plain && (text.empty() || text == "null" || text == "~" || text == "Null" || text == "NULL"))
       node.text.clear();
     else node.kind = Yaml::Kind::scalar;
@@ -145,6 +167,7 @@ class YamlParser {
     return {};
   }
 
+  std::string_view text_;
   yaml_parser_t parser_{};
   yaml_event_t event_{};
   std::map<std::string, Yaml> anchors_;

@@ -38,6 +38,10 @@ std::vector<std::string> watched_files(const ProgramText& program, const Invocat
 
 namespace {
 
+bool is_invocation_of(const Invocation& invocation, std::string_view command) {
+  return invocation.command != nullptr && invocation.command->name == command;
+}
+
 bool may_hold_sigma(const std::string& path) {
   return detect::is_yaml_path(path) || os::status(path).value.is_directory;
 }
@@ -73,11 +77,19 @@ Result<ProgramText> read_rules(const std::string& path, const Invocation& invoca
     VARPULIS_TRY(std::string text, read_program(path));
     return ProgramText{.name = path, .text = std::move(text)};
   }
-  report_untranslated(sigma, false, session);
+  const bool is_check = is_invocation_of(invocation, "check");
+  report_untranslated(sigma, is_check, session);
+  if (is_check && !sigma.rejections.empty())
+    return Error(ErrorCode::invalid_data, fmt::format("{} in {} could not be translated. Hint: see the warnings above",
+                                                      counted(sigma.rejections.size(), "Sigma rule"), path));
   if (sigma.rules.empty())
     return Error(ErrorCode::invalid_data,
                  fmt::format("no Sigma rule in {} could be translated. Hint: see the warnings above", path));
   session.error.write(translation_summary(sigma));
+  // A server stores the results of a stream without a pattern only if they pass `.alert`.
+  if (is_invocation_of(invocation, "deploy")) {
+    for (sigma::Rule& rule : sigma.rules) rule.vpl += "    .alert(message: \"{title}\")\n";
+  }
   std::filesystem::path name(path);
   if (!name.has_filename()) name = name.parent_path();
   VARPULIS_TRY(const std::string imports, vpl_imports(name));

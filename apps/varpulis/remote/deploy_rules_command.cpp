@@ -1,6 +1,7 @@
 #include <filesystem>
 
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_text.h"
 #include "detect/rule_files.h"
@@ -31,6 +32,9 @@ Result<int> run(const Invocation& invocation, Session& session) {
     return fail(session, fmt::format("directory {} not found. Hint: set --dir to the directory "
                                      "that contains the .vpl files",
                                      folder));
+  if (has_sigma_rules(folder))
+    session.error.write(
+        fmt::format("warning: the Sigma rules in {0} are not deployed. Hint: use `varpulis deploy {0}`\n", folder));
   VARPULIS_TRY(const std::vector<std::string> files, detect::rule_files_at(folder));
   if (files.empty())
     return fail(session,

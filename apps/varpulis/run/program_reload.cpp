@@ -3,8 +3,31 @@
 #include "apps/varpulis/run/program_run.h"
 #include "apps/varpulis/text/program_changes.h"
 #include "base/digits.h"
+#include "detect/sigma_rules.h"
 
 namespace varpulis::app {
+namespace {
+
+/// Untranslated Sigma rules are skipped, so a typo in a watched file would unload its rule and discard the state.
+Result<void> check_no_rule_is_lost([[maybe_unused]] const plan::Plan& running, [[maybe_unused]] const ProgramText& next,
+                                   [[maybe_unused]] const Invocation& invocation) {
+#ifndef VARPULIS_DEMO
+  if (!has_sigma_rules(next.name)) return {};
+  VARPULIS_TRY(const detect::SigmaRules sigma, detect::read_sigma_rules({next.name}, invocation.all("pipeline")));
+  if (sigma.rejections.empty()) return {};
+  for (const plan::Stage& stage : running.stages) {
+    if (!sigma::is_rule_stream(stage.name) || std::ranges::count(sigma.rules, stage.name, &sigma::Rule::stream) > 0)
+      continue;
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("{} would be removed, and {} could not be translated. Hint: see the warnings above, or "
+                             "send SIGHUP to reload anyway",
+                             stage.name, counted(sigma.rejections.size(), "rule")));
+  }
+#endif
+  return {};
+}
+
+}  // namespace
 
 Result<void> ProgramRun::take_over_changes() {
   if (instance_->change_waits_until()) return {};
@@ -18,7 +41,8 @@ Result<void> ProgramRun::take_over_changes() {
     return {};
   }
   if (watch_) watch_->watch(watched_files(*next, invocation_, session_));
-  const Result<void> done = take_over(*next);
+  Result<void> done = is_asked ? Result<void>() : check_no_rule_is_lost(*instance_->plan(), *next, invocation_);
+  if (done) done = take_over(*next);
   VARPULIS_CHECK(instance_->check());
   if (!done) {
     tell(fmt::format("cannot reload {}; the previous version keeps running: {}", next->name, done.error().message()));

@@ -1,5 +1,7 @@
 #include "apps/varpulis/run/run_inputs.h"
 
+#include <set>
+
 #include "apps/varpulis/input/input_options.h"
 #include "codec/merge.h"
 #include "codec/ordering.h"
@@ -28,7 +30,9 @@ bool observes_all_events(const Invocation& invocation) {
 }
 
 void warn_of_hidden_types(const plan::Plan& plan, const Session& session) {
-  for (const std::string& type : plan.projection.types()) {
+  std::set<std::string> types;
+  for (const plan::Stage& stage : plan.stages) types.insert(stage.input_types.begin(), stage.input_types.end());
+  for (const std::string& type : types) {
     if (type == codec::sigma_event_type || type.starts_with("Timer_")) continue;
     session.error.write(
         fmt::format("warning: all records are read as {0}, so streams that read {1} receive none. "

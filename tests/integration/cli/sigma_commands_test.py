@@ -4,13 +4,14 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import socket
 import subprocess
 
 from api import Api
 from connectors import wait_until
 from program import SLOWDOWN, Program, Row, assert_names, main, read_until
-from windows_logs import evtx, process
+from windows_logs import evtx, failed_logon, process
 
 from server import free_port
 
@@ -64,6 +65,36 @@ class Commands(Program):
         for command in (("detect", "-r"), ("run",)):
             self.run_program(*command, "rules/odd.yml", LOGS, code=1)
 
+    def test_check_fails_on_an_untranslated_rule(self) -> None:
+        self.path("rules/odd.yml", WEB_RULE.replace("startswith", "rhymes"))
+        done = self.run_program("check", "rules", code=1)
+        assert_names(done.stderr, "odd.yml", "rhymes")
+        self.assertNotIn("OK", done.stdout)
+
+    def test_a_correlation_runs_without_a_warning(self) -> None:
+        self.assertNotIn("warning", self.run_program("run", "rules", LOGS).stderr)
+
+    def test_deploy_rules_reports_that_it_skips_sigma(self) -> None:
+        assert_names(self.run_program("deploy-rules", "-d", "rules", code=1).stderr, "Sigma", "varpulis deploy rules")
+
+    def test_extensions_ignore_case(self) -> None:
+        os.rename(self.path("rules/privileges.yml"), self.path("rules/other.YML"))
+        self.assertEqual(self.titles(LOGS), TIMELINE)
+
+    def test_faults_of_pasted_yaml_are_named(self) -> None:
+        for text, cause in ((WEB_RULE.replace("  ", "\t"), "tabs"), (f"```yaml\n{WEB_RULE}```\n", "code fence"),
+                            (WEB_RULE.replace("title: ", "title:\xa0"), "no-break"), (WEB_RULE.replace("page: ", "page:\xa0"), "no-break"),
+                            (WEB_RULE.replace("{uri|startswith: /admin}", "\n    uri:\n      -\xa0/admin"), "no-break")):
+            with self.subTest(text):
+                self.assertIn(cause, self.run_program("check", self.path("a.yml", text), code=1).stderr)
+        self.run_program("check", self.path("a.yml", WEB_RULE.replace("/admin", "'\xa0'").replace("Admin Page", "Admin\xa0Page")))
+
+    def test_other_logs_do_not_count_as_a_windows_channel(self) -> None:
+        self.titles(self.path("a.jsonl", '{"uri": "/"}\n'))
+        assert_names(self.said, "4 rules whose", "windows/security")
+        self.titles(self.path("a.jsonl", '{"EventID": 4624}\n'))
+        self.assertNotIn("windows/security", self.said)
+
     def test_import(self) -> None:
         self.path("rules/web.yml", "---\n".join([WEB_RULE, WEB_RULE.replace("startswith", "rhymes"), WEB_RULE]))
         self.run_program("import", "sigma", "rules", "--output", "out")
@@ -73,6 +104,13 @@ class Commands(Program):
         self.assertEqual(self.titles(LOGS, rules="out"), TIMELINE)
         self.run_program("import", "sigma", "rules", "--output", "out", code=1)
         self.run_program("import", "sigma", "rules", "--output", "out", "--force")
+
+    def test_an_imported_correlation_accepts_a_watermark(self) -> None:
+        self.run_program("import", "sigma", "rules", "--output", "out")
+        rule = pathlib.Path(self.path("out/password_guessing.vpl"))
+        rule.write_text(rule.read_text().replace(".within(1m)", ".within(1m) .watermark(out_of_order: 5m)"))
+        log = self.path("a.xml", process(200, "calc").xml() + "".join(failed_logon(second, "ann").xml() for second in (1, 2, 3)))
+        self.assertIn(TIMELINE[0], self.run_program("run", str(rule), log).stdout)
 
     def test_pipeline_and_other_logs(self) -> None:
         self.path("rules/web.yml", WEB_RULE)
@@ -110,6 +148,16 @@ class Commands(Program):
         read_until(live.process.stderr, "reloaded")
         self.assertIn(TIMELINE[1], live.ask(process(2, "whoami /all").xml()))
 
+    def test_a_typo_does_not_unload_a_running_rule(self) -> None:
+        live = self.start("run", "rules", "--watch")
+        self.assertIn(TIMELINE[0], live.ask("\n".join(failed_logon(second, "ann").xml() for second in (1, 2, 3))))
+        rule = pathlib.Path(self.path("rules/password_guessing.yml"))
+        os.replace(self.path("edited", rule.read_text() + "]\n"), rule)
+        self.assertIn("cannot reload", read_until(live.process.stderr, "reload"))
+        self.assertEqual(json.loads(live.ask(failed_logon(4, "ann").xml()))["event_count"], 4)
+        live.process.send_signal(signal.SIGHUP)
+        read_until(live.process.stderr, "reloaded")
+
 
 class Guide(Program):
     def setUp(self) -> None:
@@ -140,7 +188,7 @@ class Guide(Program):
         self.assertEqual(alert, alert | METADATA)
 
     def test_deploy(self) -> None:
-        api = Api(self, key="a-key-for-the-sigma-guide")
+        api = Api(self, "--allow-listen", key="a-key-for-the-sigma-guide")
         remote = ("--server", api.url, "--api-key", api.key)
         assert_names(self.run_program(*self.deploy.split()[1:], *remote).stdout, "Name", "live")
         self.send_event()
