@@ -40,7 +40,7 @@ struct Rule {
   Metadata metadata;
   std::vector<LogSource> log_sources;  // a correlation can have several
   std::string stream;                  // the only stream that emits: ASCII, and unique even if case is ignored
-  std::string vpl;                     // a program that ends with `stream`; those of one translation can be concatenated
+  std::string vpl;  // a program that ends with `stream`; those of one translation can be concatenated
 };
 
 /// A file or document that was not translated.

@@ -57,13 +57,19 @@ std::optional<std::int64_t> whole_integer(std::string_view text) {
   return error == std::errc() && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
 }
 
-/// libevtx pads numbers to 8 or 16 digits. Windows does not, and rules follow Windows.
-bool is_padded_hex(std::string_view text) {
-  return (text.size() == 10 || text.size() == 18) && text.starts_with("0x0") &&
-         text.find_first_not_of("0123456789abcdef", 2) == std::string_view::npos;
+/// Exports have no types, so only the name tells a padded number from a string that must stay as it is.
+bool names_hex_number(std::string_view name) {
+  static constexpr std::string_view ends[] = {"Access", "Mask", "Status", "Id", "Options", "EncryptionType"};
+  return std::ranges::any_of(ends, [name](std::string_view end) { return name.ends_with(end); });
 }
 
 }  // namespace
+
+std::size_t hex_padding(std::string_view text) {
+  const bool is_padded = (text.size() == 10 || text.size() == 18) && text.starts_with("0x0") &&
+                         text.find_first_not_of("0123456789abcdef", 2) == std::string_view::npos;
+  return is_padded ? std::min(text.find_first_not_of('0', 2), text.size() - 1) - 2 : 0;
+}
 
 SystemField system_field(std::string_view name) { return find_system_name<&SystemNames::xml>(name); }
 SystemField flat_field(std::string_view name) { return find_system_name<&SystemNames::flat>(name); }
@@ -111,8 +117,8 @@ void FlatEvent::write_system(SystemField field) {
 
 void FlatEvent::write_item(std::string_view name, std::string_view text) {
   if (name.ends_with("Guid") || name.ends_with("GUID")) text = canonical_guid(text);
-  else if (is_padded_hex(text))
-    text = record_->keep(fmt::format("0x{}", text.substr(std::min(text.find_first_not_of('0', 2), text.size() - 1))));
+  else if (const std::size_t zeros = hex_padding(text); zeros > 0 && names_hex_number(name))
+    text = record_->keep(fmt::format("0x{}", text.substr(2 + zeros)));
   record_->add({.name = name, .text = text, .in_line = false});
 }
 

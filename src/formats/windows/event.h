@@ -78,4 +78,8 @@ class FlatEvent {
   std::size_t guids_used_ = 0;
 };
 
+/// The leading zeros of a number that is padded to 8 or 16 hexadecimal digits, or 0. libevtx and some exporters pad
+/// numbers. Windows does not, and rules follow Windows.
+[[nodiscard]] std::size_t hex_padding(std::string_view text);
+
 }  // namespace varpulis::formats::windows

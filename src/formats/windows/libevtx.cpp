@@ -6,6 +6,7 @@
 
 #include "codec/limits.h"
 #include "codec/utf8.h"
+#include "formats/windows/event.h"
 #include "os/dynamic_library.h"
 #include "os/file_system.h"
 #include "os/path.h"
@@ -92,6 +93,19 @@ std::string with_correct_surrogates(std::string_view xml, std::string_view recor
   return is_affected ? corrected : std::string(xml);
 }
 
+/// A string that only looks like a padded number is in the binary record as UTF-16, and stays as it is.
+std::string without_hex_padding(std::string xml, std::string_view record) {
+  for (std::size_t at = xml.find(">0x0"); at != std::string::npos; at = xml.find(">0x0", at + 1)) {
+    const std::string_view text = std::string_view(xml).substr(at + 1, xml.find('<', at) - at - 1);
+    const std::size_t zeros = hex_padding(text);
+    if (zeros == 0) continue;
+    std::string utf16;
+    for (const char c : text) utf16.append({c, '\0'});
+    if (record.find(utf16) == std::string_view::npos) xml.erase(at + 3, zeros);
+  }
+  return xml;
+}
+
 void render_evtx_records(const Libevtx& library, Libevtx::Handle file, const EvtxChunk& chunk,
                          std::vector<std::string>& records) {
   // Asking for the size would render each record twice.
@@ -99,10 +113,12 @@ void render_evtx_records(const Libevtx& library, Libevtx::Handle file, const Evt
   for (std::size_t i = 0; i < chunk.spans.size(); ++i) {
     Libevtx::Handle record = nullptr;
     if (!chunk.spans[i].is_record || library.get_record(file, static_cast<int>(i), &record, nullptr) != 1) continue;
-    if (library.get_xml(record, buffer.data(), buffer.size(), nullptr) == 1)
-      records[i] = with_correct_surrogates(
-          std::string_view(buffer).substr(0, buffer.find('\0')),
-          std::string_view(chunk.file).substr(evtx_header_bytes + chunk.spans[i].offset, chunk.spans[i].size));
+    if (library.get_xml(record, buffer.data(), buffer.size(), nullptr) == 1) {
+      const std::string_view xml = std::string_view(buffer).substr(0, buffer.find('\0'));
+      const std::string_view bytes =
+          std::string_view(chunk.file).substr(evtx_header_bytes + chunk.spans[i].offset, chunk.spans[i].size);
+      records[i] = without_hex_padding(with_correct_surrogates(xml, bytes), bytes);
+    }
     std::ignore = library.record_free(&record, nullptr);
   }
 }

@@ -17,6 +17,17 @@ struct Lower {
   static bool ascii(char* to, std::string_view text) { return lower_ascii(to, text); }
 };
 
+/// Greek has two lowercase forms of one capital.
+struct Folded {
+  static bool ascii(char* to, std::string_view text) { return lower_ascii(to, text); }
+  static void append(std::string& out, std::string_view text) {
+    constexpr std::string_view final_sigma = "ς";
+    std::size_t at = out.size();
+    append_lower(out, text);
+    while ((at = out.find(final_sigma, at)) != std::string::npos) out.replace(at, final_sigma.size(), "σ");
+  }
+};
+
 template <typename Case>
 Value call(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::text) return {};
@@ -58,7 +69,7 @@ Value casefolded(const Value& value) {
     return Value::map(std::move(entries));
   }
   std::string result;
-  append_lower(result, data::display(value));
+  Folded::append(result, data::display(value));
   return Value::text(result);
 }
 
@@ -103,12 +114,13 @@ FunctionDescriptor casefold_function() {
       .result = "string, array or map",
       .summary = "Converts any value to lowercase strings, for case-insensitive matching.",
       .details =
-          "Applies lower to the display form of a scalar, and to each value in an array or a map. No value for null.",
+          "Applies lower to the display form of a scalar, and to each value in an array or a map. The Greek final "
+          "sigma becomes the ordinary one. No value for null.",
       .example = "casefold(\"CMD.exe\")",
       .example_result = "cmd.exe",
       .category = "text",
       .call = &call_casefold,
-      .columns = &columns<Lower>,
+      .columns = &columns<Folded>,
   };
 }
 

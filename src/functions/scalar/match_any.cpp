@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "data/text.h"
 #include "base/ip_network.h"
+#include "data/text.h"
 #include "functions/vocabulary.h"
 #include "regex/named_groups.h"
 #include "regex/wildcard.h"

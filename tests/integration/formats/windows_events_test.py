@@ -10,10 +10,11 @@ from windows_logs import CHUNK, HEADER, SYSMON, Event, Hex, chunk, evtx, process
 
 TEXT = 'a "b" <c> & \\d\r\n\x0f é}'
 EVENTS = [Event(second, {"Command Line": TEXT, "Port": 443, "Access": Hex(0x1410), "Channel": "other", "Empty": "",
+                         "Flags": Hex(2), "Details": "0x00000001",
                          "LogonGuid": uuid.UUID(int=0xAB)}) for second in (1, 2)]
 FLAT = [{"timestamp": f"2026-03-02T09:00:0{second}Z", "EventID": 1, "EventRecordID": second, "Channel": SYSMON, "Computer": "pc1",
          "Provider_Name": "Microsoft-Windows-Sysmon", "CommandLine": TEXT, "Port": "443", "Access": "0x1410", "EventData_Channel": "other",
-         "Empty": "", "LogonGuid": "{00000000-0000-0000-0000-0000000000AB}"} for second in (1, 2)]
+         "Empty": "", "Flags": "0x2", "Details": "0x00000001", "LogonGuid": "{00000000-0000-0000-0000-0000000000AB}"} for second in (1, 2)]
 
 
 class Reading(Program):
@@ -58,6 +59,10 @@ class Exports(Reading):
     def test_integers_exported_as_floats(self) -> None:
         [row] = self.read('{"EventID": 4624.0, "LogonType": 10.0, "Ratio": 1.05, "HostVersion": "2.0"}')
         self.assertEqual(row, row | {"EventID": 4624, "LogonType": "10", "Ratio": "1.05", "HostVersion": "2.0"})
+
+    def test_numbers_padded_by_an_exporter(self) -> None:
+        [row] = self.read(Event(1, {"GrantedAccess": "0x00001410", "LogonId": "0x0000000000000000"}).xml())
+        self.assertEqual((row["GrantedAccess"], row["LogonId"]), ("0x1410", "0x0"))
 
     def test_unnamed_data_and_user_data(self) -> None:
         for xml, members, fields in (
