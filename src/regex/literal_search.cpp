@@ -8,6 +8,9 @@ namespace {
 // Anchors are symbols that surround every text.
 constexpr char16_t start_symbol = 1, end_symbol = 2;
 
+// Each transition waits for the previous one, so a long text is searched in several lanes at once.
+constexpr std::size_t search_lanes = 4, lane_bytes_min = 16;
+
 }  // namespace
 
 LiteralSearch::LiteralSearch(const std::vector<Literals>& sets, bool ignores_ascii_case, std::uint32_t table_states) {
@@ -109,12 +112,31 @@ void LiteralSearch::find(std::string_view text, Matches& matches) const {
   const std::uint32_t* const table = table_.data();
   const std::uint32_t* const output_of = output_of_.data();
   const std::size_t table_states = table_states_;
-  for (const char c : text) {
+  const auto advance = [&](std::uint32_t& at, char c) {
     const char16_t symbol = symbol_of_[static_cast<unsigned char>(c)];
     const std::uint32_t* const row = table + symbol * table_states;
-    state = state < table_states ? row[state] : step(state, symbol);
-    if (output_of[state] != 0) report(output_of[state], matches);
+    at = at < table_states ? row[at] : step(at, symbol);
+    if (output_of[at] != 0) report(output_of[at], matches);
+  };
+  if (const std::size_t length = text.size() / search_lanes; length >= lane_bytes_min) {
+    std::array<std::uint32_t, search_lanes> ends{state};
+    for (std::size_t i = 0; i < length; ++i) {
+#pragma GCC unroll 4
+      for (std::size_t lane = 0; lane < search_lanes; ++lane) advance(ends[lane], text[lane * length + i]);
+    }
+    // Later lanes began at the root. Literals that cross into one end before its state agrees with the true state.
+    state = ends[0];
+    for (std::size_t lane = 1; lane < search_lanes; ++lane) {
+      std::uint32_t from_root = 0;
+      for (std::size_t i = 0; i < length && state != from_root; ++i) {
+        advance(state, text[lane * length + i]);
+        advance(from_root, text[lane * length + i]);
+      }
+      if (state == from_root) state = ends[lane];
+    }
+    text.remove_prefix(search_lanes * length);
   }
+  for (const char c : text) advance(state, c);
   report(output_of_[step(state, end_symbol)], matches);
 }
 

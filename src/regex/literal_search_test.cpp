@@ -53,6 +53,25 @@ TEST(LiteralSearch, agrees_with_a_search_for_each_literal) {
   }
 }
 
+TEST(LiteralSearch, finds_literals_of_any_length_anywhere_in_long_texts) {
+  std::mt19937 random(4);
+  LiteralSearch::Matches matches;
+  for (std::uint32_t round = 0; round < 1000; ++round) {
+    const std::string text = "a" + random_word(random, {"a", "b", "aaaa", "c"}, 200);
+    std::vector<Literals> sets(1 + random() % 12);
+    std::set<std::uint32_t> expected;
+    for (std::uint32_t set = 0; set < sets.size(); ++set) {
+      const std::size_t begin = random() % 8 == 0 ? 0 : random() % text.size();
+      Literal literal{text.substr(begin, 1 + random() % (set % 2 == 0 ? 12 : 300)), random() % 4 == 0,
+                      random() % 4 == 0};
+      if (random() % 4 == 0) literal.text.back() = 'b';
+      if (occurs_in(text, literal)) expected.insert(set);
+      sets[set].push_back(std::move(literal));
+    }
+    ASSERT_EQ(sets_found(LiteralSearch(sets, false, round), text, matches), expected) << "round " << round;
+  }
+}
+
 TEST(Wildcard, agrees_with_the_equivalent_regular_expression) {
   const std::vector<std::pair<std::string_view, std::string_view>> tokens = {
       {"*", ".*"}, {"*", ".*"}, {"?", "."}, {"a", "a"}, {"€", "€"}, {"\\*", "\\*"}, {"\\\\", "\\\\"}, {"\\a", "\\\\a"}};
