@@ -79,7 +79,8 @@ Result<std::vector<std::string>> rule_files_at(const std::string& path, bool (*a
     return std::vector<std::string>{path};
   }
   std::vector<std::string> found;
-  for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error)) {
+  for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end;
+       entry.increment(error)) {
     const std::string file = os::with_slashes(entry->path().string());
     if (accepts(file) && entry->is_regular_file()) found.push_back(file);
   }

@@ -24,10 +24,10 @@ struct RuleFile {
 };
 
 struct RuleFiles {
-  std::vector<RuleFile> files;   // sorted by path within each path given; each file once
-  std::size_t invalid = 0;       // left out
-  std::size_t without_rules = 0; // left out: what others import, mostly
-  SigmaRules sigma;              // if it has rules, their program is the last of `files`
+  std::vector<RuleFile> files;    // sorted by path within each path given; each file once
+  std::size_t invalid = 0;        // left out
+  std::size_t without_rules = 0;  // left out: what others import, mostly
+  SigmaRules sigma;               // if it has rules, their program is the last of `files`
   [[nodiscard]] std::size_t rules() const;
 };
 

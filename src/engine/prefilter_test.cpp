@@ -11,7 +11,7 @@ namespace {
 
 class RandomStringRules {
  public:
-  explicit RandomStringRules(std::uint32_t seed) : random_(seed) {}
+  explicit RandomStringRules(std::mt19937& random) : random_(random) {}
 
   std::string program() {
     std::string text =
@@ -87,7 +87,7 @@ class RandomStringRules {
     return text;
   }
 
-  std::mt19937 random_;
+  std::mt19937& random_;
 };
 
 std::shared_ptr<runtime::Prefilter> prefilter_for(const std::vector<const plan::Plan*>& plans) {
@@ -104,7 +104,8 @@ void put_event_field(data::TypeBuilder& type, std::string_view name, const data:
 
 TEST(Prefilter, changes_no_output_counter_or_warning) {
   for (std::uint32_t seed = 0; seed < 20; ++seed) {
-    RandomStringRules random(seed);
+    std::mt19937 generator(seed);
+    RandomStringRules random(generator);
     const std::string program = random.program();
     SCOPED_TRACE(fmt::format("seed {}\n{}", seed, program));
     const auto plan = string_rule_plan(program);

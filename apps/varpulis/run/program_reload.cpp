@@ -19,8 +19,8 @@ Result<void> check_no_rule_is_lost([[maybe_unused]] const plan::Plan& running, [
     if (!sigma::is_rule_stream(stage.name) || std::ranges::count(sigma.rules, stage.name, &sigma::Rule::stream) > 0)
       continue;
     return Error(ErrorCode::invalid_data,
-                 fmt::format("{} would be removed, and {} could not be translated. Hint: see the warnings above, or "
-                             "send SIGHUP to reload anyway",
+                 fmt::format("{} would be removed, and {} could not be translated. Hint: correct the files "
+                             "that the warnings above name",
                              stage.name, counted(sigma.rejections.size(), "rule")));
   }
 #endif

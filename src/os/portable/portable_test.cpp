@@ -42,8 +42,9 @@ TEST(Portable, the_sandbox_ends_a_process_that_exceeds_its_memory) {
 
 TEST(Portable, the_sandbox_allows_a_slow_exit) {
   const auto exit_slowly = [] {
+    const auto linger = [] { ::sleep(1); };  // on a busy machine the monitor only runs less often
     // Registered first, so it runs after the destructors of the sandbox's statics.
-    if (std::atexit([] { ::sleep(1); }) != 0) std::_Exit(1);
+    if (std::atexit(linger) != 0) std::_Exit(1);
     if (!enter_sandbox({.memory_bytes = 1 << 30, .cpu_seconds = 15, .open_files = 16})) std::_Exit(2);
     std::exit(0);  // NOLINT(concurrency-mt-unsafe): exiting beside the monitor thread is the subject
   };

@@ -4,7 +4,6 @@ import os
 import pathlib
 import re
 import shutil
-import signal
 import socket
 import subprocess
 
@@ -155,8 +154,9 @@ class Commands(Program):
         os.replace(self.path("edited", rule.read_text() + "]\n"), rule)
         self.assertIn("cannot reload", read_until(live.process.stderr, "reload"))
         self.assertEqual(json.loads(live.ask(failed_logon(4, "ann").xml()))["event_count"], 4)
-        live.process.send_signal(signal.SIGHUP)
+        os.replace(self.path("edited", rule.read_text().removesuffix("]\n")), rule)
         read_until(live.process.stderr, "reloaded")
+        self.assertEqual(json.loads(live.ask(failed_logon(5, "ann").xml()))["event_count"], 5)
 
 
 class Guide(Program):
