@@ -15,14 +15,14 @@ class RandomStringRules {
 
   std::string program() {
     std::string text =
-        "const PARTS = [\"ab\", \"1\"]\nvar part = \"b\"\nfn odd(v):\n    return v / 0 > 1\n\n"
+        "const PARTS = [\"ab\", \"1\"]\nvar part = \"b\"\nfn odd(v: int) -> bool:\n    return v / 0 > 1\n\n"
         "stream Some = T .where(n > 0)\n";
     for (int i = 0; i < 60; ++i) {
       text += fmt::format("stream R{} = ", i);
       text += expand(pick({"T .where(C)", "T .where(C)", "T .where(C) .where(C)", "T where (C)", "Some .where(C)",
                            "Some where (C)", "T .where(C) .where(prev(n) == 1)", "Some .where(C) .where(C)",
-                           "merge(T where (C), Some where (C))",
-                           "T .where(C) .partition_by(n) .window(9s) .aggregate(n: count())"}),
+                           "merge(stream a = T .where(C), stream b = Some .where(C))",
+                           "T .where(C) .partition_by(n) .where(prev(x) != x)"}),
                      0);
       text += " .emit(n: n)\n";
     }

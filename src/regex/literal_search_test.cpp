@@ -31,7 +31,7 @@ std::set<std::uint32_t> sets_found(const LiteralSearch& search, std::string_view
 }
 
 TEST(LiteralSearch, agrees_with_a_search_for_each_literal) {
-  std::mt19937 random(1);
+  std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   LiteralSearch::Matches matches;
   for (std::uint32_t round = 0; round < 300; ++round) {
     std::vector<Literals> sets(random() % 30);
@@ -54,7 +54,7 @@ TEST(LiteralSearch, agrees_with_a_search_for_each_literal) {
 }
 
 TEST(LiteralSearch, finds_literals_of_any_length_anywhere_in_long_texts) {
-  std::mt19937 random(4);
+  std::mt19937 random(4);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   LiteralSearch::Matches matches;
   for (std::uint32_t round = 0; round < 1000; ++round) {
     const std::string text = "a" + random_word(random, {"a", "b", "aaaa", "c"}, 200);
@@ -75,7 +75,7 @@ TEST(LiteralSearch, finds_literals_of_any_length_anywhere_in_long_texts) {
 TEST(Wildcard, agrees_with_the_equivalent_regular_expression) {
   const std::vector<std::pair<std::string_view, std::string_view>> tokens = {
       {"*", ".*"}, {"*", ".*"}, {"?", "."}, {"a", "a"}, {"€", "€"}, {"\\*", "\\*"}, {"\\\\", "\\\\"}, {"\\a", "\\\\a"}};
-  std::mt19937 random(2);
+  std::mt19937 random(2);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   for (int round = 0; round < 500; ++round) {
     std::string pattern, equivalent = "(?s)";
     for (std::size_t left = random() % 6; left > 0; --left) {
@@ -106,7 +106,7 @@ TEST(RequiredLiterals, are_the_longest_first) {
 }
 
 TEST(RequiredLiterals, occur_in_every_match) {
-  std::mt19937 random(3);
+  std::mt19937 random(3);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   LiteralSearch::Matches matches;
   for (int round = 0; round < 1500; ++round) {
     const std::string pattern =

@@ -15,13 +15,14 @@ from program import Program, main
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[3] / "build/pysigma"))  # where the stage `slow` installs it
 with contextlib.suppress(ImportError):
-    from sigma import conditions, types
     from sigma.backends.sqlite import sqliteBackend
     from sigma.collection import SigmaCollection
     from sigma.exceptions import SigmaError
     from sigma.pipelines.sysmon import sysmon_pipeline
     from sigma.pipelines.windows import windows_logsource_pipeline
     from sigma.processing.pipeline import ProcessingPipeline
+
+    from sigma import conditions, types
 
 START = 1_767_225_600
 WORDS = ["ab", "Ba", "a", " -b", "/a", "\\", "\\\\", "*", "?", "\\*", '"', "%", "_", "7", "{x}", "#"]
