@@ -45,6 +45,7 @@ TEST(Portable, the_sandbox_allows_a_slow_exit) {
     const auto linger = [] { ::sleep(1); };  // on a busy machine the monitor only runs less often
     // Registered first, so it runs after the destructors of the sandbox's statics.
     if (std::atexit(linger) != 0) std::_Exit(1);
+    if (std::fflush(nullptr) != 0) std::_Exit(1);  // the sandbox may not write to a file
     if (!enter_sandbox({.memory_bytes = 1 << 30, .cpu_seconds = 15, .open_files = 16})) std::_Exit(2);
     std::exit(0);  // NOLINT(concurrency-mt-unsafe): exiting beside the monitor thread is the subject
   };
