@@ -45,7 +45,7 @@ sigma_converter() { from_pypi build/pysigma pysigma==1.5.1 pysigma-backend-sqlit
 # The peer of the Sigma benchmark.
 sigma_engine() {
   command -v cargo >/dev/null || fail "cargo is not installed. Hint: install Rust 1.95 or later to build rsigma"
-  install_once build/rsigma 0.23.0 cargo install --quiet --locked --root build/rsigma --no-default-features --features daachorse-index rsigma@0.23.0
+  install_once build/rsigma 0.23.0 cargo install --quiet --locked --root build/rsigma --features daachorse-index rsigma@0.23.0
 }
 
 # A peer of the benchmarks.
