@@ -70,11 +70,12 @@ Result<std::string> output_of(const CaptureOptions& child) {
                                           .error = &errors.writer,
                                           .is_supervised = true});
   if (error) return not_started(child, error);
-  for (File* const unused : {&input.reader, &output.writer, &errors.reader, &errors.writer}) unused->close();
+  for (File* const unused : {&input.reader, &output.writer, &errors.reader, &errors.writer})
+    std::ignore = unused->close();
   // Writing to a full pipe blocks until the child reads or ends.
   std::thread feeder([&] {
     std::ignore = input.writer.write(child.input);
-    input.writer.close();
+    std::ignore = input.writer.close();
   });
   Result<std::string> text = capture(child, std::move(process), output.reader);
   feeder.join();

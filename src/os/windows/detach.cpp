@@ -13,7 +13,9 @@ DWORD WINAPI join_detached(void* thread) {
 }  // namespace
 
 // If the system's pool rejects the work, only the thread's handle is leaked.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): the linker requires this name
 extern "C" int __wrap_pthread_detach(pthread_t thread) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the thread argument carries an integer
   ::QueueUserWorkItem(&join_detached, reinterpret_cast<void*>(thread), WT_EXECUTELONGFUNCTION);
   return 0;
 }

@@ -39,6 +39,7 @@ Attempt<std::vector<std::wstring>> list_directory(const std::string& path) {
 // std::filesystem lists directories with these three functions, whose MinGW versions mishandle long paths.
 extern "C" _WDIR* _wopendir(const wchar_t* path) {
   auto [names, error] = list_directory(to_utf8(path));
+  // NOLINTNEXTLINE(bugprone-unhandled-exception-at-new): running out of memory ends the process
   if (!error) return reinterpret_cast<_WDIR*>(new DirectoryStream{std::move(names)});
   const std::error_condition condition = error.default_error_condition();
   errno = condition.category() == std::generic_category() ? condition.value() : EIO;

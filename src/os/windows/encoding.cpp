@@ -47,6 +47,7 @@ bool append_decoded(UINT page, std::string_view bytes, std::string& text) {
   if (page == utf16_little || page == utf16_big) return append_utf16(page == utf16_big, bytes, text);
   std::wstring wide(bytes.size(), L'\0');
   const int size = static_cast<int>(bytes.size());
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is the next argument
   const int count = ::MultiByteToWideChar(page, MB_ERR_INVALID_CHARS, bytes.data(), size, wide.data(), size);
   text += to_utf8({wide.data(), static_cast<std::size_t>(count)});
   return count > 0;

@@ -106,6 +106,7 @@ Attempt<std::size_t> read_once(HANDLE file, std::optional<std::uint64_t> offset,
 
 OpenFile& native(const File& file) {
   static OpenFile closed;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the portable handle type is an integer
   return file.is_open() ? *reinterpret_cast<OpenFile*>(file.handle()) : closed;
 }
 
@@ -215,7 +216,7 @@ std::error_code File::try_lock(LockMode mode) const {
 
 bool File::lock_as(const std::string& path) const {
   if (native(*this).type != FILE_TYPE_DISK) return true;
-  lock_file(*this, LOCKFILE_EXCLUSIVE_LOCK);
+  std::ignore = lock_file(*this, LOCKFILE_EXCLUSIVE_LOCK);
   const auto [locked, error] = status();
   return error || locked.id == os::status(path).value.id;
 }

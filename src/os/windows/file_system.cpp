@@ -64,7 +64,7 @@ std::error_code rename_once(const std::string& from, const std::string& to) {
   const std::optional<std::string> aside = direct ? move_aside_if_open(to) : std::nullopt;
   if (!aside) return direct;
   const std::error_code error = move_file(from, to);
-  if (error) move_file(*aside, to);
+  if (error) std::ignore = move_file(*aside, to);
   else ::DeleteFileW(native_path(*aside).c_str());
   return error;
 }

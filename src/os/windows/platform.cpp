@@ -29,6 +29,7 @@ std::vector<std::string> start_program(int /*argc*/, char** /*argv*/) {
   wchar_t** const wide = ::CommandLineToArgvW(::GetCommandLineW(), &count);
   const LocalMemory memory(wide);
   std::vector<std::string> arguments;
+  arguments.reserve(static_cast<std::size_t>(count));
   for (int i = 0; i < count; ++i) arguments.push_back(to_utf8(wide[i]));
   return arguments;
 }

@@ -34,6 +34,7 @@ inline OwnedHandle own(HANDLE handle) { return OwnedHandle(handle == INVALID_HAN
 inline std::wstring to_utf16(std::string_view text) {
   std::wstring wide(text.size(), L'\0');
   const int size = static_cast<int>(text.size());
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is the next argument
   wide.resize(static_cast<std::size_t>(::MultiByteToWideChar(CP_UTF8, 0, text.data(), size, wide.data(), size)));
   return wide;
 }
@@ -41,6 +42,7 @@ inline std::wstring to_utf16(std::string_view text) {
 inline std::string to_utf8(std::wstring_view wide) {
   std::string text(3 * wide.size(), '\0');
   const int size = static_cast<int>(wide.size());
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is the next argument
   const int count = ::WideCharToMultiByte(CP_UTF8, 0, wide.data(), size, text.data(), 3 * size, nullptr, nullptr);
   text.resize(static_cast<std::size_t>(count));
   return text;

@@ -55,7 +55,7 @@ TEST_F(Windows, an_open_file_keeps_its_identity_and_frees_its_name) {
   ASSERT_FALSE(remove_file(path + ".1"));
   EXPECT_FALSE(create_private_file(path + ".1").error);
   EXPECT_EQ(file.read_to_end().value.size(), 6U);
-  file.close();
+  ASSERT_FALSE(file.close());
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(root), {}), 1);
 }
 

@@ -12,7 +12,7 @@ tidy_back_end() {
   else
     require libcxx
     options=(--target=arm64-apple-macosx13 -nostdlibinc -isystem "/usr/lib/llvm-22/include/c++/v1"
-      -isystem "$cross_cache/zig/ziglang/lib/libc/include/any-macos-any")
+      -idirafter "$cross_cache/zig/ziglang/lib/libc/include/any-macos-any")
   fi
   (cd src && printf '#include "%s"\n' "os/$1"/*.cpp) >"$unit"
   "clang-tidy-$clang_tidy" --quiet --config-file=.clang-tidy --warnings-as-errors='*' --header-filter="/os/$1/" --checks=-bugprone-suspicious-include "$unit" -- \
