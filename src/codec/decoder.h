@@ -50,6 +50,7 @@ struct DecodeOptions {
   std::string event_type;  // for records that name none; empty: such a record is bad
   bool is_event_type_explicit = false;  // the user specified it: records with another type are reported
   bool ignores_type_members = false;    // `event_type`, `type` and `EventID` are ordinary fields
+  bool reads_sigma_events = false;      // see sigma_input.h
   bool is_message = false;              // the input is one message of a connector
   bool is_multiline = false;            // a log line without a time continues the record before it
   std::string time_field;  // what holds the event time, see TimePlace; empty: the format's own rule

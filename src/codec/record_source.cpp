@@ -82,7 +82,7 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   result->options_.table.file = std::move(input.table);
   result->options_.decode = std::move(decode);
   result->options_.decode.is_utf8 = input.text.is_utf8;
-  if (reads_sigma_events(options.decode)) {
+  if (options.decode.reads_sigma_events) {
     use_sigma_type(result->options_.decode, result->faults_);
     result->names_type_by_path_ = false;
   }
@@ -126,19 +126,23 @@ Result<void> RecordSource::begin() {
   }
   if (options_.format == &json_lines_format() && !is_told && !options_.decode.records) VARPULIS_CHECK(look_for_list());
   const bool may_be_export = !is_told && (format_by_name_ == nullptr || format_by_name_ == &json_lines_format());
-  if (may_be_export && !options_.decode.records && reads_sigma_events(options_.decode)) {
-    static constexpr std::size_t export_lines_judged = 1000;
-    // An indented event may still be arriving.
-    if (front_lines(input_.bytes(), 1, true).find('}') == std::string_view::npos)
-      VARPULIS_CHECK(read_front(2 * log_lines_judged, pause_ms));
-    VARPULIS_CHECK(read_front(export_lines_judged, 0));
-    const std::string_view front = front_lines(input_.bytes(), export_lines_judged, true);
-    if (const FormatDescriptor* const windows = detect_windows_export(front, *options_.formats)) {
-      format_by_text_ = windows;
-      use_guess();
-    }
-  }
+  if (may_be_export && !options_.decode.records && options_.decode.reads_sigma_events)
+    VARPULIS_CHECK(look_for_windows_export());
   return renew_decoder();
+}
+
+Result<void> RecordSource::look_for_windows_export() {
+  static constexpr std::size_t export_lines_judged = 1000;
+  // An indented event may still be arriving.
+  if (front_lines(input_.bytes(), 1, true).find('}') == std::string_view::npos)
+    VARPULIS_CHECK(read_front(2 * log_lines_judged, pause_ms));
+  VARPULIS_CHECK(read_front(export_lines_judged, 0));
+  const std::string_view front = front_lines(input_.bytes(), export_lines_judged, true);
+  if (const FormatDescriptor* const windows = detect_windows_export(front, *options_.formats)) {
+    format_by_text_ = windows;
+    use_guess();
+  }
+  return {};
 }
 
 Result<void> RecordSource::begin_table() {

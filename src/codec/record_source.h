@@ -80,6 +80,8 @@ class RecordSource {
   [[nodiscard]] Result<void> look_for_list();
   /// Decides that for the document at the front, by the current options.
   [[nodiscard]] Result<void> choose_list();
+  /// Selects the format `windows` if the input is an export of Windows events.
+  [[nodiscard]] Result<void> look_for_windows_export();
   /// All bytes at hand.
   [[nodiscard]] Chunk whole_chunk() const;
   /// The same up to the next end of a record that an earlier run has set.

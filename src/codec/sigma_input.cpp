@@ -5,10 +5,6 @@
 
 namespace varpulis::codec {
 
-bool reads_sigma_events(const DecodeOptions& options) {
-  return std::ranges::count(options.names_read, sigma_event_type) > 0;
-}
-
 void use_sigma_type(DecodeOptions& options, Faults& faults) {
   if (options.is_event_type_explicit && options.event_type != sigma_event_type)
     faults.tell("sigma-type", fmt::format("--event-type {} has no effect, because Sigma rules read all records as {}",

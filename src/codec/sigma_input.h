@@ -1,13 +1,12 @@
 #pragma once
-// Sigma rules select events by their fields, not by a type. A program that reads `SigmaEvent` therefore receives every
-// record of a file under that type, and exported Windows events are flattened for it.
+// Sigma rules select events by their fields, not by a type. A program with `config input { sigma_events: true }`
+// therefore receives every record of a file as a `SigmaEvent`, and exported Windows events are flattened for it.
 #include "codec/reader.h"
 
 namespace varpulis::codec {
 
 inline constexpr std::string_view sigma_event_type = "SigmaEvent";
 
-[[nodiscard]] bool reads_sigma_events(const DecodeOptions& options);
 /// Gives all records that type, and reports an --event-type that this overrides.
 void use_sigma_type(DecodeOptions& options, Faults& faults);
 

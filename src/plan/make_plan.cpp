@@ -250,6 +250,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   plan->sinks = std::move(program.sinks);
   plan->lookups = std::move(program.lookups);
   plan->contexts = std::move(program.contexts);
+  plan->reads_sigma_events = program.reads_sigma_events;
   for (Component& component : plan->components) component.division = division(*plan, {&component, 1});
   return plan;
 }

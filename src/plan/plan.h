@@ -97,6 +97,7 @@ struct Plan {
   std::vector<sema::BoundSink> sinks;
   std::vector<std::shared_ptr<const catalog::BoundLookup>> lookups;  // that `.enrich` asks
   std::vector<sema::BoundContext> contexts;   // declared ones; streams name theirs in their settings
+  bool reads_sigma_events = false;            // see sema::BoundProgram
   bool fast_paths = true;                     // streams that are alike may run together
 };
 

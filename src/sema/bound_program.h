@@ -85,6 +85,7 @@ struct BoundProgram {
   std::vector<BoundSink> sinks;
   std::vector<std::shared_ptr<const catalog::BoundLookup>> lookups;  // of `.enrich`
   std::vector<BoundContext> contexts;  // by name
+  bool reads_sigma_events = false;     // `config input { sigma_events: true }`
 };
 
 }  // namespace varpulis::sema

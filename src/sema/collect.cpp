@@ -65,6 +65,15 @@ class Collection {
     const auto [entry, is_new] = declarations_.contexts.try_emplace(node.name.text, &node);
     if (!is_new) twice(code::duplicate_context, "context", node.name, entry->second->name.at);
   }
+  /// Programs may contain any other setting, which has no effect.
+  void add(const vpl::ConfigDeclaration& node) {
+    if (node.name.text != "input") return;
+    for (const vpl::Argument& entry : node.entries) {
+      if (!entry.name || entry.name->text != "sigma_events" || !entry.value) continue;
+      const auto* const value = std::get_if<vpl::BoolLiteral>(&entry.value->node);
+      analysis_.bound.reads_sigma_events |= value != nullptr && value->value;
+    }
+  }
   void add(const vpl::PatternDeclaration& node) {
     const auto [entry, is_new] = declarations_.patterns.try_emplace(node.name.text, &node);
     if (!is_new) twice(code::duplicate_pattern, "pattern", node.name, entry->second->name.at);

@@ -100,8 +100,8 @@ Result<Rule> translate_document(const Document& document, ProgramText program, s
                                                       : correlation_stream(document, {}, program, 0);
   if (!stream) return std::move(stream).error();
   rule.metadata.author = fmt::format("{}", fmt::join(program.authors, ", "));
-  rule.vpl = fmt::format("{}\n{}stream {} = {}{}", heading_text(document), rule.vpl, rule.stream, stream->definition,
-                         emit_text(rule.metadata, stream->shown));
+  rule.vpl = fmt::format("{}\nconfig input {{ sigma_events: true }}\n\n{}stream {} = {}{}", heading_text(document),
+                         rule.vpl, rule.stream, stream->definition, emit_text(rule.metadata, stream->shown));
   VARPULIS_CHECK(Budget().charge(rule.vpl.size()));
   total_bytes += rule.vpl.size();
   if (total_bytes > translation_bytes_max) return too_large();

@@ -30,17 +30,20 @@ Result<std::string> rereadable_path(const std::string& path, std::size_t number,
 
 }  // namespace
 
-bool is_sigma_program(const detect::RuleFile& file) {
-  return std::ranges::count(file.plan->projection.types(), codec::sigma_event_type) > 0;
-}
+bool is_sigma_program(const detect::RuleFile& file) { return file.plan->reads_sigma_events; }
 
 Result<DetectionInput> open_detection_input(const detect::RuleFiles& rules, const std::vector<std::string>& paths,
                                             const Invocation& invocation, codec::BadRecords* bad_records,
                                             Session& session) {
   std::map<bool, codec::ReaderOptions> views;  // by whether they are for Sigma rules
   const codec::ReaderOptions given = reader_options(invocation, "", detection_format_option);
-  for (const detect::RuleFile& file : rules.files)
-    use_declarations(views.try_emplace(is_sigma_program(file), given).first->second, *file.plan);
+  const bool has_sigma = std::ranges::any_of(rules.files, &is_sigma_program);
+  for (const detect::RuleFile& file : rules.files) {
+    // All rules receive the events of both views, so beside Sigma rules that type has only one meaning.
+    const bool reads_type = std::ranges::count(file.plan->projection.types(), codec::sigma_event_type) > 0;
+    const bool is_sigma = is_sigma_program(file) || (has_sigma && reads_type);
+    use_declarations(views.try_emplace(is_sigma, given).first->second, *file.plan);
+  }
   DetectionInput result;
   result.is_decoded_twice = views.size() > 1;
   if (result.is_decoded_twice) views[true].decode.is_event_type_explicit = false;

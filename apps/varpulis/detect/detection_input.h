@@ -9,7 +9,7 @@ namespace varpulis::app {
 
 inline constexpr std::string_view detection_format_option = "input-format";
 
-/// Whether the program reads `SigmaEvent`, as translated rules do.
+/// Whether the program asks for every record as a `SigmaEvent`, as translated rules do.
 [[nodiscard]] bool is_sigma_program(const detect::RuleFile& file);
 
 /// Sigma rules see other types and fields than the remaining rules, so with both kinds each input is decoded twice.

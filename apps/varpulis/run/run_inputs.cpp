@@ -68,7 +68,7 @@ Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocat
     inputs.back().idle_wait_ms = idle_wait_ms;
     if (!wait_for_input(session)) inputs.back().text = "";
   }
-  if (codec::reads_sigma_events(inputs[0].decode)) warn_of_hidden_types(plan, session);
+  if (plan.reads_sigma_events) warn_of_hidden_types(plan, session);
   if (invocation.text("order") == "time")
     return codec::open_ordered_reader(inputs, {.temporary_directory = session.temporary_directory()});
   if (inputs.size() == 1) return codec::open_reader(inputs[0]);

@@ -129,6 +129,20 @@ class Commands(Program):
         self.assertEqual(len(rows(piped.process.communicate(events, timeout=60 * SLOWDOWN)[0])), 3)
         assert_names(self.run_program("run", "rules", "a.jsonl").stderr, "warning", "SysmonProcessCreate")
 
+    def test_the_name_of_the_type_alone_changes_nothing(self) -> None:
+        rule = self.path("own.vpl", "stream Own = SigmaEvent .emit(n: n)\nstream Other = Login .emit(n: n)\n")
+        events = self.path("a.jsonl", '{"type": "SigmaEvent", "n": 1}\n{"type": "Login", "n": 2}\n{"type": "Logout", "n": 3}\n')
+        for command, member in ((("run", rule), "event_type"), (("detect", "-f", "json", "-r", rule), "stream")):
+            with self.subTest(command[0]):
+                done = self.run_program(*command, events)
+                self.assertEqual([(row[member], row["n"]) for row in rows(done.stdout)], [("Own", 1), ("Other", 2)])
+                self.assertNotIn("warning", done.stderr)
+
+    def test_vpl_rules_share_the_events_of_sigma_rules(self) -> None:
+        self.path("rules/own.vpl", "stream Own = SigmaEvent .where(EventID == 1) .emit()\n")
+        self.assertEqual(self.titles(LOGS).count("Own"), 3)
+        self.assertEqual([row["event_type"] for row in rows(self.run_program("run", "rules", LOGS).stdout)].count("Own"), 3)
+
     def test_analysis_commands(self) -> None:
         self.run_program("check", "rules")
         stream = rows(self.run_program("run", "rules/privileges.yml", LOGS).stdout)[0]["event_type"]

@@ -20,7 +20,8 @@ FLAT = [{"timestamp": f"2026-03-02T09:00:0{second}Z", "EventID": 1, "EventRecord
 class Reading(Program):
     def read(self, content: str | bytes, *options: str, bad: int = 0, event: str = "SigmaEvent", name: str = "in") -> list[Row]:
         letters = pathlib.Path(self.path("bad.jsonl", ""))
-        done = self.run_program("run", "--dead-letter", str(letters), *options, "-e", f"stream S = {event} .emit()", self.path(name, content))
+        program = f"config input {{ sigma_events: {json.dumps(event == 'SigmaEvent')} }}\nstream S = {event} .emit()"
+        done = self.run_program("run", "--dead-letter", str(letters), *options, "-e", program, self.path(name, content))
         self.said = done.stderr
         self.assertEqual(letters.read_bytes().count(b"\n"), bad, done.stderr)
         return [{key: value for key, value in json.loads(line).items() if key != "event_type"} for line in done.stdout.splitlines()]
