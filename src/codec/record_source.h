@@ -61,6 +61,8 @@ class RecordSource {
   [[nodiscard]] std::optional<double> progress() const;
 
  private:
+  static constexpr int pause_ms = 100;  // a live input that is silent for so long is judged by what is there
+
   RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source);
   [[nodiscard]] Result<void> begin();
   [[nodiscard]] Result<void> begin_table();
