@@ -1,5 +1,7 @@
 #include "apps/varpulis/remote/remote_text.h"
 
+#include "base/digits.h"
+#include "base/hinted_message.h"
 #include "data/members.h"
 #include "sema/secret_places.h"
 #include "vpl/render_text.h"
@@ -132,6 +134,11 @@ std::uint32_t RemoteText::offset_of(const Part& part, std::int64_t line, std::in
 Result<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
                              const api_client::Pipeline* former, Session& session, const JsonObject& settings) {
   VARPULIS_TRY(const api_client::Client::Answer answer, deploy_source(server, name, text.text(), former, settings));
+  if (answer.rejection().code == "payload_too_large")
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("{} has {} bytes of VPL, which the server rejected: {}. Hint: divide the rules among "
+                             "several pipelines, or use `varpulis run`",
+                             text.path(), grouped(text.text().size()), without_hint(answer.refusal().message())));
   if (answer.is_refusal()) {
     const std::string findings = text.findings(objects_member(answer.body, "diagnostics"), session.error.is_colored());
     if (findings.empty()) return answer.refusal();
