@@ -94,7 +94,8 @@ Result<std::string_view> RecordSource::read_front(std::size_t lines, int wait_ms
   const auto has_lines = [this, lines] {
     return static_cast<std::size_t>(std::ranges::count(front_lines(input_.bytes(), lines, false), '\n')) >= lines;
   };
-  while (!input_.at_end() && input_.bytes().size() < bytes_max && !has_lines() && input_.ready(wait_ms)) VARPULIS_CHECK(input_.fill());
+  while (!input_.at_end() && input_.bytes().size() < bytes_max && !has_lines() && input_.ready(wait_ms))
+    VARPULIS_CHECK(input_.fill());
   return front_lines(input_.bytes(), lines, input_.at_end());
 }
 
