@@ -3,9 +3,18 @@
 #include "codec/padding.h"
 
 namespace varpulis::formats::windows {
+namespace {
+
+/// The other bare words are null, NaN and the infinities.
+bool is_number_or_boolean(std::string_view word) {
+  return (word.back() >= '0' && word.back() <= '9') || word == "true" || word == "false";
+}
+
+}  // namespace
 
 EventJsonReader::EventJsonReader(const codec::DecodeOptions& options, FlatEvent& event)
     : options_(options), event_(event), scanner_(options.limits, counts_) {
+  scanner_.accepts_not_finite = true;  // pandas writes gaps as NaN
   for (const std::string_view name : {"Event", "System", "EventData", "UserData", "winlog", "_source"}) {
     if (std::ranges::count(options.names_read, name) > 0) kept_sections_.push_back(name);
   }
@@ -17,9 +26,11 @@ std::string_view EventJsonReader::read(std::string_view json, codec::ReadCounts&
   codec::pad(buffer_);
   scanner_.at = buffer_.data();
   counts_ = {};
+  scanner_.restart_count();
   if (!take('{')) return "expected a JSON object or an Event element";
   if (!object(Section::top, {}, 0)) return scanner_.error();
   counts = counts_;
+  counts.values_not_finite = scanner_.not_finite_count();
   return event_.is_satisfied() || take('\n') ? "" : "invalid JSON: unexpected text after the object";
 }
 
@@ -52,8 +63,12 @@ bool EventJsonReader::value(Section section, std::string_view name, std::size_t 
   } else {
     const char* const begin = scanner_.at;
     if (!scanner_.skip_value()) return false;
-    if (*begin == 'n' && (section != Section::data || name.empty())) return true;
-    text = {begin, *begin == 'n' ? begin : scanner_.at};  // evtx_dump writes an empty element as null
+    text = {begin, scanner_.at};
+    if (!is_number_or_boolean(text)) {
+      if (section == Section::top && !name.empty()) event_.add_value(name, data::Value::null());
+      if (section != Section::data || name.empty()) return true;
+      text = text.substr(0, 0);  // evtx_dump writes an empty element as null
+    }
     // pandas writes the integers of a column with gaps as floats.
     if (text.ends_with(".0")) text.remove_suffix(2);
   }

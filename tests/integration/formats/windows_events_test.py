@@ -61,6 +61,15 @@ class Exports(Reading):
         [row] = self.read('{"EventID": 4624.0, "LogonType": 10.0, "Ratio": 1.05, "HostVersion": "2.0"}')
         self.assertEqual(row, row | {"EventID": 4624, "LogonType": "10", "Ratio": "1.05", "HostVersion": "2.0"})
 
+    def test_gaps_exported_as_nan_are_null(self) -> None:
+        for shape in ('{"EventID": 1, "User": %s, "Ok": true}', '{"Event": {"System": {"EventID": 1, "Task": %s}, "EventData": {"Ok": true}}}',
+                      '{"winlog": {"event_id": "1", "event_data": {"User": %s}}}', '{"EventID": 1, "agent": {"id": %s}}'):
+            wanted = self.read(shape % "null")
+            for gap in ("NaN", "nan", "-Infinity"):
+                with self.subTest(shape % gap):
+                    self.assertEqual(self.read(f"{shape % 'null'}\n{shape % gap}\n{shape % gap}\n"), wanted * 3)
+                    self.assertIn("replaced with null: 2", self.said)
+
     def test_numbers_padded_by_an_exporter(self) -> None:
         [row] = self.read(Event(1, {"GrantedAccess": "0x00001410", "LogonId": "0x0000000000000000"}).xml())
         self.assertEqual((row["GrantedAccess"], row["LogonId"]), ("0x1410", "0x0"))
