@@ -18,6 +18,10 @@ Option sigma_pipeline_option() {
           .repeated = true};
 }
 
+bool names_rules(const std::string& path) {
+  return path.ends_with(".vpl") || path.ends_with(".yml") || path.ends_with(".yaml") || has_sigma_rules(path);
+}
+
 #ifdef VARPULIS_DEMO  // built without the translator, to start sooner
 
 bool has_sigma_rules(const std::string& /*path*/) { return false; }

@@ -14,6 +14,9 @@ namespace varpulis::app {
 /// Whether the path is a Sigma file, or a directory that contains one.
 [[nodiscard]] bool has_sigma_rules(const std::string& path);
 
+/// Whether the path is meant as a program, and not as events, even if its content is invalid.
+[[nodiscard]] bool names_rules(const std::string& path);
+
 /// The text of a VPL file, or the translation of Sigma rules, which imports the VPL files of their directory.
 /// Prints what was not translated.
 [[nodiscard]] Result<ProgramText> read_rules(const std::string& path, const Invocation& invocation, Session& session);

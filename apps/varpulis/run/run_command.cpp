@@ -61,7 +61,7 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
 int run(const Invocation& invocation, Session& session) {
   if (invocation.has("expr") || invocation.has("file")) return run_program_of(invocation, session);
   const std::vector<std::string>& files = invocation.positionals;
-  if (!files.empty() && (files.front().ends_with(".vpl") || has_sigma_rules(files.front()))) {
+  if (!files.empty() && names_rules(files.front())) {
     Invocation with_program = invocation;
     with_program.set("file", files.front());
     with_program.positionals.erase(with_program.positionals.begin());
