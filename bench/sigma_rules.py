@@ -5,7 +5,8 @@ usage: ./dev bench sigma CHECKOUT [--events 100000] [--rounds 3]
 
 CHECKOUT is a checkout of SigmaHQ/sigma. Both engines read the same generated process creation events as JSON Lines, and write JSON alerts.
 Times are CPU times, the best of alternating runs. Startup is a run with one event, and is subtracted for the rate.
-rsigma is told the log source, and runs with and without its optional index. Varpulis derives the log source from each event."""
+rsigma is told the log source, and runs without and with each of its optional prefilters. Varpulis derives the log source from each event.
+Varpulis also reads the first fifth of the events from an .evtx file."""
 import argparse
 import json
 import os
@@ -19,6 +20,9 @@ import uuid
 from collections import Counter
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/integration/support"))
+import windows_logs  # type: ignore[import-not-found]
 
 SYSTEM = "C:\\Windows\\System32\\"
 # Images and arguments. Random numbers keep the engines from reusing results.
@@ -60,6 +64,15 @@ def write_events(path: pathlib.Path, count: int) -> pathlib.Path:
     chance = random.Random(1)
     with path.open("w") as file:
         file.writelines(json.dumps(process_event(chance, number)) + "\n" for number in range(count))
+    return path
+
+
+def write_event_log(path: pathlib.Path, count: int) -> pathlib.Path:
+    chance, per_chunk = random.Random(1), 30
+    system = ("TimeCreated", "EventID", "EventRecordID", "Channel", "Provider_Name", "Computer")
+    events = [windows_logs.Event(number, {name: value for name, value in process_event(chance, number).items() if name not in system})
+              for number in range(count)]
+    path.write_bytes(windows_logs.evtx(*(events[begin:begin + per_chunk] for begin in range(0, count, per_chunk))))
     return path
 
 
@@ -112,14 +125,18 @@ def main() -> None:
     if options.rsigma:
         command = [options.rsigma, "engine", "eval", "--rules", rules, "--output-format", "ndjson", "--logsource-routing",
                    "--event-logsource", "product=windows,category=process_creation,service=sysmon"]
-        engines += [Engine(" ".join(["rsigma", *flags]), [*command, *flags], "--event=@", "rule_id") for flags in ((), ("--cross-rule-ac",))]
+        engines += [Engine(" ".join(["rsigma", *flags]), [*command, *flags], "--event=@", "rule_id") for flags in ((), ("--cross-rule-ac",), ("--bloom-prefilter",))]
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
     with tempfile.TemporaryDirectory() as folder:
         one, many = write_events(pathlib.Path(folder, "one.jsonl"), 1), write_events(pathlib.Path(folder, "many.jsonl"), options.events)
         for engine in engines * options.rounds:
             engine.startup = min(engine.startup, engine.run(one))
             engine.total = min(engine.total, engine.run(many))
-    report(engines, options.events)
+        report(engines, options.events)
+        logged = options.events // 5
+        log = write_event_log(pathlib.Path(folder, "many.evtx"), logged)
+        seconds = min(engines[0].run(log) for _ in range(options.rounds)) - engines[0].startup
+        print(f"\nVarpulis on .evtx: {logged / seconds:,.0f} events/s, {engines[0].alerts.total():,} alerts")
 
 
 if __name__ == "__main__":
