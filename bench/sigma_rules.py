@@ -5,7 +5,7 @@ usage: ./dev bench sigma CHECKOUT [--events 100000] [--rounds 3]
 
 CHECKOUT is a checkout of SigmaHQ/sigma. Both engines read the same generated process creation events as JSON Lines, and write JSON alerts.
 Times are CPU times, the best of alternating runs. Startup is a run with one event, and is subtracted for the rate.
-rsigma is told the log source, and runs without and with each of its optional prefilters. Varpulis derives the log source from each event.
+rsigma gets the log source as an option, and runs without and with each of its optional prefilters. Varpulis derives the log source from each event.
 Varpulis also reads the first fifth of the events from an .evtx file."""
 import argparse
 import json
