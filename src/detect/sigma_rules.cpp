@@ -8,14 +8,8 @@
 #include "detect/rule_files.h"
 #include "live/program_text.h"
 #include "os/path.h"
-#include "sigma/pattern.h"
 
 namespace varpulis::detect {
-
-bool is_yaml_path(std::string_view path) {
-  const std::string lower = sigma::ascii_lower(std::string(path));
-  return lower.ends_with(".yml") || lower.ends_with(".yaml");
-}
 
 bool looks_like_sigma(std::string_view text) {
   text = codec::without_byte_order_mark(text);

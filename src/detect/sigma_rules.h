@@ -7,7 +7,15 @@
 
 namespace varpulis::detect {
 
-[[nodiscard]] bool is_yaml_path(std::string_view path);
+/// Ignores letter case. Inline, because the demo build calls it without linking this library.
+[[nodiscard]] inline bool is_yaml_path(std::string_view path) {
+  std::string lower(path);
+  for (char& letter : lower) {
+    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+  }
+  return lower.ends_with(".yml") || lower.ends_with(".yaml");
+}
+
 /// Whether a YAML text is meant as a rule, a correlation or a filter, even if it is malformed.
 [[nodiscard]] bool looks_like_sigma(std::string_view text);
 

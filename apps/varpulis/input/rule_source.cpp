@@ -19,7 +19,7 @@ Option sigma_pipeline_option() {
 }
 
 bool names_rules(const std::string& path) {
-  return path.ends_with(".vpl") || path.ends_with(".yml") || path.ends_with(".yaml") || has_sigma_rules(path);
+  return path.ends_with(".vpl") || detect::is_yaml_path(path) || has_sigma_rules(path);
 }
 
 #ifdef VARPULIS_DEMO  // built without the translator, to start sooner
@@ -27,7 +27,7 @@ bool names_rules(const std::string& path) {
 bool has_sigma_rules(const std::string& /*path*/) { return false; }
 
 Result<ProgramText> read_rules(const std::string& path, const Invocation& invocation, Session& /*session*/) {
-  if (invocation.has("pipeline") || path.ends_with(".yml") || path.ends_with(".yaml"))
+  if (invocation.has("pipeline") || detect::is_yaml_path(path))
     return Error(ErrorCode::unsupported, "the demo build cannot run Sigma rules. Hint: use `./dev build --release`");
   VARPULIS_TRY(std::string text, read_program(path));
   return ProgramText{.name = path, .text = std::move(text)};

@@ -72,7 +72,8 @@ class Commands(Program):
 
     def test_run_names_a_yaml_file_that_is_not_a_rule(self) -> None:
         for text, cause in (("", "empty"), ("port: 1\n", "not a Sigma rule")):
-            assert_names(self.run_program("run", self.path("a.yml", text), LOGS, code=1).stderr, "a.yml", cause)
+            for name in ("a.yml", "b.YML", "c.Yaml"):
+                assert_names(self.run_program("run", self.path(name, text), LOGS, code=1).stderr, name, cause)
 
     def test_a_correlation_runs_without_a_warning(self) -> None:
         self.assertNotIn("warning", self.run_program("run", "rules", LOGS).stderr)
