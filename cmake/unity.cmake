@@ -7,7 +7,7 @@
 
 set(VARPULIS_GROUP_SIZE 8 CACHE STRING "Average number of files that are compiled together, at most; 1: each alone")
 
-# varpulis_names_in(<variable> <file>): the names that a file defines at namespace scope.
+# varpulis_names_in(<variable> <file>): the names that a file defines at namespace scope. An alias is `name=type`.
 function(varpulis_names_in variable file)
   # `Value call(`, `struct Seen {`, `constexpr int limit =`: what stands at the beginning of a line is not inside anything.
   file(STRINGS ${file} lines REGEX "^((class|struct|enum) |[A-Za-z][^(={;[]*[ *&][A-Za-z_0-9]+ ?[(={;[])")
@@ -17,6 +17,8 @@ function(varpulis_names_in variable file)
   foreach(line IN LISTS lines)
     if(line MATCHES "^(class|struct|enum class|enum) ([A-Za-z_0-9]+)( |$)")
       list(APPEND names ${CMAKE_MATCH_2})
+    elseif(line MATCHES "^using ([A-Za-z_0-9]+) = ([A-Za-z_0-9:<>, ]+);")
+      list(APPEND names "${CMAKE_MATCH_1}=${CMAKE_MATCH_2}")
     elseif(NOT line MATCHES "^(namespace|using namespace|return|VARPULIS_)" AND line MATCHES "^[A-Za-z][^(={;]*[ *&]([A-Za-z_0-9]+) ?[(={;]")
       list(APPEND names ${CMAKE_MATCH_1})
       if(line MATCHES "^constexpr [^\"(]*$")  # `constexpr int first = 1, second{2}`
@@ -59,8 +61,10 @@ function(varpulis_group variable target)
         math(EXPR place "(0x${hash} + ${attempt}) % ${regular}")
       endif()
       set(is_free TRUE)
-      foreach(name IN LISTS names)
-        if(DEFINED taken_${place}_${name})
+      foreach(definition IN LISTS names)
+        string(REGEX REPLACE "=.*" "" name ${definition})
+        # C++ allows an alias to be repeated.
+        if(DEFINED taken_${place}_${name} AND NOT (definition MATCHES "=" AND definition STREQUAL taken_${place}_${name}))
           set(is_free FALSE)
           break()
         endif()
@@ -69,8 +73,9 @@ function(varpulis_group variable target)
         break()
       endif()
     endforeach()
-    foreach(name IN LISTS names)
-      set(taken_${place}_${name} TRUE)
+    foreach(definition IN LISTS names)
+      string(REGEX REPLACE "=.*" "" name ${definition})
+      set(taken_${place}_${name} ${definition})
     endforeach()
     list(APPEND used ${place})
     string(APPEND text_${place} "#include \"${included}\"\n")
