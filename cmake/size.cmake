@@ -11,14 +11,15 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86
   list(APPEND small_options -mstringop-strategy=libcall)
 endif()
 
-# -Os defines a macro that the C library looks at, so it needs a precompiled header of its own.
+# -Os defines a macro that the C library looks at, so it needs a precompiled header of its own. Most of these libraries use the engine.
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/groups/small_headers.cpp CONTENT "")
 add_library(varpulis_small_headers OBJECT ${PROJECT_BINARY_DIR}/groups/small_headers.cpp)
-target_include_directories(varpulis_small_headers PRIVATE ${PROJECT_SOURCE_DIR}/cmake)
-target_precompile_headers(varpulis_small_headers PRIVATE <precompiled.h>)
+target_include_directories(varpulis_small_headers PRIVATE ${PROJECT_SOURCE_DIR}/cmake ${PROJECT_SOURCE_DIR}/src)
+target_precompile_headers(varpulis_small_headers PRIVATE <precompiled.h> <catalog/catalog.h> <codec/reader.h> <engine/compile.h> <engine/engine.h>)
 target_compile_options(varpulis_small_headers PRIVATE ${small_options})
 
-foreach(folder IN ITEMS app options node api_client detect replay workloads interactive mcp lsp report whynot compare chaos scenario coverage mutate letters identity tenancy telemetry)
+# Not server, hosting or cluster: with -Os, an event sent over HTTP or a WebSocket costs 10 to 25 % more.
+foreach(folder IN ITEMS app options node api_client detect replay workloads interactive mcp lsp report whynot compare chaos scenario coverage mutate letters identity tenancy telemetry sim)
   if(TARGET varpulis_${folder})
     target_compile_options(varpulis_${folder} PRIVATE ${small_options})
     target_precompile_headers(varpulis_${folder} REUSE_FROM varpulis_small_headers)
