@@ -26,12 +26,13 @@ phase() {
   phases+=" $1=$((SECONDS - start))"
 }
 
-phase packages 15 'require build clients test lint'
+phase packages 15 'require build clients gtest lint'
 phase lint 5 './dev lint'
 # Installing also waits for the network and the disk, so the compiler runs meanwhile. Unlike a background job, a pipeline receives Ctrl-C.
-phase product 60 '{ require tidy wheel node java go; gate_tools; console_packages; wheel_tools; frame_libraries; } >&2 |
+phase product 60 '{ require test tidy wheel node java go; gate_tools_except_helm; console_packages; wheel_tools; frame_libraries; } >&2 |
   { configure ci; "$python" tools/group_conflicts.py build/release; build ci product; }'
-phase console 10 './dev console --build && ./dev sbom && build ci test_drivers'
+# The console's build leaves a core idle, on which Helm can compile.
+phase console 20 'helm_tool >&2 | { ./dev console --build && ./dev sbom && build ci test_drivers; }'
 phase python 10 python_package
 phase tidy 45 './dev tidy'
 phase tests 45 "suite ci --tier gate --phases '$phases'"

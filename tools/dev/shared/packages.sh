@@ -15,8 +15,9 @@ packages_of() {
     clients) plugin_packages clients ;;
     # What connectors talk to.
     services) echo python3 "$(plugin_packages services)" mosquitto mosquitto-clients openssl ;;
+    gtest) echo libgtest-dev libgmock-dev ;;
     test)
-      echo "$(packages_of services)" git curl jq iproute2 libgtest-dev libgmock-dev python3-aiosmtpd python3-websocket python3-yaml python3-cryptography \
+      echo "$(packages_of services)" "$(packages_of gtest)" git curl jq iproute2 python3-aiosmtpd python3-websocket python3-yaml python3-cryptography \
         python3-pip prometheus prometheus-alertmanager neovim libevtx-dev libfaketime mount nftables systemd tzdata util-linux
       # A machine has one log daemon: apt would remove the one that is there.
       if ! dpkg-query -W -f '${db:Status-Status} ${Provides}\n' 2>/dev/null | grep -q '^installed .*system-log-daemon'; then echo syslog-ng-core; fi

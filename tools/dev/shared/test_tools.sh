@@ -132,17 +132,21 @@ helm_tool() {
 # compile_helm <directory> <version>: without optimization, which saves time.
 compile_helm() (
   enter_go "$1" || exit
-  GOBIN=$1/bin go install -p "$jobs" -gcflags=all='-N -l' -ldflags '-s -w' "helm.sh/helm/v4/cmd/helm@$2" >log 2>&1 || { tail -n 15 log; exit 1; }
+  GOBIN=$1/bin go install -p "$jobs" -gcflags=all='-N -l -dwarf=false' -ldflags '-s -w' "helm.sh/helm/v4/cmd/helm@$2" >log 2>&1 || { tail -n 15 log; exit 1; }
 )
 
-gate_tools() {
+gate_tools_except_helm() {
   python_checkers
   identity_provider
   amazon_server
   format_oracles
   kafka_server
-  helm_tool
   cluster_servers
+}
+
+gate_tools() {
+  gate_tools_except_helm
+  helm_tool
 }
 
 all_test_tools() {
