@@ -10,6 +10,14 @@ namespace varpulis::clients {
 namespace {
 
 constexpr std::int64_t patience_ms = 2000, ping_ms = 10'000;
+// nats.c 3.4.1 loses a signature that begins with a zero byte, which is one in 256. Each attempt signs a new nonce.
+constexpr int signed_attempts = 4;
+
+natsStatus connect_with_retry(natsConnection** connection, natsOptions* options, int attempts) {
+  natsStatus status = natsConnection_Connect(connection, options);
+  while (status == NATS_CONNECTION_AUTH_FAILED && --attempts > 0) status = natsConnection_Connect(connection, options);
+  return status;
+}
 
 }  // namespace
 
@@ -113,10 +121,11 @@ Outcome NatsConnection::connect(const Server& server) {
   if (status == NATS_OK) status = natsOptions_SetExpectedHostname(made, server.host.c_str());
   if (status == NATS_OK && server.is_encrypted) status = encrypt(made);
   if (status != NATS_OK) return not_now(place_ + ": " + cause_of(status));
+  const int attempts = credentials_.empty() && nkey.empty() ? 1 : signed_attempts;
   for (const std::string& host : hosts) {
     natsConnection* connection = nullptr;
     status = natsOptions_SetURL(made, ("nats://" + written(host)).c_str());
-    if (status == NATS_OK) status = natsConnection_Connect(&connection, made);
+    if (status == NATS_OK) status = connect_with_retry(&connection, made, attempts);
     connection_.reset(connection);
     if (status == NATS_OK) return {};
   }

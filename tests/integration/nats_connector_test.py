@@ -14,6 +14,7 @@ from collections.abc import Iterable, Mapping
 from connectors import Conformance, SinkConformance, SourceConformance, wait_until
 from frozen import freeze
 from nats_keys import Key, credentials
+from nats_nonces import nonce_server
 from nats_server import Nats
 from program import Program, Row, main
 
@@ -201,6 +202,15 @@ class SignIn(Conformance, Program):
                     said = self.tried(server, parameters, code=1)
                     self.assertIn("failed: ", said)
                     self.assertNotIn("wrong-secret", said)
+
+    def test_a_signature_that_begins_with_a_zero_byte(self) -> None:
+        key = Key("U", self.folder.name)
+        self.path("user.seed", key.seed)
+        self.path("user.creds", credentials(self.folder.name, key)[1])
+        for parameter in ('nkey_file: "user.seed"', 'credentials: "user.creds"'):
+            with self.subTest(parameter), nonce_server(key.file) as port:
+                rules = self.path("rules.vpl", f'connector C = nats(url: "nats://127.0.0.1:{port}", {parameter})\nstream S = Order.from(C) .emit(id: id)\n')
+                self.assertIn("connected to 127.0.0.1", self.run_program("connector", "test", rules).stdout)
 
     def test_the_next_server_is_taken(self) -> None:
         server = Nats()

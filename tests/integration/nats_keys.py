@@ -37,9 +37,9 @@ class Key:
         return f"{text}.{base64.urlsafe_b64encode(signature.stdout).decode().rstrip('=')}"
 
 
-def credentials(folder: str) -> tuple[list[str], str]:
+def credentials(folder: str, user: Key | None = None) -> tuple[list[str], str]:
     """Lines for the configuration of a server, and the content of a credentials file for it."""
-    operator, account, user = (Key(kind, folder) for kind in "OAU")
+    operator, account, user = Key("O", folder), Key("A", folder), user or Key("U", folder)
     limits = {"subs": -1, "data": -1, "payload": -1, "imports": -1, "exports": -1, "wildcards": True, "conn": -1, "leaf": -1}
     of_account = operator.sign(account, "rules", type="account", limits=limits)
     of_user = account.sign(user, "rules", type="user", subs=-1, data=-1, payload=-1)
