@@ -1,5 +1,5 @@
 // Compares the engine's pattern matching with a naive one, on all small cases and on random larger ones.
-// usage: varpulis_oracle [--full [--part K/N]] [--seed N] [--seeds N | --random N]
+// usage: varpulis_oracle [--full [--part K/N]] [--seed N] [--random N]
 #include <fmt/format.h>
 
 #include <charconv>
@@ -44,14 +44,12 @@ int main(int argc, char** argv) {
       ++i;
     } else if (argument == "--seed" && i + 1 < argc && read_number(argv[i + 1], seed)) {
       ++i;
-    } else if ((argument == "--seeds" || argument == "--random") && i + 1 < argc && read_number(argv[i + 1], random)) {
-      random_only = argument == "--random";
+    } else if (argument == "--random" && i + 1 < argc && read_number(argv[i + 1], random)) {
+      random_only = true;
       ++i;
     } else {
       fmt::print(stderr,
-                 "usage: varpulis_oracle [--full [--part K/N]] [--seed N] [--seeds N | --random N]\n"
-                 "  --seeds N   compare N random patterns after the small cases\n"
-                 "  --random N  compare only N random patterns\n");
+                 "usage: varpulis_oracle [--full [--part K/N]] [--seed N] [--random N: so many random patterns and nothing else]\n");
       return 2;
     }
   }

@@ -32,7 +32,7 @@ phase lint 5 './dev lint'
 phase product 60 '{ require test tidy wheel node java go; gate_tools_except_helm; console_packages; wheel_tools; frame_libraries; } >&2 |
   { configure ci; "$python" tools/group_conflicts.py build/release; build ci product; }'
 # The console's build leaves a core idle, on which Helm can compile.
-phase console 20 'helm_tool >&2 | { ./dev console --build && ./dev sbom && build ci test_drivers; }'
+phase console 10 'helm_tool >&2 | { ./dev console --build && ./dev sbom && build ci test_drivers; }'
 phase python 10 python_package
 phase tidy 45 './dev tidy'
 phase tests 45 "suite ci --tier gate --phases '$phases'"
