@@ -53,6 +53,11 @@ class Taker {
   }
   void tell(std::string_view sentence) const { taker_.tell(taker_.to, text(sentence)); }
   void behind(std::string_view part, std::uint64_t count) const { taker_.behind(taker_.to, text(part), count); }
+  void set_state(std::string_view split, varpulis_split_state state) const {
+    taker_.set_state(taker_.to, text(split), state);
+  }
+  [[nodiscard]] bool is_paused(std::string_view split) const { return taker_.is_paused(taker_.to, text(split)); }
+  [[nodiscard]] bool is_survey() const { return taker_.is_survey; }
 
  private:
   const varpulis_taker& taker_;

@@ -13,6 +13,8 @@
 
 namespace varpulis::catalog {
 
+class SplitPort;
+
 /// A message as it came.
 struct SourceMessage {
   static constexpr std::int64_t no_time = INT64_MIN;
@@ -49,6 +51,8 @@ class SourcePort {
   virtual void set_connected(bool /*is_connected*/) {}
   /// How many messages of a part the other side has beyond those that were taken. Told now and then, by sources that know it.
   virtual void set_lag(std::string_view /*part*/, std::uint64_t /*messages*/) {}
+  /// Lives as long as this port. The default ignores all calls.
+  [[nodiscard]] virtual SplitPort& splits();
 };
 
 /// An open connection to where events come from.

@@ -46,6 +46,9 @@ struct varpulis_message {
   varpulis_text members;  // what else is known, as members of a JSON object whose names begin with `_`: `"_key": "a", "_partition": 3`
 };
 
+/// As SplitState in src/catalog/split_port.h.
+enum varpulis_split_state : std::uint8_t { varpulis_caught_up, varpulis_behind, varpulis_unreachable, varpulis_closed };
+
 /// Takes what a source has. Everything that is passed is copied.
 struct varpulis_taker {
   void* to;
@@ -55,6 +58,12 @@ struct varpulis_taker {
   void (*tell)(void* to, varpulis_text text);
   /// How many messages of a part the other side has beyond those that were taken; now and then, where it is known.
   void (*behind)(void* to, varpulis_text part, std::uint64_t count);
+
+  // As SplitPort in src/catalog/split_port.h. Each poll() is one round.
+  void (*set_state)(void* to, varpulis_text split, varpulis_split_state state);
+  bool (*is_paused)(void* to, varpulis_text split);
+  void (*select)(void* to, varpulis_text split);
+  bool is_survey;
 };
 
 struct varpulis_source_client {
@@ -104,9 +113,9 @@ struct varpulis_connector {
 };
 
 /// The entry point of such a part: by the connector type, as a part may have several. Null: it has another one. The number counts versions of this header.
-[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_2(varpulis_text type);
+[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_3(varpulis_text type);
 }
 
 namespace varpulis::client {
-inline constexpr const char* connector_symbol = "varpulis_connector_2";
+inline constexpr const char* connector_symbol = "varpulis_connector_3";
 }

@@ -73,8 +73,10 @@ struct DecodeOptions {
   std::optional<RecordPath> records;              // the lists in JSON documents that hold the events; none: see names_read
   /// Fields and event types that the program reads by name: no list of that name, and no event.
   std::vector<std::string> names_read;
-                                                  // of that type, is taken apart unasked
-  bool reads_parent = false;                      // the program reads `_parent`, the members around the lists
+  // of that type, is taken apart unasked
+  bool reads_parent = false;  // the program reads `_parent`, the members around the lists
+  /// Set if `event_type` declares a field `type`: that member then selects an event type only if it names one of these.
+  std::optional<std::vector<std::string>> selectable_types = std::nullopt;
   bool fast_paths = true;                         // off: each record is read the general way
 
   [[nodiscard]] TimeSpelling time_spelling() const { return {.unit = time_unit, .format = time_format, .zone = time_zone}; }

@@ -14,7 +14,7 @@ Result<const varpulis_connector*> load_connector(std::string_view part, std::str
                                                     "../lib/varpulis, and install its client library",
                                                     loaded.error().message()));
   void* const entry = *loaded;
-  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_2)>(entry)(part_text(type));
+  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_3)>(entry)(part_text(type));
   if (connector == nullptr)
     return Error(ErrorCode::unsupported,
                  fmt::format("plugin varpulis_{}.so belongs to another release and has no "

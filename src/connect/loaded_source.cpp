@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "base/mutex.h"
+#include "catalog/split_port.h"
 #include "connect/http_exchange.h"
 #include "connect/liveness.h"
 #include "connect/loaded_connector.h"
@@ -17,6 +18,7 @@ namespace {
 
 /// Where something has to be confirmed before more comes, the other side is asked more often.
 constexpr std::int64_t wait_ms = 200, wait_unconfirmed_ms = 5;
+constexpr std::int64_t wait_paused_ms = 1;        // the merge may need a paused split at any moment
 constexpr std::chrono::seconds look_interval(1);  // while there is no room
 
 class LoadedSource final : public catalog::Source {
@@ -47,6 +49,7 @@ class LoadedSource final : public catalog::Source {
     if (source_ == nullptr) return Error(ErrorCode::invalid_argument, cause);
     if (on_open_) on_open_(source_);
     port_ = &port;
+    port.splits().expect_rounds();
     liveness_.start(port);
     thread_ = std::thread([this] { work(); });
     return {};
@@ -64,11 +67,21 @@ class LoadedSource final : public catalog::Source {
 
  private:
   void work() {
-    const varpulis_taker taker = {
+    varpulis_taker taker = {
         .to = this,
-        .take = [](void* to, const varpulis_message* messages, std::size_t count, varpulis_place place) { static_cast<LoadedSource*>(to)->take(messages, count, place); },
+        .take = [](void* to, const varpulis_message* messages, std::size_t count,
+                   varpulis_place place) { static_cast<LoadedSource*>(to)->take(messages, count, place); },
         .tell = [](void* to, varpulis_text text) { static_cast<LoadedSource*>(to)->port_->tell(text_of(text)); },
-        .behind = [](void* to, varpulis_text part, std::uint64_t count) { static_cast<LoadedSource*>(to)->port_->set_lag(text_of(part), count); },
+        .behind = [](void* to, varpulis_text part,
+                     std::uint64_t count) { static_cast<LoadedSource*>(to)->port_->set_lag(text_of(part), count); },
+        .set_state =
+            [](void* to, varpulis_text split, varpulis_split_state state) {
+              static_cast<LoadedSource*>(to)->port_->splits().set_state(text_of(split), catalog::SplitState{state});
+            },
+        .is_paused = [](void* to, varpulis_text split) { return static_cast<LoadedSource*>(to)->is_paused(split); },
+        .select = [](void* to,
+                     varpulis_text split) { static_cast<LoadedSource*>(to)->port_->splits().select(text_of(split)); },
+        .is_survey = false,
     };
     // One poll can make many requests: the pages of an S3 listing, the shards of a Kinesis stream.
     const std::function<void()> extend_liveness = [this] { liveness_.extend(); };
@@ -76,14 +89,10 @@ class LoadedSource final : public catalog::Source {
     while (wait_for_room(taker)) {
       confirm_to_part();
       std::string cause;
-      const varpulis_result result = client_.poll(source_, taken_ > told_ && client_.confirm != nullptr ? wait_unconfirmed_ms : wait_ms, &taker, &take_into, &cause);
-      if (result == varpulis_never) {
-        liveness_.set_connected(false);
-        return port_->end(Error(ErrorCode::unavailable, cause));
-      }
+      const varpulis_result result = poll(taker, cause);
+      if (result == varpulis_never) return port_->end(Error(ErrorCode::unavailable, cause));
       if (result == varpulis_fine) {
         is_connected_ = true;
-        liveness_.set_connected(true);
         if (!std::exchange(trouble_, {}).empty()) port_->tell("reconnected");
         continue;
       }
@@ -91,10 +100,28 @@ class LoadedSource final : public catalog::Source {
     }
   }
 
+  varpulis_result poll(varpulis_taker& taker, std::string& cause) {
+    taker.is_survey = port_->splits().begin_round();
+    std::int64_t wait = taken_ > told_ && client_.confirm != nullptr ? wait_unconfirmed_ms : wait_ms;
+    if (taker.is_survey) wait = wait_unconfirmed_ms;
+    // Backs off while nothing arrives, because an outage of another source can pause splits for minutes.
+    if (std::exchange(has_paused_split_, false)) wait = std::min(wait, wait_paused_ms + empty_polls_ / 16);
+    ++empty_polls_;
+    const varpulis_result result = client_.poll(source_, wait, &taker, &take_into, &cause);
+    liveness_.set_connected(result == varpulis_fine);
+    port_->splits().end_round(result == varpulis_fine);
+    return result;
+  }
+
+  bool is_paused(varpulis_text split) {
+    const bool is_paused = port_->splits().is_paused(text_of(split));
+    has_paused_split_ = has_paused_split_ || is_paused;
+    return is_paused;
+  }
+
   /// The other side cannot be reached. Told once, not with every attempt.
   void pause(const std::string& cause) {
     if (std::exchange(is_connected_, false)) backoff_ = net::Backoff(retry_first, retry_last);
-    liveness_.set_connected(false);
     const std::chrono::milliseconds wait = backoff_.next();
     if (std::exchange(trouble_, cause) != cause) port_->tell(retry_notice(cause, wait));
     MutexLock lock(mutex_);
@@ -108,6 +135,8 @@ class LoadedSource final : public catalog::Source {
       batch_.push_back({.payload = text_of(messages[i].payload), .topic = text_of(messages[i].topic), .time = messages[i].time, .members = text_of(messages[i].members)});
     }
     taken_ += count;
+    empty_polls_ = 0;
+    has_paused_split_ = true;  // this batch may be the one that fills its split
     if (port_->take(batch_, {.part = std::string(text_of(place.part)), .text = std::string(text_of(place.place))})) return;
     const MutexLock lock(mutex_);
     has_room_ = false;
@@ -156,6 +185,8 @@ class LoadedSource final : public catalog::Source {
   std::vector<catalog::SourceMessage> batch_;
   std::uint64_t taken_ = 0, told_ = 0;  // messages; of them the part knows as confirmed
   bool is_connected_ = false;
+  bool has_paused_split_ = false;  // in the last poll
+  std::int64_t empty_polls_ = 0;
   std::string trouble_;  // that was told
   net::Backoff backoff_{retry_first, retry_last};
   std::thread thread_;

@@ -319,6 +319,12 @@ void EpochBuilder::end_events(TypeBuilder& type, std::span<const std::int64_t> t
   type_of_position_.resize(clocks_.size(), type.index_);
 }
 
+void EpochBuilder::hold_clock(std::uint32_t first, EventTime clock) {
+  std::fill(clocks_.begin() + first, clocks_.end(), clock.ns);
+  clock_ = clock;
+  in_order_ = false;
+}
+
 void EpochBuilder::resume(std::uint64_t next_position, EventTime clock) {
   first_position_ = next_position;
   clock_ = clock;

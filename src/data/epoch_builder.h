@@ -169,6 +169,9 @@ class EpochBuilder {
     ++ticks_;
     clocks_.push_back(clock_.ns);
   }
+  /// Sets the clock back to `clock` for the positions from `first` on, whose events must not advance it. The epoch then
+  /// does not count as ordered.
+  void hold_clock(std::uint32_t first, EventTime clock);
   /// Events that another builder with the same projection made, from next_position() and clock() on: the next finish() gives them. Requires that
   /// there are none here.
   void take(Epoch epoch);

@@ -28,6 +28,7 @@
 #include "live/open_records.h"
 #include "live/receipts.h"
 #include "live/route_spec.h"
+#include "live/split_status.h"
 #include "live/taken_keys.h"
 #include "plan/plan.h"
 
@@ -184,6 +185,9 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
       std::uint64_t bad_records = 0;
       std::uint64_t waiting = 0;         // messages that were taken and not yet read
       std::map<std::string, std::uint64_t, std::less<>> lags = {};  // by part: messages that the other side has beyond those that were taken
+      std::vector<SplitStatus> splits = {};
+      std::uint64_t waits_expired = 0;  // times that the merge stopped waiting for it after `max_wait`
+      std::uint64_t overflows = 0;      // times that its events left the merge early, because it cannot be paused
     };
     std::vector<Connector> connectors;
     std::uint64_t waiting_bytes = 0;  // of messages that were taken and not yet read

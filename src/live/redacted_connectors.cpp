@@ -66,6 +66,7 @@ class RedactedPort final : public catalog::SourcePort {
   }
   void set_connected(bool is_connected) override { port_.set_connected(is_connected); }
   void set_lag(std::string_view part, std::uint64_t messages) override { port_.set_lag(part, messages); }
+  catalog::SplitPort& splits() override { return port_.splits(); }
 
  private:
   catalog::SourcePort& port_;

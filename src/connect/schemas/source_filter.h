@@ -28,6 +28,7 @@ class SourceFilter : public catalog::Source, protected catalog::SourcePort {
   void tell(std::string_view text) override { port_->tell(text); }
   void set_connected(bool is_connected) override { port_->set_connected(is_connected); }
   void set_lag(std::string_view part, std::uint64_t messages) override { port_->set_lag(part, messages); }
+  catalog::SplitPort& splits() override { return port_->splits(); }
 
   void store(const catalog::SourcePlace& place);
   void close() { inner_.reset(); }
