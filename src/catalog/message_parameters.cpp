@@ -31,6 +31,11 @@ constexpr ConnectorParameter parameters[] = {
     parameter("expect_every", ParameterKind::duration,
               "The longest normal pause between messages. A server or cluster reports a longer silence as a health "
               "issue. Default: learned from the source's history."),
+    parameter("order", ParameterKind::text,
+              "How the connector's events are ordered: time merges them with all other input by event time, and "
+              "arrival processes them as they are fetched. Default: time."),
+    parameter("max_wait", ParameterKind::duration,
+              "How long other input waits while this connector or one of its partitions is unreachable. Default: 5m."),
 };
 
 }  // namespace
@@ -40,7 +45,8 @@ void add_message_parameters(ConnectorDescriptor& descriptor) {
   const bool has_format = format != descriptor.parameters.end(), writes_formats = has_format && format->in_to;
   if (has_format) format->in_from = true;  // its summary speaks of rows, too
   for (const ConnectorParameter& each : parameters) {
-    const bool applies_to_rows = each.name.starts_with("time_") || each.name == "expect_every";
+    const bool applies_to_rows = each.name.starts_with("time_") || each.name == "expect_every" ||
+                                 each.name == "order" || each.name == "max_wait";
     if ((has_format && each.name == "format") || (descriptor.gives_rows && !applies_to_rows)) continue;
     descriptor.parameters.push_back(each);
     if (each.name == "columns") descriptor.parameters.back().in_to = writes_formats;

@@ -99,6 +99,12 @@ std::optional<EventTime> ParsedDecoder::find_time(std::string_view text) {
   return time;
 }
 
+std::optional<EventTime> ParsedDecoder::peek_time(std::string_view packed) {
+  const ParsedField head = ParsedField::take(packed);
+  if (!is_enabled_ || !take_fields(head.name, packed.substr(0, head.number.bits))) return std::nullopt;
+  return find_time(head.text);
+}
+
 bool ParsedDecoder::decode(std::string_view packed, data::EpochBuilder& builder) {
   static constexpr std::size_t escape_bytes = 6;  // the longest JSON of a byte
   const ParsedField head = ParsedField::take(packed);

@@ -30,6 +30,8 @@ class ParsedDecoder {
   ParsedDecoder(const DecodeOptions& options, Faults& faults);
   /// Decodes the record at the front of `packed`. False: nothing was written, and the record needs TextDecoder.
   [[nodiscard]] bool decode(std::string_view packed, data::EpochBuilder& builder);
+  /// Only the time of that record. None: it needs TextDecoder.
+  [[nodiscard]] std::optional<EventTime> peek_time(std::string_view packed);
 
  private:
   [[nodiscard]] bool take_fields(std::string_view type, std::string_view packed);

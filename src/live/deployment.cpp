@@ -481,6 +481,13 @@ Result<void> Deployment::note_saved(codec::EventReader& reader, const Saved& sav
 }
 
 Result<void> Deployment::end(const codec::EventReader& reader, bool ends_input) {
+  const auto holds_events = [this] { return options_.holds_events && options_.holds_events(); };
+  while (ends_input && holds_events()) {
+    VARPULIS_CHECK(options_.release_held(*builder_, options_.epoch_size.next()));
+    feed();
+  }
+  // Their sources have been acknowledged, so the checkpoint must have them even if nothing was processed.
+  if (holds_events()) has_begun_ = is_open_ = true;
   drain();
   if (saving_) {
     // If it has failed, the last checkpoint counts for it, and tells why it fails, too.

@@ -52,6 +52,9 @@ class Deployment {
     Executor executor = nullptr;     // of several engines; null: one after the other
     std::function<void(data::Epoch& epoch)> filter = nullptr;  // may remove rows before an epoch is fed
     std::function<std::uint64_t()> journaled_bytes = nullptr;  // a running total of the input
+    /// As Intake::holds_unjournaled_events() and Intake::release_held().
+    std::function<bool()> holds_events = nullptr;
+    std::function<Result<void>(data::EpochBuilder& builder, std::size_t positions_max)> release_held = nullptr;
   };
 
   Deployment(Engines engines, const Surroundings& surroundings, Options options);

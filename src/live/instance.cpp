@@ -36,6 +36,12 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   }
   if (around.journal != nullptr)
     how.steps.journaled_bytes = [own = made.get()] { return own->intake_ ? own->intake_->bytes_read() : 0; };
+  how.steps.holds_events = [own = made.get()] { return own->intake_ && own->intake_->holds_unjournaled_events(); };
+  how.steps.release_held = [own = made.get()](data::EpochBuilder& builder, std::size_t positions_max) {
+    Result<void> released = own->intake_->release_held(builder, positions_max);
+    own->tell_news();
+    return released;
+  };
   // A forked process has neither the threads nor the connections of the tasks.
   if (how.partitions || how.engine.task_linker != nullptr) how.steps.saves_aside = false;
   if (around.routes != nullptr) {

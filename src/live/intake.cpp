@@ -8,6 +8,8 @@
 #include "codec/record_source.h"
 #include "data/text.h"
 #include "live/history_part.h"
+#include "live/intake_merge.h"
+#include "live/intake_port.h"
 #include "live/message_schemas.h"
 #include "live/redacted_connectors.h"
 #include "live/request_batch.h"
@@ -18,76 +20,10 @@ namespace varpulis::live {
 namespace {
 
 constexpr std::size_t guest_bytes_max = 256U << 10U;  // of one entry in the journal
-constexpr std::int64_t ahead_max = 24 * ns_per_hour;  // beyond it the time of a live record is a mistake
 
 std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
 
 }  // namespace
-
-/// Takes the messages of one source, on its threads.
-class Intake::Port final : public catalog::SourcePort {
- public:
-  Port(Intake& intake, std::size_t origin) : intake_(intake), origin_(origin) {}
-
-  [[nodiscard]] bool take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) override {
-    MessageBatch batch;
-    batch.encode(intake_.origins_[origin_]->connector, 0, place, messages);
-    static_cast<void>(add(std::move(batch), messages.size()));
-    const MutexLock lock(intake_.mutex_);
-    intake_.came();
-    const bool has_room = intake_.waiting_bytes_ < intake_.options_.waiting_bytes_max;
-    intake_.origins_[origin_]->has_paused = !has_room;
-    return has_room;
-  }
-  /// Gives the number of the last one.
-  std::uint64_t add(MessageBatch batch, std::size_t messages, std::uint64_t following = 0) {
-    batch.origin = origin_;
-    const MutexLock lock(intake_.mutex_);
-    Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
-    const std::uint64_t last = batch.last = statistics.messages += messages;
-    batch.following = following;
-    batch.call = ++intake_.origins_[origin_]->calls;
-    batch.set_arrival(intake_.arrivals_.at(intake_.clock_.date(), intake_.clock_.now()));
-    statistics.last_message = MessageBatchView::of(batch.kind, batch.bytes).arrival;
-    intake_.waiting_bytes_ += batch.bytes.size();
-    intake_.waiting_.push_back(std::move(batch));
-    return last;
-  }
-  void end(std::optional<Error> cause) override {
-    const MutexLock lock(intake_.mutex_);
-    --intake_.open_sources_;
-    intake_.end_outage(*intake_.origins_[origin_]);
-    if (cause && !intake_.failure_) intake_.failure_ = std::move(*cause);
-    intake_.came();
-  }
-  void tell(std::string_view text) override {
-    const MutexLock lock(intake_.mutex_);
-    intake_.news_.push_back(fmt::format("{}: {}", intake_.origins_[origin_]->connector, text));
-    intake_.came();
-  }
-  void set_connected(bool is_connected) override {
-    const MutexLock lock(intake_.mutex_);
-    Origin& origin = *intake_.origins_[origin_];
-    if (is_connected) intake_.end_outage(origin);
-    else if (!origin.unreachable_since) origin.unreachable_since = intake_.clock_.now();
-    Statistics::Connector& statistics = origin.statistics;
-    if (statistics.is_connected == is_connected) return;
-    statistics.is_connected = is_connected;
-    statistics.since = intake_.clock_.date();
-  }
-  void set_lag(std::string_view part, std::uint64_t messages) override {
-    const MutexLock lock(intake_.mutex_);
-    auto& lags = intake_.origins_[origin_]->statistics.lags;
-    if (const auto known = lags.find(part); known != lags.end()) known->second = messages;
-    else lags.emplace(part, messages);
-  }
-
- private:
-  Intake& intake_;
-  std::size_t origin_;
-};
-
-catalog::SourcePort& Intake::port_of(Origin& origin) { return *origin.port; }
 
 Intake::Type::Type(std::string type, MessageReadingPtr how, const Options& options, codec::DecodeOptions decode_options)
     : name(std::move(type)),
@@ -97,7 +33,11 @@ Intake::Type::Type(std::string type, MessageReadingPtr how, const Options& optio
       decoder(decoding, faults),
       reader(reading, name, decoding) {}
 
-Intake::Intake(Clock& clock, Options options) : clock_(clock), options_(std::move(options)) {
+Intake::Intake(Clock& clock, Options options)
+    : clock_(clock),
+      options_(std::move(options)),
+      merge_(std::make_unique<SplitMerge>()),
+      splits_(std::make_unique<SplitTracker>(options_.waiting_bytes_max / 4)) {
   if (options_.input.bad_records == nullptr) return;
   bad_records_ = with_origins(*options_.input.bad_records);
   options_.input.bad_records = bad_records_.get();
@@ -177,6 +117,10 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
 }
 
 void Intake::use(const plan::Plan& plan) {
+  {
+    const MutexLock lock(mutex_);
+    splits_->configure(merge_policies(plan));
+  }
   reads_topics_ = reads_members_ = false;
   notes_origins_ =
       std::ranges::any_of(plan.stages, [](const plan::Stage& stage) { return stage.settings.event_time.has_value(); });
@@ -270,15 +214,18 @@ Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max
 Result<bool> Intake::read_events(data::EpochBuilder& builder, std::size_t positions_max) {
   taking_.first = 0;
   decoded_.clear();
+  source_runs_.clear();
   VARPULIS_CHECK(begin());
   const std::size_t before = builder.positions();
   bool was_alone = false, was_history = false;
   guests_.parts.clear();
   // While it goes to the disk, what has come there is read.
+  if (has_started_) review_splits();
   if (has_started_ && !open_records_.empty()) note_silence(false);
   if (has_started_) VARPULIS_CHECK(take_waiting());
   while (builder.positions() < positions_max && !builder.full()) {
-    const bool is_alone = is_taken_alone(lines_.empty() ? number_ + 1 : lines_.front().number);
+    const std::optional<std::uint64_t> entry = next_entry();
+    const bool is_alone = is_taken_alone(entry.value_or(number_ + 1));
     const bool is_history = !lines_.empty() && lines_.front().history;
     if (builder.positions() > before && (is_alone || was_alone || is_history != was_history)) break;
     was_history = is_history;
@@ -287,6 +234,11 @@ Result<bool> Intake::read_events(data::EpochBuilder& builder, std::size_t positi
       VARPULIS_CHECK(is_history ? decode_history(builder, positions_max) : decode(builder, positions_max));
       continue;
     }
+    if (entry) {
+      VARPULIS_CHECK(decode_merged(builder, positions_max));
+      continue;
+    }
+    if (release_clock(builder)) continue;
     if (journalled_) {
       VARPULIS_TRY(const bool is_there, replay(builder));
       if (is_there) continue;
@@ -332,6 +284,7 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
   if (entry->kind == lost_entry) return true;
   if (entry->kind == end_entry) {
     has_seen_end_ = true;
+    merge_->wait_for({});  // as release_held() did in the recorded run
     return true;
   }
   if (entry->kind == tick_entry) {
@@ -345,7 +298,7 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
   if (options_.until && MessageBatchView::of(entry->kind, entry->bytes).arrival > *options_.until) return false;
   // A checkpoint behind all lines of an entry has the open records as that entry has left them.
   const OpenRecords restored = left == 0U ? open_records_ : OpenRecords();
-  open_batch(entry->kind, std::string(entry->bytes), number_);
+  open_batch(entry->kind, std::string(entry->bytes), number_, left.has_value());
   if (!left) return true;
   if (*left == 0) open_records_ = restored;
   std::uint64_t lines = 0;
@@ -412,10 +365,19 @@ void Intake::leave_out(Type& type, std::string_view line) const {
 
 void Intake::note_taking(const JournalRecord& record, bool is_alone) {
   if (record.entry == 0) return;
-  if (taking_.first == 0) taking_.first = record.entry;
-  taking_.last = record.entry;
-  taking_.left = record.left;
-  taking_.is_alone = is_alone;
+  // The merge alternates between entries. Most records change nothing, and atomic stores are slow.
+  if (taking_.first == 0 || record.entry > taking_.last) taking_.last = record.entry;
+  if (taking_.first == 0 || record.entry < taking_.first) taking_.first = record.entry;
+  if (taking_.left != record.left) taking_.left = record.left;
+  if (taking_.is_alone != is_alone) taking_.is_alone = is_alone;
+}
+
+void Intake::note_source_run(const Origin* origin, std::uint64_t first, std::uint64_t count) {
+  if (origin == nullptr || count == 0) return;
+  SourceRun* const last = source_runs_.empty() ? nullptr : &source_runs_.back();
+  if (last != nullptr && last->connector.data() == origin->connector.data() && last->first + last->count == first)
+    last->count += count;
+  else source_runs_.push_back({.connector = origin->connector, .first = first, .count = count});
 }
 
 void Intake::note_guests(const Guests::Part& part) {
@@ -427,23 +389,42 @@ void Intake::note_guests(const Guests::Part& part) {
   last->repeats.is_conflict = last->repeats.is_conflict || part.repeats.is_conflict;
 }
 
+/// Line by line it is known which one is refused.
+bool Intake::is_read_by_line(const Lines& lines) const {
+  return is_taken_alone(lines.number) || (options_.input.strict && lines.number > 0);
+}
+
 Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_max) {
   Lines& lines = lines_.front();
-  Type& type = *lines.type;
-  const bool is_alone = is_taken_alone(lines.number);
-  // Line by line it is known which one is refused.
-  const bool is_by_line = is_alone || (options_.input.strict && lines.number > 0);
-  if (is_by_line && lines.parsed) render_first_batch();
   std::string_view text = lines.text;
-  if (is_by_line) {
-    text = text.substr(0, text.find('\n') + 1);
+  if (is_read_by_line(lines)) {
+    if (lines.parsed) render_first_batch(lines_);
+    text = lines.text.substr(0, lines.text.find('\n') + 1);
     if (next_record_.entry != lines.number) next_record_ = {.entry = lines.number, .left = records_left(lines.number)};
   }
+  VARPULIS_TRY(const std::size_t used, decode_text(lines, text, builder, positions_max));
+  if (used == 0 && lines.parsed) render_first_batch(lines_);
+  lines.text.remove_prefix(used);
+  if (!lines.text.empty()) return {};
+  if (lines.guest > 0) guests_.read = lines.guest - lines.following;
+  if (lines.meter && lines.type->name == route_input)
+    lines.meter->event_time = route_record_time(text.substr(0, text.find('\n')));
+  else if (lines.meter && lines.type->faults.times.last != EventTime::min())
+    lines.meter->event_time = lines.type->faults.times.last.ns;
+  lines_.pop_front();
+  return {};
+}
+
+/// `text` is a prefix of the lines. Returns the bytes that were used.
+Result<std::size_t> Intake::decode_text(Lines& lines, std::string_view text, data::EpochBuilder& builder,
+                                        std::size_t positions_max) {
+  Type& type = *lines.type;
+  const bool is_alone = is_taken_alone(lines.number), is_by_line = is_read_by_line(lines);
   const JournalRecord record{.entry = lines.number, .left = is_by_line ? next_record_.left : 0};
   note_taking(record, is_alone);
   std::size_t used = text.size();
   const std::uint64_t bad_before = type.faults.counts.bad_records;
-  const std::size_t positions_before = builder.positions();
+  const std::uint32_t positions_before = builder.positions();
   if (text.empty()) {
     // All of its events were repeats.
   } else if (is_alone && is_left_out(record)) {
@@ -454,7 +435,10 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
     type.faults.times.not_after = EventTime{lines.arrival.ns + ahead_max};
     if (type.reading) type.faults.times.written_before = lines.arrival;  // texts without a year are of the last one
     const std::uint64_t first = builder.next_position();
+    const EventTime clock = builder.clock();
     used = read_lines(type, lines, text, builder, positions_max);
+    if (lines.holds_clock || passed_time_) limit_clock(builder, positions_before, clock, lines.holds_clock);
+    note_source_run(lines.origin, first, builder.next_position() - first);
     if (notes_origins_) {
       decoded_.push_back({.lines = lines, .first = first, .count = builder.next_position() - first});
       decoded_.back().lines.text = text.substr(0, used);
@@ -473,12 +457,7 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
                  .bad_records = bad_records,
                  .repeats = std::exchange(lines.repeats, {})});
   if (is_by_line && used == text.size()) --next_record_.left;
-  if (used == 0 && lines.parsed) render_first_batch();
-  lines.text.remove_prefix(used);
-  if (!lines.text.empty()) return {};
-  if (lines.guest > 0) guests_.read = lines.guest - lines.following;
-  lines_.pop_front();
-  return {};
+  return used;
 }
 
 /// Returns the bytes that were used.
@@ -549,6 +528,7 @@ Intake::Statistics Intake::statistics() {
   if (!lines_.empty()) statistics.behind_ns = now - lines_.front().arrival.ns;
   else if (!kept_.empty() && !kept_.front().tick) statistics.behind_ns = now - MessageBatchView::of(kept_.front().batch.kind, kept_.front().batch.bytes).arrival;
   else if (!waiting_.empty()) statistics.behind_ns = now - MessageBatchView::of(waiting_.front().kind, waiting_.front().bytes).arrival;
+  add_split_statistics(statistics);
   statistics.behind_ns = std::max<std::int64_t>(statistics.behind_ns, 0);  // the clock may have been set back since
   return statistics;
 }

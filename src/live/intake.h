@@ -36,6 +36,9 @@ namespace varpulis::live {
 
 class Backfill;
 struct HistoryPart;
+class SplitMerge;
+class SplitTracker;
+class TimeScanner;
 
 /// A record in the journal: of that entry so many are left, with it. 0: all of them, or what the entry is if it has none.
 struct JournalRecord {
@@ -61,6 +64,7 @@ struct KnownPlaces {
 
 /// Reads what the sources of a program give. Messages are confirmed once the journal has them on disk, and only then they are events. After a
 /// restart the journal comes first, with the same events in the same order; then the sources go on.
+/// Journaled batches are merged by event time (split_merge.h) while any split is behind.
 class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter {
  public:
   struct Options {
@@ -140,6 +144,21 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   /// The name of a connector that has been unreachable for at least that many ns, or empty. Any thread.
   [[nodiscard]] std::string unreachable_source(std::int64_t duration_min);
 
+  /// Whether a merged split is behind or unreachable, or the events of such a period are not all processed. Any thread.
+  [[nodiscard]] bool has_backlog();
+  /// Whether the merge holds events that only places() can preserve.
+  [[nodiscard]] bool holds_unjournaled_events() const;
+  /// For a run that ends without a checkpoint: stops waiting, and adds some of those events to the empty builder.
+  [[nodiscard]] Result<void> release_held(data::EpochBuilder& builder, std::size_t positions_max);
+
+  /// Consecutive events of one connector.
+  struct SourceRun {
+    std::string_view connector;          // empty: the API
+    std::uint64_t first = 0, count = 0;  // positions
+  };
+  /// The events of the last read(), in ascending order. Those of unknown origin are omitted.
+  [[nodiscard]] std::span<const SourceRun> source_runs() const { return source_runs_; }
+
   /// The run ends its input here: for the recording.
   [[nodiscard]] Result<void> note_end();
   /// Whether the run that is replayed did so.
@@ -198,6 +217,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
 
  private:
   class Port;
+  struct QueuedBatch;
+  struct Search;
   /// A batch or a tick on its way through the journal: it counts once it is on the disk.
   struct Kept {
     MessageBatch batch;
@@ -237,6 +258,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     codec::ParsedDecoder parsed_decoder{decoding, faults};
     MessageReader reader;
     std::shared_ptr<SchemaMessages> schema_messages;  // set if MessageReading::schemas is
+    std::shared_ptr<TimeScanner> scanner;             // created for the first merged batch
 
     /// In checkpoints.
     [[nodiscard]] std::string key() const { return reading ? fmt::format("{}\t{}", name, reading->mark) : name; }
@@ -255,9 +277,11 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::uint64_t following = 0;  // guests of that take() that are not in here
     Repeats repeats = {};         // of their batch; where all are, there is no text
     bool has_legacy_rules = false;                             // of their batch
+    bool holds_clock = false;                                  // they pass a merge that is waiting
     std::shared_ptr<const OpenRecords> open_before = nullptr;  // when their batch was opened; null: none
     std::shared_ptr<const std::string> parsed = nullptr;   // records that the text of the batch refers to; null: none
     std::shared_ptr<const HistoryPart> history = nullptr;  // null: live events
+    std::shared_ptr<SplitMeter> meter = nullptr;           // set on the last lines of a batch that is not queued
   };
   /// The lines of one batch, in one text. Neighbours of one origin, type and time are read together.
   struct BatchLines {
@@ -290,7 +314,6 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] Result<SourcePlaces> places_behind_journal();
   [[nodiscard]] Result<void> start_source(Origin& origin, const SourcePlaces& all);
   [[nodiscard]] Result<void> begin_new_messages();
-  [[nodiscard]] catalog::SourcePort& port_of(Origin& origin);
   void close_sources();
   void end_outage(Origin& origin) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] Result<bool> keep_all();
@@ -316,8 +339,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] Result<void> record_left_out(std::uint64_t entry);
   [[nodiscard]] Result<void> record_tick(EventTime clock);
   void add_lines(Type& type, std::string lines, EventTime time, EventTime arrival);
-  void render_first_batch();
-  Repeats open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number);
+  static void render_first_batch(std::deque<Lines>& lines);
+  Repeats open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number, bool is_reopened = false);
   [[nodiscard]] Origin* origin_named(std::string_view connector) const;
   [[nodiscard]] std::shared_ptr<const OpenRecords> copy_of_open_records() const;
   [[nodiscard]] OpenRecords::Close closing_into(BatchLines& lines);
@@ -325,7 +348,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
                   const OpenRecords::Record& of_message, BatchLines& lines);
   void note_silence(bool has_ended);
   [[nodiscard]] std::unique_ptr<codec::BadRecords> with_origins(codec::BadRecords& to);
-  [[nodiscard]] std::string origin_of(const Lines& lines, std::string_view record);
+  [[nodiscard]] std::string origin_of(const Lines& lines, std::string_view record, Search& search);
   [[nodiscard]] std::string members_of(const catalog::SourceMessage& message) const;
   [[nodiscard]] std::span<const std::size_t> types_of_topic(const Origin& origin, std::string_view topic);
   [[nodiscard]] std::span<const std::size_t> types_among(std::span<const std::size_t> of_topic,
@@ -334,6 +357,26 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::size_t type_of_source(const std::string& name, const MessageReadingPtr& reading);
   [[nodiscard]] Result<bool> read_events(data::EpochBuilder& builder, std::size_t positions_max);
   [[nodiscard]] Result<void> decode(data::EpochBuilder& builder, std::size_t positions_max);
+  [[nodiscard]] bool is_read_by_line(const Lines& lines) const;
+  [[nodiscard]] Result<std::size_t> decode_text(Lines& lines, std::string_view text, data::EpochBuilder& builder,
+                                                std::size_t positions_max);
+  void note_source_run(const Origin* origin, std::uint64_t first, std::uint64_t count);
+  // intake_splits.cpp
+  bool queue_wait_list() VARPULIS_REQUIRES(mutex_);
+  void review_splits();
+  void add_split_statistics(Statistics& statistics) VARPULIS_REQUIRES(mutex_);
+  // intake_merge.cpp, intake_merge_state.cpp
+  [[nodiscard]] bool is_merging() const;
+  void scan_times(QueuedBatch& batch);
+  void enqueue(std::unique_ptr<QueuedBatch> batch);
+  [[nodiscard]] std::optional<std::uint64_t> next_entry() const;
+  [[nodiscard]] Result<void> decode_merged(data::EpochBuilder& builder, std::size_t positions_max);
+  [[nodiscard]] Result<std::size_t> decode_queued(QueuedBatch& batch, std::size_t count_max,
+                                                  data::EpochBuilder& builder, std::size_t positions_max);
+  void limit_clock(data::EpochBuilder& builder, std::uint32_t first, EventTime before, bool holds_clock);
+  [[nodiscard]] bool release_clock(data::EpochBuilder& builder);
+  [[nodiscard]] std::string save_merge_index() const;
+  [[nodiscard]] Result<void> load_merge_index(std::string_view index);
   // intake_history.cpp
   [[nodiscard]] bool is_backfilling() const;
   void open_history(MessageBatchView batch, HistoryPart part, std::uint64_t number);
@@ -406,9 +449,15 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   std::optional<JournalRecord> refused_;
   std::uint64_t strangers_ = 0;                         // messages in the journal of connectors that the program does not have any more
 
+  std::vector<SourceRun> source_runs_;
+  std::unique_ptr<SplitMerge> merge_;      // its events follow lines_
+  QueuedBatch* decoding_batch_ = nullptr;  // null: the first of lines_ is being decoded
+  std::optional<EventTime> passed_time_;   // the latest event that was kept from advancing the engine clock
+
   InputWatch outages_;
-  Mutex mutex_;  // also guards the statistics, `calls`, `unreachable_since` and `has_paused` of origins
+  mutable Mutex mutex_;  // also guards the statistics, `calls`, `unreachable_since` and `has_paused` of origins
   std::condition_variable came_;
+  std::unique_ptr<SplitTracker> splits_ VARPULIS_GUARDED_BY(mutex_);
   ArrivalClock arrivals_ VARPULIS_GUARDED_BY(mutex_);
   std::deque<MessageBatch> waiting_ VARPULIS_GUARDED_BY(mutex_);
   std::size_t waiting_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;

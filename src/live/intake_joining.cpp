@@ -4,6 +4,7 @@
 #include "codec/log_format.h"
 #include "codec/record_faults.h"
 #include "live/intake.h"
+#include "live/split_tracker.h"
 
 namespace varpulis::live {
 
@@ -55,6 +56,9 @@ void Intake::note_silence(bool has_ended) {
   // A source that has just started, or that backpressure has paused, was not silent.
   static constexpr std::size_t backlog_share = 64;
   if (!silent_since_ || waiting_bytes_ + kept_bytes_ > options_.waiting_bytes_max / backlog_share) silent_since_ = now;
+  // Nor was a split that the merge has paused, and its record must not pass the queued events.
+  if (splits_->is_holding() && splits_->has_backlog()) silent_since_ = now;
+  if (splits_->is_holding() && !has_ended) return;
   if (is_silence_queued_ || (!has_ended && open_records_.due(*silent_since_) > now)) return;
   MessageBatch batch;
   batch.is_silence = is_silence_queued_ = true;
@@ -66,7 +70,9 @@ void Intake::note_silence(bool has_ended) {
 
 std::optional<std::int64_t> Intake::looks_at() const {
   static constexpr std::int64_t interval = 100 * ns_per_ms;
-  return open_records_.empty() || options_.is_replay ? std::nullopt : std::optional(clock_.now() + interval);
+  const MutexLock lock(mutex_);
+  const bool is_due = !open_records_.empty() || (sources_run_ && (splits_->is_waiting() || splits_->has_backlog()));
+  return is_due && !options_.is_replay ? std::optional(clock_.now() + interval) : std::nullopt;
 }
 
 }  // namespace varpulis::live

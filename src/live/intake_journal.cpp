@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "live/intake_merge.h"
+
 namespace varpulis::live {
 namespace {
 
@@ -101,8 +103,10 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     return false;
   }
   std::vector<Safe> safe(origins_.size());
-  for (; !kept_.empty() && is_safe(kept_.front()); kept_.pop_front()) {
+  for (bool is_first = true; !kept_.empty() && is_safe(kept_.front()); kept_.pop_front(), is_first = false) {
     Kept& kept = kept_.front();
+    // As in a replay, the merge releases all that it can after each entry. Otherwise sync timing would change the order.
+    if (!is_first && builder != nullptr && (kept.batch.is_wait_list || is_merging())) break;
     if (kept.tick) {
       number_ = kept.number;
       note_taking({.entry = number_, .left = 0}, true);
@@ -114,12 +118,13 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     if (kept.number > 0) number_ = kept.number;
     VARPULIS_CHECK(record(kept.batch.kind, kept.batch.bytes));
     const std::size_t lines_before = lines_.size();
-    kept_bytes_ -= kept.batch.bytes.size();
+    const std::size_t bytes = kept.batch.bytes.size();
+    kept_bytes_ -= bytes;
     const Repeats repeats = open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number);
-    if (kept.batch.is_silence) {
-      is_silence_queued_ = false;
-      continue;
-    }
+    if (kept.batch.is_silence) is_silence_queued_ = false;
+    if (!kept.batch.has_origin()) continue;
+    if (kept.batch.meter) kept.batch.meter->arriving_bytes -= bytes;
+    if (lines_.size() > lines_before) lines_.back().meter = std::move(kept.batch.meter);
     if (origins_[kept.batch.origin]->type == nullptr) mark_guests(kept.batch, kept.number, lines_before, repeats);
     origins_[kept.batch.origin]->opened = kept.batch.last;
     safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
@@ -175,8 +180,8 @@ Result<bool> Intake::note_tick(EventTime clock) {
   if (!batches_.empty() || !kept_.empty() || open_records_.has_event()) return false;
   // A replay has the ticks of then, and no others.
   if (options_.is_replay) return false;
-  if (holds_clock()) return false;
-  if (const MutexLock lock(mutex_); !waiting_.empty()) return false;
+  if (holds_clock() || is_merging()) return false;
+  if (const MutexLock lock(mutex_); queue_wait_list() || !waiting_.empty() || splits_->is_waiting()) return false;
   if (!keeps()) {
     VARPULIS_CHECK(record_tick(clock));
     return true;

@@ -5,7 +5,7 @@
 #include "codec/padding.h"
 #include "data/text.h"
 #include "live/history_part.h"
-#include "live/intake.h"
+#include "live/intake_merge.h"
 #include "live/message_lines.h"
 #include "live/message_members.h"
 #include "live/message_schemas.h"
@@ -55,12 +55,17 @@ Intake::Origin* Intake::origin_named(std::string_view connector) const {
   return origin == origins_.end() ? nullptr : origin->get();
 }
 
-Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number) {
+/// `is_reopened`: a checkpoint was taken at this entry, and has the lines that went into the merge.
+Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number, bool is_reopened) {
   const auto whole = std::make_shared<MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
   MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
   if (number == 0 && !before_first_ && !batch.messages.empty()) before_first_ = places();
   last_arrival_ = std::max(last_arrival_, batch.arrival);
   bytes_read_ += whole->bytes.size();
+  if (batch.connector == wait_list_connector) {
+    merge_->wait_for(WaitList::decode(batch.place).value_or(WaitList()));
+    return {};
+  }
   // Guests have no connector, and their keys where others have a place.
   TakenKeys::Verdict verdict;
   if (batch.connector.empty()) {
@@ -139,10 +144,19 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   const std::size_t size = lines.text.size();
   const std::shared_ptr<const std::string> kept = padded(std::move(lines.text));
   const auto parsed = lines.parsed.empty() ? nullptr : std::make_shared<const std::string>(std::move(lines.parsed));
+  std::unique_ptr<QueuedBatch> queued;
+  if (origin != nullptr && origin->type != nullptr && !is_reopened && is_merging()) {
+    if (SplitKey split = merge_->split_of(batch.connector, batch.part); merge_->must_queue(split)) {
+      queued = std::make_unique<QueuedBatch>();
+      queued->split = std::move(split);
+    }
+  }
+  const bool holds_clock = merge_->is_waiting() && merge_->wait_list().find(batch.connector) == nullptr;
+  std::deque<Lines>& target = queued ? queued->lines : lines_;
   for (std::size_t i = 0; i < pieces.size(); ++i) {
     const std::size_t begin = pieces[i].begin, end = i + 1 < pieces.size() ? pieces[i + 1].begin : size;
     if (begin == end) continue;
-    lines_.push_back({.origin = pieces[i].origin,
+    target.push_back({.origin = pieces[i].origin,
                       .type = pieces[i].type,
                       .owner = kept,
                       .batch = bad_records_ || notes_origins_ ? whole : nullptr,
@@ -151,26 +165,31 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
                       .arrival = EventTime{batch.arrival},
                       .number = number,
                       .has_legacy_rules = batch.has_legacy_rules,
+                      .holds_clock = holds_clock,
                       .open_before = open_before,
                       .parsed = parsed});
+  }
+  if (queued) {
+    scan_times(*queued);
+    enqueue(std::move(queued));
   }
   return repeats;
 }
 
 /// Replaces its parsed records by JSON. That includes those already read: a dead letter is identified by its offset in the text.
-void Intake::render_first_batch() {
-  const Lines first = lines_.front();
+void Intake::render_first_batch(std::deque<Lines>& lines) {
+  const Lines first = lines.front();
   const char* const begin = static_cast<const std::string*>(first.owner.get())->data();
   std::string json =
       MessageReader::as_json({begin, static_cast<std::size_t>(first.text.data() - begin)}, *first.parsed);
   std::vector<std::size_t> offsets = {json.size()};
-  for (std::size_t i = 0; i < lines_.size() && lines_[i].parsed == first.parsed; ++i)
-    offsets.push_back(json.append(MessageReader::as_json(lines_[i].text, *first.parsed)).size());
+  for (std::size_t i = 0; i < lines.size() && lines[i].parsed == first.parsed; ++i)
+    offsets.push_back(json.append(MessageReader::as_json(lines[i].text, *first.parsed)).size());
   const std::shared_ptr<const std::string> kept = padded(std::move(json));
   for (std::size_t i = 0; i + 1 < offsets.size(); ++i) {
-    lines_[i].text = std::string_view(*kept).substr(offsets[i], offsets[i + 1] - offsets[i]);
-    lines_[i].owner = kept;
-    lines_[i].parsed = nullptr;
+    lines[i].text = std::string_view(*kept).substr(offsets[i], offsets[i + 1] - offsets[i]);
+    lines[i].owner = kept;
+    lines[i].parsed = nullptr;
   }
 }
 

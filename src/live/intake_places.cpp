@@ -5,7 +5,9 @@
 
 #include "schema/framing.h"
 
+#include "base/base64.h"
 #include "live/backfill.h"
+#include "live/intake_merge.h"
 
 namespace varpulis::live {
 namespace {
@@ -23,6 +25,8 @@ constexpr std::string_view open_records_place = "open records";
 /// Lines among the verdicts on types, in the place of the journal: when the last message came, and the first entry with
 /// answers of lookups that are still needed.
 constexpr std::string_view arrival_line = "\tarrival ", answers_line = "\tanswers ";
+/// Likewise, in base64: see intake_merge_state.cpp.
+constexpr std::string_view merge_line = "\tmerge ";
 
 template <typename Number>
 void read_number(std::string_view line, std::string_view name, Number& number) {
@@ -54,6 +58,7 @@ std::uint64_t first_entry_of(const std::vector<codec::InputPlace>& places) {
 Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec::Resumption& resumption) {
   bool was_kept = false;
   std::uint64_t repairs = 0;
+  std::string_view merge_index;
   for (const codec::InputPlace& place : places) {
     std::string_view front = place.front;
     if (front == journal_place || front == unkept_place) {
@@ -66,6 +71,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
         verdicts.remove_prefix(std::min(verdicts.size(), verdict.size() + 1));
         read_number(verdict, arrival_line, last_arrival_);
         read_number(verdict, answers_line, first_answers_);
+        if (verdict.starts_with(merge_line)) merge_index = verdict.substr(merge_line.size());
         const std::size_t end = verdict.find(' ');
         for (const std::unique_ptr<Type>& type : types_) {
           if (end != std::string_view::npos && type->key() == verdict.substr(0, end)) type->faults.times.load(verdict.substr(end + 1));
@@ -92,6 +98,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       resumption.other_inputs.emplace_back("the program's connectors");
     }
   }
+  if (!merge_index.empty()) VARPULIS_CHECK(load_merge_index(from_base64(merge_index).value_or("")));
   if (was_kept && number_ > 0 && options_.journal == nullptr)
     return lacking(
         fmt::format("the latest checkpoint covers {} journal entries, but "
@@ -120,6 +127,10 @@ std::vector<codec::InputPlace> Intake::places() const {
   if (last_arrival_ != INT64_MIN) verdicts += fmt::format("{}{}\n", arrival_line, last_arrival_);
   if (options_.answers != nullptr && has_begun_)
     verdicts += fmt::format("{}{}\n", answers_line, options_.answers->first_needed());
+  if (is_merging()) {
+    append_base64(verdicts += merge_line, save_merge_index());
+    verdicts += '\n';
+  }
   // The entry of the next line, and how many of its lines are left.
   const auto journalled = std::ranges::find_if(lines_, [](const Lines& lines) { return lines.number > 0; });
   const std::uint64_t number = journalled == lines_.end() ? number_ : journalled->number;
@@ -131,13 +142,17 @@ std::vector<codec::InputPlace> Intake::places() const {
   for (const auto& [source, place] : source_places_) {
     places.push_back({.front = fmt::format("{}{}\n{}", source_place, source.first, source.second), .verdict = place});
   }
-  for (const Lines& lines : lines_) {
-    if (lines.number > 0 || lines.text.empty() || lines.history) continue;
+  const auto add_place = [&places](const Lines& lines) {
     places.push_back(
         {.front = fmt::format("{}{}", lines_place, lines.type->key()),
          .events = static_cast<std::uint64_t>(lines.arrival.ns),
          .bytes = static_cast<std::uint64_t>(lines.time.ns),
          .verdict = lines.parsed ? MessageReader::as_json(lines.text, *lines.parsed) : std::string(lines.text)});
+  };
+  for (const SplitMerge::Batch* const batch : merge_->batches())
+    std::ranges::for_each(static_cast<const QueuedBatch*>(batch)->lines, add_place);
+  for (const Lines& lines : lines_) {
+    if (lines.number == 0 && !lines.text.empty() && !lines.history) add_place(lines);
   }
   if (std::string keys = keys_.save(number); !keys.empty())
     places.push_back({.front = std::string(keys_place), .verdict = std::move(keys)});

@@ -3,7 +3,8 @@
 
 #include "live/backfill.h"
 #include "live/calendar.h"
-#include "live/intake.h"
+#include "live/intake_merge.h"
+#include "live/intake_port.h"
 #include "live/redacted_connectors.h"
 #include "live/route_connector.h"
 #include "live/route_plan.h"
@@ -56,6 +57,8 @@ Result<void> Intake::start() {
                       rough_duration(last_arrival_ - date)));
     }
     open_sources_ = origins_.size();
+    splits_->start(places.at({std::string(wait_list_connector), {}}), clock_.now());
+    queue_wait_list();
   }
   for (const std::unique_ptr<Origin>& origin : origins_) {
     if (origin->type == nullptr) continue;
@@ -63,6 +66,9 @@ Result<void> Intake::start() {
     if (started) continue;
     close_sources();
     return std::move(started).error().during(fmt::format("opening connector {}", origin->connector));
+  }
+  for (const std::unique_ptr<Origin>& origin : origins_) {
+    if (origin->type != nullptr) origin->port->note_started();
   }
   sources_run_ = true;
   silent_since_.reset();
@@ -72,6 +78,7 @@ Result<void> Intake::start() {
 /// How far the sources were taken, with the entries that were not read yet.
 Result<Intake::SourcePlaces> Intake::places_behind_journal() {
   SourcePlaces places = source_places_;
+  places[{std::string(wait_list_connector), {}}] = merge_->wait_list().encode();
   if (options_.journal == nullptr || options_.journal->next_number() <= number_ + 1) return places;
   VARPULIS_TRY(const auto reader, options_.journal->read_from(number_ + 1));
   for (;;) {
@@ -95,7 +102,7 @@ Result<void> Intake::start_source(Origin& origin, const SourcePlaces& all) {
   for (const auto& [source, place] : all) {
     if (source.first == origin.connector) places.push_back({.part = source.second, .text = place});
   }
-  Result<void> started = origin.source->start(places, port_of(origin));
+  Result<void> started = origin.source->start(places, *origin.port);
   if (started) return started;
   const std::string message = started.error().message();
   const auto is_named = [&](const catalog::SourcePlace& place) {
@@ -110,6 +117,10 @@ Result<void> Intake::start_source(Origin& origin, const SourcePlaces& all) {
 /// What they gave and the journal does not have yet is dropped where it comes again: they cannot be told any more that it is safe.
 void Intake::close_sources() {
   sources_run_ = false;
+  {
+    const MutexLock lock(mutex_);
+    splits_->stop();
+  }
   for (const std::unique_ptr<Origin>& origin : origins_) origin->source.reset();
   const auto comes_again = [](const Origin& origin) {
     const auto recurs = [&](const catalog::ConnectorSettings& each) {
@@ -120,8 +131,10 @@ void Intake::close_sources() {
   };
   const MutexLock lock(mutex_);
   std::erase_if(waiting_, [&](const MessageBatch& batch) VARPULIS_REQUIRES(mutex_) {
-    if (batch.is_silence || !comes_again(*origins_[batch.origin])) return false;
+    // A later wait list would claim that the dropped messages were delivered.
+    if (batch.is_silence || (batch.has_origin() && !comes_again(*origins_[batch.origin]))) return false;
     waiting_bytes_ -= batch.bytes.size();
+    if (batch.meter) batch.meter->arriving_bytes -= batch.bytes.size();
     catalog::SourceMessage message;
     for (MessageBatchView rest = MessageBatchView::of(batch.kind, batch.bytes); rest.next(message);)
       --origins_[batch.origin]->statistics.messages;
@@ -175,7 +188,7 @@ Result<bool> Intake::keep_all() {
 void Intake::confirm_kept() {
   std::vector<Safe> safe(origins_.size());
   for (const Kept& kept : kept_) {
-    if (!kept.tick && !kept.batch.is_silence)
+    if (!kept.tick && kept.batch.has_origin())
       safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
   }
   for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);

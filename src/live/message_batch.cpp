@@ -7,6 +7,7 @@
 #include "codec/byte_block.h"
 #include "codec/input.h"
 #include "live/request_batch.h"
+#include "live/wait_list.h"
 
 namespace varpulis::live {
 namespace {
@@ -191,7 +192,10 @@ bool is_well_formed(std::uint8_t kind, std::string_view bytes) {
     return ((news & new_topic) == 0 || skip_text()) && ((news & new_time) == 0 || skip(sizeof(std::int64_t))) &&
            ((news & new_members) == 0 || skip_text()) && skip_text();
   };
+  const std::string_view entry = bytes;
   if (!skip(sizeof(std::int64_t)) || !skip_text() || !skip_text() || !skip_text()) return false;
+  if (const auto batch = MessageBatchView::of(kind, entry); batch.connector == wait_list_connector)
+    return bytes.empty() && WaitList::decode(batch.place);
   while (!bytes.empty()) {
     if (!skip_message()) return false;
   }

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -9,11 +10,13 @@
 
 namespace varpulis::live {
 
+struct SplitMeter;
+
 /// What an entry of the journal is.
 enum EntryKind : std::uint8_t {
   plain_messages_entry = 1,  // of earlier releases: messages, each with topic and payload
-  tick_entry = 2,      // the clock has come so far while nothing came
-  end_entry = 3,       // of a recording: the run ended its input here
+  tick_entry = 2,            // the clock has come so far while nothing came
+  end_entry = 3,             // of a recording: the run ended its input here
   left_out_entry =
       4,           // of a recording: JournalRecord::left of the records of the next entry that the program did without
   lost_entry = 5,  // it was damaged or missing, and the operator has said to go on without it
@@ -43,8 +46,12 @@ struct MessageBatch {
   std::uint64_t following = 0;  // messages of the same call of Intake::take(), in the next batches
   std::uint64_t call = 0;       // its number among the batches of its origin
 
-  bool has_legacy_rules = false;  // for encode()
-  bool is_silence = false;        // see silence_connector; it has no origin
+  bool has_legacy_rules = false;                // for encode()
+  bool is_silence = false;                      // see silence_connector; it has no origin
+  bool is_wait_list = false;                    // see wait_list.h; it has no origin
+  std::shared_ptr<SplitMeter> meter = nullptr;  // of a connector's batch with messages
+
+  [[nodiscard]] bool has_origin() const { return !is_silence && !is_wait_list; }
 
   /// Sets `kind` and `bytes`.
   void encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages);

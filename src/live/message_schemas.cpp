@@ -235,6 +235,13 @@ std::size_t SchemaMessages::decode(std::string_view lines, const std::shared_ptr
   return lines.size() - rest.size();
 }
 
+std::optional<EventTime> SchemaMessages::peek_time(std::string_view line, std::string_view parsed,
+                                                   codec::InputTimes& times) {
+  std::string_view payload;
+  const Header header = header_at(line, parsed, payload);
+  return header.decoder->events.peek_time(payload.substr(header.prefix_bytes), times);
+}
+
 void SchemaMessages::append_json(std::string& json, std::string_view line, std::string_view parsed) {
   std::string_view payload;
   const Header header = header_at(line, parsed, payload);

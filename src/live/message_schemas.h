@@ -42,6 +42,9 @@ class SchemaMessages {
   /// Decodes lines until one needs append_json(). Returns the bytes that were used.
   [[nodiscard]] static std::size_t decode(std::string_view lines, const std::shared_ptr<const std::string>& parsed,
                                           data::EpochBuilder& builder, std::size_t positions_max);
+  /// As schema::EventDecoder::peek_time(), for a line that begins with the mark.
+  [[nodiscard]] static std::optional<EventTime> peek_time(std::string_view line, std::string_view parsed,
+                                                          codec::InputTimes& times);
   /// Appends the JSON or the bad record for a line that begins with the mark.
   static void append_json(std::string& json, std::string_view line, std::string_view parsed);
 

@@ -18,14 +18,14 @@ struct RouteRecord {
   std::vector<data::Map::Entry> fields;
 };
 
-std::optional<RouteRecord> parse_route_record(std::string_view line) {
+std::optional<RouteRecord> parse_route_record(std::string_view line, bool with_fields = true) {
   if (!is_route_row(line) && !is_route_time(line)) return std::nullopt;
   const std::string bytes = from_base64(line.substr(1)).value_or("");
   state::SnapshotReader from(bytes);
   RouteRecord record;
   if (!from.get(record.type) || !from.get(record.time)) return std::nullopt;
   if (record.time == EventTime::min() || record.time == EventTime::max()) return std::nullopt;
-  while (!from.at_end()) {
+  while (with_fields && !from.at_end()) {
     data::Map::Entry& field = record.fields.emplace_back();
     if (!from.get(field.first) || !from.get(field.second) || field.second.is_missing()) return std::nullopt;
   }
@@ -57,6 +57,11 @@ void append_route_time(std::string& lines, std::string_view type, EventTime time
 }
 
 std::string route_gap_record(std::uint64_t rows) { return fmt::format("{}{}", route_gap_prefix, rows); }
+
+std::optional<std::int64_t> route_record_time(std::string_view record) {
+  const std::optional<RouteRecord> parsed = parse_route_record(record, false);
+  return parsed ? std::optional(parsed->time.ns) : std::nullopt;
+}
 
 Result<void> decode_route_record(std::string_view record, data::EpochBuilder& builder) {
   if (record.starts_with(route_gap_prefix)) {

@@ -28,4 +28,7 @@ void append_route_time(std::string& lines, std::string_view type, EventTime time
 /// Counts the time marks of a finished epoch as ticks instead of events.
 void count_time_marks(data::Epoch& epoch);
 
+/// The time of a row or a time mark, in ns. None: the record is neither.
+[[nodiscard]] std::optional<std::int64_t> route_record_time(std::string_view record);
+
 }  // namespace varpulis::live

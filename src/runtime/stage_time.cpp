@@ -50,7 +50,7 @@ StageTime::Meaning StageTime::meaning(std::string_view type) const {
 
 void StageTime::see(Source& source, EventTime time, EventTime clock) {
   source.largest = std::max(source.largest, time);
-  source.last_clock = clock;
+  source.last_clock = std::max(clock, std::min(source.largest, last_clock_));
   source.seen = true;
 }
 
@@ -61,7 +61,8 @@ void StageTime::arrive(const Meaning& meaning, EventTime time, EventTime clock) 
       time_inferred_ = false;
     }
     seen_ = true;
-    last_clock_ = clock;
+    // Rows are ahead of a clock that live input holds. When it catches up with them, that is not idle time.
+    last_clock_ = std::max(clock, time_);
     idle_base_ = time_;
   } else {
     idle(clock);
@@ -88,7 +89,7 @@ void StageTime::advance_watermark(EventTime clock, bool end_of_input) {
   for (const Source& source : sources_) {
     if (!source.seen) continue;
     any_seen = true;
-    const std::int64_t pause = between(source.last_clock, clock);
+    const std::int64_t pause = between(std::min(source.last_clock, clock), clock);
     const EventTime reached = minus(source.largest, source.out_of_order);
     all = std::min(all, plus(reached, pause));
     if (pause < idle_timeout_) {
@@ -255,7 +256,7 @@ void StageTime::observe_without_pause(const data::Epoch& epoch, const RawRows::L
     add_time_step(steps, own[row.chunk]->position(row.index), time, false);
   }
   idle_base_ = time_;
-  last_clock_ = EventTime{epoch.clock[own[order.back().chunk]->position(order.back().index)]};
+  last_clock_ = std::max(time_, EventTime{epoch.clock[own[order.back().chunk]->position(order.back().index)]});
 }
 
 void StageTime::observe_tick(std::string_view type, EventTime time, EventTime clock) { arrive(meaning(type), time, clock); }
@@ -268,7 +269,7 @@ void StageTime::observe_derived(std::string_view type, EventTime time, EventTime
 
 void StageTime::end_input(EventTime clock) {
   if (seen_) {
-    const EventTime reached = plus(idle_base_, between(last_clock_, clock));
+    const EventTime reached = plus(idle_base_, between(std::min(last_clock_, clock), clock));
     if (reached > time_) time_ = reached;
   }
   if (under_watermark_) advance_watermark(clock, true);

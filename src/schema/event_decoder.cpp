@@ -78,25 +78,36 @@ void EventDecoder::begin_run(data::EpochBuilder& builder) {
   for (Output& output : outputs_) output.column = nullptr;
 }
 
-inline bool EventDecoder::find_time(EventTime& time) {
+[[gnu::always_inline]] inline bool EventDecoder::find_time(codec::TimeReader& reader, codec::InputTimes& times,
+                                                           EventTime& time) {
   const Cell* const cell = time_field_ ? &cells_[*time_field_] : nullptr;
   std::optional<EventTime> found;
   if (cell == nullptr || cell->kind <= Cell::Kind::null) {
-    if (!is_time_asked_) found = faults_.times.arrival;
+    if (!is_time_asked_) found = times.arrival;
   } else if (cell->kind == Cell::Kind::time) {
     if (!spelling_.format) found = EventTime{static_cast<std::int64_t>(cell->bits)};
   } else if (cell->kind == Cell::Kind::text) {
-    found = time_reader_.read(cell->text);
+    found = reader.read(cell->text);
   } else if (cell->kind == Cell::Kind::integer) {
     const auto number = codec::Number::integer(static_cast<std::int64_t>(cell->bits));
     constexpr std::int64_t date_like_max = 99'999'999;  // the reader needs the digits of these
     if (number.as_integer() > date_like_max && !spelling_.format) found = codec::time_of_number(number, spelling_.unit);
-    else found = time_reader_.read(number, std::to_string(number.as_integer()));
+    else found = reader.read(number, std::to_string(number.as_integer()));
   }
-  const bool is_plain = found && *found <= faults_.times.not_after && faults_.times.doubts.empty();
+  const bool is_plain = found && *found <= times.not_after && times.doubts.empty();
   if (is_plain) time = *found;
-  else faults_.times.doubts.clear();  // the JSON decoder finds them again
+  else times.doubts.clear();  // the JSON decoder finds them again
   return is_plain;
+}
+
+std::optional<EventTime> EventDecoder::peek_time(std::string_view bytes, codec::InputTimes& times) {
+  Cursor from(bytes);
+  record_.decode(from, cells_);
+  codec::TimeReader reader(spelling_, times);
+  EventTime time;
+  if (from.error != nullptr || from.left() > 0 || from.is_irregular || !find_time(reader, times, time))
+    return std::nullopt;
+  return time;
 }
 
 [[gnu::always_inline]] inline void EventDecoder::write(const Cell& cell, data::ColumnBuilder& column, const Row& row) {
@@ -149,7 +160,7 @@ bool EventDecoder::decode(std::string_view bytes, const std::shared_ptr<const vo
     if (output.column == nullptr && cell.kind != Cell::Kind::missing) needs_lookup = true;
   }
   EventTime time;
-  if (!find_time(time)) return false;
+  if (!find_time(time_reader_, faults_.times, time)) return false;
   const Row row{type_->row(), bytes, owner};
   if (needs_lookup) {
     write_with_lookup(row);

@@ -22,6 +22,9 @@ class EventDecoder {
   [[nodiscard]] bool decode(std::string_view bytes, const std::shared_ptr<const void>& owner,
                             data::EpochBuilder& builder);
 
+  /// The time of a record, read with `times` instead of the decoder's state. None: it needs its JSON line.
+  [[nodiscard]] std::optional<EventTime> peek_time(std::string_view bytes, codec::InputTimes& times);
+
   /// All fields. Errors: the record is corrupt.
   [[nodiscard]] Result<data::Map> fields_of(std::string_view bytes) const;
   /// The time for append_event_line().
@@ -41,7 +44,7 @@ class EventDecoder {
   void project(const data::Projection::Type* wanted);
   void write_with_lookup(const Row& row);
   void write(const Cell& cell, data::ColumnBuilder& column, const Row& row);
-  [[nodiscard]] bool find_time(EventTime& time);
+  [[nodiscard]] bool find_time(codec::TimeReader& reader, codec::InputTimes& times, EventTime& time);
 
   const RecordType& record_;
   const codec::DecodeOptions& options_;

@@ -244,6 +244,33 @@ void check_expected_interval(Analysis& analysis, const BoundSource& source) {
   }
 }
 
+/// `order` and `max_wait` apply to a connector as a whole.
+void check_merge_parameters(Analysis& analysis, const BoundSource& source) {
+  for (const auto& [name, value] : source.parameters) {
+    if (name != "order" && name != "max_wait") continue;
+    const std::string text = data::display(value);
+    if (text.find("${") != std::string::npos) continue;  // known when the program runs
+    if (name == "order" ? text != "time" && text != "arrival" : value.kind() != data::Kind::duration) {
+      analysis
+          .error(code::operator_argument, source.at,
+                 fmt::format("parameter `{}` of connector `{}` cannot be \"{}\"", name, source.connector, text))
+          .help =
+          name == "order" ? "valid values: time arrival" : "write a duration without quotes, such as `max_wait: 10m`";
+    }
+    for (const BoundSource& other : analysis.bound.sources) {
+      const auto same = std::ranges::find(other.parameters, name, &std::pair<std::string, data::Value>::first);
+      if (other.connector != source.connector || same == other.parameters.end() || data::display(same->second) == text)
+        continue;
+      analysis
+          .error(code::operator_argument, source.at,
+                 fmt::format("connector `{}` has two values for `{}`: {} and {}", source.connector, name,
+                             data::display(same->second), text))
+          .help = "set it once in the declaration, or declare another connector";
+      break;
+    }
+  }
+}
+
 /// Messages are counted by connector and event type, so one such topic would hide the silence of the other.
 void check_shared_interval(Analysis& analysis, const BoundSource& source) {
   const auto setting = [](const BoundSource& of, std::string_view name) {
@@ -447,6 +474,7 @@ void bind_from(Analysis& analysis, std::string_view event, const vpl::Call& from
   analysis.bound.sources.push_back({.event = std::string(event), .connector = *name, .type = type_of(*connector), .parameters = settings.take(), .at = from.at});
   check_words(analysis, *connector, analysis.bound.sources.back());
   check_expected_interval(analysis, analysis.bound.sources.back());
+  check_merge_parameters(analysis, analysis.bound.sources.back());
   check_shared_interval(analysis, analysis.bound.sources.back());
 }
 

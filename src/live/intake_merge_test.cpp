@@ -1,0 +1,403 @@
+// Live input that is divided among ordered splits gives the output of the sorted file.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "catalog/split_port.h"
+#include "engine/compile.h"
+#include "formats/register.h"
+#include "functions/register.h"
+#include "journal/shared_journal.h"
+#include "journal/testing/memory_disk.h"
+#include "live/deployment.h"
+#include "live/input_declarations.h"
+#include "live/intake.h"
+#include "live/testing/clock.h"
+#include "live/testing/written.h"
+#include "ops/register.h"
+
+namespace varpulis::live {
+namespace {
+
+using catalog::SplitState;
+using journal::testing::Random;
+using ::testing::Contains;
+using ::testing::HasSubstr;
+
+constexpr std::int64_t first_event_ms = 1'700'000'000'000;
+
+struct SplitEvent {
+  char type = 'A';
+  std::int64_t ms = 0, key = 0, value = 0;
+
+  [[nodiscard]] std::string json() const {
+    return fmt::format(R"({{"event_type": "{}", "timestamp": {}, "k": {}, "v": {}}})", type, first_event_ms + ms, key,
+                       value);
+  }
+};
+
+/// A broker with partitions, and the consumer that polls it.
+struct SplitBroker {
+  struct Partition {
+    std::vector<std::string> messages;
+    std::size_t next = 0;
+  };
+  std::vector<Partition> partitions = std::vector<Partition>(1);
+  catalog::SourcePort* port = nullptr;
+  bool is_down = false, can_pause = true;
+
+  /// One round, in which some partitions stall.
+  void poll(Random& random) {
+    if (port == nullptr) return;
+    catalog::SplitPort& splits = port->splits();
+    const bool is_survey = splits.begin_round();
+    for (std::size_t i = 0; i < partitions.size() && is_survey && !is_down; ++i)
+      splits.set_state(std::to_string(i), SplitState::behind);
+    for (std::size_t i = 0; i < partitions.size() && !is_down; ++i) {
+      const std::string name = std::to_string(i);
+      if (random.one_in(3) || (can_pause && splits.is_paused(name))) continue;
+      Partition& partition = partitions[i];
+      std::vector<catalog::SourceMessage> batch;
+      for (auto count = 1 + random.below(12); count > 0 && partition.next < partition.messages.size(); --count)
+        batch.push_back({.payload = partition.messages[partition.next++], .topic = "t"});
+      if (!batch.empty()) static_cast<void>(port->take(batch, {.part = name, .text = std::to_string(partition.next)}));
+      splits.set_state(name, partition.next < partition.messages.size() ? SplitState::behind : SplitState::caught_up);
+    }
+    port->set_connected(!is_down);
+    splits.end_round(!is_down);
+  }
+};
+std::vector<SplitBroker>* split_brokers = nullptr;
+
+class SplitSource final : public catalog::Source {
+ public:
+  explicit SplitSource(SplitBroker& server) : broker_(server) {}
+  ~SplitSource() override { broker_.port = nullptr; }
+  Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
+    for (SplitBroker::Partition& partition : broker_.partitions) partition.next = 0;
+    for (const catalog::SourcePlace& place : places)
+      broker_.partitions[std::stoul(place.part)].next = std::stoul(place.text);
+    broker_.port = &port;
+    port.splits().expect_rounds();
+    return {};
+  }
+  void resume() override {}
+  void confirm(std::uint64_t /*number*/) override {}
+
+ private:
+  SplitBroker& broker_;
+};
+
+const catalog::Catalog& with_split_brokers() {
+  static constexpr catalog::SourceSupport sources = {
+      .open = [](const std::vector<catalog::ConnectorSettings>& settings,
+                 const catalog::SourceHost&) -> Result<std::unique_ptr<catalog::Source>> {
+        SplitBroker& server = split_brokers->at(std::stoul(settings.front().connector.substr(1)));
+        return std::unique_ptr<catalog::Source>(std::make_unique<SplitSource>(server));
+      },
+      .matches = nullptr};
+  static const catalog::Catalog catalog = [] {
+    catalog::Catalog all;
+    formats::register_formats(all);
+    ops::register_operators(all);
+    functions::register_functions(all);
+    functions::register_aggregates(all);
+    all.add(catalog::ConnectorDescriptor{
+        .name = "splits", .summary = "Of a test.", .example = "connector S0 = splits()", .sources = &sources});
+    return all;
+  }();
+  return catalog;
+}
+
+/// A pipeline whose connector S<i> reads brokers[i], and everything that survives its crashes.
+class SplitPipeline {
+ public:
+  static constexpr std::size_t budget_bytes = 4096;
+
+  SplitPipeline(const std::string& program, std::size_t broker_count, std::uint64_t seed = 1)
+      : brokers(broker_count), random(seed) {
+    split_brokers = &brokers;
+    clock.date_at_start = first_event_ms * ns_per_ms + 24 * ns_per_hour;
+    const engine::Compilation compilation =
+        engine::compile("main.vpl", program, with_split_brokers(), {.purpose = sema::Purpose::run});
+    if (!compilation.plan) throw std::invalid_argument(program + compilation.diagnostics.all().back().message);
+    plan = compilation.plan;
+    start();
+  }
+
+  void crash() {
+    deployment.reset();
+    intake.reset();
+    entries_.reset();
+    journal_.reset();
+    outputs.kill();
+    if (random.one_in(2)) disk_.lose_power();
+    else disk_.end_process();
+    start();
+  }
+  void step() {
+    clock.pass(ns_per_ms);
+    for (SplitBroker& each : brokers) {
+      for (auto polls = random.below(3); polls > 0; --polls) each.poll(random);
+    }
+    const Result<Deployment::Step> stepped = deployment->step(*intake);
+    if (!stepped) throw std::runtime_error(stepped.error().message());
+  }
+  void steps(int count, std::int64_t interval = 0) {
+    for (; count > 0; --count, clock.pass(interval)) step();
+  }
+  /// Fails if the merge holds any of that many events back.
+  void process(std::size_t events) {
+    for (SplitBroker& each : brokers) each.is_down = false;
+    for (int limit = 20'000; limit > 0 && deployment->engine().events() < events; --limit) step();
+    EXPECT_EQ(deployment->engine().events(), events);
+  }
+  void publish(std::size_t server, const SplitEvent& event, std::size_t partition = 0) {
+    brokers[server].partitions[partition].messages.push_back(event.json());
+  }
+
+  std::vector<SplitBroker> brokers;
+  Random random;
+  std::shared_ptr<const plan::Plan> plan;
+  testing::TestClock clock;
+  testing::Written outputs;
+
+ private:
+  void start() {
+    journal_ = journal::Journal::open(disk_, "state", {.segment_bytes = 16'384}).value();
+    entries_ = journal::SharedJournal(*journal_).take(1);
+    Intake::Options options{
+        .input = {.idle_wait_ms = 0}, .journal = entries_.get(), .waiting_bytes_max = 4 * budget_bytes};
+    use_declarations(options.input, *plan);
+    intake = Intake::open(*plan, with_split_brokers(), clock, std::move(options)).value();
+    deployment.emplace(std::make_unique<engine::Engine>(plan, engine::EngineOptions{}, outputs),
+                       Surroundings{.clock = &clock, .outlets = &outputs, .checkpoints = &checkpoints_},
+                       Deployment::Options{.epoch_size = engine::EpochSize::fixed(1 + random.below(20)),
+                                           .answers_at_once = true,
+                                           .checkpoint_interval = 4 * ns_per_ms});
+    EXPECT_TRUE(deployment->resume(*intake).value());
+  }
+
+  testing::Saved checkpoints_;
+  journal::testing::MemoryDisk disk_{1};
+  std::unique_ptr<journal::Journal> journal_;
+  std::unique_ptr<journal::ProgramJournal> entries_;
+
+ public:
+  std::unique_ptr<Intake> intake;  // destroyed before the journal
+  std::optional<Deployment> deployment;
+};
+
+std::string random_ordered_rule(Random& random) {
+  static constexpr std::string_view rules[] = {
+      "{0} as a -> {1} as b {3} .partition_by(k) .within({2}s) .emit(a: a.v, b: b.v)",
+      "{0} as a -> NOT {1} {3} .partition_by(k) .within({2}s) .emit(a: a.v)",
+      "{0} as a -> NOT {1} -> {0} as b {3} .within({2}s) .emit(a: a.v, b: b.v)",
+      "{0} {3} .window({2}s) .aggregate(n: count(), s: sum(v)) .emit(n: n, s: s)",
+      "{0} {3} .partition_by(k) .window(session: {2}s) .aggregate(s: sum(v)) .emit(s: s)",
+      "{0} {3} .window({2}) .aggregate(s: sum(v)) .emit(s: s)",
+      "join({0}, {1}) {3} .on({0}.k == {1}.k) .window({2}s) .emit(a: {0}.v, b: {1}.v)"};
+  const std::string_view rule = rules[random.below(std::size(rules))];
+  const auto first = random.below(3), second = (first + 1 + random.below(2)) % 3, size = 2 + random.below(20);
+  return fmt::format(fmt::runtime(rule), "ABC"[first], "ABC"[second], size,
+                     random.one_in(3) ? ".watermark(out_of_order: 2s)" : "");
+}
+
+/// The splits of S<i> deliver `types[i]`, or any type if that is X.
+std::unique_ptr<SplitPipeline> random_pipeline(Random& random, std::string_view types, std::string_view settings) {
+  std::string program;
+  for (std::size_t i = 0; i < types.size(); ++i)
+    program +=
+        fmt::format("connector S{0} = splits({1})\nstream In{0} = {2}.from(S{0}) .emit(v: v)\n", i, settings, types[i]);
+  for (auto i = 1 + random.below(3); i > 0; --i)
+    program += fmt::format("stream R{} = {}\n", i, random_ordered_rule(random));
+  auto pipeline = std::make_unique<SplitPipeline>(program, types.size(), 1 + random.below(1'000'000));
+  for (SplitBroker& each : pipeline->brokers) each.partitions.resize(1 + random.below(5));
+  return pipeline;
+}
+
+SplitEvent random_split_event(Random& random, std::int64_t ms, std::size_t number) {
+  return {.type = "ABC"[random.below(3)],
+          .ms = ms,
+          .key = static_cast<std::int64_t>(random.below(3)),
+          .value = static_cast<std::int64_t>(number)};
+}
+
+/// The oracle: the engine alone, on the events in time order.
+std::string sorted_output(const std::shared_ptr<const plan::Plan>& plan, const std::vector<SplitEvent>& events) {
+  testing::Written outputs;
+  engine::Engine engine(plan, {}, outputs);
+  data::EpochBuilder builder(engine.projection());
+  for (const SplitEvent& event : events) {
+    data::TypeBuilder& type = builder.type(std::string(1, event.type));
+    for (const auto& [name, value] : {std::pair("k", event.key), std::pair("v", event.value)}) {
+      if (data::ColumnBuilder* const column = type.wanted() ? type.field(name) : nullptr)
+        column->integer(type.row(), value);
+    }
+    builder.end_event(type, {(first_event_ms + event.ms) * ns_per_ms});
+  }
+  engine.feed(builder.finish());
+  engine.drain();
+  EXPECT_TRUE(outputs.pass_on(true).value());
+  return outputs.file;
+}
+
+/// Returns the live output and the expected one. Backlogs build up while the pipeline is down or suspended.
+std::pair<std::string, std::string> live_and_sorted(std::uint64_t seed, std::string_view settings) {
+  Random random(seed);
+  const auto pipeline = random_pipeline(random, std::string(1 + random.below(3), 'X'), settings);
+  std::vector<SplitEvent> events;
+  std::int64_t ms = 0;
+  for (int backlog = 0; backlog < 4; ++backlog) {
+    if (random.one_in(2)) pipeline->crash();
+    else pipeline->clock.pass(20 * ns_per_s);
+    for (auto count = 1 + random.below(120); count > 0; --count) {
+      ms += 1 + static_cast<std::int64_t>(random.below(random.one_in(40) ? 90'000 : 2'000));
+      events.push_back(random_split_event(random, ms, events.size()));
+      const std::size_t server = random.below(pipeline->brokers.size());
+      // Skewed, and a fifth partition stays empty.
+      pipeline->publish(server, events.back(),
+                        random.below(1 + random.below(pipeline->brokers[server].partitions.size())) % 4);
+    }
+    for (auto steps = random.below(40); steps > 0; --steps) {
+      if (random.one_in(15)) pipeline->crash();
+      for (SplitBroker& each : pipeline->brokers) each.is_down = each.is_down ? !random.one_in(4) : random.one_in(25);
+      pipeline->step();
+    }
+  }
+  pipeline->process(events.size());
+  return {pipeline->outputs.file, sorted_output(pipeline->plan, events)};
+}
+
+TEST(LiveMerge, gives_the_output_of_the_sorted_file) {
+  int with_output = 0;
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    const auto [live, sorted] = live_and_sorted(seed, "");
+    ASSERT_EQ(live, sorted) << "seed " << seed;
+    with_output += sorted.empty() ? 0 : 1;
+  }
+  EXPECT_GT(with_output, 380);
+}
+
+TEST(LiveMerge, is_needed_for_that_promise) {
+  int wrong = 0;
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    const auto [live, sorted] = live_and_sorted(seed, "order: arrival");
+    wrong += live == sorted ? 0 : 1;
+  }
+  EXPECT_GE(wrong, 30);
+}
+
+TEST(LiveMerge, recovery_repeats_the_order_despite_ties_races_expired_waits_and_overflows) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    Random random(seed);
+    const auto pipeline = random_pipeline(random, "ABC", "max_wait: 12ms");
+    pipeline->brokers.back().can_pause = false;
+    std::vector<std::string> before_crashes;
+    std::size_t events = 0;
+    for (int step = 0; step < 80; ++step) {
+      for (auto count = random.below(random.one_in(20) ? 150 : 5); count > 0; --count, ++events) {
+        const SplitEvent event =
+            random_split_event(random, static_cast<std::int64_t>(events / 3 + random.below(4)) * 3'000, events);
+        const auto server = static_cast<std::size_t>(event.type - 'A');
+        pipeline->publish(server, event, random.below(pipeline->brokers[server].partitions.size()));
+      }
+      for (SplitBroker& each : pipeline->brokers) each.is_down = each.is_down != random.one_in(each.is_down ? 12 : 30);
+      pipeline->step();
+      if (!random.one_in(14)) continue;
+      before_crashes.push_back(pipeline->outputs.file);
+      pipeline->crash();
+    }
+    pipeline->process(events);
+    for (const std::string& written : before_crashes)
+      ASSERT_EQ(pipeline->outputs.file.substr(0, written.size()), written) << "seed " << seed;
+  }
+}
+
+constexpr const char* unanswered_rules = R"(
+connector S0 = splits()
+connector S1 = splits(max_wait: 1m)
+connector S2 = splits()
+stream As = A.from(S0)
+stream Bs = B.from(S1)
+stream Cs = C.from(S2)
+stream Unanswered = As as a -> NOT Bs .partition_by(k) .within(10s) .emit(k: a.k)
+)";
+
+TEST(LiveMerge, waits_for_an_unreachable_source_until_max_wait) {
+  SplitPipeline pipeline(unanswered_rules, 3);
+  pipeline.brokers[1].is_down = true;
+  pipeline.publish(0, {.type = 'A', .ms = 0, .key = 1});
+  pipeline.publish(0, {.type = 'A', .ms = 20'000, .key = 2});
+  pipeline.steps(550, 100 * ns_per_ms);
+  EXPECT_EQ(pipeline.outputs.file, "");
+  Intake::Statistics statistics = pipeline.intake->statistics();
+  EXPECT_EQ(statistics.connectors[0].splits.at(0).queued, 2U);
+  EXPECT_EQ(statistics.connectors[1].splits.at(0).state, SplitState::unreachable);
+  EXPECT_GT(statistics.connectors[1].splits.at(0).blocking_ns, 50 * ns_per_s);
+
+  pipeline.steps(70, 100 * ns_per_ms);
+  EXPECT_EQ(pipeline.outputs.file, "Unanswered {k: 1}\n");
+  EXPECT_THAT(pipeline.intake->news(), Contains(HasSubstr("S1: the source has been unreachable for 1m")));
+  statistics = pipeline.intake->statistics();
+  EXPECT_EQ(statistics.connectors[1].waits_expired, 1U);
+  EXPECT_EQ(statistics.connectors[0].splits.at(0).event_time, (first_event_ms + 20'000) * ns_per_ms);
+}
+
+TEST(LiveMerge, rules_on_other_sources_continue_and_no_rule_takes_the_outage_for_idle_time) {
+  for (const std::string mark : {"", ".watermark(out_of_order: 0s)"}) {
+    SplitPipeline pipeline(
+        unanswered_rules + ("stream Pair = Cs as a -> Cs " + mark + " .partition_by(k) .within(10s) .emit(k: a.k)"), 3);
+    pipeline.publish(0, {.type = 'A', .ms = 0, .key = 1});
+    pipeline.process(1);
+    pipeline.brokers[1].is_down = true;
+    pipeline.steps(20);
+    pipeline.publish(1, {.type = 'B', .ms = 5'000, .key = 1});
+    pipeline.publish(1, {.type = 'B', .ms = 200'000, .key = 2});
+    pipeline.publish(2, {.type = 'C', .ms = 100'000, .key = 7});
+    pipeline.publish(2, {.type = 'C', .ms = 101'000, .key = 7});
+    pipeline.publish(2, {.type = 'C', .ms = 201'000, .key = 8});
+    pipeline.steps(30);
+    EXPECT_EQ(pipeline.outputs.file, "Pair {k: 7}\n");
+
+    pipeline.crash();
+    pipeline.process(6);
+    pipeline.publish(2, {.type = 'C', .ms = 202'000, .key = 8});
+    pipeline.publish(2, {.type = 'C', .ms = 203'000, .key = 9});
+    pipeline.process(8);
+    EXPECT_EQ(pipeline.outputs.file, "Pair {k: 7}\nPair {k: 8}\n");
+  }
+}
+
+TEST(LiveMerge, does_not_wait_for_a_source_that_no_ordered_rule_reads) {
+  SplitPipeline pipeline(unanswered_rules, 3);
+  pipeline.brokers[2].is_down = true;
+  pipeline.publish(0, {.type = 'A', .ms = 0, .key = 1});
+  pipeline.publish(0, {.type = 'A', .ms = 20'000, .key = 2});
+  pipeline.steps(30);
+  EXPECT_EQ(pipeline.outputs.file, "Unanswered {k: 1}\n");
+}
+
+TEST(LiveMerge, pauses_a_split_that_is_ahead_also_across_restarts) {
+  SplitPipeline pipeline(unanswered_rules, 3);
+  pipeline.brokers[1].is_down = true;
+  for (int i = 0; i < 1'000; ++i) pipeline.publish(0, {.type = 'A', .ms = i});
+  for (int run = 0; run < 8; ++run, pipeline.crash()) {
+    pipeline.steps(50);
+    EXPECT_LT(pipeline.intake->statistics().waiting_bytes, SplitPipeline::budget_bytes);
+  }
+  pipeline.process(1'000);
+}
+
+TEST(LiveMerge, releases_and_reports_a_source_that_cannot_be_paused) {
+  SplitPipeline pipeline(unanswered_rules, 3);
+  pipeline.brokers[0].can_pause = false;
+  pipeline.brokers[1].is_down = true;
+  for (int i = 0; i < 200; ++i) pipeline.publish(0, {.type = 'A', .ms = i});
+  pipeline.steps(400);
+  EXPECT_EQ(pipeline.deployment->engine().events(), 200U);
+  EXPECT_EQ(pipeline.intake->statistics().connectors[0].overflows, 1U);
+  EXPECT_THAT(pipeline.intake->news(), Contains(HasSubstr("cannot be paused")));
+}
+
+}  // namespace
+}  // namespace varpulis::live

@@ -1,0 +1,41 @@
+#pragma once
+#include "catalog/split_port.h"
+#include "live/intake.h"
+
+namespace varpulis::live {
+
+/// Receives the messages and split states of one source, on that source's threads.
+class Intake::Port final : public catalog::SourcePort, catalog::SplitPort {
+ public:
+  Port(Intake& intake, std::size_t origin) : intake_(intake), origin_(origin) {}
+
+  /// Adds a batch of the API. Returns the number of its last message.
+  std::uint64_t add(MessageBatch batch, std::size_t messages, std::uint64_t following);
+  /// Source::start() has returned.
+  void note_started();
+
+  [[nodiscard]] bool take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) override;
+  void end(std::optional<Error> cause) override;
+  void tell(std::string_view text) override;
+  void set_connected(bool is_connected) override;
+  void set_lag(std::string_view part, std::uint64_t messages) override;
+  [[nodiscard]] catalog::SplitPort& splits() override { return *this; }
+
+ private:
+  void expect_rounds() override;
+  [[nodiscard]] bool begin_round() override;
+  void end_round(bool is_complete) override;
+  void set_state(std::string_view split, catalog::SplitState state) override;
+  [[nodiscard]] bool is_paused(std::string_view split) override;
+  void select(std::string_view split) override;
+
+  std::uint64_t append(MessageBatch batch, std::size_t messages) VARPULIS_REQUIRES(intake_.mutex_);
+  /// Also counts as a sign of life.
+  [[nodiscard]] SplitTracker& tracker() VARPULIS_REQUIRES(intake_.mutex_);
+  void publish() VARPULIS_REQUIRES(intake_.mutex_);
+
+  Intake& intake_;
+  std::size_t origin_;
+};
+
+}  // namespace varpulis::live

@@ -1,0 +1,96 @@
+#include "live/merge_policy.h"
+
+#include <algorithm>
+#include <set>
+
+#include "data/text.h"
+#include "live/route_plan.h"
+
+namespace varpulis::live {
+namespace {
+
+using ConnectorNames = std::set<std::string_view>;
+
+bool depends_on_order(const plan::Stage& stage) {
+  // These cannot always be sharded, but their results do not depend on other events.
+  static constexpr std::string_view independent[] = {"enrich", "on_error", "partition_by", "tap"};
+  return stage.settings.event_time || std::ranges::any_of(stage.operators, [](const catalog::BoundOperator& each) {
+           if (each.spec->needs_order() || each.spec->needs_time()) return true;
+           return each.spec->state_scope().rows != catalog::StateScope::Rows::none &&
+                  std::ranges::count(independent, each.name) == 0;
+         });
+}
+
+bool declares_type(const sema::BoundSource& source, std::string_view type) {
+  if (source.type != route_type) return source.event == type;
+  return matches_event_type(route_in(source.parameters).event_types, type);
+}
+
+ConnectorNames connectors_feeding(const plan::Plan& plan, const plan::Stage& stage) {
+  // Messages may name their own type, so a type without a `.from` can come from any connector.
+  const bool has_undeclared = std::ranges::any_of(stage.input_types, [&](const std::string& type) {
+    return std::ranges::count(plan.timers, type, &plan::Timer::type) == 0 &&
+           std::ranges::none_of(plan.sources, [&](const auto& source) { return declares_type(source, type); });
+  });
+  ConnectorNames names;
+  for (const sema::BoundSource& source : plan.sources) {
+    if ((has_undeclared && source.type != route_type) ||
+        std::ranges::any_of(stage.raw_types, [&](const std::string& type) { return declares_type(source, type); }))
+      names.insert(source.connector);
+  }
+  return names;
+}
+
+/// The connectors of each order-dependent rule. An outgoing route counts as one, because its receiver may be.
+std::set<ConnectorNames> ordered_inputs(const plan::Plan& plan) {
+  std::set<ConnectorNames> inputs;
+  for (const plan::Stage& stage : plan.stages) {
+    if (depends_on_order(stage)) inputs.insert(connectors_feeding(plan, stage));
+  }
+  for (const sema::BoundSink& sink : plan.sinks) {
+    if (sink.type != route_type) continue;
+    const RouteSpec route = route_in(sink.parameters);
+    const auto is_routed = [&](const std::string& type) { return matches_event_type(route.event_types, type); };
+    ConnectorNames names;
+    for (const plan::Stage& stage : plan.stages) {
+      if (std::ranges::any_of(output_types(stage), is_routed)) names.merge(connectors_feeding(plan, stage));
+    }
+    inputs.insert(std::move(names));
+  }
+  return inputs;
+}
+
+void unite_groups(std::vector<MergePolicy>& policies, const ConnectorNames& names) {
+  std::set<std::uint64_t> groups;
+  for (MergePolicy& policy : policies) {
+    if (!policy.is_merged || !names.contains(policy.connector)) continue;
+    policy.is_needed = true;
+    groups.insert(policy.group);
+  }
+  for (MergePolicy& policy : policies) {
+    if (groups.contains(policy.group)) policy.group = *groups.begin();
+  }
+}
+
+}  // namespace
+
+std::vector<MergePolicy> merge_policies(const plan::Plan& plan) {
+  if (plan.sources.empty()) return {};
+  const std::set<ConnectorNames> inputs = ordered_inputs(plan);
+  std::vector<MergePolicy> policies;
+  for (const sema::BoundSource& source : plan.sources) {
+    auto policy = std::ranges::find(policies, source.connector, &MergePolicy::connector);
+    if (policy == policies.end())
+      policy = policies.insert(policy,
+                               {.connector = source.connector, .is_merged = !inputs.empty(), .group = policies.size()});
+    for (const auto& [name, value] : source.parameters) {
+      if (name == "order" && data::display(value) == "arrival") policy->is_merged = false;
+      if (name == "max_wait" && value.kind() == data::Kind::duration)
+        policy->wait_max = static_cast<std::int64_t>(std::min<std::uint64_t>(value.as_duration(), INT64_MAX));
+    }
+  }
+  for (const ConnectorNames& names : inputs) unite_groups(policies, names);
+  return policies;
+}
+
+}  // namespace varpulis::live

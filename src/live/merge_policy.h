@@ -1,0 +1,22 @@
+#pragma once
+// Which connectors of a program are merged by event time, and which wait for each other during an outage.
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "plan/plan.h"
+
+namespace varpulis::live {
+
+struct MergePolicy {
+  std::string connector;
+  bool is_merged = false;  // false: `order: arrival`, or no rule of the program depends on order
+  bool is_needed = false;  // it may feed an order-dependent rule, so its outage holds its group
+  std::uint64_t group = 0;
+  std::int64_t wait_max = 300 * ns_per_s;
+};
+
+/// One for each connector, in the order of their first `.from`.
+[[nodiscard]] std::vector<MergePolicy> merge_policies(const plan::Plan& plan);
+
+}  // namespace varpulis::live

@@ -1,0 +1,129 @@
+#include "live/split_merge.h"
+
+#include <algorithm>
+
+namespace varpulis::live {
+
+void SplitMerge::wait_for(WaitList list) {
+  list_ = std::move(list);
+  std::erase_if(queues_, [](const auto& each) { return each.second.batches.empty(); });
+  for (auto& [key, queue] : queues_) queue.awaited = nullptr;
+  for (const WaitList::Connector& connector : list_.connectors) {
+    for (const WaitList::Split& split : connector.awaited) queues_[{connector.name, split.name}].awaited = &split;
+  }
+  groups_.assign(list_.connectors.size() + 1, {});
+  empty_awaited_ = empty_behind_ = 0;
+  for (auto& [key, queue] : queues_) {
+    queue.group = group_of(key.connector);
+    if (queue.batches.empty()) count_empty(queue, 1);
+    else add_head(queue);
+  }
+}
+
+SplitKey SplitMerge::split_of(std::string_view connector, std::string_view part) const {
+  const WaitList::Connector* const listed = list_.find(connector);
+  return {std::string(connector), listed == nullptr || listed->selected.empty() ? std::string(part) : listed->selected};
+}
+
+bool SplitMerge::must_queue(const SplitKey& split) const {
+  if (list_.find(split.connector) == nullptr) return !groups_[unlisted_group].heads.empty();
+  return !empty() || queues_.size() > queues_.count(split);
+}
+
+void SplitMerge::push(std::unique_ptr<Batch> batch) {
+  Queue& queue = queues_[batch->split];
+  queue.group = group_of(batch->split.connector);
+  batch->serial = ++serials_;
+  queue.batches.push_back(std::move(batch));
+  ++batch_count_;
+  if (queue.batches.size() > 1) return;
+  count_empty(queue, -1);
+  add_head(queue);
+}
+
+SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
+  Head first{.time = INT64_MAX, .serial = UINT64_MAX}, second = first;
+  for (std::size_t i = 0; i < groups_.size(); ++i) {
+    const Group& group = groups_[i];
+    if (i != unlisted_group && (empty_behind_ > 0 || group.empty_unreachable > 0)) continue;
+    // The two earliest heads of a heap are among its root and the root's children.
+    for (std::size_t k = 0; k < std::min<std::size_t>(group.heads.size(), 3); ++k) {
+      if (first > group.heads[k]) second = std::exchange(first, group.heads[k]);
+      else if (second > group.heads[k]) second = group.heads[k];
+    }
+  }
+  if (first.queue == nullptr) return {};
+  Batch& batch = *first.queue->batches.front();
+  const std::size_t limit = std::min(count_max, batch.left());
+  std::size_t count = 1;
+  while (count < limit && second > Head{.time = batch.times[batch.next + count], .serial = batch.serial}) ++count;
+  return {.batch = &batch, .count = count, .group = first.queue->group};
+}
+
+void SplitMerge::pop(const Run& run, std::size_t count) {
+  std::vector<Head>& heads = groups_[run.group].heads;
+  Queue& queue = *heads.front().queue;
+  run.batch->next += count;
+  if (run.batch->left() > 0) return replace_top(heads, head_of(queue));
+  const SplitKey split = std::move(run.batch->split);
+  queue.batches.pop_front();
+  --batch_count_;
+  if (!queue.batches.empty()) return replace_top(heads, head_of(queue));
+  std::pop_heap(heads.begin(), heads.end(), std::greater<>());
+  heads.pop_back();
+  if (queue.awaited != nullptr) count_empty(queue, 1);
+  else queues_.erase(split);
+}
+
+std::optional<std::int64_t> SplitMerge::last_time(const SplitKey& split) const {
+  const auto found = queues_.find(split);
+  if (found == queues_.end() || found->second.batches.empty()) return std::nullopt;
+  return found->second.batches.back()->times.back();
+}
+
+std::vector<const SplitMerge::Batch*> SplitMerge::batches() const {
+  std::vector<const Batch*> all;
+  for (const auto& [key, queue] : queues_) {
+    for (const std::unique_ptr<Batch>& batch : queue.batches) all.push_back(batch.get());
+  }
+  std::ranges::sort(all, {}, &Batch::serial);
+  return all;
+}
+
+SplitMerge::Head SplitMerge::head_of(Queue& queue) {
+  const Batch& batch = *queue.batches.front();
+  return {.time = batch.times[batch.next], .serial = batch.serial, .queue = &queue};
+}
+
+/// One pass, where pop_heap() and push_heap() would take two.
+void SplitMerge::replace_top(std::vector<Head>& heads, Head head) {
+  std::size_t at = 0;
+  for (std::size_t child = 1; child < heads.size(); child = 2 * at + 1) {
+    child += child + 1 < heads.size() && heads[child] > heads[child + 1] ? 1U : 0U;
+    if (heads[child] > head) break;
+    heads[std::exchange(at, child)] = heads[child];
+  }
+  heads[at] = head;
+}
+
+/// A group's index follows from the position of its first connector.
+std::size_t SplitMerge::group_of(std::string_view connector) const {
+  const WaitList::Connector* const listed = list_.find(connector);
+  if (listed == nullptr) return unlisted_group;
+  const auto first = std::ranges::find(list_.connectors, listed->group, &WaitList::Connector::group);
+  return static_cast<std::size_t>(first - list_.connectors.begin()) + 1;
+}
+
+void SplitMerge::add_head(Queue& queue) {
+  std::vector<Head>& heads = groups_[queue.group].heads;
+  heads.push_back(head_of(queue));
+  std::push_heap(heads.begin(), heads.end(), std::greater<>());
+}
+
+void SplitMerge::count_empty(const Queue& queue, int change) {
+  if (queue.awaited == nullptr) return;
+  empty_awaited_ += change;
+  (queue.awaited->is_unreachable ? groups_[queue.group].empty_unreachable : empty_behind_) += change;
+}
+
+}  // namespace varpulis::live

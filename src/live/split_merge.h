@@ -1,0 +1,88 @@
+#pragma once
+// Orders the events of several splits by time. It reads no clock: the order follows from the sequence of batches and
+// wait lists, provided that all releasable events are taken after each of them.
+#include <list>
+#include <map>
+#include <memory>
+
+#include "live/wait_list.h"
+
+namespace varpulis::live {
+
+/// Releases the earliest head of all splits, unless an awaited split is empty. Equal times keep the order of push().
+/// An event costs O(log splits).
+class SplitMerge {
+ public:
+  /// Consecutive events of one split. The caller's subclass holds their contents.
+  struct Batch {
+    virtual ~Batch() = default;
+    [[nodiscard]] std::size_t left() const { return times.size() - next; }
+
+    SplitKey split;
+    std::vector<std::int64_t> times;
+    std::size_t next = 0;      // the first event that was not released
+    std::uint64_t serial = 0;  // set by push()
+  };
+  /// The events from Batch::next on that precede all others.
+  struct Run {
+    Batch* batch = nullptr;  // null: nothing can be released
+    std::size_t count = 0;
+    std::size_t group = 0;
+  };
+
+  void wait_for(WaitList list);
+  [[nodiscard]] const WaitList& wait_list() const { return list_; }
+  [[nodiscard]] SplitKey split_of(std::string_view connector, std::string_view part) const;
+
+  /// False: a batch of this split would be released at once, so its times need not be read.
+  [[nodiscard]] bool must_queue(const SplitKey& split) const;
+  /// The batch has at least one event.
+  void push(std::unique_ptr<Batch> batch);
+  [[nodiscard]] Run peek(std::size_t count_max) const;
+  /// Removes the first events of the last peek(), and destroys the batch after its last one.
+  void pop(const Run& run, std::size_t count);
+
+  [[nodiscard]] bool empty() const { return batch_count_ == 0; }
+  /// Whether an awaited split is empty. Events that are released meanwhile may be ahead of those to come.
+  [[nodiscard]] bool is_waiting() const { return empty_awaited_ > 0; }
+  /// The time of the split's last queued event.
+  [[nodiscard]] std::optional<std::int64_t> last_time(const SplitKey& split) const;
+  /// In the order of push().
+  [[nodiscard]] std::vector<const Batch*> batches() const;
+
+ private:
+  struct Queue {
+    std::list<std::unique_ptr<Batch>> batches;
+    std::size_t group = 0;
+    const WaitList::Split* awaited = nullptr;  // in list_
+  };
+  struct Head {
+    std::int64_t time = 0;
+    std::uint64_t serial = 0;
+    Queue* queue = nullptr;
+
+    [[nodiscard]] bool operator>(const Head& other) const {
+      return time != other.time ? time > other.time : serial > other.serial;
+    }
+  };
+  struct Group {
+    std::vector<Head> heads;  // a binary min-heap
+    int empty_unreachable = 0;
+  };
+  static constexpr std::size_t unlisted_group = 0;
+
+  [[nodiscard]] static Head head_of(Queue& queue);
+  static void replace_top(std::vector<Head>& heads, Head head);
+  [[nodiscard]] std::size_t group_of(std::string_view connector) const;
+  void add_head(Queue& queue);
+  void count_empty(const Queue& queue, int change);
+
+  WaitList list_;
+  std::map<SplitKey, Queue> queues_;  // awaited or not empty
+  std::vector<Group> groups_ = std::vector<Group>(1);
+  int empty_awaited_ = 0, empty_behind_ = 0;
+  std::size_t batch_count_ = 0;
+  std::uint64_t serials_ = 0;
+};
+
+}  // namespace varpulis::live

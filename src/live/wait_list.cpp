@@ -1,0 +1,44 @@
+#include "live/wait_list.h"
+
+#include <algorithm>
+
+#include "state/snapshot.h"
+
+namespace varpulis::live {
+
+const WaitList::Connector* WaitList::find(std::string_view connector) const {
+  const auto found = std::ranges::find(connectors, connector, &Connector::name);
+  return found == connectors.end() ? nullptr : &*found;
+}
+
+std::string WaitList::encode() const {
+  state::SnapshotWriter to;
+  for (const Connector& connector : connectors) {
+    to.put(connector.name);
+    to.put(connector.group);
+    to.put(connector.selected);
+    to.put(std::uint64_t{connector.awaited.size()});
+    for (const Split& split : connector.awaited) {
+      to.put(split.name);
+      to.put(split.is_unreachable);
+    }
+  }
+  return to.take();
+}
+
+std::optional<WaitList> WaitList::decode(std::string_view bytes) {
+  WaitList list;
+  for (state::SnapshotReader from(bytes); !from.at_end();) {
+    Connector& connector = list.connectors.emplace_back();
+    std::uint64_t count = 0;
+    if (!from.get(connector.name) || !from.get(connector.group) || !from.get(connector.selected) || !from.get(count))
+      return std::nullopt;
+    for (; count > 0; --count) {
+      Split& split = connector.awaited.emplace_back();
+      if (!from.get(split.name) || !from.get(split.is_unreachable)) return std::nullopt;
+    }
+  }
+  return list;
+}
+
+}  // namespace varpulis::live
