@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "base/mutex.h"
+#include "catalog/split_port.h"
 #include "connect/followed_file.h"
 #include "connect/followed_table.h"
 #include "connect/loaded_lookup.h"
@@ -71,6 +72,8 @@ class FileSource final : public catalog::Source {
       static_cast<void>(port.take({}, {.part = files_[i]->path(),
                                        .text = tables_[i]->is_detected() ? tables_[i]->place() : files_[i]->place()}));
     }
+    port.splits().expect_rounds();
+    for (const auto& file : files_) port.splits().set_state(file->path(), catalog::SplitState::behind);
     thread_ = std::thread([this, &port] { follow(port); });
     return {};
   }
@@ -104,14 +107,25 @@ class FileSource final : public catalog::Source {
     for (const std::string& note : notes) port.tell(note);
     if (!rows.empty())
       hand_over({rows.begin(), rows.end()}, {.part = files_[i]->path(), .text = tables_[i]->place()}, port);
+    report(i, has_more || tables_[i]->is_settling(), port);
     return has_more;
+  }
+  void report(std::size_t i, bool is_behind, catalog::SourcePort& port) {
+    if (is_stopped()) return;  // the last lines may not have been taken
+    port.splits().set_state(files_[i]->path(),
+                            is_behind ? catalog::SplitState::behind : catalog::SplitState::caught_up);
   }
   void follow(catalog::SourcePort& port) {
     std::vector<std::string_view> lines;
     std::vector<bool> is_missing(files_.size()), is_text(files_.size());
-    while (!is_stopped()) {
-      bool came = false;
+    for (std::int64_t idle_rounds = 0; !is_stopped(); ++idle_rounds) {
+      bool came = false, has_paused = false;
+      static_cast<void>(port.splits().begin_round());  // every round reports every file
       for (std::size_t i = 0; i < files_.size() && !is_stopped(); ++i) {
+        if (port.splits().is_paused(files_[i]->path())) {
+          has_paused = true;
+          continue;
+        }
         if (tables_[i]->is_detected()) {
           came = follow_table(i, port) || came;
           continue;
@@ -125,14 +139,24 @@ class FileSource final : public catalog::Source {
           port.tell(fmt::format("file {} does not exist yet; waiting for it to be created", file.path()));
         is_missing[i] = missing;
         // Checked after reading, so that a table that has just appeared is never taken for lines.
-        if ((!is_text[i] && tables_[i]->detect()) || lines.empty()) continue;
-        is_text[i] = true;
-        came = true;
-        hand_over(lines, {.part = file.path(), .text = file.place()}, port);
+        const bool is_table = !is_text[i] && tables_[i]->detect();
+        if (!is_table && !lines.empty()) {
+          is_text[i] = true;
+          hand_over(lines, {.part = file.path(), .text = file.place()}, port);
+        }
+        came = came || !lines.empty() || file.has_more();
+        report(i, is_table || file.has_more(), port);
       }
-      if (came) continue;
+      if (is_stopped()) return;
+      port.splits().end_round(true);
+      if (came) {
+        idle_rounds = 0;
+        continue;
+      }
+      const std::chrono::milliseconds paused_wait{1 + idle_rounds / 16};
       MutexLock lock(mutex_);
-      changed_.wait_for(lock, look_interval, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
+      changed_.wait_for(lock, has_paused ? std::min(paused_wait, look_interval) : look_interval,
+                        [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
     }
   }
   [[nodiscard]] bool is_stopped() {

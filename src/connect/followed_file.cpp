@@ -119,6 +119,7 @@ bool FollowedFile::is_replaced() {
 
 Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& lines) {
   lines.clear();
+  has_more_ = false;
   if (!file_.is_open()) VARPULIS_CHECK(unless_absent(open(path_)));
   if (!file_.is_open()) return Found::no_file;
   buffer_.erase(0, std::exchange(taken_, 0));
@@ -138,6 +139,7 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
     return Error(ErrorCode::io,
                  fmt::format("cannot read {}: {}. Hint: check that `path` is a readable file", path_, error.message()));
   note_front();
+  has_more_ = got == piece_bytes || is_replaced;
   std::string_view rest = buffer_;
   for (;;) {
     const std::size_t end = rest.find('\n');

@@ -27,6 +27,8 @@ class FollowedFile {
   enum class Found : std::uint8_t { lines, nothing, no_file };
   /// More whole lines, without their ends, valid until the next call; at most some hundred KB of them.
   [[nodiscard]] Result<Found> read(std::vector<std::string_view>& lines);
+  /// Whether the last read() stopped before the end.
+  [[nodiscard]] bool has_more() const { return has_more_; }
   /// Behind the lines that were read.
   [[nodiscard]] std::string place() const;
   /// What was found out about the file since the last call, a sentence; empty: nothing.
@@ -59,6 +61,7 @@ class FollowedFile {
   std::uint64_t front_size_ = 0, front_hash_ = 0;  // of the first bytes, as they were read
   std::string last_line_;     // of a content that is gone
   std::string note_;
+  bool has_more_ = false;
 };
 
 }  // namespace varpulis::connect

@@ -50,8 +50,12 @@ Result<void> FollowedTable::skip() {
 }
 
 bool FollowedTable::has_new_version() {
+  constexpr std::chrono::milliseconds settling_time{100};
+  if (std::chrono::steady_clock::now() < settled_at_) return false;
   const os::FileStatus now = os::status(path_).value;
   const bool is_settled = std::exchange(polled_, now) == now;
+  changes_ = is_settled ? 0 : changes_ + 1;
+  if (!is_settled) settled_at_ = std::chrono::steady_clock::now() + settling_time;
   return is_settled && now.size > 0 && std::exchange(opened_, now) != now;
 }
 

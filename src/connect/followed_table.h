@@ -1,4 +1,6 @@
 #pragma once
+#include <chrono>
+
 #include "connect/table_messages.h"
 
 namespace varpulis::connect {
@@ -20,6 +22,8 @@ class FollowedTable {
   /// Appends the next messages. False: nothing is left to do until the file changes. A file that cannot be read
   /// gives a note, since its writer may not have finished.
   [[nodiscard]] bool read(std::vector<std::string>& messages, std::vector<std::string>& notes);
+  /// Whether a new version is about to be read. False for a file that keeps changing, which may never be complete.
+  [[nodiscard]] bool is_settling() const { return changes_ == 1 && polled_.size > 0; }
 
  private:
   [[nodiscard]] bool has_new_version();
@@ -31,6 +35,8 @@ class FollowedTable {
   TableSubscription subscription_;
   bool is_detected_ = false;
   os::FileStatus polled_, opened_;
+  std::chrono::steady_clock::time_point settled_at_;
+  std::uint64_t changes_ = 0;  // consecutive polls that found the file changed
   os::File file_;
   std::unique_ptr<TableMessages> table_;  // while it is read
   std::string identity_;
