@@ -13,7 +13,7 @@ enum class SplitState : std::uint8_t {
 };
 
 /// A split is an ordered part of a source: a partition, shard, table or file. A batch belongs to the split named by its
-/// SourcePlace::part. A source that uses none of these functions is one split that is always caught up.
+/// SourcePlace::part. A source without rounds is one split with the empty name, which is caught up by default.
 ///
 /// Calls take effect in order with SourcePort::take(). They do not block, and repeating a state is cheap.
 class SplitPort {

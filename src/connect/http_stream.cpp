@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <future>
 
+#include "catalog/split_port.h"
 #include "connect/http_settings.h"
 #include "connect/loaded_lookup.h"
 #include "connect/network.h"
@@ -35,6 +36,7 @@ class EventStream final : public catalog::Source, net::HttpClient::Events {
 
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
     port_ = &port;
+    port.splits().set_state({}, catalog::SplitState::behind);  // until the first response
     for (const catalog::SourcePlace& place : places) {
       if (place.part.empty()) events_.last_id = place.text;
     }
@@ -67,6 +69,7 @@ class EventStream final : public catalog::Source, net::HttpClient::Events {
       backoff_.succeeded();
       told_.clear();
       port_->set_connected(true);
+      port_->splits().set_state({}, catalog::SplitState::caught_up);
       port_->tell(fmt::format("connected to {}", peer_.server.text()));
     }
     found_.clear();

@@ -3,6 +3,7 @@
 #include <future>
 #include <utility>
 
+#include "catalog/split_port.h"
 #include "connect/network.h"
 
 namespace varpulis::connect {
@@ -17,6 +18,8 @@ void Liveness::start(catalog::SourcePort& port, std::function<void()> ping) {
   port_ = &port;
   ping_ = std::move(ping);
   is_running_ = true;
+  // Other input waits for the first connection attempt. A source that polls reports its own splits.
+  if (ping_) port.splits().set_state({}, catalog::SplitState::behind);
   network().post([this] {
     timer_.emplace(network());
     schedule();
@@ -36,7 +39,10 @@ void Liveness::stop() {
 void Liveness::set_connected(bool is_connected) {
   const MutexLock lock(mutex_);
   silent_seconds_ = 0;
-  if (std::exchange(is_connected_, is_connected) != is_connected) port_->set_connected(is_connected);
+  if (std::exchange(is_connected_, is_connected) != is_connected) {
+    port_->set_connected(is_connected);
+    if (ping_) port_->splits().set_state({}, catalog::SplitState::caught_up);
+  }
   if (std::exchange(has_timed_out_, false) && is_connected) port_->tell("the server is responding again");
 }
 

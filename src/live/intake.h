@@ -57,6 +57,7 @@ struct Taking {
 struct KnownPlaces {
   std::optional<JournalRecord> next;                                  // with which a run goes on; none: they do not say
   std::map<std::pair<std::string, std::string>, std::string> sources;  // how far each was read, by connector and part
+  bool has_lines = false;                                              // they contain unprocessed events
 };
 [[nodiscard]] KnownPlaces known_places(const std::vector<codec::InputPlace>& places);
 /// The entry of the journal with which a run from these places begins to read.

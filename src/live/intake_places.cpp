@@ -46,6 +46,7 @@ KnownPlaces known_places(const std::vector<codec::InputPlace>& places) {
   for (const codec::InputPlace& place : places) {
     if (place.front == journal_place || place.front == unkept_place) known.next = {.entry = place.events, .left = place.bytes};
     else if (place.front.starts_with(source_place)) known.sources[source_of(place.front)] = place.verdict;
+    known.has_lines = known.has_lines || place.front.starts_with(lines_place);
   }
   std::erase_if(known.sources, [](const auto& each) { return each.first.second.starts_with(schema::part_prefix); });
   return known;

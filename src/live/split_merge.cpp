@@ -22,7 +22,7 @@ void SplitMerge::wait_for(WaitList list) {
 
 SplitKey SplitMerge::split_of(std::string_view connector, std::string_view part) const {
   const WaitList::Connector* const listed = list_.find(connector);
-  return {std::string(connector), listed == nullptr || listed->selected.empty() ? std::string(part) : listed->selected};
+  return {std::string(connector), listed != nullptr && listed->selected ? *listed->selected : std::string(part)};
 }
 
 bool SplitMerge::must_queue(const SplitKey& split) const {

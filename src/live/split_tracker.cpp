@@ -115,7 +115,7 @@ void SplitTracker::end(std::size_t source) {
 
 std::shared_ptr<SplitMeter> SplitTracker::add_batch(std::size_t source, std::string_view part, std::size_t bytes) {
   Source& own = sources_[source];
-  Split& split = split_named(own, own.selected.empty() ? part : std::string_view(own.selected));
+  Split& split = split_named(own, own.splits_by_part() ? part : std::string_view(own.selected));
   split.meter->arriving_bytes += bytes;
   split.wait.duration = 0;
   change(split.wait.is_expired, false);
@@ -171,7 +171,7 @@ WaitList SplitTracker::make_list() {
     if (!source.policy.is_merged || source.is_overflowing) continue;
     list.connectors.push_back({.name = source.policy.connector,
                                .group = source.policy.group,
-                               .selected = source.selected,
+                               .selected = source.splits_by_part() ? std::nullopt : std::optional(source.selected),
                                .awaited = awaited_splits(source)});
     if (list.connectors.back().awaited.empty()) continue;
     is_waiting_ = true;

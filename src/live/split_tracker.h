@@ -40,7 +40,7 @@ class SplitTracker {
 
   // The calls of catalog::SplitPort and catalog::SourcePort.
   void note_call(std::size_t source, std::int64_t now);
-  void expect_rounds(std::size_t source) { sources_[source].has_rounds = true; }
+  void expect_rounds(std::size_t source) { change(sources_[source].has_rounds, true); }
   [[nodiscard]] bool begin_round(std::size_t source);
   void end_round(std::size_t source, bool is_complete);
   [[nodiscard]] bool is_in_round(std::size_t source) const { return sources_[source].is_in_round; }
@@ -99,6 +99,9 @@ class SplitTracker {
     std::int64_t called_at = 0;
     Wait wait = {};  // while it is unknown or unreachable
     std::uint64_t waits_expired = 0, overflows = 0;
+
+    /// The parts of a source without rounds are only offsets, such as the idempotency keys of a webhook.
+    [[nodiscard]] bool splits_by_part() const { return has_rounds && selected.empty(); }
   };
 
   /// Assigns a member on which the list depends.

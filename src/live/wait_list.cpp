@@ -16,7 +16,8 @@ std::string WaitList::encode() const {
   for (const Connector& connector : connectors) {
     to.put(connector.name);
     to.put(connector.group);
-    to.put(connector.selected);
+    to.put(connector.selected.has_value());
+    if (connector.selected) to.put(*connector.selected);
     to.put(std::uint64_t{connector.awaited.size()});
     for (const Split& split : connector.awaited) {
       to.put(split.name);
@@ -31,8 +32,9 @@ std::optional<WaitList> WaitList::decode(std::string_view bytes) {
   for (state::SnapshotReader from(bytes); !from.at_end();) {
     Connector& connector = list.connectors.emplace_back();
     std::uint64_t count = 0;
-    if (!from.get(connector.name) || !from.get(connector.group) || !from.get(connector.selected) || !from.get(count))
-      return std::nullopt;
+    bool has_selected = false;
+    if (!from.get(connector.name) || !from.get(connector.group) || !from.get(has_selected)) return std::nullopt;
+    if ((has_selected && !from.get(connector.selected.emplace())) || !from.get(count)) return std::nullopt;
     for (; count > 0; --count) {
       Split& split = connector.awaited.emplace_back();
       if (!from.get(split.name) || !from.get(split.is_unreachable)) return std::nullopt;

@@ -28,8 +28,8 @@ struct WaitList {
   };
   struct Connector {
     std::string name;
-    std::uint64_t group = 0;    // equal for connectors that feed a common order-dependent rule
-    std::string selected = {};  // the split of its batches; empty: their part
+    std::uint64_t group = 0;                             // equal for connectors that feed a common order-dependent rule
+    std::optional<std::string> selected = std::nullopt;  // the split of its batches; none: their part
     std::vector<Split> awaited = {};
   };
   /// Empty if nothing is awaited. The events of other connectors are not held.

@@ -129,7 +129,9 @@ Result<void> run_over(journal::ProgramJournal& journal, live::CheckpointStore* s
 Result<std::uint64_t> export_incident(Recording& recording, const IncidentOptions& options,
                                       const ExportContext& context) {
   const bool masks = !options.masked.empty();
-  if (masks && recording.first_position() > 0) {
+  std::vector<std::string> damaged;
+  VARPULIS_TRY(const std::optional<live::Checkpoint> saved, recording.start().latest(damaged));
+  if (masks && (recording.first_position() > 0 || (saved && live::known_places(saved->inputs).has_lines))) {
     return Error(ErrorCode::unsupported,
                  "cannot apply --mask: the recording starts from saved state, which contains unmasked values from "
                  "earlier events. Hint: record a "
@@ -171,10 +173,8 @@ Result<std::uint64_t> export_incident(Recording& recording, const IncidentOption
     const auto keep_start = [&](live::Instance& instance) { return incident->keep_start(instance); };
     if (options.from) {
       VARPULIS_CHECK(run_over(events, &recording.start(), plan, options.from, context, keep_start));
-    } else {
-      std::vector<std::string> damaged;
-      VARPULIS_TRY(const std::optional<live::Checkpoint> start, recording.start().latest(damaged));
-      if (start) VARPULIS_CHECK(live::CheckpointFolder(folder.path() + "/incident", "start").save(*start));
+    } else if (saved) {
+      VARPULIS_CHECK(live::CheckpointFolder(folder.path() + "/incident", "start").save(*saved));
     }
     if (has_answers && !plan->lookups.empty()) {
       // A run over what is left asks for the answers that are needed.
