@@ -191,8 +191,10 @@ TextDecoder::Event TextDecoder::read_time(Line& line, const std::shared_ptr<cons
   if (line.begin < line.end && *line.begin == 'd' && !take_stream_data(line)) return Event::none;
   std::optional<EventTime> time;
   const bool is_plain = options_.time_field.empty() && options_.declared_times.empty() && line.begin < line.end;
-  if (is_plain && *line.begin == '{' && !batch_time_ && json_time_.find(line.begin, line.end, time)) {
-    time_ = time ? time_keeper_.keep(*time) : faults_.times.arrival.value_or(EventTime{0});
+  // A live message without a time gets that of its arrival, but only if it is well-formed.
+  if (is_plain && *line.begin == '{' && !batch_time_ && json_time_.find(line.begin, line.end, time) &&
+      (time || !faults_.times.arrival)) {
+    time_ = time ? time_keeper_.keep(*time) : EventTime{0};
     return Event::json;
   }
   // The time of an `.evt` event stands in front of it.

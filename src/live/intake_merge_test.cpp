@@ -119,7 +119,7 @@ class SplitPipeline {
     clock.date_at_start = first_event_ms * ns_per_ms + 24 * ns_per_hour;
     const engine::Compilation compilation =
         engine::compile("main.vpl", program, with_split_brokers(), {.purpose = sema::Purpose::run});
-    if (!compilation.plan) throw std::invalid_argument(program + compilation.diagnostics.all().back().message);
+    EXPECT_NE(compilation.plan, nullptr) << program << compilation.diagnostics.all().back().message;
     plan = compilation.plan;
     start();
   }
@@ -140,7 +140,7 @@ class SplitPipeline {
       for (auto polls = random.below(3); polls > 0; --polls) each.poll(random);
     }
     const Result<Deployment::Step> stepped = deployment->step(*intake);
-    if (!stepped) throw std::runtime_error(stepped.error().message());
+    ASSERT_TRUE(stepped.ok()) << stepped.error().message();
   }
   void steps(int count, std::int64_t interval = 0) {
     for (; count > 0; --count, clock.pass(interval)) step();
