@@ -16,7 +16,7 @@ namespace {
 constexpr std::chrono::seconds patience{10};
 
 /// What came of an attempt, from the network thread to the one that waits.
-class Outcome {
+class ReachOutcome {
  public:
   void set(Result<void> result) {
     const MutexLock lock(mutex_);
@@ -41,7 +41,7 @@ class Outcome {
 
 class MqttAttempt final : public mqtt::ClientEvents {
  public:
-  Outcome outcome;
+  ReachOutcome outcome;
 
  private:
   void connected(bool /*session_present*/) override { outcome.set({}); }
@@ -69,7 +69,7 @@ class Attempt final : public net::Connection::Events {
   void fill(std::string& /*out*/) override {}
   void closed(const std::string& cause) override { outcome_.set(Error(ErrorCode::unavailable, cause)); }
 
-  Outcome outcome_;
+  ReachOutcome outcome_;
   std::unique_ptr<net::Connection> connection_;
 };
 
