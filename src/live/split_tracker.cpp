@@ -15,6 +15,12 @@ using catalog::SplitState;
 constexpr std::size_t list_repeat_bytes = 1U << 20U;
 /// A longer gap between two reviews is a stall of the pipeline, not a wait for a source.
 constexpr std::int64_t review_gap_max = 2 * ns_per_s;
+/// Limits a source of many short splits, such as small S3 objects, none of which fills its share.
+constexpr std::size_t closed_splits_max = 16;
+
+void drop_drained(std::vector<std::shared_ptr<SplitMeter>>& meters) {
+  std::erase_if(meters, [](const auto& each) { return each->bytes() == 0; });
+}
 
 std::string expiry_message(const MergePolicy& policy, std::string_view split, SplitState state) {
   return fmt::format(
@@ -82,6 +88,8 @@ void SplitTracker::set_state(std::size_t source, std::string_view split, SplitSt
   if (own.state != state) own.wait = {};
   change(own.state, state);
   if (state != SplitState::closed) return;
+  sources_[source].closed.push_back(own.meter);
+  drop_drained(sources_[source].closed);
   sources_[source].splits.erase(std::string(split));
   std::erase_if(meters_, [](const auto& each) { return each.second.expired(); });
 }
@@ -90,7 +98,9 @@ bool SplitTracker::is_paused(std::size_t source, std::string_view split) {
   Source& own = sources_[source];
   own.can_pause = true;
   Split& asked = split_named(own, split);
-  asked.is_paused = own.policy.is_merged && is_full(asked);
+  drop_drained(own.closed);
+  const bool is_ahead = own.closed.size() >= closed_splits_max && asked.meter->bytes() > 0;
+  asked.is_paused = own.policy.is_merged && (is_ahead || is_full(asked));
   if (!asked.is_paused) return false;
   own.has_paused = true;
   change(asked.state, SplitState::behind);

@@ -91,6 +91,7 @@ class SplitTracker {
   struct Source {
     MergePolicy policy;
     std::map<std::string, Split, std::less<>> splits = {};
+    std::vector<std::shared_ptr<SplitMeter>> closed = {};  // may still have unprocessed input
     std::string selected = {};
     bool has_rounds = false, can_pause = false, has_paused = false;
     bool is_in_round = false, is_surveying = false;
