@@ -1,10 +1,13 @@
 #include "connect/mqtt_source.h"
 
 #include <algorithm>
+#include <deque>
 
+#include "base/mutex.h"
 #include "connect/liveness.h"
 #include "connect/loaded_lookup.h"
 #include "connect/mqtt_settings.h"
+#include "connect/retained_messages.h"
 #include "connect/retry_notice.h"
 #include "mqtt/topic_filter.h"
 
@@ -35,18 +38,68 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
     port_ = &port;
     liveness_.start(port, [this] { client_.ping(); });
     const auto unreleased = std::ranges::find(places, unreleased_part, &catalog::SourcePlace::part);
-    // The first place of a first run stands before all reads.
-    own_calls_ = !had_session_ && keeps_session_ ? 1 : 0;
+    retained_.restore(places);
     client_.start(unreleased == places.end() ? std::string() : unreleased->text);
     return {};
   }
   void resume() override { client_.resume(); }
-  void confirm(std::uint64_t number) override { client_.acknowledge(number); }
-  void confirm_places(std::uint64_t calls) override { client_.acknowledge_reads(calls - own_calls_); }
+  void confirm(std::uint64_t /*number*/) override {}  // the client's numbers also count skipped messages
+  void confirm_places(std::uint64_t calls) override {
+    std::optional<Progress> safe;
+    {
+      const MutexLock lock(mutex_);
+      for (; !unconfirmed_.empty() && unconfirmed_.front().calls <= calls; unconfirmed_.pop_front())
+        safe = unconfirmed_.front();
+    }
+    if (!safe) return;
+    client_.acknowledge(safe->messages);
+    client_.acknowledge_reads(safe->reads);
+  }
 
  private:
+  /// Calls of SourcePort::take(), and the client's reads and messages that they cover.
+  struct Progress {
+    std::uint64_t calls = 0, reads = 0, messages = 0;
+  };
+
+  void take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) {
+    ++progress_.calls;
+    {
+      const MutexLock lock(mutex_);
+      unconfirmed_.push_back(progress_);
+    }
+    if (!port_->take(messages, place)) client_.pause();
+  }
+  /// Takes messages_, which are what is left of `read`.
+  void take_read(std::span<const mqtt::Message> read) {
+    catalog::SourcePlace hashes = keeps_session_ ? retained_.take_changes() : catalog::SourcePlace();
+    if (place_.part.empty()) std::swap(place_, hashes);
+    // A batch has one offset. A second one may precede it only if a crash in between brings the messages back unflagged.
+    const auto returns_live = [](const mqtt::Message& each) { return each.qos > 0 && !each.retained; };
+    if (!hashes.part.empty() && std::ranges::all_of(read, returns_live)) take({}, std::exchange(hashes, {}));
+    ++progress_.reads;
+    progress_.messages += read.size();
+    take(messages_, std::exchange(place_, {}));
+    if (!hashes.part.empty()) take({}, hashes);
+  }
+  bool admit(const mqtt::Message& message) {
+    const bool is_new =
+        retained_.admit(message.topic, message.payload, message.retained, !is_gapless_ || message.qos == 0);
+    if (!is_new && !std::exchange(has_reported_copy_, true))
+      port_->tell(
+          fmt::format("skipping retained messages that were already processed, such as that of {}", message.topic));
+    if (message.retained && retained_.is_full() && !std::exchange(has_reported_limit_, true)) {
+      port_->tell(
+          fmt::format("the limit of {} tracked topics is reached, so the retained messages of further topics repeat "
+                      "after a restart. Hint: use `version: 5` with --state-dir",
+                      RetainedMessages::topics_max));
+    }
+    return is_new;
+  }
+
   void connected(bool session_present) override {
     liveness_.set_connected(true);
+    is_gapless_ = session_present;
     if (had_session_ && !session_present) {
       port_->tell(
           keeps_session_
@@ -59,7 +112,8 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
                     "messages published since the last connection are lost. Hint: use --state-dir, so that the broker "
                     "queues them in a persistent session"));
     }
-    if (!std::exchange(had_session_, true) && keeps_session_ && !port_->take({}, {.part = std::string(session_part), .text = "1"})) client_.pause();
+    if (!std::exchange(had_session_, true) && keeps_session_)
+      take({}, {.part = std::string(session_part), .text = "1"});
     port_->tell(fmt::format("connected to {}", address_));
   }
   void heard() override { liveness_.set_connected(true); }
@@ -72,14 +126,16 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
   void received(std::span<const mqtt::Message> messages) override {
     told_.clear();
     messages_.clear();
-    for (const mqtt::Message& message : messages) messages_.push_back({.payload = message.payload, .topic = message.topic});
+    for (const mqtt::Message& message : messages) {
+      if (admit(message)) messages_.push_back({.payload = message.payload, .topic = message.topic});
+    }
     if (expects_qos_2_ && std::ranges::any_of(messages, [](const mqtt::Message& each) { return each.qos < 2; })) {
       expects_qos_2_ = false;
       port_->tell(
           "messages are arriving with a QoS below 2, so a crash may duplicate or lose them. Hint: configure the "
           "publishers to use QoS 2 as well");
     }
-    if (!port_->take(messages_, std::exchange(place_, {}))) client_.pause();
+    take_read(messages);
   }
   void noted(const std::string& unreleased) override {
     place_ = {.part = std::string(unreleased_part), .text = unreleased};
@@ -92,8 +148,13 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
   bool keeps_session_;
   bool expects_qos_2_;
   bool had_session_ = false;
-  std::uint64_t own_calls_ = 0;  // of SourcePort::take(), which are no reads of the client
-  catalog::SourcePlace place_;   // of the next read
+  bool is_gapless_ = false;  // the broker has queued the messages since the last connection
+  RetainedMessages retained_;
+  bool has_reported_copy_ = false, has_reported_limit_ = false;
+  Progress progress_;
+  Mutex mutex_;
+  std::deque<Progress> unconfirmed_ VARPULIS_GUARDED_BY(mutex_);
+  catalog::SourcePlace place_;  // of the next read
   catalog::SourcePort* port_ = nullptr;
   std::vector<catalog::SourceMessage> messages_;
   std::string told_;

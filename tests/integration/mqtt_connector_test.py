@@ -198,6 +198,43 @@ class AsItComes(Conformance, Program):
         self.assertNotIn("gaps in its packet identifiers", self.burst(version="5"))
         self.assertEqual([row["id"] for row in self.rows()], list(range(1501)))
 
+    def check_retained(self, **changes: str) -> None:
+        sent = []
+
+        def send(topic: str, *options: str) -> None:
+            sent.append(len(sent))
+            self.server.publish(topic, json.dumps({"id": sent[-1]}), "-q", "2", *options)
+
+        def check(run: Run, subscriptions: int) -> None:
+            log = pathlib.Path(self.server.home.name, "log")
+            wait_until(lambda: log.read_text().count("Sending SUBACK") >= subscriptions, "a subscription")
+            send("a/live", "-r")
+            wait_until(lambda: {row["id"] for row in self.rows()} == set(sent), "all messages")
+            self.assertEqual(run.stop(), 0, run.said())
+            self.assertEqual(sorted(row["id"] for row in self.rows()), sent)
+
+        rules = self.rules.replace("orders", "a/+")
+        for number in range(25):  # more than the broker sends without an acknowledgment
+            send(f"a/{number}", "-r")
+        check(self.begin(rules, **changes), 1)
+        send("a/0", "-r")
+        send("b", "-r")
+        rules += '\nstream Added = Other.from(C, topic: "b") .emit(id: id) .to(Out)'
+        check(self.begin(rules, **changes), 2)
+        send("a/1", "-r", "-q", "0")  # is not queued
+        if changes.get("version") == "5":
+            changes["client_id"] = '"without-a-session"'
+        check(self.begin(rules, **changes), 3)
+
+    def test_retained_messages_are_processed_once(self) -> None:
+        self.check_retained()
+
+    def test_retained_messages_with_qos_2(self) -> None:
+        self.check_retained(qos="2")
+
+    def test_retained_messages_with_version_5(self) -> None:
+        self.check_retained(version="5")
+
     def test_a_broker_that_has_lost_the_session(self) -> None:
         self.assertEqual(self.connected(1).stop(), 0)
         self.server.crash()
