@@ -5,6 +5,7 @@
 
 #include "base/hinted_message.h"
 #include "connect/retry_notice.h"
+#include "connect/schemas/delayed_splits.h"
 #include "connect/schemas/registry.h"
 #include "connect/schemas/source_filter.h"
 #include "net/backoff.h"
@@ -41,6 +42,7 @@ class RegistrySource final : public SourceFilter {
   }
 
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
+    splits_.emplace(port.splits());
     VARPULIS_CHECK(SourceFilter::start(places, port));
     thread_ = std::thread([this] { work(); });
     return {};
@@ -59,6 +61,7 @@ class RegistrySource final : public SourceFilter {
     std::vector<catalog::SourceMessage> messages;
     std::deque<std::string> texts;
     catalog::SourcePlace place;
+    std::optional<std::string> split;  // none without messages
     std::size_t bytes = 0;
   };
 
@@ -76,6 +79,8 @@ class RegistrySource final : public SourceFilter {
     if (!waits) return is_accepted_ = SourceFilter::take(messages, place);
     Held& held = held_.emplace_back();
     held.place = place;
+    held.bytes = sizeof(Held) + place.text.size();
+    if (!messages.empty()) held.split = splits_->delay(place.part);
     held.messages.assign(messages.begin(), messages.end());
     for (catalog::SourceMessage& message : held.messages) {
       for (std::string_view* const text : {&message.payload, &message.topic, &message.members}) {
@@ -88,6 +93,7 @@ class RegistrySource final : public SourceFilter {
     has_paused_ = held_bytes_ >= held_bytes_max || !is_accepted_;
     return !has_paused_;
   }
+  catalog::SplitPort& splits() override { return *splits_; }
   void end(std::optional<Error> cause) override {
     const MutexLock lock(mutex_);
     if (!ending_) ending_.emplace(std::move(cause));
@@ -114,7 +120,9 @@ class RegistrySource final : public SourceFilter {
         const Result<void> resolved = resolve(held);
         lock.lock();
         if (!resolved) return is_stopped_ ? void() : SourceFilter::end(resolved.error());
+        if (held.split) splits_->begin_delivery(*held.split);
         is_accepted_ = SourceFilter::take(held.messages, held.place);
+        if (held.split) splits_->end_delivery(*held.split);
         held_bytes_ -= held.bytes;
         held_.pop_front();
       } else if (ending_) {
@@ -209,6 +217,7 @@ class RegistrySource final : public SourceFilter {
   const TopicTest applies_;
   std::unique_ptr<SchemaRegistry> registry_;
   const codec::FormatRegistry& formats_;
+  std::optional<DelayedSplits> splits_;
 
   Mutex mutex_;
   std::condition_variable changed_;
