@@ -20,6 +20,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr std::int64_t poll_interval_ms = 200, records_usual = 1'000, records_limit = 10'000;
+constexpr std::int64_t read_spacing_ms = 200;  // a shard allows five GetRecords calls a second
 constexpr std::chrono::seconds list_interval{10};
 constexpr std::string_view all_taken = "over", since_mark = "since ";
 
@@ -36,7 +37,8 @@ struct Shard {
   std::array<std::string, 2> parents;  // a second one where two were joined
   std::string place;     // a sequence number, `since` and seconds since 1970, or `over`; empty: from its beginning
   std::string iterator;  // empty: to be asked for
-  Clock::time_point next_read;
+  Clock::time_point next_read;                               // after throttling
+  std::optional<varpulis_split_state> state = std::nullopt;  // as reported
 };
 
 class Shards {
@@ -54,19 +56,45 @@ class Shards {
   }
 
   varpulis_result poll(std::int64_t wait_ms, const varpulis_taker& taker, std::string& cause) {
-    const Clock::time_point now = Clock::now(), end = now + std::chrono::milliseconds(wait_ms);
-    if (now >= next_list_ && !list(taker, cause)) return varpulis_not_now;
-    Clock::time_point next = std::min(end, next_list_);
-    for (Shard& shard : shards_) {
-      if (!may_read(shard)) continue;
-      if (shard.next_read <= Clock::now() && !read(shard, taker, cause)) return varpulis_not_now;
-      next = std::min(next, shard.next_read);
-    }
-    std::this_thread::sleep_until(next);
-    return varpulis_fine;
+    if (!taker.is_survey)
+      std::this_thread::sleep_until(std::min(Clock::now() + std::chrono::milliseconds(wait_ms), next_round_));
+    if (Clock::now() >= next_list_ && !list(taker, cause)) return varpulis_not_now;
+    announce(taker);
+    return Clock::now() < next_round_ || read_round(taker, cause) ? varpulis_fine : varpulis_not_now;
   }
 
  private:
+  static void report(Shard& shard, varpulis_split_state state, const varpulis_taker& taker) {
+    shard.state = state;
+    taker.set_state(taker.to, part_text(shard.id), state);
+  }
+
+  /// A parent holds event time until its children take over. Announced earlier, they would block the parent's records.
+  void announce(const varpulis_taker& taker) {
+    for (Shard& shard : shards_) {
+      if ((taker.is_survey || !shard.state) && may_read(shard)) report(shard, varpulis_behind, taker);
+    }
+    for (Shard& shard : shards_) {
+      if (shard.place == all_taken && shard.state != varpulis_closed) report(shard, varpulis_closed, taker);
+    }
+  }
+
+  /// All shards share one schedule, so that records that arrive together are merged with each other.
+  bool read_round(const varpulis_taker& taker, std::string& cause) {
+    const Clock::time_point now = Clock::now();
+    next_round_ = now + std::chrono::milliseconds(std::min(interval_, read_spacing_ms));
+    const bool reads_idle = now >= next_idle_read_;
+    if (reads_idle) next_idle_read_ = now + std::chrono::milliseconds(interval_);
+    for (Shard& shard : shards_) {
+      if (!shard.state || !may_read(shard) || now < shard.next_read) continue;
+      if (shard.state == varpulis_caught_up && !reads_idle) continue;
+      shard.state = varpulis_behind;  // unless the response says otherwise
+      if (!taker.is_paused(taker.to, part_text(shard.id)) && !read(shard, taker, cause)) return false;
+      report(shard, *shard.state, taker);
+    }
+    return true;
+  }
+
   bool list(const varpulis_taker& taker, std::string& cause) {
     std::vector<Shard> found;
     std::vector<std::string> closed;
@@ -147,13 +175,17 @@ class Shards {
     }
     shard.iterator = text_in(answer, "NextShardIterator");
     const std::vector<const data::Map*> records = objects_in(answer, "Records");
-    shard.next_read = records.empty() ? Clock::now() + std::chrono::milliseconds(interval_) : Clock::time_point();
+    if (!records.empty()) next_idle_read_ = {};
     if (!records.empty()) shard.place = text_in(*records.back(), "SequenceNumber");
     const bool is_over = shard.iterator.empty();
     if (is_over) {
       shard.place = all_taken;
       next_list_ = {};  // there are others now
     }
+    // An empty response does not mean the end of a shard, and the lag is too coarse to rule out more after a full one.
+    const data::Value* const lag = answer.find("MillisBehindLatest");
+    const bool is_at_end = lag != nullptr && lag->is_number() ? lag->as_double() <= 0 : records.empty();
+    if (is_at_end && !is_over && std::ssize(records) < records_max_) shard.state = varpulis_caught_up;
     if (!records.empty() || is_over) hand_over(shard, records, taker);
     return true;
   }
@@ -204,7 +236,7 @@ class Shards {
   std::vector<Shard> shards_;
   bool is_new_ = true, has_told_ = false;
   std::uint64_t expired_ = 0;  // shards, with records that may not have been read
-  Clock::time_point next_list_;
+  Clock::time_point next_list_, next_round_, next_idle_read_;
 };
 
 const varpulis_source_client kinesis_source_client = {

@@ -18,6 +18,10 @@ void PieceSize::came(std::uint64_t bytes, std::chrono::steady_clock::duration ti
 
 void PieceSize::failed() { bytes_ = std::max(bytes_ / 4, piece_bytes_min); }
 
+void PieceSize::share_among(std::size_t downloads) {
+  bytes_ = std::min<std::uint64_t>(bytes_, piece_bytes_max / downloads);
+}
+
 class S3Download::Reader final : public codec::ByteSource {
  public:
   explicit Reader(S3Download& download) : download_(download) {}

@@ -16,6 +16,8 @@ class PieceSize {
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
   void came(std::uint64_t bytes, std::chrono::steady_clock::duration time);
   void failed();
+  /// Divides the largest size among concurrent downloads.
+  void share_among(std::size_t downloads);
 
  private:
   std::uint64_t bytes_ = std::uint64_t{1} << 20U;

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
+#include <deque>
+#include <list>
 #include <span>
 #include <thread>
 
-#include "codec/byte_source.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_source.h"
 #include "connect/own_client.h"
-#include "connect/s3_download.h"
+#include "connect/s3_object_reader.h"
 #include "connect/s3_store.h"
 #include "connect/table_messages.h"
 #include "connect/taken_objects.h"
@@ -20,70 +20,10 @@ namespace varpulis::connect {
 namespace {
 
 constexpr std::int64_t look_interval_ms = 10'000;
-constexpr std::size_t records_at_once = 2'000, bytes_at_once = std::size_t{1} << 20U, line_bytes_max = std::size_t{64} << 20U;
+constexpr std::size_t open_objects_max = 16;  // per prefix
 
-/// The lines of an object.
-class ObjectLines {
- public:
-  explicit ObjectLines(std::unique_ptr<codec::ByteSource> source) : source_(std::move(source)) {}
-  /// False: there are no more.
-  [[nodiscard]] Result<bool> next(std::string_view& line) {
-    for (std::size_t searched = at_;;) {
-      const std::size_t end = text_.find('\n', searched);
-      if (end != std::string::npos || (is_over_ && at_ < text_.size())) {
-        line = std::string_view(text_).substr(at_, std::min(end, text_.size()) - at_);
-        at_ = std::min(end, text_.size() - 1) + 1;
-        return true;
-      }
-      if (is_over_) return false;
-      text_.erase(0, at_);
-      at_ = 0;
-      searched = text_.size();
-      if (searched > line_bytes_max)
-        return Error(
-            ErrorCode::limit_exceeded,
-            fmt::format("a line exceeds the limit of {} MB. Hint: write one record per line", line_bytes_max >> 20U));
-      constexpr std::size_t piece = std::size_t{256} << 10U;
-      text_.resize(searched + piece);
-      VARPULIS_TRY(const std::size_t size, source_->read(text_.data() + searched, piece));
-      text_.resize(searched + size);
-      is_over_ = size == 0;
-    }
-  }
-
- private:
-  std::unique_ptr<codec::ByteSource> source_;
-  std::string text_;
-  std::size_t at_ = 0;
-  bool is_over_ = false;
-};
-
-/// A table has its schema at the end, so the object is copied to a temporary file first.
-struct ObjectTable {
-  std::unique_ptr<codec::ByteSource> rest;  // null: the copy is complete
-  os::File copy = {};
-  std::unique_ptr<TableMessages> rows = {};
-
-  Result<void> copy_piece() {
-    std::string piece(bytes_at_once, '\0');
-    VARPULIS_TRY(const std::size_t size, rest->read(piece.data(), piece.size()));
-    if (size == 0) rest.reset();
-    std::error_code error;
-    if (!copy.is_open()) {
-      const std::string folder = std::filesystem::temp_directory_path(error).string();
-      os::Attempt<os::File> created = error ? os::Attempt<os::File>{.error = error} : os::File::temporary(folder);
-      copy = std::move(created.value);
-      error = created.error;
-    }
-    if (!error) error = copy.write({piece.data(), size});
-    if (!error) return {};
-    return Error(ErrorCode::io,
-                 fmt::format("cannot write a temporary copy: {}. Hint: set TMPDIR to a folder with free space",
-                             error.message()));
-  }
-};
-
-/// Where one `.from` gets its objects.
+/// Where one `.from` gets its objects. Each object in a sliding window is a split. The first one that is not paused is
+/// read, so without a merge the objects follow each other.
 class Prefix {
  public:
   Prefix(const catalog::ConnectorSettings& settings)
@@ -93,131 +33,174 @@ class Prefix {
   void subscribe(const catalog::ConnectorSettings& subscription) { tables_.add(subscription); }
   [[nodiscard]] bool restore(std::string_view place) { return taken_.restore(place); }
 
-  /// Hands over the next records. False: it did not work.
-  bool poll(S3Store& store, const varpulis_taker& taker, std::string& cause) {
-    if (download_ == nullptr) {
-      S3Store::Failure failure;
-      if (objects_.empty() && !look(store, taker, failure)) return cause = failure.cause, false;
-      if (objects_.empty()) return true;
-      download_ = std::make_unique<S3Download>(store, *piece_, objects_.front());
-    }
-    // Fetched ahead, a piece that fails is only asked for again. Under a reader it ends that, and the object is read anew up to the place.
-    if (download_->runs_low()) return download_->fetch() || take_failure(taker, cause);
-    const Result<void> read = hand_over(taker);
-    if (read) return true;
-    if (table_ && read.error().code() == ErrorCode::io) {  // of the local disk, so the object is tried again
-      cause = fmt::format("object {}: {}", objects_.front().key, read.error().message());
-      close();
-      return false;
-    }
-    if (!download_->failure()) return pass_over(read.error().message(), taker), true;
-    const bool is_settled = take_failure(taker, cause);
-    close();
-    return is_settled;
+  /// Keeps its splits apart from those of another prefix that contains the same objects.
+  void set_nested() { split_suffix_ = fmt::format(" ({}*)", prefix_); }
+  /// Nothing is due before this time, unless a paused split resumes.
+  [[nodiscard]] std::chrono::steady_clock::time_point next_work() const {
+    if (is_busy_) return {};
+    return unopened_.empty() ? next_look_ : std::chrono::steady_clock::time_point::max();
   }
-  /// Nothing is to be done before.
-  [[nodiscard]] std::chrono::steady_clock::time_point next_look() const { return !objects_.empty() ? std::chrono::steady_clock::time_point() : next_look_; }
 
- private:
-  bool look(S3Store& store, const varpulis_taker& taker, S3Store::Failure& failure) {
-    if (std::chrono::steady_clock::now() < next_look_) return true;
-    // Of half a list nothing is taken: it is neither sorted nor without the objects that were read.
-    if (!store.list(prefix_, {}, SIZE_MAX, objects_, failure)) return objects_.clear(), false;
-    std::erase_if(objects_, [this](const S3Store::Object& each) { return each.key.ends_with('/') || taken_.has(each.key, each.changed); });
-    std::ranges::sort(objects_, {}, [](const S3Store::Object& each) { return std::pair(std::string_view(each.changed), std::string_view(each.key)); });
-    take_up(taker);
-    next_look_ = std::chrono::steady_clock::now() + std::chrono::milliseconds(interval_);
+  /// Finds new objects and moves the window. False: it did not work.
+  bool announce(S3Store& store, std::chrono::steady_clock::time_point now, const varpulis_taker& taker,
+                std::string& cause) {
+    if (unopened_.empty() && (now >= next_look_ || taker.is_survey)) {
+      S3Store::Failure failure;
+      if (!look(store, taker, failure)) return cause = failure.cause, false;
+      // Multiples of the interval keep the prefixes in step, so that objects written together are found together.
+      const std::chrono::milliseconds interval(std::max<std::int64_t>(interval_, 1));
+      const auto end = std::chrono::steady_clock::now(), earliest = end + (end - now);
+      next_look_ = earliest + interval - earliest.time_since_epoch() % interval;
+    }
+    slide(taker);
+    if (!taker.is_survey) return true;
+    for (const Open& each : window_) taker.set_state(taker.to, part_text(each.split), varpulis_behind);
+    // Stands for the objects that are yet to be written.
+    taker.set_state(taker.to, part_text(prefix_ + "*"), varpulis_caught_up);
     return true;
   }
-  /// The object in which an earlier run has ended comes first: the place holds the lines of one alone.
-  void take_up(const varpulis_taker& taker) {
-    if (taken_.open_records() == 0) return;
-    const auto open = std::ranges::find_if(objects_, [this](const S3Store::Object& each) { return taken_.records_of(each.key, each.changed) > 0; });
-    if (open != objects_.end()) {
-      std::rotate(objects_.begin(), open, open + 1);
-      return;
+
+  /// Hands over the next records. False: it did not work.
+  bool read(S3Store& store, const varpulis_taker& taker, std::string& cause) {
+    const auto open = find_unpaused(false, taker);
+    is_busy_ = open != window_.end();
+    if (!is_busy_) return true;
+    if (!open->reader) {
+      open->reader = std::make_unique<S3ObjectReader>(
+          store, piece_, open->object,
+          S3ObjectReader::Options{.tables = tables_, .has_header = has_headers_, .known = records_of(open->object)});
     }
-    const std::string text = fmt::format(
-        "skipped the rest of the object that the previous run was reading, after {} lines ({} since startup): "
-        "the object was deleted or replaced",
-        taken_.open_records(), ++passed_over_);
-    taker.tell(taker.to, part_text(text));
-    taken_.set_records(0);
-    give_place(taker);
+    piece_.share_among(static_cast<std::size_t>(
+        std::ranges::count_if(window_, [](const Open& each) { return each.reader != nullptr; })));
+    taker.select(taker.to, part_text(open->split));
+    return advance(*open, taker, cause);
+  }
+
+ private:
+  struct Open {
+    S3Store::Object object;
+    std::string split;
+    std::unique_ptr<S3ObjectReader> reader = nullptr;
+    bool is_read = false, has_messages = false;
+  };
+
+  [[nodiscard]] std::uint64_t records_of(const S3Store::Object& object) const {
+    return taken_.records_of(object.key, object.changed);
+  }
+  std::list<Open>::iterator find_unpaused(bool is_read, const varpulis_taker& taker) {
+    return std::ranges::find_if(window_, [&](const Open& each) {
+      return each.is_read == is_read && !taker.is_paused(taker.to, part_text(each.split));
+    });
+  }
+
+  bool look(S3Store& store, const varpulis_taker& taker, S3Store::Failure& failure) {
+    std::vector<S3Store::Object> objects;
+    if (!store.list(prefix_, {}, SIZE_MAX, objects, failure)) return false;
+    std::erase_if(objects, [this](const S3Store::Object& each) {
+      const auto is_reading = [&](const Open& open) {
+        return !open.is_read && open.object.key == each.key && open.object.changed == each.changed;
+      };
+      return each.key.ends_with('/') || taken_.has(each.key, each.changed) || std::ranges::any_of(window_, is_reading);
+    });
+    // The objects that an earlier run had open come first.
+    std::ranges::sort(objects, {}, [this](const S3Store::Object& each) {
+      return std::tuple(records_of(each) == 0, std::string_view(each.changed), std::string_view(each.key));
+    });
+    unopened_.assign(std::make_move_iterator(objects.begin()), std::make_move_iterator(objects.end()));
+    if (!std::exchange(has_listed_, true)) skip_vanished(taker);
+    return true;
+  }
+  void skip_vanished(const varpulis_taker& taker) {
+    std::vector<std::pair<std::string_view, std::string_view>> listed;
+    listed.reserve(unopened_.size());
+    for (const S3Store::Object& each : unopened_) listed.emplace_back(each.key, each.changed);
+    for (const std::uint64_t records : taken_.forget_open_except(listed)) {
+      const std::string text = fmt::format(
+          "skipped the rest of the object that the previous run was reading, after {} lines ({} since startup): "
+          "the object was deleted or replaced",
+          records, ++passed_over_);
+      taker.tell(taker.to, part_text(text));
+      give_place(taker);
+    }
+  }
+
+  /// An object that has been read stays behind until a successor replaces it. Event time therefore does not pass the
+  /// earliest end in the window while unopened objects remain.
+  void slide(const varpulis_taker& taker) {
+    fill_window(taker);
+    // One at a time, and only when all have given messages, because an empty split blocks the merge.
+    if (!unopened_.empty() && find_unpaused(false, taker) == window_.end()) {
+      if (const auto done = find_unpaused(true, taker); done != window_.end()) replace(done, taker);
+    }
+    for (auto next = window_.begin(); next != window_.end();) {
+      const auto each = next++;
+      if (each->is_read && (unopened_.empty() || !each->has_messages)) replace(each, taker);
+    }
+  }
+  void fill_window(const varpulis_taker& taker, std::size_t size = open_objects_max) {
+    for (; !unopened_.empty() && window_.size() < size; unopened_.pop_front()) {
+      std::string split = unopened_.front().key + split_suffix_;
+      while (std::ranges::count(window_, split, &Open::split) > 0) split += " (replaced)";
+      taker.set_state(taker.to, part_text(split), varpulis_behind);
+      window_.push_back({.object = std::move(unopened_.front()), .split = std::move(split)});
+    }
+  }
+  void replace(std::list<Open>::iterator done, const varpulis_taker& taker) {
+    fill_window(taker, open_objects_max + 1);
+    taker.set_state(taker.to, part_text(done->split), varpulis_closed);
+    window_.erase(done);
+  }
+
+  bool advance(Open& open, const varpulis_taker& taker, std::string& cause) {
+    S3Download& download = open.reader->download();
+    // Fetched ahead, a piece that fails is only asked for again. Under a reader it ends that, and the object is read anew up to the place.
+    if (download.runs_low()) return download.fetch() || take_failure(open, taker, cause);
+    const Result<void> read = hand_over(open, taker);
+    if (read) return true;
+    if (open.reader->is_table() &&
+        read.error().code() == ErrorCode::io) {  // of the local disk, so the object is tried again
+      cause = fmt::format("object {}: {}", open.object.key, read.error().message());
+      open.reader.reset();
+      return false;
+    }
+    if (!download.failure()) return pass_over(open, read.error().message(), taker), true;
+    const bool is_settled = take_failure(open, taker, cause);
+    open.reader.reset();
+    return is_settled;
   }
   /// False: it is to be tried again.
-  bool take_failure(const varpulis_taker& taker, std::string& cause) {
+  bool take_failure(Open& open, const varpulis_taker& taker, std::string& cause) {
     using Kind = S3Store::Failure::Kind;
-    const S3Store::Failure failure = *download_->failure();
+    const S3Store::Failure failure = *open.reader->download().failure();
     switch (failure.kind) {
-      case Kind::other: cause = fmt::format("object {}: {}", objects_.front().key, failure.cause); return false;
+      case Kind::other: cause = fmt::format("object {}: {}", open.object.key, failure.cause); return false;
       case Kind::archived:
-        pass_over("the object is archived. Hint: to ingest it, restore it and copy it onto itself", taker);
+        pass_over(open, "the object is archived. Hint: to ingest it, restore it and copy it onto itself", taker);
         break;
-      case Kind::missing: pass_over("the object was deleted before it was fully read", taker); break;
+      case Kind::missing: pass_over(open, "the object was deleted before it was fully read", taker); break;
       case Kind::replaced:
         // The new one may have the same time, so this one does not count as taken.
-        tell_passed_over("the object was replaced; the new version is read from the beginning", taker);
-        taken_.set_records(0);
-        next();
+        tell_passed_over(open.object, "the object was replaced; the new version is read from the beginning", taker);
+        taken_.set_records(open.object.key, open.object.changed, 0);
+        close(open);
         give_place(taker);
         break;
     }
     return true;
   }
 
-  Result<void> open_object(const S3Store::Object& object) {
-    VARPULIS_TRY(std::unique_ptr<codec::ByteSource> source, codec::decompressed(download_->reader()));
-    std::string front(TableSubscription::front_bytes, '\0');
-    constexpr std::size_t magic_bytes = 16;
-    std::size_t size = 0;
-    for (std::size_t count = 1; count > 0 && size < magic_bytes; size += count) {
-      VARPULIS_TRY(count, source->read(front.data() + size, front.size() - size));
-    }
-    front.resize(size);
-    source = codec::prefixed(front, std::move(source));
-    if (tables_.is_table(front)) table_ = std::make_unique<ObjectTable>(ObjectTable{.rest = std::move(source)});
-    else lines_.emplace(std::move(source));
-    header_.reset();
-    records_ = 0;
-    known_ = taken_.records_of(object.key, object.changed);
-    if (known_ == 0) taken_.begin(object.key, object.changed);
-    return {};
-  }
-  /// Both fill texts_. False: the object has ended.
-  Result<bool> read_lines() {
-    for (std::size_t bytes = 0; texts_.size() < records_at_once && bytes < bytes_at_once;) {
-      std::string_view line;
-      VARPULIS_TRY(const bool is_there, lines_->next(line));
-      if (!is_there) return false;
-      bytes += line.size() + 1;
-      if (has_headers_ && !header_) header_ = line;
-      else if (++records_ > known_ && !line.empty()) texts_.push_back(header_ && !header_->empty() ? fmt::format("{}\n{}", *header_, line) : std::string(line));
-    }
-    return true;
-  }
-  Result<bool> read_rows(const std::string& key, const varpulis_taker& taker) {
-    if (table_->rest) {
-      VARPULIS_CHECK(table_->copy_piece());
-      if (table_->rest) return true;
-      VARPULIS_TRY(table_->rows, TableMessages::open(tables_, key, table_->copy));
-    }
-    Result<bool> has_more = table_->rows->read(known_, texts_);
-    records_ = table_->rows->rows();
-    for (const std::string& note : table_->rows->take_notes()) taker.tell(taker.to, part_text(note));
-    return has_more;
-  }
-
   /// The next records of the object. After an error those before it are handed over.
-  Result<void> hand_over(const varpulis_taker& taker) {
-    const S3Store::Object object = objects_.front();
-    if (!lines_ && !table_) VARPULIS_CHECK(open_object(object));
+  Result<void> hand_over(Open& open, const varpulis_taker& taker) {
+    const S3Store::Object& object = open.object;
     texts_.clear();
-    const Result<bool> is_there = table_ ? read_rows(object.key, taker) : read_lines();
+    std::vector<std::string> notes;
+    const Result<bool> is_there = open.reader->read(texts_, notes);
+    for (const std::string& note : notes) taker.tell(taker.to, part_text(note));
     const bool is_over = is_there && !*is_there;
-    if (!is_over && records_ <= known_) return is_there ? Result<void>() : is_there.error();
-    taken_.set_records(records_);
-    if (is_over) finish();
+    if (!is_over && open.reader->records() <= records_of(object)) return is_there ? Result<void>() : is_there.error();
+    taken_.set_records(object.key, object.changed, open.reader->records());
+    open.has_messages = open.has_messages || !texts_.empty();
+    if (is_over) finish(open);
     messages_.clear();
     for (const std::string& text : texts_) messages_.push_back({.payload = part_text(text), .topic = part_text(object.key), .time = varpulis_no_time, .members = {}});
     give_place(taker, messages_);
@@ -227,72 +210,64 @@ class Prefix {
     const std::string place = taken_.text();
     taker.take(taker.to, messages.data(), messages.size(), {.part = part_text(prefix_), .place = part_text(place)});
   }
-  void close() {
-    lines_.reset();
-    table_.reset();
-    download_.reset();
+  static void close(Open& open) {
+    open.reader.reset();
+    open.is_read = true;
   }
-  void next() {
-    close();
-    objects_.erase(objects_.begin());
+  void finish(Open& open) {
+    taken_.add(open.object.key, open.object.changed);
+    close(open);
   }
-  void finish() {
-    taken_.add(objects_.front().key, objects_.front().changed);
-    next();
-  }
-  void tell_passed_over(std::string_view cause, const varpulis_taker& taker) {
-    const S3Store::Object& object = objects_.front();
-    const std::uint64_t lines = taken_.records_of(object.key, object.changed);
+  void tell_passed_over(const S3Store::Object& object, std::string_view cause, const varpulis_taker& taker) {
+    const std::uint64_t lines = records_of(object);
     const std::string what = lines == 0
                                  ? fmt::format("skipped object {}", object.key)
                                  : fmt::format("skipped the rest of object {} after {} lines", object.key, lines);
     const std::string text = fmt::format("{} ({} since startup): {}", what, ++passed_over_, cause);
     taker.tell(taker.to, part_text(text));
   }
-  void pass_over(std::string_view cause, const varpulis_taker& taker) {
-    tell_passed_over(cause, taker);
-    finish();
+  void pass_over(Open& open, std::string_view cause, const varpulis_taker& taker) {
+    tell_passed_over(open.object, cause, taker);
+    finish(open);
     give_place(taker);
   }
 
-  std::string prefix_;
+  std::string prefix_, split_suffix_;
   bool has_headers_;  // each object begins with the names of its columns
   std::int64_t interval_;
   TableSubscription tables_;
   TakenObjects taken_;
-  std::vector<S3Store::Object> objects_;  // that are new; the first one is being read
+  PieceSize piece_;
+  std::list<Open> window_;
+  std::deque<S3Store::Object> unopened_;
   std::chrono::steady_clock::time_point next_look_;
-  std::unique_ptr<PieceSize> piece_ = std::make_unique<PieceSize>();
+  bool has_listed_ = false, is_busy_ = true;
   std::uint64_t passed_over_ = 0;  // objects
-
-  // Of the object that is being read.
-  std::unique_ptr<S3Download> download_;
-  std::optional<ObjectLines> lines_;  // of the download
-  std::unique_ptr<ObjectTable> table_;  // in their place
-  std::optional<std::string> header_;
-  std::uint64_t records_ = 0, known_ = 0;  // lines behind the header; of them those that were taken before
   std::vector<std::string> texts_;
   std::vector<varpulis_message> messages_;
 };
 
 struct S3Objects {
   std::unique_ptr<S3Store> store;
-  std::vector<Prefix> prefixes;
+  std::list<Prefix> prefixes;
   bool has_told = false;
 };
 
 varpulis_result poll(S3Objects& objects, std::int64_t wait_ms, const varpulis_taker& taker, std::string& cause) {
-  const auto now = std::chrono::steady_clock::now();
-  auto next = now + std::chrono::milliseconds(wait_ms);
+  auto next = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
+  for (const Prefix& prefix : objects.prefixes) next = std::min(next, prefix.next_work());
+  std::this_thread::sleep_until(next);
+  const auto now = std::chrono::steady_clock::now();  // shared, so that the prefixes are listed in the same rounds
   for (Prefix& prefix : objects.prefixes) {
-    if (prefix.next_look() <= now && !prefix.poll(*objects.store, taker, cause)) return varpulis_not_now;
-    next = std::min(next, prefix.next_look());
+    if (!prefix.announce(*objects.store, now, taker, cause)) return varpulis_not_now;
+  }
+  for (Prefix& prefix : objects.prefixes) {
+    if (!prefix.read(*objects.store, taker, cause)) return varpulis_not_now;
   }
   if (!std::exchange(objects.has_told, true)) {
     const std::string text = fmt::format("connected to {}", objects.store->place());
     taker.tell(taker.to, part_text(text));
   }
-  std::this_thread::sleep_until(next);
   return varpulis_fine;
 }
 
@@ -331,6 +306,7 @@ Result<std::unique_ptr<catalog::Source>> open_s3_source(const std::vector<catalo
     for (Prefix& prefix : static_cast<S3Objects*>(source)->prefixes) {
       for (const catalog::ConnectorSettings& each : subscriptions) {
         if (text_of(each, "prefix") == prefix.name()) prefix.subscribe(each);
+        else if (prefix.name().starts_with(text_of(each, "prefix"))) prefix.set_nested();
       }
     }
   });

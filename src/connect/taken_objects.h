@@ -1,6 +1,7 @@
 #pragma once
 // Which objects of a store a program has taken, in a text for its checkpoints.
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,12 +16,12 @@ class TakenObjects {
 
   [[nodiscard]] bool has(std::string_view key, std::string_view changed) const;
   void add(std::string_view key, std::string_view changed);
-  /// Records of an object that is being read.
-  void begin(std::string_view key, std::string_view changed);
-  void set_records(std::uint64_t records) { records_ = records; }
+  /// Records taken from an object that is being read. 0 forgets the object.
+  void set_records(std::string_view key, std::string_view changed, std::uint64_t records);
   [[nodiscard]] std::uint64_t records_of(std::string_view key, std::string_view changed) const;
-  /// Of the one that was begun last and is not taken yet; 0: there is none.
-  [[nodiscard]] std::uint64_t open_records() const { return records_; }
+  /// Forgets the partly read objects that are not among these keys and times, and returns their record counts.
+  [[nodiscard]] std::vector<std::uint64_t> forget_open_except(
+      const std::vector<std::pair<std::string_view, std::string_view>>& objects);
 
   [[nodiscard]] std::string text() const;
   /// False: another release wrote it.
@@ -33,7 +34,7 @@ class TakenObjects {
   };
   std::string all_before_;     // every object of an older time was taken
   std::vector<Known> newest_;  // ascending by time
-  std::uint64_t open_ = 0, records_ = 0;
+  std::map<std::uint64_t, std::uint64_t> open_;  // records by name
 };
 
 }  // namespace varpulis::connect

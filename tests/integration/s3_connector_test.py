@@ -3,15 +3,19 @@ import csv
 import gzip
 import io
 import json
+import pathlib
 import random
 import unittest
 from collections.abc import Iterable
 
 import amazon
+import backlog
 from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
 from relay import Relay
 from written_tables import arrow_table, require_readers
+
+from server import free_port
 
 
 def setUpModule() -> None:
@@ -62,6 +66,34 @@ class Source(Bucket, SourceConformance, Program):
     def publish(self, payloads: Iterable[str]) -> None:
         self.objects += 1
         self.s3.put_object(Bucket=self.bucket, Key=f"in/{self.objects:06}.jsonl", Body="".join(f"{each}\n" for each in payloads))
+
+    def test_backlog_of_overlapping_objects(self) -> None:
+        """Orders are in objects large enough to be paused, and payments in more objects than can be open."""
+        events, expected = backlog.shop(6000)
+        last = events.pop()  # its result tells the output of the second run from that of the first
+        for kind, per_period, padding in (("Order", len(events), 2000), ("Payment", 300, 0)):
+            lines = [json.dumps(each | {"padding": "x" * padding}) + "\n" for each in events if each["event_type"] == kind]
+            for begin in range(0, len(lines), per_period):
+                for host in range(3):
+                    self.s3.put_object(Bucket=self.bucket, Key=f"{kind}/{begin:05}-{host}", Body="".join(lines[begin + host:begin + per_period:3]))
+        rules = 'stream Orders = Order.from(C, prefix: "Order/")\nstream Payments = Payment.from(C, prefix: "Payment/")\n' + backlog.rules()
+        run = self.begin(rules)
+        wait_until(lambda: self.rows() != [], "a result")
+        run.kill()
+        self.s3.put_object(Bucket=self.bucket, Key="Payment/last", Body=json.dumps(last))
+        run = self.begin(rules)
+        wait_until(lambda: any(row["id"] == last["id"] for row in self.rows()), "the last result")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertTrue(backlog.results(self.rows()) == expected, run.said())
+
+    def test_small_objects_wait_in_the_bucket_while_the_merge_is_blocked(self) -> None:
+        for number in range(60):
+            self.publish_numbers(number, number + 1)
+        run = self.begin(f'connector Away = mqtt(host: "127.0.0.1", port: {free_port()}, max_wait: 2s)\nstream Payments = Payment.from(Away)\n'
+                         f'stream Orders = Order.from(C, prefix: "in/")\n{backlog.rules()}')
+        log = pathlib.Path(self.amazon.moto.home.name, "log")
+        wait_until(lambda: f"GET /{self.bucket}/in/000060" in log.read_text(), "the last object")
+        self.assertIn("`max_wait`", run.said())
 
     def test_compressed_tables(self) -> None:
         self.s3.put_object(Bucket=self.bucket, Key="in/b.csv.gz", Body=gzip.compress(b'id,name\n0,"order, 0"\n1,x\n'))
