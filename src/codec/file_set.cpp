@@ -6,82 +6,12 @@
 #include <set>
 
 #include "codec/format_guess.h"
+#include "codec/glob.h"
 #include "codec/utf8.h"
 #include "os/file_system.h"
-#include "os/path.h"
 
 namespace varpulis::codec {
 namespace {
-
-bool has_wildcard(std::string_view text) { return text.find_first_of("*?") != std::string_view::npos; }
-
-bool matches_wildcards(std::string_view pattern, std::string_view name) {
-  std::size_t at = 0, behind_star = 0, matched_by_star = 0;
-  for (std::size_t i = 0; i < name.size();) {
-    if (at < pattern.size() && pattern[at] == '*') {
-      behind_star = ++at;
-      matched_by_star = i;
-    } else if (at < pattern.size() && (pattern[at] == '?' || pattern[at] == name[i])) {
-      ++at;
-      ++i;
-    } else if (behind_star > 0) {
-      at = behind_star;
-      i = ++matched_by_star;
-    } else {
-      return false;
-    }
-  }
-  return pattern.find_first_not_of('*', at) == std::string_view::npos;
-}
-
-bool is_hive_partition(std::string_view name) {
-  return name.find('=') != std::string_view::npos && !name.starts_with('=');
-}
-
-class FileSearch {
- public:
-  /// Adds the files below `base` that match `patterns`, one for each level. A matching folder stands for all its files.
-  Result<void> add(const std::filesystem::path& base, std::span<const std::string> patterns) {
-    static constexpr std::size_t files_max = 100'000;
-    if (!patterns.empty() && !has_wildcard(patterns[0])) return add(base / patterns[0], patterns.subspan(1));
-    const std::string path = base.empty() ? "." : os::with_slashes(base.string());
-    const auto [status, error] = os::status(path);
-    if (error && !os::is_missing(error) && error != std::errc::not_a_directory)
-      return os::file_error("read", path, error);
-    if (status.is_regular && patterns.empty()) files.insert(path);
-    if (files.size() > files_max)
-      return Error(ErrorCode::limit_exceeded,
-                   fmt::format("the input has more than {} files. Hint: select fewer with a glob", files_max));
-    if (!status.is_directory || std::ranges::count(ancestors_, status.id) > 0) return {};
-    if (!patterns.empty() && patterns[0] == "**") VARPULIS_CHECK(add(base, patterns.subspan(1)));
-    ancestors_.push_back(status.id);
-    VARPULIS_CHECK(add_entries(base, path, patterns));
-    ancestors_.pop_back();
-    return {};
-  }
-
-  std::set<std::string> files;
-
- private:
-  Result<void> add_entries(const std::filesystem::path& base, const std::string& path,
-                           std::span<const std::string> patterns) {
-    std::error_code error;
-    for (std::filesystem::directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error)) {
-      const std::string name = entry->path().filename().string();
-      if (patterns.empty() && (name == "_delta_log" || name == ".hoodie" || name.ends_with(".metadata.json")))
-        return Error(ErrorCode::unsupported,
-                     fmt::format("{} belongs to a Delta Lake, Hudi or Iceberg table, whose files may contain deleted "
-                                 "rows. Hint: export the table, or select files with a glob",
-                                 path));
-      if (name.starts_with('.') || (name.starts_with('_') && !is_hive_partition(name))) continue;
-      if (patterns.empty() || patterns[0] == "**") VARPULIS_CHECK(add(base / name, patterns));
-      else if (matches_wildcards(patterns[0], name)) VARPULIS_CHECK(add(base / name, patterns.subspan(1)));
-    }
-    return error ? os::file_error("list", path, error) : Result<void>();
-  }
-
-  std::vector<os::FileId> ancestors_;  // against cycles of links
-};
 
 std::string hive_unescaped(std::string_view text) {
   std::string result;
@@ -128,15 +58,11 @@ Result<std::vector<ReaderOptions>> expand_file_sets(std::span<const ReaderOption
       continue;
     }
     const bool is_folder = os::exists(input.path);
-    std::vector<std::string> patterns;
-    const std::size_t root = os::root_length(input.path);
-    for (const std::filesystem::path& part : std::filesystem::path(input.path.substr(root)))
-      patterns.push_back(part.string());
-    FileSearch search;
-    VARPULIS_CHECK(is_folder ? search.add(input.path, {}) : search.add(input.path.substr(0, root), patterns));
-    if (search.files.empty())
+    VARPULIS_TRY(const std::set<std::string> files,
+                 is_folder ? files_of_folder(input.path) : files_of_glob(input.path));
+    if (files.empty())
       return Error(ErrorCode::not_found, fmt::format("no files found in {}. Hint: check the path", input.path));
-    for (const std::string& path : search.files) {
+    for (const std::string& path : files) {
       ReaderOptions& file = result.emplace_back(input);
       file.path = path;
       file.expands_path = false;

@@ -40,28 +40,29 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor file_connector() {
   return {
       .name = "file",
-      .parameters = {names_file(anywhere("path", ParameterKind::text,
-                                         "File path. `.to` creates the file if necessary and never truncates it. "
-                                         "Default: `<name>.jsonl`.")),
-                     names_file(anywhere("url", ParameterKind::text, "Alias of `path`.")),
-                     sink_only("topic", ParameterKind::text, "Accepted but ignored."),
-                     sink_only("rotate", ParameterKind::text,
-                               "When to rotate the file to a dated name: at a size, such as 100MB, or on each new "
-                               "`day` of event time. Parquet, Arrow and Avro also accept `hour`, `minute` and both "
-                               "kinds: `hour, 100MB`."),
-                     sink_only("keep", ParameterKind::integer, "Number of rotated files to retain. Default: all."),
-                     setting("format", ParameterKind::text,
-                             "Data format. For `.to`: json, json-nested (fields in a `data` object), csv, parquet, "
-                             "arrow or avro. For "
-                             "`.from`: the message format of each line, or parquet, arrow, avro or xlsx, which are "
-                             "also detected. Default: json."),
-                     source_only("begin", ParameterKind::text,
-                                 "Initial position of `.from` in the file: start or end. Default: start."),
-                     setting(
-                         "sheet", ParameterKind::text,
-                         "Sheet of an Excel workbook, for `.from` and `.enrich`. Default: the first visible sheet."),
-                     setting("key", ParameterKind::text,
-                             "Key column for `.enrich`. Default: the column with the same name as the key.")},
+      .parameters =
+          {names_file(
+               anywhere("path", ParameterKind::text,
+                        "File path, or a glob for `.from`. `.to` creates the file if necessary and never truncates it. "
+                        "Default: `<name>.jsonl`.")),
+           names_file(anywhere("url", ParameterKind::text, "Alias of `path`.")),
+           sink_only("topic", ParameterKind::text, "Accepted but ignored."),
+           sink_only("rotate", ParameterKind::text,
+                     "When to rotate the file to a dated name: at a size, such as 100MB, or on each new "
+                     "`day` of event time. Parquet, Arrow and Avro also accept `hour`, `minute` and both "
+                     "kinds: `hour, 100MB`."),
+           sink_only("keep", ParameterKind::integer, "Number of rotated files to retain. Default: all."),
+           setting("format", ParameterKind::text,
+                   "Data format. For `.to`: json, json-nested (fields in a `data` object), csv, parquet, "
+                   "arrow or avro. For "
+                   "`.from`: the message format of each line, or parquet, arrow, avro or xlsx, which are "
+                   "also detected. Default: json."),
+           source_only("begin", ParameterKind::text,
+                       "Initial position of `.from` in the file: start or end. Default: start."),
+           setting("sheet", ParameterKind::text,
+                   "Sheet of an Excel workbook, for `.from` and `.enrich`. Default: the first visible sheet."),
+           setting("key", ParameterKind::text,
+                   "Key column for `.enrich`. Default: the column with the same name as the key.")},
       .plain_texts = {"rotate", "begin", "sheet", "key"},
       .summary =
           "Local files: appends events as JSON Lines or CSV, tails a growing file, or provides a lookup table (CSV, "

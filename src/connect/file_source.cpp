@@ -7,9 +7,10 @@
 
 #include "base/mutex.h"
 #include "catalog/split_port.h"
-#include "connect/followed_file.h"
-#include "connect/followed_table.h"
+#include "codec/glob.h"
 #include "connect/loaded_lookup.h"
+#include "connect/matched_files.h"
+#include "os/file_system.h"
 
 namespace varpulis::connect {
 namespace {
@@ -39,18 +40,7 @@ const catalog::SourcePlace* place_before_restore(const std::vector<catalog::Sour
 /// Follows files on a thread of its own.
 class FileSource final : public catalog::Source {
  public:
-  struct Wanted {
-    std::string path;
-    bool begins_at_end = false;
-    TableSubscription tables = {};
-  };
-  FileSource(const std::vector<Wanted>& wanted, bool is_of_tenant) : is_of_tenant_(is_of_tenant) {
-    for (const Wanted& each : wanted) {
-      files_.push_back(std::make_unique<FollowedFile>(each.path, !is_of_tenant));
-      tables_.push_back(std::make_unique<FollowedTable>(each.path, !is_of_tenant, each.tables));
-      begins_at_end_.push_back(each.begins_at_end);
-    }
-  }
+  explicit FileSource(std::vector<FileSubscription> wanted) : wanted_(std::move(wanted)) {}
   ~FileSource() override {
     {
       const MutexLock lock(mutex_);
@@ -61,20 +51,21 @@ class FileSource final : public catalog::Source {
   }
 
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
-    for (std::size_t i = 0; i < files_.size(); ++i) {
-      VARPULIS_CHECK(files_[i]->check());
-      const auto same = std::ranges::find(places, files_[i]->path(), &catalog::SourcePlace::part);
-      const catalog::SourcePlace* place = same != places.end() ? &*same : nullptr;
-      if (place == nullptr && is_of_tenant_) place = place_before_restore(places, files_[i]->path());
-      VARPULIS_CHECK(begin(i, place));
-      if (same != places.end()) continue;
-      // A run that is killed early is to begin here, too, whatever the file is called by then.
-      static_cast<void>(port.take({}, {.part = files_[i]->path(),
-                                       .text = tables_[i]->is_detected() ? tables_[i]->place() : files_[i]->place()}));
-    }
+    port_ = &port;
     port.splits().expect_rounds();
-    for (const auto& file : files_) port.splits().set_state(file->path(), catalog::SplitState::behind);
-    thread_ = std::thread([this, &port] { follow(port); });
+    std::vector<FileSubscription> globs;
+    std::set<std::string> paths;
+    for (const FileSubscription& each : wanted_) {
+      if (MatchedFiles::is_glob(each.path, places)) {
+        globs.push_back(each);
+      } else {
+        paths.insert(each.path);
+        VARPULIS_CHECK(begin(each, places));
+      }
+    }
+    has_globs_ = !globs.empty();
+    VARPULIS_CHECK(matched_.emplace(std::move(globs), std::move(paths), port).start(places));
+    thread_ = std::thread([this] { follow(); });
     return {};
   }
   void resume() override {
@@ -85,79 +76,98 @@ class FileSource final : public catalog::Source {
   void confirm(std::uint64_t /*number*/) override {}  // the lines stay where they are
 
  private:
-  Result<void> begin(std::size_t i, const catalog::SourcePlace* place) {
-    if (place == nullptr && tables_[i]->detect()) return begins_at_end_[i] ? tables_[i]->skip() : Result<void>();
-    if (place == nullptr) files_[i]->begin(begins_at_end_[i]);
-    else if (!tables_[i]->go_on_from(place->text)) files_[i]->go_on_from(place->text);
+  Result<void> begin(const FileSubscription& wanted, const std::vector<catalog::SourcePlace>& places) {
+    FileSplit& file = named_.emplace_back(wanted);
+    VARPULIS_CHECK(file.check());
+    const auto same = std::ranges::find(places, file.path(), &catalog::SourcePlace::part);
+    const catalog::SourcePlace* place = same != places.end() ? &*same : nullptr;
+    if (place == nullptr && !wanted.follows_links) place = place_before_restore(places, file.path());
+    if (place != nullptr) file.resume(place->text);
+    else VARPULIS_CHECK(file.begin(wanted.begins_at_end));
+    port_->splits().set_state(file.path(), catalog::SplitState::behind);
+    // A run that is killed early is to begin here, too, whatever the file is called by then.
+    if (same == places.end()) static_cast<void>(port_->take({}, {.part = file.path(), .text = file.place()}));
     return {};
   }
-  void hand_over(const std::vector<std::string_view>& lines, const catalog::SourcePlace& place,
-                 catalog::SourcePort& port) {
-    messages_.clear();
-    for (const std::string_view line : lines) messages_.push_back({.payload = line, .topic = place.part});
-    wait_for_room();
-    if (is_stopped() || port.take(messages_, place)) return;
-    const MutexLock lock(mutex_);
-    has_room_ = false;
-  }
-  /// True: more rows follow.
-  bool follow_table(std::size_t i, catalog::SourcePort& port) {
-    std::vector<std::string> rows, notes;
-    const bool has_more = tables_[i]->read(rows, notes);
-    for (const std::string& note : notes) port.tell(note);
-    if (!rows.empty())
-      hand_over({rows.begin(), rows.end()}, {.part = files_[i]->path(), .text = tables_[i]->place()}, port);
-    report(i, has_more || tables_[i]->is_settling(), port);
-    return has_more;
-  }
-  void report(std::size_t i, bool is_behind, catalog::SourcePort& port) {
-    if (is_stopped()) return;  // the last lines may not have been taken
-    port.splits().set_state(files_[i]->path(),
-                            is_behind ? catalog::SplitState::behind : catalog::SplitState::caught_up);
-  }
-  void follow(catalog::SourcePort& port) {
-    std::vector<std::string_view> lines;
-    std::vector<bool> is_missing(files_.size()), is_text(files_.size());
-    for (std::int64_t idle_rounds = 0; !is_stopped(); ++idle_rounds) {
-      bool came = false, has_paused = false;
-      static_cast<void>(port.splits().begin_round());  // every round reports every file
-      for (std::size_t i = 0; i < files_.size() && !is_stopped(); ++i) {
-        if (port.splits().is_paused(files_[i]->path())) {
-          has_paused = true;
-          continue;
-        }
-        if (tables_[i]->is_detected()) {
-          came = follow_table(i, port) || came;
-          continue;
-        }
-        FollowedFile& file = *files_[i];
-        const Result<FollowedFile::Found> found = file.read(lines);
-        if (!found) return port.end(found.error());
-        if (const std::string note = file.take_note(); !note.empty()) port.tell(note);
-        const bool missing = *found == FollowedFile::Found::no_file;
-        if (missing && !is_missing[i])
-          port.tell(fmt::format("file {} does not exist yet; waiting for it to be created", file.path()));
-        is_missing[i] = missing;
-        // Checked after reading, so that a table that has just appeared is never taken for lines.
-        const bool is_table = !is_text[i] && tables_[i]->detect();
-        if (!is_table && !lines.empty()) {
-          is_text[i] = true;
-          hand_over(lines, {.part = file.path(), .text = file.place()}, port);
-        }
-        came = came || !lines.empty() || file.has_more();
-        report(i, is_table || file.has_more(), port);
-      }
+
+  void follow() {
+    for (std::int64_t idle_rounds = 0;; ++idle_rounds) {
+      is_busy_ = has_paused_ = false;
+      const Result<void> done = read_round(port_->splits().begin_round());
       if (is_stopped()) return;
-      port.splits().end_round(true);
-      if (came) {
+      port_->splits().end_round(static_cast<bool>(done));
+      if (!done) return port_->end(done.error());
+      if (is_busy_) {
         idle_rounds = 0;
         continue;
       }
       const std::chrono::milliseconds paused_wait{1 + idle_rounds / 16};
       MutexLock lock(mutex_);
-      changed_.wait_for(lock, has_paused ? std::min(paused_wait, look_interval) : look_interval,
+      changed_.wait_for(lock, has_paused_ ? std::min(paused_wait, look_interval) : look_interval,
                         [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
     }
+  }
+
+  Result<void> read_round(bool is_survey) {
+    const bool has_scanned = has_globs_ && scan_if_due(is_survey);
+    for (FileSplit& file : named_) {
+      if (is_paused(file.path())) continue;
+      VARPULIS_CHECK(read(file, file.path(), [&] { return catalog::SourcePlace{file.path(), file.place()}; }));
+    }
+    std::set<std::string_view> draining;  // without a merge, a rotated log still has to precede its successor
+    for (MatchedFiles::File& file : matched_->files()) {
+      if (!has_scanned && !file.is_paused && !file.reader->is_behind()) continue;
+      file.is_paused = is_paused(file.split) || draining.contains(file.first_path);
+      if (file.is_paused) {
+        port_->splits().set_state(file.split, catalog::SplitState::behind);
+        continue;
+      }
+      VARPULIS_CHECK(read(*file.reader, file.split, [&] { return file.place(); }));
+      if (!lines_.empty()) file.last_active = std::chrono::steady_clock::now();
+      if (file.reader->has_more()) draining.insert(file.first_path);
+    }
+    matched_->close_finished();
+    return {};
+  }
+
+  /// Scans take about a twentieth of the time, however many files there are.
+  bool scan_if_due(bool is_survey) {
+    const auto begin = std::chrono::steady_clock::now();
+    if (begin < next_scan_ && !is_survey) return false;
+    matched_->scan();
+    const auto end = std::chrono::steady_clock::now();
+    next_scan_ = std::min(end + (end - begin) * 20, end + std::chrono::seconds(2));
+    return true;
+  }
+
+  bool is_paused(std::string_view split) {
+    const bool is_paused = port_->splits().is_paused(split);
+    has_paused_ = has_paused_ || is_paused;
+    return is_paused;
+  }
+
+  template <typename Place>
+  Result<void> read(FileSplit& file, std::string_view split, const Place& place) {
+    wait_for_room();
+    if (is_stopped()) return Error(ErrorCode::cancelled, "the source was stopped");
+    std::vector<std::string> notes;
+    VARPULIS_CHECK(file.read(lines_, notes));
+    for (const std::string& note : notes) port_->tell(note);
+    if (!lines_.empty()) {
+      messages_.clear();
+      for (const std::string_view line : lines_) messages_.push_back({.payload = line, .topic = file.path()});
+      if (has_globs_) port_->splits().select(split);
+      set_room(false);  // first, because resume() may be called before take() returns
+      if (port_->take(messages_, place())) set_room(true);
+    }
+    is_busy_ = is_busy_ || !lines_.empty() || file.has_more();
+    port_->splits().set_state(split, file.is_behind() ? catalog::SplitState::behind : catalog::SplitState::caught_up);
+    return {};
+  }
+
+  void set_room(bool has_room) {
+    const MutexLock lock(mutex_);
+    has_room_ = has_room;
   }
   [[nodiscard]] bool is_stopped() {
     const MutexLock lock(mutex_);
@@ -168,11 +178,15 @@ class FileSource final : public catalog::Source {
     changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return has_room_ || is_stopped_; });
   }
 
-  const bool is_of_tenant_;
-  std::vector<std::unique_ptr<FollowedFile>> files_;
-  std::vector<std::unique_ptr<FollowedTable>> tables_;  // for the same paths
+  const std::vector<FileSubscription> wanted_;
+  catalog::SourcePort* port_ = nullptr;
+  std::list<FileSplit> named_;
+  std::optional<MatchedFiles> matched_;
+  bool has_globs_ = false;
+  std::chrono::steady_clock::time_point next_scan_;
+  bool is_busy_ = false, has_paused_ = false;  // in this round
+  std::vector<std::string_view> lines_;
   std::vector<catalog::SourceMessage> messages_;
-  std::vector<bool> begins_at_end_;
   Mutex mutex_;
   std::condition_variable changed_;
   bool has_room_ VARPULIS_GUARDED_BY(mutex_) = true;
@@ -183,19 +197,26 @@ class FileSource final : public catalog::Source {
 }  // namespace
 
 Result<std::unique_ptr<catalog::Source>> open_file_source(const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
-  std::vector<FileSource::Wanted> wanted;
+  std::vector<FileSubscription> wanted;
   for (const catalog::ConnectorSettings& each : subscriptions) {
     const std::string_view path = path_of(each);
     if (path.empty())
       return Error(
           ErrorCode::invalid_argument,
           fmt::format("connector {}: missing parameter `path`. Hint: set it to the file to read", each.connector));
-    if (std::ranges::find(wanted, path, &FileSource::Wanted::path) == wanted.end()) wanted.push_back({.path = std::string(path), .begins_at_end = begins_at_end(each)});
-    std::ranges::find(wanted, path, &FileSource::Wanted::path)->tables.add(each);
+    if (std::ranges::find(wanted, path, &FileSubscription::path) == wanted.end())
+      wanted.push_back({.path = std::string(path),
+                        .begins_at_end = begins_at_end(each),
+                        .follows_links = host.permissions == nullptr});
+    std::ranges::find(wanted, path, &FileSubscription::path)->tables.add(each);
   }
-  return std::unique_ptr<catalog::Source>(std::make_unique<FileSource>(wanted, host.permissions != nullptr));
+  return std::unique_ptr<catalog::Source>(std::make_unique<FileSource>(std::move(wanted)));
 }
 
-bool is_file_of(const catalog::ConnectorSettings& subscription, std::string_view path) { return path_of(subscription) == path; }
+bool is_file_of(const catalog::ConnectorSettings& subscription, std::string_view path) {
+  const std::string wanted(path_of(subscription));
+  return wanted == path ||
+         (codec::has_wildcard(wanted) && codec::matches_glob(wanted, std::string(path)) && !os::exists(wanted));
+}
 
 }  // namespace varpulis::connect

@@ -54,25 +54,42 @@ std::string FollowedFile::place() const {
   return fmt::format("1 {} {:x} {}", offset_, size == 0 ? 0 : hash_of_front(size).value_or(0), size);
 }
 
-void FollowedFile::go_on_from(std::string_view place) {
+bool FollowedFile::go_on_from(std::string_view place) {
   std::uint64_t offset = 0, hash = 0, size = 0;
   const char* const end = place.data() + place.size();
-  if (!place.starts_with("1 ")) return;
+  if (!place.starts_with("1 ")) return false;
   auto read = std::from_chars(place.data() + 2, end, offset);
-  if (read.ec != std::errc() || read.ptr == end) return;
+  if (read.ec != std::errc() || read.ptr == end) return false;
   read = std::from_chars(read.ptr + 1, end, hash, 16);
-  if (read.ec != std::errc() || read.ptr == end) return;
+  if (read.ec != std::errc() || read.ptr == end) return false;
   std::from_chars(read.ptr + 1, end, size);
-  if (size == 0 || size > front_bytes_max) return;
-  for (const std::string& path : {path_, path_ + ".1"}) {
-    if (const std::error_code error = open(path); error || file_.status().value.size < std::max(offset, size)) continue;
-    if (hash_of_front(size) != hash) continue;
+  if (size == 0 || size > front_bytes_max) return size == 0;
+  const auto seek = [&] {
+    if (file_.status().value.size < std::max(offset, size) || hash_of_front(size) != hash) return false;
     offset_ = offset;
     skips_line_ = is_in_long_line();
-    return;
+    return true;
+  };
+  if (is_pinned_) return seek();
+  for (const std::string& path : {path_, path_ + ".1"}) {
+    if (!open(path) && seek()) return true;
   }
   close();
   note_ = fmt::format("{} was replaced; reading from the beginning", path_);
+  return false;
+}
+
+std::string FollowedFile::front() const {
+  std::string bytes(front_bytes_max, '\0');
+  bytes.resize(file_.read_at(0, bytes).value);
+  return bytes;
+}
+
+/// A glob may pin a thousand files, so their buffers are small, and empty while nothing is written.
+std::size_t FollowedFile::next_piece_bytes() const {
+  if (!is_pinned_) return piece_bytes;
+  const std::uint64_t position = offset_ + buffer_.size();
+  return std::min<std::uint64_t>(piece_bytes / 4, std::max(file_.status().value.size, position) - position + 1);
 }
 
 std::uint64_t FollowedFile::offset_of(std::string_view place) {
@@ -103,16 +120,18 @@ void FollowedFile::note_front() {
 }
 
 void FollowedFile::begin(bool at_end) {
-  if (const std::error_code error = open(path_); !error && at_end) offset_ = file_.status().value.size;
+  if ((is_pinned_ || !open(path_)) && at_end) offset_ = file_.status().value.size;
 }
 
 Result<void> FollowedFile::check() const {
-  const auto [file, error] = os::File::open(path_, {.follows_links = follows_links_, .blocks = false});
   char byte = 0;
+  if (is_pinned_) return unless_absent(file_.read_at(0, {&byte, 1}).error);
+  const auto [file, error] = os::File::open(path_, {.follows_links = follows_links_, .blocks = false});
   return unless_absent(error ? error : file.read_at(0, {&byte, 1}).error);
 }
 
 bool FollowedFile::is_replaced() {
+  if (is_pinned_) return is_finished_;
   const auto [status, error] = os::status(path_);
   return !error && status.id != id_;  // a missing file may come back
 }
@@ -131,15 +150,16 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
     rewind();
     if (!last_line_.empty()) lines.push_back(last_line_);
   }
-  const std::size_t begin = buffer_.size();
-  buffer_.resize(begin + piece_bytes);
-  const auto [got, error] = file_.read_at(offset_ + begin, {buffer_.data() + begin, piece_bytes});
+  const std::size_t begin = buffer_.size(), wanted = next_piece_bytes();
+  buffer_.resize(begin + wanted);
+  const auto [got, error] = file_.read_at(offset_ + begin, {buffer_.data() + begin, wanted});
   buffer_.resize(begin + got);
   if (error)
     return Error(ErrorCode::io,
                  fmt::format("cannot read {}: {}. Hint: check that `path` is a readable file", path_, error.message()));
   note_front();
-  has_more_ = got == piece_bytes || is_replaced;
+  has_more_ = got == wanted || (is_replaced && (got > 0 || !is_pinned_));
+  if (is_pinned_ && got == 0) buffer_.shrink_to_fit();
   std::string_view rest = buffer_;
   for (;;) {
     const std::size_t end = rest.find('\n');
@@ -159,7 +179,8 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
   if (got == 0 && is_replaced) {
     // The writer will not end the last line any more.
     if (!rest.empty()) lines.push_back(rest);
-    if (lines.empty()) {
+    is_finished_ = false;
+    if (lines.empty() && !is_pinned_) {
       close();
       return read(lines);
     }

@@ -14,9 +14,16 @@ namespace varpulis::connect {
 class FollowedFile {
  public:
   explicit FollowedFile(std::string path, bool follows_links = true) : path_(std::move(path)), follows_links_(follows_links) {}
+  /// Stays with `file`, whatever happens to its path.
+  FollowedFile(std::string path, os::File file)
+      : path_(std::move(path)), follows_links_(false), is_pinned_(true), file_(std::move(file)) {}
+  void rename(const std::string& path) { path_ = path; }
+  /// The next read() that reaches the end of a pinned file also returns an unterminated last line.
+  void finish() { is_finished_ = true; }
 
   /// Goes on behind a place(). Of a file that was replaced since, first the rest is read, if it is still there as PATH.1.
-  void go_on_from(std::string_view place);
+  /// False: the content of the place was not found.
+  bool go_on_from(std::string_view place);
   /// How many bytes were read before a place(); of a table, how many rows.
   [[nodiscard]] static std::uint64_t offset_of(std::string_view place);
   /// Opens the file, if there is one. At its end: with what is written from now on.
@@ -29,6 +36,9 @@ class FollowedFile {
   [[nodiscard]] Result<Found> read(std::vector<std::string_view>& lines);
   /// Whether the last read() stopped before the end.
   [[nodiscard]] bool has_more() const { return has_more_; }
+  [[nodiscard]] bool has_read_lines() const { return offset_ > 0; }
+  /// The first bytes of the open file.
+  [[nodiscard]] std::string front() const;
   /// Behind the lines that were read.
   [[nodiscard]] std::string place() const;
   /// What was found out about the file since the last call, a sentence; empty: nothing.
@@ -45,6 +55,7 @@ class FollowedFile {
   /// Whether the place is behind the beginning of a line that is too long, which was handed over.
   [[nodiscard]] bool is_in_long_line() const;
   [[nodiscard]] bool was_emptied() const;
+  [[nodiscard]] std::size_t next_piece_bytes() const;
   void note_front();
   [[nodiscard]] bool is_replaced();
   /// Of the first `size` bytes; nothing: there are not so many.
@@ -52,6 +63,7 @@ class FollowedFile {
 
   std::string path_;
   bool follows_links_;
+  bool is_pinned_ = false, is_finished_ = false;
   os::File file_;
   os::FileId id_;
   std::uint64_t offset_ = 0;  // behind the lines that were read

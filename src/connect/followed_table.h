@@ -16,6 +16,7 @@ class FollowedTable {
   [[nodiscard]] bool is_detected() const { return is_detected_; }
   /// False: it is the place of a text file.
   [[nodiscard]] bool go_on_from(std::string_view place);
+  void rename(const std::string& path) { path_ = path; }
   /// Takes the present content as read.
   [[nodiscard]] Result<void> skip();
   [[nodiscard]] std::string place() const;

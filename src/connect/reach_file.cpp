@@ -1,6 +1,8 @@
 #include <filesystem>
 
+#include "codec/glob.h"
 #include "connect/file_sink.h"
+#include "connect/matched_files.h"
 #include "connect/reach.h"
 #include "os/file_system.h"
 
@@ -18,6 +20,13 @@ Result<std::string> reach_to_read(const std::string& path) {
 
 Result<std::string> reach_file(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use) {
   const std::string path = path_of_sink(settings);
+  if (use == catalog::ConnectorUse::source && MatchedFiles::is_glob(path, {})) {
+    VARPULIS_TRY(const auto files, codec::files_of_glob(path));
+    if (files.empty())
+      return Error(ErrorCode::not_found, fmt::format("no file matches {}. Hint: check the path", path));
+    for (const std::string& file : files) VARPULIS_CHECK(reach_to_read(file));
+    return fmt::format("can read {}", path);
+  }
   if (use != catalog::ConnectorUse::sink) return reach_to_read(path);
   std::error_code error;
   const bool is_there = std::filesystem::exists(path, error);

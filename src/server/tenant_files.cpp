@@ -36,6 +36,8 @@ Result<std::string> TenantFiles::place_of(std::string_view tenant, std::string_v
   const std::string folder = files_of(tenant);
   VARPULIS_CHECK(make_folder(folder));
   VARPULIS_TRY(std::string place, tenancy::confined_path(folder, path));
+  // The folders of a glob are patterns.
+  if (std::filesystem::path(path).parent_path().string().find_first_of("*?") != std::string::npos) return place;
   VARPULIS_CHECK(make_folder(std::filesystem::path(place).parent_path()));
   return place;
 }
