@@ -48,3 +48,29 @@ test('the status names each issue, and is green again after recovery', async ({
     await expectGreen(page).finally(() => clearInterval(writer));
   });
 });
+
+test('disorder names its source and remedy, and links to the splits', async ({
+  page,
+  server,
+  north,
+  signIn,
+  check,
+}) => {
+  await north.deploy(
+    'orders',
+    `connector Shop = file(path: "shop.jsonl")
+connector Bank = file(path: "bank.jsonl")
+stream Orders = Order .from(Shop)
+stream Payments = Payment .from(Bank)
+stream Paid = Order as o -> Payment .partition_by(id) .within(10m) .emit(id: o.id)`,
+  );
+  const files = join(server.folder, 'state/tenants', north.id, 'files');
+  const line = (minute: number) => `{"id": ${minute}, "timestamp": "2020-01-01T09:${minute}:00Z"}\n`;
+  appendFileSync(join(files, 'bank.jsonl'), '');
+  appendFileSync(join(files, 'shop.jsonl'), line(30) + line(10) + line(31));
+  await signIn(north.key);
+  await expectIssue(page, 'out_of_order', /Shop delivered 1 event 20.*Paid.*watermark\(out_of_order: 30m\)/);
+  await issue(page, 'out_of_order').getByRole('link').click();
+  await expect(page.locator('[data-test=splits]').getByRole('row', { name: /Shop/ })).toContainText(/caught up.*10:31/);
+  await check();
+});

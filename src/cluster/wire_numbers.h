@@ -7,7 +7,8 @@
 namespace varpulis::cluster {
 
 auto members(Wire /*wire*/, A<hosting::Numbers> auto& of) {
-  return std::tie(of.engine, of.read, of.input, of.sinks, of.measured, of.checkpoint_age, of.queue_pressure);
+  return std::tie(of.engine, of.read, of.input, of.sinks, of.measured, of.checkpoint_age, of.queue_pressure,
+                  of.quality);
 }
 auto members(Wire /*wire*/, A<engine::Statistics> auto& of) {
   return std::tie(of.events, of.outputs, of.streams, of.tasks);
@@ -34,8 +35,11 @@ auto members(Wire /*wire*/, A<live::Intake::Statistics> auto& of) {
   return std::tie(of.connectors, of.waiting_bytes, of.behind_ns);
 }
 auto members(Wire /*wire*/, A<live::Intake::Statistics::Connector> auto& of) {
-  return std::tie(of.name, of.messages, of.last_message, of.is_connected, of.since, of.bad_records, of.waiting,
-                  of.lags);
+  return std::tie(of.name, of.messages, of.last_message, of.is_connected, of.since, of.bad_records, of.waiting, of.lags,
+                  of.splits, of.waits_expired, of.overflows);
+}
+auto members(Wire /*wire*/, A<live::SplitStatus> auto& of) {
+  return std::tie(of.name, of.state, of.event_time, of.lag, of.queued, of.blocking_ns, of.is_wait_expired);
 }
 auto members(Wire /*wire*/, A<live::SinkStatistics> auto& of) {
   return std::tie(of.connector, of.sent, of.waiting, of.refused, of.retries, of.waits_ns, of.state, of.kept, of.circuit,

@@ -105,6 +105,7 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .memory_watch = memory_watch_.get(),
                                   .limits = options_.limits,
                                   .stopped = options_.stopped,
+                                  .warned = options_.warned,
                                   .allow = allow,
                                   .journal = shared_journal_.get(),
                                   .disk = disk_room_.get(),

@@ -25,6 +25,8 @@ class Host {
     MemoryLimits memory = {};
     std::function<std::string(const std::string& owner)> tenant_of = nullptr;  // whose memory an owner uses; null: its own
     std::function<void(const std::string& id, const Error& cause)> stopped = nullptr;  // a program has, by itself; on its thread
+    /// For the log of the process; on the thread of the program.
+    std::function<void(const std::string& id, std::string_view warning)> warned = nullptr;
     std::function<Allowance(const std::string& owner, std::uint64_t events)> allow = nullptr;  // as that of Surroundings; outlives the host
     catalog::PermissionsPtr permissions = nullptr;  // of all programs
     std::string release = "none";                   // as that of Surroundings

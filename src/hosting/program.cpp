@@ -105,6 +105,10 @@ Result<void> Program::open() {
   sink_ = std::make_unique<Sink>(*this);
   live::Instance::Options options = instance_options();
   if (past) past->set(*options.intake);
+  const auto report = [this](Severity severity, std::string_view text) {
+    tell(text);
+    if (severity == Severity::warning && surroundings_.warned) surroundings_.warned(who_.id, text);
+  };
   const live::Instance::Surroundings around{.results = *sink_,
                                             .catalog = &surroundings_.catalog,
                                             .clock = &surroundings_.clock,
@@ -114,7 +118,7 @@ Result<void> Program::open() {
                                             .identity = who_.state_id,
                                             .generation = surroundings_.tenure.generation,
                                             .permissions = surroundings_.permissions,
-                                            .tell = [this](Severity, std::string_view text) { tell(text); },
+                                            .tell = report,
                                             .routes = surroundings_.routes,
                                             .is_current = [this] { return is_current(); }};
   VARPULIS_TRY(instance_, live::Instance::open(plan_, around, std::move(options)));
@@ -444,6 +448,7 @@ Numbers Program::numbers() {
   if (intake == nullptr) return numbers;
   numbers.read = intake->counts();
   numbers.input = intake->statistics();
+  numbers.quality = instance_->source_quality();
   return numbers;
 }
 

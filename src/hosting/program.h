@@ -71,6 +71,8 @@ struct Surroundings {
   MemoryWatch* memory_watch = nullptr;  // null: the process has no limit
   Limits limits = {};
   std::function<void(const std::string& id, const Error& cause)> stopped = nullptr;  // a program has, by itself; on its thread
+  /// For the log of the process; on the thread of the program.
+  std::function<void(const std::string& id, std::string_view warning)> warned = nullptr;
   /// Asked before each step of a program with connectors, with the events that they have brought since the last time. Null: nothing is limited.
   std::function<Allowance(std::uint64_t events)> allow = nullptr;
   journal::SharedJournal* journal = nullptr;  // null: nothing is kept, in no folder either

@@ -16,6 +16,7 @@
 #include "live/intake.h"
 #include "live/meter.h"
 #include "live/port.h"
+#include "live/source_quality.h"
 #include "plan/plan.h"
 
 namespace varpulis::hosting {
@@ -109,6 +110,7 @@ struct Numbers {
   std::optional<std::int64_t> checkpoint_age = {};
   double queue_pressure = 0;                    // how full the queue of events that clients hand over is, 0 to 1
   std::shared_ptr<const plan::Plan> plan = {};  // of the version that these numbers are of
+  std::vector<live::SourceQuality> quality = {};
 };
 
 /// The last lines that a program has given out, the oldest first.

@@ -15,7 +15,7 @@ std::uint32_t add_unread_type(data::Epoch& epoch) {
   keys->first_position = epoch.first_position;
   epoch.types.push_back({.batch = std::move(batch),
                          .keys = std::move(keys),
-                         .type = std::make_shared<const std::string>("(backfilled)")});
+                         .type = std::make_shared<const std::string>(Backfill::covered_type)});
   return static_cast<std::uint32_t>(epoch.types.size() - 1);
 }
 

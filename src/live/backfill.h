@@ -15,6 +15,8 @@ class Backfill final : public codec::ForwardingReader {
  public:
   /// InputPlace::front of its state in a checkpoint.
   static constexpr std::string_view place_name = "backfill";
+  /// The type that filter() gives to the events that it removes.
+  static constexpr std::string_view covered_type = "(backfilled)";
 
   struct Files {
     std::function<Result<std::unique_ptr<codec::EventReader>>()> open;  // not called once the history is complete

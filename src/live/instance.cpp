@@ -4,6 +4,7 @@
 #include "live/backfill.h"
 #include "live/input_declarations.h"
 #include "live/instance_exit.h"
+#include "live/source_monitor.h"
 
 namespace varpulis::live {
 
@@ -51,6 +52,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
     };
   }
   if (around.tell) how.engine.late_observer = &made->late_events_;
+  if (how.intake && how.steps.is_live) made->start_monitor();
   if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();
   if (how.intake) { VARPULIS_TRY(made->intake_, made->open_intake(*made->plan_)); }
   how.backfill->forward_to(made->intake_ ? made->intake_.get() : how.reader.get());
@@ -60,6 +62,25 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
       live::Surroundings{.clock = around.clock, .outlets = made->exit_.get(), .checkpoints = around.checkpoints},
       how.steps);
   return made;
+}
+
+void Instance::start_monitor() {
+  monitor_ = std::make_unique<SourceMonitor>(*surroundings_.clock, late_events_);
+  late_events_.watch_deadlines();
+  options_.steps.before_epoch = [this, others = options_.steps.before_epoch](const data::Epoch& epoch) {
+    if (is_monitoring() && !backfill().is_history()) monitor_->observe(epoch, intake_->source_runs(), *plan_, engine());
+    else monitor_->reset();
+    if (others) others(epoch);
+  };
+}
+
+void Instance::update_monitor(bool is_final) {
+  if (!is_monitoring()) return;
+  for (const std::string& warning : monitor_->update(*plan_, engine(), is_final)) tell(warning, Severity::warning);
+}
+
+std::vector<SourceQuality> Instance::source_quality() const {
+  return monitor_ ? monitor_->statistics() : std::vector<SourceQuality>();
 }
 
 Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
@@ -168,6 +189,7 @@ void Instance::tell_news() {
   // The late events of a file are told at its end, so that the notes do not depend on how it is cut into epochs.
   if (!options_.steps.is_live && !intake_) return;
   tell_late_events();
+  update_monitor(false);
   if (!options_.steps.is_live) return;
   if (const std::int64_t now = surroundings_.clock->now(); now - late_renewed_at_ >= ns_per_minute) {
     late_renewed_at_ = now;

@@ -16,8 +16,11 @@
 #include "live/intake.h"
 #include "live/late_events.h"
 #include "live/sink_ports.h"
+#include "live/source_quality.h"
 
 namespace varpulis::live {
+
+class SourceMonitor;
 
 /// How one version of a program is split into tasks; as in engine::EngineOptions.
 struct Partitions {
@@ -157,6 +160,8 @@ class Instance {
   [[nodiscard]] Backfill& backfill() const { return *options_.backfill; }
   [[nodiscard]] const Taking& taking() const { return taking_; }
   [[nodiscard]] std::vector<SinkStatistics> sink_statistics();
+  /// Of the sources that have delivered events.
+  [[nodiscard]] std::vector<SourceQuality> source_quality() const;
   /// What has not reached sinks, a line each.
   [[nodiscard]] std::vector<std::string> losses() const;
   /// What could not be read, or was refused, so far is in the file of dead letters.
@@ -185,6 +190,9 @@ class Instance {
   void tell(std::string_view text, Severity severity = Severity::note) const;
   void tell_news();
   void tell_late_events();
+  void start_monitor();
+  [[nodiscard]] bool is_monitoring() const { return monitor_ && intake_ && has_state() && !is_standby(); }
+  void update_monitor(bool is_final);
 
   std::shared_ptr<const plan::Plan> plan_;
   const Surroundings surroundings_;
@@ -193,7 +201,8 @@ class Instance {
   // Each part stands before those that use it.
   Taking taking_;
   LateEvents late_events_;
-  std::int64_t late_renewed_at_ = 0;  // by the clock
+  std::int64_t late_renewed_at_ = 0;        // by the clock
+  std::unique_ptr<SourceMonitor> monitor_;  // null: the input is not live
   std::optional<AnswerJournal> answers_;
   std::optional<Receipts> receipts_;
   std::unique_ptr<Intake> intake_;

@@ -2,6 +2,7 @@
 #include "base/assert.h"
 #include "live/backfill.h"
 #include "live/instance.h"
+#include "live/source_monitor.h"
 
 namespace varpulis::live {
 
@@ -20,6 +21,7 @@ std::optional<std::int64_t> Instance::change_waits_until() {
 Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions) {
   VARPULIS_ASSERT(!successor_);
   VARPULIS_CHECK(pass_on());
+  update_monitor(true);
   if (!partitions) partitions = options_.partitions;
   Successor next{.plan = std::move(plan), .partitions = std::move(partitions)};
   if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(*next.plan)); }
@@ -59,6 +61,7 @@ Instance::Changes Instance::commit() {
     intake_->use(*next.plan);
   }
   deployment_->replace(std::move(next.engine));
+  if (monitor_) monitor_->reset();
   options_.partitions = std::move(next.partitions);
   if (ports_) ports_->change_to(std::move(*next.ports));
   plan_ = std::move(next.plan);
@@ -86,6 +89,7 @@ Result<Instance::Changes> Instance::reload(std::shared_ptr<const plan::Plan> pla
 Result<void> Instance::restore(std::string_view snapshot) {
   VARPULIS_CHECK(pass_on());
   VARPULIS_CHECK(deployment_->restore(make_engine(plan_, false, options_.partitions), snapshot));
+  if (monitor_) monitor_->reset();
   if (answers_) answers_->forget_all();
   // Without the checkpoint a crash would bring back the state before, and give it the events that come now.
   if (const Result<void> saved = save(); !saved) failure_ = saved.error();

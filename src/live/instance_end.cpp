@@ -6,6 +6,7 @@ namespace varpulis::live {
 Result<void> Instance::deliver(bool is_hurried) {
   deployment_->drain();
   tell_late_events();
+  update_monitor(true);
   VARPULIS_CHECK(pass_on());
   if (!ports_) return {};
   if (exit_->awaits_checkpoint()) {

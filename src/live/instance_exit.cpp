@@ -2,6 +2,7 @@
 
 #include "data/result_marks.h"
 #include "live/sink_target.h"
+#include "live/source_monitor.h"
 
 namespace varpulis::live {
 
@@ -129,8 +130,9 @@ std::optional<std::int64_t> Instance::Exit::looks_at() const {
   const std::optional<std::int64_t> ports = instance_.ports_ ? instance_.ports_->looks_at() : std::nullopt;
   const std::optional<std::int64_t> receipts = instance_.receipts_ ? instance_.receipts_->looks_at() : std::nullopt;
   const std::optional<std::int64_t> input = instance_.intake_ ? instance_.intake_->looks_at() : std::nullopt;
-  const std::int64_t first =
-      std::min({ports.value_or(INT64_MAX), receipts.value_or(INT64_MAX), input.value_or(INT64_MAX)});
+  const std::optional<std::int64_t> monitor = instance_.is_monitoring() ? instance_.monitor_->due_at() : std::nullopt;
+  const std::int64_t first = std::min({ports.value_or(INT64_MAX), receipts.value_or(INT64_MAX),
+                                       input.value_or(INT64_MAX), monitor.value_or(INT64_MAX)});
   return first == INT64_MAX ? std::nullopt : std::optional(first);
 }
 

@@ -138,7 +138,9 @@ class Lives : public ::testing::Test {
                                         .clock = &clock,
                                         .checkpoints = &checkpoints,
                                         .journal = &own,
-                                        .tell = [this](Severity, std::string_view note) { notes.emplace_back(note); }};
+                                        .tell = [this](Severity severity, std::string_view note) {
+                                          (severity == Severity::note ? notes : warnings).emplace_back(note);
+                                        }};
     std::unique_ptr<Instance> opened = Instance::open(compiled(text), around, std::move(options)).value();
     EXPECT_TRUE(opened->resume().value());
     return opened;
@@ -184,7 +186,7 @@ class Lives : public ::testing::Test {
   std::unique_ptr<journal::Journal> journal;
   std::optional<journal::SharedJournal> shared;
   std::unique_ptr<journal::ProgramJournal> entries;
-  std::vector<std::string> notes;
+  std::vector<std::string> notes, warnings;
   std::unique_ptr<Instance> instance;
   std::size_t given = 0;
 };
@@ -389,6 +391,21 @@ TEST_F(Lives, tell_some_late_events_each_minute_and_count_the_others) {
   give({at(1)});
   settle();
   EXPECT_THAT(notes, ElementsAre(::testing::EndsWith("; 2 more were late since the previous report")));
+}
+
+TEST_F(Lives, log_disorder_once_per_minute_and_clear_it_after_a_minute) {
+  start("stream S = A -> B .within(1s) .emit()");
+  give({R"({"event_type": "B", "timestamp": "2020-01-01T01:00:00Z"})"});
+  for (int i = 0; i < 3; ++i) {
+    give({R"({"event_type": "A", "timestamp": "2020-01-01T00:00:00Z"})"});
+    settle();
+    clock.pass(20 * ns_per_s);
+  }
+  EXPECT_THAT(warnings, ElementsAre(::testing::HasSubstr(".watermark(out_of_order: 2h)")));
+  EXPECT_EQ(instance->source_quality().at(0).recent.events, 3U);
+  clock.pass(40 * ns_per_s);
+  EXPECT_EQ(instance->source_quality().at(0).recent.events, 0U);
+  EXPECT_EQ(instance->source_quality().at(0).out_of_order, 3U);
 }
 
 }  // namespace

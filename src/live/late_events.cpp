@@ -25,6 +25,10 @@ void LateEvents::late(std::string_view stream, const data::Rows& rows, std::size
   auto known = streams_.find(stream);
   if (known == streams_.end()) known = streams_.emplace(stream, Stream()).first;
   Stream& own = known->second;
+  if (watermark == EventTime::min()) {
+    ++own.missed_deadlines;
+    return;
+  }
   // Operators find late rows one after the other, so that an earlier row may be found later.
   const auto place = std::ranges::upper_bound(own.waiting, position, {}, &Event::position);
   const bool is_full = own.told + own.waiting.size() >= told_max;
@@ -52,6 +56,12 @@ std::vector<std::string> LateEvents::take_notes(const Origin& origin) {
   notes.reserve(all.size());
   for (Event& event : all) notes.push_back(std::move(event.text));
   return notes;
+}
+
+std::uint64_t LateEvents::take_missed_deadlines(std::string_view stream) {
+  const MutexLock lock(mutex_);
+  const auto known = streams_.find(stream);
+  return known == streams_.end() ? 0 : std::exchange(known->second.missed_deadlines, 0);
 }
 
 void LateEvents::renew() {

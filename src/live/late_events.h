@@ -16,6 +16,11 @@ class LateEvents final : public catalog::LateObserver {
   static constexpr std::size_t told_max = 3;
 
   void late(std::string_view stream, const data::Rows& rows, std::size_t i, EventTime watermark) override;
+  [[nodiscard]] bool watches_deadlines() const override { return watches_deadlines_; }
+  /// Call before the engine runs.
+  void watch_deadlines() { watches_deadlines_ = true; }
+  /// The calls of missed_deadline() for a stream since the last call.
+  [[nodiscard]] std::uint64_t take_missed_deadlines(std::string_view stream);
 
   /// Says where the event at a position of the input came from; empty: that is not known.
   using Origin = std::function<std::string(std::uint64_t position)>;
@@ -31,9 +36,11 @@ class LateEvents final : public catalog::LateObserver {
   struct Stream {
     std::vector<Event> waiting;  // by position
     std::size_t told = 0;
+    std::uint64_t missed_deadlines = 0;
     std::uint64_t untold = 0, untold_before = 0;  // since the last renew(), and before it
   };
 
+  bool watches_deadlines_ = false;
   Mutex mutex_;
   std::map<std::string, Stream, std::less<>> streams_ VARPULIS_GUARDED_BY(mutex_);
 };

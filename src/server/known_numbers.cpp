@@ -92,6 +92,7 @@ std::shared_ptr<KnownNumbers::Entry> KnownNumbers::Shared::entry(const std::stri
 void KnownNumbers::observe(Entry& entry, const hosting::Numbers& numbers, std::int64_t now, std::int64_t date) {
   entry.silence.observe(numbers, date);
   entry.losses.observe(numbers, date);
+  entry.order.observe(numbers, date);
   const std::vector<Progress> before = std::exchange(entry.sinks, {});
   for (const live::SinkStatistics& sink : numbers.sinks) {
     Progress progress{.settled = sink.sent + sink.refused, .is_waiting = sink.waiting > 0, .since = now};
@@ -117,6 +118,7 @@ KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {
   known.has_request_failed = entry.has_request_failed;
   entry.silence.add_issues(known.input_issues, entry.date);
   entry.losses.add_issues(known.input_issues, entry.date);
+  if (entry.numbers) entry.order.add_issues(known.input_issues, *entry.numbers, entry.date);
   return known;
 }
 

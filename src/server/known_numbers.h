@@ -12,6 +12,7 @@
 #include "base/mutex.h"
 #include "hosting/worker.h"
 #include "server/health/loss_watch.h"
+#include "server/health/order_watch.h"
 #include "server/health/silence_watch.h"
 #include "server/overview.h"
 #include "tenancy/records.h"
@@ -69,6 +70,7 @@ class KnownNumbers {
     std::optional<std::uint64_t> sampled_activity;  // the sum of the status counters at the last sample
     SilenceWatch silence;
     LossWatch losses;
+    OrderWatch order;
   };
   /// Programs may answer after all else has gone.
   struct Shared {

@@ -20,6 +20,7 @@ void add_numbers(telemetry::ProgramNumbers& to, const hosting::Numbers& numbers)
   // Events that clients hand over come by no connector: the pressure tells how many wait.
   std::erase_if(to.live.input.connectors, [](const auto& each) { return each.name.empty(); });
   to.live.sinks = numbers.sinks;
+  to.live.quality = numbers.quality;
   to.live.checkpoint_age = numbers.checkpoint_age;
   to.measured = numbers.measured;
   to.queue_pressure = numbers.queue_pressure;

@@ -4,6 +4,7 @@
 
 #include "base/digits.h"
 #include "report/number_text.h"
+#include "server/health/order_watch.h"
 #include "server/health/silence_watch.h"
 
 namespace varpulis::server {
@@ -58,6 +59,12 @@ std::optional<Judgement> judge_sources(const ProgramFacts& facts, std::int64_t d
         fmt::format("Lagging: source `{}` has been disconnected for {}", source.name, lasting(date - source.since)),
         fmt::format("source `{}` is not connected", source.name));
   }
+  for (const auto& source : input.connectors) {
+    const std::optional<HealthIssue> issue = split_issue(source);
+    if (!issue || issue->is_wait_expired) continue;
+    return late(issue->cause.code, source.name, "Lagging: " + issue->cause.message,
+                fmt::format("source `{}` blocks the other input", source.name));
+  }
   if (input.behind_ns < behind_max) return std::nullopt;
   return late("backlog", {},
               fmt::format("Lagging by {}: {} of unread input", lasting(input.behind_ns),
@@ -87,7 +94,8 @@ Judgement judge_progress(const ProgramFacts& facts, std::int64_t date) {
   using State = hosting::Status::State;
   if (facts.state == State::paused)
     return {Health::paused, fmt::format("Paused: run `varpulis resume {}` to resume", facts.name)};
-  if (facts.state == State::stopped && facts.failure.empty()) return {.health = Health::stopped, .status = "Stopped", .cause = {}};
+  if (facts.state == State::stopped && facts.failure.empty())
+    return {.health = Health::stopped, .status = "Stopped", .cause = {}};
   if (facts.state == State::stopped)
     return {Health::failed, "Stopped with an error: " + facts.failure.message, facts.failure};
   if (hosting::Cause brief = facts.waits_for; !brief.empty()) {
@@ -115,6 +123,18 @@ Judgement judge_progress(const ProgramFacts& facts, std::int64_t date) {
   return judge_input(facts.numbers->input, date);
 }
 
+/// An issue with the details of a split replaces the general one about its source.
+void add_input_issues(const ProgramFacts& facts, std::vector<HealthIssue>& issues) {
+  for (const HealthIssue& issue : facts.input_issues) {
+    const auto general = std::ranges::find_if(issues, [&](const HealthIssue& each) {
+      return (issue.blocking_ns > 0 || issue.is_wait_expired) && each.cause.code == issue.cause.code &&
+             each.cause.connector == issue.cause.connector;
+    });
+    if (general == issues.end()) issues.push_back(issue);
+    else *general = issue;
+  }
+}
+
 void add_running_issues(const ProgramFacts& facts, std::vector<HealthIssue>& issues) {
   if (!facts.stall.empty() && (issues.empty() || issues.front().cause.code != facts.stall.code))
     issues.push_back({facts.stall.code == "disk_full" ? HealthLevel::critical : HealthLevel::warning, facts.stall});
@@ -126,8 +146,7 @@ void add_running_issues(const ProgramFacts& facts, std::vector<HealthIssue>& iss
   // Stale metrics would make every source look silent.
   if (facts.numbers == nullptr || facts.has_request_failed)
     issues.push_back({HealthLevel::unknown, {"metrics_unavailable", "the pipeline has not reported its metrics"}});
-  else if (facts.unanswered < told_after)
-    issues.insert(issues.end(), facts.input_issues.begin(), facts.input_issues.end());
+  else if (facts.unanswered < told_after) add_input_issues(facts, issues);
 }
 
 /// These wait for a person, whether or not the pipeline runs.

@@ -33,7 +33,7 @@ struct ProgramFacts {
   hosting::Cause degradation = {};                 // likewise
   hosting::Cause stall = {};                       // likewise
   bool has_request_failed = false;                 // the last one for numbers
-  std::span<const HealthIssue> input_issues = {};  // from SilenceWatch and LossWatch
+  std::span<const HealthIssue> input_issues = {};  // from SilenceWatch, LossWatch and OrderWatch
   UnhandledAlerts alerts = {};
   std::optional<std::uint64_t> dead_letters = 0;  // none: unknown
   std::string low_disk_worker = {};

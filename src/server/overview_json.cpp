@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "live/source_report.h"
+
 namespace varpulis::server {
 namespace {
 
@@ -92,14 +94,15 @@ std::string alerts_json(const std::deque<std::string>& alerts, const std::deque<
   return latest_first(told, shown);
 }
 
-JsonList sources_json(const live::Intake::Statistics& input) {
+JsonList sources_json(const hosting::Numbers& numbers) {
   JsonList list;
-  for (const auto& source : input.connectors) {
+  for (const auto& source : numbers.input.connectors) {
     JsonObject text;
     text.set("connector", source.name).set("state", !source.is_connected ? "open" : *source.is_connected ? "connected" : "waiting");
     if (source.is_connected) text.set("since", date_text(source.since));
     text.set("messages", source.messages).set("waiting", source.waiting);
     if (source.last_message > 0) text.set("last_message", date_text(source.last_message));
+    live::add_order_members(text, source, numbers.quality);
     list.add(text);
   }
   return list;

@@ -27,7 +27,7 @@ struct Shown {
 /// The shape `Alert`: with the fields of the result that it tells of, where there is no doubt which one that is.
 [[nodiscard]] std::string alerts_json(const std::deque<std::string>& alerts, const std::deque<std::string>& results, const Shown& shown);
 
-[[nodiscard]] JsonList sources_json(const live::Intake::Statistics& input);
+[[nodiscard]] JsonList sources_json(const hosting::Numbers& numbers);
 [[nodiscard]] JsonList sinks_json(const std::vector<live::SinkStatistics>& sinks);
 
 }  // namespace varpulis::server

@@ -295,9 +295,12 @@ const std::vector<NamedShape>& named_shapes() {
        "The level of the worst issue. Without issues it is `ok`, or `inactive` if nothing is supposed to run."},
       {"HealthIssue",
        "{level: HealthLevel, message: text, cause: Cause, tenant_id: text, pipeline_id?: text, pipeline?: text, "
-       "stream?: text, counter?: text, event_type?: text, count?: int, total?: int, since?: time}",
+       "stream?: text, counter?: text, event_type?: text, count?: int, total?: int, since?: time, "
+       "streams?: [text], delay_ms?: int, watermark?: text, event_types?: [text], split?: text, blocking_seconds?: "
+       "int, wait_expired?: bool}",
        "One reason why a pipeline or tenant is not healthy. Lists contain the 50 worst issues; `issue_count` counts "
-       "all."},
+       "all. For `out_of_order`, `watermark` is a duration that covers the longest delay, `delay_ms`. `streams` and "
+       "`event_types` have at most six names."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, level: HealthLevel, issues: [HealthIssue], issue_count: int, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "
@@ -314,9 +317,19 @@ const std::vector<NamedShape>& named_shapes() {
        "state_bytes: int, state_most_rows?: int}]}",
        "The row counts and state size of a stream. `counters` and `taps` map names to numbers."},
       {"SourceState",
-       R"({connector: text, state: "open" | "connected" | "waiting", since?: time, messages: int, waiting: int, last_message?: time})",
+       R"({connector: text, state: "open" | "connected" | "waiting", since?: time, messages: int, waiting: int, last_message?: time, )"
+       "splits?: [SplitState], split_count?: int, waits_expired?: int, overflows?: int, out_of_order?: int, unread?: "
+       "int}",
        "The status of a source. `waiting` means that the endpoint is not responding; `open` means that the connector "
-       "has no connection to monitor."},
+       "has no connection to monitor. `splits` lists at most 100 of `split_count`. `out_of_order` counts the events "
+       "that missed a deadline, and `unread` the events of a source that no stream reads. Optional counts are omitted "
+       "if they are 0."},
+      {"SplitState",
+       R"({name: text, state: "caught_up" | "behind" | "unreachable" | "closed", queued: int, event_time?: time, )"
+       "lag?: int, blocking_seconds?: int, wait_expired?: bool}",
+       "A partition, shard, table or file; without a name, the whole source. `event_time` is that of its last "
+       "processed event. `lag` counts its unread messages on the server, and `queued` its events that wait in the "
+       "merge. `blocking_seconds` is how long other splits have waited for it."},
       {"SinkState",
        R"({connector: text, state: "open" | "waiting", trouble?: text, rows_sent: int, rows_waiting: int, rows_refused: int, retries: int})",
        "The status of a sink. `waiting` means that the endpoint is not currently accepting rows."},

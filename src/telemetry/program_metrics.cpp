@@ -1,4 +1,5 @@
 // Metrics that each program has.
+#include "live/source_report.h"
 #include "telemetry/metric.h"
 #include "telemetry/task_skew.h"
 
@@ -38,6 +39,17 @@ std::map<std::string, live::SinkStatistics> sinks_by_connector(const ProgramNumb
     sum.circuit = std::max(sum.circuit, each.circuit);
   }
   return sinks;
+}
+
+std::string_view source_label(const live::SourceQuality& source) {
+  return source.connector.empty() ? std::string_view("_api") : source.connector;
+}
+
+template <typename Use>
+void for_each_split(const ProgramNumbers& run, Use use) {
+  for (const auto& source : run.live.input.connectors) {
+    for (const live::SplitStatus* split : live::reported_splits(source.splits)) use(source.name, *split);
+  }
 }
 
 void add_rows_in(const ProgramNumbers& run, Samples& samples) {
@@ -224,6 +236,60 @@ const Metric program_table[] = {
      "Source lag: time since the next unread message was received.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (!run.live.input.connectors.empty()) samples.add_seconds({}, run.live.input.behind_ns);
+     },
+     Together::greatest},
+    {Group::sources, "varpulis_source_out_of_order_events_total", MetricKind::counter, "connector",
+     "Events that arrived after a deadline that they could have affected. The connector label of the API is _api.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& source : run.live.quality)
+         samples.add({{"connector", source_label(source)}}, source.out_of_order);
+     }},
+    {Group::sources, "varpulis_source_out_of_order_delay_seconds", MetricKind::gauge, "connector",
+     "Longest delay while events miss deadlines; 0 after a minute without any. Set .watermark(out_of_order:) above it.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& source : run.live.quality)
+         samples.add_real({{"connector", source_label(source)}}, static_cast<double>(source.recent.delay_ns) / 1e9);
+     },
+     Together::greatest},
+    {Group::sources, "varpulis_source_unread_events", MetricKind::gauge, "connector",
+     "Events of a source that has delivered only types that no stream reads; otherwise 0. Check the type names and "
+     "type_field.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& source : run.live.quality) samples.add({{"connector", source_label(source)}}, source.unread);
+     }},
+    {Group::sources, "varpulis_merge_waits_expired_total", MetricKind::counter, "connector",
+     "Times that the merge by event time stopped waiting for the source after its max_wait.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& source : run.live.input.connectors)
+         samples.add({{"connector", source.name}}, source.waits_expired);
+     }},
+    {Group::sources, "varpulis_merge_overflows_total", MetricKind::counter, "connector",
+     "Times that events left the merge early because their source cannot be paused.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& source : run.live.input.connectors) samples.add({{"connector", source.name}}, source.overflows);
+     }},
+    {Group::sources, "varpulis_split_event_time_seconds", MetricKind::gauge, "connector, partition",
+     "Event time of the last processed event of a split, as Unix time. At most 100 splits per connector are exported.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for_each_split(run, [&](std::string_view connector, const live::SplitStatus& split) {
+         if (split.event_time)
+           samples.add_seconds({{"connector", connector}, {"partition", split.name}}, *split.event_time);
+       });
+     },
+     Together::least},
+    {Group::sources, "varpulis_split_queued_events", MetricKind::gauge, "connector, partition",
+     "Events of a split that wait in the merge.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for_each_split(run, [&](std::string_view connector, const live::SplitStatus& split) {
+         samples.add({{"connector", connector}, {"partition", split.name}}, split.queued);
+       });
+     }},
+    {Group::sources, "varpulis_split_blocking_seconds", MetricKind::gauge, "connector, partition",
+     "How long the merge has been waiting for a split; 0 if it is not.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for_each_split(run, [&](std::string_view connector, const live::SplitStatus& split) {
+         samples.add_seconds({{"connector", connector}, {"partition", split.name}}, split.blocking_ns);
+       });
      },
      Together::greatest},
 

@@ -12,6 +12,7 @@
 #include "live/intake.h"
 #include "live/meter.h"
 #include "live/sink_ports.h"
+#include "live/source_quality.h"
 #include "telemetry/issue_labels.h"
 
 namespace varpulis::telemetry {
@@ -23,6 +24,7 @@ struct LiveStatistics {
   std::optional<journal::Journal::Statistics> journal;  // none: there is no journal
   std::optional<std::int64_t> sync_age;                 // ns since it was last synced; none: it was not yet
   std::optional<std::int64_t> checkpoint_age;           // ns, of the newest one; none: there is none
+  std::vector<live::SourceQuality> quality = {};
 };
 
 /// A program as it was between two steps.

@@ -144,6 +144,10 @@ Result<void> WorkerRun::open_host(bool is_local) {
   options.allow = [this](const std::string& tenant, std::uint64_t events) {
     return allowances_.allow(std::string(tenancy::family_of(tenant)), events, program_clock_.now());
   };
+  options.warned = [this](const std::string& id, std::string_view warning) {
+    telemetry_->log().write(telemetry::LogLevel::warn, "programs", fmt::format("pipeline {}: {}", id, warning),
+                            {{"pipeline_id", id}});
+  };
   options.stopped = [this](const std::string& id, const Error& cause) {
     telemetry_->log().write(telemetry::LogLevel::warn, "programs",
                             fmt::format("pipeline {} stopped on this worker: {}", id, cause.message()),

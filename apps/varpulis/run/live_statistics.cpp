@@ -6,6 +6,7 @@
 #include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "data/text.h"
+#include "live/source_report.h"
 #include "report/number_text.h"
 
 namespace varpulis::app {
@@ -69,6 +70,73 @@ std::string lags_text(const live::Intake::Statistics::Connector& connector) {
   return text + "\n";
 }
 
+std::string split_state_text(const live::SplitStatus& split) {
+  std::string text(live::split_state_name(split.state));
+  std::ranges::replace(text, '_', ' ');
+  if (split.is_wait_expired) return text + ", max_wait expired";
+  if (split.blocking_ns < ns_per_s) return text;
+  return text + ", blocking for " + data::format_duration(static_cast<std::uint64_t>(split.blocking_ns));
+}
+
+/// Empty for a single split, which the table of sources describes.
+std::string splits_table(const live::Intake::Statistics& input) {
+  static constexpr std::size_t shown_max = 16;  // per connector
+  TableColumn from{.heading = "from", .cells = {}}, name{.heading = "split", .cells = {}, .is_optional = true},
+      time{.heading = "event time", .cells = {}, .is_optional = true},
+      lag{.heading = "lag", .cells = {}, .is_number = true, .is_optional = true},
+      queued{.heading = "queued", .cells = {}, .is_number = true}, state{.heading = "state", .cells = {}};
+  std::size_t total = 0;
+  for (const auto& connector : input.connectors) {
+    total += connector.splits.size();
+    for (const live::SplitStatus* split : live::reported_splits(connector.splits, shown_max)) {
+      from.cells.push_back(connector.name);
+      name.cells.push_back(split->name);
+      time.cells.push_back(split->event_time ? format_time(EventTime{*split->event_time}) : "");
+      lag.cells.push_back(split->lag ? grouped(*split->lag) : "");
+      queued.cells.push_back(grouped(split->queued));
+      state.cells.push_back(split_state_text(*split));
+    }
+  }
+  if (total < 2) return {};
+  const std::size_t omitted = total - from.cells.size();
+  return "\n" +
+         text_table(
+             {std::move(from), std::move(name), std::move(time), std::move(lag), std::move(queued), std::move(state)},
+             2) +
+         (omitted == 0 ? "" : fmt::format("  and {} more\n", grouped(omitted)));
+}
+
+std::string order_counts_text(const LiveStatistics& statistics) {
+  std::string text;
+  const auto add = [&](std::string_view connector, std::string_view what, std::uint64_t count) {
+    if (count > 0) text += fmt::format("  {}: {}: {}\n", connector, what, grouped(count));
+  };
+  for (const auto& connector : statistics.input.connectors) {
+    add(connector.name, "waits ended by max_wait", connector.waits_expired);
+    add(connector.name, "merge buffer overflows", connector.overflows);
+  }
+  for (const live::SourceQuality& source : statistics.quality) {
+    add(source.connector, "events that missed a deadline", source.out_of_order);
+    add(source.connector, "events that no stream reads", source.unread);
+  }
+  return text.empty() ? text : "\n" + text;
+}
+
+JsonObject live_source_json(const live::Intake::Statistics::Connector& connector,
+                            std::span<const live::SourceQuality> quality) {
+  JsonObject json;
+  json.set("connector", connector.name);
+  json.set("state", !connector.is_connected ? "open" : *connector.is_connected ? "connected" : "waiting");
+  json.set("messages", connector.messages);
+  if (connector.is_connected) json.set("since", time_text(connector.since));
+  if (connector.last_message > 0) json.set("last_message", time_text(connector.last_message));
+  JsonObject lags;
+  for (const auto& [part, lag] : connector.lags) lags.set(part, lag);
+  if (!connector.lags.empty()) json.set("lag", lags);
+  live::add_order_members(json, connector, quality);
+  return json;
+}
+
 std::string sinks_table(const std::vector<live::SinkStatistics>& sinks) {
   TableColumn to{.heading = "to", .cells = {}}, sent{.heading = "rows sent", .cells = {}, .is_number = true},
       waiting{.heading = "waiting", .cells = {}, .is_number = true},
@@ -105,6 +173,7 @@ std::optional<std::int64_t> newest_age(const std::string& folder) {
 std::string live_statistics_text(const LiveStatistics& statistics) {
   std::string text = statistics.input.connectors.empty() ? std::string() : sources_table(statistics.input);
   for (const auto& connector : statistics.input.connectors) text += lags_text(connector);
+  text += splits_table(statistics.input) + order_counts_text(statistics);
   if (!statistics.sinks.empty()) text += (text.empty() ? "" : "\n") + sinks_table(statistics.sinks);
   std::vector<std::string> rest;
   if (!statistics.input.connectors.empty()) {
@@ -136,36 +205,14 @@ std::string live_statistics_json(const LiveStatistics& statistics) {
   }
   if (statistics.checkpoint_age)
     out += fmt::format(R"(, "checkpoint_age_seconds": {:.3f})", seconds(*statistics.checkpoint_age));
-  out += R"(, "sources": [)";
+  JsonList sources;
+  for (const auto& connector : statistics.input.connectors)
+    sources.add(live_source_json(connector, statistics.quality));
+  out += fmt::format(R"(, "sources": {}, "sinks": [)", sources.text());
   std::string_view separator;
-  const auto name = [&](std::string_view connector) {
-    out += fmt::format(R"({}{{"connector": )", std::exchange(separator, ", "));
-    data::append_json_text(out, connector);
-  };
-  for (const auto& connector : statistics.input.connectors) {
-    name(connector.name);
-    out += fmt::format(R"(, "state": "{}", "messages": {})",
-                       !connector.is_connected   ? "open"
-                       : *connector.is_connected ? "connected"
-                                                 : "waiting",
-                       connector.messages);
-    if (connector.is_connected) out += fmt::format(R"(, "since": "{}")", time_text(connector.since));
-    if (connector.last_message > 0) out += fmt::format(R"(, "last_message": "{}")", time_text(connector.last_message));
-    if (!connector.lags.empty()) {
-      out += R"(, "lag": {)";
-      for (std::string_view comma; const auto& [part, lag] : connector.lags) {
-        out += std::exchange(comma, ", ");
-        data::append_json_text(out, part);
-        out += fmt::format(": {}", lag);
-      }
-      out += '}';
-    }
-    out += '}';
-  }
-  out += R"(], "sinks": [)";
-  separator = {};
   for (const live::SinkStatistics& sink : statistics.sinks) {
-    name(sink.connector);
+    out += fmt::format(R"({}{{"connector": )", std::exchange(separator, ", "));
+    data::append_json_text(out, sink.connector);
     out += fmt::format(R"(, "state": "{}", "rows_sent": {}, "rows_waiting": {}, "rows_refused": {}, "retries": {}}})",
                        sink.waits_ns > 0 ? "waiting" : "open", sink.sent, sink.waiting, sink.refused, sink.retries);
   }

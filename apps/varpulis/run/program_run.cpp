@@ -237,6 +237,7 @@ LiveStatistics ProgramRun::live_statistics() {
   LiveStatistics statistics;
   if (has_sources_) statistics.input = instance_->intake()->statistics();
   statistics.sinks = instance_->sink_statistics();
+  statistics.quality = instance_->source_quality();
   if (!state_) return statistics;
   if (state_->journal() != nullptr) {
     statistics.journal = state_->journal()->statistics();

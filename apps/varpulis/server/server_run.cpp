@@ -260,6 +260,10 @@ Result<void> ServerRun::open() {
 Result<void> ServerRun::open_host(const std::string& folder, catalog::PermissionsPtr permissions) {
   hosting::Host::Options options = host_options_of(invocation_, folder, std::move(permissions));
   options.routes = &routes_.emplace(route_options_of(options.permissions));
+  options.warned = [this](const std::string& id, std::string_view warning) {
+    telemetry_->log().write(telemetry::LogLevel::warn, "programs", fmt::format("pipeline {}: {}", id, warning),
+                            {{"pipeline_id", id}});
+  };
   options.stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); };
   options.allow = [this](const std::string& tenant, std::uint64_t events) {
     hosting::Allowance allowance = quotas_->allow(tenant, events);

@@ -8,7 +8,12 @@ import { byCause, type Cause } from './causes';
 
 const props = defineProps<{ programs: Shape<'ProgramOverview'>[]; alone?: boolean }>();
 const groups = computed(() => byCause(props.programs));
-const tabs: Partial<Record<Cause, string>> = { sink: '/connectors', source: '/connectors', letters: '/letters' };
+const tabs: Partial<Record<Cause, string>> = {
+  sink: '/connectors',
+  source: '/connectors',
+  split: '/connectors',
+  letters: '/letters',
+};
 const toneOf = (cause: Cause) => (cause === 'failed' || cause === 'memory' ? 'error' : 'warning');
 </script>
 

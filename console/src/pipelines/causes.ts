@@ -2,7 +2,7 @@
 import type { Shape } from '@/api/types';
 
 type Program = Shape<'ProgramOverview'>;
-export type Cause = 'memory' | 'failed' | 'cluster' | 'sink' | 'source' | 'busy' | 'behind' | 'letters';
+export type Cause = 'memory' | 'failed' | 'cluster' | 'sink' | 'source' | 'split' | 'busy' | 'behind' | 'letters';
 
 const byCode: Partial<Record<Shape<'Cause'>['code'], Cause>> = {
   pipeline_memory_limit: 'memory',
@@ -12,6 +12,7 @@ const byCode: Partial<Record<Shape<'Cause'>['code'], Cause>> = {
   sink_slow: 'sink',
   sink_unreachable: 'sink',
   source_unreachable: 'source',
+  source_stalled: 'split',
   busy: 'busy',
   backlog: 'behind',
 };

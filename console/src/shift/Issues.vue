@@ -5,8 +5,8 @@ import Badge from '@/frame/components/Badge.vue';
 import Panel from '@/frame/components/Panel.vue';
 import Words from '@/frame/components/Words.vue';
 import { levelTones } from '@/frame/health';
-import { hasText, t } from '@/frame/texts';
-import { issueText } from './sentences';
+import { t } from '@/frame/texts';
+import { issueText, remedyText } from './sentences';
 
 type Issue = Shape<'HealthIssue'>;
 defineProps<{ issues: Issue[]; omitted: number }>();
@@ -34,8 +34,8 @@ const keyOf = ({ pipeline_id, cause, stream, counter, event_type, message }: Iss
         <strong v-if="issue.pipeline">{{ `${issue.pipeline}: ` }}</strong>
         <router-link v-if="targetOf(issue)" :to="targetOf(issue)!"><Words v-bind="issueText(issue)" /></router-link>
         <Words v-else v-bind="issueText(issue)" />
-        <p v-if="hasText(`shift.remedies.${issue.cause.code}`)" class="muted">
-          <Words :text="t(`shift.remedies.${issue.cause.code}`)" />
+        <p v-if="remedyText(issue)" class="muted">
+          <Words :text="remedyText(issue)" />
         </p>
       </li>
       <li v-if="omitted > 0">{{ t('shift.issues.more', { count: omitted }) }}</li>

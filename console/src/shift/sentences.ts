@@ -1,32 +1,52 @@
 // How pipelines are, in words. The server's sentences are English; other languages get theirs from its fields.
 import type { Overview, Shape } from '@/api/types';
+import { formatDuration } from '@/frame/numbers';
 import { preferences } from '@/frame/preferences';
 import { hasText, t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
 
 const namedMax = 3;
 
+const quoted = (names?: string[] | null) => (names ?? []).map((name) => `\`${name}\``).join(', ');
+
 function some(names: string[]): string {
-  const named = names
-    .slice(0, namedMax)
-    .map((name) => `\`${name}\``)
-    .join(', ');
+  const named = quoted(names.slice(0, namedMax));
   return names.length > namedMax ? t('shift.summary.andMore', { named, count: names.length - namedMax }) : named;
 }
 
 /** Falls back to the server's message for causes that have no translation. */
 export function issueText(issue: Shape<'HealthIssue'>): { text: string; lang?: string } {
-  const { cause, count, total, stream, counter, event_type, since } = issue;
+  const { cause, count, total, stream, counter, event_type, since, split } = issue;
   const key = `shift.causes.${cause.code}`;
   if (!hasText(key)) return { text: issue.message, lang: 'en' };
   const { connector } = cause;
-  const source = t(`shift.sources.${event_type ? 'type' : connector ? 'connector' : 'http'}`, {
+  const source = t(`shift.sources.${split ? 'split' : event_type ? 'type' : connector ? 'connector' : 'http'}`, {
     connector,
     event_type,
+    split,
   });
   const reason = hasText(`shift.drops.${counter}`) ? t(`shift.drops.${counter}`) : counter;
-  const text = t(key, { count, total, stream, connector, source, reason, since: since && formatTime(since) });
+  const text = t(key, {
+    count,
+    total,
+    stream,
+    connector,
+    source,
+    reason,
+    since: since && formatTime(since),
+    delay: formatDuration(issue.delay_ms ?? 0),
+    streams: quoted(issue.streams),
+    types: quoted(issue.event_types),
+  });
   return { text: cause.worker_id ? `${text} (\`${cause.worker_id}\`)` : text };
+}
+
+/** Empty if the cause has none. */
+export function remedyText({ cause, watermark, blocking_seconds, wait_expired }: Shape<'HealthIssue'>): string {
+  if (wait_expired) return t('shift.waits.expired');
+  if (blocking_seconds) return t('shift.waits.blocking', { duration: formatDuration(blocking_seconds * 1000) });
+  const key = `shift.remedies.${cause.code}`;
+  return hasText(key) ? t(key, { watermark }) : '';
 }
 
 function kindOf({ health, issue_count }: Shape<'ProgramOverview'>): string {

@@ -37,7 +37,7 @@ void JoinOperator::choose_way(std::span<const JoinArrival> arrivals, std::span<c
 }
 
 void JoinOperator::go_in_order(std::int64_t horizon) {
-  buffer_.expire(horizon, [this](JoinBuffer::Entry& entry) { drop(entry); });
+  buffer_.expire(horizon, [this](JoinBuffer::Entry& entry) { drop_expired(entry); });
   latest_.reserve_keys(keys_.id_end());
   std::vector<LatestRows::Held> held;
   buffer_.for_each([&](std::uint32_t id) {
@@ -55,6 +55,10 @@ void JoinOperator::go_in_order(std::int64_t horizon) {
 void JoinOperator::leave_order() {
   buffer_.reserve_keys(keys_.id_end());
   for (const LatestRows::Held& each : latest_.all()) buffer_.add(each.key, each.source, each.time, each.row, 0);
+  if (is_monitored_) {
+    for (const LatestRows::Held& each : latest_.expired())
+      note_expired(short_hash_of(each.key), each.source, each.time);
+  }
   latest_.clear();
   is_in_order_ = false;
 }

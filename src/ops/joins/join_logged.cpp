@@ -77,6 +77,7 @@ void JoinOperator::leave_log() {
 // ---- An epoch ----
 
 void JoinOperator::take_logged(catalog::OperatorContext& context, catalog::Emitter& out) {
+  begin_monitoring(context);
   const std::uint64_t first = log_.end();
   for (std::size_t s = 0; s < logged_sources_.size(); ++s) {
     if (const data::Rows* const rows = logged_sources_[s].rows) rows_[s].begin(rows->batch, rows->selection);
@@ -109,8 +110,10 @@ void JoinOperator::log_rows(data::Keys& results) {
     const LoggedSource& source = logged_sources_[s];
     const std::uint32_t i = next[s]++;
     const std::int64_t time = source.rows->keys->time[i];
-    log_.expire(earlier_by(time, plan_->options.window),
-                [this](const PairLog::Row& row) { rows_[row.source].erase(row.fields); });
+    log_.expire(earlier_by(time, plan_->options.window), [this](const PairLog::Row& row) {
+      if (is_monitored_) note_expired(row.hash, row.source, row.time);
+      rows_[row.source].erase(row.fields);
+    });
     const PairLog::Row& row = log_.add({.time = time,
                                         .key = source.keys->value(i),
                                         .hash = PairLog::short_hash(source.hashes[i]),

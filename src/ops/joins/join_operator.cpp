@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/late_observer.h"
 #include "data/state_size.h"
 #include "data/text.h"
 #include "ops/joins/join_sharding.h"
@@ -49,6 +50,7 @@ void JoinOperator::process(const Rows& rows, OperatorContext& context, catalog::
 }
 
 void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
+  begin_monitoring(context);
   std::span<JoinArrival> all;
   if (!rows.empty()) {
     if (is_logged_) leave_log();
@@ -90,6 +92,8 @@ void JoinOperator::take(JoinArrival& arrival, const Rows& rows, OperatorContext&
     forget_oldest(arrival, rows, context);
   if (!options.all_pairs && !options.bounds && !options.at_expiry) drop_dominated(entry);
   match(arrival, entry);
+  if (is_monitored_ && expired_keys_.any_since(arrival.time) && misses_partner(arrival))
+    context.evaluation.late_observer->missed_deadline(context.evaluation.stream, rows, arrival.index);
   if (!options.at_expiry || !plan_->preserves(arrival.source) || buffer_.entry(entry).matched) return;
   if (later_by(arrival.time, options.window) < time_) come_out_alone(entry, {.index = arrival.index});
   else await_expiry(entry);
@@ -138,7 +142,7 @@ std::int64_t JoinOperator::expiry_time(std::int64_t arrival) {
 
 /// Drops the rows whose window has passed at `time`.
 void JoinOperator::expire(std::int64_t time) {
-  buffer_.expire(earlier_by(time, plan_->options.window), [this](JoinBuffer::Entry& entry) { drop(entry); });
+  buffer_.expire(earlier_by(time, plan_->options.window), [this](JoinBuffer::Entry& entry) { drop_expired(entry); });
 }
 
 void JoinOperator::expire_by_foreign_row(std::int64_t time) {
@@ -152,6 +156,11 @@ void JoinOperator::drop(JoinBuffer::Entry& entry) {
   if (entry.row != none) rows_[entry.source].erase(entry.row);
   entry.row = none;
   if (buffer_.rows_of_key(entry.key) == 1) idle_keys_.push_back(entry.key);
+}
+
+void JoinOperator::drop_expired(JoinBuffer::Entry& entry) {
+  if (is_monitored_ && entry.row != none) note_expired(short_hash_of(entry.key), entry.source, entry.time);
+  drop(entry);
 }
 
 void JoinOperator::remove(std::uint32_t id) {
@@ -208,6 +217,7 @@ void JoinOperator::drop_dominated(std::uint32_t newest) {
 
 void JoinOperator::forget_idle_keys() {
   std::erase_if(idle_keys_, [this](std::uint32_t key) { return is_in_order_ ? latest_.has_rows(key) : buffer_.rows_of_key(key) > 0; });
+  if (is_in_order_) latest_.forget(idle_keys_);
   keys_.erase(idle_keys_);
   idle_keys_.clear();
 }
@@ -314,6 +324,9 @@ void JoinOperator::come_out_alone(std::uint32_t entry, const Cause& cause) {
   std::ranges::fill(partners_, none);
   partners_[buffer_.entry(entry).source] = entry;
   if (cause.index == Cause::no_row) expired_positions_.push_back(buffer_.entry(entry).position);
+  if (const JoinBuffer::Entry& own = buffer_.entry(entry);
+      is_monitored_ && later_by(own.time, plan_->options.window) < time_)
+    note_expired(short_hash_of(own.key), own.source, own.time);
   add_result(cause);
   remove(entry);
 }
@@ -336,6 +349,7 @@ std::optional<catalog::Deadline> JoinOperator::next_deadline() {
 }
 
 void JoinOperator::fire(const catalog::Firing& firing, OperatorContext& context, catalog::Emitter& out) {
+  begin_monitoring(context);
   time_ = std::max(time_, context.time.ns);
   come_out_alone(unmatched_.first(), {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
   emit({}, context, out);

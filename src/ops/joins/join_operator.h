@@ -9,6 +9,7 @@
 #include "ops/joins/pair_log.h"
 #include "ops/joins/unmatched_rows.h"
 #include "ops/rows/derived_rows.h"
+#include "state/expired_keys.h"
 
 namespace varpulis::ops {
 
@@ -85,11 +86,19 @@ class JoinOperator final : public catalog::Operator {
   void expire(std::int64_t time);
   void expire_by_foreign_row(std::int64_t time);
   void drop(JoinBuffer::Entry& entry);
+  void drop_expired(JoinBuffer::Entry& entry);
   void remove(std::uint32_t id);
   [[nodiscard]] bool has_too_many(const JoinArrival& arrival, const catalog::OperatorContext& context) const;
   void forget_oldest(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
   void drop_dominated(std::uint32_t newest);
   void forget_idle_keys();
+
+  // join_disorder.cpp
+  void begin_monitoring(const catalog::OperatorContext& context);
+  [[nodiscard]] std::uint64_t short_hash_of(std::uint32_t key) const;
+  void note_expired(std::uint64_t short_hash, std::uint32_t source, std::int64_t time);
+  /// Call after match().
+  [[nodiscard]] bool misses_partner(const JoinArrival& arrival) const;
 
   void match(const JoinArrival& arrival, std::uint32_t entry);
   void match_latest(const JoinArrival& arrival);
@@ -123,6 +132,8 @@ class JoinOperator final : public catalog::Operator {
   std::int64_t next_log_time_ = EventTime::min().ns;  // before it the lists stay
   std::array<LoggedSource, 2> logged_sources_;
   std::vector<std::uint32_t> partners_of_row_;  // scratch memory: their fields, the newest first
+  bool is_monitored_ = false;
+  state::ExpiredKeys expired_keys_;  // empty unless monitored
   JoinInput input_;
   JoinResults results_;
   std::vector<std::uint32_t> idle_keys_;     // that had no live rows at some time since the last clearing

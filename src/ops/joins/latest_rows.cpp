@@ -27,7 +27,7 @@ void LatestRows::expire(std::int64_t horizon, std::vector<std::uint32_t>& idle) 
       Row& row = latest_[due.id * sources_ + source];
       if (row.row == none || row.time != due.time) continue;  // another one has come since
       rows_[source].erase(row.row);
-      row = Row();
+      row.row = none;  // the time stays for expired()
       if (!has_rows(due.id)) idle.push_back(due.id);
     }
   }
@@ -44,6 +44,24 @@ std::vector<LatestRows::Held> LatestRows::all() const {
   }
   std::ranges::stable_sort(all, {}, &Held::time);
   return all;
+}
+
+std::vector<LatestRows::Held> LatestRows::expired() const {
+  std::vector<Held> found;
+  for (std::size_t i = 0; i < latest_.size(); ++i) {
+    if (latest_[i].row != none || latest_[i].time == Row().time) continue;
+    found.push_back({.time = latest_[i].time,
+                     .key = static_cast<std::uint32_t>(i / sources_),
+                     .source = static_cast<std::uint32_t>(i % sources_),
+                     .row = none});
+  }
+  return found;
+}
+
+void LatestRows::forget(std::span<const std::uint32_t> keys) {
+  for (const std::uint32_t key : keys) {
+    if (key * sources_ < latest_.size()) std::fill_n(of(key), sources_, Row());
+  }
 }
 
 std::uint32_t LatestRows::rows_of_key(std::uint32_t key) const {

@@ -59,6 +59,10 @@ class LatestRows {
 
   /// Not while an epoch is under way, and not for hot paths: all rows, the oldest first.
   [[nodiscard]] std::vector<Held> all() const;
+  /// Likewise the rows that expired without a successor, in any order and without fields.
+  [[nodiscard]] std::vector<Held> expired() const;
+  /// Removes the expired rows of keys whose ids will be reused.
+  void forget(std::span<const std::uint32_t> keys);
   [[nodiscard]] std::uint32_t rows_of_key(std::uint32_t key) const;
   [[nodiscard]] bool has_rows(std::uint32_t key) const { return rows_of_key(key) > 0; }
   /// At most so many rows are held.

@@ -24,6 +24,7 @@ void ChainOperator::begin(std::span<const Rows* const> parts, OperatorContext& c
 void ChainOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   time_ = std::max(time_, context.time.ns);
   begin(std::array{&rows}, context);
+  report_overdue(rows, input_.events().items, nullptr, context);
   for (const std::uint32_t event : input_.events().order) {
     chain_.take(event, time_);
     evict(event);
@@ -38,6 +39,7 @@ void ChainOperator::advance(catalog::TimeSteps steps, const Rows& rows, Operator
       [this](std::uint32_t event) { now_[event] = time_; });
   if (!rows.empty()) {
     begin(std::array{&rows}, context);
+    report_overdue(rows, input_.events().items, now_.data(), context);
     take_all(now_.data());
   }
   chain_.expire_before(time_);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "catalog/late_observer.h"
 #include "ops/patterns/pattern_state_v1.h"
+#include "ops/rows/saturated_time.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -22,6 +24,17 @@ EpochMatchOperator::EpochMatchOperator(std::shared_ptr<const MatchPlan> plan, Ro
 void EpochMatchOperator::evict(std::uint32_t event) {
   while (matching_.needed_bytes() > state_max_ && matching_.evict()) {
     if (evicted_++ == 0) evicted_at_ = event;
+  }
+}
+
+void EpochMatchOperator::report_overdue(const Rows& rows, const std::uint64_t* items, const std::int64_t* now,
+                                        const OperatorContext& context) const {
+  catalog::LateObserver* const observer = context.evaluation.late_observer;
+  const auto& within = plan_->description->within;
+  if (context.epoch.in_order || !within || observer == nullptr || !observer->watches_deadlines()) return;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (items[i] == 1 && later_by(rows.time(i).ns, *within) < (now == nullptr ? time_ : now[i]))
+      observer->missed_deadline(context.evaluation.stream, rows, i);
   }
 }
 

@@ -30,6 +30,10 @@ class EpochMatchOperator : public catalog::Operator {
   [[nodiscard]] bool is_limited() const { return state_max_ != UINT64_MAX; }
   /// Gives the oldest runs up until the rest may stay.
   void evict(std::uint32_t event);
+  /// Reports the events that open a run whose deadline has passed already. `items` is by row, as is the stream time
+  /// `now`; null: it is the current one for all.
+  void report_overdue(const data::Rows& rows, const std::uint64_t* items, const std::int64_t* now,
+                      const catalog::OperatorContext& context) const;
   /// Passes the matches on and lets go of the epoch, whose events have the positions of `rows`.
   void end(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out);
   /// Gives the epoch's matches to the results, if there are any.

@@ -4,6 +4,7 @@
 #include <limits>
 #include <tuple>
 
+#include "catalog/late_observer.h"
 #include "catalog/pattern_forms.h"
 #include "data/text.h"
 #include "ops/patterns/pattern_state_v1.h"
@@ -316,6 +317,12 @@ void MatchOperator::end(const Rows& rows, OperatorContext& context, catalog::Emi
   for (pattern::Matching* matching : matchings_) out_of_order += matching->take_out_of_order();
   for (LeadingNot& silence : silences_) out_of_order += silence.take_out_of_order();
   if (out_of_order > 0) context.effects.count(catalog::Counter::out_of_order, out_of_order);
+  for (pattern::Matcher& matcher : matchers_) {
+    for (const std::uint32_t event : matcher.take_missed_deadlines()) {
+      if (catalog::LateObserver* const observer = context.evaluation.late_observer)
+        observer->missed_deadline(context.evaluation.stream, rows, event);
+    }
+  }
   for (pattern::Matching* matching : matchings_) {
     if (const std::uint64_t timed_out = matching->take_timed_out(); timed_out > 0) context.effects.count(catalog::Counter::timed_out, timed_out);
   }

@@ -21,6 +21,7 @@ void OneRunOperator::begin(const Rows& rows, OperatorContext& context) {
 void OneRunOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   time_ = std::max(time_, context.time.ns);
   begin(rows, context);
+  report_overdue(rows, events().items, nullptr, context);
   for (std::uint32_t event = 0; event < rows.size(); ++event) {
     matcher_.take(event, time_);
     evict(event);
@@ -38,6 +39,7 @@ void OneRunOperator::advance(catalog::TimeSteps steps, const Rows& rows, Operato
         now_[event] = time_;
         in_order = in_order && rows.time(event).ns == time_;
       });
+  report_overdue(rows, events().items, now_.data(), context);
   if (in_order) matcher_.take_in_order();
   else take_each();
   matcher_.expire_before(time_);

@@ -209,7 +209,8 @@ void Enumerator::take(std::uint32_t event, std::int64_t now, Events& events, Mat
   if (events.times[event] < latest_time_) ordered_from_ = serial_ + 1;
   latest_time_ = events.times[event];
   Candidate candidate{.serial = ++serial_, .position = events.positions[event], .root = events.roots[event], .time = events.times[event]};
-  if (program_.within && candidate.time < now && (items & step_bits_ & ~openers_) != 0 &&
+  if (program_.within && candidate.time < now &&
+      (items & ((step_bits_ & ~openers_) | (waits_for_deadline_ ? negation_bits_ : 0))) != 0 &&
       expired_.reach(candidate.time, [&] { return keys_.key(events.partitions[event])[0]; })) {
     ++out_of_order_;
   }

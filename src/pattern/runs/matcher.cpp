@@ -154,10 +154,7 @@ void Matcher::take(std::uint32_t event, std::int64_t now, Events& events, Matche
   event_ = event;
   time_ = events.times[event];
   const std::uint64_t items = events.items[event];
-  if (program_.within && events.times[event] < now && (items & step_bits_ & ~openers_) != 0 &&
-      expired_.reach(events.times[event], [&] { return runs_.partitions().key(events.partitions[event])[0]; })) {
-    ++out_of_order_;
-  }
+  if (program_.within && events.times[event] < now) note_delayed(event, now, events);
   if ((items & negation_bits_) != 0) negate(event, events);
   const std::uint32_t partition = events.partitions == nullptr ? 0 : events.partitions[event];
   if (sliding_ == Sliding::apart) return take_apart(event, partition, events, matches);

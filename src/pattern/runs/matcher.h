@@ -10,6 +10,7 @@
 #include "pattern/run_observer.h"
 #include "pattern/runs/runs.h"
 #include "pattern/runs/sliding.h"
+#include "state/expired_keys.h"
 
 namespace varpulis::pattern {
 
@@ -96,6 +97,9 @@ class Matcher final : public Matching, public MatchElements {
   [[nodiscard]] Runs& runs() { return runs_; }
   [[nodiscard]] const Runs& runs() const { return runs_; }
   [[nodiscard]] std::uint64_t take_out_of_order() override { return std::exchange(out_of_order_, 0); }
+  /// Events of correlated negations that came after a deadline of their key, and events that open a run after its
+  /// deadline. take_out_of_order() does not count them: its value must not depend on shards or restarts.
+  [[nodiscard]] std::vector<std::uint32_t> take_missed_deadlines() { return std::exchange(missed_deadlines_, {}); }
   [[nodiscard]] std::uint64_t take_timed_out() override { return std::exchange(timed_out_, 0); }
 
   void save(state::SnapshotWriter& to, const RowNumbers& rows) const;
@@ -169,6 +173,9 @@ class Matcher final : public Matching, public MatchElements {
   // ---- What an event does to the runs of its partition (matcher.cpp) ----
   void negate(std::uint32_t event, Events& events);
   void negate(std::uint32_t run, std::uint32_t negation, std::uint32_t event, Events& events);
+  // missed_deadlines.cpp
+  void note_expired(std::uint32_t run, std::int64_t deadline);
+  void note_delayed(std::uint32_t event, std::int64_t now, const Events& events);
   void collect(std::uint32_t event, Events& events);
   [[nodiscard]] std::uint32_t repetition_taking(std::uint32_t step, std::uint32_t event, std::uint32_t partition, const Events& events) const;
   struct Outcome {
@@ -245,6 +252,8 @@ class Matcher final : public Matching, public MatchElements {
   std::uint64_t barred_ = 0;  // items that keep an event from opening a run: steps that take none
   data::DeadlineQueue expiries_;
   ExpiredRuns expired_{program_.partitioned};
+  state::ExpiredKeys expired_keys_;  // of correlated negations
+  std::vector<std::uint32_t> missed_deadlines_;
   std::uint64_t timed_out_ = 0;
   std::uint64_t out_of_order_ = 0;
   data::HeldTimes held_;  // of runs that come out when they end, by held_by()

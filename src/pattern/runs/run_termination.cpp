@@ -134,7 +134,7 @@ void Matcher::expire(Events& events, Matches& matches) {
   expiries_.pop();
   if (sliding_ == Sliding::apart) return expire_apart(front.slot, front.time, events, matches);
   if (!is_over_at(front)) return;
-  expired_.add(front.time, [&] { return runs_.partitions().key(runs_.run(front.slot).partition)[0]; });
+  note_expired(front.slot, front.time);
   const std::uint32_t run = front.slot;
   const bool absence = is_sequence_ ? !only_sequence().absent.empty() : !program_.absent.empty();
   if ((absence || waits_for_end_) && is_complete(run)) {

@@ -141,7 +141,7 @@ void Matcher::expire_apart(std::uint32_t run, std::int64_t deadline, Events& eve
     is_last = other == run || runs_.run(other).is_past;
   }
   if (is_last) {
-    expired_.add(deadline, [&] { return runs_.partitions().key(partition)[0]; });
+    note_expired(run, deadline);
     end_together(partition, deadline, RunObserver::End::expired, events, matches);
   } else if (run == runs_.first_of_partition(partition) && (waits_for_end_ || program_.reports_timeouts)) {
     runs_.run(run).is_past = true;

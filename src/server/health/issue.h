@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "hosting/cause.h"
 
@@ -21,6 +22,11 @@ struct HealthIssue {
   std::string_view counter = {};  // the name of a catalog::Counter
   std::uint64_t count = 0, total = 0;
   std::int64_t since = 0;  // as Clock::date()
+  std::string split = {};
+  std::int64_t blocking_ns = 0;
+  bool is_wait_expired = false;
+  std::uint64_t delay_ns = 0;
+  std::vector<std::string> streams = {}, event_types = {};
 };
 
 [[nodiscard]] HealthLevel worst_level(std::span<const HealthIssue> issues, HealthLevel at_least);

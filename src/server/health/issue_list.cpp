@@ -2,9 +2,29 @@
 
 #include <algorithm>
 
+#include "live/source_quality.h"
 #include "server/overview_json.h"
 
 namespace varpulis::server {
+namespace {
+
+void add_order_parameters(JsonObject& to, const HealthIssue& issue) {
+  const auto add_names = [&](std::string_view member, const std::vector<std::string>& names) {
+    JsonList list;
+    for (const std::string& each : names) list.add(each);
+    if (!names.empty()) to.set(member, list);
+  };
+  add_names("streams", issue.streams);
+  add_names("event_types", issue.event_types);
+  if (!issue.split.empty()) to.set("split", issue.split);
+  if (issue.blocking_ns > 0) to.set("blocking_seconds", issue.blocking_ns / ns_per_s);
+  if (issue.is_wait_expired) to.set("wait_expired", true);
+  if (issue.delay_ns == 0) return;
+  to.set("delay_ms", (issue.delay_ns - 1) / static_cast<std::uint64_t>(ns_per_ms) + 1);
+  to.set("watermark", live::suggested_watermark(issue.delay_ns));
+}
+
+}  // namespace
 
 void IssueList::add(const AssessedProgram& pipeline) {
   level_ = std::max(level_, pipeline.judgement.level());
@@ -34,6 +54,7 @@ JsonObject IssueList::entry_json(const Entry& entry) {
   if (issue.count > 0) text.set("count", issue.count);
   if (issue.total > 0) text.set("total", issue.total);
   if (issue.since > 0) text.set("since", date_text(issue.since));
+  add_order_parameters(text, issue);
   return text;
 }
 

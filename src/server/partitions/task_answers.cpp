@@ -66,15 +66,29 @@ void add_task_stream(engine::StreamStatistics& total, const engine::StreamStatis
   total.forecasts.reset();  // each task calibrates its own model
 }
 
+/// Shows the slowest of the tasks that share a split.
+void add_task_split(live::SplitStatus& total, const live::SplitStatus& task) {
+  using enum catalog::SplitState;
+  if (total.state == closed || task.state == unreachable || (total.state == caught_up && task.state == behind))
+    total.state = task.state;
+  if (task.event_time) total.event_time = std::min(*task.event_time, total.event_time.value_or(INT64_MAX));
+  if (task.lag) total.lag = total.lag.value_or(0) + *task.lag;
+  total.queued += task.queued;
+  total.blocking_ns = std::max(total.blocking_ns, task.blocking_ns);
+  total.is_wait_expired = total.is_wait_expired || task.is_wait_expired;
+}
+
 void add_task_source(live::Intake::Statistics::Connector& total, const live::Intake::Statistics::Connector& task) {
   using Connector = live::Intake::Statistics::Connector;
-  add_members(total, task, &Connector::messages, &Connector::bad_records, &Connector::waiting);
+  add_members(total, task, &Connector::messages, &Connector::bad_records, &Connector::waiting,
+              &Connector::waits_expired, &Connector::overflows);
   total.last_message = std::max(total.last_message, task.last_message);
   if (total.is_connected.value_or(true)) {
     total.is_connected = task.is_connected;
     total.since = task.since;
   }
   for (const auto& [part, lag] : task.lags) total.lags[part] += lag;
+  add_by_name(total.splits, task.splits, &live::SplitStatus::name, &add_task_split);
 }
 
 void add_task_sink(live::SinkStatistics& total, const live::SinkStatistics& task) {
@@ -118,6 +132,7 @@ void add_task_answer(hosting::Numbers& total, const hosting::Numbers& task) {
               &add_task_source);
   total.input.waiting_bytes += task.input.waiting_bytes;
   total.input.behind_ns = std::max(total.input.behind_ns, task.input.behind_ns);
+  add_by_name(total.quality, task.quality, &live::SourceQuality::connector, &live::add_task_quality);
   add_by_name(total.sinks, task.sinks, &live::SinkStatistics::connector, &add_task_sink);
 
   for (const auto& [type, count] : task.measured.events) total.measured.events[type] += count;

@@ -85,7 +85,7 @@ std::string program_overview_text(Services& services, const std::shared_ptr<cons
   const engine::Statistics streams{.streams = page.cut(numbers.engine.streams)};
   text.set_json("streams", engine::streams_json(streams))
       .set_json("pagination", page.text(numbers.engine.streams.size()));
-  text.set_json("sources", sources_json(numbers.input).text()).set_json("sinks", sinks_json(numbers.sinks).text());
+  text.set_json("sources", sources_json(numbers).text()).set_json("sinks", sinks_json(numbers.sinks).text());
   JsonList notes;
   for (const std::string& note : std::views::reverse(recent.notes)) notes.add(note);
   return text.set_json("notes", notes.text()).text();
