@@ -15,6 +15,15 @@ std::chrono::milliseconds duration_in(const Settings& settings, const std::strin
   return read_number(settings.get(name), ms) ? std::chrono::milliseconds(ms) : otherwise;
 }
 
+/// How long a row must have been visible before it is read.
+std::chrono::milliseconds delay_in(const Settings& settings, const Dialect& dialect,
+                                   std::chrono::milliseconds interval) {
+  const std::chrono::milliseconds standard(dialect.delay_default_ms);
+  const auto delay = duration_in(settings, "delay", standard.count() > 0 ? std::max(standard, interval) : standard);
+  // A writer draws its sequence value shortly before its transaction becomes visible.
+  return std::max(delay, std::min(interval, interval_default));
+}
+
 /// `2026-03-02 09:00:00.125` as ns since 1970.
 std::int64_t time_in(const Json& cell) {
   if (!cell.is_string()) return varpulis_no_time;
@@ -57,7 +66,7 @@ CursorReader::CursorReader(const Dialect& dialect, const Settings& settings, std
       subject_(subject_of(settings)),
       cursor_(names_in(settings.get("cursor", "id"))),
       interval_(duration_in(settings, "poll_interval", interval_default)),
-      delay_(duration_in(settings, "delay", std::chrono::milliseconds(dialect.delay_default_ms))),
+      delay_(delay_in(settings, dialect, interval_)),
       begins_at_end_(settings.get("begin") == "end" && place.empty()) {
   if (const std::string table = settings.get("table"); !table.empty()) {
     relation_ = dialect.table(table);
@@ -113,8 +122,21 @@ void CursorReader::keep_place(const Taker& taker, const std::vector<varpulis_mes
 Outcome CursorReader::look(DatabaseSession& session, const Taker& taker) {
   next_ = Clock::now() + interval_;
   bool may_read = false;
-  if (Outcome outcome = look_ahead(session, taker, may_read); outcome.result != varpulis_fine || !may_read) return outcome;
-  return read(session, taker);
+  Outcome outcome = look_ahead(session, taker, may_read);
+  if (outcome.result == varpulis_fine && may_read) outcome = read(session, taker);
+  if (outcome.result != varpulis_fine) return outcome;
+  if (state() == varpulis_behind) {
+    // Other splits wait for these rows, so the poll interval does not apply.
+    const Clock::time_point now = Clock::now(), readable = horizon_->seen + delay_;
+    next_ = std::min(next_, readable > now ? readable : now + interval_default);
+  }
+  taker.set_state(subject_, state());
+  return {};
+}
+
+varpulis_split_state CursorReader::state() const {
+  if (!horizon_) return varpulis_caught_up;
+  return is_blocked_ ? varpulis_unreachable : varpulis_behind;
 }
 
 /// Notes the last row that there is, and finds out whether rows up to the one that was noted before can be read.
@@ -151,7 +173,8 @@ Outcome CursorReader::look_ahead(DatabaseSession& session, const Taker& taker, b
   if (horizon_) {
     next_horizon_ = std::move(seen);
     may_read = now - horizon_->seen >= delay_ && (!tells_writers || newest[cursor_.size()].get<std::int64_t>() >= horizon_->next_writer);
-    if (!may_read && tells_writers && now - horizon_->seen > delay_ + wait_told && !std::exchange(has_told_wait_, true)) {
+    is_blocked_ = !may_read && tells_writers && now - horizon_->seen > delay_ + wait_told;
+    if (is_blocked_ && !std::exchange(has_told_wait_, true)) {
       taker.tell(subject_ +
                  ": new rows are delayed by an older open transaction that could still insert earlier rows. Hint: find "
                  "the transaction "
@@ -159,7 +182,7 @@ Outcome CursorReader::look_ahead(DatabaseSession& session, const Taker& taker, b
     }
     return {};
   }
-  has_told_wait_ = false;
+  has_told_wait_ = is_blocked_ = false;
   horizon_ = std::move(seen);
   return {};
 }
@@ -194,7 +217,9 @@ Outcome CursorReader::read(DatabaseSession& session, const Taker& taker) {
   }
   if (rows.cells.size() < rows_max) {
     last_ = horizon_->place;
-    horizon_ = next_horizon_->place == last_ ? std::nullopt : std::exchange(next_horizon_, std::nullopt);
+    // Rows that are newer than one interval belong to the next poll, or a busy table would be queried continuously.
+    const bool is_current = next_horizon_->place == last_ || next_horizon_->seen - horizon_->seen < interval_;
+    horizon_ = is_current ? std::nullopt : std::exchange(next_horizon_, std::nullopt);
   } else {
     last_.clear();
     for (const std::size_t place : places) last_.push_back(rows.cells.back()[place]);
@@ -221,15 +246,34 @@ std::string DatabaseSource::mistake() const {
   return found == readers_.end() ? std::string() : found->mistake();
 }
 
+/// Tables with the same interval are polled in the same round, so that their new rows are merged.
+void DatabaseSource::align_polls(CursorReader::Clock::time_point now, const Taker& taker) {
+  for (const CursorReader& due : readers_) {
+    if (due.next() > now || due.state() != varpulis_caught_up || taker.is_paused(due.subject())) continue;
+    for (CursorReader& other : readers_) {
+      if (other.interval() == due.interval() && other.state() == varpulis_caught_up) other.make_due();
+    }
+  }
+}
+
 Outcome DatabaseSource::poll(std::int64_t wait_ms, const Taker& taker) {
   if (const std::string cause = session_->connect(); !cause.empty()) return not_now(cause);
   if (!std::exchange(has_told_, true)) taker.tell("connected to " + session_->peer());
-  CursorReader::Clock::time_point next = CursorReader::Clock::now() + std::chrono::milliseconds(wait_ms);
-  for (CursorReader& reader : readers_) {
-    if (reader.next() <= CursorReader::Clock::now()) {
-      if (Outcome outcome = reader.look(*session_, taker); outcome.result != varpulis_fine) return outcome;
+  const CursorReader::Clock::time_point now = CursorReader::Clock::now();
+  if (taker.is_survey()) {
+    for (CursorReader& reader : readers_) {
+      reader.make_due();
+      taker.set_state(reader.subject(), varpulis_behind);
     }
-    next = std::min(next, reader.next());
+  }
+  align_polls(now, taker);
+  CursorReader::Clock::time_point next = now + std::chrono::milliseconds(wait_ms);
+  for (CursorReader& reader : readers_) {
+    const bool is_due = reader.next() <= now;
+    if (is_due && taker.is_paused(reader.subject())) continue;
+    next = std::min(next, reader.next());  // a round with a query does not sleep
+    if (!is_due) continue;
+    if (Outcome outcome = reader.look(*session_, taker); outcome.result != varpulis_fine) return outcome;
   }
   std::this_thread::sleep_until(next);
   return {};

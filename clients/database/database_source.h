@@ -32,6 +32,10 @@ class CursorReader {
   [[nodiscard]] const std::string& mistake() const { return mistake_; }
   /// When there may be something to do.
   [[nodiscard]] Clock::time_point next() const { return next_; }
+  [[nodiscard]] std::chrono::milliseconds interval() const { return interval_; }
+  /// As of the last look().
+  [[nodiscard]] varpulis_split_state state() const;
+  void make_due() { next_ = {}; }
   /// Looks for new rows, and hands over those that nothing can come before.
   [[nodiscard]] Outcome look(DatabaseSession& session, const Taker& taker);
 
@@ -60,6 +64,7 @@ class CursorReader {
   std::optional<Horizon> horizon_, next_horizon_;
   std::string mistake_;
   bool has_told_wait_ = false;
+  bool is_blocked_ = false;  // by a long transaction
   Clock::time_point next_{};
 };
 
@@ -72,6 +77,8 @@ class DatabaseSource {
   [[nodiscard]] std::string mistake() const;
 
  private:
+  void align_polls(CursorReader::Clock::time_point now, const Taker& taker);
+
   std::unique_ptr<DatabaseSession> session_;
   std::vector<CursorReader> readers_;
   bool has_told_ = false;

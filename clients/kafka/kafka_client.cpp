@@ -7,6 +7,7 @@
 
 #include "os/socket.h"
 
+#include "client/after_backfill.h"
 #include "client/task_share.h"
 
 namespace varpulis::clients::kafka {
@@ -19,7 +20,7 @@ constexpr std::array renamed = {Names{"brokers", "bootstrap.servers"},  Names{"u
                                 Names{"password", "sasl.password"},     Names{"ca_file", "ssl.ca.location"},
                                 Names{"certificate_file", "ssl.certificate.location"}, Names{"key_file", "ssl.key.location"}};
 /// Parameters that librdkafka is not told of, or only by the source or sink.
-constexpr std::array<std::string_view, 13> ours = {"accept_loss",
+constexpr std::array<std::string_view, 17> ours = {"accept_loss",
                                                    "auto_offset_reset",
                                                    "event_type",
                                                    "exactly_once",
@@ -27,10 +28,14 @@ constexpr std::array<std::string_view, 13> ours = {"accept_loss",
                                                    "format",
                                                    "group_id",
                                                    "key",
+                                                   "max_wait",
+                                                   "order",
                                                    "partition",
                                                    "partitioned_by",
                                                    "topic",
                                                    "transactional_id",
+                                                   "type_field",
+                                                   client::after_backfill_setting,
                                                    client::TaskShare::setting};
 /// Those of message formats, which the host applies.
 constexpr std::array<std::string_view, 8> of_formats = {"columns", "decimal",    "encoding",    "multiline",
@@ -126,9 +131,6 @@ bool add_settings(rd_kafka_conf_t& configuration, const Settings& settings, Clie
   if (use == Client::Use::sink) {
     standard.insert(standard.end(), {{"compression.type", "lz4"}, {"linger.ms", "5"}, {"batch.size", "65536"}, {"message.timeout.ms", "30000"}});
     if (settings.get("acks").empty() && settings.get("enable_idempotence").empty()) standard.emplace_back("enable.idempotence", "true");
-  } else {
-    // Beyond either limit it would stop asking for a second, while the program reads on.
-    standard.insert(standard.end(), {{"queued.min.messages", "10000000"}, {"queued.max.messages.kbytes", "65536"}});
   }
   for (const auto& [option, value] : standard) {
     if (!set(configuration, option, option, value, cause)) return false;
@@ -235,6 +237,11 @@ bool Client::was_cut_off() {
   rd_kafka_poll(client_, 0);
   const MutexLock lock(mutex_);
   return std::exchange(is_cut_off_, false);
+}
+
+bool Client::has_trouble() {
+  const MutexLock lock(mutex_);
+  return !trouble_.empty();
 }
 
 std::string Client::why(rd_kafka_resp_err_t error) {

@@ -47,6 +47,8 @@ class Client {
   [[nodiscard]] rd_kafka_topic_t* topic(std::string_view name);
   /// Since the last call no broker could be reached.
   [[nodiscard]] bool was_cut_off();
+  /// A connection has failed since forget_trouble().
+  [[nodiscard]] bool has_trouble();
   /// Why the other side cannot be reached or does not do what it is asked, as far as that is known; else the words for `error`.
   [[nodiscard]] std::string why(rd_kafka_resp_err_t error);
   /// The same for what a call gave.

@@ -6,18 +6,22 @@
 #include <cstring>
 #include <utility>
 
+#include "client/after_backfill.h"
 #include "client/packed_members.h"
 
 namespace varpulis::clients::kafka {
 namespace {
 
-constexpr std::size_t messages_max = 8'192;  // in one poll()
+constexpr std::chrono::seconds leader_election_max(30);
 constexpr std::chrono::seconds missing_interval(2), note_interval(1);
 constexpr std::chrono::seconds renewal_interval_max(30);  // brokers keep places for a minute at least
 
 /// Parameters in which `.from` of one connector may differ.
-constexpr std::array<std::string_view, 6> of_subscription = {"accept_loss", "auto_offset_reset", "event_type",
-                                                             "partition",   "partitioned_by",    "topic"};
+constexpr std::array<std::string_view, 10> of_subscription = {"accept_loss",    "auto_offset_reset",
+                                                              "event_type",     "partition",
+                                                              "partitioned_by", "topic",
+                                                              "order",          "max_wait",
+                                                              "type_field",     client::after_backfill_setting};
 
 bool read_number(std::string_view text, std::int64_t& number) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -54,19 +58,15 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
     if (shared(each) == shared(first)) continue;
     cause =
         "the `.from` clauses of this connector have conflicting parameters. They share one connection and consumer "
-        "group, so only `topic`, "
-        "`partition`, `partitioned_by`, `auto_offset_reset` and `accept_loss` may differ. Hint: declare another "
-        "connector";
+        "group, so only `topic`, `partition`, `partitioned_by`, `order`, `max_wait`, `type_field`, "
+        "`auto_offset_reset` and `accept_loss` may differ. Hint: declare another connector";
     return nullptr;
   }
-  std::unique_ptr<Source> source(new Source);
+  std::unique_ptr<Source> source(new Source(first, host));
   source->group_ = first.get("group_id", "varpulis-" + host.connector);
   source->share_ = client::TaskShare::parse(first.get(std::string(client::TaskShare::setting)));
   source->has_state_ = !host.identity.empty();
-  source->client_ = Client::open(first, host, Client::Use::source,
-                                 {{"group.id", source->group_}, {"enable.auto.commit", "false"}, {"enable.auto.offset.store", "false"}, {"auto.offset.reset", "error"},
-                                  {"enable.partition.eof", "true"}}, cause);
-  if (source->client_ == nullptr) return nullptr;
+  if (!source->open_client(cause)) return nullptr;
   if (std::int64_t interval = 0; read_number(first.get("topic_metadata_refresh_interval_ms"), interval)) source->look_interval_ = std::chrono::milliseconds(interval);
   for (const Settings& each : subscriptions) {
     if (!source->add(each, cause)) return nullptr;
@@ -82,10 +82,43 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
     source->places_[place.part] = offset;
     for (const std::unique_ptr<Topic>& topic : source->topics_) topic->is_known = topic->is_known || place.part.starts_with(topic->name + "/");
   }
-  source->messages_.reset(rd_kafka_queue_get_consumer(source->client_->get()));
-  source->commits_.reset(rd_kafka_queue_new(source->client_->get()));
-  source->batch_.resize(messages_max);
   return source;
+}
+
+/// Replaces the previous client, if any. No partition is assigned afterwards.
+bool Source::open_client(std::string& cause) {
+  Client::Fixed options = {{"group.id", group_},
+                           {"enable.auto.commit", "false"},
+                           {"enable.auto.offset.store", "false"},
+                           {"auto.offset.reset", "error"},
+                           {"enable.partition.eof", "true"}};
+  options.insert(options.end(), limits_.options.begin(), limits_.options.end());
+  std::unique_ptr<Client> client = Client::open(settings_, host_, Client::Use::source, options, cause);
+  if (client == nullptr) return false;
+  for (auto& [key, partition] : partitions_) partition.queue.reset();
+  for (const std::unique_ptr<Topic>& topic : topics_)
+    topic->handle.reset(rd_kafka_topic_new(client->get(), topic->name.c_str(), nullptr));
+  messages_.reset(rd_kafka_queue_get_consumer(client->get()));
+  commits_.reset(rd_kafka_queue_new(client->get()));
+  is_committing_ = false;
+  client_ = std::move(client);
+  return true;
+}
+
+/// The limits of a client cannot change, so it is replaced when the number of partitions has doubled.
+Outcome Source::resize_queues(std::size_t partition_count) {
+  if (partition_count < 2 * limits_.partitions) return {};
+  PrefetchLimits previous = std::exchange(limits_, PrefetchLimits(settings_, partition_count));
+  std::string cause;
+  if (!open_client(cause)) {
+    limits_ = std::move(previous);
+    return not_now(cause);
+  }
+  static_cast<void>(look_up(*client_, cause));  // connects at once; refresh_ends() reports a failure
+  for (auto& [key, partition] : partitions_) {
+    if (const Outcome outcome = assign(partition); outcome.result != varpulis_fine) return never(outcome.text);
+  }
+  return {};
 }
 
 bool Source::add(const Settings& subscription, std::string& cause) {
@@ -109,8 +142,12 @@ bool Source::add(const Settings& subscription, std::string& cause) {
   }
   topic->begins_at_end = reset == "latest";
   topic->accepts_loss = subscription.get("accept_loss") == "true";
+  // Any earlier run with this connector name has committed to the default group.
+  topic->ignores_group = !topic->begins_at_end && subscription.get("group_id").empty() &&
+                         !subscription.get(std::string(client::after_backfill_setting)).empty();
   const auto known = std::find_if(topics_.begin(), topics_.end(), [&](const std::unique_ptr<Topic>& each) { return each->name == topic->name; });
   if (known != topics_.end()) {
+    (*known)->ignores_group = (*known)->ignores_group || topic->ignores_group;
     if ((*known)->only == topic->only && (*known)->begins_at_end == topic->begins_at_end && (*known)->accepts_loss == topic->accepts_loss) return true;
     cause = "topic " + topic->name +
             " is read by two `.from` clauses of this connector with different parameters. Hint: declare another "
@@ -136,7 +173,11 @@ Source::~Source() {
 Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
   const Time now = std::chrono::steady_clock::now();
   if (client_->was_cut_off()) has_to_look_ = true;
-  if (has_to_look_ || now >= next_look_) {
+  if (client_->has_trouble()) {
+    watch_leaders_until_ = now + leader_election_max;
+    next_look_ = std::min(next_look_, now + missing_interval);
+  }
+  if (has_to_look_ || now >= next_look_ || taker.is_survey()) {
     // A routine refresh must outlast a short pause of the broker.
     const int timeout_ms = has_to_look_ ? answer_ms : Heartbeat::timeout_ms;
     has_to_look_ = true;
@@ -152,36 +193,8 @@ Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
     note_commits(&taker, 0);
     commit();
   }
-  // The call for many waits until it has as many as were asked for.
-  batch_[0] = rd_kafka_consume_queue(messages_.get(), static_cast<int>(wait_ms));
-  if (batch_[0] == nullptr) return heartbeat_.is_ping_due() ? ping() : Outcome();
-  if (batch_[0]->err == RD_KAFKA_RESP_ERR_NO_ERROR) heartbeat_.heard();
-  const std::ptrdiff_t more = rd_kafka_consume_batch_queue(messages_.get(), 0, batch_.data() + 1, batch_.size() - 1);
-  const std::span<rd_kafka_message_t* const> messages(batch_.data(),
-                                                      1 + static_cast<std::size_t>(std::max<std::ptrdiff_t>(more, 0)));
-  Outcome outcome = hand_over(messages, taker);
-  for (rd_kafka_message_t* const message : messages) rd_kafka_message_destroy(message);
-  return outcome;
-}
-
-/// The library notices an unresponsive broker only after `socket.timeout.ms`. An offset request goes to the leader of
-/// each partition, whereas any broker may serve metadata. Its timeout closes no connection.
-Outcome Source::ping() {
-  const Owned<rd_kafka_topic_partition_list_t> ends(rd_kafka_topic_partition_list_new(0));
-  for (const auto& [key, partition] : partitions_) {
-    // A deleted partition has no leader.
-    if (partition.id >= partition.topic->partition_count) continue;
-    rd_kafka_topic_partition_list_add(ends.get(), partition.topic->name.c_str(), partition.id)->offset =
-        RD_KAFKA_OFFSET_END;
-  }
-  if (ends->cnt == 0) return {};  // find_partitions() polls for missing topics
-  const rd_kafka_resp_err_t error = rd_kafka_offsets_for_times(client_->get(), ends.get(), Heartbeat::timeout_ms);
-  if (error == RD_KAFKA_RESP_ERR_NO_ERROR) {
-    heartbeat_.heard();
-    return {};
-  }
-  has_to_look_ = true;
-  return not_now("a partition leader is unavailable: " + client_->why(error));
+  if (Outcome outcome = refresh_ends(taker); outcome.result != varpulis_fine) return outcome;
+  return read_round(wait_ms, taker);
 }
 
 Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
@@ -192,12 +205,17 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
   next_look_ = std::chrono::steady_clock::now() + look_interval_;
   const std::span<const rd_kafka_metadata_topic> answers(known->topics, static_cast<std::size_t>(known->topic_cnt));
   std::vector<Partition> found;
+  std::vector<const Topic*> recovered;
   std::string missing;
   for (const std::unique_ptr<Topic>& topic : topics_) {
     const auto answer = std::find_if(answers.begin(), answers.end(), [&](const rd_kafka_metadata_topic& each) { return topic->name == each.topic; });
     const rd_kafka_resp_err_t error = answer == answers.end() ? RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART : answer->err;
     const int count = error == RD_KAFKA_RESP_ERR_NO_ERROR ? answer->partition_cnt : 0;
     topic->partition_count = count;
+    // A missing topic has no messages to wait for. An unreadable one stands in for its unknown partitions.
+    const bool is_unreadable = count == 0 && error != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+    if (is_unreadable) taker.set_state(topic->name, varpulis_unreachable);
+    if (std::exchange(topic->is_unreadable, is_unreadable) && !is_unreadable) recovered.push_back(topic.get());
     std::string trouble;
     if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
       trouble = "unknown topic " + topic->name + ". Hint: create the topic, or correct `topic`";
@@ -226,14 +244,27 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
       found.push_back({.topic = topic.get(), .id = id, .name = topic->name + "/" + std::to_string(id), .next = RD_KAFKA_OFFSET_INVALID, .confirmed = RD_KAFKA_OFFSET_INVALID, .committed = RD_KAFKA_OFFSET_INVALID});
     }
   }
-  if (found.empty()) return partitions_.empty() ? not_now(missing) : Outcome();
+  for (const Partition& each : found) taker.set_state(each.name, varpulis_behind);
+  for (const Topic* const topic : recovered) taker.set_state(topic->name, varpulis_closed);
+  if (found.empty() && partitions_.empty() && !missing.empty()) return not_now(missing);
   const bool is_first = partitions_.empty();
   const std::string reads =
       (is_first ? "connected to " + std::string(known->orig_broker_name) + ", reading " : "reading ") +
       count_of(static_cast<std::int64_t>(found.size()), is_first ? "partition" : "more partition");
-  Outcome begun = begin(found, taker);
-  if (begun.result == varpulis_fine) taker.tell(reads);
-  return begun;
+  if (!found.empty()) {
+    if (Outcome begun = begin(found, taker); begun.result != varpulis_fine) {
+      // They may be gone by the next attempt.
+      for (const Partition& each : found)
+        taker.set_state(each.topic->name + "/" + std::to_string(each.id), varpulis_unreachable);
+      return begun;
+    }
+    taker.tell(reads);
+    if (is_first && !missing.empty()) taker.tell(missing);
+  }
+  const Time now = std::chrono::steady_clock::now();
+  if (!update_leaders(answers, taker) || now < watch_leaders_until_)
+    next_look_ = std::min(next_look_, now + missing_interval);
+  return {};
 }
 
 Outcome Source::begin(std::vector<Partition>& found, const Taker& taker) {
@@ -241,6 +272,8 @@ Outcome Source::begin(std::vector<Partition>& found, const Taker& taker) {
     if (const auto place = places_.find(each.name); place != places_.end()) each.next = place->second;
   }
   if (Outcome outcome = find_begin(found, taker); outcome.result != varpulis_fine) return outcome;
+  if (Outcome outcome = resize_queues(partitions_.size() + found.size()); outcome.result != varpulis_fine)
+    return outcome;
   for (Partition& each : found) {
     if (Outcome outcome = assign(each); outcome.result != varpulis_fine) return outcome;
     each.topic->is_known = true;
@@ -264,7 +297,8 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
     return std::find_if(found.begin(), found.end(), [&](const Partition& each) { return each.id == at.partition && each.topic->name == at.topic; });
   };
   std::vector<const Partition*> asked;
-  const Owned<rd_kafka_topic_partition_list_t> by_group = listed([](const Partition& each) { return !each.topic->is_known; });
+  const Owned<rd_kafka_topic_partition_list_t> by_group =
+      listed([](const Partition& each) { return !each.topic->is_known && !each.topic->ignores_group; });
   if (by_group->cnt > 0) {
     const rd_kafka_resp_err_t error = rd_kafka_committed(client_->get(), by_group.get(), 2 * answer_ms);
     if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
@@ -308,7 +342,16 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
   return {};
 }
 
-Outcome Source::assign(const Partition& partition) {
+Outcome Source::assign(Partition& partition) {
+  if (partition.queue == nullptr) {
+    Owned<rd_kafka_queue_t> queue(
+        rd_kafka_queue_get_partition(client_->get(), partition.topic->name.c_str(), partition.id));
+    if (queue == nullptr) return not_now(partition.name + ": " + client_->why(RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION));
+    partition.queue = std::make_unique<PartitionQueue>(*client_, std::move(queue), signal_);
+  }
+  partition.end = 0;
+  partition.is_at_eof = false;
+  partition.is_end_stale = has_stale_ends_ = true;
   const Owned<rd_kafka_topic_partition_list_t> list(rd_kafka_topic_partition_list_new(1));
   rd_kafka_topic_partition_list_add(list.get(), partition.topic->name.c_str(), partition.id)->offset = partition.next;
   const Owned<rd_kafka_error_t> error(rd_kafka_incremental_assign(client_->get(), list.get()));
@@ -322,11 +365,14 @@ Source::Partition* Source::partition_of(const rd_kafka_message_t& message) {
   return partition == partitions_.end() ? nullptr : &partition->second;
 }
 
-Outcome Source::hand_over(std::span<rd_kafka_message_t* const> messages, const Taker& taker) {
-  while (!messages.empty()) {
+/// Consumes batch_. Messages after a transient error are taken too, because the library does not fetch them again.
+Outcome Source::hand_over(const Taker& taker) {
+  Outcome result;
+  std::span<rd_kafka_message_t* const> messages(batch_);
+  while (!messages.empty() && result.result != varpulis_never) {
     const rd_kafka_message_t& first = *messages.front();
     if (first.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      if (Outcome outcome = look_into(first, taker); outcome.result != varpulis_fine) return outcome;
+      if (Outcome outcome = look_into(first, taker); outcome.result != varpulis_fine) result = std::move(outcome);
       messages = messages.subspan(1);
       continue;
     }
@@ -337,10 +383,13 @@ Outcome Source::hand_over(std::span<rd_kafka_message_t* const> messages, const T
     if (Partition* const partition = partition_of(first)) take(*partition, messages.first(count), taker);
     messages = messages.subspan(count);
   }
-  return {};
+  for (rd_kafka_message_t* const message : batch_) rd_kafka_message_destroy(message);
+  return result;
 }
 
 void Source::take(Partition& partition, std::span<rd_kafka_message_t* const> messages, const Taker& taker) {
+  heartbeat_.heard();
+  partition.is_at_eof = false;
   given_.clear();
   members_.clear();
   ends_.clear();
@@ -368,7 +417,9 @@ Outcome Source::look_into(const rd_kafka_message_t& failure, const Taker& taker)
   Partition* const partition = partition_of(failure);
   if (failure.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && partition != nullptr) return go_on_behind_loss(*partition, taker);
   if (failure.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-    if (partition != nullptr) partition->end = failure.offset;
+    if (partition == nullptr) return {};
+    partition->end = failure.offset;
+    partition->is_at_eof = true;
     return {};
   }
   // A topic that was deleted, or is forbidden from now on: the next look tells more.

@@ -7,6 +7,7 @@
 #include "client/task_share.h"
 #include "clients/heartbeat.h"
 #include "clients/kafka/kafka_client.h"
+#include "clients/kafka/kafka_prefetch.h"
 
 namespace varpulis::clients::kafka {
 
@@ -35,6 +36,8 @@ class Source {
     std::string trouble = {};        // that was told
     bool was_missing = false;        // while it was read
     int partition_count = 0;         // in the latest metadata
+    bool is_unreadable = false;      // it may exist, but its metadata is an error
+    bool ignores_group = false;      // when choosing the initial offsets
   };
   struct Partition {
     Topic* topic;
@@ -43,6 +46,16 @@ class Source {
     std::int64_t next;              // offset
     std::int64_t confirmed, committed;  // the same: what is safe, and what the group has taken
     std::int64_t end = 0;           // was reached: the marks that end transactions have offsets too, and are no messages
+
+    std::unique_ptr<PartitionQueue> queue = nullptr;
+    std::int32_t leader = -1;
+    std::int64_t readable_end = 0;  // at the last query; excludes open transactions
+    bool is_end_stale = true;
+    bool is_unresponsive = false;  // the last query failed
+    bool is_at_eof = false;
+    varpulis_split_state state = varpulis_behind;  // as last reported
+
+    [[nodiscard]] bool is_deleted() const { return id >= topic->partition_count && !topic->is_unreadable; }
   };
   using Partitions = std::map<std::pair<const Topic*, std::int32_t>, Partition>;
   /// Messages of one partition that were handed over at once.
@@ -52,14 +65,16 @@ class Source {
     std::int64_t next;
   };
 
-  Source() = default;
+  Source(Settings settings, Host host)
+      : settings_(std::move(settings)), host_(std::move(host)), limits_(settings_, 1) {}
+  bool open_client(std::string& cause);
+  [[nodiscard]] Outcome resize_queues(std::size_t partition_count);
   bool add(const Settings& subscription, std::string& cause);
-  [[nodiscard]] Outcome ping();
   [[nodiscard]] Outcome find_partitions(const Taker& taker, int timeout_ms);
   [[nodiscard]] Outcome begin(std::vector<Partition>& found, const Taker& taker);
   [[nodiscard]] Outcome find_begin(std::vector<Partition>& found, const Taker& taker);
-  [[nodiscard]] Outcome assign(const Partition& partition);
-  [[nodiscard]] Outcome hand_over(std::span<rd_kafka_message_t* const> messages, const Taker& taker);
+  [[nodiscard]] Outcome assign(Partition& partition);
+  [[nodiscard]] Outcome hand_over(const Taker& taker);
   void take(Partition& partition, std::span<rd_kafka_message_t* const> messages, const Taker& taker);
   [[nodiscard]] Outcome look_into(const rd_kafka_message_t& failure, const Taker& taker);
   [[nodiscard]] Outcome go_on_behind_loss(Partition& partition, const Taker& taker);
@@ -68,6 +83,20 @@ class Source {
   void commit();
   void note_commits(const Taker* taker, int wait_ms);
 
+  // kafka_splits.cpp
+  [[nodiscard]] static Owned<rd_kafka_topic_partition_list_t> end_request(const std::vector<Partition*>& partitions);
+  [[nodiscard]] Outcome read_round(std::int64_t wait_ms, const Taker& taker);
+  [[nodiscard]] Outcome read(Partition& partition, std::vector<Partition*>& to_refill, const Taker& taker);
+  void suspect_burst(const Taker& taker);
+  [[nodiscard]] varpulis_split_state state_of(const Partition& partition) const;
+  [[nodiscard]] Outcome refresh_ends(const Taker& taker);
+  [[nodiscard]] rd_kafka_resp_err_t query_ends(const std::vector<Partition*>& partitions, int timeout_ms);
+  [[nodiscard]] bool update_leaders(std::span<const rd_kafka_metadata_topic> topics, const Taker& taker);
+
+  const Settings settings_;
+  const Host host_;
+  PrefetchLimits limits_;
+  QueueSignal signal_;
   std::string group_;
   client::TaskShare share_;
   std::map<std::string, std::int64_t> places_;  // of an earlier run, by the names of partitions
@@ -79,6 +108,9 @@ class Source {
   bool has_to_look_ = true;
   std::chrono::milliseconds look_interval_{30'000};
   Time next_look_, next_note_, next_renewal_;
+  Time ends_queried_, next_burst_check_;
+  Time watch_leaders_until_;  // after a connection failure
+  bool has_stale_ends_ = false, has_unresponsive_leader_ = false;
   bool has_state_ = false;      // of its own, with the places
   bool is_committing_ = false;  // an answer is to come
   std::string commit_trouble_;  // that was told

@@ -58,6 +58,7 @@ std::optional<JetStreamMark> mark_of(const natsMsg* message) {
   read(first + 1, mark.sequence);
   read(first + 2, mark.consumer_sequence);
   read(first + 3, mark.time);
+  read(first + 4, mark.pending);
   return mark;
 }
 

@@ -18,6 +18,7 @@ namespace varpulis::clients {
 /// What JetStream says of a message, in the subject to which it is acknowledged.
 struct JetStreamMark {
   std::uint64_t deliveries = 0, sequence = 0, consumer_sequence = 0;
+  std::uint64_t pending = 0;  // undelivered messages when this one was sent
   std::int64_t time = varpulis_no_time;
 };
 /// Null: the message is not of a stream.

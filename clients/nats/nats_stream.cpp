@@ -18,7 +18,8 @@ using JetStream = Handle<jsCtx, &jsCtx_Destroy>;
 
 constexpr std::int64_t ns_per_second = 1'000'000'000;
 constexpr std::chrono::seconds request_life{5}, patience{5};
-constexpr std::int64_t portion_first = 64, portion_max = 2000, portion_bytes = 16 << 20;
+constexpr std::int64_t portion_first = 64, portion_max = 2000, portion_bytes = 4 << 20;
+constexpr std::chrono::milliseconds backlog_check_interval{250};
 constexpr int inactive_threshold_excess = 10'153;  // an error of servers since 2.10, for which the library has no name yet
 
 class StreamSource {
@@ -38,11 +39,14 @@ class StreamSource {
             "remove dots, spaces, `*` and `>`";
       if (const auto place = std::ranges::find(places, consumer.part(), &Place::part); place != places.end()) consumer.last = std::strtoull(place->place.c_str(), nullptr, 10);
       consumer.is_new = consumer.last == 0;
+      consumer.split = consumer.durable.empty() ? consumer.part() : consumer.part() + " " + consumer.durable;
+      if (std::ranges::count(source->consumers_, consumer.split, &Consumer::split) > 0) continue;
       source->consumers_.push_back(std::move(consumer));
     }
     return cause.empty() ? std::move(source) : nullptr;
   }
   ~StreamSource() {
+    if (connection_.is_open()) return_unprocessed();
     for (const Consumer& each : consumers_) {
       if (connection_.is_open() && each.durable.empty() && !each.name.empty()) js_DeleteConsumer(streams_.get(), each.stream.c_str(), each.name.c_str(), nullptr, nullptr);
     }
@@ -55,15 +59,14 @@ class StreamSource {
       if (Outcome outcome = begin(taker); outcome.result != varpulis_fine) return outcome;
       if (!std::exchange(was_connected_, true)) taker.tell("connected to " + connection_.place());
     }
-    // Each consumer has a queue of its own, and only one can be waited for.
-    constexpr std::int64_t slice_ms = 5;
-    const std::int64_t slice = consumers_.size() == 1 ? wait_ms : std::min(wait_ms, slice_ms);
     const std::uint64_t before = taken_;
-    for (std::int64_t waited = 0; taken_ == before && waited <= wait_ms; waited += std::max<std::int64_t>(slice, 1)) {
-      for (Consumer& each : consumers_) {
-        if (Outcome outcome = take(each, taken_ == before ? slice : 0, taker); outcome.result != varpulis_fine) return outcome;
-      }
+    bool has_new_state = taker.is_survey();
+    for (Consumer& each : consumers_) {
+      const varpulis_split_state previous = each.state;
+      if (Outcome outcome = read(each, taker); outcome.result != varpulis_fine) return outcome;
+      has_new_state = has_new_state || each.state != previous;
     }
+    if (taken_ == before && !has_new_state) wait(wait_ms);
     return {};
   }
 
@@ -93,6 +96,24 @@ class StreamSource {
     Clock::time_point may_look = {};
     Clock::time_point asked = {}, may_ask = {};
 
+    std::string split = {};
+    varpulis_split_state state = varpulis_behind;  // as last reported
+    bool is_behind = true;
+    bool is_stale = true;  // the server may have messages that it could not send, because no request was open
+    Clock::time_point active = {}, checked = {};  // last delivery or pause; last check_backlog()
+    // The result of wait(), for the next round.
+    NatsMessage awaited = nullptr;
+    natsStatus awaited_status = NATS_TIMEOUT;
+
+    [[nodiscard]] bool has_queued() const {
+      std::uint64_t count = 0;
+      return awaited_status != NATS_TIMEOUT || natsSubscription_QueuedMsgs(inbox.get(), &count) != NATS_OK || count > 0;
+    }
+    natsStatus next(natsMsg*& message) {
+      if (awaited_status == NATS_TIMEOUT) return natsSubscription_NextMsg(&message, inbox.get(), 0);
+      message = awaited.release();
+      return std::exchange(awaited_status, NATS_TIMEOUT);
+    }
     [[nodiscard]] std::string part() const { return stream + " " + filter; }
   };
   struct Unconfirmed {
@@ -110,6 +131,7 @@ class StreamSource {
     const natsStatus status = natsConnection_JetStream(&made, connection_.get(), nullptr);
     streams_.reset(made);
     if (status != NATS_OK || !acknowledge()) return lost(status);
+    for (const Consumer& each : consumers_) taker.set_state(each.split, varpulis_behind);
     for (Consumer& each : consumers_) {
       if (Outcome outcome = begin(each, taker); outcome.result != varpulis_fine) return outcome;
     }
@@ -120,6 +142,10 @@ class StreamSource {
     consumer.wanted = 0;
     consumer.last_of_consumer = 0;
     consumer.may_ask = {};
+    consumer.is_behind = false;  // read() checks it before reporting
+    consumer.is_stale = true;
+    consumer.awaited.reset();
+    consumer.awaited_status = NATS_TIMEOUT;
     jsErrCode error = static_cast<jsErrCode>(0);
     jsStreamInfo* info = nullptr;
     if (const natsStatus status = js_GetStreamInfo(&info, streams_.get(), consumer.stream.c_str(), nullptr, &error); status != NATS_OK) return refused(consumer, status, error);
@@ -240,16 +266,86 @@ class StreamSource {
     return natsConnection_PublishRequestString(connection_.get(), subject.c_str(), consumer.inbox_name.c_str(), request.c_str());
   }
 
-  Outcome take(Consumer& consumer, std::int64_t wait_ms, const Taker& taker) {
+  /// Only one queue can be waited for, so the others are checked between slices.
+  void wait(std::int64_t wait_ms) {
+    const auto expected =
+        std::ranges::find_if(consumers_, [](const Consumer& each) { return each.is_behind && each.wanted > 0; });
+    Consumer& consumer = expected == consumers_.end() ? consumers_.front() : *expected;
+    const std::int64_t slice_ms = consumers_.size() == 1 ? wait_ms : std::min<std::int64_t>(wait_ms, 5);
+    for (; wait_ms > 0 && std::ranges::none_of(consumers_, &Consumer::has_queued); wait_ms -= slice_ms) {
+      natsMsg* message = nullptr;
+      consumer.awaited_status = natsSubscription_NextMsg(&message, consumer.inbox.get(), slice_ms);
+      consumer.awaited.reset(message);
+    }
+  }
+
+  /// A paused consumer requests nothing, but takes what it has requested: the server would otherwise redeliver it.
+  Outcome read(Consumer& consumer, const Taker& taker) {
+    const bool is_paused = taker.is_paused(consumer.split);
+    if (consumer.has_queued()) consumer.active = Clock::now();
+    if (Outcome outcome = take(consumer, is_paused, taker); outcome.result != varpulis_fine) return outcome;
+    const Clock::time_point now = Clock::now();
+    consumer.is_stale = consumer.is_stale || is_paused || taker.is_survey();
+    consumer.state = varpulis_behind;
+    if (is_paused) return {};
+    if (const natsStatus status = ask(consumer); status != NATS_OK) return lost(status);  // before wait()
+    // Pending messages can expire, or go to another client of a durable consumer.
+    const bool is_overdue = now - std::max(consumer.active, consumer.checked) >= backlog_check_interval;
+    if (!consumer.has_queued() && (consumer.is_behind ? is_overdue : consumer.is_stale)) {
+      if (const natsStatus status = check_backlog(consumer); status != NATS_OK) return lost(status);
+    }
+    if (!consumer.is_behind && !consumer.is_stale && !consumer.has_queued()) consumer.state = varpulis_caught_up;
+    taker.set_state(consumer.split, consumer.state);
+    return {};
+  }
+
+  natsStatus check_backlog(Consumer& consumer) {
+    consumer.checked = Clock::now();
+    if (std::exchange(consumer.is_stale, false)) consumer.active = consumer.checked;
+    consumer.is_behind = false;
+    if (!may_inspect_) return NATS_OK;
+    jsConsumerInfo* info = nullptr;
+    const natsStatus status =
+        js_GetConsumerInfo(&info, streams_.get(), consumer.stream.c_str(), consumer.name.c_str(), nullptr, nullptr);
+    if (status != NATS_OK) {
+      // A user who may only pull relies on the counts in the messages.
+      const char* reason = nullptr;
+      may_inspect_ = natsConnection_GetLastError(connection_.get(), &reason) != NATS_NOT_PERMITTED;
+      return may_inspect_ ? status : NATS_OK;
+    }
+    const Handle<jsConsumerInfo, &jsConsumerInfo_Destroy> owner(info);
+    const bool is_in_flight = consumer.durable.empty() && info->Delivered.Consumer > consumer.last_of_consumer;
+    // A count that a whole request has not reduced must not stall the pipeline.
+    const bool is_credible = info->NumAckPending > 0 || consumer.checked - consumer.active < request_life + patience;
+    consumer.is_behind = (info->NumPending > 0 || is_in_flight) && is_credible;
+    return NATS_OK;
+  }
+
+  /// Otherwise the next run would get these messages only after `ack_wait`, behind newer ones.
+  void return_unprocessed() {
+    std::vector<std::string> replies;
+    replies.reserve(unconfirmed_.size());
+    for (Unconfirmed& each : unconfirmed_) replies.push_back(std::move(each.reply));
+    for (Consumer& each : consumers_) {
+      if (each.durable.empty() || each.inbox == nullptr) continue;
+      for (natsMsg* next = nullptr; each.next(next) == NATS_OK;) {
+        const NatsMessage message(next);
+        if (mark_of(next)) replies.emplace_back(natsMsg_GetReply(next));
+      }
+      each.inbox.reset();
+    }
+    for (const std::string& reply : replies) natsConnection_PublishString(connection_.get(), reply.c_str(), "-NAK");
+  }
+
+  Outcome take(Consumer& consumer, bool is_paused, const Taker& taker) {
     NatsBatch batch;
-    natsStatus status = ask(consumer);
+    natsStatus status = is_paused ? NATS_OK : ask(consumer);
     Outcome outcome;
     std::size_t largest = 1;
     while (status == NATS_OK && outcome.result == varpulis_fine && batch.messages().size() < static_cast<std::size_t>(portion_max)) {
       natsMsg* next = nullptr;
-      status = natsSubscription_NextMsg(&next, consumer.inbox.get(), wait_ms);
+      status = consumer.next(next);
       if (status != NATS_OK) break;
-      wait_ms = 0;
       NatsMessage message(next);
       const std::optional<JetStreamMark> mark = mark_of(next);
       if (!mark) {
@@ -257,6 +353,8 @@ class StreamSource {
         continue;
       }
       consumer.wanted = std::max<std::int64_t>(consumer.wanted - 1, 0);
+      consumer.is_behind = mark->pending > 0;
+      consumer.is_stale = consumer.is_stale || consumer.wanted == 0;
       if (consumer.durable.empty()) {
         if (mark->consumer_sequence != ++consumer.last_of_consumer)
           outcome = not_now("messages of stream " + consumer.stream +
@@ -280,8 +378,9 @@ class StreamSource {
       batch.add(std::move(message), mark->time, std::move(members));
     }
     if (!batch.empty()) {
-      consumer.portion = std::clamp<std::int64_t>(portion_bytes / static_cast<std::int64_t>(largest), 1, consumer.portion_allowed);
-      taker.take(batch.messages(), consumer.durable.empty() ? consumer.part() : "", consumer.durable.empty() ? std::to_string(consumer.last) : "");
+      consumer.portion = std::clamp<std::int64_t>(
+          portion_bytes / static_cast<std::int64_t>(largest * consumers_.size()), 1, consumer.portion_allowed);
+      taker.take(batch.messages(), consumer.split, consumer.durable.empty() ? std::to_string(consumer.last) : "");
     }
     if (outcome.result != varpulis_fine) {
       connection_.close();
@@ -360,6 +459,7 @@ class StreamSource {
   JetStream streams_;
   std::vector<Consumer> consumers_;
   bool was_connected_ = false;
+  bool may_inspect_ = true;  // the user may request consumer info
   std::uint64_t taken_ = 0;
   std::deque<Unconfirmed> unconfirmed_;
   std::vector<std::string> safe_;  // acknowledgements that the server may not have

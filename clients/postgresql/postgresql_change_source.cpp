@@ -1,6 +1,7 @@
 #include "clients/postgresql/postgresql_change_source.h"
 
 #include <algorithm>
+#include <thread>
 
 #include "os/socket.h"
 
@@ -11,6 +12,7 @@ constexpr std::chrono::seconds connect_patience{5};
 /// The server gives a client up that says nothing for a minute.
 constexpr std::chrono::seconds report_interval{10};
 constexpr std::size_t messages_max = 1000;
+constexpr std::int64_t progress_interval_ms = 20;  // between requests for the position of a silent backlog
 constexpr std::string_view operations[] = {".INSERT", ".UPDATE", ".DELETE", ".TRUNCATE"};
 constexpr std::string_view part = "changes";
 
@@ -107,6 +109,9 @@ Outcome ChangeSource::connect(const Taker& taker) {
   if (connection_.connect({}) != PostgresConnection::End::fine) return not_now(with_remedy(connection_.cause(), {}));
   reader_ = {};
   wholes_.clear();
+  received_ = log_end_ = 0;
+  is_log_end_stale_ = awaits_position_ = false;
+  is_behind_ = true;
   is_in_transaction_ = is_catalog_fresh_ = false;
   bool is_new = false;
   LogPlace begin = 0;
@@ -134,7 +139,10 @@ Outcome ChangeSource::check_place(const Taker& taker) {
   std::vector<std::vector<std::string>> rows;
   Outcome outcome = ask_server(connection_, "IDENTIFY_SYSTEM", rows);
   LogPlace end = 0;
-  if (outcome.result != varpulis_fine || rows.empty() || rows[0].size() < 3 || !read_log_place(rows[0][2], end) || end >= place_) return outcome;
+  if (outcome.result != varpulis_fine || rows.empty() || rows[0].size() < 3 || !read_log_place(rows[0][2], end))
+    return outcome;
+  log_end_ = end;
+  if (end >= place_) return outcome;
   taker.tell("the server's WAL ends at " + log_place_text(end) + ", but the pipeline has already read up to " +
              log_place_text(place_) +
              ": the server was restored to "
@@ -144,9 +152,15 @@ Outcome ChangeSource::check_place(const Taker& taker) {
 }
 
 Outcome ChangeSource::poll(std::int64_t wait_ms, const Taker& taker) {
+  if (taker.is_survey()) is_log_end_stale_ = is_behind_ = true;
   if (!connection_.is_open()) {
     if (Outcome outcome = connect(taker); outcome.result != varpulis_fine) return outcome;
   }
+  if (taker.is_paused(part)) {
+    stay_paused(wait_ms);
+    return {};
+  }
+  if (is_behind_) wait_ms = std::min(wait_ms, progress_interval_ms);
   const Clock::time_point end = Clock::now() + std::chrono::milliseconds(wait_ms);
   connection_.set_deadline(end);
   while (messages_.size() < messages_max) {
@@ -169,19 +183,50 @@ Outcome ChangeSource::poll(std::int64_t wait_ms, const Taker& taker) {
     if (os::wait_for(socket, os::Readiness::readable, left) || PQconsumeInput(connection_.get()) == 0) break;
     heartbeat_.heard();  // possibly only part of a large message
   }
+  const std::size_t count = messages_.size();
   hand_over(taker);
   if (failure_.result != varpulis_fine) {
     connection_.close();  // the next one begins with the change that was not taken
     return std::exchange(failure_, {});
   }
-  const bool pings = heartbeat_.is_ping_due();
-  if (pings) heartbeat_.pinged();
+  update_state(count >= messages_max, taker);
+  const bool is_ping_due = heartbeat_.is_ping_due();
+  if (is_ping_due) heartbeat_.pinged();
+  // The rest of the log may concern other tables. Only a keepalive then shows that the server has passed it.
+  const bool asks_position = count == 0 && received_ < log_end_ && !std::exchange(awaits_position_, true);
+  const bool pings = is_ping_due || asks_position;
   const bool is_due = pings || safe_ > reported_ || Clock::now() - reported_at_ >= report_interval;
   if (PQstatus(connection_.get()) != CONNECTION_BAD && (!is_due || report(pings))) {
     return heartbeat_.is_overdue() ? unresponsive(connection_.peer()) : Outcome();
   }
   connection_.lose();
   return not_now(connection_.cause());
+}
+
+void ChangeSource::stay_paused(std::int64_t wait_ms) {
+  is_log_end_stale_ = is_behind_ = true;
+  heartbeat_.heard();  // a response would not be read
+  if (Clock::now() - reported_at_ >= std::chrono::seconds(1)) static_cast<void>(report());  // as in look()
+  std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
+}
+
+void ChangeSource::update_state(bool is_batch_full, const Taker& taker) {
+  const bool has_more = is_batch_full || is_in_transaction_;
+  if (!has_more && received_ >= log_end_ && std::exchange(is_log_end_stale_, false)) query_log_end();
+  is_behind_ = has_more || received_ < log_end_;
+  taker.set_state(part, is_behind_ ? varpulis_behind : varpulis_caught_up);
+}
+
+/// The stream does not carry the end of the log. If a second connection is refused, an empty socket counts as the end.
+void ChangeSource::query_log_end() {
+  side_.set_deadline(Clock::now() + connect_patience);
+  std::vector<std::vector<std::string>> rows;
+  const char* const query =
+      "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END";
+  const bool is_answered =
+      side_.connect({}) == PostgresConnection::End::fine && ask_server(side_, query, rows).result == varpulis_fine;
+  if (LogPlace end = 0; is_answered && !rows.empty() && read_log_place(rows[0][0], end)) log_end_ = end;
+  side_.close();
 }
 
 Outcome ChangeSource::end_of_stream() {
@@ -208,6 +253,8 @@ bool ChangeSource::receive(std::string_view message) {
   }
   if (kind != 'k') return false;
   const auto reached = bytes.integer<LogPlace>();
+  received_ = std::max(received_, reached);
+  awaits_position_ = false;
   bytes.take(sizeof(std::int64_t));
   if (!is_in_transaction_ && is_all_safe()) safe_ = std::max(safe_, reached);
   return bytes.integer<std::uint8_t>() != 0;
@@ -240,6 +287,7 @@ void ChangeSource::read(std::string_view change) {
 void ChangeSource::end_transaction() {
   is_in_transaction_ = false;
   const LogPlace end = reader_.transaction().end;
+  received_ = std::max(received_, end);
   if (end > place_) {
     place_ = end;
     changes_taken_ = 0;

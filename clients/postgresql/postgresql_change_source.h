@@ -49,6 +49,9 @@ class ChangeSource {
       : connection_(std::move(connection)), side_(std::move(side)), slot_(std::move(slot)), wanted_(std::move(wanted)) {}
   [[nodiscard]] Outcome connect(const Taker& taker);
   [[nodiscard]] Outcome check_place(const Taker& taker);
+  void stay_paused(std::int64_t wait_ms);
+  void update_state(bool is_batch_full, const Taker& taker);
+  void query_log_end();
   [[nodiscard]] Outcome end_of_stream();
   [[nodiscard]] bool receive(std::string_view message);
   void read(std::string_view change);
@@ -84,6 +87,8 @@ class ChangeSource {
   LogPlace safe_ = 0, reported_ = 0;  // what the server need not keep, and what it knows of that
   Clock::time_point reported_at_{};
   Heartbeat heartbeat_;
+  LogPlace received_ = 0, log_end_ = 0;  // how far the server has decoded its log, and the end at the last query
+  bool is_log_end_stale_ = false, is_behind_ = true, awaits_position_ = false;
 };
 
 }  // namespace varpulis::clients

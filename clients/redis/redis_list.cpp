@@ -1,5 +1,6 @@
 // Lists as queues. What was taken lies in a list of our own until it is confirmed, so that no message is lost with the process that took it.
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "clients/redis/redis_connection.h"
@@ -10,7 +11,7 @@ namespace varpulis::clients {
 namespace {
 
 constexpr std::chrono::seconds patience{5};
-constexpr std::string_view messages_max = "1000";
+constexpr std::size_t messages_max = 1000;
 
 constexpr std::string_view move_many = R"(
 local taken = {}
@@ -62,9 +63,17 @@ class ListSource {
       if (Outcome outcome = begin(taker); outcome.result != varpulis_fine) return outcome;
       if (!std::exchange(was_connected_, true)) taker.tell("connected to " + connection_.place());
     }
-    RedisReply reply = to_take_up_ > 0 ? connection_.ask({"LRANGE", own_list_, std::to_string(taken_ - confirmed_), std::to_string(taken_ - confirmed_ + 999)})
-                                       : connection_.ask({"EVAL", move_many, "2", list_, own_list_, messages_max});
-    if (reply != nullptr && reply->type == REDIS_REPLY_ARRAY && reply->elements == 0) {
+    if (taker.is_paused(list_)) {
+      is_behind_ = true;
+      std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
+      return {};
+    }
+    RedisReply reply = to_take_up_ > 0
+                           ? connection_.ask({"LRANGE", own_list_, std::to_string(taken_ - confirmed_),
+                                              std::to_string(taken_ - confirmed_ + 999)})
+                           : connection_.ask({"EVAL", move_many, "2", list_, own_list_, std::to_string(messages_max)});
+    if (reply != nullptr && reply->type == REDIS_REPLY_ARRAY && reply->elements == 0 && !is_behind_ &&
+        !taker.is_survey()) {
       const std::string seconds = "0." + std::to_string(1000 + std::min<std::int64_t>(std::max<std::int64_t>(wait_ms, 1), 999)).substr(1);
       reply = connection_.ask({"BLMOVE", list_, own_list_, "LEFT", "RIGHT", seconds});
     }
@@ -74,10 +83,13 @@ class ListSource {
     const auto add = [&](const redisReply& message) { messages.push_back({.payload = text(text_of(message)), .topic = text(list_), .time = varpulis_no_time, .members = {}}); };
     if (reply->type == REDIS_REPLY_STRING) add(*reply);
     for (std::size_t i = 0; reply->type == REDIS_REPLY_ARRAY && i < reply->elements; ++i) add(*reply->element[i]);
-    if (messages.empty()) return {};
+    // BLMOVE returns only the first message of a burst.
+    is_behind_ =
+        !messages.empty() && (to_take_up_ > 0 || reply->type == REDIS_REPLY_STRING || messages.size() == messages_max);
     taken_ += messages.size();
     to_take_up_ -= std::min<std::uint64_t>(to_take_up_, messages.size());
-    taker.take(messages);
+    if (!messages.empty()) taker.take(messages, list_);
+    taker.set_state(list_, is_behind_ ? varpulis_behind : varpulis_caught_up);
     return {};
   }
 
@@ -134,7 +146,7 @@ class ListSource {
   RedisConnection connection_;
   const std::string list_, own_list_;
   const bool is_for_once_;
-  bool was_connected_ = false;
+  bool was_connected_ = false, is_behind_ = true;
   std::uint64_t taken_ = 0, confirmed_ = 0;
   std::uint64_t to_confirm_ = 0;  // more of them, as soon as Redis has heard of it
   std::uint64_t in_doubt_ = 0;    // of these the first ones, to whose confirmation no answer came

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cstdlib>
 #include <deque>
+#include <thread>
 #include <unordered_set>
 #include <utility>
 
@@ -85,28 +86,26 @@ class StreamSource {
       if (Outcome outcome = begin(taker); outcome.result != varpulis_fine) return outcome;
       if (!std::exchange(was_connected_, true)) taker.tell("connected to " + connection_.place());
     }
-    // Writers trim a stream while the program is away, and while it has no room.
-    if (const auto now = RedisConnection::Clock::now(); now - std::exchange(polled_, now) >= pause_min) {
-      for (Stream& stream : streams_) {
-        if (!check_place(stream, taker)) return connection_.lost();
-      }
+    std::vector<Stream*> active;
+    for (Stream& stream : streams_) {
+      const bool is_paused = taker.is_paused(stream.key);
+      stream.is_behind = stream.is_behind || is_paused || taker.is_survey();
+      if (is_paused) continue;
+      active.push_back(&stream);
+      // Writers trim a stream while the program is away, and while it has no room.
+      const auto now = RedisConnection::Clock::now();
+      if (now - std::exchange(stream.polled, now) >= pause_min && !check_place(stream, taker))
+        return connection_.lost();
     }
-    if (Outcome outcome = claim(taker); outcome.result != varpulis_fine) return outcome;
-    const std::string wait = std::to_string(std::max<std::int64_t>(wait_ms, 1));
-    std::vector<std::string_view> words{"XREAD"};
-    if (has_group()) words = {"XREADGROUP", "GROUP", group_, consumer_};
-    words.insert(words.end(), {"COUNT", entries_max_, "BLOCK", wait, "STREAMS"});
-    for (const Stream& stream : streams_) words.push_back(stream.key);
-    for (const Stream& stream : streams_) words.push_back(stream.next());
-    connection_.set_limit(std::chrono::milliseconds(wait_ms) + patience);
-    const RedisReply reply = connection_.ask(words);
-    if (reply == nullptr) return connection_.lost();
-    if (is_error(*reply)) return refused(*reply);
-    for (std::size_t i = 0; reply->type == REDIS_REPLY_ARRAY && i < reply->elements; ++i) {
-      const redisReply& named = *reply->element[i];
-      const auto stream = std::ranges::find(streams_, text_of(*named.element[0]), &Stream::key);
-      if (stream != streams_.end()) take(*stream, *named.element[1], false, taker);
-    }
+    const std::uint64_t before = taken_;
+    if (Outcome outcome = claim(active, taker); outcome.result != varpulis_fine) return outcome;
+    const bool may_wait = taken_ == before && std::ranges::none_of(active, &Stream::is_behind);
+    // Redis checks timeouts only ten times a second, which is too slow for a paused stream.
+    const bool blocks = may_wait && active.size() == streams_.size();
+    if (Outcome outcome = read(active, blocks ? std::max<std::int64_t>(wait_ms, 1) : 0, taker);
+        outcome.result != varpulis_fine)
+      return outcome;
+    if (may_wait && !blocks && taken_ == before) std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
     return {};
   }
 
@@ -124,7 +123,8 @@ class StreamSource {
     std::string taken_up = {};  // of these the last one
     std::unordered_set<std::string> known = {};  // those that wait for their confirmation in this process
     std::string claimed = "0-0";                 // where the search for entries that other members have left goes on
-    RedisConnection::Clock::time_point next_claim = {};
+    RedisConnection::Clock::time_point next_claim = {}, polled = {};
+    bool is_behind = true;
 
     [[nodiscard]] std::string_view next() const { return is_taking_up ? std::string_view(taken_up) : std::string_view(last); }
   };
@@ -140,9 +140,42 @@ class StreamSource {
 
   [[nodiscard]] bool has_group() const { return !group_.empty(); }
 
+  Outcome read(const std::vector<Stream*>& active, std::int64_t block_ms, const Taker& taker) {
+    if (active.empty()) return {};
+    const std::string wait = std::to_string(block_ms);
+    std::vector<std::string_view> words{"XREAD"};
+    if (has_group()) words = {"XREADGROUP", "GROUP", group_, consumer_};
+    if (block_ms > 0) words.insert(words.end(), {"BLOCK", wait});
+    words.insert(words.end(), {"COUNT", entries_max_, "STREAMS"});
+    for (const Stream* const stream : active) words.push_back(stream->key);
+    for (const Stream* const stream : active) words.push_back(stream->next());
+    connection_.set_limit(std::chrono::milliseconds(block_ms) + patience);
+    const RedisReply reply = connection_.ask(words);
+    if (reply == nullptr) return connection_.lost();
+    if (is_error(*reply)) return refused(*reply);
+    // A blocked read returns only the first stream that gets entries, even if a transaction wrote to several.
+    const bool may_be_partial =
+        block_ms > 0 && active.size() > 1 && reply->type == REDIS_REPLY_ARRAY && reply->elements == 1;
+    for (Stream* const stream : active) stream->is_behind = stream->is_taking_up || may_be_partial;
+    for (std::size_t i = 0; reply->type == REDIS_REPLY_ARRAY && i < reply->elements; ++i) {
+      const redisReply& named = *reply->element[i];
+      const auto stream = std::ranges::find(streams_, text_of(*named.element[0]), &Stream::key);
+      if (stream == streams_.end()) continue;
+      if (named.element[1]->elements >= std::strtoull(entries_max_.c_str(), nullptr, 10)) stream->is_behind = true;
+      take(*stream, *named.element[1], false, taker);
+    }
+    for (const Stream* const stream : active)
+      taker.set_state(stream->key, stream->is_behind ? varpulis_behind : varpulis_caught_up);
+    return {};
+  }
+
   /// On each new connection.
   Outcome begin(const Taker& taker) {
-    polled_ = {};
+    for (Stream& stream : streams_) {
+      stream.polled = {};
+      stream.is_behind = true;
+      taker.set_state(stream.key, varpulis_behind);
+    }
     if (!has_group()) {
       for (Stream& stream : streams_) {
         if (stream.last.empty() && stream.begins_at_end) {
@@ -210,10 +243,11 @@ class StreamSource {
   }
 
   /// Redis keeps what a member got and did not confirm for that member, also if it never comes back: another one has to ask for it.
-  Outcome claim(const Taker& taker) {
+  Outcome claim(const std::vector<Stream*>& active, const Taker& taker) {
     if (!has_group() || claim_after_.count() <= 0) return {};
     const auto now = RedisConnection::Clock::now();
-    for (Stream& stream : streams_) {
+    for (Stream* const each : active) {
+      Stream& stream = *each;
       if (stream.is_taking_up || now < stream.next_claim) continue;
       connection_.set_limit(patience);
       const RedisReply reply = connection_.ask({"XAUTOCLAIM", stream.key, group_, consumer_, std::to_string(claim_after_.count()), stream.claimed, "COUNT", entries_max_});
@@ -278,7 +312,7 @@ class StreamSource {
     if (stream.is_taking_up && entries.elements == 0) stream.is_taking_up = false;
     taken_ += messages.size();
     tell_deleted(stream, deleted, taker);
-    if (!messages.empty()) taker.take(messages, has_group() ? "" : stream.key, has_group() ? "" : stream.last);
+    if (!messages.empty()) taker.take(messages, stream.key, has_group() ? "" : stream.last);
   }
 
   /// Where it fails the connection is closed, and it is done with the next one.
@@ -311,7 +345,6 @@ class StreamSource {
   std::chrono::milliseconds claim_after_;  // 0: never
   std::vector<Stream> streams_;
   bool was_connected_ = false, has_told_of_claims_ = false;
-  RedisConnection::Clock::time_point polled_;
   std::uint64_t taken_ = 0;
   std::deque<Entry> unconfirmed_;
   std::vector<Entry> safe_;  // that Redis does not know about yet

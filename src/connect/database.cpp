@@ -149,9 +149,10 @@ catalog::ConnectorDescriptor database_connector() {
                                  "Initial position of `.from` in the table: start or end. Default: start."),
                      source_only("poll_interval", ParameterKind::duration,
                                  "Interval at which `.from` polls for new rows. Default: 100 ms."),
-                     source_only("delay", ParameterKind::duration,
-                                 "Delay before `.from` reads a new row, so that longer transactions can commit "
-                                 "earlier rows. Default: 1 s for MySQL, otherwise 0 s."),
+                     source_only(
+                         "delay", ParameterKind::duration,
+                         "Delay before `.from` reads a new row, so that longer transactions can commit "
+                         "earlier rows. Default: for MySQL the longer of 1 s and `poll_interval`, otherwise 0 s."),
                      sink_only("key", ParameterKind::names,
                                "Upsert key: `.to` replaces the row with the same values in these columns. Default: "
                                "every row is inserted."),

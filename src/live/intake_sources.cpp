@@ -1,6 +1,7 @@
 // Starting and closing the sources of an intake, also while another intake tries to take its place.
 #include <algorithm>
 
+#include "client/after_backfill.h"
 #include "live/backfill.h"
 #include "live/calendar.h"
 #include "live/intake_merge.h"
@@ -14,6 +15,8 @@ namespace {
 
 /// Makes the oldest retained message the default initial position. False: the settings are unchanged.
 bool default_to_oldest(catalog::ConnectorSettings& settings, const catalog::ConnectorDescriptor& type) {
+  const bool marks_backfill = type.name == "kafka" && settings.find(client::after_backfill_setting) == nullptr;
+  if (marks_backfill) settings.parameters.emplace_back(client::after_backfill_setting, data::Value::text("true"));
   for (const auto& parameter : type.parameters) {
     const bool is_position = parameter.name == "begin" || parameter.name == "auto_offset_reset";
     if (!is_position || settings.find(parameter.name) != nullptr) continue;
@@ -21,7 +24,7 @@ bool default_to_oldest(catalog::ConnectorSettings& settings, const catalog::Conn
                                      data::Value::text(parameter.name == "begin" ? "start" : "earliest"));
     return true;
   }
-  return false;
+  return marks_backfill;
 }
 
 }  // namespace

@@ -13,6 +13,7 @@ import databases
 from connectors import Conformance, SinkConformance, SourceConformance, wait_until
 from databases import ORDERS, Database, InFile
 from program import Program, Row, main
+from source_backlog import SourceBacklog
 from sources import installed
 
 ALERTS = "event_type VARCHAR(20), id BIGINT, name TEXT, share DOUBLE PRECISION"
@@ -38,7 +39,7 @@ class InDatabase(Conformance):
         return f"connector C = database({', '.join(f'{name}: {value}' for name, value in parameters.items())})"
 
 
-class Source(InDatabase, SourceConformance):
+class Source(InDatabase, SourceConformance, SourceBacklog):
     subscription = 'table: "orders", delay: 0s'
     kills = 1
     server_kills = 1
@@ -49,6 +50,12 @@ class Source(InDatabase, SourceConformance):
 
     def publish(self, payloads: Iterable[str]) -> None:
         self.database.insert("orders", [json.loads(payload) for payload in payloads])
+
+    def test_a_backlog_of_two_tables_is_merged_regardless_of_the_interval(self) -> None:
+        for name in ("orders", "payments"):
+            self.database.table(name, f"{self.database.place}, event_type TEXT, timestamp BIGINT, id BIGINT, note TEXT")
+        polling = 'cursor: "place", poll_interval: 1h, delay: 0s'
+        self.check_backlog(self.database.insert, f'C, table: "orders", {polling}', f'C, table: "payments", {polling}')
 
     def test_a_record_that_is_none_is_kept_aside(self) -> None:
         """Rows are always records, but no event can come from 2099."""

@@ -57,11 +57,14 @@ class KafkaClient:
     """Publishes to topics and reads what is committed there."""
 
     def __init__(self, port: int) -> None:
-        from confluent_kafka import Producer
         from confluent_kafka.admin import AdminClient
         self.address: Options = {"bootstrap.servers": f"127.0.0.1:{port}", "reconnect.backoff.max.ms": 200, "log_level": 0}
         self.admin = AdminClient(self.address)
-        self.producer = Producer(self.address | {"enable.idempotence": True, "linger.ms": 1})
+        self.producer = self.make_producer({"linger.ms": 1})
+
+    def make_producer(self, options: Options) -> Any:
+        from confluent_kafka import Producer
+        return Producer(self.address | {"enable.idempotence": True} | options)
 
     def make_topic(self, name: str, partitions: int = 1, **settings: str) -> None:
         from confluent_kafka.admin import NewTopic
@@ -115,6 +118,10 @@ class KafkaClient:
             self.producer.produce(topic, payload, on_delivery=lambda error, _: failures.append(error) if error else None, **options)
             self.producer.poll(0)
         assert self.producer.flush(120) == 0 and not failures, failures[:1]
+
+    def publish_by_id(self, topic: str, events: list[dict[str, Any]], partitions: int) -> None:
+        for partition in range(partitions):
+            self.publish(topic, (json.dumps(each) for each in events if each["id"] % partitions == partition), partition=partition)
 
 
 class KafkaReader:

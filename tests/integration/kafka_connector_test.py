@@ -8,6 +8,7 @@ import json
 import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import time
@@ -16,8 +17,11 @@ import urllib.request
 from collections.abc import Iterable
 from typing import Any
 
+import backlog
 from api import Api
+from clusters import Cluster
 from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
+from frozen import freeze
 from kafka_broker import (
     IS_HERE,
     MISSING,
@@ -27,6 +31,7 @@ from kafka_broker import (
     rows_of,
 )
 from program import Program, Row, assert_names, main
+from source_backlog import SourceBacklog, assert_results, of_type
 
 from server import free_port
 
@@ -91,6 +96,105 @@ class KafkaSinkExactlyOnce(KafkaSink):
     more = ", exactly_once: true"
     sink_promise = "exactly once"
     doubles = False
+
+
+class KafkaBacklog(KafkaTest, SourceBacklog):
+    """Partitions are merged by event time."""
+    more = ', auto_offset_reset: "earliest"'
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.other, self.topic = self.topic, f"{self.topic}.six"
+        self.client.make_topic(self.topic, 6)
+
+    def test_two_topics_with_empty_partitions_and_small_queues(self) -> None:
+        def publish(name: str, rows: list[Row]) -> None:
+            topic, partitions = (self.topic, 2) if name == "orders" else (self.other, 1)
+            self.client.publish_by_id(topic, rows, partitions)
+
+        self.more += ", queued_max_messages_kbytes: 512"
+        self.check_backlog(publish, 'C, order: "time"', f'C, topic: "{self.other}", max_wait: 10m')
+
+    def test_transactions_and_a_missing_topic_do_not_block(self) -> None:
+        events, expected = backlog.shop(1000)
+        self.client.publish_by_id(self.topic, of_type(events, "Order"), 2)
+        producer = self.client.make_producer({"transactional.id": self.topic, "transaction.timeout.ms": 600_000})
+        producer.init_transactions(60)
+        uncommitted = [each | {"event_type": "Payment"} for each in of_type(events, "Order")]
+        for rows, partitions, finish in ((of_type(events, "Payment"), (2,), producer.commit_transaction),
+                                         (uncommitted, (0, 3), producer.abort_transaction), (uncommitted, (1, 4), producer.flush)):
+            producer.begin_transaction()
+            for row, partition in itertools.product(rows, partitions):
+                producer.produce(self.topic, json.dumps(row), partition=partition)
+            producer.flush(60)
+            finish(60)
+        self.addCleanup(producer.abort_transaction, 60)
+        run = self.begin_shop("C", "C", 'stream Refunds = Refund.from(C, topic: "absent")')
+        self.check_results(run, expected)
+        self.assertIn("unknown topic absent", run.said())
+
+    def test_a_restart_after_a_kill(self) -> None:
+        events, expected = backlog.shop(20_000)
+        self.client.publish_by_id(self.topic, events, 6)
+        self.options = ("--state-dir", "state", "--checkpoint-interval", "20ms")
+        run = self.begin_shop("C", "C", queued_min_messages="60")
+        output = pathlib.Path(self.path("out.jsonl"))
+        wait_until(lambda: output.exists() and output.stat().st_size > 0, "the first results")
+        run.kill()
+        self.check_results(self.begin_shop("C", "C"), expected)
+
+    def test_a_suspended_process_and_new_partitions(self) -> None:
+        events, expected = backlog.shop(3000)
+        self.client.publish_by_id(self.topic, [{"event_type": "Probe", "timestamp": events[0]["timestamp"], "id": n} for n in range(6)], 6)
+        run = self.begin_shop("C", "C", "stream Probes = Probe.from(C) .emit(id: id) .to(Out)")
+        wait_until(lambda: len(self.rows()) == 6, "the pipeline to catch up")
+        freeze(run.process.pid)
+        self.client.add_partitions(self.topic, 12)
+        wait_until(lambda: len(self.client.producer.list_topics(self.topic, 60).topics[self.topic].partitions) == 12, "the partitions")
+        self.client.publish_by_id(self.topic, events, 12)
+        time.sleep(2.5)  # long enough to count as a stall
+        run.process.send_signal(signal.SIGCONT)
+        self.check_results(run, expected)
+
+    def test_a_cluster_worker_is_killed(self) -> None:
+        events, expected = backlog.shop(20_000)
+        # The padding makes the backlog larger than the pipeline's buffers.
+        self.client.publish_by_id(self.topic, [each | {"note": "x" * 2000} for each in events], 6)
+        reader = KafkaReader(self.broker.port, self.other)
+        self.addCleanup(reader.close)
+        sink = f'kafka(brokers: "127.0.0.1:{self.broker.port}", topic: "{self.other}", exactly_once: true)'
+        rules = backlog.rules().replace('file(path: "out.jsonl")', sink)
+        # No fetch reaches this size, so each waits, and the backlog lasts for seconds on any host.
+        slow = self.declaration(fetch_min_bytes="100000000", fetch_wait_max_ms="200")
+        cluster = Cluster(self)
+        source = f"{slow}\nstream Orders = Order.from(C)\nstream Payments = Payment.from(C)\n{rules}"
+        answer = cluster.call("POST", "/api/v1/pipelines", {"name": "rules", "source": source})
+        self.assertEqual(answer.status, 201, answer)
+        self.assertTrue(reader.wait_for(1))
+        cluster.owner().kill()
+        assert_results(self, lambda: rows_of(reader.read()), expected)
+
+    def check_windows_after_backfill(self, has_trial_run: bool) -> None:
+        """One event per second: ten minutes of history, and an hour in the topic."""
+        events = [{"event_type": "T", "timestamp": 1_700_000_040 + n, "id": n} for n in range(3620)]
+        self.client.publish_by_id(self.topic, events, 6)
+        self.more = ""
+        if has_trial_run:
+            trial = self.begin("stream Seen = T.from(C) .emit(id: id)", "--state-dir", "trial")
+            wait_until(lambda: "connected" in trial.said(), "the connection")
+            wait_until(lambda: sum(self.client.offsets("varpulis-C", self.topic, 6)) == len(events), "the commit")
+            trial.kill()
+        history = self.path("history.jsonl", "".join(json.dumps(each) + "\n" for each in events[:600]))
+        self.begin('connector Out = file(path: "out.jsonl")\nstream Counts = T.from(C) .watermark(out_of_order: 10s) .window(1m)'
+                   " .aggregate(n: count()) .emit(n: n) .to(Out)", *self.options, "--backfill", history)
+        wait_until(lambda: len(self.rows()) >= 60, "all windows")
+        self.assertEqual([row["n"] for row in self.rows()[:60]], [60] * 60)
+
+    def test_windows_after_a_backfill(self) -> None:
+        self.check_windows_after_backfill(has_trial_run=False)
+
+    def test_a_backfill_ignores_the_offsets_of_a_trial_run(self) -> None:
+        self.check_windows_after_backfill(has_trial_run=True)
 
 
 class KafkaDetails(KafkaTest):

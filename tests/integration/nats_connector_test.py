@@ -17,6 +17,7 @@ from nats_keys import Key, credentials
 from nats_nonces import nonce_server
 from nats_server import Nats
 from program import Program, Row, main
+from source_backlog import SourceBacklog
 
 from server import free_port
 
@@ -127,6 +128,23 @@ class DurableConsumer(Stream):
         self.server.add_stream("JOBS", "jobs", retention="workqueue")
         run = self.begin('stream Seen = Job.from(C, stream: "JOBS") .emit(id: id)')
         wait_until(lambda: "set `durable` to a consumer name" in run.said(), "a refusal")
+
+
+class Backlog(OnNats, SourceBacklog, Program):
+    def check(self, orders: str, payments: str) -> None:
+        def publish(name: str, rows: list[Row]) -> None:
+            with self.server.client() as client:
+                client.ask_all([(f"shop.{name}", json.dumps(row)) for row in rows])
+
+        self.server.add_stream("SHOP", "shop.*")
+        self.check_backlog(publish, f'C, stream: "SHOP", topic: "shop.orders"{orders}', f'C, stream: "SHOP", topic: "shop.payments"{payments}',
+                           'stream Refunds = Refund.from(C, stream: "SHOP", topic: "shop.refunds")')
+
+    def test_subjects_are_merged(self) -> None:
+        self.check("", "")
+
+    def test_durable_consumers_are_merged(self) -> None:
+        self.check(', durable: "orders"', ', durable: "payments"')
 
 
 class StreamOfRows(OnNats, SinkConformance, Program):

@@ -14,10 +14,11 @@ from connectors import SourceConformance, wait_until
 from database_servers import PostgreSql
 from databases import ORDERS
 from program import Program, Row, main
+from source_backlog import SourceBacklog
 from sources import installed
 
 
-class Changes(SourceConformance, Program):
+class Changes(SourceConformance, SourceBacklog, Program):
     subscription = 'table: "orders"'
     kills = 1
     server_kills = 1
@@ -43,6 +44,17 @@ class Changes(SourceConformance, Program):
 
     def publish(self, payloads: Iterable[str]) -> None:
         self.database.insert("orders", [json.loads(payload) for payload in payloads])
+
+    def test_the_backlogs_of_two_slots_are_merged(self) -> None:
+        """Each slot also has to pass the changes of the other table."""
+        for name in ("orders", "payments"):
+            self.database.table(name, "place BIGSERIAL PRIMARY KEY, event_type TEXT, timestamp BIGINT, id BIGINT, note TEXT")
+        second = self.declaration().replace("connector C", "connector D").replace(self.name, f"{self.name}_payments")
+        sources = ('C, table: "orders"', 'D, table: "payments"', second)
+        run = self.begin_shop(*sources)
+        wait_until(lambda: run.said().count("connected to") == 2, "both slots")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_backlog(self.database.insert, *sources)
 
     def test_a_record_that_is_none_is_kept_aside(self) -> None:
         self.skipTest("what the server tells is always a record")

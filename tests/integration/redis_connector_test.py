@@ -14,6 +14,7 @@ from connectors import Conformance, Run, SinkConformance, SourceConformance, wai
 from frozen import freeze
 from program import Program, Row, main
 from redis_server import Client, Redis
+from source_backlog import SourceBacklog
 
 
 class OnRedis(Conformance):
@@ -81,6 +82,24 @@ class StreamGroup(Stream):
 
     def test_a_confirmation_that_is_refused(self) -> None:
         self.check_refused_confirmation(self, "xack", self.pending)
+
+
+class Backlog(OnRedis, SourceBacklog, Program):
+    def check_streams(self, more: str) -> None:
+        self.check_backlog(lambda key, rows: self.server.client.ask_all([("XADD", key, "*", "data", json.dumps(row)) for row in rows]),
+                           f'C, stream_key: "orders"{more}', f'C, stream_key: "payments"{more}',
+                           f'stream Refunds = Refund.from(C, stream_key: "refunds"{more})')
+
+    def test_streams_are_merged(self) -> None:
+        self.check_streams("")
+
+    def test_streams_of_a_group_are_merged(self) -> None:
+        self.check_streams(', group: "rules"')
+
+    def test_lists_are_merged(self) -> None:
+        self.connector = "redis"
+        self.check_backlog(lambda key, rows: self.server.client.ask("RPUSH", key, *map(json.dumps, rows)),
+                           'C, list: "orders"', 'D, list: "payments"', self.declaration().replace("connector C", "connector D"))
 
 
 class StreamOfRows(OnRedis, SinkConformance, Program):
