@@ -108,7 +108,8 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
                                .permissions = surroundings_.permissions};
   const auto open_route = [&](const catalog::ConnectorSettings& settings) {
     return open_route_port(settings.connector, surroundings_.routes->open_sink(settings, surroundings_.is_current),
-                           *surroundings_.clock, host);
+                           *surroundings_.clock, host,
+                           [this] { return !intake_ || !intake_->has_started() || intake_->has_backlog(); });
   };
   VARPULIS_TRY(SinkPorts ports, SinkPorts::open(plan, *surroundings_.catalog, host, *surroundings_.clock,
                                                 receipts_ ? &*receipts_ : nullptr, open_route, options_.alert_gate));

@@ -11,6 +11,8 @@ class RouteSink : public catalog::Sink {
  public:
   /// Connects, unless it is connected. A reload opens a second sink that is never started.
   [[nodiscard]] virtual Result<void> start() = 0;
+  /// All output so far was written. `has_backlog`: the pipeline has more input, so the receiver's merge must wait.
+  virtual void end_step(bool has_backlog) = 0;
   /// The rows among the records that make_durable() has counted.
   [[nodiscard]] virtual std::uint64_t durable_rows() const = 0;
 };

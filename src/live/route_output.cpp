@@ -16,9 +16,10 @@ constexpr std::int64_t time_mark_interval = 5 * ns_per_s;
 class RoutePort final : public SinkPort {
  public:
   RoutePort(std::string connector, RouteSink& route, std::unique_ptr<catalog::Sink> owned, Clock& clock,
-            const catalog::SinkHost& host)
+            const catalog::SinkHost& host, std::function<bool()> has_backlog)
       : SinkPort(std::move(connector), std::move(owned), route_descriptor().sinks->batch_bytes, clock, host),
-        route_(route) {}
+        route_(route),
+        has_backlog_(std::move(has_backlog)) {}
 
   void add(const data::Rows& rows, std::size_t begin, std::size_t count) override {
     rows_ += count;
@@ -31,7 +32,9 @@ class RoutePort final : public SinkPort {
   }
   [[nodiscard]] Result<void> flush() override {
     VARPULIS_CHECK(route_.start());
-    return SinkPort::flush();
+    VARPULIS_CHECK(SinkPort::flush());
+    route_.end_step(has_backlog_());
+    return {};
   }
   [[nodiscard]] SinkStatistics statistics() override {
     SinkStatistics all = SinkPort::statistics();
@@ -42,6 +45,7 @@ class RoutePort final : public SinkPort {
 
  private:
   RouteSink& route_;
+  std::function<bool()> has_backlog_;
   std::uint64_t rows_ = 0;
 };
 
@@ -57,9 +61,9 @@ bool delays_rows(const plan::Plan& plan, const plan::Stage& stage) {
 }  // namespace
 
 std::unique_ptr<Port> open_route_port(std::string connector, std::unique_ptr<RouteSink> sink, Clock& clock,
-                                      const catalog::SinkHost& host) {
+                                      const catalog::SinkHost& host, std::function<bool()> has_backlog) {
   RouteSink& route = *sink;
-  return std::make_unique<RoutePort>(std::move(connector), route, std::move(sink), clock, host);
+  return std::make_unique<RoutePort>(std::move(connector), route, std::move(sink), clock, host, std::move(has_backlog));
 }
 
 std::unique_ptr<RouteOutput> RouteOutput::of(const plan::Plan& plan) {

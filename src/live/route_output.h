@@ -9,8 +9,10 @@
 
 namespace varpulis::live {
 
+/// `has_backlog` is called between steps. On another thread it could turn false before the last rows are written.
 [[nodiscard]] std::unique_ptr<Port> open_route_port(std::string connector, std::unique_ptr<RouteSink> sink,
-                                                    Clock& clock, const catalog::SinkHost& host);
+                                                    Clock& clock, const catalog::SinkHost& host,
+                                                    std::function<bool()> has_backlog);
 
 /// Holds nothing between epochs that a checkpoint needs: a repeated time mark has no effect on stream time.
 class RouteOutput {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cluster/routes/route_waits.h"
 #include "cluster/transport/json_fields.h"
 
 namespace varpulis::cluster {
@@ -20,7 +21,7 @@ void add_member_routes(const nlohmann::json& layout, const std::string& pipeline
     const bool is_outgoing = ids[from] == pipeline;
     const std::string& peer = is_outgoing ? to : from;
     live::RouteSpec route{.is_outgoing = is_outgoing,
-                          .id = fmt::format("{} to {}", ids[from], ids[to]),
+                          .id = route_id(ids[from], ids[to]),
                           .peer = ids[peer],
                           .peer_name = peer,
                           .transport = transport,

@@ -206,14 +206,16 @@ Result<std::unique_ptr<RouteChannel>> RouteNetwork::open_channel(const catalog::
 }
 
 std::unique_ptr<catalog::Source> RouteNetwork::open_source(const catalog::ConnectorSettings& settings) {
-  return make_route_receiver(live::route_in(settings.parameters).id,
-                             [this, settings](RouteEnd& end) { return open_channel(settings, false, end); });
+  return make_route_receiver(
+      live::route_in(settings.parameters).id,
+      [this, settings](RouteEnd& end) { return open_channel(settings, false, end); }, waits_);
 }
 
 std::unique_ptr<live::RouteSink> RouteNetwork::open_sink(const catalog::ConnectorSettings& settings,
                                                          std::function<bool()> is_current) {
   const auto open = [this, settings](RouteEnd& end) { return open_channel(settings, true, end); };
-  return make_route_sender(live::route_in(settings.parameters).id, options_.unique_word(), open, std::move(is_current));
+  return make_route_sender(live::route_in(settings.parameters).id, options_.unique_word(), open, std::move(is_current),
+                           waits_);
 }
 
 }  // namespace varpulis::cluster

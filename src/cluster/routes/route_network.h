@@ -58,6 +58,7 @@ class RouteNetwork final : public live::RouteConnector {
                                                                    bool is_sender, RouteEnd& end);
 
   const Options options_;
+  RouteWaits waits_;
   net::Loop loop_;
   std::atomic<bool> has_channels_ = false, has_nats_ = false;
   // Of the network thread.

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 
+#include "cluster/routes/route_waits.h"
 #include "cluster/wire.h"
 #include "live/route_connector.h"
 
@@ -25,10 +26,13 @@ struct RouteMessage {
   std::uint64_t first_row = 0;
   bool is_current = false;  // as for live::RouteConnector::open_sink()
   std::vector<std::string> records = {};
+  bool has_backlog = false;                  // more records are queued, or the sending pipeline is catching up
+  bool wants_frame = false;                  // in an acknowledgment: a pause has ended, so repeat the frame now
+  std::vector<std::string> blocked_by = {};  // as RouteWaits::blocking()
 
   static auto wire_members(auto& of) {
     return std::tie(of.route, of.is_acknowledgment, of.session, of.frame, of.series, of.first_row, of.is_current,
-                    of.records);
+                    of.records, of.has_backlog, of.wants_frame, of.blocked_by);
   }
 };
 
@@ -52,10 +56,11 @@ class RouteChannel {
 
 using OpenRouteChannel = std::function<Result<std::unique_ptr<RouteChannel>>(RouteEnd& end)>;
 
-/// `session` is unique, and has no blanks.
+/// `session` is unique, and has no blanks. `waits` outlives both ends.
 [[nodiscard]] std::unique_ptr<live::RouteSink> make_route_sender(std::string route, std::string session,
                                                                  OpenRouteChannel open,
-                                                                 std::function<bool()> is_current);
-[[nodiscard]] std::unique_ptr<catalog::Source> make_route_receiver(std::string route, OpenRouteChannel open);
+                                                                 std::function<bool()> is_current, RouteWaits& waits);
+[[nodiscard]] std::unique_ptr<catalog::Source> make_route_receiver(std::string route, OpenRouteChannel open,
+                                                                   RouteWaits& waits);
 
 }  // namespace varpulis::cluster

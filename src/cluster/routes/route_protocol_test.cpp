@@ -4,13 +4,14 @@
 
 #include <gtest/gtest.h>
 
+#include "catalog/split_port.h"
 #include "live/route_records.h"
 
 namespace varpulis::cluster {
 namespace {
 
 /// Both ends of a route, the messages between them, and the receiver's journal.
-struct RoutePair final : catalog::SourcePort {
+struct RoutePair final : catalog::SourcePort, catalog::SplitPort {
   struct Side {
     RouteEnd* end = nullptr;
     std::vector<std::string> sent;
@@ -37,20 +38,31 @@ struct RoutePair final : catalog::SourcePort {
     };
   }
   void restart_sender(const std::string& place) {
-    sender = make_route_sender("r", std::to_string(++sessions), opening(from), [this] { return is_current; });
+    sender =
+        make_route_sender("b to c", std::to_string(++sessions), opening(from), [this] { return is_current; }, waits);
     ASSERT_TRUE(sender->go_back(place) && sender->start());
+    sender->end_step(false);
   }
   void restart_receiver() {
     written = synced;
     calls = 0;
-    receiver = make_route_receiver("r", opening(to));
+    receiver = make_route_receiver("b to c", opening(to), waits);
     ASSERT_TRUE(receiver->start({synced.place}, *this));
   }
   void sync() {
     synced = written;
     receiver->confirm_places(calls);
   }
-  void write(const std::string& record) const { ASSERT_TRUE(sender->write({.lines = record + "\n", .count = 1})); }
+  void write(const std::string& record) const {
+    ASSERT_TRUE(sender->write({.lines = record + "\n", .count = 1}));
+    sender->end_step(false);
+  }
+  /// One round trip, without a tick.
+  void exchange() {
+    for (const std::string& each : std::exchange(from.sent, {})) to.end->receive(each);
+    sync();
+    for (const std::string& each : std::exchange(to.sent, {})) from.end->receive(each);
+  }
   void run(bool loses_acknowledgments = false) {
     for (int i = 0; i < 30; ++i) {
       from.end->tick();
@@ -70,12 +82,22 @@ struct RoutePair final : catalog::SourcePort {
   }
   void end(std::optional<Error> /*cause*/) override {}
   void tell(std::string_view /*text*/) override {}
-  void set_connected(bool now) override { is_connected = now; }
+  void set_connected(bool now) override {
+    is_connected = now;
+    outages += now ? 0 : 1;
+  }
+  catalog::SplitPort& splits() override { return *this; }
+  void set_state(std::string_view /*split*/, catalog::SplitState state) override {
+    is_behind = state == catalog::SplitState::behind;
+  }
+  bool is_paused(std::string_view /*split*/) override { return pauses; }
 
+  RouteWaits waits;
+  int outages = 0;
   Side from, to;
   Journal written, synced;
   std::uint64_t calls = 0, sessions = 0;
-  bool is_current = true, is_connected = false;
+  bool is_current = true, is_connected = false, is_behind = false, pauses = false;
   std::unique_ptr<live::RouteSink> sender;
   std::unique_ptr<catalog::Source> receiver;
 };
@@ -96,6 +118,7 @@ TEST(RouteProtocol, DeliversEachRowOnceAndInOrderThroughLossAndCrashes) {
     std::string checkpoint = "0 series";
     for (int step = 0; step < 500; ++step) {
       const auto action = chance() % 100;
+      pair.pauses = chance() % 5 == 0;
       if (action < 15) pair.write(rows.emplace_back("R" + std::to_string(rows.size())));
       else if (action < 20) pair.write("T");
       else if (action < 40) deliver_one(chance, pair.from, pair.to);
@@ -108,6 +131,7 @@ TEST(RouteProtocol, DeliversEachRowOnceAndInOrderThroughLossAndCrashes) {
       pair.restart_sender(checkpoint);
       for (std::size_t i = std::stoul(checkpoint); i < rows.size(); ++i) pair.write(rows[i]);
     }
+    pair.pauses = false;
     pair.run();
     std::erase(pair.synced.records, "T");
     ASSERT_EQ(pair.synced.records, rows) << "seed " << seed;
@@ -127,6 +151,54 @@ TEST(RouteProtocol, HoldsTheClockWhileRowsMayBeWaiting) {
   pair.run(true);
   EXPECT_FALSE(pair.is_connected);
   EXPECT_TRUE(pair.sender->health().is_cut_off);
+}
+
+TEST(RouteProtocol, ReportsABacklogAndAStopWithoutWaitingForATick) {
+  RoutePair pair;
+  pair.run();
+  for (const bool has_backlog : {true, false}) {
+    pair.sender->end_step(has_backlog);
+    pair.exchange();
+    EXPECT_EQ(pair.is_behind, has_backlog);
+  }
+  pair.write("R0");
+  pair.exchange();
+  EXPECT_TRUE(pair.is_connected && !pair.is_behind);
+  pair.sender.reset();
+  pair.to.end->receive(pair.from.sent.at(0));
+  EXPECT_FALSE(pair.is_connected);
+}
+
+TEST(RouteProtocol, APauseIsNoOutageAndEndsAtOnce) {
+  RoutePair pair;
+  pair.run();
+  pair.outages = 0;
+  pair.pauses = true;
+  pair.write("R0");
+  pair.write("R1");
+  pair.run();
+  EXPECT_TRUE(pair.written.records.empty());
+  EXPECT_EQ(pair.outages, 0);
+  EXPECT_FALSE(pair.sender->health().is_cut_off);
+  pair.pauses = false;
+  pair.receiver->resume();
+  pair.exchange();
+  for (const std::size_t rows : {1U, 2U}) {
+    pair.exchange();
+    EXPECT_EQ(pair.synced.records.size(), rows);
+    EXPECT_EQ(pair.is_behind, rows == 1);
+  }
+}
+
+TEST(RouteProtocol, AReceiverDoesNotWaitForASenderThatItBlocks) {
+  RoutePair pair;
+  const RoutePair upstream;
+  pair.is_current = false;
+  for (const std::string_view receiver : {"d", "c"}) {
+    pair.waits.report(*upstream.to.end, "b", {route_id("a", receiver)});
+    pair.run();
+    EXPECT_EQ(pair.is_connected && !pair.is_behind, receiver == "c");
+  }
 }
 
 TEST(RouteProtocol, ReportsRowsThatTheReceiverHasLost) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/mutex.h"
+#include "catalog/split_port.h"
 #include "cluster/routes/route_protocol.h"
 #include "live/route_records.h"
 
@@ -13,10 +14,17 @@ namespace {
 
 class RouteReceiver final : public catalog::Source, RouteEnd {
  public:
-  RouteReceiver(std::string route, OpenRouteChannel open) : route_(std::move(route)), open_(std::move(open)) {}
+  RouteReceiver(std::string route, OpenRouteChannel open, RouteWaits& waits)
+      : route_(std::move(route)), open_(std::move(open)), waits_(waits) {}
+  ~RouteReceiver() override {
+    const MutexLock lock(mutex_);
+    channel_ = nullptr;
+    waits_.report(*this, {}, {});
+  }
 
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
     port.set_connected(false);
+    port.splits().set_state({}, catalog::SplitState::behind);
     VARPULIS_TRY(owned_channel_, open_(*this));
     const MutexLock lock(mutex_);
     std::istringstream offsets(places.empty() ? "" : places.front().text);
@@ -26,8 +34,10 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     return {};
   }
 
-  // One frame at a time is all the flow control that is needed.
-  void resume() override {}
+  void resume() override {
+    const MutexLock lock(mutex_);
+    request_declined_frame();
+  }
   void confirm(std::uint64_t /*number*/) override {}
 
   void confirm_places(std::uint64_t calls) override {
@@ -38,7 +48,8 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
   }
 
  private:
-  static constexpr std::uint64_t silent_ticks_max = 8;
+  /// During a pause only retries arrive, which are less frequent than heartbeats.
+  static constexpr std::uint64_t silent_ticks_max = 8, paused_ticks_max = 20;
   /// A delayed frame of an earlier series must still be recognized.
   static constexpr std::size_t series_max = 8, series_name_bytes_max = 64;
 
@@ -63,9 +74,45 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     if (channel_ == nullptr || !message || !is_own_frame(*message)) return;
     // A repeated frame is no sign of life: more rows may be stuck behind it.
     const bool is_repeated = message->session == durable_.session && message->frame <= durable_.number;
-    if (message->records.empty()) set_flowing(message->is_current);
+    if (message->records.empty()) note_heartbeat(*message);
     if (message->records.empty() || is_repeated || pending_) acknowledge(message->session);
+    else if (port_->splits().is_paused({})) decline(*message);
     else accept(*message);
+  }
+
+  void note_heartbeat(const RouteMessage& heartbeat) VARPULIS_REQUIRES(mutex_) {
+    if (heartbeat.session == newest_.session && heartbeat.frame < newest_.number) return;  // overtaken by a frame
+    const std::string_view pipeline = receiver_of_route(route_);
+    // The sender cannot continue until this pipeline reads another route, so waiting for it would be a deadlock.
+    const bool waits_for_us = std::ranges::any_of(heartbeat.blocked_by, [&](const std::string& route) {
+      return route != route_ && receiver_of_route(route) == pipeline;
+    });
+    waits_.report(*this, pipeline, heartbeat.blocked_by);
+    is_declined_ = false;
+    if (!waits_for_us && !heartbeat.is_current) return set_flowing(false);
+    set_behind(!waits_for_us && heartbeat.has_backlog);
+    set_flowing(true);
+  }
+
+  void note_frame(const RouteMessage& frame, bool is_declined) VARPULIS_REQUIRES(mutex_) {
+    newest_ = {.session = frame.session, .number = frame.frame};
+    is_declined_ = is_declined;
+    is_requested_ = false;
+    waits_.report(*this, {}, {});
+  }
+
+  /// The sender keeps the frame. Acknowledging the previous one shows that this end is alive.
+  void decline(const RouteMessage& frame) VARPULIS_REQUIRES(mutex_) {
+    note_frame(frame, true);
+    set_behind(true);
+    set_flowing(true);
+    acknowledge(frame.session);
+  }
+
+  void request_declined_frame() VARPULIS_REQUIRES(mutex_) {
+    if (channel_ == nullptr || !is_declined_ || is_requested_ || port_->splits().is_paused({})) return;
+    is_requested_ = true;
+    acknowledge(newest_.session, true);
   }
 
   void accept(const RouteMessage& frame) VARPULIS_REQUIRES(mutex_) {
@@ -83,9 +130,14 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     if (has_new_rows) series.next_row = row;
     std::string offsets;
     for (const Series& each : series_) offsets += fmt::format("{} {} ", each.next_row, each.name);
-    pending_ = Frame{.session = frame.session, .number = frame.frame};
+    note_frame(frame, false);
+    pending_ = newest_;
     ++calls_;
+    // The merge must never see the route as empty and caught up before its last rows.
+    const bool is_behind = frame.has_backlog || !frame.is_current;
+    if (is_behind) set_behind(true);
     static_cast<void>(port_->take(fresh, {.part = {}, .text = std::move(offsets)}));
+    set_behind(is_behind);
     set_flowing(has_new_rows || frame.is_current);
   }
 
@@ -95,9 +147,15 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     return series_.emplace_back(Series{.name = name});
   }
 
-  void acknowledge(const std::string& session) VARPULIS_REQUIRES(mutex_) {
-    channel_->send(wire_bytes(RouteMessage{
-        .is_acknowledgment = true, .session = session, .frame = session == durable_.session ? durable_.number : 0}));
+  void acknowledge(const std::string& session, bool wants_frame = false) VARPULIS_REQUIRES(mutex_) {
+    channel_->send(wire_bytes(RouteMessage{.is_acknowledgment = true,
+                                           .session = session,
+                                           .frame = session == durable_.session ? durable_.number : 0,
+                                           .wants_frame = wants_frame}));
+  }
+
+  void set_behind(bool is_behind) VARPULIS_REQUIRES(mutex_) {
+    port_->splits().set_state({}, is_behind ? catalog::SplitState::behind : catalog::SplitState::caught_up);
   }
 
   void set_flowing(bool is_flowing) VARPULIS_REQUIRES(mutex_) {
@@ -107,7 +165,10 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
 
   void tick() override {
     const MutexLock lock(mutex_);
-    if (channel_ == nullptr || pending_ || ++silent_ticks_ != silent_ticks_max) return;
+    request_declined_frame();
+    if (channel_ == nullptr || pending_) return;
+    if (++silent_ticks_ != (is_declined_ ? paused_ticks_max : silent_ticks_max)) return;
+    waits_.report(*this, {}, {});
     port_->set_connected(false);
     const std::string error = channel_->error();
     port_->tell("the route is interrupted, so the idle clock is held: " +
@@ -116,12 +177,16 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
 
   const std::string route_;
   const OpenRouteChannel open_;
+  RouteWaits& waits_;
 
   Mutex mutex_;
   catalog::SourcePort* port_ VARPULIS_GUARDED_BY(mutex_) = nullptr;
   std::vector<Series> series_ VARPULIS_GUARDED_BY(mutex_);    // the oldest first
   std::optional<Frame> pending_ VARPULIS_GUARDED_BY(mutex_);  // on its way through the journal
   Frame durable_ VARPULIS_GUARDED_BY(mutex_);
+  Frame newest_ VARPULIS_GUARDED_BY(mutex_);  // accepted or declined
+  bool is_declined_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool is_requested_ VARPULIS_GUARDED_BY(mutex_) = false;  // again, after it was declined
   std::uint64_t calls_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::uint64_t silent_ticks_ VARPULIS_GUARDED_BY(mutex_) = 0;
   RouteChannel* channel_ VARPULIS_GUARDED_BY(mutex_) = nullptr;
@@ -130,8 +195,8 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
 
 }  // namespace
 
-std::unique_ptr<catalog::Source> make_route_receiver(std::string route, OpenRouteChannel open) {
-  return std::make_unique<RouteReceiver>(std::move(route), std::move(open));
+std::unique_ptr<catalog::Source> make_route_receiver(std::string route, OpenRouteChannel open, RouteWaits& waits) {
+  return std::make_unique<RouteReceiver>(std::move(route), std::move(open), waits);
 }
 
 }  // namespace varpulis::cluster

@@ -13,17 +13,28 @@ namespace {
 
 class RouteSender final : public live::RouteSink, RouteEnd {
  public:
-  RouteSender(std::string route, std::string session, OpenRouteChannel open, std::function<bool()> is_current)
+  RouteSender(std::string route, std::string session, OpenRouteChannel open, std::function<bool()> is_current,
+              RouteWaits& waits)
       : open_(std::move(open)),
         is_current_(std::move(is_current)),
+        waits_(waits),
         frame_{.route = std::move(route), .session = session, .series = std::move(session)} {}
+
+  /// Without this heartbeat, the receiver would count the route as caught up until it notices the silence.
+  ~RouteSender() override {
+    const MutexLock lock(mutex_);
+    waits_.report(*this, {}, {});
+    if (channel_ == nullptr) return;
+    const RouteMessage last{
+        .route = frame_.route, .session = frame_.session, .frame = frame_.frame, .series = frame_.series};
+    std::exchange(channel_, nullptr)->send(wire_bytes(last));
+  }
 
   Result<void> start() override {
     if (owned_channel_) return {};
     VARPULIS_TRY(owned_channel_, open_(*this));
     const MutexLock lock(mutex_);
     channel_ = owned_channel_.get();
-    send_next();
     return {};
   }
 
@@ -34,8 +45,19 @@ class RouteSender final : public live::RouteSink, RouteEnd {
   Result<catalog::SinkAnswer> write(const catalog::SinkRecords& records) override {
     const MutexLock lock(mutex_);
     catalog::SinkAnswer answer = enqueue(records);
-    send_next();
+    is_full_ = answer.outcome == catalog::SinkAnswer::Outcome::try_again;
+    // A smaller frame waits for end_step(), which says whether more follows.
+    if (bytes_ >= frame_bytes_max) {
+      is_catching_up_ = true;
+      send_next();
+    }
     return answer;
+  }
+
+  void end_step(bool has_backlog) override {
+    const MutexLock lock(mutex_);
+    is_catching_up_ = has_backlog;
+    send_next();
   }
 
   Result<std::uint64_t> make_durable() override {
@@ -80,7 +102,7 @@ class RouteSender final : public live::RouteSink, RouteEnd {
 
  private:
   static constexpr std::size_t frame_bytes_max = std::size_t{256} << 10U;
-  static constexpr std::uint64_t heartbeat_ticks = 2, retry_ticks_max = 8, silent_ticks_max = 12;
+  static constexpr std::uint64_t heartbeat_ticks = 2, retry_ticks_max = 8, silent_ticks_max = 12, blocked_ticks = 2;
 
   struct Progress {
     std::uint64_t records = 0, rows = 0;
@@ -102,8 +124,23 @@ class RouteSender final : public live::RouteSink, RouteEnd {
     return {};
   }
 
+  /// True: it differs from what was last sent.
+  bool update_status() VARPULIS_REQUIRES(mutex_) {
+    auto status = std::tuple(was_current_, is_catching_up_ || is_full_ || !queue_.empty(),
+                             waits_.blocking(sender_of_route(frame_.route)));
+    auto sent = std::tie(frame_.is_current, frame_.has_backlog, frame_.blocked_by);
+    if (sent == status) return false;
+    sent = std::move(status);
+    return true;
+  }
+
+  /// Sends the next frame, or a heartbeat if only the status has changed.
   void send_next() VARPULIS_REQUIRES(mutex_) {
-    if (channel_ == nullptr || !frame_.records.empty() || queue_.empty()) return;
+    if (channel_ == nullptr || !frame_.records.empty()) return;
+    if (queue_.empty()) {
+      if (update_status()) send();
+      return;
+    }
     for (std::size_t bytes = 0; !queue_.empty(); queue_.pop_front()) {
       bytes += queue_.front().size();
       if (bytes > frame_bytes_max && !frame_.records.empty()) break;
@@ -116,16 +153,21 @@ class RouteSender final : public live::RouteSink, RouteEnd {
 
   void send() VARPULIS_REQUIRES(mutex_) {
     ticks_since_send_ = 0;
+    update_status();
     channel_->send(wire_bytes(frame_));
   }
 
   void receive(std::string_view bytes) override {
     const Result<RouteMessage> message = wire_value<RouteMessage>(bytes);
     const MutexLock lock(mutex_);
-    if (!message || !message->is_acknowledgment || message->session != frame_.session) return;
+    if (channel_ == nullptr || !message || !message->is_acknowledgment || message->session != frame_.session) return;
     has_heard_ = true;
     silent_ticks_ = 0;
-    if (message->frame != frame_.frame) return;
+    if (message->frame != frame_.frame) {
+      if (message->wants_frame) send();
+      return;
+    }
+    if (std::exchange(full_ticks_, 0) >= blocked_ticks) waits_.report(*this, {}, {});
     for (const std::string& record : std::exchange(frame_.records, {})) {
       bytes_ -= record.size();
       ++acknowledged_.records;
@@ -139,7 +181,9 @@ class RouteSender final : public live::RouteSink, RouteEnd {
     const bool is_current = is_current_();
     const MutexLock lock(mutex_);
     if (channel_ == nullptr) return;
-    frame_.is_current = is_current;
+    was_current_ = is_current;
+    if (is_full_ && ++full_ticks_ == blocked_ticks) waits_.report(*this, sender_of_route(frame_.route), {frame_.route});
+    send_next();
     ++silent_ticks_;
     if (++ticks_since_send_ < interval_) return;
     if (silent_ticks_ >= silent_ticks_max) ++failures_;
@@ -149,6 +193,7 @@ class RouteSender final : public live::RouteSink, RouteEnd {
 
   const OpenRouteChannel open_;
   const std::function<bool()> is_current_;
+  RouteWaits& waits_;
   Progress reported_;
 
   mutable Mutex mutex_;
@@ -161,6 +206,10 @@ class RouteSender final : public live::RouteSink, RouteEnd {
   std::uint64_t ticks_since_send_ VARPULIS_GUARDED_BY(mutex_) = heartbeat_ticks;
   std::uint64_t silent_ticks_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::uint64_t failures_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t full_ticks_ VARPULIS_GUARDED_BY(mutex_) = 0;  // since the last acknowledged frame
+  bool is_full_ VARPULIS_GUARDED_BY(mutex_) = false;          // the last write() left records with the pipeline
+  bool is_catching_up_ VARPULIS_GUARDED_BY(mutex_) = true;
+  bool was_current_ VARPULIS_GUARDED_BY(mutex_) = false;  // at the last tick
   bool has_heard_ VARPULIS_GUARDED_BY(mutex_) = false;
   RouteChannel* channel_ VARPULIS_GUARDED_BY(mutex_) = nullptr;
   std::unique_ptr<RouteChannel> owned_channel_;  // last: its calls use the other members
@@ -169,8 +218,9 @@ class RouteSender final : public live::RouteSink, RouteEnd {
 }  // namespace
 
 std::unique_ptr<live::RouteSink> make_route_sender(std::string route, std::string session, OpenRouteChannel open,
-                                                   std::function<bool()> is_current) {
-  return std::make_unique<RouteSender>(std::move(route), std::move(session), std::move(open), std::move(is_current));
+                                                   std::function<bool()> is_current, RouteWaits& waits) {
+  return std::make_unique<RouteSender>(std::move(route), std::move(session), std::move(open), std::move(is_current),
+                                       waits);
 }
 
 }  // namespace varpulis::cluster

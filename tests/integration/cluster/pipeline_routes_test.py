@@ -302,6 +302,61 @@ class OneServer(Routes):
         self.assert_values([95, 96])
 
 
+class FanIn(Routes):
+    """An order every 20 s, which is paid 5 s later unless its number is 2."""
+
+    UNPAID = OUT.format("out") + "stream Unpaid = Placed as a -> NOT Paid {} .partition_by(v) .within(60s) .emit(v: a.v) .to(Out)\n"
+    LAST = "stream Last = Placed where v == {0} as a -> Paid where v == {0} .within(60s) .emit(v: a.v) .to(Out)"
+
+    def setUp(self):
+        super().setUp()
+        self.server = Machine(self, "server")
+
+    def append(self, name, events):
+        folder = next(pathlib.Path(self.folder.name).glob("*/tenants/*/files"))
+        with (folder / name).open("a") as file:
+            file.write("".join(json.dumps({"timestamp": each["timestamp"], **each["fields"]}) + "\n" for each in events))
+
+    def start(self, count, watermark=""):
+        senders = {"orders": "stream Placed = Order .emit(v: v, text: text)",
+                   "payments": 'connector In = file(path: "in.jsonl")\nstream Paid = Payment.from(In) .emit(v: v, text: text)'}
+        rules = self.UNPAID.format(watermark) + self.LAST.format(count - 1)
+        self.deploy(self.server, senders | {"rules": rules}, route("orders", "rules"), route("payments", "rules"))
+        return ([event("Order", 20_000 * v, v=v, text="") for v in range(count)],
+                [event("Payment", 20_000 * v + 5000, v=v, text="x" * 1000) for v in range(count) if v != 2])
+
+    def test_a_paused_sender_raises_no_false_absence(self):
+        orders, payments = self.start(12, ".watermark(out_of_order: 1s)")
+        self.server.post("pause", pipeline="payments")
+        wait_until(lambda: self.server.cause("rules").get("connector") == "route:payments", "the outage")
+        self.append("in.jsonl", payments)
+        self.send(self.server, "orders", orders)
+        wait_until(lambda: routes_of(self.server)[0]["rows_delivered"] == 12, "the orders")
+        self.server.post("resume", pipeline="payments")
+        self.assert_values([2, 11])
+
+    def test_the_backlogs_of_two_senders_are_merged(self):
+        orders, payments = self.start(2000)
+        self.server.post("pause", pipeline="rules")
+        self.append("in.jsonl", payments)
+        self.send(self.server, "orders", orders)
+        wait_until(lambda: [each["lag_rows"] for each in routes_of(self.server)] == [2000, 1999], "both backlogs")
+        self.server.post("resume", pipeline="rules")
+        self.assert_values([2, 1999])
+
+    def test_a_diamond_with_a_silent_branch_does_not_deadlock(self):
+        """The direct route exceeds all buffers before the branch has its first row."""
+        source = ('connector In = file(path: "in.jsonl")\nstream Wide = T.from(In) .emit(v: v, text: [s, s, s, s, s, s, s, s])\n'
+                  "stream Narrow = T .emit(v: v)")
+        branch = "stream Sum = Narrow .window(999) .aggregate(n: count()) .emit(n: n)"
+        rules = OUT.format("out") + "stream Next = Sum as a -> Wide where v == 999 as b .within(5s) .emit(v: b.v) .to(Out)"
+        self.deploy(self.server, {"a": source, "b": branch, "c": rules}, route("a", "b", "Narrow"), route("a", "c"), route("b", "c"))
+        self.server.post("pause", pipeline="a")
+        self.append("in.jsonl", [event("T", 1000 * v, v=v, s="x" * 4000) for v in range(1000)])
+        self.server.post("resume", pipeline="a")
+        self.assert_values([999])
+
+
 class Outages(Routes):
     def test_a_broken_route_raises_no_false_absence(self):
         server = Machine(self, "server")
