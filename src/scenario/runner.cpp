@@ -168,8 +168,7 @@ class ScenarioRun {
     } else if (compilation.diagnostics.has_errors()) {
       return Error(ErrorCode::invalid_data, "the program was rejected:\n" + rendered(compilation, Severity::error));
     }
-    if (const Section* section = file_.find("expect-warning"))
-      compare_outline(*section, rendered(compilation, Severity::warning), &diagnostics_outline);
+    if (const Section* section = file_.find("expect-warning")) compare_warnings(*section, compilation);
     if (const Section* section = file_.find("format")) VARPULIS_CHECK(compare_format(*section, text));
     // A plan tells the way that is taken usually.
     if (const Section* section = file_.find("plan");
@@ -209,6 +208,17 @@ class ScenarioRun {
       if (diagnostic.severity == severity) chosen.add(diagnostic);
     }
     return options_.render(chosen, compilation.sources);
+  }
+
+  /// A scenario that predates the warnings about connectors must keep passing.
+  void compare_warnings(const Section& section, const engine::Compilation& compilation) {
+    Diagnostics compared;
+    for (const Diagnostic& each : compilation.diagnostics.all()) {
+      const bool is_optional = !options_.exact && (each.code == "W224" || each.code == "W225") &&
+                               section.text.find(each.code) == std::string::npos;
+      if (each.severity == Severity::warning && !is_optional) compared.add(each);
+    }
+    compare_outline(section, options_.render(compared, compilation.sources), &diagnostics_outline);
   }
 
   Result<void> compare_format(const Section& section, const std::string& text) {

@@ -7,6 +7,7 @@
 #include "sema/bind_stream.h"
 #include "sema/bind_variables.h"
 #include "sema/check_context.h"
+#include "sema/check_live_order.h"
 #include "sema/check_pattern.h"
 #include "sema/check_state.h"
 #include "sema/collect.h"
@@ -64,6 +65,7 @@ BoundProgram analyze(const vpl::Program& program, const catalog::Catalog& catalo
   for (const auto& [name, pattern] : analysis.declarations.patterns) check_pattern_declaration(analysis, *pattern);
   route_emitted_types(analysis);
   find_siblings(analysis);
+  check_live_order(analysis);
   if (options.notes != nullptr) note_program(analysis);
   return std::move(analysis.bound);
 }

@@ -240,7 +240,8 @@ constexpr CodeDescription texts[] = {
      "the stream changes\n"
      "the topic. Set `topic` to use a fixed name.",
      "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log)",
-     "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log, topic: \"large-orders\")"},
+     "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log, topic: \"large-orders\", key: "
+     "\"id\")"},
     {"W222", "braces in a plain string",
      "Expressions in braces are interpolated only in f-strings and in the message of `.alert`. Other strings are "
      "emitted unchanged.\n"
@@ -252,6 +253,26 @@ constexpr CodeDescription texts[] = {
      "A raw string, r\"...\", has no escapes. In an ordinary string, double each backslash.",
      R"(stream S = Process .where(path == "c:\temp\new.exe") .emit())",
      R"(stream S = Process .where(path == r"c:\temp\new.exe") .emit())"},
+    {"W224", "several live sources without `.watermark`",
+     "Backlogs are merged by event time, but sources that are caught up are read in arrival order, so an event can "
+     "overtake\n"
+     "an earlier one from another source. Add `.watermark` to the stream to process them in event-time order.",
+     "connector Shop = kafka(brokers: \"localhost:9092\")\n"
+     "stream Orders = Order.from(Shop, topic: \"orders\")\n"
+     "stream Payments = Payment.from(Shop, topic: \"payments\")\n"
+     "stream Paid = Orders as o -> Payments .partition_by(id) .within(2m) .emit(id: o.id)",
+     "connector Shop = kafka(brokers: \"localhost:9092\")\n"
+     "stream Orders = Order.from(Shop, topic: \"orders\")\n"
+     "stream Payments = Payment.from(Shop, topic: \"payments\")\n"
+     "stream Paid = Orders as o -> Payments .partition_by(id) .within(2m) .watermark(out_of_order: 2s) .emit(id: "
+     "o.id)"},
+    {"W225", "Kafka or Kinesis sink without a key",
+     "By default the event type is the key. All rows of one type then share a partition or shard, and related rows of\n"
+     "different types can be read out of order. Set `key` (Kafka) or `partition_key` (Kinesis) to the field that "
+     "relates them.",
+     "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log, topic: \"large\")",
+     "connector Log = kafka(brokers: \"localhost:9092\")\n"
+     "stream Large = Order .to(Log, topic: \"large\", key: \"customer\")"},
 };
 
 }  // namespace
