@@ -70,7 +70,8 @@ void widen(TimeSpan* span, std::span<const Record> records) {
 enum class Order : std::uint8_t { sorted, unsorted, unknown };
 
 /// Whether the times never go back. Reads to the end, or to where they do, or to the record where strict reading ends.
-Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource> source, TimeSpan* span) {
+Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource> source,
+                       const OrderingOptions& ordering) {
   ReaderOptions silent = options;
   silent.bad_records = nullptr;
   VARPULIS_TRY(auto records_source, RecordSource::open(silent, std::move(source)));
@@ -79,7 +80,10 @@ Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource>
   for (;;) {
     records.clear();
     const auto scanned = records_source->scan(records, records_per_scan, true);
-    widen(span, records);
+    // Only sorting can reject a record by its time, in any format.
+    if (std::ranges::any_of(records, [&](const Record& each) { return each.time > ordering.not_after; }))
+      return Order::unsorted;
+    widen(ordering.span, records);
     for (const Record& record : records) {
       if (record.time < last) return Order::unsorted;
       last = record.time;
@@ -91,13 +95,13 @@ Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource>
 }
 
 /// Checking a table costs only its time column, and merging tables builds no rows.
-Result<bool> are_sorted_tables(std::span<const ReaderOptions> inputs, TimeSpan* span) {
+Result<bool> are_sorted_tables(std::span<const ReaderOptions> inputs, const OrderingOptions& ordering) {
   for (const ReaderOptions& options : inputs) {
     if (!can_be_read_twice(options) || options.equal_times == EqualTimes::reverse) return false;
     VARPULIS_TRY(const auto source, RecordSource::open(options));
     VARPULIS_TRY(const TableDecoder* const table, source->table_decoder());
     if (table == nullptr) return false;
-    VARPULIS_TRY(const Order order, order_of(options, nullptr, span));
+    VARPULIS_TRY(const Order order, order_of(options, nullptr, ordering));
     if (order == Order::unsorted) return false;
   }
   return true;
@@ -107,7 +111,10 @@ Result<bool> are_sorted_tables(std::span<const ReaderOptions> inputs, TimeSpan* 
 class SortedInput {
  public:
   SortedInput(std::unique_ptr<RecordSource> source, std::size_t memory_bytes_max, const OrderingOptions& ordering)
-      : source_(std::move(source)), records_(memory_bytes_max, ordering.temporary_directory), span_(ordering.span) {}
+      : source_(std::move(source)),
+        records_(memory_bytes_max, ordering.temporary_directory),
+        span_(ordering.span),
+        not_after_(ordering.not_after) {}
 
   /// Reads and sorts the input when it is first needed: by then it is clear what an earlier run has judged of it.
   [[nodiscard]] Result<void> sort() {
@@ -119,6 +126,7 @@ class SortedInput {
       scanned.clear();
       VARPULIS_CHECK(source_->scan(scanned, records_per_scan));
       if (scanned.empty()) break;
+      VARPULIS_CHECK(reject_future(scanned));
       for (const Record& record : scanned) {
         steps.add(last.value_or(record.time), record.time);
         last = record.time;
@@ -189,9 +197,24 @@ class SortedInput {
   }
 
  private:
+  Result<void> reject_future(std::vector<Record>& records) {
+    VARPULIS_TRY(const TableDecoder* const table, source_->table_decoder());
+    std::erase_if(records, [&](const Record& record) {
+      if (record.time <= not_after_) return false;
+      source_->faults().bad(
+          record.line, record.offset,
+          fmt::format("timestamp {} is more than a day ahead; check the sender's clock", format_time(record.time)),
+          table == nullptr ? record.body : "");  // a table's row has no text
+      return true;
+    });
+    if (const auto& stop = source_->faults().stop()) return *stop;
+    return {};
+  }
+
   std::unique_ptr<RecordSource> source_;
   SortedRecords records_;
   TimeSpan* span_;
+  EventTime not_after_;
   RecordCopier copier_;
   const Record* head_ = nullptr;
   bool is_sorted_ = false, is_at_head_ = false;
@@ -272,7 +295,7 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
   if (is_costly_to_scan(options)) {
     order = Order::unknown;
   } else if (can_be_read_twice(options)) {
-    VARPULIS_TRY(order, order_of(options, nullptr, ordering.span));
+    VARPULIS_TRY(order, order_of(options, nullptr, ordering));
   } else {
     std::unique_ptr<ByteSource> live;
     if (options.path == "-") {
@@ -281,7 +304,7 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
       VARPULIS_TRY(live, open_file(options.path));
     }
     VARPULIS_TRY(auto spool, TemporaryFile::create(ordering.temporary_directory));
-    VARPULIS_TRY(order, order_of(options, std::make_unique<SpoolingSource>(*live, *spool), ordering.span));
+    VARPULIS_TRY(order, order_of(options, std::make_unique<SpoolingSource>(*live, *spool), ordering));
     again = std::make_unique<SpooledSource>(std::move(live), std::move(spool));
   }
   VARPULIS_TRY(auto source, RecordSource::open(options, std::move(again)));
@@ -300,7 +323,7 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(std::span<const ReaderO
   VARPULIS_TRY(const std::vector<ReaderOptions> files, expand_file_sets(inputs));
   inputs = files;
   if (inputs.size() == 1) return open_ordered_reader(inputs[0], ordering);
-  VARPULIS_TRY(const bool needs_no_sorting, are_sorted_tables(inputs, ordering.span));
+  VARPULIS_TRY(const bool needs_no_sorting, are_sorted_tables(inputs, ordering));
   if (needs_no_sorting) return open_merged_reader(inputs);
   auto reader = std::make_unique<SortingReader>();
   for (const ReaderOptions& options : inputs) {

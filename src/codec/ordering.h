@@ -16,6 +16,7 @@ struct OrderingOptions {
   std::string temporary_directory = "/tmp";
   std::function<void(std::string_view)> note;  // told, once, that the input had to be sorted; may be null
   TimeSpan* span = nullptr;  // has the times of all events before the first is read; outlives the reader, or is null
+  EventTime not_after = EventTime::max();  // a day ahead of the clock: later records are bad
 };
 
 /// One input in (time, arrival) order. Reads it twice: first only the times; input that is in order is then streamed, other input sorted.

@@ -48,6 +48,11 @@ Cause Program::stall() const {
   if (instance_->backfill().is_active())
     return {"backlog",
             "the backfill is incomplete. Hint: if the upload has stopped, repeat `varpulis deploy --backfill`"};
+  if (const EventTime end = instance_->backfill().skips_until(); end.ns > surroundings_.clock.date())
+    return {"backfill_ahead",
+            fmt::format("current events are skipped, because the history ends in the future, at {}. Hint: correct the "
+                        "history's timestamps or time zone, then undeploy the pipeline and repeat the backfill",
+                        format_time(end))};
   const std::string source = instance_->intake()->unreachable_source(stall_reported_after);
   if (source.empty()) return {};
   return {.code = "source_unreachable",

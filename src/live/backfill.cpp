@@ -35,7 +35,21 @@ Result<bool> Backfill::read(data::EpochBuilder& builder, std::size_t positions_m
 
 void Backfill::complete() {
   phase_ = Phase::awaiting_live;
-  notes_.push_back(fmt::format("backfill complete after {} events; continuing with the live input", events_));
+  is_completion_unreported_ = true;  // filter() may not have seen the last events yet
+}
+
+std::string Backfill::ends_text() const {
+  std::string text;
+  for (const auto& [name, type] : types_)
+    text += fmt::format("{} {} ends at {}", text.empty() ? ". History:" : ",", name, format_time(type.end.time()));
+  return text;
+}
+
+std::vector<std::string> Backfill::take_notes() {
+  if (std::exchange(is_completion_unreported_, false))
+    notes_.insert(notes_.begin(), fmt::format("backfill complete after {} events; continuing with the live input{}",
+                                              events_, ends_text()));
+  return std::exchange(notes_, {});
 }
 
 std::optional<std::uint64_t> Backfill::admit(const HistoryPart& part, std::uint64_t count) {
@@ -82,20 +96,27 @@ void Backfill::filter(data::Epoch& epoch) {
     if (const auto type = types_.find(*epoch.types[index].type); type != types_.end())
       remove_covered(epoch, index, type->second);
   }
+  EventTime until = EventTime::min();
+  for (const auto& [name, type] : types_) {
+    if (type.is_skipping) until = std::max(until, type.end.time());
+  }
+  skips_until_ = until.ns;
   if (skipped_ <= skipped_reported_ * 10) return;
   skipped_reported_ = skipped_;
-  notes_.push_back(fmt::format("skipping live events that the backfill covers: {} so far", skipped_));
+  notes_.push_back(fmt::format("skipping live events that the backfill covers: {} so far{}", skipped_, ends_text()));
 }
 
 void Backfill::remove_covered(data::Epoch& epoch, std::size_t index, Type& type) {
   const data::Rows rows = epoch.types[index];
   if (!std::exchange(type.has_live_events, true)) note_first_live(rows, type.end);
+  type.is_skipping = false;
   const std::int64_t* const times = rows.keys->time.data();
   if (*std::min_element(times, times + rows.keys->time.size()) > type.end.time().ns) return;
   const std::uint32_t unread = add_unread_type(epoch);
   data::Bitmap keep(rows.size(), false);
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (type.end.covers(rows, i)) epoch.type_of_position[rows.position(i)] = unread;
+    type.is_skipping = type.end.covers(rows, i);
+    if (type.is_skipping) epoch.type_of_position[rows.position(i)] = unread;
     else keep.set(i);
   }
   epoch.types[index] = data::compact(rows.where(keep));

@@ -19,9 +19,11 @@ class Backfill final : public codec::ForwardingReader {
   static constexpr std::string_view covered_type = "(backfilled)";
 
   struct Files {
-    std::function<Result<std::unique_ptr<codec::EventReader>>()> open;  // not called once the history is complete
+    std::function<Result<std::unique_ptr<codec::EventReader>>(EventTime not_after)>
+        open;  // not called once the history is complete
     bool sends_alerts = false;
-    bool has_intake = false;  // the live input; otherwise it is a pipe
+    bool has_intake = false;                 // the live input; otherwise it is a pipe
+    EventTime not_after = EventTime::max();  // as for live input; a resumed backfill keeps that of its first run
   };
   explicit Backfill(bool awaits_upload = false) : phase_(awaits_upload ? Phase::upload : Phase::none) {}
   explicit Backfill(Files files) : files_(std::move(files)), phase_(Phase::files), sends_alerts_(files_.sends_alerts) {}
@@ -36,7 +38,9 @@ class Backfill final : public codec::ForwardingReader {
   [[nodiscard]] std::uint64_t events() const { return events_; }
   [[nodiscard]] std::uint64_t skipped() const { return skipped_; }
   [[nodiscard]] std::uint64_t bytes() const;
-  [[nodiscard]] std::vector<std::string> take_notes() { return std::exchange(notes_, {}); }
+  [[nodiscard]] std::vector<std::string> take_notes();
+  /// The latest end of the history among the types whose last live event was skipped. Any thread.
+  [[nodiscard]] EventTime skips_until() const { return EventTime{skips_until_.load()}; }
 
   /// Sees each epoch before the engine. A removed event keeps its position, as one of a type that no stream reads.
   void filter(data::Epoch& epoch);
@@ -66,9 +70,11 @@ class Backfill final : public codec::ForwardingReader {
   struct Type {
     HistoryEnd end;
     bool has_live_events = false;
+    bool is_skipping = false;  // not stored
   };
 
   void complete();
+  [[nodiscard]] std::string ends_text() const;
   void remove_covered(data::Epoch& epoch, std::size_t index, Type& type);
   void note_first_live(const data::Rows& rows, const HistoryEnd& end);
   [[nodiscard]] std::string save() const;
@@ -81,6 +87,8 @@ class Backfill final : public codec::ForwardingReader {
   bool is_history_ = false;
   std::vector<std::string> notes_;
   std::uint64_t skipped_reported_ = 0;
+  bool is_completion_unreported_ = false;
+  std::atomic<std::int64_t> skips_until_ = EventTime::min().ns;
 
   // In checkpoints.
   std::atomic<Phase> phase_;

@@ -6,6 +6,9 @@
 namespace varpulis::live {
 namespace {
 
+/// Files::not_after is stored as the place of an input, which earlier releases ignore.
+constexpr std::string_view time_limit_place = "\nhistory time limit";
+
 bool has_backfill_place(const std::vector<codec::InputPlace>& places) {
   return !places.empty() && places.back().front == Backfill::place_name;
 }
@@ -55,7 +58,7 @@ Result<void> Backfill::open_files() {
                  fmt::format("the saved state has a backfill that was interrupted after {} events. Hint: repeat the "
                              "original command with --backfill, or use an empty state directory",
                              events_));
-  VARPULIS_TRY(history_, files_.open());
+  VARPULIS_TRY(history_, files_.open(files_.not_after));
   if (history_places_.empty()) return {};
   codec::Resumption resumption;
   for (bool is_done = false; !is_done;) { VARPULIS_TRY(is_done, history_->resume(history_places_, resumption)); }
@@ -76,8 +79,13 @@ std::string Backfill::save() const {
     to.put(type.has_live_events);
     type.end.save(to);
   }
-  if (phase_ != Phase::files || events_ == 0) return to.take();
-  for (const codec::InputPlace& place : history_ ? history_->places() : history_places_) {
+  if (phase_ != Phase::files) return to.take();
+  std::vector<codec::InputPlace> stored;
+  if (events_ > 0) stored = history_ ? history_->places() : history_places_;
+  stored.push_back({.front = std::string(time_limit_place),
+                    .bytes = static_cast<std::uint64_t>(files_.not_after.ns),
+                    .verdict = {}});
+  for (const codec::InputPlace& place : stored) {
     to.put(place.front);
     to.put(place.events);
     to.put(place.bytes);
@@ -108,6 +116,11 @@ Result<void> Backfill::load(std::string_view bytes) {
     VARPULIS_CHECK(from.get(place.events));
     VARPULIS_CHECK(from.get(place.bytes));
     VARPULIS_CHECK(from.get(place.verdict));
+  }
+  files_.not_after = EventTime::max();
+  if (!history_places_.empty() && history_places_.back().front == time_limit_place) {
+    files_.not_after = EventTime{static_cast<std::int64_t>(history_places_.back().bytes)};
+    history_places_.pop_back();
   }
   phase_ = static_cast<Phase>(phase);
   skipped_reported_ = skipped_;

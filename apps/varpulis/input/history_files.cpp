@@ -59,7 +59,8 @@ std::string_view backfill_misuse(const Invocation& invocation) {
 }
 
 Result<std::unique_ptr<codec::EventReader>> open_history(const Invocation& invocation, const plan::Plan& plan,
-                                                         codec::BadRecords* bad_records, const Session& session) {
+                                                         codec::BadRecords* bad_records, const Session& session,
+                                                         EventTime not_after) {
   std::vector<codec::ReaderOptions> inputs;
   for (const std::string& path : invocation.all("backfill")) {
     codec::ReaderOptions& input = inputs.emplace_back(reader_options(invocation, path));
@@ -69,7 +70,8 @@ Result<std::unique_ptr<codec::EventReader>> open_history(const Invocation& invoc
     if (input.decode.event_type.empty()) input.decode.event_type = only_source_type(plan);
   }
   auto history = std::make_unique<SortedHistory>();
-  const codec::OrderingOptions ordering{.temporary_directory = session.temporary_directory(), .span = &history->span};
+  const codec::OrderingOptions ordering{
+      .temporary_directory = session.temporary_directory(), .span = &history->span, .not_after = not_after};
   VARPULIS_TRY(history->reader, codec::open_ordered_reader(inputs, ordering));
   if (history->span.first.ns == 0 && history->span.last.ns == 0)
     return Error(

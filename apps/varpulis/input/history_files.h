@@ -11,10 +11,11 @@ namespace varpulis::app {
 [[nodiscard]] std::vector<Option> with_backfill_options(std::vector<Option> own);
 /// What is wrong with these options, or empty.
 [[nodiscard]] std::string_view backfill_misuse(const Invocation& invocation);
-/// The events of all files, sorted by time. Errors: also that they have no times.
+/// The events of all files, sorted by time. Those after `not_after` are bad records. Errors: also that they have no times.
 [[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_history(const Invocation& invocation,
                                                                        const plan::Plan& plan,
                                                                        codec::BadRecords* bad_records,
-                                                                       const Session& session);
+                                                                       const Session& session,
+                                                                       EventTime not_after = EventTime::max());
 
 }  // namespace varpulis::app

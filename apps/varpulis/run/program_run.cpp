@@ -95,11 +95,14 @@ Result<void> ProgramRun::open_input_into(live::Instance::Options& options) {
     options.intake->recording = &recording_->events();
   }
   if (invocation_.has("backfill")) {
-    const auto history = [this] {
-      return open_history(invocation_, *plan_, dead_letters_ ? &*dead_letters_ : nullptr, session_);
+    const auto history = [this](EventTime not_after) {
+      return open_history(invocation_, *plan_, dead_letters_ ? &*dead_letters_ : nullptr, session_, not_after);
     };
-    options.backfill = std::make_shared<live::Backfill>(live::Backfill::Files{
-        .open = history, .sends_alerts = invocation_.has("backfill-alerts"), .has_intake = has_sources_});
+    options.backfill =
+        std::make_shared<live::Backfill>(live::Backfill::Files{.open = history,
+                                                               .sends_alerts = invocation_.has("backfill-alerts"),
+                                                               .has_intake = has_sources_,
+                                                               .not_after = EventTime{clock_.date() + ns_per_day}});
   }
   if (has_sources_) return {};
   if (!plan_->sources.empty())

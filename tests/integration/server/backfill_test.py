@@ -35,6 +35,10 @@ def events(begin: int, end: int) -> list[Row]:
     return [event(i // 10, i) for i in range(begin, end)]
 
 
+def ahead(seconds: int, number: int) -> Row:
+    return event(int(time.time()) - 1_700_000_000 + seconds, number)
+
+
 def lines(rows: Iterable[Row]) -> str:
     return "".join(json.dumps(row) + "\n" for row in rows)
 
@@ -90,6 +94,16 @@ class Local(Backfill):
             self.assertEqual(marked.count("All"), sum(each["event_type"] == "T" for each in stream[:cut]), seed)
             self.assertEqual(found, self.piped(rules, [], self.path("all.jsonl", lines(stream)))[0], seed)
 
+    def test_a_row_more_than_a_day_ahead_is_a_bad_record(self) -> None:
+        history = [event(0, 0), event(1, 1), ahead(2 * 86_400, 9)]
+        self.path("history.jsonl", lines(history))
+        self.path("history.csv", "event_type,timestamp,id\n" + "".join(f"T,{row['timestamp']},{row['id']}\n" for row in history))
+        for name in ("history.jsonl", "history.csv"):
+            found, said = self.piped("stream All = T .emit(id: id)", [event(1, 1), event(2, 2)], "--backfill", name)
+            self.assertEqual([row["id"] for row in found], [0, 1, 2])
+            assert_names(said, name, "more than a day ahead")
+            assert_names(said, "complete", "T ends at 2023-11-14T22:13:21")
+
     def test_ties_match_across_formats_and_in_any_order(self) -> None:
         self.path("history.csv", "timestamp,id,day\n1700000001,1.0,tue\n1700000001,2.0,tue\n1700000000,0.0,tue\n")
         live = [event(0, 0), event(1, 3), event(1, 2), event(2, 4), event(1, 1), event(1, 1)]
@@ -117,7 +131,7 @@ class Local(Backfill):
 
     def test_kills_during_the_history_and_within_the_ties(self) -> None:
         self.path("rules.vpl", COPY)
-        self.path("a.jsonl", lines(events(0, 15_000)))
+        self.path("a.jsonl", lines([ahead(2 * 86_400, -1), *events(0, 15_000)]))
         self.path("b.jsonl", lines(events(15_000, 40_005)))
         self.append(events(39_000, 40_003))
         for number in (100, 12_000, 25_000, 40_004):
@@ -216,6 +230,16 @@ class OnServer(Backfill):
         self.assert_copied(5, 5)
         self.assertEqual([row["id"] for row in outputs(server, events(3, 7))], [5, 6])
         self.wait_for(-1)
+
+    def test_history_that_ends_in_the_future_is_a_health_issue(self) -> None:
+        server = Machine(self, "state")
+        history = self.path("history.jsonl", lines([event(0, 0), ahead(3600, 1), ahead(2 * 86_400, 2)]))
+        done = server.command("deploy", self.path("rules.vpl", "stream All = T .emit(id: id)"), "--backfill", history)
+        self.assertIn("1 rejected", done.stdout)
+        self.assertEqual(outputs(server, [ahead(0, 3)]), [])
+        wait_until(lambda: "backfill_ahead" in str(server.call("GET", "/api/v1/overview").json), "the issue")
+        self.assertEqual([row["id"] for row in outputs(server, [ahead(3700, 4)])], [4])
+        wait_until(lambda: not server.cause(), "the end of the issue")
 
     def test_alerts_are_stored_and_marked_but_not_sent(self) -> None:
         server = Machine(self, "state")
