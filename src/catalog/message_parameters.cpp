@@ -22,6 +22,9 @@ constexpr ConnectorParameter parameters[] = {
         "multiline", ParameterKind::boolean,
         "For logs: append lines without a time, such as stack traces, to the record before them. Default: false."),
     parameter("encoding", ParameterKind::text, "The character encoding of messages, such as latin1. Default: UTF-8."),
+    parameter("type_field", ParameterKind::text,
+              "Whether `event_type`, `type` and `EventID` set the event type: auto, or none to read them as ordinary "
+              "fields. Default: auto, except for a declared field `type`."),
     parameter("time_field", ParameterKind::text,
               "The field that holds the event time: a name, a path, or two comma-separated fields."),
     parameter("time_format", ParameterKind::text,

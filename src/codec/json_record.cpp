@@ -7,6 +7,7 @@
 #include "codec/json_special.h"
 #include "codec/record_faults.h"
 #include "codec/same_bytes.h"
+#include "codec/type_member.h"
 #include "codec/value_span.h"
 
 namespace varpulis::codec {
@@ -270,7 +271,7 @@ bool JsonRecordDecoder::resolve_form() {
     begin_type(Form::record, type_of_windows_record(number.as_integer(), is_sysmon));
     return true;
   }
-  if (is_text(type)) return set_from_text(Form::record, type);
+  if (is_text(type) && !is_business_type(options_, members_of_text_, type)) return set_from_text(Form::record, type);
   if (options_.event_type.empty())
     return scanner_.fail("Missing event_type field; use --event-type to set a default type");
   begin_type(Form::option, options_.event_type);
@@ -314,7 +315,8 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::set_form(Form form, std::string_vi
 JsonRecordDecoder::Outcome JsonRecordDecoder::member_before_form(std::string_view key) {
   const Special special = classify(key, options_.ignores_type_members);
   const bool is_envelope = special == Special::event_type || special == Special::underscored_event_type;
-  if (*scanner_.at == '"' && (is_envelope || (special == Special::type && expected_form_ == Form::record))) {
+  if (*scanner_.at == '"' &&
+      (is_envelope || (special == Special::type && expected_form_ == Form::record && !options_.selectable_types))) {
     ++scanner_.at;
     JsonScanner::Text text;
     if (!scanner_.text(text)) return Outcome::failed;
@@ -348,7 +350,9 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool 
         break;
       }
       case Special::type:
-        if (speculates_ && (is_record || (form_ == Form::option && is_text))) return Outcome::surprised;
+        if (speculates_ && (is_record || (form_ == Form::option && is_text &&
+                                          !is_business_type(options_, members_of_text_, scanner_.at))))
+          return Outcome::surprised;
         is_field &= !is_record;
         break;
       case Special::event_id:

@@ -149,7 +149,8 @@ class LogMessages final : public MessageFormat {
 /// A header and records of RFC 4180. Each cell is what it looks like by itself, unless its field is declared: other messages may never come.
 class CsvMessages final : public MessageFormat {
  public:
-  explicit CsvMessages(const MessageOptions& options) : decimal_(options.decimal), fields_(options.declared) {
+  explicit CsvMessages(const MessageOptions& options)
+      : ignores_types_(options.ignores_types), decimal_(options.decimal), fields_(options.declared) {
     if (!options.columns.empty()) take_header(options.columns);
     has_fixed_columns_ = !columns_.empty();
   }
@@ -202,7 +203,7 @@ class CsvMessages final : public MessageFormat {
     std::string_view type, time;
     std::size_t time_rank = std::size(own_time_fields);
     for (std::size_t i = 0; i < cells.size(); ++i) {
-      if (columns_[i] == "event_type" && !cells[i].is_null()) {
+      if (!ignores_types_ && columns_[i] == "event_type" && !cells[i].is_null()) {
         type = cells[i].text;
         continue;
       }
@@ -230,6 +231,7 @@ class CsvMessages final : public MessageFormat {
   CsvSplitter splitter_;
   std::vector<std::string> columns_;
   bool has_fixed_columns_ = false;
+  bool ignores_types_;
   char decimal_;
   FieldWriter fields_;
 };

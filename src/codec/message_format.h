@@ -37,8 +37,9 @@ class MessageFormat {
 struct MessageOptions {
   std::string columns;  // of csv: the header line; empty: the first line of each message is one
   char decimal = '.';   // of csv
-  bool is_multiline = false;  // of logs: read() gets one record, whose lines the caller has joined
-  bool is_utf8 = false;       // the caller converts messages, whatever encoding they declare
+  bool ignores_types = false;  // of csv: `event_type` is an ordinary column
+  bool is_multiline = false;   // of logs: read() gets one record, whose lines the caller has joined
+  bool is_utf8 = false;        // the caller converts messages, whatever encoding they declare
   std::optional<RecordPath> records;
   /// Fields that it has as texts stay texts, whatever they look like. Outlives the reader; may be null.
   const DeclaredFields* declared = nullptr;

@@ -45,9 +45,9 @@ constexpr std::pair<std::string_view, std::string_view> addresses[] = {{"elastic
 constexpr std::array<std::string_view, 8> address_names = {"base_url", "bind", "brokers",     "host",
                                                            "servers",  "url",  "webhook_url", "schema_registry"};
 /// Texts that many types share, and that name neither a file nor an address.
-const std::set<std::string_view> common_texts = {"columns",     "decimal",   "encoding", "format",
-                                                 "password",    "profile",   "records",  "time_field",
-                                                 "time_format", "time_zone", "topic",    "username"};
+const std::set<std::string_view> common_texts = {"columns", "decimal",    "encoding",   "format",      "password",
+                                                 "profile", "records",    "time_field", "time_format", "time_zone",
+                                                 "topic",   "type_field", "username"};
 
 TEST(Permissions, every_text_is_known_to_name_a_file_or_an_address_or_neither) {
   for (const ConnectorDescriptor* const type : all().connectors()) {

@@ -51,6 +51,7 @@ void TableSubscription::add(const catalog::ConnectorSettings& subscription) {
         {.event = {}, .field = text("time_field"), .format = text("time_format"), .zone = text("time_zone")}};
     options_.table.sheet = text("sheet");
   }
+  if (text("type_field") == "none") options_.decode.ignores_type_members = true;
   if (std::ranges::count(types_, text("event_type")) == 0) types_.push_back(text("event_type"));
 }
 
@@ -84,6 +85,13 @@ Result<bool> TableMessages::read(std::uint64_t known, std::vector<std::string>& 
 }
 
 void TableMessages::append_row(const data::Rows& rows, std::size_t row, std::vector<std::string>& messages) const {
+  // Without a `format`, these messages are read like the source's JSON, where `type_field: "none"` allows no envelope.
+  if (subscription_.detects_ && subscription_.options_.decode.ignores_type_members) {
+    data::Map fields = data::row_as_map(*rows.batch, row);
+    if (rows.time(row).ns != 0 && fields.find("timestamp") == nullptr)
+      fields.set("timestamp", data::Value::text(format_time(rows.time(row))));
+    return append_table_cell(messages.emplace_back(), data::Value::map(std::move(fields)));
+  }
   std::string members = rows.time(row).ns == 0 ? "" : fmt::format(R"(,"timestamp":"{}")", format_time(rows.time(row)));
   append_table_cell(members += R"(,"data":)", data::Value::map(data::row_as_map(*rows.batch, row)));
   for (const std::string& type :

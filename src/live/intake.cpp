@@ -132,6 +132,16 @@ void Intake::use(const plan::Plan& plan) {
     // Messages that name no type may be told apart by the last part of their topic.
     static_cast<void>(type_named(type));
   }
+  type_selection_ = TypeSelection(plan);
+  for (const std::unique_ptr<Type>& type : types_) {
+    auto selectable = type_selection_.selectable_types(type->name, type->reading.get());
+    if (selectable == type->decoding.selectable_types) continue;
+    type->decoding.selectable_types = std::move(selectable);
+    // The record layouts that it has learned include their event type.
+    type->scanner.reset();
+    std::destroy_at(&type->decoder);
+    std::construct_at(&type->decoder, type->decoding, type->faults);
+  }
 }
 
 std::size_t Intake::type_named(const std::string& name, const MessageReadingPtr& reading) {
@@ -143,6 +153,7 @@ std::size_t Intake::type_named(const std::string& name, const MessageReadingPtr&
   codec::DecodeOptions own = reading ? reading->decoding : decoding_;
   own.event_type = name;
   own.is_event_type_explicit = false;
+  own.selectable_types = type_selection_.selectable_types(name, reading.get());
   types_.push_back(std::make_unique<Type>(name, reading, options_, std::move(own)));
   if (Type& type = *types_.back(); reading && reading->schemas)
     type.schema_messages =

@@ -30,6 +30,7 @@
 #include "live/route_spec.h"
 #include "live/split_status.h"
 #include "live/taken_keys.h"
+#include "live/type_selection.h"
 #include "plan/plan.h"
 
 namespace varpulis::live {
@@ -261,6 +262,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::shared_ptr<SchemaMessages> schema_messages;  // set if MessageReading::schemas is
     std::shared_ptr<TimeScanner> scanner;             // created for the first merged batch
 
+    [[nodiscard]] bool is_fixed() const { return reading && reading->type_field == MessageReading::TypeField::none; }
     /// In checkpoints.
     [[nodiscard]] std::string key() const { return reading ? fmt::format("{}\t{}", name, reading->mark) : name; }
   };
@@ -402,6 +404,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   codec::InputTimeParser time_parser_;
   std::vector<std::unique_ptr<Origin>> origins_;  // the last one is that of guests, if there are any; it has no source
   std::unordered_map<std::string, std::vector<std::size_t>> types_of_topic_;
+  std::vector<std::size_t> types_of_message_;  // the last result of types_among()
+  TypeSelection type_selection_;
   std::string topic_key_;  // the last one that was looked for there
 
   // Of the thread that reads.

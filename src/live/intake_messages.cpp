@@ -1,8 +1,8 @@
 // Batches of messages become lines for the decoders.
 #include <algorithm>
 
-#include "codec/json_member.h"
 #include "codec/padding.h"
+#include "codec/type_member.h"
 #include "data/text.h"
 #include "live/history_part.h"
 #include "live/intake_merge.h"
@@ -212,17 +212,26 @@ std::span<const std::size_t> Intake::types_of_topic(const Origin& origin, std::s
     if (std::ranges::find(types, type) == types.end()) types.push_back(type);
   }
   if (types.empty()) types.push_back(origin.types.front());
+  // The first one reads the records that name their type.
+  std::ranges::stable_partition(types, [this](std::size_t type) { return !types_[type]->is_fixed(); });
   return types;
 }
 
-/// A message that names its type is read once.
+/// A message that names its type is read once, and also by each `.from` for which that member is an ordinary field.
 std::span<const std::size_t> Intake::types_among(std::span<const std::size_t> of_topic, std::string_view payload) {
-  return of_topic.size() == 1 || names_type(*types_[of_topic.front()], payload) ? of_topic.first(1) : of_topic;
+  if (of_topic.size() == 1 || !names_type(*types_[of_topic.front()], payload)) return of_topic;
+  types_of_message_.assign(1, of_topic.front());
+  for (const std::size_t each : of_topic.subspan(1)) {
+    Type& type = *types_[each];
+    if (type.is_fixed() || (type.decoding.selectable_types && !names_type(type, payload)))
+      types_of_message_.push_back(each);
+  }
+  return types_of_message_;
 }
 
 bool Intake::names_type(Type& type, std::string_view payload) {
   const std::optional<std::string_view> json = type.reader.json_of(payload);
-  if (!json || type.decoding.ignores_type_members) return false;
+  if (!json || type.is_fixed() || type.decoding.ignores_type_members) return false;
   std::string line;
   append_message(line, *json, {});
   const std::shared_ptr<const std::string> kept = padded(std::move(line));
@@ -230,9 +239,7 @@ bool Intake::names_type(Type& type, std::string_view payload) {
   codec::Faults faults({.source = {}});
   codec::JsonRecordDecoder checker(types_.front()->decoding, faults);
   if (!checker.read(begin, begin + kept->find('\n'), nullptr, nullptr)) return true;  // it is reported once
-  codec::JsonMembers members;
-  return std::ranges::any_of(std::initializer_list<std::string_view>{"event_type", "_event_type", "type"},
-                             [&](std::string_view name) { return members.find(begin, name) != nullptr; });
+  return codec::has_type_member(type.decoding, begin);
 }
 
 }  // namespace varpulis::live

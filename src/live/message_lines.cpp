@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "codec/json_special.h"
 #include "data/text.h"
 
 namespace varpulis::live {
@@ -162,7 +163,32 @@ void append_nested_object(std::string& lines, std::string_view object, std::stri
   lines += '\n';
 }
 
+void append_typed_object(std::string& lines, std::string_view object, std::string_view type, std::string_view members,
+                         bool is_nested) {
+  const std::optional<std::vector<Member>> found = members_in(object);
+  if (!found) return append_object(lines, object, members);  // the decoder reports it
+  const auto data = std::ranges::find(*found, "\"data\"", &Member::name);
+  const bool has_data = is_nested && data != found->end() && data->value.starts_with('{');
+  data::append_json_text(lines += R"({"event_type": )", type);
+  for (const Member& each : *found) {
+    const codec::Special special = codec::classify(each.name.substr(1, each.name.size() - 2));
+    if (codec::rank_of(special) < 0 && (!has_data || codec::is_envelope_member(special))) continue;
+    append_on_one_line(lines += ", ", each.name);
+    append_on_one_line(lines += ": ", each.value);
+  }
+  append_object(lines += R"(, "data": )", has_data ? data->value : object, members);
+  lines.insert(lines.size() - 1, 1, '}');
+}
+
 }  // namespace
+
+void append_typed_message(std::string& lines, std::string_view payload, std::string_view type, std::string_view members,
+                          bool is_nested) {
+  const std::string_view text = trimmed(payload);
+  const auto append = [&](std::string_view object) { append_typed_object(lines, object, type, members, is_nested); };
+  if (text.starts_with('{')) return append(text);
+  if (!text.starts_with('[') || !append_list(lines, text, append)) append_message(lines, payload, members);
+}
 
 void append_nested_message(std::string& lines, std::string_view payload, std::string_view type, std::string_view members) {
   const std::string_view text = trimmed(payload);

@@ -12,4 +12,8 @@ void append_message(std::string& lines, std::string_view payload, std::string_vi
 /// that of events which name none.
 void append_nested_message(std::string& lines, std::string_view payload, std::string_view type, std::string_view members);
 
+/// As append_message(), or with `is_nested` as append_nested_message(), but each event has `type` whatever it names.
+void append_typed_message(std::string& lines, std::string_view payload, std::string_view type, std::string_view members,
+                          bool is_nested);
+
 }  // namespace varpulis::live

@@ -8,6 +8,7 @@
 #include "codec/log_format.h"
 #include "codec/padding.h"
 #include "codec/record_source.h"
+#include "codec/type_member.h"
 #include "data/fingerprint.h"
 #include "data/one_line.h"
 #include "data/text.h"
@@ -97,12 +98,6 @@ struct FoundRecords final : codec::RecordLists::Receiver {
   std::vector<Part> parts;
 };
 
-bool has_type_member(std::string_view object) {
-  codec::JsonMembers members;
-  return std::ranges::any_of(std::initializer_list<std::string_view>{"event_type", "_event_type", "type"},
-                             [&](std::string_view name) { return members.member(&object.front(), name) != nullptr; });
-}
-
 std::string formats_with(const codec::FormatRegistry& formats, codec::FormatOption option) {
   std::vector<std::string_view> names;
   for (const codec::FormatDescriptor* format : formats.all()) {
@@ -131,6 +126,17 @@ Result<void> use_record_parameters(const catalog::ConnectorSettings& subscriptio
   return {};
 }
 
+/// The parameter `type_field` overrides --type-field.
+Result<void> use_type_field(const catalog::ConnectorSettings& subscription, MessageReading& reading) {
+  if (subscription.find("type_field") == nullptr) return {};
+  const std::string mode = text_of(subscription, "type_field");
+  if (mode != "auto" && mode != "none")
+    return wrong(subscription, fmt::format("unknown `type_field` value `{}`. Hint: use auto or none", mode));
+  reading.type_field = mode == "none" ? MessageReading::TypeField::none : MessageReading::TypeField::automatic;
+  reading.words.ignores_types = reading.decoding.ignores_type_members = mode == "none";
+  return {};
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input, std::string_view usual_format) {
@@ -143,8 +149,8 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
     data::append_bytes(given, usual_format);
     format = usual_format;
   }
-  for (const std::string_view name :
-       {"format", "columns", "decimal", "encoding", "time_field", "time_format", "time_zone", "records", "multiline"}) {
+  for (const std::string_view name : {"format", "columns", "decimal", "encoding", "time_field", "time_format",
+                                      "time_zone", "records", "multiline", "type_field"}) {
     const data::Value* const value = subscription.find(name);
     if (value == nullptr || (name == "format" && data::display(*value) == "json") ||
         (name == "multiline" && data::display(*value) == "false"))
@@ -184,6 +190,7 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   if (!decoding) return wrong(subscription, decoding.error().message());
   reading->decoding = std::move(*decoding);
   reading->decoding.is_utf8 = true;
+  VARPULIS_CHECK(use_type_field(subscription, *reading));
   reading->ignores_types = reading->decoding.ignores_type_members;
   // Other formats reach the decoder in envelopes of our own.
   if (reading->format->message_as_json == nullptr || reading->format == &codec::nested_json_format() ||
@@ -193,7 +200,7 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
 }
 
 MessageReader::MessageReader(MessageReadingPtr reading, std::string type, const codec::DecodeOptions& decoding)
-    : reading_(std::move(reading)), type_(std::move(type)) {
+    : reading_(std::move(reading)), type_(std::move(type)), decoding_(&decoding) {
   if (!reading_ || reading_->format->schemas != nullptr) return;
   const auto declared = std::ranges::find(decoding.declared, type_, &codec::DeclaredFields::event);
   codec::MessageOptions options = reading_->words;
@@ -239,7 +246,10 @@ void MessageReader::append_text(std::string& lines, std::string& parsed, std::st
 }
 
 void MessageReader::append_json(std::string& lines, std::string_view json, std::string_view members) const {
-  if (reading_->format == &codec::nested_json_format()) append_nested_message(lines, json, type_, members);
+  const bool is_nested = reading_->format == &codec::nested_json_format();
+  if (reading_->type_field == MessageReading::TypeField::none && !decoding_->ignores_type_members)
+    append_typed_message(lines, json, type_, members, is_nested);
+  else if (is_nested) append_nested_message(lines, json, type_, members);
   else append_message(lines, json, members);
 }
 
@@ -254,7 +264,7 @@ void MessageReader::append_records(std::string& lines, std::string_view json, st
   for (const FoundRecords::Part& part : found.parts) {
     if (!part.cause.empty()) {
       if (is_alone) append_bad(lines, part.cause, part.text);
-    } else if (is_alone || reading_->ignores_types || !has_type_member(part.text)) {
+    } else if (is_alone || reading_->ignores_types || !codec::has_type_member(*decoding_, &part.text.front())) {
       append_json(lines,
                   reading_->decoding.reads_parent ? codec::with_parent(part.text, part.around) : std::string(part.text),
                   members);

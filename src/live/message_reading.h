@@ -16,7 +16,7 @@ namespace varpulis::live {
 class SchemaMessages;
 struct SchemaReading;
 
-/// The parameters `format`, `columns`, `decimal`, `records`, `multiline`, `encoding`, `time_field`, `time_format` and `time_zone`.
+/// The parameters `format`, `columns`, `decimal`, `records`, `multiline`, `encoding`, `type_field`, `time_field`, `time_format` and `time_zone`.
 struct MessageReading {
   /// Null: none is given, so messages are JSON. `input` says what counts for all, `usual_format` how messages are written where no parameter says it. Errors: an unknown value.
   [[nodiscard]] static Result<std::shared_ptr<const MessageReading>> of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input,
@@ -25,6 +25,9 @@ struct MessageReading {
   /// Whether a record may span several messages (open_records.h).
   [[nodiscard]] bool joins_lines() const { return words.is_multiline || has_partial_lines; }
 
+  enum class TypeField : std::uint8_t { unset, automatic, none };
+
+  TypeField type_field = TypeField::unset;
   const codec::FormatDescriptor* format = nullptr;
   codec::MessageOptions words;
   bool has_partial_lines = false;
@@ -81,6 +84,7 @@ class MessageReader {
 
   MessageReadingPtr reading_;
   std::string type_;
+  const codec::DecodeOptions* decoding_;
   std::unique_ptr<codec::MessageFormat> format_;  // null: JSON in some form
   std::optional<codec::RecordLists> lists_;
   std::string text_, json_;

@@ -218,6 +218,7 @@ void check_words(Analysis& analysis, const ConnectorSymbol& connector, const Bou
         words.push_back(format->name);
     }
     if (name == "decimal") words = {"point", "comma"};
+    if (name == "type_field") words = {"auto", "none"};
     const std::string word = data::display(value);
     const bool is_open = word.find("${") != std::string::npos;  // known when the program runs
     if (words.empty() || is_open || std::ranges::count(words, word) > 0) continue;
