@@ -186,6 +186,7 @@ void Instance::tell_news() {
   for (const std::string& note : backfill().take_notes()) tell(note);
   if (intake_) {
     for (const std::string& news : intake_->news()) tell(news);
+    for (const std::string& warning : intake_->warnings()) tell(warning, Severity::warning);
   }
   // The late events of a file are told at its end, so that the notes do not depend on how it is cut into epochs.
   if (!options_.steps.is_live && !intake_) return;

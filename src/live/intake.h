@@ -186,6 +186,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::uint64_t key_bytes() const { return keys_.bytes(); }
   /// What the sources have told since the last call.
   [[nodiscard]] std::vector<std::string> news();
+  /// Likewise, the occasions on which the merge stopped waiting.
+  [[nodiscard]] std::vector<std::string> warnings();
 
   /// Where an event of the last read() came from, as members of a JSON object, in a program that has `.watermark`. Empty:
   /// it was handed over, or that is not known.
@@ -469,6 +471,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   std::size_t open_sources_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<std::string> news_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<std::string> warnings_;  // of the thread that reads
 };
 
 }  // namespace varpulis::live

@@ -120,8 +120,7 @@ Result<void> Intake::release_held(data::EpochBuilder& builder, std::size_t posit
   decoded_.clear();
   source_runs_.clear();
   if (merge_->is_waiting()) {
-    const MutexLock lock(mutex_);
-    news_.emplace_back(
+    warnings_.emplace_back(
         "the run ends while events wait for input that is behind or unreachable; they are processed without it, so "
         "absences may be false. Hint: use --state-dir to keep them for the next run");
     merge_->wait_for({});

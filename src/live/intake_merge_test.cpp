@@ -337,7 +337,7 @@ TEST(LiveMerge, waits_for_an_unreachable_source_until_max_wait) {
 
   pipeline.steps(70, 100 * ns_per_ms);
   EXPECT_EQ(pipeline.outputs.file, "Unanswered {k: 1}\n");
-  EXPECT_THAT(pipeline.intake->news(), Contains(HasSubstr("S1: the source has been unreachable for 1m")));
+  EXPECT_THAT(pipeline.intake->warnings(), Contains(HasSubstr("S1: the source has been unreachable for 1m")));
   statistics = pipeline.intake->statistics();
   EXPECT_EQ(statistics.connectors[1].waits_expired, 1U);
   EXPECT_EQ(statistics.connectors[0].splits.at(0).event_time, (first_event_ms + 20'000) * ns_per_ms);
@@ -396,7 +396,7 @@ TEST(LiveMerge, releases_and_reports_a_source_that_cannot_be_paused) {
   pipeline.steps(400);
   EXPECT_EQ(pipeline.deployment->engine().events(), 200U);
   EXPECT_EQ(pipeline.intake->statistics().connectors[0].overflows, 1U);
-  EXPECT_THAT(pipeline.intake->news(), Contains(HasSubstr("cannot be paused")));
+  EXPECT_THAT(pipeline.intake->warnings(), Contains(HasSubstr("cannot be paused")));
 }
 
 }  // namespace

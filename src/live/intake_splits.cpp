@@ -25,7 +25,7 @@ void Intake::review_splits() {
     const MutexLock lock(mutex_);
     const bool has_connectors = !origins_.empty() && origins_.front()->type != nullptr;
     if (!has_connectors) return;
-    splits_->review(clock_.now(), lacks_room_ || waiting_bytes_ >= options_.waiting_bytes_max / 2, news_);
+    splits_->review(clock_.now(), lacks_room_ || waiting_bytes_ >= options_.waiting_bytes_max / 2, warnings_);
     queue_wait_list();
     if (lines_.empty() && merge_->empty() && kept_.empty() && batches_.empty() && waiting_.empty())
       splits_->note_drained();
@@ -36,6 +36,8 @@ void Intake::review_splits() {
   }
   for (catalog::Source* const source : resumable) source->resume();
 }
+
+std::vector<std::string> Intake::warnings() { return std::exchange(warnings_, {}); }
 
 bool Intake::has_backlog() {
   const MutexLock lock(mutex_);

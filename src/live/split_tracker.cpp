@@ -210,13 +210,13 @@ std::optional<std::string> SplitTracker::take_wait_list(std::int64_t now) {
   return journaled_;
 }
 
-void SplitTracker::review(std::int64_t now, bool is_throttled, std::vector<std::string>& news) {
+void SplitTracker::review(std::int64_t now, bool is_throttled, std::vector<std::string>& warnings) {
   const std::int64_t gap = now - std::exchange(reviewed_at_, now);
   if (!is_running_ || !is_waiting_) return;
   for (Source& source : sources_) {
     if (!source.policy.is_merged) continue;
-    if (!is_throttled) review_waits(source, std::min(gap, review_gap_max), news);
-    review_overflow(source, news);
+    if (!is_throttled) review_waits(source, std::min(gap, review_gap_max), warnings);
+    review_overflow(source, warnings);
   }
 }
 
@@ -227,7 +227,7 @@ bool SplitTracker::holds_others(const Source& source, SplitState state) const {
   return source.policy.is_needed && (source.splits.size() > 1 || std::ranges::count_if(sources_, is_in_group) > 1);
 }
 
-void SplitTracker::review_waits(Source& source, std::int64_t elapsed, std::vector<std::string>& news) {
+void SplitTracker::review_waits(Source& source, std::int64_t elapsed, std::vector<std::string>& warnings) {
   const auto extend = [&](Wait& wait, std::string_view split, SplitState state) {
     wait.duration += elapsed;
     // A short `max_wait` must not abandon a backlog between two fetches.
@@ -236,7 +236,7 @@ void SplitTracker::review_waits(Source& source, std::int64_t elapsed, std::vecto
     change(wait.is_expired, true);
     if (!holds_others(source, state)) return;
     ++source.waits_expired;
-    news.push_back(expiry_message(source.policy, split, state));
+    warnings.push_back(expiry_message(source.policy, split, state));
   };
   if (source.is_unreachable || source.is_unknown)
     return extend(source.wait, {}, source.is_unreachable ? SplitState::unreachable : SplitState::behind);
@@ -246,14 +246,14 @@ void SplitTracker::review_waits(Source& source, std::int64_t elapsed, std::vecto
   }
 }
 
-void SplitTracker::review_overflow(Source& source, std::vector<std::string>& news) {
+void SplitTracker::review_overflow(Source& source, std::vector<std::string>& warnings) {
   if (source.can_pause || source.is_overflowing || (source.has_rounds && source.is_unknown)) return;
   std::size_t bytes = 0;
   for (const auto& [name, split] : source.splits) bytes += split.meter->queued_bytes;
   if (bytes <= budget_bytes_) return;
   change(source.is_overflowing, true);
   ++source.overflows;
-  news.push_back(fmt::format(
+  warnings.push_back(fmt::format(
       "{}: more than {} KB of its events are waiting for other input, and this source cannot be paused; they are "
       "processed in arrival order until that input has caught up. Hint: send them through a source that retains "
       "messages, such as Kafka or JetStream",

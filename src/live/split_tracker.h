@@ -65,7 +65,7 @@ class SplitTracker {
 
   /// Expires waits and detects overflows, and adds a message for each. Call it regularly while is_waiting().
   /// `is_throttled`: the pipeline accepts no input, so this time does not count against the sources.
-  void review(std::int64_t now, bool is_throttled, std::vector<std::string>& news);
+  void review(std::int64_t now, bool is_throttled, std::vector<std::string>& warnings);
   /// Whether a paused split has had space again since the last call.
   [[nodiscard]] bool take_resumable(std::size_t source);
   [[nodiscard]] std::shared_ptr<SplitMeter> meter_of(const SplitKey& split);
@@ -119,8 +119,8 @@ class SplitTracker {
   [[nodiscard]] bool holds_others(const Source& source, catalog::SplitState state) const;
   [[nodiscard]] static std::vector<WaitList::Split> awaited_splits(const Source& source);
   [[nodiscard]] WaitList make_list();
-  void review_waits(Source& source, std::int64_t elapsed, std::vector<std::string>& news);
-  void review_overflow(Source& source, std::vector<std::string>& news);
+  void review_waits(Source& source, std::int64_t elapsed, std::vector<std::string>& warnings);
+  void review_overflow(Source& source, std::vector<std::string>& warnings);
 
   std::size_t budget_bytes_;
   std::vector<Source> sources_;
