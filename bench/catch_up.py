@@ -29,11 +29,11 @@ class Result:
 
 
 class Backlog:
-    """A topic whose events are one millisecond apart, and distributed round-robin."""
+    """A topic whose events are one millisecond apart, and distributed round-robin among the first `filled` partitions."""
 
-    def __init__(self, port: int, partitions: int) -> None:
-        self.port, self.partitions, self.count = port, partitions, 0
-        self.topic = f"readings-{partitions}"
+    def __init__(self, port: int, partitions: int, filled: int) -> None:
+        self.port, self.partitions, self.filled, self.count = port, partitions, filled, 0
+        self.topic = f"readings-{partitions}-{filled}"
         self.client = KafkaClient(port)
         self.client.make_topic(self.topic, partitions)
 
@@ -41,7 +41,7 @@ class Backlog:
         # The batch size is the default of the Java producer.
         producer = self.client.make_producer({"batch.size": 16_384, "linger.ms": 50})
         for n in range(self.count, count):
-            producer.produce(self.topic, READING % (1_700_000_000_000 + n, n, n % 100), partition=n % self.partitions)
+            producer.produce(self.topic, READING % (1_700_000_000_000 + n, n, n % 100), partition=n % self.filled)
             while n % 10_000 == 0 and len(producer) > 80_000:
                 producer.poll(0.01)
         assert producer.flush(120) == 0
@@ -61,7 +61,7 @@ class Backlog:
 
 
 def print_row(backlog: Backlog, name: str, result: Result, comparison: str) -> None:
-    print(f"| {backlog.partitions} | {backlog.count:,} | {name} | {result.rate:,.0f} | {result.megabytes:.0f} | {comparison} |", flush=True)
+    print(f"| {backlog.filled} of {backlog.partitions} | {backlog.count:,} | {name} | {result.rate:,.0f} | {result.megabytes:.0f} | {comparison} |", flush=True)
 
 
 def compare(backlog: Backlog, variants: dict[str, tuple[str, str]], repeat: int) -> Result:
@@ -84,10 +84,10 @@ def main() -> None:
     variants = {"merge": (options.program, ""), "arrival": (options.program, ', order: "arrival"')}
     if options.baseline:
         variants["baseline"] = (options.baseline, "")
-    print("| Partitions | Events | Variant | Events/s | Peak memory, MB | Comparison |\n|---|---|---|---|---|---|")
+    print("| Partitions with events | Events | Variant | Events/s | Peak memory, MB | Comparison |\n|---|---|---|---|---|---|")
     with contextlib.closing(KafkaBroker()) as broker:
-        for partitions in (1, PARTITIONS):
-            backlog = Backlog(broker.port, partitions)
+        for partitions, filled in (1, 1), (PARTITIONS, 1), (PARTITIONS, PARTITIONS):
+            backlog = Backlog(broker.port, partitions, filled)
             backlog.grow_to(options.events)
             short = compare(backlog, variants, options.repeat)
         backlog.grow_to(GROWTH * options.events)

@@ -71,6 +71,11 @@ bool SplitTracker::begin_round(std::size_t source) {
   Source& own = sources_[source];
   own.is_in_round = true;
   own.is_surveying = own.is_unknown;
+  std::size_t bytes = 0;
+  for (const Source& each : sources_) {
+    for (const auto& [name, split] : each.splits) bytes += split.meter->bytes();
+  }
+  own.may_exceed_share = bytes < budget_bytes_ / 4;
   return own.is_surveying;
 }
 
@@ -100,7 +105,7 @@ bool SplitTracker::is_paused(std::size_t source, std::string_view split) {
   Split& asked = split_named(own, split);
   drop_drained(own.closed);
   const bool is_ahead = own.closed.size() >= closed_splits_max && asked.meter->bytes() > 0;
-  asked.is_paused = own.policy.is_merged && (is_ahead || is_full(asked));
+  asked.is_paused = own.policy.is_merged && (is_ahead || (is_full(asked) && !own.may_exceed_share));
   if (!asked.is_paused) return false;
   own.has_paused = true;
   change(asked.state, SplitState::behind);

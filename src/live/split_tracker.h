@@ -95,7 +95,8 @@ class SplitTracker {
     std::string selected = {};
     bool has_rounds = false, can_pause = false, has_paused = false;
     bool is_in_round = false, is_surveying = false;
-    bool is_round_held = false;  // the rest of the round may have earlier events
+    bool may_exceed_share = false;  // most of the budget is unused, as when few of many splits have a backlog
+    bool is_round_held = false;     // the rest of the round may have earlier events
     bool is_unknown = false, is_unreachable = false, is_overflowing = false;
     std::int64_t called_at = 0;
     Wait wait = {};  // while it is unknown or unreachable
