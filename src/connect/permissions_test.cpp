@@ -47,7 +47,7 @@ constexpr std::array<std::string_view, 8> address_names = {"base_url", "bind", "
 /// Texts that many types share, and that name neither a file nor an address.
 const std::set<std::string_view> common_texts = {"columns", "decimal",    "encoding",   "format",      "password",
                                                  "profile", "records",    "time_field", "time_format", "time_zone",
-                                                 "topic",   "type_field", "username"};
+                                                 "topic",   "type_field", "username",   "order"};
 
 TEST(Permissions, every_text_is_known_to_name_a_file_or_an_address_or_neither) {
   for (const ConnectorDescriptor* const type : all().connectors()) {

@@ -8,7 +8,7 @@ import backlog
 from api import Api
 from binary_messages import Pipeline
 from connectors import wait_until
-from program import main, read_until
+from program import main
 from written_tables import require_readers
 
 
@@ -171,8 +171,10 @@ class Files(Pipeline):
         self.append(f"{folder}/own.log", 0)
         wait_until(lambda: self.read(f"{folder}/out.jsonl") != [], "a row")
         self.assertEqual([each.name for each in folder.iterdir() if "*" in each.name], [])
-        said = read_until(api.process.stderr, "link.log: the path is a symbolic link") + api.stop()
-        self.assertNotIn("private.log", said)
+        recent = "/api/v1/overview/rules"
+        wait_until(lambda: "link.log: the path is a symbolic link" in str(api.call("GET", recent).json), "a note")
+        self.assertNotIn("private.log", str(api.call("GET", recent).json))
+        api.stop()
         (folder,) = self.file("state").rename(self.file("moved")).glob("tenants/*/files")
         self.append(f"{folder}/own.log", 1)
         Api(self, "--state-dir", "moved")

@@ -1,0 +1,142 @@
+"""The merge by event time, with formats, crashes, outages, dead letters and recordings.   usage: live_order_test.py PROGRAM"""
+import datetime
+import json
+import pathlib
+
+import backlog
+from connectors import Run, wait_until
+from program import Program, assert_names, main
+from stored_test import STORED, unpack
+
+from server import free_port
+
+STATE = ("--state-dir", "state", "--checkpoint-interval", "100ms")
+
+
+def sources(settings=""):
+    return "".join(f'connector {kind}Log = file(path: "{kind}.log"{settings})\nstream {kind}s = {kind}.from({kind}Log)\n' for kind in ("Order", "Payment"))
+
+
+class LiveOrder(Program):
+    def write(self, orders=300, line=json.dumps):
+        events, self.expected = backlog.shop(orders)
+        for kind in "Order", "Payment":
+            self.path(f"{kind}.log", "".join(line(event) + "\n" for event in events if event["event_type"] == kind))
+
+    def rows(self, name="out.jsonl"):
+        path = pathlib.Path(self.path(name))
+        return [json.loads(line) for line in path.read_text().splitlines(keepends=True) if line.endswith("\n")] if path.exists() else []
+
+    def begin(self, program, *options):
+        self.path("rules.vpl", program + backlog.rules())
+        return Run(self, *options)
+
+    def finish(self, run):
+        wait_until(lambda: run.process.poll() is not None or len(backlog.results(self.rows())) >= len(self.expected), "all results")
+        self.assertEqual(run.stop(), 0, run.said())
+        return backlog.results(self.rows())
+
+    def with_outage(self, settings=""):
+        """A second source of payments, whose broker is not running."""
+        return sources() + f'connector Bus = mqtt(host: "127.0.0.1", port: {free_port()}{settings})\nstream More = Payment.from(Bus, topic: "more")\n'
+
+    def hold(self, *options):
+        """Returns a run that has read both files and waits for the broker."""
+        run = self.begin(self.with_outage(), *options, "--record", "recording")
+        size = sum(pathlib.Path(self.path(f"{kind}.log")).stat().st_size for kind in ("Order", "Payment"))
+        journal = pathlib.Path(self.path("recording/journal"))
+        wait_until(lambda: sum(len(file.read_bytes().rstrip(b"\0")) for file in journal.glob("*")) > size, "both files in the recording")
+        self.assertEqual(self.rows(), [])
+        return run
+
+    def test_crashes_during_a_backlog_change_no_result(self):
+        self.write(30_000)
+        for share in 0.1, 0.4:
+            run = self.begin(sources(), *STATE)
+            output = pathlib.Path(self.path("out.jsonl"))
+            wait_until(lambda output=output, share=share: output.exists() and output.stat().st_size > share * 30_000 * 70, "some results")
+            run.kill()
+        self.assertEqual(self.finish(Run(self, *STATE)), self.expected)
+
+    def test_order_arrival_processes_one_file_after_the_other(self):
+        self.write()
+        run = self.begin(sources(", order: arrival"))
+        self.expected = self.expected[:150]
+        self.assertGreater(sum(kind == "Unpaid" for kind, _ in self.finish(run)), 100)
+
+    def test_the_merge_reads_times_as_the_decoder_does(self):
+        def text(event, form):
+            return datetime.datetime.fromtimestamp(event["timestamp"] // 1000, datetime.UTC).strftime(form) + f".{event['timestamp'] % 1000:03}"
+
+        forms = {
+            ', format: "csv", columns: "id,timestamp"': lambda event: f"{event['id']},{text(event, '%Y-%m-%d %H:%M:%S')}",
+            ', format: "logfmt", time_field: "at"': lambda event: f"id={event['id']} at={text(event, '%Y-%m-%dT%H:%M:%S')}Z",
+            ', time_field: "meta.at", time_zone: "Asia/Tokyo"': lambda event: json.dumps({"id": event["id"], "meta": {"at": text(event, "%Y-%m-%d %H:%M:%S")}}),
+            "": lambda event: json.dumps({"note": 'a "timestamp": 1', "old": {"timestamp": 2}} | event),
+        }
+        for settings, line in forms.items():
+            with self.subTest(settings):
+                self.path("out.jsonl", "")
+                self.write(line=line)
+                self.assertEqual(self.finish(self.begin(sources(settings))), self.expected)
+
+    def test_bad_records_hold_up_no_split_and_name_their_origin(self):
+        bad = {7: '{"id": \n', 9: '{"id": 9, "timestamp": "2199-01-01T00:00:00Z"}\n'}
+        self.write(line=lambda event: (bad.get(event["id"], "") if event["event_type"] == "Order" else "") + json.dumps(event))
+        self.assertEqual(self.finish(self.begin(sources(), *STATE, "--dead-letter", "bad.jsonl")), self.expected)
+        self.assertEqual([letter["from"] for letter in self.rows("bad.jsonl")], [{"connector": "OrderLog", "topic": "Order.log"}] * 2)
+
+    def test_a_record_that_stops_a_strict_run_can_be_skipped(self):
+        self.write(line=lambda event: ('{"id": \n' if (event["id"], event["event_type"]) == (150, "Order") else "") + json.dumps(event))
+        run = self.begin(sources(), *STATE, "--strict")
+        self.assertNotEqual(run.process.wait(60), 0)
+        self.run_program("state", "skip", "state")
+        run = Run(self, *STATE)
+        self.assertEqual(self.finish(run), self.expected)
+
+    def test_the_input_continues_after_max_wait(self):
+        self.write()
+        run = self.begin(self.with_outage(", max_wait: 1s"))
+        self.assertEqual(self.finish(run), self.expected)
+        assert_names(run.said(), "Bus", "unreachable for 1s", "max_wait")
+
+    def test_a_checkpoint_keeps_waiting_events_that_no_journal_has(self):
+        self.write()
+        options = (*STATE, "--durability", "none")
+        self.assertEqual(self.hold(*options).stop(), 0)
+        for kind in "Order", "Payment":
+            pathlib.Path(self.path(f"{kind}.log")).unlink()
+        self.assertEqual(self.finish(self.begin(sources(), *options, "--record", "second")), self.expected)
+        refusal = self.run_program("replay", "second", "--export", "incident.tar.gz", "--mask", "id", code=1)
+        assert_names(refusal.stderr, "--mask", "saved state")
+
+    def test_a_run_without_state_processes_waiting_events_at_its_end_and_so_does_its_replay(self):
+        self.write()
+        run = self.hold()
+        self.assertEqual(run.stop(), 0)
+        self.assertEqual(backlog.results(self.rows()), self.expected)
+        assert_names(run.said(), "events wait", "--state-dir")
+        self.assertEqual([json.loads(line) for line in self.run_program("replay", "recording").stdout.splitlines()], self.rows())
+
+    def test_stored_waiting_events_resume(self):
+        (example,) = STORED.glob("*/merge.tar.gz")
+        unpack(example, self.folder.name)
+        self.expected = [("Paid", 1), ("Paid", 2), ("Paid", 4), ("Unpaid", 3)]
+        self.assertEqual(self.finish(self.begin(sources(), *STATE)), self.expected)
+
+    def test_the_journal_of_a_release_replays_in_arrival_order(self):
+        """It has the orders 1 and 2, a minute apart, and then their payments."""
+        (example,) = STORED.glob("*/arrival-order.tar.gz")
+        unpack(example, self.folder.name)
+        self.expected = [("Paid", 2), ("Unpaid", 1)]
+        self.assertEqual(self.finish(Run(self, *STATE)), self.expected)
+
+    def test_invalid_settings_are_errors(self):
+        conflict = sources(", order: time") + "stream More = Order.from(OrderLog, order: arrival)\n"
+        for program, words in (sources(", order: fast"), ("`order`", "fast")), (sources(", max_wait: 5"), ("`max_wait`", "5")), (conflict, ("two values", "`order`")):
+            done = self.run_program("check", self.path("rules.vpl", program + backlog.rules()), code=1)
+            assert_names(done.stdout + done.stderr, *words)
+
+
+if __name__ == "__main__":
+    main()
