@@ -39,6 +39,15 @@ TEST(TakenObjects, reads_and_writes_the_released_form_while_one_object_is_open) 
   EXPECT_EQ(taken.text(), released);
 }
 
+TEST(TakenObjects, reads_the_stored_form_for_several_open_objects) {
+  const auto name = [](const char* key) { return XXH3_64bits_withSeed(key, 1, XXH3_64bits("T2", 2)); };
+  TakenObjects taken;
+  ASSERT_TRUE(taken.restore(fmt::format("2 T1 2 {:x} 7 {:x} 8 @T2 {:x}", name("b"), name("c"), name("a"))));
+  EXPECT_TRUE(taken.has("a", "T2"));
+  EXPECT_EQ(taken.records_of("b", "T2"), 7U);
+  EXPECT_EQ(taken.records_of("c", "T2"), 8U);
+}
+
 TEST(TakenObjects, keeps_open_objects_that_newer_ones_overtake) {
   TakenObjects taken, later;
   taken.set_records("a", "1000", 7);

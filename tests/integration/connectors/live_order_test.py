@@ -2,9 +2,12 @@
 import datetime
 import json
 import pathlib
+import re
 
 import backlog
+from brokers import Mosquitto
 from connectors import Run, wait_until
+from machines import Machine
 from program import Program, assert_names, main
 from stored_test import STORED, unpack
 
@@ -48,6 +51,11 @@ class LiveOrder(Program):
         wait_until(lambda: sum(len(file.read_bytes().rstrip(b"\0")) for file in journal.glob("*")) > size, "both files in the recording")
         self.assertEqual(self.rows(), [])
         return run
+
+    def broker(self):
+        broker = Mosquitto()
+        self.addCleanup(broker.close)
+        return broker
 
     def test_crashes_during_a_backlog_change_no_result(self):
         self.write(30_000)
@@ -130,6 +138,40 @@ class LiveOrder(Program):
         unpack(example, self.folder.name)
         self.expected = [("Paid", 2), ("Unpaid", 1)]
         self.assertEqual(self.finish(Run(self, *STATE)), self.expected)
+
+    def test_stored_offsets_of_a_glob_and_a_retained_message_resume(self):
+        (example,) = STORED.glob("*/offsets.tar.gz")
+        unpack(example, self.folder.name)
+        broker, rules = self.broker(), pathlib.Path(self.path("rules.vpl"))
+        rules.write_text(re.sub(r"port: \d+", f"port: {broker.port}", rules.read_text()))
+        for topic, number in ("a", 1), ("b", 3):
+            broker.publish(topic, json.dumps({"id": number}), "-r")
+        self.path("one.log", '{"id": 2}\n{"id": 4}\n')
+        run = Run(self, *STATE)
+        wait_until(lambda: {3, 4} <= {row["id"] for row in self.rows()}, "the new events")
+        self.assertEqual(run.stop(), 0)
+        self.assertEqual(sorted(row["id"] for row in self.rows()), [3, 4])
+
+    def test_waiting_events_survive_a_reload_and_a_move_while_the_api_responds(self):
+        shop, bank = self.broker(), self.broker()
+        bank.crash()
+        shop.keep_for("reader", "results")
+        events, expected = backlog.shop(50)
+        for kind in "Order", "Payment":
+            shop.publish(kind, json.dumps([event for event in events if event["event_type"] == kind]), "-r")
+        program = backlog.rules().replace('file(path: "out.jsonl")', f'mqtt(host: "127.0.0.1", port: {shop.port}, topic: "results")')
+        for name, kind, broker in ("Orders", "Order", shop), ("Payments", "Payment", shop), ("More", "Payment", bank):
+            program += f'connector {name}In = mqtt(host: "127.0.0.1", port: {broker.port})\nstream {name} = {kind}.from({name}In, topic: "{kind}")\n'
+        one, two = Machine(self, "one"), Machine(self, "two")
+        one.deploy(program)
+        wait_until(lambda: "blocked the other input" in one.command("status").stdout, "the health issue")
+        self.assertEqual(one.post("reload", {"source": program + "stream Echo = T .emit(v: v)\n"}).status, 200)
+        self.assertEqual([row["v"] for row in one.inject("rules", "T", v=7)], [7])
+        one.command("move", "rules", "--to", two.url)
+        bank.start()
+        wait_until(lambda: "open alerts" in two.command("status").stdout, "the first results")
+        rows = [json.loads(line.split(" ", 2)[2]) for line in shop.fetch("reader", "results", 350)]
+        self.assertEqual(backlog.results(rows), expected)
 
     def test_invalid_settings_are_errors(self):
         conflict = sources(", order: time") + "stream More = Order.from(OrderLog, order: arrival)\n"
