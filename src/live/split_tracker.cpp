@@ -72,8 +72,8 @@ bool SplitTracker::begin_round(std::size_t source) {
   own.is_in_round = true;
   own.is_surveying = own.is_unknown;
   std::size_t bytes = 0;
-  for (const Source& each : sources_) {
-    for (const auto& [name, split] : each.splits) bytes += split.meter->bytes();
+  for (const auto& [split, known] : meters_) {
+    if (const std::shared_ptr<SplitMeter> meter = known.lock()) bytes += meter->bytes();
   }
   own.may_exceed_share = bytes < budget_bytes_ / 4;
   return own.is_surveying;
@@ -131,6 +131,7 @@ void SplitTracker::end(std::size_t source) {
 std::shared_ptr<SplitMeter> SplitTracker::add_batch(std::size_t source, std::string_view part, std::size_t bytes) {
   Source& own = sources_[source];
   Split& split = split_named(own, own.splits_by_part() ? part : std::string_view(own.selected));
+  own.has_delivered = true;
   split.meter->arriving_bytes += bytes;
   split.wait.duration = 0;
   change(split.wait.is_expired, false);
@@ -252,7 +253,8 @@ void SplitTracker::review_waits(Source& source, std::int64_t elapsed, std::vecto
 }
 
 void SplitTracker::review_overflow(Source& source, std::vector<std::string>& warnings) {
-  if (source.can_pause || source.is_overflowing || (source.has_rounds && source.is_unknown)) return;
+  // Before its first batch, a source has only restored events, and has had no occasion to ask for a pause.
+  if (source.can_pause || !source.has_delivered || source.is_overflowing) return;
   std::size_t bytes = 0;
   for (const auto& [name, split] : source.splits) bytes += split.meter->queued_bytes;
   if (bytes <= budget_bytes_) return;

@@ -93,7 +93,7 @@ class SplitTracker {
     std::map<std::string, Split, std::less<>> splits = {};
     std::vector<std::shared_ptr<SplitMeter>> closed = {};  // may still have unprocessed input
     std::string selected = {};
-    bool has_rounds = false, can_pause = false, has_paused = false;
+    bool has_rounds = false, can_pause = false, has_paused = false, has_delivered = false;
     bool is_in_round = false, is_surveying = false;
     bool may_exceed_share = false;  // most of the budget is unused, as when few of many splits have a backlog
     bool is_round_held = false;     // the rest of the round may have earlier events
