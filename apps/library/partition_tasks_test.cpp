@@ -86,7 +86,8 @@ class HostTranscript final : public engine::random_programs::Transcript, public 
     if (matches.contains(origin.root)) lines.back() += matches[origin.root];
   }
   void end_epoch(const engine::HandedOut&) override { matches.clear(); }
-  void late(std::string_view stream, const data::Rows& rows, std::size_t i, EventTime) override {
+  void late(std::string_view stream, const data::Rows& rows, std::size_t i, EventTime watermark) override {
+    if (watermark == EventTime::min()) return;  // missed_deadline() is an estimate for monitoring, not a late row
     late_rows.insert(fmt::format("late in {}: {}", stream, rows.keys->first_position + rows.position(i)));
   }
 

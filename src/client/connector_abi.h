@@ -47,6 +47,7 @@ struct varpulis_message {
 };
 
 /// As SplitState in src/catalog/split_port.h.
+// NOLINTNEXTLINE(readability-identifier-naming): a C interface
 enum varpulis_split_state : std::uint8_t { varpulis_caught_up, varpulis_behind, varpulis_unreachable, varpulis_closed };
 
 /// Takes what a source has. Everything that is passed is copied.

@@ -45,9 +45,9 @@ constexpr std::pair<std::string_view, std::string_view> addresses[] = {{"elastic
 constexpr std::array<std::string_view, 8> address_names = {"base_url", "bind", "brokers",     "host",
                                                            "servers",  "url",  "webhook_url", "schema_registry"};
 /// Texts that many types share, and that name neither a file nor an address.
-const std::set<std::string_view> common_texts = {"columns", "decimal",    "encoding",   "format",      "password",
-                                                 "profile", "records",    "time_field", "time_format", "time_zone",
-                                                 "topic",   "type_field", "username",   "order"};
+constexpr std::string_view common_texts[] = {"columns", "decimal",    "encoding",   "format",      "password",
+                                             "profile", "records",    "time_field", "time_format", "time_zone",
+                                             "topic",   "type_field", "username",   "order"};
 
 TEST(Permissions, every_text_is_known_to_name_a_file_or_an_address_or_neither) {
   for (const ConnectorDescriptor* const type : all().connectors()) {
@@ -55,8 +55,8 @@ TEST(Permissions, every_text_is_known_to_name_a_file_or_an_address_or_neither) {
       if (parameter.kind != ParameterKind::text && parameter.kind != ParameterKind::names) continue;
       const bool needs_permission =
           parameter.with_files != nullptr || std::ranges::count(address_names, parameter.name) > 0;
-      const bool is_plain =
-          common_texts.contains(parameter.name) || std::ranges::count(type->plain_texts, parameter.name) > 0;
+      const bool is_plain = std::ranges::count(common_texts, parameter.name) > 0 ||
+                            std::ranges::count(type->plain_texts, parameter.name) > 0;
       EXPECT_NE(needs_permission, is_plain)
           << type->name << "." << parameter.name << ": declare it with names_file(), or list it in `plain_texts`";
     }

@@ -311,7 +311,7 @@ class Scraped(Program):
         for port in ports[1:]:
             cluster.add_worker("--metrics", "--metrics-port", port)
         cluster.deploy(SUMS)
-        cluster.inject("rules", "Unread")  # without any input, its health becomes unknown
+        cluster.inject("rules", "T", v=1)  # without any input, its health becomes unknown
         prometheus = Prometheus("cluster.yml", {listed: f"127.0.0.1:{port}" for listed, port in zip(("10.0.0.1:9090", "10.0.0.1:9092", "10.0.0.2:9092"), ports, strict=True)})
         self.addCleanup(prometheus.close)
         wait_until(lambda: all(prometheus.ask("query", query=query)["result"] for query in filled_in(CLUSTER_DASHBOARD)), "an answer to each query")
