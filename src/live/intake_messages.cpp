@@ -1,6 +1,7 @@
 // Batches of messages become lines for the decoders.
 #include <algorithm>
 
+#include "base/assert.h"
 #include "codec/padding.h"
 #include "codec/type_member.h"
 #include "data/text.h"
@@ -63,7 +64,9 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   last_arrival_ = std::max(last_arrival_, batch.arrival);
   bytes_read_ += whole->bytes.size();
   if (batch.connector == wait_list_connector) {
-    merge_->wait_for(WaitList::decode(batch.place).value_or(WaitList()));
+    std::optional<WaitList> list = WaitList::decode(batch.place);
+    VARPULIS_ASSERT(list.has_value());  // checked like every batch: see is_well_formed()
+    merge_->wait_for(std::move(*list));
     return {};
   }
   // Guests have no connector, and their keys where others have a place.
