@@ -39,6 +39,7 @@ if(NOT VARPULIS_BUILD)
 endif()
 set(library ${VARPULIS_BUILD}/apps/c_api/libvarpulis_c.so.1)
 
+include(${root}/cmake/hardening.cmake)
 nanobind_add_module(_native STABLE_ABI NB_SUPPRESS_WARNINGS native.cpp)
 target_compile_features(_native PRIVATE cxx_std_20)
 target_include_directories(_native PRIVATE ${root}/include)
