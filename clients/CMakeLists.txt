@@ -38,7 +38,7 @@ endfunction()
 
 function(varpulis_client name)
   cmake_parse_arguments(ARG "" "" "INCLUDES;LINKS;SHARES;BASE" ${ARGN})
-  list(APPEND ARG_BASE secret.cpp)
+  list(APPEND ARG_BASE assert.cpp secret.cpp)
   list(TRANSFORM ARG_BASE PREPEND ${PROJECT_SOURCE_DIR}/src/base/)
   add_library(varpulis_client_${name} MODULE ${ARG_BASE})
   varpulis_client_sources(varpulis_client_${name} ${name})

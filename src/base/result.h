@@ -1,11 +1,13 @@
 #pragma once
 // Result<T>: the only error channel between libraries. User mistakes in a program are Diagnostics (diagnostic.h); our own
 // bugs are VARPULIS_ASSERT (assert.h); everything that the environment does to us is an Error.
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <variant>
 
+#include "base/assert.h"
 #include "base/source_span.h"
 
 namespace varpulis {
@@ -49,6 +51,7 @@ class [[nodiscard]] Error {
   std::optional<SourceSpan> span_;
 };
 
+/// Reading the value of a failed result, or the error of a successful one, fails an assertion in every build.
 template <typename T>
 class [[nodiscard]] Result {
  public:
@@ -57,18 +60,31 @@ class [[nodiscard]] Result {
 
   [[nodiscard]] bool ok() const { return state_.index() == 0; }
   explicit operator bool() const { return ok(); }
-  [[nodiscard]] T& value() & { return *std::get_if<0>(&state_); }
-  [[nodiscard]] const T& value() const& { return *std::get_if<0>(&state_); }
-  [[nodiscard]] T value() && { return std::move(*std::get_if<0>(&state_)); }
-  [[nodiscard]] Error& error() & { return *std::get_if<1>(&state_); }
-  [[nodiscard]] const Error& error() const& { return *std::get_if<1>(&state_); }
-  [[nodiscard]] Error error() && { return std::move(*std::get_if<1>(&state_)); }
-  T* operator->() { return std::get_if<0>(&state_); }
-  const T* operator->() const { return std::get_if<0>(&state_); }
+  [[nodiscard]] T& value() & { return value_in(state_); }
+  [[nodiscard]] const T& value() const& { return value_in(state_); }
+  [[nodiscard]] T value() && { return std::move(value_in(state_)); }
+  [[nodiscard]] Error& error() & { return error_in(state_); }
+  [[nodiscard]] const Error& error() const& { return error_in(state_); }
+  [[nodiscard]] Error error() && { return std::move(error_in(state_)); }
+  T* operator->() { return std::addressof(value()); }
+  const T* operator->() const { return std::addressof(value()); }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
 
  private:
+  template <typename State>
+  static auto& value_in(State& state) {
+    auto* const result_has_value = std::get_if<0>(&state);
+    VARPULIS_ASSERT(result_has_value);
+    return *result_has_value;
+  }
+  template <typename State>
+  static auto& error_in(State& state) {
+    auto* const result_has_error = std::get_if<1>(&state);
+    VARPULIS_ASSERT(result_has_error);
+    return *result_has_error;
+  }
+
   std::variant<T, Error> state_;
 };
 
@@ -79,8 +95,14 @@ class [[nodiscard]] Result<void> {
   Result(Error error) : error_(std::move(error)) {}  // NOLINT(google-explicit-constructor)
   [[nodiscard]] bool ok() const { return !error_; }
   explicit operator bool() const { return ok(); }
-  [[nodiscard]] const Error& error() const& { return *error_; }
-  [[nodiscard]] Error error() && { return std::move(*error_); }
+  [[nodiscard]] const Error& error() const& {
+    VARPULIS_ASSERT(!ok());
+    return *error_;
+  }
+  [[nodiscard]] Error error() && {
+    VARPULIS_ASSERT(!ok());
+    return std::move(*error_);
+  }
 
  private:
   std::optional<Error> error_;
