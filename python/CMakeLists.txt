@@ -40,7 +40,7 @@ endif()
 set(library ${VARPULIS_BUILD}/apps/c_api/libvarpulis_c.so.1)
 
 include(${root}/cmake/hardening.cmake)
-nanobind_add_module(_native STABLE_ABI NB_SUPPRESS_WARNINGS native.cpp)
+nanobind_add_module(_native STABLE_ABI PROTECT_STACK NB_SUPPRESS_WARNINGS native.cpp)
 target_compile_features(_native PRIVATE cxx_std_20)
 target_include_directories(_native PRIVATE ${root}/include)
 target_link_libraries(_native PRIVATE ${library})

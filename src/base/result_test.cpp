@@ -21,5 +21,14 @@ TEST(ErrorContext, accumulates_in_order_before_the_hint) {
   EXPECT_EQ(error.message(), "disk full while writing a.log while shutting down. Hint: free some space");
 }
 
+TEST(ResultDeathTest, reading_the_absent_part_fails_an_assertion) {
+  Result<std::string> failed = Error(ErrorCode::io, "disk full");
+  EXPECT_DEATH(static_cast<void>(failed.value()), "result_has_value does not hold");
+  EXPECT_DEATH(static_cast<void>(*failed), "result_has_value does not hold");
+  EXPECT_DEATH(static_cast<void>(failed->size()), "result_has_value does not hold");
+  EXPECT_DEATH(static_cast<void>(Result<int>(1).error()), "result_has_error does not hold");
+  EXPECT_DEATH(static_cast<void>(Result<void>().error()), "does not hold");
+}
+
 }  // namespace
 }  // namespace varpulis
