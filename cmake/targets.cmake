@@ -1,3 +1,4 @@
+include(${CMAKE_CURRENT_LIST_DIR}/fuzzers.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/unity.cmake)
 
 # varpulis_left_out(<variable>): which files of this folder are not built. With VARPULIS_CONNECTIONS that is no_connections.cpp; without, all that
@@ -80,18 +81,6 @@ function(varpulis_headers_alone name)
     add_library(varpulis_${name}_headers OBJECT ${sources})
     target_link_libraries(varpulis_${name}_headers PRIVATE varpulis_${name})
   endif()
-endfunction()
-
-# varpulis_fuzzers(<folder> <file>...): libFuzzer programs; ctest gives each a short run, ./dev fuzz a long one.
-function(varpulis_fuzzers name)
-  file(GLOB shared CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/testing/*.cpp)
-  foreach(source IN LISTS ARGN)
-    cmake_path(GET source STEM program)
-    add_executable(${program} ${source} ${shared})
-    target_link_libraries(${program} PRIVATE varpulis_${name})
-    target_link_options(${program} PRIVATE -fsanitize=fuzzer)
-    add_test(NAME ${program} COMMAND ${program} -seed=1 -runs=20000)
-  endforeach()
 endfunction()
 
 # varpulis_test(<program> SOURCES <file>... DEPS <folder>... APART <file>...): a GoogleTest program.
