@@ -17,6 +17,7 @@ case ${1:-} in
     # Before the hours that the build takes.
     sign "$key" dev >/dev/null || fail "openssl cannot sign with $key. Hint: see docs/guide/releases.md to create a key"
     python3 tools/release/manifests.py "$url"
+    python3 -m tools.stages require asan tsan fuzz
     export_commit build/dist-source
     take_caches build/dist-source
     make_release build/dist-source build/dist.new

@@ -1,5 +1,5 @@
 # usage: ./dev test [name]
-# run the gate required for every change: lint, release build with the console, and first-tier tests; or run tests of either tier matching the name
+# run the gate required for every change: lint, fuzzers of changed parsers, release build with the console, and first-tier tests; or run tests of either tier matching the name
 exec </dev/null
 [[ $# -le 1 && ${1:-} != -* ]] || fail "invalid arguments '$*'. Hint: pass one test name or scenario topic"
 . tools/dev/shared/test_tools.sh
@@ -28,6 +28,7 @@ phase() {
 
 phase packages 15 'require build clients gtest lint'
 phase lint 5 './dev lint'
+phase parsers 45 '. tools/dev/shared/sanitizers.sh; sanitize_changed_parsers'
 # Installing also waits for the network and the disk, so the compiler runs meanwhile. Unlike a background job, a pipeline receives Ctrl-C.
 phase product 60 '{ require test tidy wheel node java go; gate_tools_except_helm; console_packages; wheel_tools; frame_libraries; } >&2 |
   { configure ci; "$python" tools/group_conflicts.py build/release; build ci product; }'

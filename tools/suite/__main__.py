@@ -13,9 +13,10 @@ import sys
 import threading
 import time
 
-from . import discovery, jobs, results, timings, windows
+from . import discovery, jobs, results, sanitizers, timings, windows
 from .discovery import ROOT, Kind, Test
 from .plan import TIERS, Plan, Selection
+from .progress import Progress
 from .results import Case, Outcome
 
 LOG_TAIL = 12_000  # characters
@@ -31,6 +32,8 @@ class Suite:
         self.reports = self.build / "reports" / options.tier
         self.cancelled = threading.Event()
         self.seconds: dict[str, float] = {}
+        # Taken out of the environment, so that a suite that a test starts does not inherit it.
+        self.progress = Progress(os.environ.pop("VARPULIS_PROGRESS", None), options.build)
 
     def selection(self, test: Test) -> Selection | None:
         return self.plan.selection(test.name, self.options.tier, self.options.variant)
@@ -49,30 +52,42 @@ class Suite:
 
     def execute(self, job: jobs.Job) -> list[Case]:
         log = self.reports / f"{job.name}.log"
+        if self.options.variant in ("asan", "tsan"):
+            job = dataclasses.replace(job, environment=job.environment | sanitizers.environment(self.reports, job.name))
         end = jobs.run(job, log, self.cancelled)
         cases = [results.judged(case, self.plan, self.options.strict) for case in results.cases_of(job, end)]
+        findings = sanitizers.reports(self.reports, job.name)
+        cases += [sanitizers.failure(job.name, report) for report in findings]
         self.seconds[job.name] = end.seconds
         counts = collections.Counter(case.outcome for case in cases if case.outcome != Outcome.OTHER_TIER)
         text = f"{job.name:<32} {end.seconds:6.1f} s  {', '.join(f'{outcome.name.lower()} {count}' for outcome, count in counts.items())}\n"
         if (counts[Outcome.FAILED] or counts[Outcome.QUARANTINED]) and not self.cancelled.is_set():
-            text += f"---- {log.relative_to(ROOT)}\n{log.read_text(errors='replace')[-LOG_TAIL:]}\n----\n"
+            text += f"---- {os.path.relpath(log, ROOT)}\n{log.read_text(errors='replace')[-LOG_TAIL:]}\n----\n"
+            text += "".join(f"{report.read_text(errors='replace')[:LOG_TAIL]}\n----\n" for report in findings[:1])
         print(text, end="", flush=True)
         return cases
 
     def run_test(self, test: Test) -> list[Case]:
         selection = self.selection(test)
         assert selection is not None
-        return self.execute(test.job(selection, self.reports, self.plan.limit(test.name) * self.options.slowdown))
+        if (cases := self.progress.passed(test.name, selection)) is not None:
+            print(f"{test.name:<32} passed earlier in this stage\n", end="", flush=True)
+            return cases
+        cases = self.execute(test.job(selection, self.reports, self.plan.limit(test.name) * self.options.slowdown, self.options.fuzz_seconds))
+        self.progress.save(test.name, selection, cases)
+        return cases
 
     def compile_tests(self) -> list[Case]:
         command = ["nice", "ninja", "-C", str(self.build), "-j", str(self.options.jobs), "--quiet"]
+        if self.options.kinds == [Kind.FUZZER.value]:
+            command += [test.name for test in self.tests()]  # not the whole product
         cases = self.execute(jobs.Job("compile_tests", command, ROOT, None, BUILD_LIMIT))
         return [case for case in cases if case.outcome != Outcome.PASSED]  # a compilation is not a test
 
     def run(self) -> list[Case]:
         shutil.rmtree(self.reports, ignore_errors=True)
         self.reports.mkdir(parents=True)
-        compiled = (Kind.GTEST, Kind.PROGRAM)
+        compiled = (Kind.GTEST, Kind.PROGRAM, Kind.FUZZER)
         # Most integration tests wait more than they compute, so there are two for each processor. The compiler runs beside them, then what it built.
         waiting, computing = (concurrent.futures.ThreadPoolExecutor(count * self.options.jobs) for count in (2, 1))
         try:
@@ -130,6 +145,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--jobs", type=int, default=2, help="number of processors to use")
     parser.add_argument("--slowdown", type=float, default=1, help="factor for all time limits, for instrumented builds")
     parser.add_argument("--variant", default="", help="asan, tsan or portable: omit the cases that do not apply to that build")
+    parser.add_argument("--fuzz-seconds", type=int, default=0, help="how long each fuzzer mutates at random; default: a fixed series of mutations")
     parser.add_argument("--wine", action="store_true", help="test a Windows build as tests/windows.toml describes; ./dev windows prepares Wine")
     parser.add_argument("--strict", action="store_true", default=bool(os.environ.get("CI")), help="fail on unexpected skips; the default in CI")
     parser.add_argument("--phases", help="'name=seconds ...' of the phases before the tests; prints the timings of the whole run")

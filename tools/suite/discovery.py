@@ -10,6 +10,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
+from . import fuzzers
 from .jobs import Job
 from .plan import Selection
 
@@ -25,6 +26,7 @@ class Kind(enum.Enum):
     SCENARIOS = "scenarios"
     GTEST = "unit"
     PROGRAM = "programs"
+    FUZZER = "fuzzers"
     TRIALS = "trials"  # each needs the whole machine; ./dev services prepares and runs them
 
 
@@ -36,7 +38,7 @@ class Test:
     directory: pathlib.Path = ROOT
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
 
-    def job(self, selection: Selection, reports: pathlib.Path, limit: float) -> Job:
+    def job(self, selection: Selection, reports: pathlib.Path, limit: float, fuzz_seconds: int = 0) -> Job:
         report = reports / f"{self.name}.xml"
         command, environment = list(self.command or [self.name]), dict(self.environment)
         match self.kind:
@@ -47,6 +49,8 @@ class Test:
                 command += [f"--gtest_output=xml:{os.path.relpath(report, self.directory)}", f"--gtest_filter={':'.join(selection.only)}-{':'.join(selection.omitted)}"]
             case _ if selection != Selection():
                 raise SystemExit(f"error: tests/plan.toml names cases of {self.name}, which runs only as a whole. Hint: name the test alone")
+            case Kind.FUZZER:
+                return Job(self.name, command + fuzzers.arguments(ROOT, self.name, fuzz_seconds), ROOT, None, limit + fuzz_seconds, environment)
             case Kind.SCENARIOS:
                 command += ["--junit", str(report)]
             case Kind.CONSOLE:
@@ -64,7 +68,8 @@ def registered(build: pathlib.Path) -> Iterator[Test]:
     for entry in json.loads(listing[listing.index("{"):])["tests"]:
         properties = {each["name"]: each["value"] for each in entry.get("properties", [])}
         command = entry.get("command", [])
-        kind = Kind.GTEST if "gtest" in properties.get("LABELS", []) else Kind.PROGRAM
+        labels = properties.get("LABELS", [])
+        kind = Kind.GTEST if "gtest" in labels else Kind.FUZZER if "fuzzer" in labels else Kind.PROGRAM
         if len(command) > 1 and command[1].endswith(".py"):
             kind, command = Kind.PYTHON, [sys.executable, *command[1:]]
         yield Test(entry["name"].removeprefix("varpulis_"), kind, command, pathlib.Path(properties.get("WORKING_DIRECTORY", ROOT)),

@@ -30,7 +30,7 @@ directory() { if [ "$1" = ci ]; then echo build/release; else echo "build/$1"; f
 configure() {
   local preset=$1 log
   shift
-  case $preset in asan | tsan | clang) set -- "-DCMAKE_CXX_COMPILER=clang++-$clang" "$@" ;; esac
+  case $preset in asan | coverage | tsan | clang) set -- "-DCMAKE_CXX_COMPILER=clang++-$clang" "$@" ;; esac
   mkdir -p "$(directory "$preset")"
   log=$(directory "$preset")/configure.log
   cmake --preset "$preset" "$@" >"$log" 2>&1 || { cat "$log" >&2; fail "cmake --preset $preset failed"; }
@@ -51,16 +51,3 @@ program() { echo "$(directory "$1")/apps/varpulis/varpulis"; }
 
 # suite <preset> [argument...]: runs tests that `build <preset> product test_drivers` has prepared (tools/suite).
 suite() { "$python" -m tools.suite --build "$(directory "$1")" --jobs "$jobs" "${@:2}"; }
-
-# sanitized_suite <preset> [name]: the tests of the product. A sanitizer's report fails the run even if no test notices the process that wrote it.
-sanitized_suite() {
-  local tier=gate status=0 logs=$PWD/build/$1/sanitizer
-  [ $# = 1 ] || tier=all
-  rm -rf "$logs"
-  mkdir -p "$logs"
-  export ASAN_OPTIONS=log_path=$logs/address UBSAN_OPTIONS=log_path=$logs/undefined:print_stacktrace=1
-  export TSAN_OPTIONS=log_path=$logs/thread:suppressions=$PWD/tests/sanitizers/thread_suppressions.txt
-  suite "$1" --tier $tier --kinds unit,programs,scenarios,integration --variant "$1" --slowdown 5 "${@:2}" || status=$?
-  [ -z "$(ls "$logs")" ] || { head -n 60 "$logs"/* >&2; fail "the sanitizer wrote $(ls "$logs" | wc -l) reports to build/$1/sanitizer"; }
-  return $status
-}

@@ -1,9 +1,12 @@
 # The stages of `./dev ci --full`; docs/development/testing.md describes them. Each installs and builds what it needs.
+. tools/dev/shared/sanitizers.sh
 . tools/dev/shared/test_tools.sh
 
-stages=(gate docs slow python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
+stages=(parsers gate docs slow python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
   windows macos portable workflow)
 last_release=$(<tools/last_release)
+
+stage_parsers() { sanitize_changed_parsers; }
 
 stage_gate() { ./dev test; }
 
@@ -48,18 +51,16 @@ stage_performance() { ./dev bench --compare "$last_release" --limit 10; }
 
 stage_asan() { ./dev asan; }
 
-# The profiles are a by-product of ./dev asan.
 stage_coverage() {
-  require build clients test clang
-  build asan
-  [ build/asan/profiles/complete -nt "$(program asan)" ] || ./dev asan
-  "$python" -m tools.suite.line_coverage build/asan --llvm "$clang" --floor 70
+  # A resumed run needs the profiles of the tests that it does not repeat.
+  compgen -G "$VARPULIS_PROGRESS/*.json" >/dev/null || rm -rf build/coverage/profiles
+  mkdir -p build/coverage/profiles
+  # %c keeps the counters in the file, so that a server that a test kills counts too.
+  LLVM_PROFILE_FILE=$PWD/build/coverage/profiles/%m%c.profraw sanitized_suite coverage asan
+  "$python" -m tools.suite.line_coverage build/coverage --llvm "$clang" --floor 70
 }
 
-stage_fuzz() {
-  local file
-  for file in $(git ls-files '*_fuzzer.cpp'); do ./dev fuzz "$(basename "$file" _fuzzer.cpp)" 60; done
-}
+stage_fuzz() { run_fuzzers 60 $(all_fuzzers); }
 
 stage_tsan() { ./dev tsan; }
 
