@@ -25,7 +25,8 @@ stream Paid = Order as o -> Payment where order == o.id as p .within(1m) .emit(i
 EVENTS = 12_000
 
 
-class Kill(Program):
+class Runs(Program):
+    """The input and the checks, without test cases."""
     moments = 20
     seed = 1
 
@@ -93,7 +94,7 @@ class Kill(Program):
         payments = [event["order"] for event in self.events if event["event_type"] == "Payment"]
         self.assertEqual([row["id"] for row in found["Paid"]], payments)
 
-    def test_a_run_that_is_killed_writes_the_same_file(self) -> None:
+    def check_killed_runs(self) -> None:
         expected, seconds = self.undisturbed()
         self.check_by_count(expected)
         kills: collections.Counter[str] = collections.Counter()
@@ -119,6 +120,11 @@ class Kill(Program):
             files += 1
         print(f"killed {kills['any time']} times at any time and {kills['checkpoint']} times while a checkpoint was written, "
               f"{files} files of {len(expected.splitlines())} lines as expected", file=sys.stderr)
+
+
+class Kill(Runs):
+    def test_a_run_that_is_killed_writes_the_same_file(self) -> None:
+        self.check_killed_runs()
 
     def test_a_full_disk_ends_the_run_and_no_checkpoint_counts_what_is_not_there(self) -> None:
         expected, _ = self.undisturbed()

@@ -17,10 +17,8 @@ from program import Row, main
 ASIDE = re.compile(r"out\.(\d{4}-\d\d-\d\d)(?:\.(\d+))?\.jsonl")
 
 
-class BySize(kill_test.Kill):
-    moments = 16
+class Rotating(kill_test.Runs):
     rotate = "20KB"
-    test_a_full_disk_ends_the_run_and_no_checkpoint_counts_what_is_not_there = None  # type: ignore[assignment]
 
     def setUp(self) -> None:
         super().setUp()
@@ -42,6 +40,13 @@ class BySize(kill_test.Kill):
             file.unlink()
         super().begin_anew()
 
+
+class BySize(Rotating):
+    moments = 16
+
+    def test_a_run_that_is_killed_writes_the_same_file(self) -> None:
+        self.check_killed_runs()
+
     def check_by_count(self, text: str) -> None:
         super().check_by_count(text)
         sizes = [file.stat().st_size for file in self.files()]
@@ -60,7 +65,7 @@ class ByDay(BySize):
             yield event | {"timestamp": time.strftime("%Y-%m-%dT%H:%M:%S.%f")[:-3] + "Z"}
 
     def check_by_count(self, text: str) -> None:
-        kill_test.Kill.check_by_count(self, text)
+        kill_test.Runs.check_by_count(self, text)
         self.assertEqual([file.name for file in self.files()], ["out.2026-03-02.jsonl", "out.jsonl"])
         for file, day in zip(self.files(), ("2026-03-02", "2026-03-03"), strict=True):
             rows = [json.loads(line) for line in file.read_text(encoding="utf-8").splitlines()]
@@ -95,13 +100,11 @@ class Tables(BySize):
                 for row in csv.DictReader(table):
                     values = {name: value for name, value in row.items() if value and name != "_more"} | json.loads(row["_more"] or "{}")
                     rows.append({name: value_of(str(value)) for name, value in values.items()})
-        kill_test.Kill.check_by_count(self, "".join(json.dumps(row) + "\n" for row in rows))
+        kill_test.Runs.check_by_count(self, "".join(json.dumps(row) + "\n" for row in rows))
         self.assertGreater(len(self.files()), 8)
 
 
-class Keep(BySize):
-    test_a_run_that_is_killed_writes_the_same_file = None  # type: ignore[assignment]
-
+class Keep(Rotating):
     def test_so_many_are_kept_as_are_asked_for(self) -> None:
         self.path("rules.vpl", kill_test.RULES.replace('"out.jsonl"', '"out.jsonl", rotate: "20KB", keep: 3'))
         self.run_program("run", "-q", "rules.vpl", "events.jsonl")
@@ -122,5 +125,6 @@ if __name__ == "__main__":
     given, rest = options.parse_known_args()
     for each in (BySize, ByDay, Tables):
         each.seed, each.moments = given.seed, given.moments or each.moments
+    del each  # unittest would run the class again under this name
     sys.argv[1:] = [given.program, *rest]
     main()
