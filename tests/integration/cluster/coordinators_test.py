@@ -21,9 +21,8 @@ from server import free_port
 KEY = "a-key-for-three-coordinators"
 
 
-def pair_ids(cluster: Coordinators, number: int) -> list[int]:
-    answer = cluster.send({"event_type": "Close", "id": number, "at": 2}, f"close-{number}")
-    return [row["fields"]["id"] if "fields" in row else row["id"] for row in answer.json["output_events"]]
+def complete_pair(cluster: Coordinators, number: int) -> None:
+    cluster.send_and_expect({"event_type": "Close", "id": number, "at": 2}, f"close-{number}", {"id": number, "took": 1}, total=number)
 
 
 def begin_pair(cluster: Coordinators, number: int) -> None:
@@ -56,7 +55,7 @@ class OwnEtcd(Program):
 
         first = cluster.leader()
         first.kill()
-        self.assertEqual(pair_ids(cluster, 1), [1])
+        complete_pair(cluster, 1)
         status = cluster.leader().command("cluster", "status", code=3).stdout
         self.assertIn(f"! the coordinator {first.name}: ", status)
         begin_pair(cluster, 2)
@@ -70,7 +69,7 @@ class OwnEtcd(Program):
         for each in cluster.all:
             each.start()
         self.assertEqual(pipeline_names(cluster), ["later", "rules"])
-        self.assertEqual(pair_ids(cluster, 2), [2])
+        complete_pair(cluster, 2)
 
     def test_one_of_three_leads_nothing(self) -> None:
         cluster = Coordinators(self, workers=0)
@@ -100,7 +99,7 @@ class EtcdThatRunsAlready(Program):
         sleeper = cluster.leader()
         cluster.freeze(sleeper)
         cluster.deploy(PAIRS, "later")
-        self.assertEqual(pair_ids(cluster, 1), [1])
+        complete_pair(cluster, 1)
         cluster.thaw(sleeper)
         cluster.wait(lambda: "lost leadership and is now on standby" in sleeper.said(), "the end of its term")
         cluster.leader()
@@ -110,7 +109,7 @@ class EtcdThatRunsAlready(Program):
         next(each for each in cluster.all if each is not sleeper).stop()
         self.assertEqual(pipeline_names(cluster), ["later", "rules"])
         begin_pair(cluster, 2)
-        self.assertEqual(pair_ids(cluster, 2), [2])
+        complete_pair(cluster, 2)
 
     def test_a_worker_learns_of_the_others_and_remembers_them(self) -> None:
         cluster = Coordinators(self, count=2, workers=0, etcd=Etcd(self))
@@ -122,7 +121,7 @@ class EtcdThatRunsAlready(Program):
         cluster.wait(lambda: other.url.encode() in pathlib.Path(self.path("w1/worker/ledger")).read_bytes(), "the address in its folder")
         known.kill()
         worker.restart()
-        self.assertEqual(pair_ids(cluster, 1), [1])
+        complete_pair(cluster, 1)
         cluster.wait(lambda: worker.call("GET", "/api/v1/pipelines").status == 200, "an answer through the worker")
 
     def test_the_leader_sees_the_client_and_its_query(self) -> None:

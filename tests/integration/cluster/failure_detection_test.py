@@ -52,7 +52,7 @@ class Detection(Program):
         leader.kill()
         owner.kill()
         cluster.wait_until_running(away_from=owner)
-        self.assertEqual([row["took"] for row in cluster.send({"event_type": "Close", "id": 1, "at": 7}, "close").json["output_events"]], [5])
+        cluster.send_and_expect({"event_type": "Close", "id": 1, "at": 7}, "close", {"id": 1, "took": 5})
 
     def test_an_alert_that_the_leader_has_not_received_survives_its_worker(self):
         cluster, port = Cluster(self, "--allow-listen", timeout=NEVER, worker_options=("--allow-listen", "--checkpoint-interval", "200ms")), free_port()

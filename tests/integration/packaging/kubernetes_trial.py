@@ -62,7 +62,7 @@ class Lease(Program):
         lease = kubernetes.lease()
         self.assertEqual((cluster.leader(), lease["spec"]["holderIdentity"], lease["spec"]["leaseTransitions"], lease["metadata"]["labels"]),
                          (new, new.name, transitions + 1, {"team": "plant"}))
-        self.assertEqual(cluster.send({"event_type": "T", "fields": {"v": 7}}, "seven", "second").json["output_events"][0]["v"], 7)
+        cluster.send_and_expect({"event_type": "T", "fields": {"v": 7}}, "seven", {"v": 7}, name="second")
 
         # The token is read anew, and what it lacks is said.
         kubernetes.use_account("second", has_role=False)

@@ -187,5 +187,13 @@ class Coordinators:
         self.test.assertEqual(answer.status, 200, answer)
         return answer
 
+    def send_and_expect(self, event: dict[str, Any], key: str, row: dict[str, Any], total: int = 1, name: str = "rules") -> None:
+        """A `repeated` response has no rows. The pipeline must then have emitted `total` rows since its deployment."""
+        answer = self.send(event, key, name)
+        is_repeated = answer.json.get("repeated")
+        self.test.assertEqual([each["fields"] for each in answer.json["output_events"]], [] if is_repeated else [row], answer)
+        if is_repeated:
+            self.wait(lambda: self.call("GET", f"/api/v1/pipelines/{name}/metrics").json["output_events_emitted"] == total, f"row {total} after {answer}")
+
     def logs(self) -> str:
         return "\n".join(f"--- {each.name}\n{each.said()[-3000:]}" for each in (*self.all, *self.workers.values()))

@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import shutil
+import sys
 
 from api import Api
 from machine_test import ENGINES, TOKEN, Host
@@ -25,8 +26,8 @@ class NodeApi(Api):
 
 
 class Adopting(SecureNodes):
-    def pay(self, api: Api, pipeline: str, order: int) -> list[int]:
-        """Retries during a failover."""
+    def pay(self, api: Api, pipeline: str, order: int, matches: bool = True) -> None:
+        """Retries during a failover. The leader retries too, so even the first response can be `repeated`, which has no rows."""
         answers = []
 
         def is_accepted() -> bool:
@@ -35,7 +36,11 @@ class Adopting(SecureNodes):
             return bool(answers) and answers[-1].status == 200
 
         self.wait(is_accepted, f"payment {order}")
-        return [row["id"] for row in answers[-1].json["output_events"]]
+        response = answers[-1].json
+        print(f"payment {order}, response {len(answers)}: {response}", file=sys.stderr)
+        self.assertEqual([row["id"] for row in response["output_events"]], [order] if matches and not response.get("repeated") else [], answers)
+        if matches and response.get("repeated"):
+            self.wait(lambda: self.alerts(api).count(f"paid {order}") == 1, f"one alert for payment {order}")
 
     def alerts(self, api: Api) -> list[str]:
         return sorted(each["message"] for each in api.call("GET", "/api/v1/alerts").json.get("alerts", []))
@@ -55,7 +60,7 @@ class Adopting(SecureNodes):
         server.command("pause", "paused")
         server.inject("logged", "T", v=1)
         server.post("events", BAD_EVENT, "paid")
-        self.assertEqual(self.pay(server, "paid", 1), [1])
+        self.pay(server, "paid", 1)
         self.wait(lambda: self.alerts(server) == ["paid 1"], "the stored alert")
         server.stop()
         server.start()
@@ -65,7 +70,7 @@ class Adopting(SecureNodes):
 
         first, *others = (Host(self, name) for name in "abc")
         token = first.launch("init", *first.options, "--api-key", KEY).await_saying(TOKEN)
-        self.assertEqual(self.pay(NodeApi(first), "paid", 2), [2])  # before the others have joined
+        self.pay(NodeApi(first), "paid", 2)  # before the others have joined
         for each in others:
             each.launch("join", token, *each.options).await_saying(f"{each.name} runs ")
         durability = {"paid": "its machine", "paused": "its machine", "theirs": "its machine", "logged": "its process"}
@@ -76,13 +81,15 @@ class Adopting(SecureNodes):
         self.wait(lambda: [json.loads(line)["v"] for line in log.read_text().splitlines()] == [1, 2], "both rows in the file")
 
         first.kill()
-        self.assertEqual([self.pay(api, "paid", order) for order in (3, 4, 5, 6)], [[3], [4], [5], []])
-        self.assertEqual(self.pay(NodeApi(others[1], tenant_key), "theirs", 9), [9])
+        for order in (3, 4, 5):
+            self.pay(api, "paid", order)
+        self.pay(api, "paid", 6, matches=False)
+        self.pay(NodeApi(others[1], tenant_key), "theirs", 9)
         self.wait(lambda: self.alerts(api) == [f"paid {order}" for order in range(1, 6)], "each alert once")
         self.assertEqual(api.call("GET", "/api/v1/pipelines/paid/dlq").json["total"], 1)
         self.assertEqual(api.call("GET", "/api/v1/audit", x_admin_key=KEY).json["entries"][-len(audit):], audit)
         self.assertEqual(api.call("POST", "/api/v1/pipelines/paused/resume").status, 200)
-        self.assertEqual(self.pay(api, "paused", 8), [8])
+        self.pay(api, "paused", 8)
 
 
 class Adoption(Adopting):
@@ -97,7 +104,7 @@ class Adoption(Adopting):
         server.stop()
         self.assertIn("--api-key", self.run_program(*init, code=1, env=ENGINES).stderr)
         server.start()
-        self.assertEqual(self.pay(server, "rules", 1), [1])
+        self.pay(server, "rules", 1)
 
     def test_an_interrupted_adoption_is_completed(self) -> None:
         server, node = Machine(self, "a", key=KEY), Host(self, "a")
@@ -109,7 +116,7 @@ class Adoption(Adopting):
         self.run_program("server", "--state-dir", "a", "--port", "0", code=1)
         shutil.rmtree(self.path("a/worker/programs"))
         node.launch("init", *node.options, "--api-key", KEY).await_saying(TOKEN)
-        self.assertEqual(self.pay(NodeApi(node), "rules", 1), [1])
+        self.pay(NodeApi(node), "rules", 1)
 
 
 if __name__ == "__main__":
