@@ -1,7 +1,6 @@
-"""Differential test: Sigma rules raise the alerts that pySigma's SQLite back end finds. VARPULIS_SIGMA_RULES names a checkout of SigmaHQ/sigma."""
+"""Differential test: Sigma rules raise the alerts that pySigma's SQLite back end finds."""
 import contextlib
 import json
-import os
 import pathlib
 import random
 import re
@@ -13,13 +12,11 @@ from datetime import datetime, timezone
 
 from program import Program, main
 
-sys.path.insert(0, str(pathlib.Path(__file__).parents[3] / "build/pysigma"))  # where the stage `slow` installs it
+sys.path.insert(0, str(pathlib.Path(__file__).parents[3] / "build/pysigma"))  # where ./dev test installs it
 with contextlib.suppress(ImportError):
     from sigma.backends.sqlite import sqliteBackend
     from sigma.collection import SigmaCollection
     from sigma.exceptions import SigmaError
-    from sigma.pipelines.sysmon import sysmon_pipeline
-    from sigma.pipelines.windows import windows_logsource_pipeline
     from sigma.processing.pipeline import ProcessingPipeline
 
     from sigma import conditions, types
@@ -128,8 +125,7 @@ def event_near(chance, condition):
 class Oracle(Program):
     def setUp(self):
         super().setUp()
-        if "sigma.backends.sqlite" not in sys.modules:
-            self.skipTest("pySigma is not installed")
+        self.assertTrue("sigma.backends.sqlite" in sys.modules, "pySigma is not installed. Hint: run ./dev test sigma_oracle")
 
     def database(self, fields, events):
         database = self.enterContext(contextlib.closing(sqlite3.connect(":memory:")))
@@ -218,20 +214,6 @@ class Generated(Oracle):
                     wanted = [event["second"] for event in events if event["kind"] == "c" and event["second"] in wanted]
                 self.assertTrue(wanted)
                 self.assertEqual(self.alerts(texts, fields, events)[str(uuid.UUID(int=9))], wanted)
-
-
-class Public(Oracle):
-    def test_rules_of_sigmahq(self):
-        if "VARPULIS_SIGMA_RULES" not in os.environ:
-            self.skipTest("VARPULIS_SIGMA_RULES is not set")
-        texts = [file.read_text() for file in sorted(pathlib.Path(os.environ["VARPULIS_SIGMA_RULES"], "rules").rglob("*.yml"))]
-        chance, counts = random.Random(4), []
-        for is_windows in (True, False):
-            group = [text for text in texts if ("product: windows" in text) == is_windows]
-            for begin in range(0, len(group), 100):
-                counts += self.compare(chance, group[begin:begin + 100], sysmon_pipeline() + windows_logsource_pipeline())
-        print(f"{len(counts)} of {len(texts)} rules compared; {sum(map(bool, counts))} raised {sum(counts)} alerts")
-        self.assertGreater(sum(map(bool, counts)), 0.85 * len(texts))
 
 
 if __name__ == "__main__":

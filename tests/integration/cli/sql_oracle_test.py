@@ -1,4 +1,4 @@
-"""Differential test: random tables and questions give the answers that DuckDB gives. VARPULIS_SQL_SEEDS=FIRST:END selects other seeds."""
+"""Differential test: random tables and questions give the answers that DuckDB gives. VARPULIS_SQL_SEEDS=FIRST:END sets the seeds of the long run."""
 import json
 import math
 import os
@@ -11,7 +11,7 @@ from program import Program, main
 from sql_queries import make_queries
 from sql_tables import COLUMNS, make_tables
 
-sys.path.insert(0, str(pathlib.Path(__file__).parents[3] / "build/duckdb"))  # where the stage `slow` installs it
+sys.path.insert(0, str(pathlib.Path(__file__).parents[3] / "build/duckdb"))  # where ./dev test installs it
 
 
 def sort_key(row):
@@ -54,14 +54,20 @@ class Differential(Program):
             compared += len(wanted)
         return compared
 
-    def test_answers_equal_those_of_duckdb(self):
+    def compare(self, seeds):
         import duckdb
 
         database = duckdb.connect(config={"threads": 1, "autoinstall_known_extensions": False})
-        seeds = range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "0:2000").split(":")))
         compared = sum(self.check(database, seed) for seed in seeds)
         self.assertGreater(compared, 10 * len(seeds))
         print(f"{len(seeds)} seeds, {compared} rows", file=sys.stderr)
+
+    def test_short_run(self):
+        """Enough seeds for every form of query, every aggregate, and every time format in both file formats."""
+        self.compare(range(100))
+
+    def test_long_run(self):
+        self.compare(range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "0:2000").split(":"))))
 
 
 if __name__ == "__main__":

@@ -140,6 +140,8 @@ gate_tools_except_helm() {
   identity_provider
   amazon_server
   format_oracles
+  sql_engine
+  sigma_converter
   kafka_server
   cluster_servers
 }
@@ -152,8 +154,6 @@ gate_tools() {
 all_test_tools() {
   gate_tools
   api_fuzzer
-  sql_engine
-  sigma_converter
   schema_registry
   assistant_clients
   editor_tools
