@@ -21,7 +21,7 @@ RULES = [
     ("sleep", re.compile(r"\bsleep_(?:for|until)\b|\bu?sleep\s*\("),
      (*OUTSIDE, "src/journal/system_disk.cpp"),  # polls for the lock of a process that was killed
      "wait for the event itself"),
-    ("throw", re.compile(r"(?<![\w.])throw\b"), ("src/net/", "src/connect/"), "return a Result"),
+    ("throw", re.compile(r"(?<![\w.])throw\b"), ("src/net/", "src/connect/", "src/base/out_of_memory.cpp"), "return a Result"),
     ("std::regex", re.compile(r"\bstd::regex\b|#\s*include\s*<regex>"), (), "use RE2"),
     ("std::any", re.compile(r"\bstd::any\b(?!_)|#\s*include\s*<any>"), (), "use a variant"),
     ("braced aggregate in co_await", re.compile(r"\bco_await\b[^;{}]*\{|\bco_await\b[^;]*\[\s*="), (),

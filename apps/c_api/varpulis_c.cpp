@@ -2,6 +2,7 @@
 #include "varpulis/varpulis_c.h"
 
 #include <atomic>
+#include <system_error>
 
 #include "apps/c_api/engine_run.h"
 #include "apps/c_api/last_error.h"
@@ -58,6 +59,11 @@ varpulis_status guarded_call(std::initializer_list<const void*> required, const 
     return VARPULIS_OK;
   } catch (const std::bad_alloc&) {
     return fail_with(VARPULIS_OUT_OF_MEMORY, "out of memory. Hint: feed the input in parts");
+  } catch (const std::system_error& error) {
+    if (error.code() != std::errc::resource_unavailable_try_again)
+      return fail_with(VARPULIS_INTERNAL_ERROR, error.what());
+    return fail_with(VARPULIS_OUT_OF_MEMORY,
+                     "out of memory or threads: cannot start a thread. Hint: use fewer workers");
   } catch (const std::exception& error) { return fail_with(VARPULIS_INTERNAL_ERROR, error.what()); } catch (...) {
     return fail_with(VARPULIS_INTERNAL_ERROR, "unknown exception. Hint: callbacks must not throw");
   }

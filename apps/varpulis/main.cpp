@@ -1,4 +1,5 @@
 #include "apps/varpulis/backup/snapshot_process.h"
+#include "apps/varpulis/cli/memory_exit.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/server/trial.h"
 #include "client/loadable_part.h"
@@ -12,6 +13,8 @@ int main(int argc, char** argv) {
   namespace os = varpulis::os;
   using varpulis::environment_variable;
   std::vector<std::string> arguments = os::start_program(argc, argv);
+  varpulis::app::exit_when_out_of_memory();
+  varpulis::app::check_openssl_allocations();
   os::keep_freed_memory();
   const std::atomic<bool>& interrupted = os::install_signal_handlers();
   const bool wants_color = environment_variable("NO_COLOR").value_or("").empty() && environment_variable("TERM") != "dumb";

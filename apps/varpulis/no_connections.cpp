@@ -1,6 +1,7 @@
 // Stands for what needs a network or OpenSSL, in a program that is built without (VARPULIS_CONNECTIONS).
 #include "apps/varpulis/backup/snapshot_process.h"
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/memory_exit.h"
 #include "apps/varpulis/cli/sealed_value.h"
 #include "apps/varpulis/manual/routes_reference.h"
 #include "apps/varpulis/mcp/mcp_http.h"
@@ -50,6 +51,7 @@ Result<std::unique_ptr<MetricsServer>> MetricsServer::open(std::string_view /*ad
   return left_out("network support");
 }
 
+void check_openssl_allocations() {}
 Result<MasterKey> read_master_key(std::string_view /*digits*/) { return left_out("encryption"); }
 Result<std::string> make_master_key() { return left_out("encryption"); }
 bool is_sealed(std::string_view value) { return value.starts_with("ENC["); }

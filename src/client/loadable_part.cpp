@@ -24,7 +24,18 @@ void disable_openssl_exit_handler(os::DynamicLibrary scope) {
     reinterpret_cast<Initialize>(initialize)(no_atexit, nullptr);
 }
 
+std::new_handler plugin_new_handler = nullptr;
+
+void install_new_handler(os::DynamicLibrary plugin) {
+  if (plugin_new_handler == nullptr) return;
+  using SetHandler = std::new_handler (*)(std::new_handler);
+  if (void* const set_handler = plugin.find("_ZSt15set_new_handlerPFvvE"))  // std::set_new_handler
+    reinterpret_cast<SetHandler>(set_handler)(plugin_new_handler);
+}
+
 }  // namespace
+
+void set_plugin_new_handler(std::new_handler handler) { plugin_new_handler = handler; }
 
 void set_part_folder(std::string folder) { part_folder() = std::move(folder); }
 
@@ -37,6 +48,7 @@ Result<void*> load_part(std::string_view name, const char* symbol) {
     if (!os::exists(path)) continue;
     const Result<os::DynamicLibrary> part = os::DynamicLibrary::load(path);
     if (!part) return Error(ErrorCode::unavailable, file + " cannot be loaded: " + part.error().message());
+    install_new_handler(*part);
     // The part uses the system's OpenSSL, unless the executable exports its own.
     for (const os::DynamicLibrary scope : {*part, os::DynamicLibrary()}) disable_openssl_exit_handler(scope);
     void* const entry = part->find(symbol);

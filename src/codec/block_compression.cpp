@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "codec/compressed_text.h"
 
 namespace varpulis::codec {
@@ -30,7 +31,9 @@ ExpandedSize expand_snappy(std::string_view block, std::span<char> out) {
 ExpandedSize expand_deflate(std::string_view block, std::span<char> out, bool has_header) {
   constexpr int any_header = 32;
   z_stream stream{};
-  VARPULIS_ASSERT(inflateInit2(&stream, has_header ? MAX_WBITS + any_header : -MAX_WBITS) == Z_OK);
+  const int initialized = inflateInit2(&stream, has_header ? MAX_WBITS + any_header : -MAX_WBITS);
+  if (initialized == Z_MEM_ERROR) allocation_failed();
+  VARPULIS_ASSERT(initialized == Z_OK);
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): zlib only reads it
   stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(block.data()));
   stream.avail_in = static_cast<uInt>(block.size());
@@ -40,6 +43,7 @@ ExpandedSize expand_deflate(std::string_view block, std::span<char> out, bool ha
   while (has_header && status == Z_STREAM_END && stream.avail_in > 0 && inflateReset(&stream) == Z_OK)
     status = inflate(&stream, Z_FINISH);  // concatenated members
   inflateEnd(&stream);
+  if (status == Z_MEM_ERROR) allocation_failed();
   if (status == Z_STREAM_END) return out.size() - stream.avail_out;
   return status == Z_BUF_ERROR && stream.avail_out == 0 ? out.size() + 1 : ExpandedSize();
 }
@@ -47,6 +51,7 @@ ExpandedSize expand_deflate(std::string_view block, std::span<char> out, bool ha
 ExpandedSize expand_zstd(std::string_view block, std::span<char> out) {
   const std::size_t size = ZSTD_decompress(out.data(), out.size(), block.data(), block.size());
   if (ZSTD_isError(size) == 0) return size;
+  if (ZSTD_getErrorCode(size) == ZSTD_error_memory_allocation) allocation_failed();
   return ZSTD_getErrorCode(size) == ZSTD_error_dstSize_tooSmall ? out.size() + 1 : ExpandedSize();
 }
 
@@ -59,24 +64,33 @@ ExpandedSize expand_lz4_block(std::string_view block, std::span<char> out) {
   return is_full ? out.size() + 1 : ExpandedSize();
 }
 
+/// Compares the name, because a shared liblz4 does not export its error codes.
+void check_lz4_allocation(std::size_t status) {
+  if (std::string_view(LZ4F_getErrorName(status)) == "ERROR_allocation_failed") allocation_failed();
+}
+
 ExpandedSize expand_lz4_frame(std::string_view block, std::span<char> out) {
   LZ4F_dctx* context = nullptr;
-  VARPULIS_ASSERT(LZ4F_isError(LZ4F_createDecompressionContext(&context, LZ4F_VERSION)) == 0);
+  if (LZ4F_isError(LZ4F_createDecompressionContext(&context, LZ4F_VERSION)) != 0) allocation_failed();
   std::size_t written = out.size(), read = block.size();
   const std::size_t status = LZ4F_decompress(context, out.data(), &written, block.data(), &read, nullptr);
   LZ4F_freeDecompressionContext(context);
+  check_lz4_allocation(status);
   if (status == 0) return written;
   return LZ4F_isError(status) == 0 && written == out.size() ? out.size() + 1 : ExpandedSize();
 }
 
 ExpandedSize expand_brotli(std::string_view block, std::span<char> out) {
   BrotliDecoderState* const state = BrotliDecoderCreateInstance(nullptr, nullptr, nullptr);
-  VARPULIS_ASSERT(state != nullptr);
+  if (state == nullptr) allocation_failed();
   std::size_t left = block.size(), room = out.size();
   const auto* from = reinterpret_cast<const std::uint8_t*>(block.data());
   auto* to = reinterpret_cast<std::uint8_t*>(out.data());
   const BrotliDecoderResult status = BrotliDecoderDecompressStream(state, &left, &from, &room, &to, nullptr);
+  const BrotliDecoderErrorCode code = BrotliDecoderGetErrorCode(state);
   BrotliDecoderDestroyInstance(state);
+  if (code >= BROTLI_DECODER_ERROR_ALLOC_BLOCK_TYPE_TREES && code <= BROTLI_DECODER_ERROR_ALLOC_CONTEXT_MODES)
+    allocation_failed();
   if (status == BROTLI_DECODER_RESULT_SUCCESS) return out.size() - room;
   return status == BROTLI_DECODER_RESULT_NEEDS_MORE_OUTPUT ? out.size() + 1 : ExpandedSize();
 }
@@ -160,6 +174,7 @@ std::string compress_block(BlockCodec codec, std::string_view bytes) {
     VARPULIS_ASSERT(snappy_compress(bytes.data(), bytes.size(), out.data(), &size) == SNAPPY_OK);
   } else if (codec == BlockCodec::lz4_frame) {
     size = LZ4F_compressFrame(out.data(), size, bytes.data(), bytes.size(), nullptr);
+    check_lz4_allocation(size);
   } else {
     size = static_cast<std::size_t>(
         LZ4_compress_default(bytes.data(), out.data(), static_cast<int>(bytes.size()), static_cast<int>(size)));

@@ -1,7 +1,8 @@
 // Gzip and zstd: a ByteSource that decompresses another one.
 #include <zstd.h>
+#include <zstd_errors.h>
 
-#include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "codec/byte_source.h"
 #include "codec/gzip_source.h"
 
@@ -16,7 +17,7 @@ class ZstdSource final : public ByteSource {
       : source_(std::move(source)),
         buffer_(compressed_chunk_bytes, '\0'),
         stream_(ZSTD_createDStream(), &ZSTD_freeDStream) {
-    VARPULIS_ASSERT(stream_ != nullptr);
+    if (stream_ == nullptr) allocation_failed();
   }
   Result<std::size_t> read(char* to, std::size_t size) override {
     ZSTD_outBuffer out{.dst = to, .size = size, .pos = 0};
@@ -32,6 +33,7 @@ class ZstdSource final : public ByteSource {
         in_ = {.src = buffer_.data(), .size = count, .pos = 0};
       }
       const std::size_t status = ZSTD_decompressStream(stream_.get(), &out, &in_);
+      if (ZSTD_getErrorCode(status) == ZSTD_error_memory_allocation) allocation_failed();
       if (ZSTD_isError(status) != 0)
         return Error(ErrorCode::invalid_data,
                      fmt::format("corrupt zstd data: {}. Hint: replace the file with an intact copy",

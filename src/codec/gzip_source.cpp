@@ -5,6 +5,7 @@
 #include <span>
 
 #include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "os/dynamic_library.h"
 
 #if __has_include(<isa-l/igzip_lib.h>)
@@ -48,7 +49,9 @@ class ZlibGzipInflater final : public GzipInflater {
   /// With Z_BLOCK, run() stops after the header.
   explicit ZlibGzipInflater(int flush) : flush_(flush) {
     constexpr int gzip_only = 16;
-    VARPULIS_ASSERT(inflateInit2(&stream_, MAX_WBITS + gzip_only) == Z_OK);
+    const int initialized = inflateInit2(&stream_, MAX_WBITS + gzip_only);
+    if (initialized == Z_MEM_ERROR) allocation_failed();
+    VARPULIS_ASSERT(initialized == Z_OK);
   }
   ZlibGzipInflater(const ZlibGzipInflater&) = delete;
   ZlibGzipInflater& operator=(const ZlibGzipInflater&) = delete;
@@ -60,6 +63,7 @@ class ZlibGzipInflater final : public GzipInflater {
   }
   Status run(Bytes& in, Bytes& out) override {
     const int code = advance(stream_, in, out, [this](z_stream* stream) { return inflate(stream, flush_); });
+    if (code == Z_MEM_ERROR) allocation_failed();
     if (code == Z_STREAM_END) return Status::finished;
     return code == Z_OK || code == Z_BUF_ERROR ? Status::incomplete : Status::corrupt;
   }

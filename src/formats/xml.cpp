@@ -4,9 +4,11 @@
 #include <expat.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <map>
 
 #include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "codec/encoding.h"
 #include "codec/log_format.h"
 #include "codec/own_time.h"
@@ -399,9 +401,12 @@ class XmlTreeReader {
   /// `document` is UTF-8. The result is valid until the next call. Null: see error().
   const XmlNode* read(std::string_view document) {
     reset();
+    errno = 0;
     if (XML_Parse(expat_.get(), std::to_address(document.begin()), static_cast<int>(document.size()), XML_TRUE) ==
         XML_STATUS_OK)
       return &open_.front();
+    // Expat reports its own amplification limit with the same code.
+    if (errno == ENOMEM && XML_GetErrorCode(expat_.get()) == XML_ERROR_NO_MEMORY) allocation_failed();
     if (error_.empty()) error_ = XML_ErrorString(XML_GetErrorCode(expat_.get()));
     return nullptr;
   }
@@ -415,6 +420,7 @@ class XmlTreeReader {
     error_ = {};
     bytes_ = 0;
     XML_Parser expat = expat_.get();
+    if (expat == nullptr) allocation_failed();
     XML_ParserReset(expat, "UTF-8");
     XML_SetUserData(expat, this);
     XML_SetBillionLaughsAttackProtectionActivationThreshold(expat, limits_.payload_bytes_max);

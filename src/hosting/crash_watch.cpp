@@ -34,6 +34,11 @@ Result<void> prepare(const std::string& folder, const std::string& release, cons
   if (!folder.empty()) {
     const std::optional<live::StopNote> before = live::read_stop_note(folder);
     const bool is_known = before && before->first == 0 && before->program == release;
+    if (is_known && before->is_alone && before->signal == os::out_of_memory_termination)
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("the server ran out of memory twice while preparing or running this pipeline. Hint: "
+                               "raise the memory limit, delete {}/ended-at and restart the server",
+                               folder));
     if (is_known && before->is_alone)
       return Error(ErrorCode::invalid_data,
                    "the server crashed twice while preparing or running this pipeline, "

@@ -205,6 +205,12 @@ Result<void> Program::judge(const live::Past& past) {
     tell(fmt::format("the server previously crashed ({}) while running this pipeline", signal));
     return {};
   }
+  if (past.note->signal == os::out_of_memory_termination) {
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the server ran out of memory twice while running {}. Hint: deploy a program that needs "
+                             "less memory, or raise the memory limit, delete {}/ended-at and restart the server",
+                             who_.name, who_.folder));
+  }
   if (past.note->first == 0) {
     return Error(
         ErrorCode::invalid_data,

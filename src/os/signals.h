@@ -15,6 +15,10 @@ std::atomic<bool>& catch_report_requests();
 
 /// Runs on the crashing thread before the process ends, so it must not allocate or lock. Null removes the handler.
 void set_crash_handler(void (*handler)(int termination));
+/// Stands for a failed allocation where a termination is expected. No signal has this number.
+constexpr int out_of_memory_termination = 255;
+/// Runs the crash handler, if there is one. The caller then ends the process.
+void report_crash(int termination);
 /// Lets the crash handler run after a stack overflow of this thread.
 void reserve_crash_stack();
 /// Describes an ExitStatus::termination, for example "Segmentation fault".

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "codec/byte_source.h"
 #include "os/path.h"
 #include "os/text_file.h"
@@ -57,7 +58,10 @@ class Gzip {
  public:
   explicit Gzip(const std::function<void(std::string_view)>& write) : write_(write) {
     constexpr int gzip = 16, memory = 8;
-    VARPULIS_ASSERT(deflateInit2(&stream_, Z_DEFAULT_COMPRESSION, Z_DEFLATED, MAX_WBITS + gzip, memory, Z_DEFAULT_STRATEGY) == Z_OK);
+    const int initialized =
+        deflateInit2(&stream_, Z_DEFAULT_COMPRESSION, Z_DEFLATED, MAX_WBITS + gzip, memory, Z_DEFAULT_STRATEGY);
+    if (initialized == Z_MEM_ERROR) allocation_failed();
+    VARPULIS_ASSERT(initialized == Z_OK);
   }
   Gzip(const Gzip&) = delete;
   Gzip& operator=(const Gzip&) = delete;

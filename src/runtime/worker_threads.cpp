@@ -101,10 +101,28 @@ WorkerThreads::WorkerThreads(const plan::Plan& plan, std::vector<WorkerPlan> wor
     Worker& worker = workers_.emplace_back();
     worker.plan = std::move(each);
   }
-  for (Worker& worker : workers_) {
-    worker.thread = std::thread([this, &worker] { run_worker(worker); });
-    pin(worker);
+  // Leaving the constructor by an exception would destroy running threads.
+  try {
+    for (Worker& worker : workers_) start(worker);
+  } catch (const std::exception&) { forward_exception(); }
+}
+
+void WorkerThreads::start(Worker& worker) {
+  worker.thread = std::thread([this, &worker] {
+    try {
+      run_worker(worker);
+    } catch (const std::bad_alloc&) { forward_exception(); }
+  });
+  pin(worker);
+}
+
+void WorkerThreads::forward_exception() {
+  {
+    const MutexLock lock(mutex_);
+    failure_ = std::current_exception();
+    stopping_ = true;
   }
+  changed_.notify_all();
 }
 
 WorkerThreads::~WorkerThreads() {
@@ -113,7 +131,9 @@ WorkerThreads::~WorkerThreads() {
     stopping_ = true;
   }
   changed_.notify_all();
-  for (Worker& worker : workers_) worker.thread.join();
+  for (Worker& worker : workers_) {
+    if (worker.thread.joinable()) worker.thread.join();
+  }
 }
 
 void WorkerThreads::pin(Worker& worker) {
@@ -128,22 +148,25 @@ void WorkerThreads::pin(Worker& worker) {
 
 void WorkerThreads::submit(std::unique_ptr<EpochTask> task) {
   VARPULIS_ASSERT(in_flight_ < epochs_in_flight_max);
-  ++in_flight_;
+  // Allocated first, so that workers never see an incomplete task.
+  Task entry;
+  entry.work = std::move(task);
+  entry.done.assign(plan_.stages.size() * shards_, false);
+  entry.published.assign(plan_.stages.size(), 0);
+  entry.left = work_;
   {
     const MutexLock lock(mutex_);
-    Task& entry = tasks_.emplace_back();
-    entry.work = std::move(task);
-    entry.done.assign(plan_.stages.size() * shards_, false);
-    entry.published.assign(plan_.stages.size(), 0);
-    entry.left = work_;
+    tasks_.push_back(std::move(entry));
   }
+  ++in_flight_;
   changed_.notify_all();
 }
 
 std::unique_ptr<EpochTask> WorkerThreads::take_done(bool wait) {
   MutexLock lock(mutex_);
   if (tasks_.empty()) return nullptr;
-  if (wait) changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return tasks_.front().left == 0; });
+  if (wait) changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return stopping_ || tasks_.front().left == 0; });
+  if (failure_) std::rethrow_exception(failure_);
   if (tasks_.front().left > 0) return nullptr;
   std::unique_ptr<EpochTask> task = std::move(tasks_.front().work);
   tasks_.pop_front();

@@ -3,6 +3,7 @@
 // waits for those of other workers that feed it. So results cannot depend on workers: every stage sees the same rows as on one thread.
 #include <condition_variable>
 #include <deque>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <span>
@@ -53,6 +54,7 @@ class WorkerThreads {
   /// Hands a task over. Requires that fewer than epochs_in_flight_max are on their way.
   void submit(std::unique_ptr<EpochTask> task);
   /// The oldest task if it is done; waits for it if `wait`. Null when there is none, or it is not done.
+  /// Rethrows the exception of a worker that ran out of memory or could not start.
   [[nodiscard]] std::unique_ptr<EpochTask> take_done(bool wait);
   [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
   /// What could not be had: cores that this machine lacks.
@@ -71,6 +73,9 @@ class WorkerThreads {
     std::uint64_t next = 0;      // number of the task that it takes next
     std::thread thread;
   };
+  void start(Worker& worker);
+  /// Stops all workers, and keeps the current exception for take_done().
+  void forward_exception();
   void run_worker(Worker& worker);
   void pin(Worker& worker);
 
@@ -84,6 +89,7 @@ class WorkerThreads {
   std::deque<Task> tasks_ VARPULIS_GUARDED_BY(mutex_);   // the oldest first; elements stay where they are
   std::uint64_t first_ VARPULIS_GUARDED_BY(mutex_) = 0;  // number of tasks_.front()
   bool stopping_ VARPULIS_GUARDED_BY(mutex_) = false;
+  std::exception_ptr failure_ VARPULIS_GUARDED_BY(mutex_);
   std::deque<Worker> workers_;
   std::vector<std::string> notes_;
 };

@@ -7,7 +7,7 @@
 #define YAML_DECLARE_STATIC  // otherwise the header declares DLL imports on Windows
 #include <yaml.h>
 
-#include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "base/split.h"
 #include "sigma/refusal.h"
 #include "sigma/translate.h"
@@ -40,8 +40,7 @@ class YamlParser {
  public:
   /// The text outlives the parser.
   explicit YamlParser(std::span<const char> text) : text_(text.data(), text.size()) {
-    const int initialized = yaml_parser_initialize(&parser_);
-    VARPULIS_ASSERT(initialized != 0);
+    if (yaml_parser_initialize(&parser_) == 0) allocation_failed();
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text.data()), text.size());
   }
   YamlParser(const YamlParser&) = delete;
@@ -76,7 +75,8 @@ class YamlParser {
   Result<void> next() {
     yaml_event_delete(&event_);
     if (yaml_parser_parse(&parser_, &event_) != 0) return {};
-    return fail(parser_.problem == nullptr ? "out of memory" : parser_.problem,
+    if (parser_.error == YAML_MEMORY_ERROR) allocation_failed();
+    return fail(parser_.problem == nullptr ? "invalid syntax" : parser_.problem,
                 yaml_syntax_hint(text_, parser_.problem_mark.line));
   }
 

@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 
+#include "base/out_of_memory.h"
 #include "os/file_system.h"
 #include "os/path.h"
 
@@ -9,6 +10,7 @@ namespace varpulis::tenancy {
 namespace {
 
 Error database_error(sqlite3* database, int code) {
+  if (code == SQLITE_NOMEM) allocation_failed();
   const char* const file = database != nullptr ? ::sqlite3_db_filename(database, "main") : nullptr;
   const std::string name = file != nullptr && *file != '\0' ? file : "the in-memory database";
   const std::string text = database != nullptr ? ::sqlite3_errmsg(database) : ::sqlite3_errstr(code);
@@ -90,6 +92,7 @@ Result<void> Statement::get(bool& value) {
 }
 Result<void> Statement::get(std::string& text) {
   const auto* const bytes = static_cast<const char*>(::sqlite3_column_blob(statement_.get(), next_));
+  if (bytes == nullptr && ::sqlite3_errcode(::sqlite3_db_handle(statement_.get())) == SQLITE_NOMEM) allocation_failed();
   text.assign(bytes != nullptr ? bytes : "", static_cast<std::size_t>(::sqlite3_column_bytes(statement_.get(), next_)));
   ++next_;
   return {};
@@ -139,7 +142,8 @@ Result<void> copy_database(const std::string& from, const std::string& to) {
   constexpr int patience_ms = 30'000;
   const auto open = [](const std::string& path, int flags) {
     sqlite3* opened = nullptr;
-    ::sqlite3_open_v2(path.c_str(), &opened, flags | SQLITE_OPEN_NOFOLLOW, nullptr);
+    if (::sqlite3_open_v2(path.c_str(), &opened, flags | SQLITE_OPEN_NOFOLLOW, nullptr) == SQLITE_NOMEM)
+      allocation_failed();
     return std::unique_ptr<sqlite3, int (*)(sqlite3*)>(opened, &::sqlite3_close_v2);
   };
   const auto source = open(from, SQLITE_OPEN_READWRITE), copy = open(to, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
@@ -150,6 +154,7 @@ Result<void> copy_database(const std::string& from, const std::string& to) {
     ::sqlite3_backup_finish(backup);
   }
   if (code == SQLITE_DONE) return {};
+  if (code == SQLITE_NOMEM || ::sqlite3_errcode(copy.get()) == SQLITE_NOMEM) allocation_failed();
   return Error(
       ErrorCode::io,
       fmt::format(

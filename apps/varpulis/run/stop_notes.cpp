@@ -15,6 +15,8 @@ CrashWatch::CrashWatch(live::CrashNote note) : note_(std::move(note)) {
   watched = &note_;
   os::reserve_crash_stack();
   os::set_crash_handler([](int termination) {
+    // The current record is not at fault, and a run with more memory must be able to process it.
+    if (termination == os::out_of_memory_termination) return;
     if (const live::CrashNote* const current = watched) current->write(termination);
   });
 }

@@ -4,9 +4,10 @@
 #include <expat.h>
 
 #include <array>
+#include <cerrno>
 #include <charconv>
 
-#include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "codec/table/random_access_file.h"
 #include "codec/utf8.h"
 
@@ -48,7 +49,7 @@ std::string_view XmlTag::operator[](std::string_view attribute) const {
 
 XmlPart::XmlPart(std::unique_ptr<codec::ByteSource> bytes, Handlers handlers)
     : bytes_(std::move(bytes)), handlers_(std::move(handlers)), parser_(XML_ParserCreate(nullptr)) {
-  VARPULIS_ASSERT(parser_ != nullptr);
+  if (parser_ == nullptr) allocation_failed();
   XML_SetUserData(parser_, this);
   XML_SetStartElementHandler(parser_, [](void* self, const char* name, const char** attributes) {
     static_cast<XmlPart*>(self)->start({without_prefix(name), attributes});
@@ -101,7 +102,10 @@ Result<void> XmlPart::parse_piece() {
     return Error(ErrorCode::limit_exceeded,
                  fmt::format("a cell or XML element exceeds the limit of {} bytes. Hint: save the sheet as CSV",
                              element_bytes_max));
+  errno = 0;
   if (XML_Parse(parser_, piece.data(), static_cast<int>(size), is_at_end_ ? 1 : 0) == XML_STATUS_OK) return {};
+  // Expat reports its own amplification limit with the same code.
+  if (errno == ENOMEM && XML_GetErrorCode(parser_) == XML_ERROR_NO_MEMORY) allocation_failed();
   return error_.value_or(
       codec::corrupt_file(fmt::format("invalid XML: {}", XML_ErrorString(XML_GetErrorCode(parser_)))));
 }

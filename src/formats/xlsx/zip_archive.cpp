@@ -3,6 +3,9 @@
 #include <minizip/unzip.h>
 
 #include <algorithm>
+#include <cerrno>
+
+#include "base/out_of_memory.h"
 
 namespace varpulis::formats::xlsx {
 namespace {
@@ -16,6 +19,7 @@ class ZipMember final : public codec::ByteSource {
     constexpr int ignoring_case = 2;
     constexpr std::uint64_t zip_ratio_max = 200, zip_ratio_bytes_min = 16U << 20U;
     zlib_filefunc64_def functions = callbacks();
+    errno = 0;
     archive_ = unzOpen2_64("", &functions);
     if (archive_ == nullptr) return failure("it is not a ZIP archive");
     if (unzLocateFile(archive_, name.c_str(), ignoring_case) != UNZ_OK)
@@ -34,6 +38,7 @@ class ZipMember final : public codec::ByteSource {
   }
 
   Result<std::size_t> read(char* to, std::size_t size) override {
+    errno = 0;
     const int count = unzReadCurrentFile(archive_, to, static_cast<unsigned>(size));
     if (count < 0 || (count == 0 && unzCloseCurrentFile(archive_) != UNZ_OK))
       return failure("a part of the workbook is damaged");
@@ -42,7 +47,10 @@ class ZipMember final : public codec::ByteSource {
   bool ready(int /*wait_ms*/) override { return true; }
 
  private:
-  [[nodiscard]] Error failure(std::string_view fault) const { return error_.value_or(codec::corrupt_file(fault)); }
+  [[nodiscard]] Error failure(std::string_view fault) const {
+    if (errno == ENOMEM) allocation_failed();  // minizip has no error code for it
+    return error_.value_or(codec::corrupt_file(fault));
+  }
   static ZipMember& of(void* self) { return *static_cast<ZipMember*>(self); }
 
   zlib_filefunc64_def callbacks() {

@@ -4,8 +4,10 @@
 
 #include <fmt/format.h>
 #include <zstd.h>
+#include <zstd_errors.h>
 
 #include "base/assert.h"
+#include "base/out_of_memory.h"
 #include "cluster/wire.h"
 
 namespace varpulis::node {
@@ -167,6 +169,7 @@ Result<void> SharedLog::trim(const std::function<bool(const Key& part)>& may_go)
 std::string packed_for_etcd(std::string_view bytes) {
   std::string packed(::ZSTD_compressBound(bytes.size()), '\0');
   const std::size_t size = ::ZSTD_compress(packed.data(), packed.size(), bytes.data(), bytes.size(), 1);
+  if (ZSTD_getErrorCode(size) == ZSTD_error_memory_allocation) allocation_failed();
   VARPULIS_ASSERT(::ZSTD_isError(size) == 0);
   packed.resize(size);
   return packed;
@@ -176,7 +179,9 @@ Result<std::string> unpacked_from_etcd(std::string_view packed) {
   constexpr std::uint64_t bytes_max = std::uint64_t{1} << 30U;  // the codes for errors are above it, too
   const std::uint64_t size = ::ZSTD_getFrameContentSize(packed.data(), packed.size());
   std::string bytes(size > bytes_max ? 0 : size, '\0');
-  if (size > bytes_max || ::ZSTD_decompress(bytes.data(), bytes.size(), packed.data(), packed.size()) != size)
+  const std::size_t written = ::ZSTD_decompress(bytes.data(), bytes.size(), packed.data(), packed.size());
+  if (ZSTD_getErrorCode(written) == ZSTD_error_memory_allocation) allocation_failed();
+  if (size > bytes_max || written != size)
     return Error(ErrorCode::invalid_data,
                  "an alert or audit log record in etcd is corrupt. Hint: if the error persists, restore a backup into "
                  "a new cluster with `varpulis cluster restore`; without a backup, deploy the pipelines there again");

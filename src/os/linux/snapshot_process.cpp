@@ -1,6 +1,7 @@
 #include "os/snapshot_process.h"
 
 #include <csignal>
+#include <new>
 
 #include <sys/prctl.h>
 
@@ -12,6 +13,17 @@ namespace {
 
 constexpr std::size_t message_bytes_max = 4000;  // fits into a pipe without a reader
 
+constexpr int snapshot_errors_descriptor = STDERR_FILENO + 1;
+
+/// Only the snapshot fails, and an exception must not unwind into the copy of the parent's stack.
+[[noreturn]] void exit_snapshot_out_of_memory() {
+  constexpr std::string_view message =
+      "the snapshot process ran out of memory. Hint: raise the memory limit (`ulimit -v`), or reduce the program's "
+      "state";
+  std::ignore = ::write(snapshot_errors_descriptor, message.data(), message.size());
+  ::_exit(1);
+}
+
 [[noreturn]] void run_in_snapshot(const std::function<Result<void>()>& work, pid_t parent, const File& errors) {
   // A signal to the whole process group, such as Ctrl-C, must not disturb the work.
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) std::signal(signal, SIG_IGN);
@@ -19,8 +31,9 @@ constexpr std::size_t message_bytes_max = 4000;  // fits into a pipe without a r
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(1);
   // Locks and connections belong to the parent alone, even if it ends first.
-  const File kept = adopt(::dup2(descriptor(errors), STDERR_FILENO + 1)).value;
-  close_descriptors_above(STDERR_FILENO + 1);
+  const File kept = adopt(::dup2(descriptor(errors), snapshot_errors_descriptor)).value;
+  close_descriptors_above(snapshot_errors_descriptor);
+  std::set_new_handler(&exit_snapshot_out_of_memory);
   const Result<void> done = work();
   if (!done) std::ignore = kept.write(std::string_view(done.error().message()).substr(0, message_bytes_max));
   ::_exit(done ? 0 : 1);

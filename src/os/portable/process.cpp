@@ -55,7 +55,7 @@ bool limit_memory_and_lifetime(std::uint64_t memory_bytes) {
   start_thread_without_signals([memory_bytes, parent = ::getppid()] {
     while (::getppid() == parent && private_memory_bytes().value_or(UINT64_MAX) <= memory_bytes)
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
-    std::abort();  // as a failed allocation does
+    std::abort();
   }).detach();
   return true;
 }

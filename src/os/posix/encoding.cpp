@@ -4,11 +4,16 @@
 
 #include <iconv.h>
 
+#include "base/out_of_memory.h"
+
 namespace varpulis::os {
 
 Utf8Converter utf8_converter(const std::string& encoding, char replacement) {
   iconv_t opened = ::iconv_open("UTF-8", encoding.c_str());
-  if (reinterpret_cast<std::intptr_t>(opened) == -1) return nullptr;
+  if (reinterpret_cast<std::intptr_t>(opened) == -1) {
+    if (errno == ENOMEM) allocation_failed();
+    return nullptr;
+  }
   const std::shared_ptr<std::remove_pointer_t<iconv_t>> converter(opened, &::iconv_close);
   return [converter, replacement](std::string bytes, std::string& text) {
     char* from = bytes.data();

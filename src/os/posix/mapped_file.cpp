@@ -2,12 +2,14 @@
 
 #include <sys/mman.h>
 
+#include "base/out_of_memory.h"
 #include "os/posix/native.h"
 
 namespace varpulis::os {
 
 Result<MappedFile> MappedFile::open(const std::string& path) {
   const auto failure = [&path](std::error_code cause) {
+    if (cause == std::errc::not_enough_memory) allocation_failed();
     return Error(is_missing(cause) ? ErrorCode::not_found : ErrorCode::io, file_error("read", path, cause).message());
   };
   const auto [file, error] = File::open(path);

@@ -22,7 +22,7 @@ void on_interrupt(int /*signal*/) {
 
 void on_crash(int signal) {
   std::signal(signal, SIG_DFL);  // SA_RESETHAND does not do that for SIGILL on macOS
-  if (const auto handler = crash_handler.load()) handler(signal);
+  report_crash(signal);
   ::raise(signal);
 }
 
@@ -71,9 +71,15 @@ void set_crash_handler(void (*handler)(int)) {
   for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) ::sigaction(signal, &action, nullptr);
 }
 
+void report_crash(int termination) {
+  if (const auto handler = crash_handler.load()) handler(termination);
+}
+
 void reserve_crash_stack() { thread_local CrashStack stack; }
 
-std::string termination_name(int termination) { return ::strsignal(termination); }
+std::string termination_name(int termination) {
+  return termination == out_of_memory_termination ? "out of memory" : ::strsignal(termination);
+}
 
 std::thread start_thread_without_signals(std::function<void()> work) {
   sigset_t all, before;

@@ -1,11 +1,13 @@
 #include "os/mapped_file.h"
 
+#include "base/out_of_memory.h"
 #include "os/windows/native.h"
 
 namespace varpulis::os {
 
 Result<MappedFile> MappedFile::open(const std::string& path) {
   const auto failure = [&path](std::error_code cause) {
+    if (cause == std::errc::not_enough_memory) allocation_failed();
     return Error(is_missing(cause) ? ErrorCode::not_found : ErrorCode::io, file_error("read", path, cause).message());
   };
   auto [opened, error] = open_existing(path, GENERIC_READ);

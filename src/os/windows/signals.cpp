@@ -22,10 +22,6 @@ BOOL WINAPI on_console_event(DWORD event) {
   return TRUE;
 }
 
-void report_crash(int termination) {
-  if (const auto handler = crash_handler.exchange(nullptr)) handler(termination);
-}
-
 // Crash notes store the C signal number, which has a name on every system.
 LONG WINAPI on_unhandled_exception(EXCEPTION_POINTERS* exception) {
   switch (exception->ExceptionRecord->ExceptionCode) {
@@ -65,6 +61,10 @@ void set_crash_handler(void (*handler)(int)) {
   std::signal(SIGABRT, &on_abort);
 }
 
+void report_crash(int termination) {
+  if (const auto handler = crash_handler.exchange(nullptr)) handler(termination);
+}
+
 void reserve_crash_stack() {
   ULONG bytes = 64 * 1024;
   ::SetThreadStackGuarantee(&bytes);
@@ -76,6 +76,7 @@ std::string termination_name(int termination) {
     case SIGFPE: return "Arithmetic exception";
     case SIGILL: return "Illegal instruction";
     case SIGABRT_COMPAT: return "Aborted";
+    case out_of_memory_termination: return "out of memory";
     default: return fmt::format("Status {:#x}", static_cast<unsigned>(termination));
   }
 }
