@@ -2,6 +2,7 @@
 #include "varpulis/varpulis_c.h"
 
 #include <atomic>
+#include <exception>
 #include <system_error>
 
 #include "apps/c_api/engine_run.h"
@@ -52,6 +53,8 @@ varpulis_status fail_with_null() {
 template <typename Work>
 varpulis_status guarded_call(std::initializer_list<const void*> required, const Work& work) noexcept {
   if (std::ranges::count(required, nullptr) > 0) return fail_with_null();
+  // glibc allocates the exception state of a thread at first use, and ends the process if it cannot.
+  std::ignore = std::current_exception();
   try {
     if constexpr (std::is_void_v<decltype(work())>) work();
     else if (const Outcome outcome = work(); !outcome)

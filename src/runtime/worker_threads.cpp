@@ -109,6 +109,8 @@ WorkerThreads::WorkerThreads(const plan::Plan& plan, std::vector<WorkerPlan> wor
 
 void WorkerThreads::start(Worker& worker) {
   worker.thread = std::thread([this, &worker] {
+    // In a loaded library, glibc allocates the exception state at first use, and ends the process if it cannot.
+    std::ignore = std::current_exception();
     try {
       run_worker(worker);
     } catch (const std::bad_alloc&) { forward_exception(); }
