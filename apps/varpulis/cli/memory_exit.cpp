@@ -29,7 +29,7 @@ std::terminate_handler standard_terminate_handler = nullptr;
 
 [[noreturn]] void exit_out_of_memory() {
   exit_without_allocating(
-      "error: out of memory. Hint: raise the memory limit of the process (`ulimit -v`), read fewer files at once, or "
+      "Error: out of memory. Hint: raise the memory limit of the process (`ulimit -v`), read fewer files at once, or "
       "reduce the program's state\n");
 }
 
@@ -41,7 +41,7 @@ void exit_on_uncaught_exception() {
     if (error.code() == std::errc::not_enough_memory) exit_out_of_memory();
     if (error.code() == std::errc::resource_unavailable_try_again)
       exit_without_allocating(
-          "error: out of memory or threads: cannot start a thread. Hint: raise the memory limit (`ulimit -v`) or the "
+          "Error: out of memory or threads: cannot start a thread. Hint: raise the memory limit (`ulimit -v`) or the "
           "process limit (`ulimit -u`)\n");
   } catch (...) { standard_terminate_handler(); }
   standard_terminate_handler();
