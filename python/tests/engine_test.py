@@ -20,6 +20,15 @@ from program import Program, main
 
 HOT = "stream Hot = T .where(v > 90) .emit(v: v)"
 PAIR = "stream Pair = A as a -> B as b .within(1m) .emit(a: a.v, b: b.v)"
+EXHAUST_MEMORY = """
+import resource, sys, varpulis
+program = varpulis.compile("stream A = T .emit(n: len(reverse(range(0, v))))\\nstream B = T .emit(v: v)")
+engine = program.engine(workers=int(sys.argv[1]))
+limit = int(open("/proc/self/statm").read().split()[0]) * resource.getpagesize() + (32 << 20)
+resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
+engine.feed({"event_type": "T", "timestamp": "2026-03-02T09:00:00Z", "v": 9_000_000})
+engine.finish()
+"""
 START = dt.datetime(2026, 3, 2, 9, tzinfo=dt.timezone.utc)
 
 
@@ -35,6 +44,12 @@ class Running(Program):
         error = pickle.loads(pickle.dumps(raised.exception))
         self.assertIn(str(error), self.run_program("run", path, code=1).stderr)
         self.assertEqual([(each.code, each.line, each.column) for each in error.diagnostics], [("E152", 1, 15)])
+
+    def test_a_failed_allocation_raises_memory_error(self):
+        for workers in ("1", "2"):
+            done = subprocess.run([sys.executable, "-c", EXHAUST_MEMORY, workers], capture_output=True, text=True, timeout=60, check=False)
+            self.assertEqual(done.returncode, 1, done.stderr)
+            self.assertIn("MemoryError: out of memory", done.stderr)
 
     def test_a_match_spans_a_saved_state(self):
         program = varpulis.compile(PAIR)
