@@ -2,8 +2,6 @@
 
 #include <charconv>
 
-#include <nlohmann/json.hpp>
-
 #include "base/json_text.h"
 #include "net/http_client.h"
 
@@ -15,26 +13,8 @@ constexpr auto patience_ticks = static_cast<std::uint64_t>(NatsClient::patience 
 // A server that pauses for 3 s is silent for at most 3.5 s, and keeps its connections.
 constexpr std::uint64_t nats_ping_ticks = 5, nats_silence_ticks = 45;
 constexpr std::uint64_t nats_connect_ticks = 10, nats_backlog_ticks = 100;
-constexpr std::size_t nats_line_bytes_max = 64 << 10, nats_message_bytes_max = 128 << 20;
 /// Of older ones two competing appends may both succeed.
 constexpr std::pair<unsigned, unsigned> oldest_server{2, 11};
-
-/// Takes the digits at its beginning off, and the character behind them.
-template <typename Number>
-Number take_number(std::string_view& text) {
-  Number number = 0;
-  const char* const behind = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  text.remove_prefix(std::min(text.size(), static_cast<std::size_t>(behind - text.data()) + 1));
-  return number;
-}
-
-/// Takes its last word off, which is a number.
-std::size_t take_last_number(std::string_view& line) {
-  const std::size_t blank = std::min(line.rfind(' '), line.size() - 1);
-  std::string_view digits = line.substr(blank + 1);
-  line = line.substr(0, blank);
-  return take_number<std::size_t>(digits);
-}
 
 }  // namespace
 
@@ -57,13 +37,6 @@ Result<NatsServer> NatsServer::of(std::string_view url) {
   if (parts->host.ends_with(']') || parts->host.find(':') == std::string::npos) server.address.port = 4222;
   if (is_secure) server.address.tls.emplace();
   return server;
-}
-
-std::string_view NatsClient::Reply::header(std::string_view name) const {
-  const std::size_t at = headers.find(fmt::format("\n{}: ", name));
-  if (at == std::string_view::npos) return {};
-  const std::string_view rest = headers.substr(at + name.size() + 3);
-  return rest.substr(0, rest.find('\r'));
 }
 
 NatsClient::NatsClient(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox)
@@ -212,31 +185,34 @@ void NatsClient::sign_in() {
 bool NatsClient::take_info(std::string_view json) {
   // Later ones tell of other servers.
   if (std::exchange(has_info_, true)) return true;
-  const nlohmann::json info = nlohmann::json::parse(json, nullptr, false);
-  const bool is_info = info.is_object() && info.contains("version") && info["version"].is_string();
-  const std::string version = is_info ? info["version"].get<std::string>() : "unknown";
-  std::string_view rest = version;
-  const auto major = take_number<unsigned>(rest);
-  if (std::pair(major, take_number<unsigned>(rest)) < oldest_server) {
+  const net::NatsInfo info = net::parse_nats_info(json);
+  if (info.major_minor < oldest_server) {
     lose(fmt::format("{} runs NATS {}, which does not support journal fencing. Hint: upgrade to NATS 2.11 or later",
-                     server_.address.text(), version));
+                     server_.address.text(), info.version));
     return false;
   }
-  if (info.contains("max_payload") && info["max_payload"].is_number_unsigned())
-    health_->payload_bytes_max = info["max_payload"].get<std::size_t>();
-  if (!server_.address.tls && info.contains("tls_required") && info["tls_required"] == true)
-    server_.address.tls.emplace();
+  if (info.payload_bytes_max) health_->payload_bytes_max = *info.payload_bytes_max;
+  if (!server_.address.tls && info.requires_tls) server_.address.tls.emplace();
   if (!server_.address.tls) return sign_in(), connection_ != nullptr;
   is_securing_ = true;
   connection_->secure(*server_.address.tls, server_.certified_as);
   return false;
 }
 
-bool NatsClient::take_line(std::string_view line) {
-  if (line.starts_with("INFO ")) return take_info(line.substr(5));
-  if (line == "PING") say("PONG\r\n");
-  if (line.starts_with("-ERR")) lose(fmt::format("{} returned the error{}", server_.address.text(), line.substr(4)));
-  if (line == "PONG" && !health_->is_connected.exchange(true)) {
+bool NatsClient::take_frame(const net::NatsFrame& frame) {
+  using Kind = net::NatsFrame::Kind;
+  // INFO starts TLS and the login. Accepting these before it would let the peer skip both.
+  const bool is_early = !has_info_ && (frame.kind == Kind::pong || frame.kind == Kind::message);
+  if (frame.kind == Kind::invalid || is_early) {
+    lose(fmt::format("{} sent an invalid NATS response. Hint: check that the address and port belong to a NATS server",
+                     server_.address.text()));
+    return false;
+  }
+  if (frame.kind == Kind::info) return take_info(frame.text);
+  if (frame.kind == Kind::message) take_message(frame);
+  if (frame.kind == Kind::ping) say("PONG\r\n");
+  if (frame.kind == Kind::error) lose(fmt::format("{} returned the error{}", server_.address.text(), frame.text));
+  if (frame.kind == Kind::pong && !health_->is_connected.exchange(true)) {
     for (const auto& [id, each] : subscriptions_) out_ += fmt::format("SUB {} {}\r\n", each.subject, id);
     for (auto& [number, request] : requests_) out_ += std::exchange(request.unsent, {});
     say({});
@@ -244,49 +220,29 @@ bool NatsClient::take_line(std::string_view line) {
   return connection_ != nullptr;
 }
 
-void NatsClient::take_reply(std::string_view subject, std::string_view head, std::string_view body) {
+void NatsClient::take_message(const net::NatsFrame& frame) {
+  const std::string_view subject = frame.text;
   if (!subject.starts_with(inbox_)) {
-    subject.remove_prefix(subject.find(' ') + 1);
-    const auto subscription = subscriptions_.find(take_number<std::uint64_t>(subject));
-    if (subscription != subscriptions_.end()) subscription->second.receive(body);
+    const auto subscription = subscriptions_.find(frame.subscription);
+    if (subscription != subscriptions_.end()) subscription->second.receive(frame.message.body);
     return;
   }
-  subject.remove_prefix(std::min(subject.size(), inbox_.size()));
-  const auto found = requests_.find(take_number<std::uint64_t>(subject));
+  std::uint64_t number = 0;
+  std::from_chars(subject.data() + inbox_.size(), subject.data() + subject.size(), number);
+  const auto found = requests_.find(number);
   if (found == requests_.end()) return;
-  constexpr std::string_view with_status = "NATS/1.0 ";
-  std::string_view status = head.starts_with(with_status) ? head.substr(with_status.size()) : std::string_view();
   found->second.ends_at = ticks_ + patience_ticks;
-  if (found->second.hear(Reply{.status = take_number<int>(status), .headers = head, .body = body}))
-    requests_.erase(found);
+  if (found->second.hear(frame.message)) requests_.erase(found);
 }
 
 std::size_t NatsClient::received(std::string_view bytes) {
   heard_at_ = ticks_;
-  is_mid_message_ = false;
-  for (std::string_view rest = bytes;;) {
-    const std::size_t end = rest.find("\r\n");
-    if (end == std::string_view::npos && rest.size() <= nats_line_bytes_max) return bytes.size() - rest.size();
-    std::string_view line = rest.substr(0, end);
-    const bool has_head = line.starts_with("HMSG "), is_message = has_head || line.starts_with("MSG ");
-    const std::size_t size = is_message ? take_last_number(line) : 0, head = has_head ? take_last_number(line) : 0;
-    if (end == std::string_view::npos || size > nats_message_bytes_max || head > size) {
-      lose(
-          fmt::format("{} sent an invalid NATS response. Hint: check that the address and port belong to a NATS server",
-                      server_.address.text()));
-      return bytes.size();
-    }
-    if (!is_message) {
-      rest.remove_prefix(end + 2);
-      if (!take_line(line)) return bytes.size();
-      continue;
-    }
-    is_mid_message_ = rest.size() < end + size + 4;
-    if (is_mid_message_) return bytes.size() - rest.size();
-    const std::string_view message = rest.substr(end + 2, size);
-    rest.remove_prefix(end + size + 4);
-    take_reply(line.substr(line.find(' ') + 1), message.substr(0, head), message.substr(head));
-    if (!connection_) return bytes.size();
+  for (std::size_t used = 0;;) {
+    const net::NatsFrame frame = net::parse_nats_frame(bytes.substr(used));
+    is_mid_message_ = frame.kind == net::NatsFrame::Kind::partial_message;
+    if (is_mid_message_ || frame.kind == net::NatsFrame::Kind::partial_line) return used;
+    if (!take_frame(frame)) return bytes.size();
+    used += frame.size;
   }
 }
 

@@ -7,6 +7,7 @@
 #include "base/result.h"
 #include "base/secret.h"
 #include "net/connection.h"
+#include "net/nats_protocol.h"
 #include "net/timer.h"
 
 namespace varpulis::cluster {
@@ -27,13 +28,7 @@ class NatsClient final : net::Connection::Events {
  public:
   static constexpr std::chrono::milliseconds patience{2'000};  // for a reply
 
-  struct Reply {
-    int status = 0;            // in its head; 0: it has none
-    std::string_view headers;  // lines
-    std::string_view body;
-
-    [[nodiscard]] std::string_view header(std::string_view name) const;
-  };
+  using Reply = net::NatsMessage;
   /// Gets each reply, and says whether it was the last one; or why none comes, which is the last.
   using Hear = std::function<bool(const Result<Reply>& reply)>;
 
@@ -77,9 +72,9 @@ class NatsClient final : net::Connection::Events {
   void fail_requests(bool all);
   void say(std::string_view text);
   /// False: the connection is gone, or begins anew with TLS.
-  [[nodiscard]] bool take_line(std::string_view line);
+  [[nodiscard]] bool take_frame(const net::NatsFrame& frame);
   [[nodiscard]] bool take_info(std::string_view json);
-  void take_reply(std::string_view subject, std::string_view head, std::string_view body);
+  void take_message(const net::NatsFrame& frame);
   void sign_in();
 
   void opened() override;
