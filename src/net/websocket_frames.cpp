@@ -30,7 +30,7 @@ std::size_t WebSocketReader::header_size() const {
 WebSocketEvent WebSocketReader::read(std::string_view& bytes) {
   if (std::exchange(is_told_, false)) {
     // A long message is rarely followed by many of its kind.
-    if (message_.capacity() > (std::size_t{64} << 10U)) message_ = std::string();
+    if (message_.capacity() > (std::size_t{64} << 10U)) std::string().swap(message_);
     message_.clear();
   }
   while (true) {
