@@ -16,7 +16,11 @@ inline void check_any_chunks(std::string text, const FormatDescriptor* format, b
     options.decode.limits.line_bytes_max = 4096;
     BadRecordLog log;
     options.bad_records = &log;
-    std::vector<std::string> events = read_events(options, positions_max);
+    const auto reader = open_reader(options);
+    std::string error = reader ? "" : reader.error().message();
+    std::vector<std::string> events;
+    if (reader) events = read_events(**reader, positions_max, &error);
+    events.push_back(error);
     events.insert(events.end(), log.lines.begin(), log.lines.end());
     return events;
   };
@@ -29,9 +33,14 @@ inline void check_any_chunks(std::string text, const FormatDescriptor* format, b
   options.decode.is_multiline = is_multiline;
   auto plain = open_reader(options);
   auto ordered = open_ordered_reader(options);
-  VARPULIS_ASSERT(plain.ok() == ordered.ok() || !ordered.ok());
-  if (!plain.ok() || !ordered.ok()) return;
-  VARPULIS_ASSERT(read_events(**plain, 100).size() == read_events(**ordered, 100).size());
+  // The ordered reader scans when it opens, so it may fail earlier than the plain one.
+  const auto count_events = [](const Result<std::unique_ptr<EventReader>>& reader) -> std::optional<std::size_t> {
+    if (!reader) return std::nullopt;
+    std::string error;
+    const std::size_t count = read_events(**reader, 100, &error).size();
+    return error.empty() ? std::optional(count) : std::nullopt;
+  };
+  VARPULIS_ASSERT(count_events(plain) == count_events(ordered));
 }
 
 }  // namespace varpulis::codec::testing
