@@ -2,10 +2,3 @@ varpulis_library(live DEPS engine client codec schema state journal TEST_DEPS op
 if(TARGET varpulis_live_test)
   target_sources(varpulis_live_test PRIVATE ${PROJECT_SOURCE_DIR}/src/journal/testing/memory_disk.cpp)
 endif()
-
-if(VARPULIS_FUZZERS)
-  find_package(GTest REQUIRED)
-  foreach(fuzzer IN ITEMS recording_file route_records wait_list)
-    target_link_libraries(${fuzzer}_fuzzer PRIVATE GTest::gtest)  # for testing/written.cpp
-  endforeach()
-endif()

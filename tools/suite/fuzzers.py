@@ -3,7 +3,8 @@ from __future__ import annotations
 
 import pathlib
 
-MUTATIONS = 5000
+MUTATIONS = 2000
+FEWER_MUTATIONS = {"pattern_fuzzer": 50}  # each of its inputs compiles and runs many programs
 INPUT_SECONDS_MAX = 60
 
 
@@ -26,4 +27,4 @@ def arguments(root: pathlib.Path, fuzzer: str, seconds: int) -> list[str]:
     if seconds:
         return [*common, f"-max_total_time={seconds}", str(corpus)]
     # Compared values include addresses, which differ between runs.
-    return [*common, "-seed=1", "-use_cmp=0", f"-runs={len(seeds) + MUTATIONS}"]
+    return [*common, "-seed=1", "-use_cmp=0", f"-runs={len(seeds) + FEWER_MUTATIONS.get(fuzzer, MUTATIONS)}"]

@@ -2,7 +2,7 @@
 . tools/dev/shared/sanitizers.sh
 . tools/dev/shared/test_tools.sh
 
-stages=(parsers gate docs slow python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
+stages=(parsers gate docs slow sigma python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
   windows macos portable workflow)
 last_release=$(<tools/last_release)
 
@@ -27,6 +27,15 @@ stage_slow() {
   . tools/dev/shared/wheel.sh
   python_package
   suite ci --tier slow
+}
+
+# SigmaHQ publishes its rules in no package registry, so the caller provides them.
+stage_sigma() {
+  [ -n "${VARPULIS_SIGMA_RULES:-}" ] || fail "no rules specified. Hint: set VARPULIS_SIGMA_RULES to a checkout of SigmaHQ/sigma"
+  require build clients test
+  sigma_converter
+  build ci product
+  suite ci --kinds trials '^sigma_public_trial$'
 }
 
 stage_python() {
