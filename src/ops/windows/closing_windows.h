@@ -194,7 +194,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     if (window.serial == 0) {
       // A key without window may have been forgotten: all that is known of its last one is that none of a key of its class ended later.
       open(rows, i, slot, closed_.until(class_of(rows, i)));
-      note_opening(rows, i, slot, changes);
+      if (changes.notes != nullptr) note_opening(rows, i, slot, changes);
     } else if (kind_.past(window, time)) {
       changes.step(slot, catalog::WindowStep::emit | catalog::WindowStep::clear);
       changes.emitted_by_row(rows, i, window.last);
@@ -202,7 +202,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       closed_.add(class_of(rows, i), window.end);
       --open_;
       open(rows, i, slot, std::max(window.closed_before, window.end));
-      note_opening(rows, i, slot, changes);
+      if (changes.notes != nullptr) note_opening(rows, i, slot, changes);
     } else {
       window.last = std::max(window.last, time);
       kind_.extend(window, time);
@@ -235,7 +235,6 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
 
   /// Results of an earlier window open the windows of several shards at one position.
   void note_opening(const WindowRows& rows, std::size_t i, std::uint32_t slot, const WindowChanges& changes) {
-    if (changes.notes == nullptr) return;
     const std::int64_t deadline = rows.deadline == nullptr ? EventTime::max().ns : rows.deadline[i];
     std::string order = rows.list == nullptr ? std::string() : changes.notes->arrival_order(deadline, rows.list[i]);
     if (!order.empty()) opened_by_.resize(windows_.size());

@@ -271,7 +271,7 @@ void Matcher::take_shared(std::uint32_t event, std::uint32_t partition, Events& 
     held_.hold(2 * shared + 1, events.times[event]);
     for (const std::uint32_t run : enough_) update_waiting(run);
   }
-  join_shared(event, events);
+  if (!joining_.empty()) join_shared(event, events);
 }
 
 void Matcher::join_shared(std::uint32_t event, Events& events) {
@@ -288,7 +288,8 @@ void Matcher::join_shared(std::uint32_t event, Events& events) {
 /// Offers the event to one run.
 Matcher::Outcome Matcher::advance(std::uint32_t run, std::uint32_t event, Events& events, Matches& matches) {
   runs_.refresh(run);
-  const bool had_backlog = catch_up(run, events);
+  const bool had_backlog = runs_.has_backlog(run);
+  if (had_backlog) catch_up(run, events);
   if (sliding_ == Sliding::whole && !leave_out_older(run, events, matches)) return {};
   const bool may_take = !holds_sibling(run, event, events);
   if (is_sequence_) {
@@ -323,7 +324,7 @@ bool Matcher::open(std::uint32_t event, bool completed, Events& events, Matches&
     runs_.close(run, events);
     return false;
   }
-  join_shared(event, events);
+  if (!joining_.empty()) join_shared(event, events);
   enter_expiry(run);
   return after_taking(run, place, events.times[event], events, matches);
 }

@@ -119,7 +119,7 @@ class Matcher final : public Matching, public MatchElements {
     if (!program_.within || runs_.run(run).first == none || !is_longer_than(runs_.run(run).start, time, *program_.within)) return false;
     return sliding_ != Sliding::whole || is_longer_than(start_for(run, time), time, *program_.within);
   }
-  bool catch_up(std::uint32_t run, Events& events);
+  void catch_up(std::uint32_t run, Events& events);
   [[nodiscard]] bool fits(std::uint32_t run, std::uint32_t step, std::uint32_t event, Events& events);
   [[nodiscard]] bool condition_holds(std::uint32_t run, std::uint32_t item, std::uint32_t event, Events& events);
   [[nodiscard]] bool follows_element(std::uint32_t run, std::uint32_t step, std::uint32_t event, Events& events);

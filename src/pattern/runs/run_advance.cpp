@@ -107,9 +107,8 @@ bool Matcher::fits(std::uint32_t run, std::uint32_t step, std::uint32_t event, E
   return !program_.steps[step].refers_to_itself || program_.emission == Emission::subsets || follows_element(run, step, event, events);
 }
 
-/// The run takes what was noted for it before the event at hand. False: there was no backlog. update_waiting() has to follow.
-bool Matcher::catch_up(std::uint32_t run, Events& events) {
-  if (!runs_.has_backlog(run)) return false;
+/// The run takes what was noted for it before the event at hand. Requires a backlog. update_waiting() has to follow.
+void Matcher::catch_up(std::uint32_t run, Events& events) {
   Progress& at = runs_.progress(run, 0);
   const std::uint32_t step = only_sequence().steps[at.current];
   const Step& own = program_.steps[step];
@@ -130,7 +129,6 @@ bool Matcher::catch_up(std::uint32_t run, Events& events) {
     }
     return at.taken < own.max;
   });
-  return true;
 }
 
 std::uint32_t Matcher::offer(std::uint32_t run, std::uint32_t sequence, std::uint32_t event, Events& events) {
