@@ -1,6 +1,8 @@
 # libFuzzer programs. Their feedback slows every test of the same build, so only the libraries that they explore provide it.
-set(VARPULIS_FUZZ_EDGES -fsanitize-coverage=inline-8bit-counters,pc-table)
-set(VARPULIS_FUZZ_COMPARISONS -fsanitize-coverage=trace-cmp)
+if(VARPULIS_SANITIZE)  # its runtime has the callbacks
+  set(VARPULIS_FUZZ_EDGES -fsanitize-coverage=inline-8bit-counters,pc-table)
+  set(VARPULIS_FUZZ_COMPARISONS -fsanitize-coverage=trace-cmp)
+endif()
 # These have no fuzzer of their own, but do part of the work of those that have.
 set(VARPULIS_FUZZED_INDIRECTLY base data schema pattern)
 

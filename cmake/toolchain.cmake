@@ -11,7 +11,7 @@ set(CMAKE_CXX_COMPILE_OPTIONS_PIE ${CMAKE_CXX_COMPILE_OPTIONS_PIC})
 
 option(VARPULIS_TESTS "Build the tests" OFF)
 option(VARPULIS_BENCHMARKS "Build the benchmarks" OFF)
-option(VARPULIS_FUZZERS "Build the libFuzzer targets (clang only)" OFF)
+option(VARPULIS_FUZZERS "Build the libFuzzer targets (clang only; to run them, also set VARPULIS_SANITIZE)" OFF)
 option(VARPULIS_HEADERS "Compile every header alone: precompiled headers hide a missing include" OFF)
 set(VARPULIS_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=")
 

@@ -55,6 +55,8 @@ LIBRARY = re.compile(r"\bvarpulis_library\s*\(\s*(\w+)([^)]*)\)")
 ROW = re.compile(r"^\| *(\d+) *\| *`(\w+)` *\|", re.MULTILINE)
 KEYWORDS = {"DEPS", "LINKS", "TEST_DEPS", "APART", "WITHOUT"}
 
+Declarations = dict[str, tuple[list[str], list[str], Path]]
+
 
 def words_after(keyword, text):
     """The words between a keyword of varpulis_library and the next one."""
@@ -67,7 +69,7 @@ def words_after(keyword, text):
     return words
 
 
-def read_declarations(root):
+def read_declarations(root: Path) -> Declarations:
     """{folder: (direct DEPS, TEST_DEPS, file)} of every CMakeLists.txt under src/."""
     declared = {}
     for file in sorted((root / "src").glob("*/CMakeLists.txt")):
@@ -76,7 +78,7 @@ def read_declarations(root):
     return declared
 
 
-def reach(folder, declared, seen=None):
+def reach(folder: str, declared: Declarations, seen: set[str] | None = None) -> set[str]:
     """All folders that the DEPS of a folder reach, itself included."""
     seen = set() if seen is None else seen
     if folder not in seen:
