@@ -172,7 +172,7 @@ class KafkaBacklog(KafkaTest, SourceBacklog):
         self.assertEqual(answer.status, 201, answer)
         self.assertTrue(reader.wait_for(1))
         cluster.owner().kill()
-        assert_results(self, lambda: rows_of(reader.read()), expected)
+        assert_results(self, lambda: rows_of(reader.read()), expected, cluster.logs)
 
     def check_windows_after_backfill(self, has_trial_run: bool) -> None:
         """One event per second: ten minutes of history, and an hour in the topic."""

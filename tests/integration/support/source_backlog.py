@@ -1,4 +1,6 @@
 """Checks that a backlog in the splits of a connector gives the results of a sorted file."""
+import contextlib
+
 import backlog
 from connectors import Conformance, wait_until
 
@@ -7,10 +9,12 @@ def of_type(events, kind):
     return [event for event in events if event["event_type"] == kind]
 
 
-def assert_results(test, rows, expected):
-    wait_until(lambda: len(backlog.results(rows())) >= len(expected), "all results")
+def assert_results(test, rows, expected, logs):
+    with contextlib.suppress(TimeoutError):  # the assertion shows what is missing
+        wait_until(lambda: len(backlog.results(rows())) >= len(expected), "all results")
     found = backlog.results(rows())
-    test.assertEqual((len(found), sorted(set(found) - set(expected))[:5]), (len(expected), []))
+    missing, wrong = sorted(set(expected) - set(found)), sorted(set(found) - set(expected))
+    test.assertEqual((len(found), missing[:5], wrong[:5]), (len(expected), [], []), logs())
     test.assertTrue(found == expected, "duplicate results")
 
 
@@ -25,7 +29,7 @@ class SourceBacklog(Conformance):
             self.assertIsNone(run.process.poll(), run.said())
             return self.rows()
 
-        assert_results(self, rows, expected)
+        assert_results(self, rows, expected, run.said)
         self.assertEqual(run.stop(), 0, run.said())
 
     def check_backlog(self, publish, orders, payments, more=""):
