@@ -9,6 +9,8 @@
 namespace varpulis::net {
 namespace {
 
+using NatsKind = NatsFrame::Kind;
+
 constexpr std::string_view nats_line_end = "\r\n";
 
 /// Removes the leading digits and the separator after them. Returns 0 if there are none.
@@ -41,17 +43,17 @@ int nats_status(std::string_view headers) {
 
 /// `line` is `MSG subject sid [reply] size` or `HMSG subject sid [reply] header-size size`, and `rest` follows it.
 NatsFrame parse_nats_message(std::string_view line, std::string_view rest) {
-  using Kind = NatsFrame::Kind;
   std::string_view arguments = line.substr(line.find(' ') + 1);
   const std::optional<std::size_t> size = take_nats_size(arguments);
   const std::optional<std::size_t> header_size = line.starts_with('H') ? take_nats_size(arguments) : std::size_t{0};
   const std::size_t blank = arguments.find(' ');
-  if (!size || !header_size || *header_size > *size || blank == std::string_view::npos) return {.kind = Kind::invalid};
-  if (rest.size() < *size + nats_line_end.size()) return {.kind = Kind::partial_message};
-  if (!rest.substr(*size).starts_with(nats_line_end)) return {.kind = Kind::invalid};
+  if (!size || !header_size || *header_size > *size || blank == std::string_view::npos)
+    return {.kind = NatsKind::invalid};
+  if (rest.size() < *size + nats_line_end.size()) return {.kind = NatsKind::partial_message};
+  if (!rest.substr(*size).starts_with(nats_line_end)) return {.kind = NatsKind::invalid};
   const std::string_view headers = rest.substr(0, *header_size), body = rest.substr(*header_size, *size - *header_size);
   std::string_view subscription = arguments.substr(blank + 1);
-  return {.kind = Kind::message,
+  return {.kind = NatsKind::message,
           .size = line.size() + *size + 2 * nats_line_end.size(),
           .text = arguments.substr(0, blank),
           .subscription = take_nats_number<std::uint64_t>(subscription),
@@ -68,17 +70,17 @@ std::string_view NatsMessage::header(std::string_view name) const {
 }
 
 NatsFrame parse_nats_frame(std::string_view bytes) {
-  using Kind = NatsFrame::Kind;
   constexpr std::size_t window = nats_line_bytes_max + nats_line_end.size();
   const std::size_t end = bytes.substr(0, window).find(nats_line_end);
-  if (end == std::string_view::npos) return {.kind = bytes.size() < window ? Kind::partial_line : Kind::invalid};
+  if (end == std::string_view::npos)
+    return {.kind = bytes.size() < window ? NatsKind::partial_line : NatsKind::invalid};
   const std::string_view line = bytes.substr(0, end);
   const std::size_t size = end + nats_line_end.size();
   if (line.starts_with("MSG ") || line.starts_with("HMSG ")) return parse_nats_message(line, bytes.substr(size));
-  if (line.starts_with("INFO ")) return {.kind = Kind::info, .size = size, .text = line.substr(5)};
-  if (line.starts_with("-ERR")) return {.kind = Kind::error, .size = size, .text = line.substr(4)};
-  if (line == "PING") return {.kind = Kind::ping, .size = size};
-  return {.kind = line == "PONG" ? Kind::pong : Kind::other, .size = size};
+  if (line.starts_with("INFO ")) return {.kind = NatsKind::info, .size = size, .text = line.substr(5)};
+  if (line.starts_with("-ERR")) return {.kind = NatsKind::error, .size = size, .text = line.substr(4)};
+  if (line == "PING") return {.kind = NatsKind::ping, .size = size};
+  return {.kind = line == "PONG" ? NatsKind::pong : NatsKind::other, .size = size};
 }
 
 NatsInfo parse_nats_info(std::string_view json) {
