@@ -174,7 +174,8 @@ void Matcher::take(std::uint32_t event, std::int64_t now, Events& events, Matche
     }
     if (outcome.matched && skips_to_step()) drop_begun_before(partition, goes_on ? run : none, events);
   }
-  take_shared(event, partition, events);
+  if ((items & runs_.shared_steps()) != 0) take_shared(event, partition, events);
+  if (!joining_.empty()) join_shared(event, events);
   if ((items & openers_) != 0) open(event, completed, events, matches);
   for (std::uint64_t bits = ends_runs_ ? runs_.shared_steps() : 0; bits != 0; bits &= bits - 1) {
     const auto step = static_cast<std::uint32_t>(std::countr_zero(bits));
@@ -232,6 +233,7 @@ void Matcher::begin_shared(std::uint32_t event, std::uint32_t partition, Events&
     runs_.add_to_backlog(static_cast<std::uint32_t>(std::countr_zero(bits)), event, partition, events);
   }
   joining_.clear();
+  if ((events.items[event] & runs_.shared_steps()) == 0) return;
   // Some run whose time is over at this event is still open.
   const bool outlives_bound = program_.within && earliest_expiry() < events.times[event];
   if (!program_.in_order && !outlives_bound && program_.siblings == Siblings::absent) return;
@@ -271,7 +273,6 @@ void Matcher::take_shared(std::uint32_t event, std::uint32_t partition, Events& 
     held_.hold(2 * shared + 1, events.times[event]);
     for (const std::uint32_t run : enough_) update_waiting(run);
   }
-  if (!joining_.empty()) join_shared(event, events);
 }
 
 void Matcher::join_shared(std::uint32_t event, Events& events) {

@@ -103,7 +103,10 @@ bool Matcher::is_in_time(std::uint32_t run, std::uint32_t step, std::int64_t tim
 bool Matcher::fits(std::uint32_t run, std::uint32_t step, std::uint32_t event, Events& events) {
   if ((events.items[event] >> step & 1U) == 0) return false;
   if (!is_in_time(run, step, events.times[event])) return false;
-  if (!condition_holds(run, step, event, events)) return false;
+  const Condition& condition = program_.steps[step].condition;
+  const bool has_condition =
+      condition.residual || !condition.keys.empty() || !condition.equalities.empty() || !condition.values.empty();
+  if (has_condition && !condition_holds(run, step, event, events)) return false;
   return !program_.steps[step].refers_to_itself || program_.emission == Emission::subsets || follows_element(run, step, event, events);
 }
 

@@ -71,12 +71,12 @@ void Runs::close(std::uint32_t id, Events& events) {
   for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) progress(id, s) = {};
   std::fill_n(last_of_step_.begin() + static_cast<std::ptrdiff_t>(id * program_.steps.size()), program_.steps.size(), none);
   for (std::size_t v = 0; v < program_.values.size(); ++v) value(id, v).reset();
-  emptied_.push_back(run.partition);
+  emptied_.emplace_back(run.partition);
   run.live = false;
   (run.older != none ? runs_[run.older].newer : oldest_) = run.newer;
   (run.newer != none ? runs_[run.newer].older : newest_) = run.older;
   --live_;
-  free_.push_back(id);
+  free_.emplace_back(id);
 }
 
 std::vector<std::uint32_t> Runs::in_order() const {
