@@ -189,8 +189,8 @@ Result<int> run_alerts(const Invocation& invocation, Session& session) {
       return usage_error(session, fmt::format("--{} is empty. Hint: pass a value, or omit the option", name));
   }
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
-  AlertRequests requests(invocation, session, *remote.server);
-  VARPULIS_TRY(const std::string text, std::invoke(form->run, requests));
+  AlertRequests alert_requests(invocation, session, *remote.server);
+  VARPULIS_TRY(const std::string text, std::invoke(form->run, alert_requests));
   return print_result(session, text);
 }
 
