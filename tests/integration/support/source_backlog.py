@@ -1,6 +1,4 @@
 """Checks that a backlog in the splits of a connector gives the results of a sorted file."""
-import contextlib
-
 import backlog
 from connectors import Conformance, wait_until
 
@@ -10,8 +8,11 @@ def of_type(events, kind):
 
 
 def assert_results(test, rows, expected, logs):
-    with contextlib.suppress(TimeoutError):  # the assertion shows what is missing
+    try:
         wait_until(lambda: len(backlog.results(rows())) >= len(expected), "all results")
+    except TimeoutError:
+        absent = sorted(set(expected) - set(backlog.results(rows())))
+        test.fail(f"timed out with {len(absent)} results missing, first {absent[:5]}\n{logs()}")
     found = backlog.results(rows())
     missing, wrong = sorted(set(expected) - set(found)), sorted(set(found) - set(expected))
     test.assertEqual((len(found), missing[:5], wrong[:5]), (len(expected), [], []), logs())
