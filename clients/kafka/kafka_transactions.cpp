@@ -145,12 +145,8 @@ Outcome TransactionalSink::send(std::span<const varpulis_record> records, std::u
     const std::size_t count = std::min(count_max, records.size() - taken);
     Outcome outcome;
     const Verdict verdict = commit(records.subspan(taken, count), first + taken + count - 1, outcome);
-    if (verdict == Verdict::failed) return outcome;
-    if (verdict == Verdict::refused && count == 1) {
-      // The number goes on without it.
-      Outcome noted;
-      return commit({}, first + taken, noted) == Verdict::committed ? outcome : noted;
-    }
+    // The number of a rejected record is not committed: recovery would skip it before its dead letter is stored.
+    if (verdict == Verdict::failed || (verdict == Verdict::refused && count == 1)) return outcome;
     if (verdict == Verdict::committed) taken += count;
     count_max = verdict == Verdict::committed ? records.size() : count / 2;
   }

@@ -71,6 +71,8 @@ class Sink {
   [[nodiscard]] virtual std::string state() const { return {}; }
   /// Records that were taken and will never arrive, since the last call. They count as durable.
   [[nodiscard]] virtual std::vector<Refusal> take_refusals() { return {}; }
+  /// The refusals taken so far survive a crash. See SinkHost::confirms_refusals.
+  virtual void confirm_refusals() {}
   [[nodiscard]] virtual SinkHealth health() const { return {}; }
   /// The caller waits: what it holds back, to send it with what may follow, goes now.
   virtual void hurry() {}
@@ -94,6 +96,9 @@ struct SinkHost {
   /// In a cluster, of the program's placement: a sink that keeps numbers stores it, and refuses lower ones. 0: there is none.
   std::uint64_t generation = 0;
   PermissionsPtr permissions = nullptr;
+  /// Recovery skips all rows up to the number that a destination has stored, including rejected ones. If this is set,
+  /// such a sink sends nothing after a rejected row until Sink::confirm_refusals().
+  bool confirms_refusals = false;
 };
 
 /// What can become of rows when the process that writes them ends, or the other side does.

@@ -99,6 +99,7 @@ struct varpulis_sink_client {
   varpulis_result (*last_number)(void* sink, varpulis_text run, std::uint64_t* last, varpulis_take_text take, void* to);
   /// Sends records, in their order, and waits until the other side has stored them. They have the numbers from `first` on, without gaps. `taken` becomes how
   /// many it has. With fewer than `count`, `varpulis_fine` says that it never takes the next one, and the text why: that one is passed over.
+  /// Its number must not be stored, because its dead letter is not durable yet.
   /// varpulis_never: another process writes under the same `run`, or has taken it over.
   varpulis_result (*send)(void* sink, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken, varpulis_take_text take, void* to);
   void (*close)(void* sink);

@@ -69,6 +69,8 @@ class DeadLetterFile final : public DeadLetters {
   /// Writes out what is buffered, with `to_disk` beyond the system's own buffers. An error of opening or writing is given once here, and again
   /// by close(); that the file is full is given here, once each time.
   [[nodiscard]] Result<void> flush(bool to_disk) override;
+  /// The first error of opening or writing. Recovery adds the missing records, unless a checkpoint covers them.
+  [[nodiscard]] Result<void> check() const override { return error_ ? *error_ : Result<void>(); }
   /// Writes out what is buffered. The first error of opening or writing, if there was one; records after it are only counted.
   [[nodiscard]] Result<void> close() override;
   [[nodiscard]] std::uint64_t written() const override { return written_; }

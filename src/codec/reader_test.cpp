@@ -243,6 +243,8 @@ TEST(DeadLetterFile, reports_that_it_cannot_be_written) {
   dead_letters.add({.source = "x", .line = 1, .offset = 0, .cause = "c", .raw = "r"});
   dead_letters.add({.source = "x", .line = 2, .offset = 0, .cause = "c", .raw = "r"});
   EXPECT_EQ(dead_letters.written(), 0U);
+  EXPECT_FALSE(dead_letters.flush(true).ok());
+  EXPECT_FALSE(dead_letters.check().ok());
   EXPECT_FALSE(dead_letters.close().ok());
 }
 

@@ -171,8 +171,9 @@ const varpulis_sink_client elasticsearch_client = {
     },
     // The ids keep rows from coming twice: the server need not be asked.
     .last_number =
-        [](void* sink, varpulis_text run, std::uint64_t* /*last*/, varpulis_take_text /*take*/, void* /*to*/) {
+        [](void* sink, varpulis_text run, std::uint64_t* last, varpulis_take_text /*take*/, void* /*to*/) {
           static_cast<Documents*>(sink)->set_run(text_of(run));
+          *last = varpulis_unknown_number;
           return varpulis_fine;
         },
     .send =

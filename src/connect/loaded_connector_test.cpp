@@ -127,6 +127,34 @@ TEST(LoadedSink, goes_on_after_failures_and_passes_over_what_is_refused) {
   EXPECT_EQ(refusals[0].cause, "no number");
 }
 
+TEST(LoadedSink, commits_no_row_after_a_rejected_one_until_the_refusal_is_confirmed) {
+  Table rows;
+  table = &rows;
+  std::string warnings;
+  const catalog::SinkHost host{.tell = [&warnings](std::string_view text) { warnings += text; },
+                               .confirms_refusals = true};
+  std::unique_ptr<catalog::Sink> sink = make_loaded_sink(numbered, settings(), host).value();
+  const std::string bad = "a\x1f\x1f{\"bad\": 1}\n";
+  ASSERT_EQ(sink->write({.lines = lines_of(0, 1) + bad + bad + lines_of(1, 2), .count = 4})->taken, 4U);
+  wait_until_done(*sink, 2);
+  sink->confirm_refusals();  // has no effect on a refusal that was not taken
+  EXPECT_EQ(sink->take_refusals().size(), 1U);
+  EXPECT_EQ(sink->make_durable().value(), 2U);
+  sink->confirm_refusals();
+  wait_until_done(*sink, 3);
+  const std::string place = sink->place().value();
+  sink.reset();
+  EXPECT_EQ(rows.last, 1U);
+
+  // The destination's number lacks the two rejected rows, which is no sign of a restore.
+  sink = make_loaded_sink(numbered, settings(), host).value();
+  ASSERT_TRUE(sink->go_back(place).ok());
+  ASSERT_EQ(sink->write({.lines = lines_of(1, 2), .count = 1})->taken, 1U);
+  wait_until_done(*sink, 1);
+  EXPECT_EQ(rows.last, 4U);
+  EXPECT_EQ(warnings, "");
+}
+
 /// Gives the numbers behind the place, three at a time, until ten.
 struct Counter {
   std::uint64_t next = 0, confirmed = 0;

@@ -43,6 +43,7 @@ class LoadedSink final : public catalog::Sink {
         settings_({settings}, host.identity, host.permissions, host.generation),
         tell_(host.tell),
         connector_(settings.connector),
+        host_confirms_(host.confirms_refusals),
         rows_(settings, std::move(writer)) {}
   ~LoadedSink() override {
     {
@@ -93,6 +94,12 @@ class LoadedSink final : public catalog::Sink {
     const MutexLock lock(mutex_);
     return std::exchange(refusals_, {});
   }
+  void confirm_refusals() override {
+    const MutexLock lock(mutex_);
+    if (!refusals_.empty()) return;
+    awaits_confirmation_ = false;
+    changed_.notify_all();
+  }
   [[nodiscard]] catalog::SinkHealth health() const override {
     const MutexLock lock(mutex_);
     return {.failures = failures_, .is_cut_off = failures_in_a_row_ >= failures_until_cut_off, .is_trying = is_trying_};
@@ -100,22 +107,27 @@ class LoadedSink final : public catalog::Sink {
 
   [[nodiscard]] Result<std::string> place() override {
     const MutexLock lock(mutex_);
-    return fmt::format("{} {}", run_, before_ + done_);
+    if (rejected_tail_ == 0) return fmt::format("{} {}", run_, before_ + done_);
+    return fmt::format("{} {} {}", run_, before_ + done_, rejected_tail_);
   }
   [[nodiscard]] Result<void> go_back(std::string_view place) override {
     const std::size_t end = std::min(place.find(' '), place.size());
     const std::string_view digits = place.substr(std::min(end + 1, place.size()));
-    std::uint64_t number = 0;
-    if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc()) {
+    const char* const digits_end = digits.data() + digits.size();
+    std::uint64_t number = 0, tail = 0;
+    const std::from_chars_result parsed = std::from_chars(digits.data(), digits.data() + digits.size(), number);
+    if (parsed.ec != std::errc()) {
       return Error(
           ErrorCode::invalid_data,
           fmt::format("the checkpoint contains the invalid position `{}` for connector {}. Hint: restore the previous "
                       "connector type if you changed it, or start with empty state in another `--state-dir`",
                       place, connector_));
     }
+    if (parsed.ptr != digits_end) std::from_chars(parsed.ptr + 1, digits_end, tail);
     const MutexLock lock(mutex_);
     run_ = place.substr(0, end);
     before_ = number;
+    rejected_tail_ = tail;
     return {};
   }
   /// The other side has stored all of it.
@@ -154,6 +166,7 @@ class LoadedSink final : public catalog::Sink {
         return is_stopped_ || done_ < hurried_ || waiting_bytes_ >= waiting_bytes_max / 2;
       });
     }
+    changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !awaits_confirmation_ || is_stopped_; });
     return !is_stopped_;
   }
 
@@ -164,23 +177,25 @@ class LoadedSink final : public catalog::Sink {
       return varpulis_fine;
     }
     std::string run;
-    std::uint64_t next = 0, last = 0;
+    std::uint64_t next = 0, last = 0, stored = 0;
     {
       const MutexLock lock(mutex_);
       run = run_;
       last = next = before_ + done_;
+      stored = next - std::min(next, rejected_tail_);
     }
     const varpulis_result result = client_.last_number(sink_, part_text(run), &last, &take_into, &cause);
     if (result != varpulis_fine) return result;
     is_numbered_ = true;
-    if (last == varpulis_unknown_number) return varpulis_fine;
+    stores_numbers_ = last != varpulis_unknown_number;
+    if (!stores_numbers_) return varpulis_fine;
     if (last > next) known_to_it_ = last;
-    if (last < next && tell_)
+    if (last < stored && tell_)
       tell_(
           fmt::format("{}: the destination has {} rows from this pipeline but previously had {}. The destination was "
                       "restored to an older state, and the later rows are missing from it. Hint: they are not resent; "
                       "recover them from a newer backup of the destination, if there is one",
-                      connector_, last, next));
+                      connector_, last, stored));
     return varpulis_fine;
   }
 
@@ -234,6 +249,9 @@ class LoadedSink final : public catalog::Sink {
   void settle(std::size_t count, std::vector<catalog::Refusal> refused) {
     const MutexLock lock(mutex_);
     done_ += count;
+    if (count > refused.size()) rejected_tail_ = 0;
+    rejected_tail_ += refused.size();
+    awaits_confirmation_ = !refused.empty() && host_confirms_ && stores_numbers_;
     while (count > 0) {
       Block& block = waiting_.front();
       const std::size_t here = std::min(count, block.count);
@@ -265,6 +283,7 @@ class LoadedSink final : public catalog::Sink {
   const PartSettings settings_;
   const std::function<void(std::string_view)> tell_;
   const std::string connector_;
+  const bool host_confirms_;
   AddressedRows rows_;
   void* sink_ = nullptr;
 
@@ -276,6 +295,9 @@ class LoadedSink final : public catalog::Sink {
   std::string run_ VARPULIS_GUARDED_BY(mutex_) = random_run();
   std::uint64_t before_ VARPULIS_GUARDED_BY(mutex_) = 0;  // records of earlier processes of that run
   std::vector<catalog::Refusal> refusals_ VARPULIS_GUARDED_BY(mutex_);
+  /// The consecutive rejected records at the end of those that are done. The destination's number excludes them.
+  std::uint64_t rejected_tail_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  bool awaits_confirmation_ VARPULIS_GUARDED_BY(mutex_) = false;  // of the last refusal
   std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
   std::string state_ VARPULIS_GUARDED_BY(mutex_);
   std::uint64_t failures_ VARPULIS_GUARDED_BY(mutex_) = 0;
@@ -289,6 +311,7 @@ class LoadedSink final : public catalog::Sink {
   std::vector<varpulis_record> records_;
   std::deque<std::string> unescaped_;
   bool is_numbered_ = false;         // it is known what the other side has
+  bool stores_numbers_ = false;      // the destination reports its last number
   std::uint64_t known_to_it_ = 0;    // up to this number it has them
   net::Backoff backoff_{retry_first, longest_pause};
   std::thread thread_;

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstring>
 #include <deque>
+#include <functional>
 
 #include "base/time.h"
 #include "data/xxh3.h"
@@ -58,12 +59,40 @@ std::uint64_t take_hash(std::string_view& lines) {
 
 }  // namespace
 
-class Receipts::Sink final : public catalog::Sink {
+/// The position of an exactly-once sink, in checkpoints and receipts. Older releases read only the sink's own part.
+struct NumberedPlace {
+  static constexpr std::string_view separator = "\nrejections ";
+
+  std::string own;
+  std::uint64_t entry = 0;    // where later receipts begin in the journal; 0: unknown
+  std::uint64_t series = 0;   // tells this numbering from others of the same sink
+  std::uint64_t rows = 0;     // of the series, up to `own`
+  std::uint64_t to_skip = 0;  // the last of those rows, which recovery has yet to produce again
+
+  [[nodiscard]] std::string text() const {
+    return fmt::format("{}{}{} {} {} {}", own, separator, entry, series, rows, to_skip);
+  }
+  /// A sink's own place begins a series.
+  [[nodiscard]] static NumberedPlace of(std::string_view text) {
+    const std::size_t at = std::min(text.rfind(separator), text.size());
+    NumberedPlace place{.own = std::string(text.substr(0, at)), .series = XXH3_64bits(text.data(), at)};
+    text.remove_prefix(std::min(text.size(), at + separator.size()));
+    for (std::uint64_t* const number : {&place.entry, &place.series, &place.rows, &place.to_skip}) {
+      const std::string_view digits = text.substr(0, text.find(' '));
+      std::from_chars(digits.data(), digits.data() + digits.size(), *number);
+      text.remove_prefix(std::min(text.size(), digits.size() + 1));
+    }
+    return place;
+  }
+};
+
+/// Passes a refusal to the port only once a receipt contains it.
+class Receipts::Sink : public catalog::Sink {
  public:
   Sink(Receipts& receipts, std::unique_ptr<catalog::Sink> sink, std::string mark)
       : receipts_(receipts), sink_(std::move(sink)), mark_(std::move(mark)) {}
   ~Sink() override {
-    receipts_.on_the_way_ -= on_the_way_.size();
+    receipts_.on_the_way_ -= in_flight_;
     receipts_.untaken_ -= refusals_.size();
   }
 
@@ -82,7 +111,8 @@ class Receipts::Sink final : public catalog::Sink {
     if (answer.outcome == catalog::SinkAnswer::Outcome::done) answer.taken = records.count - passed;
     if (receipts_.on_the_way_ == 0) receipts_.moved_at_ = receipts_.clock_.now();
     receipts_.on_the_way_ += answer.taken;
-    for (std::size_t i = 0; i < answer.taken; ++i) on_the_way_.push_back(take_hash(rest));
+    in_flight_ += answer.taken;
+    note_sent(rest, answer.taken);
     answer.taken += passed;
     return answer;
   }
@@ -97,7 +127,15 @@ class Receipts::Sink final : public catalog::Sink {
       std::ranges::move(sink_->take_refusals(), std::back_inserter(for_receipt_));
       VARPULIS_TRY(durable, sink_->make_durable());
     }
-    keep_receipt(durable - durable_, std::move(reached));
+    const std::uint64_t count = durable - durable_;
+    VARPULIS_TRY(const std::optional<std::uint64_t> entry,
+                 keep_receipt({.mark = mark_, .place = std::move(reached), .refusals = for_receipt_}, count));
+    if (!entry) return passed_ + durable_;
+    durable_ = durable;
+    in_flight_ -= count;
+    receipts_.on_the_way_ -= count;
+    receipts_.moved_at_ = receipts_.clock_.now();
+    release(*entry, std::exchange(for_receipt_, {}));
     return passed_ + durable_;
   }
 
@@ -110,10 +148,73 @@ class Receipts::Sink final : public catalog::Sink {
   [[nodiscard]] catalog::SinkHealth health() const override { return sink_->health(); }
   void hurry() override { sink_->hurry(); }
 
+ protected:
+  [[nodiscard]] Receipts& owner() { return receipts_; }
+  [[nodiscard]] catalog::Sink& inner() { return *sink_; }
+  /// The first entry whose refusals a checkpoint would not cover.
+  [[nodiscard]] std::uint64_t first_open_entry() const {
+    return refusals_.empty() ? receipts_.journal_.next_number() : first_untaken_;
+  }
+
+  /// Visits the receipts of this sink from entry `first` on. Of those that `accept` returns true for, it releases the
+  /// refusals that may lack a dead letter, even if a later entry is unreadable.
+  [[nodiscard]] Result<void> read_receipts(std::uint64_t first,
+                                           const std::function<bool(std::uint64_t, Receipt&)>& accept) {
+    if (first == 0 || first >= receipts_.journal_.next_number()) return {};
+    VARPULIS_TRY(const auto reader, receipts_.journal_.read_from(first));
+    std::vector<std::pair<std::uint64_t, std::vector<catalog::Refusal>>> refusals;  // by entry
+    auto entry = reader->next();
+    for (; entry && *entry; entry = reader->next()) {
+      if ((*entry)->kind != receipt_entry) continue;
+      if ((*entry)->bytes.empty() && receipts_.trusts_letter_file()) refusals.clear();
+      Result<Receipt> receipt = Receipt::of((*entry)->bytes);
+      if (!receipt || receipt->mark != mark_ || !accept((*entry)->number, *receipt)) continue;
+      if (!receipt->refusals.empty()) refusals.emplace_back((*entry)->number, std::move(receipt->refusals));
+    }
+    for (auto& [number, rows] : refusals) release(number, std::move(rows));
+    return entry ? Result<void>() : entry.error();
+  }
+
+ private:
+  /// Called before the sink gets its first row.
+  [[nodiscard]] virtual Result<void> know_place() = 0;
+  /// Takes off the first line if an earlier run has delivered or rejected it.
+  [[nodiscard]] virtual bool pass_over(std::string_view& lines) = 0;
+  virtual void note_sent(std::string_view /*lines*/, std::size_t /*count*/) {}
+  /// Confirms the first `count` rows in flight, and returns the entry of their receipt, or 0 if they have none.
+  /// None: the journal is full, and they stay unconfirmed. After a gap in the receipts, recovery would resend the later
+  /// rows and duplicate their dead letters.
+  [[nodiscard]] virtual Result<std::optional<std::uint64_t>> keep_receipt(Receipt receipt, std::uint64_t count) = 0;
+
+  /// Passes the refusals of the receipt with this entry number to the port.
+  void release(std::uint64_t entry, std::vector<catalog::Refusal> refusals) {
+    for (std::size_t i = 0; i < refusals.size() && receipts_.letters_ != nullptr; ++i) {
+      receipts_.letters_->note_receipt({.connector = {}, .target = mark_, .cause = {}, .record = refusals[i].record},
+                                       {.entry = entry, .index = i});
+    }
+    if (refusals_.empty()) first_untaken_ = entry;
+    receipts_.has_refusals_ = receipts_.has_refusals_ || !refusals.empty();
+    receipts_.untaken_ += refusals.size();
+    std::ranges::move(refusals, std::back_inserter(refusals_));
+  }
+
+  Receipts& receipts_;
+  std::unique_ptr<catalog::Sink> sink_;
+  std::string mark_;
+  std::uint64_t passed_ = 0, durable_ = 0;  // rows that were passed over, and that the sink has delivered after them
+  std::uint64_t in_flight_ = 0;
+  std::vector<catalog::Refusal> refusals_, for_receipt_;  // that the port has not taken yet, and that no receipt has
+  std::uint64_t first_untaken_ = 0;                       // the entry of refusals_.front()
+};
+
+class Receipts::AtLeastOnceSink final : public Receipts::Sink {
+ public:
+  using Sink::Sink;
+
   /// As of the last make_durable().
   [[nodiscard]] Result<std::string> place() override {
     VARPULIS_CHECK(know_place());
-    if (earlier_.empty()) return fmt::format("{}{}{} 0", *place_, place_mark, receipts_.journal_.next_number());
+    if (earlier_.empty()) return fmt::format("{}{}{} 0", *place_, place_mark, owner().journal_.next_number());
     return fmt::format("{}{}{} {}", *place_, place_mark, earlier_.front().entry, earlier_.front().passed);
   }
 
@@ -121,14 +222,14 @@ class Receipts::Sink final : public catalog::Sink {
     const std::size_t mark = std::min(place.rfind(place_mark), place.size());
     place_ = place.substr(0, mark);
     earlier_.clear();
-    if (mark < place.size()) read_receipts(place.substr(mark + place_mark.size()));
-    if (!place_->empty()) return sink_->go_back(*place_);
+    if (mark < place.size()) find_earlier(place.substr(mark + place_mark.size()));
+    if (!place_->empty()) return inner().go_back(*place_);
     place_.reset();
     return {};
   }
 
   [[nodiscard]] bool still_has(std::string_view place) override {
-    return sink_->still_has(place.substr(0, place.rfind(place_mark)));
+    return inner().still_has(place.substr(0, place.rfind(place_mark)));
   }
 
  private:
@@ -139,25 +240,13 @@ class Receipts::Sink final : public catalog::Sink {
     std::size_t passed = 0;  // rows
   };
 
-  /// Passes the refusals of the receipt with this entry number to the port.
-  void release(std::uint64_t entry, std::vector<catalog::Refusal> refusals) {
-    for (std::size_t i = 0; i < refusals.size() && receipts_.letters_ != nullptr; ++i) {
-      receipts_.letters_->note_receipt({.connector = {}, .target = mark_, .cause = {}, .record = refusals[i].record},
-                                       {.entry = entry, .index = i});
-    }
-    receipts_.has_refusals_ = receipts_.has_refusals_ || !refusals.empty();
-    receipts_.untaken_ += refusals.size();
-    std::ranges::move(refusals, std::back_inserter(refusals_));
-  }
-
-  /// Before the sink gets its first row.
-  [[nodiscard]] Result<void> know_place() {
-    if (!place_) { VARPULIS_TRY(place_, sink_->place()); }
+  Result<void> know_place() override {
+    if (!place_) { VARPULIS_TRY(place_, inner().place()); }
     return {};
   }
 
-  /// Takes off the first line if it is the next one of those that were delivered. If it is another, all rows are sent from here on.
-  [[nodiscard]] bool pass_over(std::string_view& lines) {
+  /// From the first row that differs, all rows are sent.
+  bool pass_over(std::string_view& lines) override {
     if (earlier_.empty()) return false;
     Earlier& next = earlier_.front();
     std::uint64_t hash = 0;
@@ -172,58 +261,114 @@ class Receipts::Sink final : public catalog::Sink {
     return true;
   }
 
-  /// Confirms the first `count` rows in flight, unless the journal is full: after a gap in the receipts, recovery would
-  /// resend all later rows and duplicate their dead letters.
-  void keep_receipt(std::uint64_t count, std::string reached) {
-    Receipt receipt{.mark = mark_, .place = std::move(reached), .hashes = {}, .refusals = for_receipt_};
-    for (std::size_t i = 0; i < count; ++i)
-      receipt.hashes.append(reinterpret_cast<const char*>(&on_the_way_[i]), sizeof(std::uint64_t));
-    const std::optional<std::uint64_t> entry = receipts_.append(receipt.bytes());
-    if (!entry) return;
-    place_ = std::move(receipt.place);
-    durable_ += count;
-    on_the_way_.erase(on_the_way_.begin(), on_the_way_.begin() + static_cast<std::ptrdiff_t>(count));
-    receipts_.on_the_way_ -= count;
-    receipts_.moved_at_ = receipts_.clock_.now();
-    release(*entry, std::exchange(for_receipt_, {}));
+  void note_sent(std::string_view lines, std::size_t count) override {
+    for (std::size_t i = 0; i < count; ++i) hashes_.push_back(take_hash(lines));
   }
 
-  /// As far as they can be read. The sink then goes on behind the last one, so that the rows after these keep their numbers.
-  void read_receipts(std::string_view from) {
+  Result<std::optional<std::uint64_t>> keep_receipt(Receipt receipt, std::uint64_t count) override {
+    for (std::size_t i = 0; i < count; ++i)
+      receipt.hashes.append(reinterpret_cast<const char*>(&hashes_[i]), sizeof(std::uint64_t));
+    const std::optional<std::uint64_t> entry = owner().append(receipt.bytes());
+    if (!entry) return entry;
+    place_ = std::move(receipt.place);
+    hashes_.erase(hashes_.begin(), hashes_.begin() + static_cast<std::ptrdiff_t>(count));
+    return entry;
+  }
+
+  /// The sink then continues after the last receipt, so that the later rows keep their numbers.
+  void find_earlier(std::string_view from) {
     std::uint64_t first = 0, passed = 0;
     const char* const end = from.data() + from.size();
     if (const char* const blank = std::from_chars(from.data(), from.data() + from.size(), first).ptr; blank != end)
       std::from_chars(blank + 1, end, passed);
-    if (first == 0 || first >= receipts_.journal_.next_number()) return;
-    const auto reader = receipts_.journal_.read_from(first);
-    if (!reader) return;
-    std::vector<std::pair<std::uint64_t, std::vector<catalog::Refusal>>> refusals;  // by entry
-    for (auto entry = (*reader)->next(); entry && *entry; entry = (*reader)->next()) {
-      if ((*entry)->kind != receipt_entry) continue;
-      if ((*entry)->bytes.empty() && receipts_.trusts_letter_file()) refusals.clear();
-      Result<Receipt> receipt = Receipt::of((*entry)->bytes);
-      if (!receipt || receipt->mark != mark_) continue;
-      place_ = std::move(receipt->place);
-      if (!receipt->refusals.empty()) refusals.emplace_back((*entry)->number, std::move(receipt->refusals));
-      const std::size_t skipped = (*entry)->number == first ? passed : 0;
-      if (skipped < receipt->hashes.size() / sizeof(std::uint64_t))
-        earlier_.push_back({.entry = (*entry)->number, .hashes = std::move(receipt->hashes), .passed = skipped});
-    }
-    for (auto& [number, rows] : refusals) release(number, std::move(rows));
+    // The rows of an unreadable receipt are sent again.
+    static_cast<void>(read_receipts(first, [&](std::uint64_t entry, Receipt& receipt) {
+      place_ = std::move(receipt.place);
+      const std::size_t skipped = entry == first ? passed : 0;
+      if (skipped < receipt.hashes.size() / sizeof(std::uint64_t))
+        earlier_.push_back({.entry = entry, .hashes = std::move(receipt.hashes), .passed = skipped});
+      return true;
+    }));
   }
 
-  Receipts& receipts_;
-  std::unique_ptr<catalog::Sink> sink_;
-  std::string mark_;
-  std::optional<std::string> place_;        // the sink's own, behind the first durable_ rows
-  std::deque<Earlier> earlier_;             // that have not come again yet
-  std::deque<std::uint64_t> on_the_way_;    // hashes
-  std::uint64_t passed_ = 0, durable_ = 0;  // rows that were passed over, and that the sink has delivered after them
-  std::vector<catalog::Refusal> refusals_, for_receipt_;  // that the port has not taken yet, and that no receipt has
+  std::optional<std::string> place_;  // the sink's own, after the confirmed rows
+  std::deque<Earlier> earlier_;       // that have not come again yet
+  std::deque<std::uint64_t> hashes_;  // of the rows in flight
+};
+
+/// Recovery continues after the last rejected row, so no row with a dead letter is sent again. Like the sink itself,
+/// it identifies rows by their number.
+class Receipts::ExactlyOnceSink final : public Receipts::Sink {
+ public:
+  using Sink::Sink;
+
+  /// As of the last make_durable().
+  [[nodiscard]] Result<std::string> place() override {
+    VARPULIS_CHECK(know_place());
+    place_->entry = first_open_entry();
+    return place_->text();
+  }
+
+  [[nodiscard]] Result<void> go_back(std::string_view place) override {
+    NumberedPlace reached = NumberedPlace::of(place);
+    const Result<void> read = read_receipts(reached.entry, [&reached](std::uint64_t /*entry*/, Receipt& receipt) {
+      NumberedPlace later = NumberedPlace::of(receipt.place);
+      if (later.series != reached.series) return false;
+      later.to_skip = reached.to_skip + (later.rows - std::min(later.rows, reached.rows));
+      if (later.rows > reached.rows) reached = std::move(later);
+      return true;
+    });
+    if (!read && read.error().code() != ErrorCode::not_found) return read.error();
+    VARPULIS_CHECK(inner().go_back(reached.own));
+    place_ = std::move(reached);
+    return {};
+  }
+
+  [[nodiscard]] bool still_has(std::string_view place) override {
+    return inner().still_has(NumberedPlace::of(place).own);
+  }
+  [[nodiscard]] Result<void> commit(std::string_view place) override {
+    return inner().commit(place.substr(0, place.rfind(NumberedPlace::separator)));
+  }
+
+ private:
+  Result<void> know_place() override {
+    if (place_) return {};
+    VARPULIS_TRY(const std::string own, inner().place());
+    place_ = NumberedPlace::of(own);
+    return {};
+  }
+
+  bool pass_over(std::string_view& lines) override {
+    if (place_->to_skip == 0) return false;
+    --place_->to_skip;
+    lines.remove_prefix(lines.find('\n') + 1);
+    return true;
+  }
+
+  Result<std::optional<std::uint64_t>> keep_receipt(Receipt receipt, std::uint64_t count) override {
+    NumberedPlace reached{.own = std::move(receipt.place), .series = place_->series, .rows = place_->rows + count};
+    std::optional<std::uint64_t> entry = 0;
+    if (!receipt.refusals.empty()) {
+      receipt.place = reached.text();
+      VARPULIS_TRY(entry, owner().journal_.append(receipt_entry, receipt.bytes()));
+      if (!entry) return entry;
+      VARPULIS_CHECK(owner().journal_.sync());
+      inner().confirm_refusals();
+    }
+    place_ = std::move(reached);
+    return entry;
+  }
+
+  std::optional<NumberedPlace> place_;  // after the confirmed rows
 };
 
 std::unique_ptr<catalog::Sink> Receipts::kept_for(std::unique_ptr<catalog::Sink> sink, std::string mark) {
-  return std::make_unique<Sink>(*this, std::move(sink), std::move(mark));
+  return std::make_unique<AtLeastOnceSink>(*this, std::move(sink), std::move(mark));
+}
+
+std::unique_ptr<catalog::Sink> Receipts::rejections_for(std::unique_ptr<catalog::Sink> sink, std::string mark) {
+  return std::make_unique<ExactlyOnceSink>(*this, std::move(sink), std::move(mark));
 }
 
 /// A journal that fails says so when the next event is put into it.

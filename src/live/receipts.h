@@ -4,6 +4,9 @@
 // A receipt has the hashes of the rows, in their order. Rows are passed over only as long as they are the same ones, so a recovery that gives others
 // (the program was changed, the journal was repaired) sends them. Receipts are handed to the operating system at once and reach the disk with
 // the next sync of the journal: one that is missing costs repetitions, never a row.
+//
+// An exactly-once sink knows which rows it has delivered, but not which it has rejected. It gets a receipt only for a
+// rejection, and that receipt is durable before the sink commits a later row.
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -28,6 +31,9 @@ class Receipts {
   /// The same sink, with a receipt whenever make_durable() finds that more has arrived. Its place() also says where later receipts begin, and
   /// go_back() reads them. `mark` tells it from the other sinks of the program.
   [[nodiscard]] std::unique_ptr<catalog::Sink> kept_for(std::unique_ptr<catalog::Sink> sink, std::string mark);
+  /// Like kept_for(), for an exactly-once sink that was opened with SinkHost::confirms_refusals. After a rejection,
+  /// make_durable() waits for a sync of the journal, and fails if the journal has failed.
+  [[nodiscard]] std::unique_ptr<catalog::Sink> rejections_for(std::unique_ptr<catalog::Sink> sink, std::string mark);
   /// When the sinks are to be asked again, as Clock::now(): soon while rows arrive, less often while none does. None: no row is on its way.
   [[nodiscard]] std::optional<std::int64_t> looks_at() const;
   /// Receipts have refused rows, too, and give them again after a crash. True: the ports have taken all of them, and note_letters_kept() is due once
@@ -37,6 +43,8 @@ class Receipts {
 
  private:
   class Sink;
+  class AtLeastOnceSink;
+  class ExactlyOnceSink;
   /// The entry number. 0: the journal has failed. None: it is full.
   std::optional<std::uint64_t> append(std::string_view bytes);
   /// A failover loses the file, so the refusals in a replicated journal stay valid until the next checkpoint.

@@ -14,6 +14,7 @@ struct Other {
   std::string got;
   std::uint64_t before = 0, delivered = 0;
   std::vector<catalog::Refusal> refusals = {};
+  int confirmations = 0;
 };
 
 class Numbering final : public catalog::Sink {
@@ -26,6 +27,7 @@ class Numbering final : public catalog::Sink {
   }
   Result<std::uint64_t> make_durable() override { return other_.delivered; }
   std::vector<catalog::Refusal> take_refusals() override { return std::exchange(other_.refusals, {}); }
+  void confirm_refusals() override { ++other_.confirmations; }
   Result<std::string> place() override { return std::to_string(other_.before + other_.delivered); }
   Result<void> go_back(std::string_view place) override {
     other_.before = std::stoull(std::string(place));
@@ -42,7 +44,8 @@ class KeptReceipts : public ::testing::Test {
   void open(std::string_view place, std::string mark = "hook") {
     sink.reset();
     other = {};
-    sink = receipts.kept_for(std::make_unique<Numbering>(other), std::move(mark));
+    sink = is_exactly_once ? receipts.rejections_for(std::make_unique<Numbering>(other), std::move(mark))
+                           : receipts.kept_for(std::make_unique<Numbering>(other), std::move(mark));
     ASSERT_TRUE(sink->go_back(place).ok());
   }
   void write(std::string_view lines) {
@@ -68,6 +71,7 @@ class KeptReceipts : public ::testing::Test {
   testing::TestClock clock;
   std::unique_ptr<journal::ProgramJournal> entries = journal::SharedJournal(*journal).take(1);
   Receipts receipts{*entries, clock};
+  bool is_exactly_once = false;
   Other other;
   std::unique_ptr<catalog::Sink> sink;
 };
@@ -125,6 +129,63 @@ TEST_F(KeptReceipts, sinks_are_asked_often_only_while_rows_arrive) {
   EXPECT_EQ(receipts.looks_at(), clock.now() + 50'000'000);
   EXPECT_EQ(deliver(1), 1U);
   EXPECT_FALSE(receipts.looks_at());
+}
+
+class KeptRejections : public KeptReceipts {
+ public:
+  KeptRejections() { is_exactly_once = true; }
+};
+
+TEST_F(KeptRejections, only_a_rejection_is_journaled_and_it_is_durable_when_confirmed) {
+  first_life();
+  EXPECT_EQ(entries->next_number(), 2U);
+  EXPECT_EQ(entries->durable_up_to(), 1U);
+  EXPECT_EQ(other.confirmations, 1);
+}
+
+TEST_F(KeptRejections, recovery_repeats_the_refusal_and_continues_after_the_row) {
+  open(first_life());
+  EXPECT_EQ(sink->take_refusals().size(), 1U);
+  write("a\nb\nc\nd\n");
+  EXPECT_EQ(other.got, "d\n");
+  EXPECT_EQ(other.before, 13U);
+  EXPECT_EQ(deliver(1), 4U);
+}
+
+TEST_F(KeptRejections, a_checkpoint_during_recovery_covers_only_the_refusals_that_were_taken) {
+  open(first_life());
+  write("a\n");
+  open(*sink->place());
+  EXPECT_EQ(sink->take_refusals().size(), 1U);
+  write("b\n");
+  open(*sink->place());
+  EXPECT_TRUE(sink->take_refusals().empty());
+  write("c\nd\n");
+  EXPECT_EQ(other.got, "d\n");
+  EXPECT_EQ(other.before, 13U);
+}
+
+TEST_F(KeptRejections, those_of_another_series_skip_no_rows) {
+  open("20");
+  const std::string place = *sink->place();
+  first_life();
+  open(place);
+  write("a\n");
+  EXPECT_EQ(other.got, "a\n");
+  EXPECT_EQ(other.before, 20U);
+}
+
+TEST_F(KeptRejections, nothing_is_confirmed_after_the_journal_is_lost) {
+  journal::SharedJournal shared(*journal);
+  const std::unique_ptr<journal::ProgramJournal> fenced = shared.take(2), successor = shared.take(2);
+  Receipts outdated(*fenced, clock);
+  const std::unique_ptr<catalog::Sink> stale = outdated.rejections_for(std::make_unique<Numbering>(other), "table");
+  ASSERT_TRUE(stale->write({.lines = "a\n", .count = 1}).ok());
+  other.refusals.push_back({.record = "a", .cause = "too long"});
+  other.delivered = 1;
+  EXPECT_FALSE(stale->make_durable().ok());
+  EXPECT_TRUE(stale->take_refusals().empty());
+  EXPECT_EQ(other.confirmations, 0);
 }
 
 }  // namespace

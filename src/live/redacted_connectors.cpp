@@ -43,6 +43,7 @@ class RedactedSink final : public catalog::Sink {
   }
   [[nodiscard]] bool delivers_later() const override { return sink_->delivers_later(); }
   [[nodiscard]] catalog::SinkHealth health() const override { return sink_->health(); }
+  void confirm_refusals() override { sink_->confirm_refusals(); }
   void hurry() override { sink_->hurry(); }
   bool still_has(std::string_view place) override { return sink_->still_has(place); }
 

@@ -274,12 +274,15 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
       ports.by_sink_.push_back(ports.ports_.back().port.get());
       continue;
     }
-    VARPULIS_TRY(std::unique_ptr<catalog::Sink> opened, open_sink(*type, settings, host));
-    // Sinks that can go back know by themselves what they have.
     const bool can_go_back = type->sinks->delivery != nullptr && type->sinks->delivery(settings) == catalog::Delivery::can_go_back;
+    catalog::SinkHost own_host = host;
+    own_host.confirms_refusals = receipts != nullptr && can_go_back;
+    VARPULIS_TRY(std::unique_ptr<catalog::Sink> opened, open_sink(*type, settings, std::move(own_host)));
     const bool resends = sink.type == catalog::alertmanager_type;
-    if (receipts != nullptr && opened->delivers_later() && !can_go_back && !resends)
-      opened = receipts->kept_for(std::move(opened), target_mark(sink, *type));
+    if (receipts != nullptr && opened->delivers_later() && !resends) {
+      opened = can_go_back ? receipts->rejections_for(std::move(opened), target_mark(sink, *type))
+                           : receipts->kept_for(std::move(opened), target_mark(sink, *type));
+    }
     std::unique_ptr<Port> port;
     if (is_awaited(sink, *type))
       port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host);

@@ -76,6 +76,7 @@ class SchemaSink final : public catalog::Sink {
     inner_->encode(rows, begin, count, lines);
   }
   [[nodiscard]] bool delivers_later() const override { return true; }
+  void confirm_refusals() override { inner_->confirm_refusals(); }
   void hurry() override { inner_->hurry(); }
   Result<std::string> place() override { return inner_->place(); }
   Result<void> go_back(std::string_view place) override { return inner_->go_back(place); }

@@ -6,6 +6,7 @@ import contextlib
 import os
 import random
 import signal
+import sqlite3
 import threading
 from typing import Any
 
@@ -132,6 +133,28 @@ class SingleServer(Letters):
         server.restart()
         server.inject("rules", "Other")  # waits for the replay of the journal
         self.assert_letters(added[1::2])
+
+    def test_each_row_of_an_exactly_once_sink_is_in_the_table_or_the_queue(self) -> None:
+        self.server = server = Machine(self, "state")
+        files = self.path(f"state/tenants/{server.call('GET', '/api/v1/usage').json['tenant_id']}/files")
+        os.makedirs(files, exist_ok=True)
+        database = sqlite3.connect(f"{files}/out.db", timeout=60, isolation_level=None)
+        self.addCleanup(database.close)
+        database.execute("create table result (v integer check (v % 10 != 5))")
+        server.deploy('connector Db = database(url: "sqlite:out.db")\nstream All = T .emit(v: v) .to(Db, table: "result")\n')
+
+        def stored() -> list[int]:
+            return [v for (v,) in database.execute("select v from result order by v")]
+
+        for first in range(0, 300, 100):
+            self.assertEqual(server.post("events-batch", {"events": [{"event_type": "T", "fields": {"v": v}} for v in range(first, first + 100)]}).status, 200)
+            wait_until(lambda first=first: first + 56 in stored(), "a row after several rejected ones")
+            server.restart()
+        wait_until(lambda: 299 in stored(), "the last row")
+        server.stop()
+        server.start()
+        self.assertEqual(stored(), [v for v in range(300) if v % 10 != 5])
+        self.assertEqual([each["event"].get("fields", each["event"].get("data", each["event"]))["v"] for each in self.letters()], list(range(5, 300, 10)))
 
     def test_rows_rejected_while_the_disk_is_full_are_stored_later(self) -> None:
         disk = SmallDisk(self, 200)
