@@ -1,12 +1,14 @@
-"""Three members under load, with random kills, pauses, link cuts and full disks, against one undisturbed server.
+"""Three members under a bursty load, with random kills, stops, pauses, link cuts and full disks, against one undisturbed server.
 
 usage: cluster_faults_trial.py PROGRAM [--minutes N] [--seed N]
+VARPULIS_FAULT_MINUTES sets the default of --minutes.
 """
 import argparse
 import collections
 import contextlib
 import itertools
 import json
+import os
 import random
 import sys
 import threading
@@ -19,19 +21,21 @@ from namespaces import enter_own_network
 from program import Program, main
 from shop_load import EVENTS, Producer, Sink, dead_letters, is_paid, stored_alerts
 
+CHECKPOINT_SECONDS = 3
 FAULTS = ["kill node", "kill coordinator", "kill worker", "kill etcd", "kill nats-server", "pause node", "pause coordinator", "pause worker",
-          "cut both-ways", "cut both-ways", "cut one-way", "fill disk", "fill disk"]
+          "cut both-ways", "cut both-ways", "cut one-way", "fill disk", "fill disk", "stop node", "stop node",
+          "backlog cut-stop", "backlog blocked-stop", "backlog slow-kill"]
 
 
 class Faults(Program):
-    minutes, seed = 30, 1
+    minutes, seed = float(os.environ.get("VARPULIS_FAULT_MINUTES", "30")), 1
 
     def setUp(self):
         super().setUp()
-        self.site = FaultSite(self)
+        self.site = FaultSite(self, f"--checkpoint-interval {CHECKPOINT_SECONDS}s")
         self.sink = Sink(self)
         self.assertEqual(self.site.call("POST", "/api/v1/pipelines", {"name": "rules", "source": self.sink.rules}).status, 201)
-        self.producer = Producer(self, self.site.nodes)
+        self.producer = Producer(self, self.site.nodes, burst_readings=200)
         self.healthy_after = []  # at each healthy status: the seconds since the last acknowledgement
         threading.Thread(target=self.watch_status, daemon=True).start()
 
@@ -54,6 +58,21 @@ class Faults(Program):
         print(f": events paused {self.producer.longest_pause(begun):.1f} s, healthy after {time.monotonic() - ended:.1f} s", file=sys.stderr)
         return sum(ended - seconds / 2 < each < ended for each in self.producer.acknowledged_at)
 
+    @contextlib.contextmanager
+    def alert_backlog(self, how):
+        """Ends the pipeline's node while it has alerts that the leader has not received."""
+        leader = self.site.leader()
+        if self.site.owner() is leader:
+            self.site.move_to(next(each for each in self.site.nodes if each is not leader))
+        owner = self.site.owner()
+        link = {"cut-stop": owner.cut_from(leader), "blocked-stop": owner.requests_limited(leader), "slow-kill": owner.requests_limited(leader, 60)}[how]
+        self.producer.send_next_to(owner.worker)
+        with link:
+            self.producer.burst(3 * CHECKPOINT_SECONDS if how == "slow-kill" else 1)
+            (owner.kill if how == "slow-kill" else owner.stop)()
+        yield
+        owner.launch("start")
+
     def assert_same(self, what, actual, expected):
         with contextlib.suppress(TimeoutError):
             wait_until(lambda: actual() == expected(), what)
@@ -69,8 +88,9 @@ class Faults(Program):
         wait_until(lambda: not self.producer.is_alive(), "the last acknowledgement")
         server, sink = Machine(self, "undisturbed", "--allow-network", OUTSIDE), Sink(self)
         server.deploy(sink.rules)
-        for first in range(0, len(self.producer.batches), 20):
-            events = [event for batch in self.producer.batches[first:first + 20] for event in batch["events"]]
+        sent = [event for batch in self.producer.batches for event in batch["events"]]
+        for first in range(0, len(sent), 500):
+            events = sent[first:first + 500]
             wait_until(lambda events=events: server.call("POST", EVENTS, {"events": events}).status == 200, "the undisturbed server")
         self.assert_same("unpaid orders", lambda: [row["n"] for row in map(json.loads, self.sink.rows()) if row["kind"] == "unpaid"],
                          lambda: [order for order in range(1, self.producer.orders + 1) if not is_paid(order)])
@@ -98,10 +118,12 @@ class Faults(Program):
             leader, owner = self.site.leader(), self.site.owner()
             node = chance.choice([leader, leader, owner, owner, chance.choice(self.site.nodes)])
             peer = chance.choice([each for each in (leader, owner, *self.site.nodes) if each is not node])
-            fault = {"kill": node.killed(what), "pause": node.paused(what), "cut": node.cut_from(peer, what == "one-way"), "fill": node.disk_full()}[kind]
+            fault = {"kill": node.killed(what), "pause": node.paused(what), "cut": node.cut_from(peer, what == "one-way"), "fill": node.disk_full(),
+                     "stop": node.stopped(), "backlog": self.alert_backlog(what)}[kind]
             # A third of the faults outlast the idle timeout.
             seconds = 2 if kind == "kill" and what != "node" else chance.uniform(*chance.choice([(1, 8), (8, 20), (35, 50)]))
-            self.inject(f"{kind} {what} {node.name}{' ' + peer.name if kind == 'cut' else ''} (leader {leader.name}, pipeline {owner.name})", fault, seconds)
+            where = {"cut": f" {node.name} {peer.name}", "backlog": ""}.get(kind, f" {node.name}")
+            self.inject(f"{kind} {what}{where} (leader {leader.name}, pipeline {owner.name})", fault, seconds)
         self.compare_with_one_server()
 
 

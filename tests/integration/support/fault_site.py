@@ -46,12 +46,18 @@ def send_signal(pids, number):
             os.kill(pid, number)
 
 
-class Node(Api):
+class Endpoint(Api):
     key, tls, patience = KEY, None, 4
 
+    def __init__(self, url):
+        self.url = url
+
+
+class Node(Endpoint):
     def __init__(self, test, namespace, address):
         self.test, self.namespace, self.name, self.address = test, namespace, namespace.name, address
-        self.url = f"http://{address}:9100"
+        super().__init__(f"http://{address}:9100")
+        self.worker = Endpoint(f"http://{address}:9000")  # accepts events without the leader
         self.disk = NodeDisk(test, self.name)
         self.log = pathlib.Path(test.path(f"{self.name}.log"))
 
@@ -81,6 +87,16 @@ class Node(Api):
         send_signal(self.pids(), signal.SIGKILL)
         self.process.wait()
 
+    def stop(self):
+        self.process.terminate()
+        self.process.wait(120)
+
+    @contextlib.contextmanager
+    def stopped(self):
+        self.stop()
+        yield
+        self.launch("start")
+
     @contextlib.contextmanager
     def killed(self, role):
         """The supervisor restarts everything but a whole node by itself."""
@@ -108,6 +124,11 @@ class Node(Api):
     def cut_from(self, other, is_one_way=False):
         return dropping(self.namespace, f"{{address}} {other.address}", ("input",) if is_one_way else ("input", "output"))
 
+    def requests_limited(self, other, kilobytes_per_second=0):
+        """Throttles or blocks the requests to the other node's coordinator. etcd and JetStream are not affected, so checkpoints succeed."""
+        rate = f"limit rate over {kilobytes_per_second} kbytes/second" if kilobytes_per_second else ""
+        return dropping(self.namespace, f"{{address}} {other.address} tcp dport 9100 {rate}", ("output",))
+
     def status(self):
         """The exit code and the output of `cluster status --json`; None after a timeout."""
         with contextlib.suppress(subprocess.TimeoutExpired):
@@ -121,11 +142,11 @@ class Node(Api):
 
 
 class FaultSite:
-    def __init__(self, test):
+    def __init__(self, test, worker_options=""):
         self.network = Network(test, "m1", "m2", "m3", outside=OUTSIDE)
         first, *others = self.nodes = [Node(test, each, f"10.0.0.{number}") for number, each in enumerate(self.network.machines.values(), 1)]
         options = [f"--coordinator-options=--allow-network {OUTSIDE} --journal-size 256 --checkpoint-store-size 256",
-                   f"--worker-options=--allow-network {OUTSIDE}"]
+                   f"--worker-options=--allow-network {OUTSIDE} {worker_options}".strip()]
         first.launch("init", "--api-key", KEY, *options)
         token = first.await_log(r"(?<=cluster join )\S+(?=\n)")
         for each in others:

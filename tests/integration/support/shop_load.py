@@ -5,6 +5,7 @@ import json
 import threading
 import time
 
+from connectors import wait_until
 from fault_site import OUTSIDE, UNANSWERED
 from receiver import Receiver
 
@@ -13,8 +14,11 @@ connector Hook = http(url: "{url}")
 stream Paid = Order as o -> Payment where n == o.n as p .within(10s) .emit(kind: "paid", n: o.n) .to(Hook)
 stream Sums = Order .where(n > 0) .window(5s) .aggregate(total: sum(n)) .emit(kind: "sum", n: total) .to(Hook)
 stream Unpaid = Order where n > 0 as o -> NOT Payment .within(10s) .partition_by(n) .emit(kind: "unpaid", n: o.n) .to(Hook)
+stream Spikes = Reading .alert(key: n, severity: "info", message: "reading {{n}}")
 """
 STEP_MS, STEPS_TO_PAY = 100, 40
+STEPS_TO_BURST = 150
+FORCED_READINGS = 50  # per request, during Producer.burst()
 EVENTS = "/api/v1/pipelines/rules/events-batch"
 
 
@@ -40,14 +44,16 @@ class Sink(Receiver):
 
 
 class Producer(threading.Thread):
-    """Creates events at a fixed rate and sends them in order, retrying at the next node."""
+    """Creates orders at a fixed rate and readings in bursts, and sends them in order, retrying at the next node."""
 
-    def __init__(self, test, nodes):
+    def __init__(self, test, nodes, burst_readings=0):
         super().__init__(daemon=True)
+        self.burst_readings = burst_readings
         self.nodes = itertools.cycle(nodes)
         self.node = next(self.nodes)
         self.first_ms, self.acknowledged_at = int(time.time() * 1000), [time.monotonic()]
         self.orders, self.batches = 0, []
+        self.reading_numbers, self.is_bursting, self.next_node = itertools.count(1), False, None
         self.closing, self.aborted = threading.Event(), threading.Event()
         test.addCleanup(self.aborted.set)
         self.start()
@@ -55,17 +61,35 @@ class Producer(threading.Thread):
     def event(self, kind, order, step):
         return {"event_type": kind, "timestamp": self.first_ms + step * STEP_MS, "fields": {"n": order}}
 
+    def readings(self, count, step):
+        """Each raises an alert."""
+        return [self.event("Reading", next(self.reading_numbers), step) for _ in range(count)]
+
+    def send_next_to(self, node):
+        """Until a request to it fails."""
+        self.next_node = node
+        wait_until(lambda: self.next_node is None, "the next request")
+
+    def burst(self, seconds):
+        self.is_bursting = True
+        time.sleep(seconds)  # the length of the burst
+        self.is_bursting = False
+
     def events_of(self, step):
         events = [self.event("Order", step, step)] if step <= self.orders else []
         if step > STEPS_TO_PAY and is_paid(step - STEPS_TO_PAY):
             events.append(self.event("Payment", step - STEPS_TO_PAY, step))
         if step % 53 == 0:  # becomes a dead letter
             events.append(self.event("Order", step, step) | {"timestamp": "2099-01-01T00:00:00Z"})
+        if step % STEPS_TO_BURST == 0:
+            events += self.readings(self.burst_readings, step)
         return events
 
     def send(self, events):
         self.batches.append({"events": events})
         while not self.aborted.is_set():
+            if self.next_node:
+                self.node, self.next_node = self.next_node, None
             with contextlib.suppress(*UNANSWERED):
                 if self.node.call("POST", EVENTS, self.batches[-1], idempotency_key=str(len(self.batches))).status == 200:
                     self.acknowledged_at.append(time.monotonic())
@@ -76,7 +100,8 @@ class Producer(threading.Thread):
     def run(self):
         while not self.closing.is_set() and not self.aborted.wait(STEP_MS / 1000 if self.has_caught_up() else 0):
             first, self.orders = self.orders + 1, self.orders + min(max(self.backlog(), 1), 10)
-            self.send([event for step in range(first, self.orders + 1) for event in self.events_of(step)])
+            events = [event for step in range(first, self.orders + 1) for event in self.events_of(step)]
+            self.send(events + self.readings(FORCED_READINGS if self.is_bursting else 0, self.orders))
         payments = [event for step in range(STEPS_TO_PAY) for event in self.events_of(self.orders + 1 + step)]
         self.send([*payments, self.event("Order", 0, self.orders + 200)])  # the last event passes all deadlines
 
@@ -94,7 +119,7 @@ class Producer(threading.Thread):
 def stored_alerts(server):
     alerts, cursor = [], ""
     while True:
-        page = server.call("GET", f"/api/v1/alerts?limit=200{cursor}").json
+        page = server.call("GET", f"/api/v1/alerts?limit=1000{cursor}").json
         alerts += [json.dumps([each.get(name) for name in ("rule", "timestamp", "key", "fields", "event_count")]) for each in page["alerts"]]
         if not page.get("next"):
             return sorted(alerts)
