@@ -54,6 +54,7 @@ bool DeadLetterFile::open() {
   file_.close();
   auto opened = os::File::open(path_, {.access = os::Access::write, .create = os::Create::if_missing, .appends = true});
   file_ = std::move(opened.value);
+  has_durable_name_ = false;
   return succeeds("open", opened.error);
 }
 
@@ -120,6 +121,8 @@ void DeadLetterFile::write_out() {
 Result<void> DeadLetterFile::flush(bool to_disk) {
   write_out();
   if (file_.is_open() && to_disk) succeeds("write", file_.sync_if_supported());
+  if (file_.is_open() && to_disk && !std::exchange(has_durable_name_, true) && file_.status().value.is_regular)
+    succeeds("sync the directory of", os::sync_parent_directory(path_));
   if (error_ && !std::exchange(has_told_, true)) return *error_;
   if (!is_full_ || std::exchange(has_told_full_, true)) return {};
   return dead_letters_full(path_, options_.bytes_max);

@@ -91,6 +91,7 @@ class DeadLetterFile final : public DeadLetters {
   std::string waiting_;      // whole lines
   std::uint64_t bytes_ = 0;  // of the file, as far as it is known
   std::optional<Error> error_;
+  bool has_durable_name_ = false;
   bool has_told_ = false;  // of the error, by flush()
   bool is_full_ = false, has_told_full_ = false;
   std::uint64_t written_ = 0;

@@ -126,7 +126,7 @@ Result<std::uint64_t> write_table_file(const StagedLines& lines, const FormatDes
     VARPULIS_CHECK(write_result(file.value.sync()));
     VARPULIS_CHECK(write_result(file.value.close()));
     VARPULIS_CHECK(write_result(os::rename_file(temporary, path)));
-    os::sync_parent_directory(path);
+    VARPULIS_CHECK(write_result(os::sync_parent_directory(path)));
     return non_finite;
   };
   const auto remove_temporary = [&]() -> Result<void> {

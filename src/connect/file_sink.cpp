@@ -180,7 +180,7 @@ class FileSink final : public catalog::Sink {
   Result<std::uint64_t> make_durable() override {
     if (!is_regular_) return records_;
     if (const auto error = file_.sync()) return failed(error.message());
-    if (!std::exchange(is_in_folder_, true)) os::sync_parent_directory(options_.path);
+    if (!is_in_folder_) VARPULIS_CHECK(sync_name());
     return records_;
   }
 
@@ -384,11 +384,21 @@ class FileSink final : public catalog::Sink {
   [[nodiscard]] Result<void> begin_file(const os::FileStatus& previous) {
     auto [next, error] = open_to_append(files_.current(), follows_links());
     if (error) return failed(why_not_open(error, follows_links()));
-    next.copy_permissions(previous);
+    // The file may belong to an external log rotation, so this is no reason to stop.
+    if (const std::error_code denied = next.copy_permissions(previous); denied && options_.host.tell)
+      options_.host.tell(
+          fmt::format("cannot give {} the permissions of the rotated file: {}. Hint: check the owner "
+                      "and permissions of the new file",
+                      options_.path, denied.message()));
     const std::int64_t day = day_;
     use(std::move(next));
     day_ = std::max(day, day_);
-    os::sync_parent_directory(options_.path);
+    return sync_name();
+  }
+
+  [[nodiscard]] Result<void> sync_name() {
+    if (const auto error = os::sync_parent_directory(options_.path))
+      return failed("the sync of its directory failed: " + error.message());
     is_in_folder_ = true;
     return {};
   }

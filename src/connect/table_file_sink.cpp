@@ -97,7 +97,7 @@ class TableFileSink final : public catalog::Sink {
       if (error) return not_open(directory_.string(), error);
     }
     if (!os::exists(staging_.string())) VARPULIS_CHECK(write_result(os::make_directory(staging_.string())));
-    os::sync_parent_directory(staging_.string());
+    VARPULIS_CHECK(write_result(os::sync_parent_directory(staging_.string())));
     VARPULIS_TRY(lock_, open_staged((staging_ / "lock").string(), os::Create::if_missing));
     return {};
   }
@@ -189,7 +189,7 @@ class TableFileSink final : public catalog::Sink {
   Result<void> open_last_segment(std::uint64_t rows_max) {
     const std::string path = segment_path(segments_.back());
     VARPULIS_TRY(file_, open_staged(path, os::Create::if_missing));
-    os::sync_parent_directory(path);
+    VARPULIS_CHECK(write_result(os::sync_parent_directory(path)));
     rows_ = segments_.back();
     bytes_ = 0;
     period_ = INT64_MIN;
@@ -237,7 +237,7 @@ class TableFileSink final : public catalog::Sink {
       const std::string segment = segment_path(segments_.front());
       VARPULIS_CHECK(convert(segment, directory_ / fmt::format("{}{:015}{}", prefix_, segments_[1], extension_)));
       VARPULIS_CHECK(write_result(os::remove_file(segment)));
-      os::sync_parent_directory(segment);
+      VARPULIS_CHECK(write_result(os::sync_parent_directory(segment)));
     }
     return {};
   }

@@ -1,6 +1,7 @@
 #include "journal/folder_store.h"
 
 #include "journal/disk.h"
+#include "journal/owner_only.h"
 #include "os/file_system.h"
 
 namespace varpulis::journal {
@@ -47,8 +48,8 @@ class FolderStore final : public ObjectStore {
  private:
   [[nodiscard]] Result<void> write_file_of(const std::string& path, const Source& source) {
     VARPULIS_TRY(const std::unique_ptr<File> file, disk_->create(path));
-    // It has the texts of programs, with their passwords. Some shared folders know no rights.
-    os::restrict_to_owner(path);
+    // It has the texts of programs, with their passwords.
+    VARPULIS_CHECK(ensure_owner_only(path));
     for (std::uint64_t at = 0;;) {
       VARPULIS_TRY(const std::string bytes, source());
       if (bytes.empty()) return file->sync();

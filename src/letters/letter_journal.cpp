@@ -51,6 +51,7 @@ struct LetterJournal::History {
 Result<void> LetterJournal::recover(std::uint64_t first_entry) {
   const MutexLock lock(mutex_);
   is_suspended_ = false;
+  sync_error_.reset();
   return recover_from(first_entry);
 }
 
@@ -157,13 +158,17 @@ void LetterJournal::write_all(bool to_disk) {
   if (!journal_ || is_suspended_) return;
   write_journal();
   // A takeover never reads the local file of a replicated pipeline.
-  const bool syncs = to_disk && has_unsynced_ && !options_.is_replicated;
+  const bool syncs = to_disk && has_unsynced_ && !options_.is_replicated && !sync_error_;
   // A letter must not outlive its receipt in a power loss: the row would be sent and rejected again.
-  if (syncs) static_cast<void>(journal_->sync());
+  const Result<void> journaled = syncs ? journal_->sync() : Result<void>();
   Result<void> stored = file_.append(unwritten_);
   if (stored) file_bytes_ += std::exchange(unwritten_, {}).size();
-  if (stored && syncs) stored = file_.sync();
+  if (stored && syncs) {
+    stored = file_.sync();
+    if (!stored) sync_error_ = stored.error();
+  }
   write_error_ = stored ? std::nullopt : std::optional(stored.error());
+  if (stored && !journaled) write_error_ = journaled.error();
   if (stored && syncs) {
     has_unsynced_ = false;
     queued_.push_back({.kind = Change::Kind::synced});
@@ -182,6 +187,7 @@ Result<void> LetterJournal::flush(bool to_disk) {
 
 Result<void> LetterJournal::check() const {
   const MutexLock lock(mutex_);
+  if (sync_error_) return *sync_error_;
   return write_error_ ? *write_error_ : Result<void>();
 }
 
@@ -232,7 +238,10 @@ Result<std::uint64_t> LetterJournal::remove(const Letters::LineTest& goes) {
     ids.push_back(id_of(line));
     return true;
   };
-  VARPULIS_CHECK(file_.remove_lines(selects));
+  const std::uint64_t bytes_before = file_.bytes();
+  Result<std::uint64_t> removed = file_.remove_lines(selects);
+  // If only the sync of the directory failed, the letters are gone, and a retry would not journal their removal.
+  if (!removed && file_.bytes() >= bytes_before) return removed;
   const std::string unwritten = std::exchange(unwritten_, {});
   for (const std::string_view line : lines_of(unwritten)) {
     if (!selects(line)) unwritten_.append(line).push_back('\n');
@@ -242,6 +251,7 @@ Result<std::uint64_t> LetterJournal::remove(const Letters::LineTest& goes) {
     for (const std::string& id : ids) enqueue(Change::Kind::removed, id);
   }
   write_all(false);
+  if (!removed) return removed;
   return std::uint64_t{ids.size()};
 }
 

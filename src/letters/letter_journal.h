@@ -92,6 +92,8 @@ class LetterJournal final : public codec::DeadLetters {
   /// Between note_receipt() and add_refused(), by target and record.
   std::multimap<std::string, codec::LetterOrigin> receipts_ VARPULIS_GUARDED_BY(mutex_);
   std::optional<Error> write_error_ VARPULIS_GUARDED_BY(mutex_);
+  /// Lasts until recover(): a second sync can succeed although the system has discarded the data.
+  std::optional<Error> sync_error_ VARPULIS_GUARDED_BY(mutex_);
   std::uint64_t last_entry_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::uint64_t file_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
   bool is_recovered_ VARPULIS_GUARDED_BY(mutex_) = false;

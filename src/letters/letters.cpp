@@ -13,6 +13,11 @@ Result<void> io_result(std::string_view what, const std::string& path, std::erro
   return error ? Error(ErrorCode::io, os::file_error(what, path, error).message()) : Result<void>();
 }
 
+Result<void> sync_letters_directory(const std::string& path) {
+  const std::error_code error = os::sync_parent_directory(path);
+  return os::is_missing(error) ? Result<void>() : io_result("sync the directory of", path, error);
+}
+
 /// Calls `see` with each line. Without `with_last`, an unterminated last line is only returned: it may still be written.
 Result<std::string> read_lines(const os::File& file, const std::string& path, bool with_last,
                                const std::function<Result<void>(std::string_view line)>& see) {
@@ -41,7 +46,8 @@ class Successor {
     file_ = os::File::open(own_path_, {os::Access::write, os::Create::or_truncate, os::Visibility::owner_only});
     const auto [before, error] = old.status();
     // Where this is not allowed, it belongs to the user who takes letters out.
-    if (!error && !file_.value.copy_owner(before)) file_.value.copy_permissions(before);
+    if (!file_.error) file_.error = error;
+    if (!file_.error && !file_.value.copy_owner(before)) file_.error = file_.value.copy_permissions(before);
   }
   ~Successor() {
     if (!is_there_) os::remove_file(own_path_);
@@ -59,8 +65,7 @@ class Successor {
     VARPULIS_CHECK(io_result("write", own_path_, file_.value.sync()));
     VARPULIS_CHECK(io_result("replace", path_, os::rename_file(own_path_, path_)));
     is_there_ = true;
-    os::sync_parent_directory(path_);
-    return {};
+    return sync_letters_directory(path_);
   }
 
  private:
@@ -141,8 +146,7 @@ Result<void> Letters::append(std::string_view lines) const {
 Result<void> Letters::sync() const {
   const auto [file, error] = os::File::open(path_);
   if (!os::is_missing(error)) VARPULIS_CHECK(io_result("sync", path_, error ? error : file.sync()));
-  os::sync_parent_directory(path_);
-  return {};
+  return sync_letters_directory(path_);
 }
 
 std::uint64_t Letters::bytes() const { return os::status(path_).value.size; }
@@ -162,7 +166,7 @@ Result<std::uint64_t> Letters::remove_lines(const LineTest& goes) const {
     }));
     if (gone == 0) return gone;
     VARPULIS_CHECK(kept > 0 ? successor.replace() : io_result("remove", path_, os::remove_file(path_)));
-    if (kept == 0) os::sync_parent_directory(path_);
+    if (kept == 0) VARPULIS_CHECK(sync_letters_directory(path_));
     return gone;
   }
 }

@@ -24,7 +24,7 @@ class Letters {
   /// As if the lines of `more` followed those of the file.
   [[nodiscard]] Result<Page> read_with(std::string_view more, const Filter& filter, std::size_t offset,
                                        std::size_t letters_max) const;
-  /// Takes out all that the filter takes; gives their number. After an error, or a crash, the file is as it was.
+  /// Takes out all that the filter takes; gives their number. After an error or a crash, all or none are removed.
   [[nodiscard]] Result<std::uint64_t> remove(const Filter& filter) const;
   /// Takes out one for each id: an id that stands there twice is that of two equal letters.
   [[nodiscard]] Result<std::uint64_t> remove(const std::vector<std::string>& ids) const;

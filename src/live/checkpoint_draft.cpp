@@ -44,8 +44,11 @@ class CheckpointDraft::Spool {
     VARPULIS_CHECK(outcome(file_->sync()));
     VARPULIS_CHECK(outcome(file_->close()));
     VARPULIS_CHECK(outcome(os::rename_file(path_, path)));
+    // If the sync fails, the destructor removes the file: recovery must not prefer it to a durable checkpoint.
+    path_ = path;
+    if (const std::error_code error = os::sync_parent_directory(path))
+      return os::file_error("sync the directory of", path, error);
     path_.clear();
-    os::sync_parent_directory(path);
     return {};
   }
 
@@ -86,7 +89,7 @@ void CheckpointDraft::write(std::string_view bytes) {
 
 Result<void> CheckpointDraft::begin() {
   std::error_code error;
-  std::filesystem::create_directories(folder_.path(), error);
+  if (std::filesystem::create_directories(folder_.path(), error)) error = os::sync_directory(folder_.path() + "/..");
   if (error)
     return Error(ErrorCode::io, fmt::format("cannot create {}: {}. Hint: a directory is required for the checkpoints, "
                                             "and it must be writable; choose another path",

@@ -108,7 +108,7 @@ class File {
   void unlock() const;
 
   std::error_code copy_owner(const FileStatus& from) const;
-  std::error_code copy_permissions(const FileStatus& from) const;
+  [[nodiscard]] std::error_code copy_permissions(const FileStatus& from) const;
 
  private:
   Handle handle_ = Handle::none;

@@ -94,5 +94,10 @@ TEST_F(Files, private_files_and_directories_deny_other_users) {
   EXPECT_EQ(status(root).value.permissions, 0700U);
 }
 
+TEST_F(Files, syncing_a_directory_reports_errors) {
+  EXPECT_FALSE(sync_parent_directory(path));
+  EXPECT_TRUE(is_missing(sync_parent_directory(root + "/absent/file")));
+}
+
 }  // namespace
 }  // namespace varpulis::os

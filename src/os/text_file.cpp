@@ -98,8 +98,8 @@ Result<void> write_file(const std::string& path, const TextPieces& text, Visibil
     remove_file(aside);
     return file_error("write", path, error);
   }
-  sync_parent_directory(*target);
-  return {};
+  error = sync_parent_directory(*target);
+  return error ? file_error("sync the directory of", path, error) : Result<void>();
 }
 
 void remove_unfinished(const std::string& folder) {

@@ -128,7 +128,9 @@ std::error_code File::truncate(std::uint64_t size) const {
 
 std::error_code File::sync_if_supported() const {
   const std::error_code error = sync();
-  return error.value() == EINVAL || error.value() == EROFS || error.value() == ENOTSUP ? std::error_code() : error;
+  // For a regular file, EROFS means that the file system has become read-only after an error.
+  const bool is_special = error.value() == EROFS && !status().value.is_regular;
+  return is_special || error.value() == EINVAL || error.value() == ENOTSUP ? std::error_code() : error;
 }
 
 std::error_code File::try_lock(LockMode mode) const {
@@ -150,6 +152,8 @@ std::error_code File::copy_owner(const FileStatus& from) const {
 }
 
 std::error_code File::copy_permissions(const FileStatus& from) const {
+  // File systems without permissions reject fchmod(), but report the same permissions for all files.
+  if (const auto [own, error] = status(); error || own.permissions == from.permissions) return error;
   return error_of(::fchmod(descriptor(*this), static_cast<mode_t>(from.permissions)));
 }
 

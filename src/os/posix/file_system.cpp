@@ -67,9 +67,9 @@ Attempt<File> open_directory(const std::string& path) {
   return adopt(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 }
 
-void sync_parent_directory(const std::string& path) {
+std::error_code sync_parent_directory(const std::string& path) {
   const std::string parent = path.substr(0, path.rfind('/') + 1);
-  std::ignore = open_directory(parent.empty() ? "." : parent).value.sync();
+  return sync_directory(parent.empty() ? "." : parent);
 }
 
 }  // namespace varpulis::os

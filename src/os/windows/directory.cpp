@@ -97,7 +97,7 @@ Attempt<File> open_directory(const std::string& path) {
 }
 
 // Windows resolves `..` without looking at the disk.
-void sync_parent_directory(const std::string& path) { std::ignore = open_directory(path + "/..").value.sync(); }
+std::error_code sync_parent_directory(const std::string& path) { return sync_directory(path + "/.."); }
 
 std::string temporary_path(const std::string& directory) {
   std::random_device random;
