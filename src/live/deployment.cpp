@@ -345,6 +345,7 @@ Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
   if (surroundings_.outlets == nullptr) return {};
   // Unsent rows first: a sink that has none then stays at its place, and the others say where theirs begin.
   const std::vector<OutputPlace> unsent = surroundings_.outlets->unsent();
+  VARPULIS_CHECK(surroundings_.outlets->check_dead_letters());
   if (with_places) {
     VARPULIS_TRY(std::vector<OutputPlace> places, surroundings_.outlets->places());
     for (OutputPlace& place : places) {

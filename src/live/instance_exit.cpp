@@ -144,8 +144,13 @@ Result<bool> Instance::Exit::secure(std::uint64_t position) {
   }
   if (instance_.ports_) VARPULIS_CHECK(instance_.ports_->settle());
   instance_.write_dead_letters(true);
-  if (const codec::DeadLetters* const letters = instance_.surroundings_.dead_letters) VARPULIS_CHECK(letters->check());
+  VARPULIS_CHECK(check_dead_letters());
   return true;
+}
+
+Result<void> Instance::Exit::check_dead_letters() const {
+  const codec::DeadLetters* const letters = instance_.surroundings_.dead_letters;
+  return letters == nullptr ? Result<void>() : letters->check();
 }
 
 Result<std::vector<OutputPlace>> Instance::Exit::places() {

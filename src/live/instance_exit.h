@@ -48,6 +48,7 @@ class Instance::Exit final : public engine::OutputSink, public catalog::AlertLif
   [[nodiscard]] Result<void> go_back(const std::vector<OutputPlace>& places) override;
   [[nodiscard]] Result<void> commit(const std::vector<OutputPlace>& places) override;
   [[nodiscard]] std::vector<OutputPlace> unsent() override;
+  [[nodiscard]] Result<void> check_dead_letters() const override;
   void take_up(const std::vector<OutputPlace>& unsent) override;
   void repeat(const std::vector<OutputPlace>& places) override;
 

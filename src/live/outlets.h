@@ -45,6 +45,8 @@ class Outlets {
   /// What has not arrived yet and for which a checkpoint does not wait: it is kept there. After secure(). A place among it is that from
   /// which these rows go on, and counts instead of the one that places() gives.
   [[nodiscard]] virtual std::vector<OutputPlace> unsent() { return {}; }
+  /// After unsent(), which can find more rejected rows: why no checkpoint may cover their dead letters.
+  [[nodiscard]] virtual Result<void> check_dead_letters() const { return {}; }
   /// What an earlier run kept so is sent now. Places are among it, and left alone.
   virtual void take_up(const std::vector<OutputPlace>& /*unsent*/) {}
   /// What comes now was written before these places by an earlier run: it is not written again where it still is.
