@@ -28,7 +28,7 @@ class Proof {
  public:
   using Obstacle = std::optional<PartitionObstacle>;
 
-  explicit Proof(const Plan& plan) : plan_(plan) {}
+  explicit Proof(const Plan& plan, bool is_for_engines = false) : plan_(plan), is_for_engines_(is_for_engines) {}
 
   Division run(std::span<const Component> components) {
     Obstacle obstacle;
@@ -111,8 +111,8 @@ class Proof {
                                "`.top` combines all keys; in a partitioned pipeline, connect its stream to no other "
                                "window or timeout, and emit nothing before it");
     }
-    // Only the merging task makes the roots of matches unique.
-    if (!is_for_tasks_ && spec.pattern() && spec.pattern()->records_matches)
+    // The roots of matches must be unique within an engine. A merging task makes them so; threads do not.
+    if (!is_for_tasks_ && !is_for_engines_ && spec.pattern() && spec.pattern()->records_matches)
       return operator_obstacle(stage, op, "needs all rows", "run the program without recording matches");
     if (is_for_tasks_ && uses_model(stage.operators[op]))
       return operator_obstacle(stage, op, "uses a model", "apply `.score` in a stream of its own");
@@ -174,6 +174,7 @@ class Proof {
   }
 
   const Plan& plan_;
+  bool is_for_engines_;  // each shard has an engine of its own
   Division division_;
   std::vector<KeyRouting> routings_ = {KeyRouting()};
   std::map<std::uint32_t, ShardTiming> timings_;  // by rank
@@ -196,6 +197,10 @@ std::optional<PartitionObstacle> TaskProof::add(const Stage& stage, std::size_t 
 Division TaskProof::division() const { return proof_->result(std::nullopt); }
 
 Division division(const Plan& plan, std::span<const Component> components) { return Proof(plan).run(components); }
+
+Division division_among_engines(const Plan& plan, std::span<const Component> components) {
+  return Proof(plan, true).run(components);
+}
 
 std::size_t workers_kept_busy(const Plan& plan) { return plan.components.size() / 8; }
 

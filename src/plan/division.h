@@ -11,6 +11,8 @@ namespace varpulis::plan {
 /// field, whatever operator it is followed from. shard_timing.h checks deadlines and the order of results.
 /// Several components get one common division.
 [[nodiscard]] Division division(const Plan& plan, std::span<const Component> components);
+/// The same for shards that each run in their own engine, and can therefore record matches.
+[[nodiscard]] Division division_among_engines(const Plan& plan, std::span<const Component> components);
 
 /// The largest number of workers that the groups of connected streams keep busy as they are, eight each: then the groups are divided among them and
 /// not the rows of each, where every stream would be visited once for each worker.

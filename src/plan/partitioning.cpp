@@ -15,10 +15,11 @@ std::string ShardKey::text() const {
 Partitioning partitioning(const Plan& plan) {
   Partitioning result;
   for (const Component& component : plan.components) {
-    if (!component.division.possible) result.obstacles.push_back(component.division.obstacle);
+    Division own = division_among_engines(plan, {&component, 1});
+    if (!own.possible) result.obstacles.push_back(std::move(own.obstacle));
   }
   if (!result.possible()) return result;
-  Division whole = division(plan, plan.components);
+  Division whole = division_among_engines(plan, plan.components);
   if (!whole.possible) {
     result.obstacles.push_back(std::move(whole.obstacle));
     return result;

@@ -19,7 +19,8 @@ struct Partitioning {
   [[nodiscard]] bool possible() const { return obstacles.empty(); }
 };
 
-/// Stricter than Component::division: unconnected streams must agree on the key of each event type too.
+/// Unlike in Component::division, unconnected streams must agree on the key of each event type, and patterns may record
+/// their matches.
 [[nodiscard]] Partitioning partitioning(const Plan& plan);
 
 /// The keys of the input types: "Bid by item, Sold by item".

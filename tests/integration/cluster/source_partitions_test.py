@@ -170,6 +170,24 @@ stream Pairs = T.from(Bus, stream: "IN", topic: "in.*", partitioned_by: "user", 
         successor.command("resume", "rules")
         self.close_windows(successor, 5, "first")
 
+    def test_patterns_store_the_alerts_of_all_tasks(self):
+        server = Machine(self, "server")
+        answer = deploy(server, self.source.partition("stream Pairs")[0] + f"""
+stream Steps = T.from(Bus, stream: "IN", topic: "in.*", partitioned_by: "user", partitions: {PARTITIONS})
+stream Rise = T as a -> T where v == a.v + 1 .partition_by(user) .within(1h) .alert(message: "rise {{a.user}}")
+stream Last = T where v == 1 as a -> NOT T where user == a.user .partition_by(user) .within(1s) .alert(message: "last {{a.user}}")
+""")
+        self.assertEqual(answer.status, 201, answer)
+        for minute, value in enumerate((0, 1, 5)):
+            self.publish(lambda user, v=value, m=minute: json.dumps({"user": user, "v": v, "timestamp": f"2020-01-01T00:0{m}:00Z"}))
+            wait_until(lambda m=minute: processed(server) == (m + 1) * USERS, "the sum of all tasks")
+
+        def messages():
+            return [each["message"] for each in server.call("GET", "/api/v1/alerts?limit=1000").json["alerts"]]
+
+        wait_until(lambda: len(messages()) >= 2 * USERS, "all alerts")
+        self.assertCountEqual(messages(), [f"{rule} {user}" for rule in ("rise", "last") for user in range(USERS)])
+
     def test_on_a_server(self):
         self.check(Machine(self, "server"), Cluster(self, survives=False))
 
