@@ -8,8 +8,11 @@ namespace varpulis::live {
 
 /// The texts are the caller's.
 struct RequestKeys {
-  /// A program remembers so many keys of requests, and as many ids of events.
+  /// A program remembers so many keys of clients' requests, as many internal keys, and as many ids of events.
   static constexpr std::size_t remembered = 100'000;
+
+  /// Starts the key that a node assigns to a request in order to retry it. No HTTP header can contain a line feed.
+  static constexpr std::string_view internal_prefix = "\ninternal ";
 
   /// In the text of an event, what follows this character is not compared with an earlier attempt: the members beside `fields`, which
   /// may differ between attempts.

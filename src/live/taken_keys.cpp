@@ -18,6 +18,9 @@ struct StoredKey {
 };
 static_assert(sizeof(StoredKey) == 32);
 
+/// Follows the keys of an entry whose request has an internal key. Earlier releases ignore the incomplete StoredKey.
+constexpr char internal_key_mark = 'i';
+
 TakenKeys::Hash key_hash(std::string_view text, std::uint64_t seed) {
   const XXH128_hash_t hash = XXH3_128bits_withSeed(text.data(), text.size(), seed);
   return {.low = hash.low64, .high = hash.high64};
@@ -63,6 +66,7 @@ std::string KeyWriter::next(std::size_t count) {
     const std::uint64_t content = content_hash(events_[event], 0);
     append_plain(bytes, StoredKey{.hash = key_hash(id, content), .content = 0, .place = event - event_});
   }
+  if (keys_.request.starts_with(RequestKeys::internal_prefix)) bytes += internal_key_mark;
   ++entries_;
   event_ += count;
   return bytes;
@@ -70,49 +74,66 @@ std::string KeyWriter::next(std::size_t count) {
 
 TakenKeys::Verdict TakenKeys::take(std::string_view keys, std::uint64_t entry) {
   Verdict verdict;
+  const bool is_internal = keys.size() % sizeof(StoredKey) == 1 && keys.back() == internal_key_mark;
   for (StoredKey key; take_plain(keys, key);) {
     if ((key.place & StoredKey::of_request) == 0) {
       if (events_.find(key.hash) != nullptr) verdict.repeated.push_back(key.place);
       else events_.add({.hash = key.hash}, entry);
       continue;
     }
-    const Window::Key* const first = requests_.find(key.hash);
+    const Window::Key* const first = find_request(key.hash, is_internal);
     if (first != nullptr && first->content != key.content) return {.is_conflict = true};
     // Each entry by itself: a crash may have left only the first ones of a large request.
     const Hash own{.low = key.hash.low + (key.place & ~StoredKey::of_request), .high = key.hash.high};
-    if (requests_.find(own) != nullptr) return {.is_repeated = true};
-    requests_.add({.hash = own, .content = key.content}, entry);
+    if (find_request(own, is_internal) != nullptr) return {.is_repeated = true};
+    (is_internal ? internal_requests_ : requests_).add({.hash = own, .content = key.content}, entry);
   }
   return verdict;
 }
 
+const TakenKeys::Window::Key* TakenKeys::find_request(const Hash& hash, bool is_internal) const {
+  const Window::Key* const found = is_internal ? internal_requests_.find(hash) : nullptr;
+  // Earlier releases store internal keys among those of the clients.
+  return found != nullptr ? found : requests_.find(hash);
+}
+
 void TakenKeys::forget_old() {
   requests_.forget_old();
+  internal_requests_.forget_old();
   events_.forget_old();
 }
 
 std::string TakenKeys::save(std::uint64_t entry) const {
-  const std::string requests = requests_.save(entry), events = events_.save(entry);
+  // An earlier release loads both kinds into one window. Internal keys come first, so that it evicts them first.
+  std::string requests = internal_requests_.save(entry);
+  const std::uint64_t internal_bytes = requests.size();
+  requests += requests_.save(entry);
+  const std::string events = events_.save(entry);
   if (requests.empty() && events.empty()) return {};
   state::SnapshotWriter to;
   to.put(requests);
   to.put(events);
+  if (internal_bytes > 0) to.put(internal_bytes);
   return to.take();
 }
 
 Result<void> TakenKeys::load(std::string_view bytes) {
   state::SnapshotReader from(bytes);
-  for (Window* const window : {&requests_, &events_}) {
-    std::string keys;
-    VARPULIS_CHECK(from.get(keys));
-    window->load(keys);
-  }
+  std::string requests, events;
+  std::uint64_t internal_bytes = 0;
+  VARPULIS_CHECK(from.get(requests));
+  VARPULIS_CHECK(from.get(events));
+  if (!from.at_end()) VARPULIS_CHECK(from.get(internal_bytes));
+  const std::string_view internal = std::string_view(requests).substr(0, internal_bytes);
+  internal_requests_.load(internal);
+  requests_.load(std::string_view(requests).substr(internal.size()));
+  events_.load(events);
   return {};
 }
 
 std::uint64_t TakenKeys::bytes() const {
   constexpr std::uint64_t bytes_of_key = 96;  // in the queue and in the table
-  return bytes_of_key * (requests_.size() + events_.size());
+  return bytes_of_key * (requests_.size() + internal_requests_.size() + events_.size());
 }
 
 const TakenKeys::Window::Key* TakenKeys::Window::find(const Hash& hash) const {

@@ -35,7 +35,8 @@ class KeyWriter {
 
 class TakenKeys {
  public:
-  explicit TakenKeys(std::size_t remembered = RequestKeys::remembered) : requests_(remembered), events_(remembered) {}
+  explicit TakenKeys(std::size_t remembered = RequestKeys::remembered)
+      : requests_(remembered), internal_requests_(remembered), events_(remembered) {}
 
   /// Which events of an entry do not count.
   struct Verdict {
@@ -89,7 +90,9 @@ class TakenKeys {
     std::unordered_map<Hash, std::uint64_t, ByLow> numbers_;
   };
 
-  Window requests_, events_;
+  [[nodiscard]] const Window::Key* find_request(const Hash& hash, bool is_internal) const;
+
+  Window requests_, internal_requests_, events_;
 };
 
 }  // namespace varpulis::live

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "journal/testing/memory_disk.h"
+#include "state/snapshot.h"
 
 namespace varpulis::live {
 namespace {
@@ -16,6 +17,43 @@ std::string entry_with_ids(const std::vector<std::string>& ids) {
   RequestKeys keys;
   for (const std::string_view id : events) keys.events.push_back({.event = keys.events.size(), .id = id});
   return KeyWriter(keys, events).next(events.size());
+}
+
+std::string entry_with_key(const std::string& key) {
+  const std::vector<std::string_view> events{"a"};
+  const RequestKeys keys{.request = key};
+  return KeyWriter(keys, events).next(1);
+}
+
+std::string entry_with_internal_key(int number) {
+  return entry_with_key(std::string(RequestKeys::internal_prefix) + std::to_string(number));
+}
+
+TEST(TakenKeys, keep_the_keys_of_clients_apart_from_internal_ones) {
+  TakenKeys running(3), recovered(3);
+  EXPECT_FALSE(running.take(entry_with_key("client"), 1).is_repeated);
+  for (int number = 2; number < 10; ++number)
+    EXPECT_FALSE(running.take(entry_with_internal_key(number), number).is_repeated);
+  running.forget_old();
+  ASSERT_TRUE(recovered.load(running.save(10)));
+  for (TakenKeys* const taken : {&running, &recovered}) {
+    EXPECT_TRUE(taken->take(entry_with_key("client"), 10).is_repeated);
+    for (const char* key : {"a", "b", "c"}) EXPECT_FALSE(taken->take(entry_with_key(key), 11).is_repeated);
+    EXPECT_TRUE(taken->take(entry_with_internal_key(7), 12).is_repeated);
+    EXPECT_FALSE(taken->take(entry_with_internal_key(6), 13).is_repeated);
+  }
+}
+
+TEST(TakenKeys, find_an_internal_key_that_an_earlier_release_has_stored) {
+  const std::string entry = entry_with_internal_key(1);
+  TakenKeys from_journal, from_checkpoint;
+  EXPECT_FALSE(from_journal.take(entry.substr(0, 32), 1).is_repeated);
+  state::SnapshotWriter checkpoint;
+  checkpoint.put(entry.substr(0, 24));  // the hashes of the key and of the events
+  checkpoint.put(std::string());
+  ASSERT_TRUE(from_checkpoint.load(checkpoint.bytes()));
+  EXPECT_TRUE(from_journal.take(entry, 2).is_repeated);
+  EXPECT_TRUE(from_checkpoint.take(entry, 2).is_repeated);
 }
 
 TEST(TakenKeys, take_the_rest_of_a_request_of_which_a_crash_has_left_the_beginning) {

@@ -24,7 +24,8 @@ void Deliveries::take(const std::string& program, hosting::ForwardedRequest requ
     lock.unlock();
     return done(refusal);
   }
-  if (request.key.empty()) request.key = fmt::format("delivered {} {}", run_, ++numbers_);
+  if (request.key.empty())
+    request.key = fmt::format("{}delivered {} {}", live::RequestKeys::internal_prefix, run_, ++numbers_);
   queue.bytes += request.size();
   queue.followed = std::move(followed);
   queue.waiting.push_back({.request = std::move(request), .done = std::move(done), .since = parts_.scheduler.now()});

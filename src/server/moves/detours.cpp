@@ -151,7 +151,8 @@ Result<void> Detours::send(const std::string& id, Detour& detour, const std::sha
   std::string message;
   for (Waiting& each : *sent) {
     // A message that meets a closed connection is sent a second time.
-    if (each.request.key.empty()) each.request.key = fmt::format("forwarded {} {}", run_, ++keys_made_);
+    if (each.request.key.empty())
+      each.request.key = fmt::format("{}forwarded {} {}", live::RequestKeys::internal_prefix, run_, ++keys_made_);
     append_request(message, std::exchange(each.request, {}));
   }
   const auto answer = [this, id, sent, move = detour.move](const Result<std::string>& body) {
