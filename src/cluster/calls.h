@@ -15,6 +15,8 @@ struct TakeCall {
   std::vector<hosting::ForwardedRequest> requests = {};
   std::string followed = {};  // the owner, where it has listeners: they must not miss the results of these events
   std::optional<Endpoint> sender = {};  // the worker that has those listeners; none: the leader
+  /// By request: an id that is the same in the sender's retries, but not in the client's. Earlier releases send none.
+  std::vector<std::string> deliveries = {};
 };
 struct CountLettersCall {
   static constexpr std::string_view name = "count-letters";
@@ -61,7 +63,9 @@ struct ResultsCall {
 
 auto members(Wire /*wire*/, A<SubscribeCall> auto& of) { return std::tie(of.subscriber, of.owners); }
 auto members(Wire /*wire*/, A<ResultsCall> auto& of) { return std::tie(of.results); }
-auto members(Wire /*wire*/, A<TakeCall> auto& of) { return std::tie(of.program, of.requests, of.followed, of.sender); }
+auto members(Wire /*wire*/, A<TakeCall> auto& of) {
+  return std::tie(of.program, of.requests, of.followed, of.sender, of.deliveries);
+}
 auto members(Wire /*wire*/, A<CountLettersCall> auto& of) { return std::tie(of.programs); }
 auto members(Wire /*wire*/, A<RestartCall> auto& of) { return std::tie(of.is_dry_run); }
 auto members(Wire /*wire*/, A<ProbeCall> auto& /*of*/) { return std::tie(); }

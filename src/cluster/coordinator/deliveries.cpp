@@ -24,11 +24,14 @@ void Deliveries::take(const std::string& program, hosting::ForwardedRequest requ
     lock.unlock();
     return done(refusal);
   }
-  if (request.key.empty())
-    request.key = fmt::format("{}delivered {} {}", live::RequestKeys::internal_prefix, run_, ++numbers_);
+  std::string delivery = fmt::format("{} {}", run_, ++numbers_);
+  if (request.key.empty()) request.key = fmt::format("{}delivered {}", live::RequestKeys::internal_prefix, delivery);
   queue.bytes += request.size();
   queue.followed = std::move(followed);
-  queue.waiting.push_back({.request = std::move(request), .done = std::move(done), .since = parts_.scheduler.now()});
+  queue.waiting.push_back({.request = std::move(request),
+                           .delivery = std::move(delivery),
+                           .done = std::move(done),
+                           .since = parts_.scheduler.now()});
   const bool may_go = queue.sent == 0 && !queue.refusal;
   lock.unlock();
   if (may_go) pass_on(program);
@@ -58,6 +61,7 @@ void Deliveries::pass_on(const std::string& program) {
   for (std::size_t bytes = 0; const Waiting& each : queue.waiting) {
     if (bytes += each.request.size(); bytes > call_bytes_max && !call.requests.empty()) break;
     call.requests.push_back(each.request);
+    call.deliveries.push_back(each.delivery);
   }
   call.followed = queue.followed;
   queue.sent = call.requests.size();

@@ -41,6 +41,7 @@ class Deliveries {
  private:
   struct Waiting {
     hosting::ForwardedRequest request;
+    std::string delivery;  // as in TakeCall
     Done<hosting::Taken> done;
     std::int64_t since = 0;
     bool may_be_taken = false;  // it was sent, and no answer has said that it was not

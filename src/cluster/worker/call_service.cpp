@@ -31,7 +31,9 @@ void answer_call(const CallService& service, const TakeCall& call, const Done<Ta
   const auto answers = std::make_shared<TakeCall::Answer>(call.requests.size());
   const auto left = std::make_shared<std::atomic<std::size_t>>(answers->size());
   for (std::size_t i = 0; i < call.requests.size(); ++i) {
-    const auto note = [answers, left, i, done](Result<hosting::Taken> taken) {
+    const std::string delivery = i < call.deliveries.size() ? call.deliveries[i] : std::string();
+    const auto note = [answers, left, i, done, delivery, responses = service.responses](Result<hosting::Taken> taken) {
+      if (taken && !delivery.empty()) *taken = responses->response_for(delivery, std::move(*taken));
       (*answers)[i] = Outcome<hosting::Taken>::of(std::move(taken));
       if (--*left == 0) done(std::move(*answers));
     };

@@ -1,5 +1,6 @@
 #pragma once
 #include "cluster/worker/agent.h"
+#include "cluster/worker/response_cache.h"
 #include "cluster/worker/result_relay.h"
 
 namespace varpulis::cluster {
@@ -18,6 +19,7 @@ struct CallService {
   ResultExchange* exchange = nullptr;  // null: results go only to the leader
   TaskService* tasks = nullptr;        // null: it runs no tasks
   RouteNetwork* routes = nullptr;      // null: no pipeline has routes
+  std::shared_ptr<ResponseCache> responses = std::make_shared<ResponseCache>();
 
   /// Does not wait. False: there is no such call, and `reply` is not called.
   [[nodiscard]] bool serve(std::string_view name, std::string_view bytes,

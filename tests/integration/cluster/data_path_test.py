@@ -9,6 +9,7 @@ import signal
 import ssl
 import threading
 import time
+import types
 import unittest
 import urllib.request
 from typing import Any
@@ -32,6 +33,8 @@ from options import tries
 from program import Program, main
 from socket_api_test import Talk
 from tenants_test import Tenant, administer
+
+from server import free_port
 
 
 class DataPath(Program):
@@ -194,6 +197,29 @@ class Routing(DataPath):
         self.assertEqual(self.follow(worker).read(), b"")
         self.follow(worker)
         self.assertEqual(served(cluster, "/logs"), 1)
+
+    def test_a_lost_response_is_sent_again(self) -> None:
+        cluster = Cluster(self, key=KEY, workers=0, survives=False)
+        port = free_port()
+        between = Between(self, types.SimpleNamespace(url=f"http://127.0.0.1:{port}"))
+        cluster.add_worker("--advertise-address", between.url, port=port)
+        cluster.deploy(ECHO)
+        to_lose: list[bytes] = []
+
+        def lose_once(_path: str, response: bytes) -> bool:
+            if to_lose and to_lose[0] in response:
+                to_lose.clear()
+                return False
+            return True
+
+        between.after = lose_once
+        for value, headers in (("without-key", {}), ("with-key", {"idempotency_key": "once"})):
+            to_lose.append(value.encode())
+            event = {"event_type": "T", "fields": {"v": value}}
+            answer = cluster.post("events", event, **headers).json
+            self.assertEqual((to_lose, answer.get("repeated"), [row["v"] for row in answer["output_events"]]), ([], None, [value]))
+        answer = cluster.post("events", event, **headers).json
+        self.assertEqual((answer.get("repeated"), answer["output_events"]), (True, []))
 
     def test_workers_follow_the_lifecycle_of_a_pipeline(self) -> None:
         cluster, *workers = self.cluster()
