@@ -362,8 +362,13 @@ const std::vector<NamedShape>& named_shapes() {
        "A tenant. The full `api_key` is returned only on creation."},
       {"Organisation",
        "{id: text, name: text, tier: text, status: text, trial_expires_at?: time, pipeline_limit: int, "
-       "events_per_second_limit: int, monthly_event_limit: int, created_at: time, api_key?: text}",
-       "The administrative view of a tenant. `api_key` is returned only on creation."},
+       "events_per_second_limit: int, monthly_event_limit: int, created_at: time, api_key?: text, "
+       "pending_workers?: int, pending_worker_ids?: [text]}",
+       "The administrative view of a tenant. `api_key` is returned only on creation. A change that disables the tenant "
+       "returns the pending workers as in Revocation."},
+      {"Revocation", "{deleted: bool, pending_workers?: int, pending_worker_ids?: [text]}",
+       "An API key or a tenant was deleted. In a cluster, `pending_workers` counts the workers that have not confirmed "
+       "the change and may still accept the keys. `pending_worker_ids` lists them."},
       {"TenantUsage",
        "{tenant_id: text, name: text, tier: text, events_this_month: int, monthly_event_limit: int, active_pipelines: "
        "int}",

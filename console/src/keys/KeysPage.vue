@@ -18,7 +18,7 @@ import Empty from '@/frame/components/Empty.vue';
 import Moment from '@/frame/components/Moment.vue';
 import Page from '@/frame/components/Page.vue';
 import Panel from '@/frame/components/Panel.vue';
-import { confirmAndSend } from '@/frame/dialogs';
+import { confirmAndSend, notify } from '@/frame/dialogs';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
 import NewKeyDialog from './NewKeyDialog.vue';
@@ -73,12 +73,13 @@ async function showKey(key: Key): Promise<void> {
 async function revoke(key: Key): Promise<void> {
   const values = { name: key.name || key.key_prefix, tenant: tenants.nameOf(tenant.value) };
   const path = { id: tenant.value, key_id: key.id };
-  await confirmAndSend(request('delete', '/api/v1/orgs/{id}/api-keys/{key_id}', { path }), {
+  const answer = await confirmAndSend(request('delete', '/api/v1/orgs/{id}/api-keys/{key_id}', { path }), {
     title: t('keys.revoke.title', values),
     text: t('keys.revoke.effect', values) + (key.id === session.me?.id ? ` ${t('keys.revoke.own')}` : ''),
     action: t('keys.revoke.action'),
     danger: true,
   });
+  if (answer?.pending_worker_ids) notify(t('keys.revoke.pending', { workers: answer.pending_worker_ids.join(', ') }));
   await keys.reload();
 }
 </script>

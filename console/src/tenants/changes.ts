@@ -14,15 +14,16 @@ export async function changeTenant(
   const now = await api.get('/api/v1/tenants/{id}', { path }).catch((thrown) => notify(asApiError(thrown).message));
   if (!now) return;
   const status = kind === 'suspend' ? 'suspended' : 'active';
-  const asked: ApiRequest =
+  const asked: ApiRequest<{ pending_worker_ids?: string[] }> =
     kind === 'remove'
       ? request('delete', '/api/v1/tenants/{id}', { path })
       : request('put', '/api/v1/admin/tenants/{id}/status', { path, body: { status } });
-  const isDone = await confirmAndSend(asked, {
+  const answer = await confirmAndSend(asked, {
     title: t(`tenants.${kind}.title`, { name }),
     text: t(`tenants.${kind}.effect`, { name, count: now.pipeline_count ?? 0 }),
     action: t(`tenants.${kind}.action`),
     danger: kind !== 'activate',
   });
-  if (isDone) notify(t(`tenants.${kind}.done`, { name }));
+  if (answer?.pending_worker_ids) notify(t('tenants.pending', { workers: answer.pending_worker_ids.join(', ') }));
+  else if (answer) notify(t(`tenants.${kind}.done`, { name }));
 }

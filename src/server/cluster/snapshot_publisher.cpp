@@ -68,7 +68,8 @@ void SnapshotPublisher::set_policy(cluster::ClientPolicy policy) {
   note(Subject::policy);
 }
 
-void SnapshotPublisher::await(const cluster::SnapshotVersion& known, cluster::Done<std::string> done) {
+void SnapshotPublisher::await(const std::string& worker, const cluster::SnapshotVersion& known,
+                              cluster::Done<std::string> done) {
   MutexLock lock(mutex_);
   if (is_closed_) {
     lock.unlock();
@@ -77,7 +78,40 @@ void SnapshotPublisher::await(const cluster::SnapshotVersion& known, cluster::Do
   polls_.push_back({.known = known.leader == leader_ ? known.revision : 0,
                     .deadline = coordinator_.scheduler().now() + coordinator_.options().welcome.report_interval,
                     .done = std::move(done)});
+  confirmed_[worker] = polls_.back().known;
   if (polls_.back().known != revision_) coordinator_.wake();
+}
+
+std::vector<std::string> SnapshotPublisher::workers_before(std::uint64_t revision) {
+  const cluster::View view = coordinator_.machines();
+  std::vector<std::string> workers;
+  const MutexLock lock(mutex_);
+  for (const cluster::MachineView& machine : view.machines) {
+    const bool serves_no_clients = machine.report && (!machine.report->serves_clients || machine.report->is_leaving);
+    // A worker can have renewed its snapshot shortly after its last heartbeat.
+    const bool has_expired = machine.silence - coordinator_.options().policy.timeout >= ttl_;
+    const bool has_no_snapshot = has_expired || (is_too_large_ && !machine.is_silent);
+    if (serves_no_clients || has_no_snapshot) continue;
+    const auto known = confirmed_.find(machine.id());
+    if (known == confirmed_.end() || known->second < revision) workers.push_back(machine.id());
+  }
+  return workers;
+}
+
+std::vector<std::string> SnapshotPublisher::await_confirmations() {
+  constexpr std::int64_t confirmation_timeout = 3 * ns_per_s, confirmation_poll_interval = 10 * ns_per_ms;
+  if (ttl_ == 0) return {};
+  std::uint64_t revision = 0;
+  {
+    const MutexLock lock(mutex_);
+    revision = revision_;
+  }
+  cluster::Scheduler& scheduler = coordinator_.scheduler();
+  for (const std::int64_t deadline = scheduler.now() + confirmation_timeout;;) {
+    std::vector<std::string> pending = workers_before(revision);
+    if (pending.empty() || scheduler.now() >= deadline) return pending;
+    scheduler.pause(confirmation_poll_interval);
+  }
 }
 
 void SnapshotPublisher::close() {
@@ -85,13 +119,17 @@ void SnapshotPublisher::close() {
   is_closed_ = true;
   std::vector<Poll> polls = std::exchange(polls_, {});
   lock.unlock();
-  for (Poll& poll : polls) await({}, std::move(poll.done));
+  for (Poll& poll : polls) await({}, {}, std::move(poll.done));
 }
 
 void SnapshotPublisher::update_workers() {
   const cluster::View view = coordinator_.machines();
   const auto is_forgotten = [&view](const auto& each) { return view.machine(each.first) == nullptr; };
   std::erase_if(reports_, is_forgotten);
+  {
+    const MutexLock lock(mutex_);
+    std::erase_if(confirmed_, is_forgotten);
+  }
   bool has_changed = std::erase_if(workers_, is_forgotten) > 0;
   for (const cluster::MachineView& machine : view.machines) {
     cluster::PeerWorker& known = workers_[machine.id()];
@@ -116,7 +154,7 @@ void SnapshotPublisher::publish(const std::optional<Error>& journal_full) {
   }
   bool is_too_large = false;
   directory_.read([&](const tenancy::Contents& all) { is_too_large = all.program_names.size() > pipelines_max; });
-  if (!std::exchange(is_too_large_, is_too_large) && is_too_large)
+  if (!is_too_large_.exchange(is_too_large) && is_too_large)
     coordinator_.options().tell(
         true, fmt::format("the cluster has over {} pipelines, so workers forward events to the leader", pipelines_max));
 

@@ -1,5 +1,6 @@
 #pragma once
 // Answers the long polls of workers for the routing snapshot.
+#include <atomic>
 #include <deque>
 
 #include "cluster/coordinator/coordinator.h"
@@ -25,7 +26,11 @@ class SnapshotPublisher {
 
   void set_policy(cluster::ClientPolicy policy);
   /// `done` gets a serialized snapshot after the next change, or an empty delta after a heartbeat interval.
-  void await(const cluster::SnapshotVersion& known, cluster::Done<std::string> done);
+  /// The poll also confirms that `worker` has applied `known`.
+  void await(const std::string& worker, const cluster::SnapshotVersion& known, cluster::Done<std::string> done);
+  /// Waits up to 3 s for the workers to confirm all changes so far. Returns the ids of those that may still use an older
+  /// snapshot.
+  [[nodiscard]] std::vector<std::string> await_confirmations();
   /// Called after each round of the coordinator, on its thread.
   void publish(const std::optional<Error>& journal_full);
   /// Rejects all current and future polls.
@@ -45,6 +50,7 @@ class SnapshotPublisher {
   void note(Subject subject, const std::string& id = {});
   void note_change(const tenancy::Change& change);
   void update_workers();
+  [[nodiscard]] std::vector<std::string> workers_before(std::uint64_t revision);
   [[nodiscard]] cluster::RoutingSnapshot snapshot_since(std::uint64_t known);
 
   tenancy::Directory& directory_;
@@ -56,13 +62,14 @@ class SnapshotPublisher {
   cluster::PeerWorkers workers_;
   std::map<std::string, std::shared_ptr<const cluster::Report>> reports_;  // from which workers_ was derived
   std::optional<cluster::Failure> journal_full_;
-  bool is_too_large_ = false;
+  std::atomic<bool> is_too_large_ = false;  // also read by workers_before()
 
   Mutex mutex_;                                              // taken after the lock of the directory
   std::deque<Changed> changes_ VARPULIS_GUARDED_BY(mutex_);  // one per revision, up to revision_
   std::uint64_t revision_ VARPULIS_GUARDED_BY(mutex_) = 1;
   cluster::ClientPolicy policy_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<Poll> polls_ VARPULIS_GUARDED_BY(mutex_);
+  std::map<std::string, std::uint64_t> confirmed_ VARPULIS_GUARDED_BY(mutex_);  // revisions, by worker
   bool is_closed_ VARPULIS_GUARDED_BY(mutex_) = false;
 };
 

@@ -115,6 +115,9 @@ Handler list_sub_tenants, add_sub_tenant, remove_sub_tenant, add_organisation;
 
 // keys.cpp
 Handler add_key, list_keys, revoke_key;
+/// Responds to a request that has disabled API keys. In a cluster, it first waits briefly for the workers, and adds
+/// those that may still accept the keys.
+void answer_revocation(Services& services, const CallPtr& call, const JsonObject& json);
 
 // members.cpp
 Handler add_member, list_members, change_member, remove_member;

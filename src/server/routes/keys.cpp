@@ -1,6 +1,7 @@
 // `/api/v1/orgs/{id}/api-keys`: what the programs of a tenant show to the server.
 #include "base/time.h"
 #include "server/body.h"
+#include "server/cluster/cluster.h"
 #include "server/list_answer.h"
 #include "server/request_duration.h"
 #include "server/routes/handlers.h"
@@ -43,6 +44,16 @@ Result<tenancy::Key> key_in(const std::string& json, const std::string& tenant, 
 
 }  // namespace
 
+void answer_revocation(Services& services, const CallPtr& call, const JsonObject& json) {
+  if (services.cluster == nullptr) return call->answer(200, json);
+  services.cluster->waiting().add(call->caller.tenant, [&services, call, answer = json]() mutable {
+    const std::vector<std::string> pending = services.cluster->snapshots().await_confirmations();
+    if (!pending.empty())
+      answer.set("pending_workers", pending.size()).set("pending_worker_ids", JsonList::of(pending));
+    call->answer(200, answer);
+  });
+}
+
 void add_key(Services& services, const CallPtr& call) {
   const std::shared_ptr<const tenancy::Tenant> tenant = tenant_of(services, *call);
   if (!tenant) return;
@@ -69,9 +80,9 @@ void revoke_key(Services& services, const CallPtr& call) {
                         fmt::format("key not found: {}. Hint: GET /api/v1/orgs/ID/api-keys "
                                     "lists the key ids",
                                     call->parameters.back()));
-  services.change(call, tenancy::RevokeKey{.id = key->id, .revoked_at = services.clock.date()}, [call] {
+  services.change(call, tenancy::RevokeKey{.id = key->id, .revoked_at = services.clock.date()}, [&services, call] {
     call->client->end_outdated();
-    call->answer(200, R"({"deleted": true})");
+    answer_revocation(services, call, JsonObject().set("deleted", true));
   });
 }
 

@@ -26,7 +26,8 @@ void change(Services& services, const CallPtr& call, const tenancy::ChangeTenant
     return call->refuse(404, "tenant_not_found",
                         "the tenant was removed while the request was in progress. Hint: ask an administrator whether "
                         "the removal was intended");
-  call->answer(200, organisation_object(*tenant).text());
+  if (tenant->is_open(services.clock.date())) call->answer(200, organisation_object(*tenant).text());
+  else answer_revocation(services, call, organisation_object(*tenant));
 }
 
 void change_state(Services& services, const CallPtr& call, tenancy::Tenant::State state) {

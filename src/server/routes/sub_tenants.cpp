@@ -70,7 +70,7 @@ void remove_sub_tenant(Services& services, const CallPtr& call) {
   const Result<void> removed = services.programs.remove_tenant(part->id);
   call->client->end_outdated();
   if (!removed) return call->refuse(removed.error());
-  call->answer(200, R"({"deleted": true})");
+  answer_revocation(services, call, JsonObject().set("deleted", true));
 }
 
 void add_organisation(Services& services, const CallPtr& call) {

@@ -100,7 +100,7 @@ void remove_tenant(Services& services, const CallPtr& call) {
   const Result<void> removed = services.programs.remove_tenant(tenant->id);
   call->client->end_outdated();
   if (!removed) return call->refuse(removed.error());
-  call->answer(200, R"({"deleted": true})");
+  answer_revocation(services, call, JsonObject().set("deleted", true));
 }
 
 }  // namespace varpulis::server

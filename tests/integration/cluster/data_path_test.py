@@ -270,6 +270,19 @@ class Access(DataPath):
         wait_until(lambda: send(worker, x_api_key=expiring).status == 503, "the key to expire")
         self.assertEqual([send(worker, x_api_key=tenant.key).status for tenant in tenants], [503, 503, 200])
 
+    def test_a_revocation_lists_the_workers_that_have_not_confirmed_it(self) -> None:
+        cluster, connected, isolated = self.cluster()
+        tenant = Tenant(cluster, "plant")
+        first, second = (f"/orgs/{tenant.id}/api-keys/{tenant.add_key()['id']}" for _ in range(2))
+        self.assertEqual(tenant.call("DELETE", first).json, {"deleted": True})
+        freeze(isolated.process.pid)
+        pending = {"pending_workers": 1, "pending_worker_ids": [isolated.name]}
+        self.assertEqual(tenant.call("DELETE", second).json, {"deleted": True} | pending)
+        suspended = administer(cluster, "PUT", f"/api/v1/admin/tenants/{tenant.id}/status", {"status": "suspended"}).json
+        self.assertEqual(suspended, suspended | pending)
+        self.assertEqual(administer(cluster, "DELETE", f"/api/v1/tenants/{tenant.id}").json, {"deleted": True} | pending)
+        self.assertEqual(send(connected, x_api_key=tenant.key).status, 401)
+
     def test_a_session_is_verified_by_the_leader(self) -> None:
         cluster, owner, _ = self.cluster("--admin-password", "a long enough password")
         token = cluster.call("POST", "/auth/login", {"username": "admin", "password": "a long enough password"}).json["token"]

@@ -127,7 +127,7 @@ void give_routing_snapshot(Services& services, const CallPtr& call) {
   if (!services.cluster->coordinator().is_registered(machine)) return refuse_unknown_worker(*call, machine);
   const auto known = cluster::wire_value<cluster::SnapshotVersion>(call->body);
   if (!known) return call->refuse(known.error());
-  services.cluster->snapshots().await(*known, [call](Result<std::string> snapshot) {
+  services.cluster->snapshots().await(machine, *known, [call](Result<std::string> snapshot) {
     if (snapshot) call->answer_bytes(std::move(*snapshot));
     else call->refuse(snapshot.error());
   });
