@@ -10,6 +10,8 @@
 #include "engine/testing/transcript.h"
 #include "library/builtin_catalog.h"
 #include "plan/task_split.h"
+#include "runtime/tasks/messages.h"
+#include "runtime/tasks/task_failure.h"
 
 namespace varpulis::partition_tasks_test {
 namespace {
@@ -41,6 +43,7 @@ class FailingLinker final : public engine::TaskLinker {
   std::size_t period = SIZE_MAX, requests = 0, request_bytes = 0;
   engine::TaskSpec last_spec;
   std::string last_request;
+  std::function<Result<std::string>(const std::string& reply)> damage;  // replaces the replies of task 1
 
  private:
   class Link final : public engine::TaskLink {
@@ -55,12 +58,13 @@ class FailingLinker final : public engine::TaskLinker {
       linker_.last_request = request;
       log_.push_back(std::move(request));
     }
-    std::string receive() override {
+    Result<std::string> receive() override {
       std::string reply = task_->handle(log_.back()).value();
       if (log_.size() > 1 && task_->can_snapshot() && linker_.period != SIZE_MAX) {
         snapshot_ = task_->snapshot();
         log_.clear();
       }
+      if (linker_.damage && spec_.index == 1) return linker_.damage(reply);
       return reply;
     }
 
@@ -358,6 +362,81 @@ TEST(PartitionTasks, reject_other_plans_versions_and_truncated_requests) {
   spec = two.linker.last_spec;
   ++spec.settings.front();
   EXPECT_EQ(PartitionTask::open(spec, {}).error().code(), ErrorCode::version_mismatch);
+}
+
+using Damage = decltype(FailingLinker::damage);
+
+Damage edited(void (*edit)(runtime::TaskReply&)) {
+  return [edit](const std::string& bytes) -> Result<std::string> {
+    runtime::WireNames names;
+    runtime::TaskReply reply = runtime::decode_reply(bytes, names).value();
+    edit(reply);
+    return runtime::encode(std::move(reply));
+  };
+}
+
+Result<std::string> lost_task(const std::string& /*bytes*/) { return Error(ErrorCode::io, "unreadable"); }
+Result<std::string> truncated_reply(const std::string& bytes) { return bytes.substr(0, 2); }
+
+void expect_task_failure(const Result<void>& checked) {
+  ASSERT_FALSE(checked.ok());
+  EXPECT_EQ(checked.error().code(), ErrorCode::unavailable);
+  EXPECT_TRUE(runtime::mentions_task_failure(checked.error().message()));
+}
+
+TEST(PartitionTasks, an_invalid_reply_discards_the_epoch_and_fails_the_engine) {
+  using Reply = runtime::TaskReply;
+  for (const Damage& damage : std::vector<Damage>{
+           lost_task,
+           truncated_reply,
+           edited([](Reply& reply) { ++reply.positions; }),
+           edited([](Reply& reply) { reply.regions.clear(); }),
+           edited([](Reply& reply) { reply.regions[0].waits_at = 0; }),
+           edited([](Reply& reply) { reply.regions[0].stages.clear(); }),
+           edited([](Reply& reply) { reply.regions[0].stages[0].operators.clear(); }),
+           edited([](Reply& reply) { reply.regions[0].stages[0].counts.operators.clear(); }),
+           edited([](Reply& reply) { reply.regions[0].stages[0].effects.chunks().at(0).stage = 99; }),
+           edited([](Reply& reply) { reply.regions[0].trace.push_back({.rank = 99}); }),
+           edited([](Reply& reply) { reply.stage_rows.emplace_back(); }),
+       }) {
+    SkewedRun two(2, 100);
+    const std::string checkpoint = two.running.save();
+    data::EpochBuilder builder(two.program->projection);
+    builder.resume(two.running.next_position(), two.running.clock());
+    add_event(builder, {.type = "A", .time_ms = 120'000, .fields = {{"k", Value::integer(0)}}});
+    const data::Epoch closing = builder.finish();
+    two.linker.damage = damage;
+    two.running.feed(closing);
+    expect_task_failure(two.running.check());
+    two.linker.damage = nullptr;
+    two.running.feed(closing);
+    two.running.finish();
+    EXPECT_EQ(two.running.next_position(), 100U);
+    EXPECT_TRUE(two.sink.lines.empty());
+
+    engine::Engine recovered(two.program, {.partitions = 2, .task_linker = &two.linker}, two.sink);
+    ASSERT_TRUE(recovered.load(checkpoint).ok());
+    recovered.feed(closing);
+    EXPECT_EQ(two.sink.lines.size(), 51U);
+  }
+}
+
+TEST(PartitionTasks, an_invalid_reply_fails_a_save_and_a_load) {
+  const Damage incomplete = edited([](runtime::TaskReply& reply) {
+    reply.states.clear();
+    reply.regions.clear();
+  });
+  const std::string checkpoint = SkewedRun(2, 100).running.save();
+  for (const Damage& damage : std::vector<Damage>{lost_task, truncated_reply, incomplete}) {
+    SkewedRun two(2, 100);
+    two.linker.damage = damage;
+    const std::string partial = two.running.save();
+    expect_task_failure(two.running.check());
+    EXPECT_FALSE(engine::Engine(two.program, {}, two.sink).load(partial).ok());
+    engine::Engine loading(two.program, {.partitions = 2, .task_linker = &two.linker}, two.sink);
+    EXPECT_FALSE(loading.load(checkpoint).ok());
+    expect_task_failure(loading.check());
+  }
 }
 
 TEST(TaskSplit, refusals_name_the_cause) {

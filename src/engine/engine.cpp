@@ -157,6 +157,11 @@ std::size_t Engine::threads() const { return implementation_->graph->threads(); 
 
 void Engine::finish() { implementation_->graph->finish(*implementation_, implementation_->options.stage_observer); }
 
+Result<void> Engine::check() const {
+  const runtime::TaskSet* const tasks = implementation_->graph->tasks();
+  return tasks == nullptr ? Result<void>() : tasks->check();
+}
+
 std::uint64_t Engine::next_position() const { return implementation_->graph->next_position(); }
 
 std::uint64_t Engine::events() const { return implementation_->graph->events(); }
@@ -213,6 +218,7 @@ Statistics Engine::statistics() const {
 void Engine::save(state::SavedStateWriter& to) const {
   drain();
   implementation_->graph->save(to);
+  if (!check()) return;  // load() rejects a state without the output count
   state::SnapshotWriter outputs;
   outputs.put(implementation_->handed_out.outputs);
   to.add({.stream = {}, .part = std::string(outputs_part), .key = {}, .fingerprint = {}}, outputs.bytes());
@@ -259,6 +265,7 @@ Result<std::vector<plan::StreamChange>> Engine::load(std::string_view snapshot) 
 
 Result<std::vector<plan::StreamChange>> Engine::reload(std::shared_ptr<const plan::Plan> plan) {
   const std::string kept = save();
+  VARPULIS_CHECK(check());
   VARPULIS_TRY(const state::SavedState from, state::SavedState::open(kept));
   std::unique_ptr<runtime::Graph> next = implementation_->make_graph(plan);
   VARPULIS_TRY(std::vector<plan::StreamChange> changes, next->load(from));

@@ -130,6 +130,9 @@ class Engine {
   [[nodiscard]] std::size_t threads() const;
   /// End of input. Nothing may be fed afterwards.
   void finish();
+  /// Fails once a partitioned program has lost a task in feed(), finish() or save(). That call had no outputs or saved an
+  /// incomplete state, and the engine processes nothing further.
+  [[nodiscard]] Result<void> check() const;
 
   [[nodiscard]] Statistics statistics() const;
   /// Rows and lines that left it so far: outputs, writes to sinks, printed lines, log lines, alerts, warnings.

@@ -7,13 +7,13 @@ namespace {
 
 class InProcessLink final : public TaskLink {
  public:
-  explicit InProcessLink(const TaskSpec& spec) : task_(PartitionTask::open(spec, {}).value()) {}
-  void send(std::string request) override { reply_ = task_->handle(request).value(); }
-  [[nodiscard]] std::string receive() override { return std::move(reply_); }
+  explicit InProcessLink(const TaskSpec& spec) : task_(PartitionTask::open(spec, {})) {}
+  void send(std::string request) override { reply_ = task_ ? (*task_)->handle(request) : task_.error(); }
+  [[nodiscard]] Result<std::string> receive() override { return std::move(reply_); }
 
  private:
-  std::unique_ptr<PartitionTask> task_;
-  std::string reply_;  // the engine has at most one request outstanding
+  Result<std::unique_ptr<PartitionTask>> task_;
+  Result<std::string> reply_ = std::string();  // the engine has at most one request outstanding
 };
 
 class LinkChannel final : public runtime::TaskChannel {
@@ -26,7 +26,7 @@ class LinkChannel final : public runtime::TaskChannel {
   }
   [[nodiscard]] std::uint32_t count() const override { return static_cast<std::uint32_t>(links_.size()); }
   void send(std::uint32_t task, std::string request) override { links_[task]->send(std::move(request)); }
-  [[nodiscard]] std::string receive(std::uint32_t task) override { return links_[task]->receive(); }
+  [[nodiscard]] Result<std::string> receive(std::uint32_t task) override { return links_[task]->receive(); }
 
  private:
   std::vector<std::unique_ptr<TaskLink>> links_;

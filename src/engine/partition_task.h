@@ -39,14 +39,14 @@ class PartitionTask {
   std::unique_ptr<Implementation> implementation_;
 };
 
-/// Never fails: a link that loses its task rebuilds it from a snapshot and the later requests.
+/// A link that loses its task rebuilds it from a snapshot and the later requests.
 class TaskLink {
  public:
   virtual ~TaskLink() = default;
   /// Does not wait.
   virtual void send(std::string request) = 0;
-  /// Blocks. There is one reply for each request, in order.
-  [[nodiscard]] virtual std::string receive() = 0;
+  /// Blocks. There is one reply for each request, in order. Errors: the task cannot be rebuilt; see Engine::check().
+  [[nodiscard]] virtual Result<std::string> receive() = 0;
 };
 
 class TaskLinker {

@@ -46,6 +46,8 @@ struct Cause {
 
   /// Nothing is wrong.
   [[nodiscard]] bool empty() const { return message.empty(); }
+  /// Of a stopped pipeline: it is restarted automatically.
+  [[nodiscard]] bool is_transient() const { return code == "disk_full" || code == "task_unavailable"; }
 };
 
 }  // namespace varpulis::hosting

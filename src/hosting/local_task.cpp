@@ -10,7 +10,7 @@ class LocalTaskGroup final : public TaskGroup {
   LocalTaskGroup(TaskPool& pool, std::string tenant) : pool_(pool), tenant_(std::move(tenant)) {}
 
   std::unique_ptr<engine::TaskLink> link(engine::TaskSpec spec) override {
-    return std::make_unique<LocalTask>(value_or_abort(engine::PartitionTask::open(spec, {})), &pool_, tenant_);
+    return std::make_unique<LocalTask>(engine::PartitionTask::open(spec, {}), &pool_, tenant_);
   }
   TaskHealth check() override { return {}; }
 
@@ -51,7 +51,8 @@ void LocalTask::handle_requests() {
     const std::string request = std::move(requests_.front());
     requests_.pop_front();
     lock.unlock();
-    std::string reply = value_or_abort(task_->handle(request));
+    Result<std::string> reply = task_ ? (*task_)->handle(request) : task_.error();
+    if (!reply) task_ = reply.error();
     lock.lock();
     replies_.push_back(std::move(reply));
     if (!requests_.empty()) replied_.notify_one();
@@ -60,18 +61,18 @@ void LocalTask::handle_requests() {
   replied_.notify_one();
 }
 
-std::string LocalTask::receive() {
+Result<std::string> LocalTask::receive() {
   MutexLock lock(mutex_);
   replied_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !replies_.empty(); });
-  std::string reply = std::move(replies_.front());
+  Result<std::string> reply = std::move(replies_.front());
   replies_.pop_front();
   return reply;
 }
 
 std::optional<std::string> LocalTask::snapshot() {
   const MutexLock lock(mutex_);
-  if (is_running_ || !replies_.empty() || !task_->can_snapshot()) return std::nullopt;
-  return task_->snapshot();
+  if (is_running_ || !replies_.empty() || !task_ || !(*task_)->can_snapshot()) return std::nullopt;
+  return (*task_)->snapshot();
 }
 
 std::shared_ptr<TaskGroup> local_task_group(TaskPool& pool, std::string tenant) {

@@ -2,7 +2,6 @@
 // Tasks of partitioned pipelines that run in this process.
 #include <mutex>
 
-#include "base/assert.h"
 #include "hosting/task_group.h"
 #include "hosting/work_queue.h"
 
@@ -22,17 +21,11 @@ class TaskPool {
   std::optional<WorkQueue> queue_;
 };
 
-/// Aborts on an error: a link has no other copy of its task. The pipeline then recovers from its journal.
-template <typename T>
-T value_or_abort(Result<T> result) {
-  if (!result) assertion_failed(result.error().message().c_str(), __FILE__, __LINE__);
-  return std::move(*result);
-}
-
 class LocalTask final : public engine::TaskLink {
  public:
   /// `pool` outlives the task. Without one, send() runs the request.
-  LocalTask(std::unique_ptr<engine::PartitionTask> task, TaskPool* pool, std::string tenant)
+  /// If `task` is an error, or once it has rejected a request, that error is the reply to every request.
+  LocalTask(Result<std::unique_ptr<engine::PartitionTask>> task, TaskPool* pool, std::string tenant)
       : task_(std::move(task)), pool_(pool), tenant_(std::move(tenant)) {}
   /// Waits for the request that is running.
   ~LocalTask() override;
@@ -40,20 +33,20 @@ class LocalTask final : public engine::TaskLink {
   LocalTask& operator=(const LocalTask&) = delete;
 
   void send(std::string request) override;
-  [[nodiscard]] std::string receive() override;
-  /// None while a reply is outstanding, or in the middle of an epoch.
+  [[nodiscard]] Result<std::string> receive() override;
+  /// None while a reply is outstanding, in the middle of an epoch, or after an error.
   [[nodiscard]] std::optional<std::string> snapshot();
 
  private:
   void handle_requests();
 
-  const std::unique_ptr<engine::PartitionTask> task_;
+  Result<std::unique_ptr<engine::PartitionTask>> task_;
   TaskPool* const pool_;
   const std::string tenant_;
   Mutex mutex_;
   std::condition_variable replied_;
   std::deque<std::string> requests_ VARPULIS_GUARDED_BY(mutex_);
-  std::deque<std::string> replies_ VARPULIS_GUARDED_BY(mutex_);
+  std::deque<Result<std::string>> replies_ VARPULIS_GUARDED_BY(mutex_);
   bool is_running_ VARPULIS_GUARDED_BY(mutex_) = false;
 };
 

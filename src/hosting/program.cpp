@@ -11,6 +11,7 @@
 #include "live/recorded_checkpoints.h"
 #include "os/file_system.h"
 #include "os/signals.h"
+#include "runtime/tasks/task_failure.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -331,6 +332,8 @@ Result<Program::Next> Program::step() {
   is_held_up_ = step && *step == live::Deployment::Step::held_up;
   if (is_held_up_) return deployment.wakes_at();
   const bool has_gone_on = engine.next_position() != before;
+  // The requests of a discarded epoch must not be answered as if it had no results.
+  if (!has_gone_on) VARPULIS_CHECK(engine.check());
   note_time(surroundings_.clock.now() - begun, engine.next_position() - before);
   if (has_gone_on) meter_.add_step(static_cast<double>(surroundings_.clock.now() - begun) / static_cast<double>(ns_per_s));
   // What the journal gives again was counted when it came, and events that were handed over are counted by their route.
@@ -410,6 +413,7 @@ void Program::close(std::function<void(Result<void>)> done) {
 void Program::stop(const Error& cause, Cause known) {
   known.message = cause.message();
   if (os::mentions_full_disk(known.message)) known.code = "disk_full";
+  else if (runtime::mentions_task_failure(known.message)) known.code = "task_unavailable";
   std::deque<Request> requests;
   {
     const MutexLock lock(mutex_);

@@ -139,6 +139,7 @@ Result<std::string> Program::snapshot() {
   std::string bytes = instance_->engine().save();
   // The caller makes base64, JSON and an answer of it.
   account_->release();
+  VARPULIS_CHECK(instance_->engine().check());
   VARPULIS_CHECK(claim_for_request(6 * bytes.size()));
   return bytes;
 }

@@ -12,6 +12,7 @@ struct TaskHealth {
   Cause cause = {};                             // of the first of them
   std::uint64_t new_fallbacks = 0;              // since the previous check
   std::optional<std::int64_t> next_check = {};  // as Clock::now()
+  std::optional<Error> failure = {};            // a task cannot be rebuilt; as runtime::task_failure()
 };
 
 /// The group and its links are used by one thread at a time.

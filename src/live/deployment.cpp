@@ -247,6 +247,7 @@ Result<Deployment::Step> Deployment::step(codec::EventReader& reader) {
     }
     feed(epoch_);
     forget_epoch();
+    VARPULIS_CHECK(engine().check());
     if (surroundings_.checkpoints != nullptr && !unsaved_since_) unsaved_since_ = surroundings_.clock->now();
   }
   const bool at_once = options_.answers_at_once || options_.is_paced;
@@ -363,15 +364,16 @@ std::uint64_t Deployment::backlog_bytes(const codec::EventReader& reader) const 
   return journaled_bytes() - journaled_at_full_;
 }
 
-void Deployment::stage(Checkpoint& checkpoint, std::uint64_t backlog) {
+Result<void> Deployment::stage(Checkpoint& checkpoint, std::uint64_t backlog) {
   surroundings_.checkpoints->stage(checkpoint, [this](state::SavedStateWriter& to) { engine().save(to); }, backlog);
+  return engine().check();
 }
 
 Result<void> Deployment::begin_outputs(codec::EventReader& reader) {
   if (std::exchange(has_begun_, true) || !outputs_can_go_back_) return {};
   if (saving_) VARPULIS_CHECK(take_saved(reader, saving_->wait()));
   Checkpoint checkpoint{.inputs = reader.described(begin_), .engine = {}};
-  stage(checkpoint, backlog_bytes(reader));
+  VARPULIS_CHECK(stage(checkpoint, backlog_bytes(reader)));
   VARPULIS_CHECK(add_outputs(checkpoint, true));
   is_open_ = true;
   return surroundings_.checkpoints->save(checkpoint);
@@ -432,7 +434,7 @@ Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits
                    .journaled_bytes = journaled_bytes()};
   const std::uint64_t backlog = backlog_bytes(reader);  // takes locks, which a forked process must not do
   const auto save = [&]() -> Result<void> {
-    stage(*checkpoint, backlog);
+    VARPULIS_CHECK(stage(*checkpoint, backlog));
     return surroundings_.checkpoints->save(*checkpoint);
   };
   const bool wants_copy = options_.saves_aside && !waits && engine().threads() == 1;
@@ -440,7 +442,7 @@ Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits
   if (copy) {
     saving_.emplace(Saving{.copy = std::move(*copy), .written = {}, .what = what});
   } else if (options_.writer && !waits) {
-    stage(*checkpoint, backlog);
+    VARPULIS_CHECK(stage(*checkpoint, backlog));
     std::future<Result<void>> written = options_.writer([store = surroundings_.checkpoints, checkpoint] { return store->save(*checkpoint); });
     saving_.emplace(Saving{.copy = {}, .written = std::move(written), .what = what});
   } else {
@@ -498,9 +500,10 @@ Result<void> Deployment::end(const codec::EventReader& reader, bool ends_input) 
   const bool lacks_outputs =
       !saved_unsent_.empty() || (surroundings_.outlets != nullptr && !surroundings_.outlets->unsent().empty());
   if (surroundings_.checkpoints != nullptr && (engine().next_position() != saved_at_ || is_open_ || lacks_outputs)) {
-    last_ =
-        Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}, .has_ended = ends_input};
-    stage(*last_, backlog_bytes(reader));
+    Checkpoint last{
+        .inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}, .has_ended = ends_input};
+    VARPULIS_CHECK(stage(last, backlog_bytes(reader)));
+    last_ = std::move(last);
   }
   if (!ends_input) return {};
   // The same end was reached before, and what it closed was written then.

@@ -178,7 +178,7 @@ class Deployment {
   void renew_fallback() { full_checkpoints_due_ = saving_ ? 3 : 2; }
   /// As in CheckpointStore::stage().
   [[nodiscard]] std::uint64_t backlog_bytes(const codec::EventReader& reader) const;
-  void stage(Checkpoint& checkpoint, std::uint64_t backlog);
+  [[nodiscard]] Result<void> stage(Checkpoint& checkpoint, std::uint64_t backlog);
   /// What a checkpoint has.
   struct Saved {
     std::uint64_t position = 0;

@@ -9,6 +9,7 @@ Result<bool> Deployment::follow(codec::EventReader& reader, std::uint64_t positi
   VARPULIS_CHECK(reader.read(*builder_, std::min<std::uint64_t>({options_.epoch_size.next(), positions_max_, left})));
   if (builder_->positions() == 0) return false;
   feed();
+  VARPULIS_CHECK(engine().check());
   drain();
   if (!unsaved_since_) unsaved_since_ = surroundings_.clock->now();
   return true;

@@ -27,7 +27,9 @@ Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::opti
   if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(*next.plan)); }
   VARPULIS_TRY(next.ports, open_ports(*next.plan));
   next.engine = make_engine(next.plan, true, next.partitions);
-  VARPULIS_TRY(next.changes, next.engine->load(engine().save()));
+  Result<Changes> loaded = next.engine->load(engine().save());
+  VARPULIS_CHECK(engine().check());
+  VARPULIS_TRY(next.changes, std::move(loaded));
   // Whichever version a crash leaves stored, it gets no event that this one has taken.
   VARPULIS_CHECK(save());
   const Result<void> started = intake_ ? start_sources(next) : Result<void>();

@@ -170,6 +170,7 @@ void Graph::deliver(EpochTask& task, EffectSink& sink) {
 }
 
 void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage_observer) {
+  if (tasks_ && !tasks_->check()) return;
   VARPULIS_ASSERT(epoch.first_position == next_position_);
   if (epoch.positions == 0) return;
   state_.timers.start({epoch.clock[0]});
@@ -181,7 +182,12 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
   if (!workers_) {
     EpochTask task(epoch, state_.raw_types, state_.stages.size(), shards_most_, needs_arrival_times_, stage_observer, std::move(used_));
     prepare(task);
-    if (tasks_) tasks_->run(task);
+    if (tasks_ && !tasks_->run(task)) {
+      // The epoch has no outputs, so it must not count as processed.
+      next_position_ -= epoch.positions;
+      ticks_ -= epoch.ticks;
+      return;
+    }
     for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
       const std::uint32_t shards = shards_[component_of_[rank]];
       if (shards > 1 && task.divided[component_of_[rank]].exchanged.contains(rank)) {
@@ -216,7 +222,7 @@ void Graph::finish(EffectSink& sink, StageObserver* stage_observer) {
   last.time_parser = time_parser_;
   EpochTask task(last, state_.raw_types, state_.stages.size(), shards_most_, false, stage_observer);
   for (const std::unique_ptr<StageGroup>& group : groups_) group->finish(task);
-  if (tasks_) tasks_->run(task);
+  if (tasks_ && !tasks_->run(task)) return;
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {
     if (task.is_done(state_.plan->components[c].stages.front())) continue;
     if (is_stepped(c)) DeadlineScheduler::finish(deadline_schedulers_[c], task);

@@ -148,13 +148,13 @@ void Programs::take_up(const std::string& tenant) {
   }
 }
 
-void Programs::retry_after_full_disk() {
+void Programs::retry_transient_failures() {
   constexpr std::int64_t pause_min = ns_per_s, pause_max = ns_per_minute;
   const std::int64_t now = clock_.now();
   const MutexLock lives(lives_);
   std::erase_if(retries_, [now](const auto& each) { return now - each.second.at > 10 * pause_max; });
   for (const hosting::Reported& stopped : worker_.report()) {
-    if (stopped.status.failure.code != "disk_full") continue;
+    if (!stopped.status.failure.is_transient()) continue;
     Retry& retry = retries_[stopped.id];
     if (now < retry.at) continue;
     // What it writes may still be more than the room that there is.

@@ -32,9 +32,9 @@ class Programs {
   void take_up(const std::string& tenant = {});
   /// Ends what runs of tenants that are closed, or gone.
   void end_closed();
-  /// Starts pipelines again that a write without room has stopped, at growing intervals. Now and then, while the disk
+  /// Restarts pipelines that a full disk or a lost task has stopped, with backoff. Called periodically, while the disk
   /// is not full.
-  void retry_after_full_disk();
+  void retry_transient_failures();
   /// What went wrong since the last call, a sentence each.
   [[nodiscard]] std::vector<std::string> take_troubles();
 

@@ -78,7 +78,7 @@ std::vector<std::string> Services::look_after() {
   looked_at_ = now;
   // Both go through all programs, and in a cluster their workers see to it.
   if (cluster == nullptr) programs.end_closed();
-  if (cluster == nullptr && is_ready && !is_disk_full()) programs.retry_after_full_disk();
+  if (cluster == nullptr && is_ready && !is_disk_full()) programs.retry_transient_failures();
   if (cluster != nullptr) replication.poll(*cluster, move_parts);
   global_programs.spread();
   if (is_ready) autoscaler.poll();

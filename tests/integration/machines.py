@@ -61,6 +61,7 @@ class Between(http.server.ThreadingHTTPServer):
         self.before: Callable[[str], bool] = lambda path: True
         self.after: Callable[[str, bytes], bool] = lambda path, answer: True
         self.change: Callable[[str, bytes], bytes] = lambda path, body: body
+        self.change_answer: Callable[[str, bytes], bytes] = lambda path, answer: answer
         threading.Thread(target=self.serve_forever, daemon=True).start()
         test.addCleanup(self.server_close)
         test.addCleanup(self.shutdown)
@@ -83,7 +84,7 @@ class BetweenConnection(http.server.BaseHTTPRequestHandler):
         with contextlib.closing(http.client.HTTPConnection(urllib.parse.urlsplit(self.server.behind.url).netloc, timeout=60)) as far:
             far.request("POST", self.path, self.server.change(self.path, body), headers)
             answer = far.getresponse()
-            text = answer.read()
+            text = self.server.change_answer(self.path, answer.read())
         if not self.server.after(self.path, text):
             return
         self.send_response(answer.status)

@@ -1,6 +1,7 @@
 #include "cluster/tasks/placed_task.h"
 
 #include "base/hinted_message.h"
+#include "runtime/tasks/task_failure.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -30,9 +31,10 @@ void PlacedTask::send(std::string request) {
   poll();
 }
 
-std::optional<std::string> PlacedTask::take_reply() {
-  if (channel_.replies.empty()) return local_ ? std::optional(local_->receive()) : std::nullopt;
-  std::string reply = std::move(channel_.replies.front());
+std::optional<Result<std::string>> PlacedTask::take_reply() {
+  if (channel_.replies.empty() && !local_) return std::nullopt;
+  if (channel_.replies.empty()) return local_->receive();
+  Result<std::string> reply = std::move(channel_.replies.front());
   channel_.replies.pop_front();
   return reply;
 }
@@ -68,14 +70,23 @@ void PlacedTask::follow_placement(std::int64_t now) {
   if (!local_) session_->open();
 }
 
+Result<std::unique_ptr<engine::PartitionTask>> PlacedTask::rebuild() const {
+  const TaskLog& log = channel_.log;
+  VARPULIS_TRY(std::string snapshot, log.snapshot());
+  VARPULIS_TRY(auto task, engine::PartitionTask::open(spec_, std::exchange(snapshot, {})));
+  for (std::size_t i = 0; i < log.size(); ++i) {
+    VARPULIS_TRY(const std::string request, log.request(i));
+    VARPULIS_CHECK(task->handle(request));
+  }
+  return task;
+}
+
 void PlacedTask::run_locally() {
-  using hosting::value_or_abort;
   session_.reset();
   if (local_) return;
-  TaskLog& log = channel_.log;
-  auto task = value_or_abort(engine::PartitionTask::open(spec_, value_or_abort(log.snapshot())));
-  for (std::size_t i = 0; i < log.size(); ++i) value_or_abort(task->handle(value_or_abort(log.request(i))));
-  log.reset({});
+  Result<std::unique_ptr<engine::PartitionTask>> task = rebuild();
+  if (!task) failure_ = runtime::task_failure(spec_.index, task.error());
+  channel_.log.reset({});
   local_.emplace(std::move(task), client_.parts().pool, channel_.definition.tenant);
   for (std::string& request : std::exchange(channel_.requests, {})) local_->send(std::move(request));
 }
@@ -119,6 +130,7 @@ void PlacedTask::set_displaced(const std::string& worker, std::string_view reaso
 
 void PlacedTask::report_to(hosting::TaskHealth& health) {
   health.new_fallbacks += std::exchange(new_fallbacks_, 0);
+  if (failure_) health.failure = failure_;
   if (!displacement_.empty() && ++health.displaced == 1) health.cause = displacement_;
 }
 

@@ -13,13 +13,14 @@ class PlacedTask {
 
   void send(std::string request);
   /// None: the reply has not arrived yet. Waits only for a task in this process.
-  [[nodiscard]] std::optional<std::string> take_reply();
+  [[nodiscard]] std::optional<Result<std::string>> take_reply();
   /// Processes responses, timeouts and placement changes. Never waits for the network.
   void poll();
   void report_to(hosting::TaskHealth& health);
 
  private:
   void follow_placement(std::int64_t now);
+  [[nodiscard]] Result<std::unique_ptr<engine::PartitionTask>> rebuild() const;
   void run_locally();
   void hand_over();
   void fall_back(const Error& cause);
@@ -32,6 +33,7 @@ class PlacedTask {
   TaskChannel channel_;
   std::optional<hosting::LocalTask> local_;  // while it exists, the log is empty and the session only probes
   std::optional<TaskSession> session_;
+  std::optional<Error> failure_;  // of rebuild()
 
   std::int64_t next_lookup_ = INT64_MIN;
   std::int64_t placed_at_;  // when the task last had a worker

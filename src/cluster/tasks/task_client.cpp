@@ -42,9 +42,9 @@ class PlacedTaskGroup final : public hosting::TaskGroup {
     Member& operator=(const Member&) = delete;
 
     void send(std::string request) override { task_.send(std::move(request)); }
-    std::string receive() override {
+    Result<std::string> receive() override {
       for (;;) {
-        if (std::optional<std::string> reply = task_.take_reply()) return std::move(*reply);
+        if (std::optional<Result<std::string>> reply = task_.take_reply()) return std::move(*reply);
         group_.responded_->wait(task_poll_interval);
         // All tasks make progress, so that their timeouts and replays overlap.
         group_.poll();

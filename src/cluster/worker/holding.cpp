@@ -182,7 +182,7 @@ std::optional<TaskReport> Holding::report() const {
   if (report->phase != Phase::open && (!own || own->check())) return report;
   if (const Result<void> goes_on = own ? own->check() : Result<void>(); !goes_on) {
     report->failure = Failure::of(goes_on.error());
-  } else if (report->status && report->status->failure.code == "disk_full") {
+  } else if (report->status && report->status->failure.is_transient()) {
     report->failure = Failure{.message = report->status->failure.message};
   }
   if (report->failure) report->phase = Phase::spent;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/assert.h"
 #include "data/merge_rows.h"
 
 namespace varpulis::runtime {
@@ -26,17 +25,21 @@ void adopt_produced(Produced& produced, std::uint32_t task) {
   for (const auto part : produced_parts) adopt_rows(produced.*part, task);
 }
 
-void adopt_effects(EffectBuffer::Chunk& chunk, std::uint32_t task, const plan::Plan& plan) {
-  VARPULIS_ASSERT(chunk.stage < plan.stages.size());
+bool adopt_effects(EffectBuffer::Chunk& chunk, std::uint32_t task, const plan::Plan& plan) {
+  if (chunk.stage >= plan.stages.size() || (chunk.kind == EffectKind::write && chunk.sink >= plan.sinks.size()))
+    return false;
   chunk.has_final_severities = true;
   adopt_rows(chunk.rows, task);
   for (EffectBuffer::Raised& alert : chunk.alerts) alert.origin.root = root_of_task(alert.origin.root, task);
-  if (chunk.kind != EffectKind::match) return;
-  VARPULIS_ASSERT(chunk.op < plan.stages[chunk.stage].operators.size());
+  if (chunk.kind != EffectKind::match) return true;
+  const auto& operators = plan.stages[chunk.stage].operators;
+  const catalog::PatternPtr matched = chunk.op < operators.size() ? operators[chunk.op].spec->pattern() : nullptr;
+  if (!matched) return false;
   for (EffectBuffer::Line& line : chunk.lines) {
     line.match->root = root_of_task(line.match->root, task);
-    line.match->pattern = plan.stages[chunk.stage].operators[chunk.op].spec->pattern();
+    line.match->pattern = matched;
   }
+  return true;
 }
 
 /// Repeatedly takes the first of the lists' next elements, so each list keeps its own order.
@@ -109,20 +112,24 @@ bool is_traced_before(const TraceEntry& a, const TraceEntry& b) {
 
 }  // namespace
 
-void adopt_reply(TaskReply& reply, std::uint32_t task, const plan::Plan& plan) {
+bool adopt_reply(TaskReply& reply, std::uint32_t task, const plan::Plan& plan) {
   for (RegionOutput& region : reply.regions) {
     for (StageOutput& stage : region.stages) {
-      for (EffectBuffer::Chunk& chunk : stage.effects.chunks()) adopt_effects(chunk, task, plan);
+      for (EffectBuffer::Chunk& chunk : stage.effects.chunks()) {
+        if (!adopt_effects(chunk, task, plan)) return false;
+      }
       adopt_produced(stage.produced, task);
       adopt_produced(stage.finished, task);
     }
     for (TraceEntry& entry : region.trace) {
+      if (entry.rank >= plan.stages.size()) return false;
       for (auto& [rank, produced] : entry.produced) {
-        VARPULIS_ASSERT(rank < plan.stages.size());
+        if (rank >= plan.stages.size()) return false;
         adopt_produced(produced, task);
       }
     }
   }
+  return true;
 }
 
 Produced merge_produced(std::span<const StageOutput* const> outputs, Produced StageOutput::* member, bool joins_windows,
@@ -145,7 +152,6 @@ std::vector<TraceEntry> merge_traces(std::vector<std::vector<TraceEntry>> traces
   merged.reserve(order.size());
   for (const data::RowReference next : order) {
     TraceEntry& entry = merged.emplace_back(std::move(traces[next.chunk][next.index]));
-    VARPULIS_ASSERT(entry.lower_bounds.size() == lower_bounds[next.chunk].size());
     lower_bounds[next.chunk] = entry.lower_bounds;
     for (const std::vector<EventTime>& of_task : lower_bounds) {
       for (std::size_t h = 0; h < of_task.size(); ++h)

@@ -7,7 +7,8 @@
 namespace varpulis::runtime {
 
 /// Completes a decoded reply. Each task numbers the roots of its results from zero, so they get its number.
-void adopt_reply(TaskReply& reply, std::uint32_t task, const plan::Plan& plan);
+/// False: the reply refers to a stream, an operator or a sink that the plan does not have.
+[[nodiscard]] bool adopt_reply(TaskReply& reply, std::uint32_t task, const plan::Plan& plan);
 
 /// Merges one member of the tasks' outputs of a stage, and numbers the lists from `next_list`. With `joins_windows`,
 /// the windows of all keys that have the same end become one list.

@@ -96,11 +96,23 @@ void RegionMerger::add_steps(std::vector<RegionInput>& inputs, std::size_t s) {
   for (std::size_t t = 0; t < tasks_; ++t) inputs[t].stages[s].steps = std::move(steps[t]);
 }
 
+bool RegionMerger::fits(const RegionOutput& output, bool is_complete) const {
+  if (!is_complete) return !output.waits_at || region_.find(*output.waits_at) != nullptr;
+  if (output.stages.size() != region_.stages.size()) return false;
+  for (std::size_t s = 0; s < region_.stages.size(); ++s) {
+    const StageOutput& stage = output.stages[s];
+    if (stage.operators.size() != operators_[s].size() ||
+        stage.counts.operators.size() != state_.stages[region_.stages[s].rank].operator_count())
+      return false;
+  }
+  return std::ranges::all_of(output.trace,
+                             [this](const TraceEntry& entry) { return entry.lower_bounds.size() == holders_.size(); });
+}
+
 std::vector<RegionInput> RegionMerger::exchange(Outputs outputs) {
   std::vector<RegionInput> inputs(tasks_);
   if (!outputs.front()->waits_at) return inputs;
   const plan::TaskStage* const stage = region_.find(*outputs.front()->waits_at);
-  VARPULIS_ASSERT(stage != nullptr);
   if (steps_ != nullptr) {
     const EventTime watermark = std::ranges::max(outputs, {}, &RegionOutput::watermark)->watermark;
     final_watermarks_[stage->rank] = watermark;
@@ -124,7 +136,6 @@ std::vector<RegionInput> RegionMerger::exchange(Outputs outputs) {
 
 void RegionMerger::complete(Outputs outputs, EpochTask& task) {
   for (std::uint32_t t = 0; t < tasks_; ++t) {
-    VARPULIS_ASSERT(outputs[t]->stages.size() == region_.stages.size());
     for (StageOutput& stage : outputs[t]->stages) {
       stage.effects.set_turns(t, stage.turns);
       task.together.append(std::move(stage.effects));
@@ -230,10 +241,7 @@ void RegionMerger::take_status(Outputs outputs) {
     StageRunner& runner = state_.stages[region_.stages[s].rank];
     for (RemoteOperator* remote : operators_[s]) remote->lower_bound = EventTime::max();
     for (std::size_t t = 0; t < tasks_; ++t) {
-      VARPULIS_ASSERT(s < outputs[t]->stages.size());
       StageOutput& stage = outputs[t]->stages[s];
-      VARPULIS_ASSERT(stage.operators.size() == operators_[s].size());
-      VARPULIS_ASSERT(stage.counts.operators.size() == runner.operator_count());
       runner.add(stage.counts);
       for (std::size_t op = 0; op < stage.operators.size(); ++op) {
         RemoteOperator& remote = *operators_[s][op];

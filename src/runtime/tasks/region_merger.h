@@ -19,6 +19,8 @@ class RegionMerger {
 
   /// Starts an epoch, or the end of input if the epoch has no positions.
   [[nodiscard]] std::vector<RegionInput> begin(EpochTask& task);
+  /// Whether the output has the shape that the calls below require. `is_complete`: it ends an epoch or a load.
+  [[nodiscard]] bool fits(const RegionOutput& output, bool is_complete) const;
   /// Answers tasks that wait for each other.
   [[nodiscard]] std::vector<RegionInput> exchange(Outputs outputs);
   /// `outputs` outlive the effects of `task`.

@@ -3,6 +3,7 @@
 #include "catalog/late_observer.h"
 #include "codec/time_parser_value.h"
 #include "runtime/tasks/merge_results.h"
+#include "runtime/tasks/task_failure.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -100,24 +101,61 @@ void TaskSet::sample_keys() {
   }
 }
 
-void TaskSet::call(std::vector<TaskRequest> requests) {
-  const std::uint32_t positions = requests.front().positions;
+bool TaskSet::has_all_states(const TaskReply& reply) const {
+  auto next = reply.states.begin();
+  for (const plan::TaskRegion& region : split_.regions) {
+    for (const plan::TaskStage& stage : region.stages) {
+      for (std::uint32_t op = 0; op < stage.operators; ++op, ++next) {
+        if (next == reply.states.end() || next->rank != stage.rank || next->op != op) return false;
+      }
+    }
+  }
+  return next == reply.states.end();
+}
+
+/// `replies_` has the replies of the preceding tasks.
+bool TaskSet::fits(const TaskReply& reply, const TaskRequest& sent) const {
+  if (reply.first_position != sent.first_position || reply.positions != sent.positions) return false;
+  if (sent.kind == TaskRequest::Kind::save) return has_all_states(reply);
+  if (sent.kind == TaskRequest::Kind::load && !reply.load_error.empty()) return true;
+  if (sent.kind == TaskRequest::Kind::load && reply.waits()) return false;
+  if (!reply.late_rows.empty() && state_->options.late_observer == nullptr) return false;
+  if (!reply.stage_rows.empty() && !reports_stage_rows_) return false;
+  if (reply.regions.size() != regions_.size()) return false;
+  const bool waits = reply.waits(), has_peer = sent.kind != TaskRequest::Kind::load && !replies_.empty();
+  for (std::size_t r = 0; r < regions_.size(); ++r) {
+    if (has_peer && reply.regions[r].waits_at != replies_.front().regions[r].waits_at) return false;
+    if (!regions_[r].fits(reply.regions[r], !waits)) return false;
+  }
+  return true;
+}
+
+Result<void> TaskSet::receive(std::uint32_t task, const TaskRequest& sent) {
+  VARPULIS_TRY(const std::string bytes, channel_->receive(task));
+  VARPULIS_TRY(TaskReply reply, decode_reply(bytes, known_));
+  if (!fits(reply, sent) || !adopt_reply(reply, task, *state_->plan))
+    return corrupt_task_message("the reply does not match the request or the program");
+  replies_.push_back(std::move(reply));
+  return {};
+}
+
+Result<void> TaskSet::call(std::vector<TaskRequest> requests) {
+  if (!health_) return health_;
+  const TaskRequest sent{.kind = requests.front().kind,
+                         .first_position = requests.front().first_position,
+                         .positions = requests.front().positions};
   for (std::uint32_t t = 0; t < count(); ++t) channel_->send(t, encode(std::move(requests[t])));
   replies_.clear();
-  for (std::uint32_t t = 0; t < count(); ++t) {
-    // The task has verified the protocol version and the plan, so an invalid reply is a bug.
-    Result<TaskReply> reply = decode_reply(channel_->receive(t), known_);
-    VARPULIS_ASSERT(reply.ok() && reply->positions == positions);
-    adopt_reply(replies_.emplace_back(std::move(reply).value()), t, *state_->plan);
+  for (std::uint32_t t = 0; t < count() && health_; ++t) {
+    if (const Result<void> received = receive(t, sent); !received) health_ = task_failure(t, received.error());
   }
+  return health_;
 }
 
 std::vector<RegionOutput*> TaskSet::outputs_of(std::size_t region) {
   std::vector<RegionOutput*> outputs;
-  for (TaskReply& reply : replies_) {
-    VARPULIS_ASSERT(region < reply.regions.size());
-    outputs.push_back(&reply.regions[region]);
-  }
+  outputs.reserve(replies_.size());
+  for (TaskReply& reply : replies_) outputs.push_back(&reply.regions[region]);
   return outputs;
 }
 
@@ -129,7 +167,9 @@ void TaskSet::notify_observers(const EpochTask& task) const {
   }
 }
 
-void TaskSet::run(EpochTask& task) {
+Result<void> TaskSet::run(EpochTask& task) {
+  if (!health_) return health_;
+  reports_stage_rows_ = task.stage_observer != nullptr;
   saved_.clear();
   is_gathered_ = false;
   std::vector<TaskRequest> requests(count(), common_request(task));
@@ -139,7 +179,7 @@ void TaskSet::run(EpochTask& task) {
     sample_keys();
   }
   for (;;) {
-    call(std::exchange(requests, {}));
+    VARPULIS_CHECK(call(std::exchange(requests, {})));
     notify_observers(task);
     if (!replies_.front().waits()) break;
     requests.assign(count(), {.kind = TaskRequest::Kind::resume,
@@ -148,11 +188,12 @@ void TaskSet::run(EpochTask& task) {
     for (std::size_t r = 0; r < regions_.size(); ++r) add_region_inputs(requests, regions_[r].exchange(outputs_of(r)));
   }
   for (std::size_t r = 0; r < regions_.size(); ++r) regions_[r].complete(outputs_of(r), task);
+  return {};
 }
 
 void TaskSet::gather() {
   if (std::exchange(is_gathered_, true)) return;
-  call(std::vector<TaskRequest>(count(), {.kind = TaskRequest::Kind::save}));
+  if (!call(std::vector<TaskRequest>(count(), {.kind = TaskRequest::Kind::save}))) return;
   for (TaskReply& reply : replies_) {
     for (OperatorState& each : reply.states) saved_[{each.rank, each.op}].push_back(std::move(each.bytes));
   }
@@ -160,9 +201,7 @@ void TaskSet::gather() {
 
 const std::vector<std::string>& TaskSet::saved(std::uint32_t rank, std::size_t op) {
   gather();
-  const std::vector<std::string>& states = saved_[{rank, op}];
-  VARPULIS_ASSERT(states.size() == count());
-  return states;
+  return saved_[{rank, op}];
 }
 
 Result<void> TaskSet::scatter() {
@@ -170,7 +209,7 @@ Result<void> TaskSet::scatter() {
   is_gathered_ = false;
   std::vector<TaskRequest> requests(count(), {.kind = TaskRequest::Kind::load});
   for (std::uint32_t t = 0; t < count(); ++t) requests[t].states = std::exchange(loading_[t], {});
-  call(std::move(requests));
+  VARPULIS_CHECK(call(std::move(requests)));
   for (const TaskReply& reply : replies_) {
     if (!reply.load_error.empty()) return Error(ErrorCode::invalid_data, reply.load_error);
   }

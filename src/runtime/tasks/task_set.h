@@ -7,13 +7,13 @@
 
 namespace varpulis::runtime {
 
-/// Reaches the tasks, and never fails.
+/// Reaches the tasks, as engine::TaskLink does.
 class TaskChannel {
  public:
   virtual ~TaskChannel() = default;
   [[nodiscard]] virtual std::uint32_t count() const = 0;
   virtual void send(std::uint32_t task, std::string request) = 0;
-  [[nodiscard]] virtual std::string receive(std::uint32_t task) = 0;
+  [[nodiscard]] virtual Result<std::string> receive(std::uint32_t task) = 0;
 };
 
 /// The tasks of a partitioned program, as the graph of the merging task uses them.
@@ -34,12 +34,14 @@ class TaskSet {
 
   /// Runs the components that have a region, and marks their stages as done. An epoch without positions is the end of
   /// input. The effects must be delivered before the next call.
-  void run(EpochTask& task);
+  [[nodiscard]] Result<void> run(EpochTask& task);
+  /// Fails after a task was lost or has sent an invalid reply. No request is sent from then on.
+  [[nodiscard]] const Result<void>& check() const { return health_; }
   void note_changed_variables() { has_new_environment_ = true; }
 
   /// Fetches the state of all operators, unless it has been fetched since the last epoch.
   void gather();
-  /// By task; valid until the next epoch.
+  /// By task; valid until the next epoch. Empty if check() fails afterwards.
   [[nodiscard]] const std::vector<std::string>& saved(std::uint32_t rank, std::size_t op);
   /// Collects state for scatter().
   void add_state(std::uint32_t task, OperatorState state) { loading_[task].push_back(std::move(state)); }
@@ -53,7 +55,11 @@ class TaskSet {
   void add_clock(std::vector<TaskRequest>& requests, const data::Epoch& epoch);
   void sample_keys();
   /// Sends all requests, then waits for all replies.
-  void call(std::vector<TaskRequest> requests);
+  [[nodiscard]] Result<void> call(std::vector<TaskRequest> requests);
+  /// `sent` has the kind and the epoch of the request.
+  [[nodiscard]] Result<void> receive(std::uint32_t task, const TaskRequest& sent);
+  [[nodiscard]] bool fits(const TaskReply& reply, const TaskRequest& sent) const;
+  [[nodiscard]] bool has_all_states(const TaskReply& reply) const;
   void notify_observers(const EpochTask& task) const;
   [[nodiscard]] std::vector<RegionOutput*> outputs_of(std::size_t region);
 
@@ -65,6 +71,8 @@ class TaskSet {
   bool evaluates_foreign_rows_ = false;
   WireNames known_;
   std::vector<TaskReply> replies_;  // the latest
+  Result<void> health_;
+  bool reports_stage_rows_ = false;  // in the current epoch
   bool has_new_environment_ = true;
   std::shared_ptr<const data::TimeParser> time_parser_;                              // that the tasks have
   std::map<std::pair<std::uint32_t, std::size_t>, std::vector<std::string>> saved_;  // by rank and operator

@@ -6,14 +6,18 @@ import datetime
 import json
 import random
 import signal
+import threading
+import types
 import urllib.request
 from typing import Any
 
 from clusters import Cluster, Member
 from connectors import wait_until
 from frozen import freeze
-from machines import Machine
+from machines import Between, Machine
 from program import Program, main
+
+from server import free_port
 
 # Deadlines are half an hour away from all events, so the idle clock never reaches one.
 RULES = """
@@ -116,6 +120,39 @@ class Shuffle(Program):
         for worker in cluster.workers.values():
             if worker is not owner:
                 worker.stop()
+
+    def test_an_invalid_reply_restarts_only_its_pipeline(self) -> None:
+        self.server = cluster = Cluster(self, workers=0, survives=False)
+        to_corrupt = threading.Semaphore(0)
+
+        def corrupt(path: str, answer: bytes) -> bytes:
+            """Overwrites part of the task's reply, and leaves the framing around it intact."""
+            if path.endswith("run-task") and len(answer) > 30 and to_corrupt.acquire(blocking=False):
+                return answer[:16] + b"\xff" * 12 + answer[28:]
+            return answer
+
+        for _ in range(2):
+            port = free_port()
+            between = Between(self, types.SimpleNamespace(url=f"http://127.0.0.1:{port}"))
+            between.change_answer = corrupt
+            cluster.add_worker("--advertise-address", between.url, port=port)
+        source = "stream Sums = T .partition_by(k) .window(3) .aggregate(total: sum(v)) .emit(total: total)"
+        self.assertEqual(cluster.call("POST", "/api/v1/pipelines", {"name": "rules", "source": source, "partitions": 4}).status, 201)
+        self.remote_worker(cluster)
+        owner = cluster.owner()
+
+        def totals(factor: int) -> list[int]:
+            answer = cluster.post("events-batch", {"events": [{"event_type": "T", "fields": {"k": k, "v": factor * k}} for k in range(24)]})
+            self.assertIsNone(owner.process.poll(), owner.said())
+            self.assertEqual(answer.status, 200, answer)
+            return [row["fields"]["total"] for row in answer.json["output_events"]]
+
+        self.assertEqual(totals(1), [])
+        self.remote_worker(cluster)
+        to_corrupt.release()
+        self.assertEqual(totals(10), [])
+        self.assertIn("has lost the state of task", owner.said() + cluster.said())
+        self.assertEqual(totals(100), [111 * k for k in range(24)])
 
     def test_a_frozen_worker_is_reported_and_a_drain_moves_the_tasks(self) -> None:
         cluster = Cluster(self, workers=3, survives=False, timeout=120)
