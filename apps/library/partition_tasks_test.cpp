@@ -449,5 +449,31 @@ TEST(TaskSplit, refusals_name_the_cause) {
   EXPECT_NE(message.find("per:"), std::string::npos) << message;
 }
 
+/// How many of 150,000 keys `.distinct` evicts.
+std::uint64_t evicted_keys(const engine::EngineOptions& options) {
+  HostTranscript sink;
+  const PlanPtr plan = compile("stream New = A .distinct(k) .where(k < 0) .emit(k: k)");
+  engine::Engine engine(plan, options, sink);
+  data::EpochBuilder builder(plan->projection);
+  for (std::int64_t i = 0; i < 150'000; ++i) {
+    data::TypeBuilder& type = builder.type("A");
+    type.field("k")->value(type.row(), Value::integer(i));
+    builder.end_event(type, EventTime{i});
+    if (builder.positions() == 1'000) engine.feed(builder.finish());
+  }
+  EXPECT_EQ(engine.statistics().tasks.size(), options.partitions > 1 ? options.partitions : 0);
+  return engine.statistics().streams.back().counters.at(static_cast<std::size_t>(catalog::Counter::forgotten_key));
+}
+
+TEST(PartitionTasks, share_the_memory_budget_and_the_guaranteed_keys) {
+  // An int key counts as 48 bytes, and 100,000 keys are guaranteed.
+  for (const auto& [budget, stored] : {std::pair(48U * 120'000, 120'000U), std::pair(1U, 100'000U)}) {
+    for (const std::uint32_t tasks : {1U, 8U}) {
+      const engine::EngineOptions options{.memory_budget = budget, .partitions = tasks};
+      EXPECT_EQ(evicted_keys(options), 150'000 - stored);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace varpulis::partition_tasks_test

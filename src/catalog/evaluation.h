@@ -95,6 +95,7 @@ struct EvaluationContext {
   std::uint64_t matches_max = 10'000;        // results of one completed match of a pattern
   std::uint64_t state_max = UINT64_MAX;      // bytes, about, that unfinished matches of one pattern may need
   std::uint64_t memory_budget = UINT64_MAX;  // bytes, about, at which an operator that evicts begins to do so
+  std::uint32_t task_count = 1;              // tasks that divide the keys, and therefore `memory_budget`, equally
   std::span<const std::string> input_types;  // the types of input events that reach the stream
   PatternObserver* pattern_observer = nullptr;   // null: no observer
   AnswerLog* answers = nullptr;                  // null: those of lookups and models are not kept

@@ -1,5 +1,7 @@
 #include "engine/partition_task.h"
 
+#include <algorithm>
+
 #include "engine/task_settings.h"
 #include "plan/time_marks.h"
 #include "runtime/tasks/task_shard.h"
@@ -18,7 +20,8 @@ PartitionTask::PartitionTask(std::unique_ptr<Implementation> implementation)
 PartitionTask::~PartitionTask() = default;
 
 Result<std::unique_ptr<PartitionTask>> PartitionTask::open(const TaskSpec& spec, std::string_view snapshot) {
-  VARPULIS_TRY(const TaskSettings settings, parse_task_settings(*spec.plan, spec.settings));
+  VARPULIS_TRY(TaskSettings settings, parse_task_settings(*spec.plan, spec.settings));
+  settings.options.task_count = std::max<std::uint32_t>(spec.count, 1);
   auto marked = std::make_shared<plan::Plan>(*spec.plan);
   plan::add_time_marks(*marked, settings.time_marked_types);
   auto implementation = std::make_unique<Implementation>(std::move(marked), settings.options);

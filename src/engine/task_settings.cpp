@@ -28,6 +28,8 @@ std::string task_plan_fingerprint(const plan::Plan& plan) {
         wire.item(each.name);
         wire.item(each.spec->state_version());
         wire.item(pattern && pattern->records_matches);
+        // Earlier releases give each task the whole budget, so their replay of a task would evict other keys.
+        if (const std::size_t shares = each.spec->budget_shares(); shares > 0) wire.item(shares);
       }
     }
   }

@@ -35,6 +35,7 @@ catalog::EvaluationContext GraphState::evaluation(std::uint32_t rank, const data
   context.matches_max = options.matches_max;
   context.state_max = options.state_max;
   context.memory_budget = budget_of_operator;
+  context.task_count = options.task_count;
   context.input_types = plan->stages[rank].input_types;
   context.pattern_observer = options.pattern_observer;
   context.answers = options.answers;

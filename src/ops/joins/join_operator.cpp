@@ -178,7 +178,7 @@ bool JoinOperator::has_too_many(const JoinArrival& arrival, const OperatorContex
   for (std::uint32_t field = 0; field < kept.fields().size(); ++field) {
     if (const data::Value value = kept.value(field, arrival.row); !value.is_missing()) bytes += data::state_size(value);
   }
-  return buffer_.size() > context.evaluation.memory_budget / bytes;
+  return buffer_.size() > context.evaluation.memory_budget / context.evaluation.task_count / bytes;
 }
 
 void JoinOperator::forget_oldest(const JoinArrival& arrival, const Rows& rows, OperatorContext& context) {

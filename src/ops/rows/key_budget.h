@@ -10,7 +10,7 @@ namespace varpulis::ops {
 /// The memory of the keys that an operator stores, held against its share of the pipeline's memory budget.
 class KeyBudget {
  public:
-  /// This many keys are stored whatever the budget is.
+  /// This many keys are stored, by all tasks together, whatever the budget is.
   static constexpr std::uint64_t keys_guaranteed = 100'000;
 
   void add(std::span<const data::Value> key) {
@@ -22,7 +22,7 @@ class KeyBudget {
     bytes_ -= size_of(key);
   }
   [[nodiscard]] bool is_exceeded(const catalog::EvaluationContext& context) const {
-    return keys_ > keys_guaranteed && bytes_ > context.memory_budget;
+    return keys_ * context.task_count > keys_guaranteed && bytes_ * context.task_count > context.memory_budget;
   }
 
  private:

@@ -87,6 +87,16 @@ class Memory(Crowded):
         assert_names(self.feed(greedy, 100), " 8 MB", "--max-program-memory")
         self.assertEqual(greedy.cause(), {"code": "pipeline_memory_limit", "limit_bytes": 8 * MB})
 
+    def test_partitions_evict_before_the_limit(self) -> None:
+        api = Api(self, "--max-program-memory", "64", key=KEY)
+        pipeline = {"name": "rules", "source": "stream New = T .distinct(id) .where(id == 0) .emit(id: id)", "partitions": 8}
+        self.assertEqual(api.call("POST", "/api/v1/pipelines", pipeline).status, 201)
+        self.assertEqual(len(api.inject("rules", "T", id=0)), 1)
+        for first in range(1, 200_000, 5000):  # at 148 bytes per key, more than the budget of 16 MB
+            events = [{"event_type": "T", "fields": {"id": f"{key:036}"}} for key in range(first, first + 5000)]
+            self.assertEqual(api.call("POST", "/api/v1/pipelines/rules/events-batch", {"events": events}).status, 200)
+        self.assertEqual(len(api.inject("rules", "T", id=0)), 1, "the oldest key was evicted")
+
     @tries("--max-tenant-memory")
     def test_a_tenant_loses_its_largest_program(self) -> None:
         api = Api(self, "--max-tenant-memory", "40", key=KEY)
