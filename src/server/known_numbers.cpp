@@ -71,6 +71,12 @@ void KnownNumbers::sample(const std::string& id) {
                });
 }
 
+std::vector<std::string> KnownNumbers::take_warnings(const std::string& id) {
+  const MutexLock lock(shared_->mutex);
+  const auto found = shared_->entries.find(id);
+  return found == shared_->entries.end() ? std::vector<std::string>() : found->second->evictions.take_warnings();
+}
+
 void KnownNumbers::sweep() {
   constexpr std::int64_t sweep_interval = 10 * ns_per_s;
   const MutexLock lock(shared_->mutex);
@@ -84,6 +90,7 @@ std::shared_ptr<KnownNumbers::Entry> KnownNumbers::Shared::entry(const std::stri
   if (!kept || kept->run != run) {
     const std::shared_ptr<Entry> former = std::exchange(kept, std::make_shared<Entry>());
     if (former) kept->silence = former->silence;  // a failover must not hide a dead source
+    if (former) kept->evictions = former->evictions;
     kept->run = run;
   }
   return kept;
@@ -91,6 +98,7 @@ std::shared_ptr<KnownNumbers::Entry> KnownNumbers::Shared::entry(const std::stri
 
 void KnownNumbers::observe(Entry& entry, const hosting::Numbers& numbers, std::int64_t now, std::int64_t date) {
   entry.silence.observe(numbers, date);
+  entry.evictions.observe(numbers, date);
   entry.losses.observe(numbers, date);
   entry.order.observe(numbers, date);
   const std::vector<Progress> before = std::exchange(entry.sinks, {});
@@ -117,6 +125,7 @@ KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {
   for (const Progress& progress : entry.sinks) known.stalls.push_back(entry.told_at - progress.since);
   known.has_request_failed = entry.has_request_failed;
   entry.silence.add_issues(known.input_issues, entry.date);
+  entry.evictions.add_issues(known.input_issues, entry.date);
   entry.losses.add_issues(known.input_issues, entry.date);
   if (entry.numbers) entry.order.add_issues(known.input_issues, *entry.numbers, entry.date);
   return known;

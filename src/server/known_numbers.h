@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "hosting/worker.h"
+#include "server/health/eviction_watch.h"
 #include "server/health/loss_watch.h"
 #include "server/health/order_watch.h"
 #include "server/health/silence_watch.h"
@@ -47,6 +48,8 @@ class KnownNumbers {
   [[nodiscard]] std::vector<Known> ask(std::span<const std::shared_ptr<const tenancy::Program>> programs);
   /// Updates only the history of a pipeline, without blocking. Does not wake an idle pipeline.
   void sample(const std::string& id);
+  /// What the samples of a pipeline have shown since the last call, for the log.
+  [[nodiscard]] std::vector<std::string> take_warnings(const std::string& id);
   /// Removes the entries of pipelines that no longer exist.
   void sweep();
 
@@ -69,6 +72,7 @@ class KnownNumbers {
     bool is_sampling = false;
     std::optional<std::uint64_t> sampled_activity;  // the sum of the status counters at the last sample
     SilenceWatch silence;
+    EvictionWatch evictions;
     LossWatch losses;
     OrderWatch order;
   };

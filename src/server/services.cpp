@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 
 #include "alerts/alert_store.h"
 #include "node/history/history.h"
@@ -82,7 +83,7 @@ std::vector<std::string> Services::look_after() {
   if (cluster != nullptr) replication.poll(*cluster, move_parts);
   global_programs.spread();
   if (is_ready) autoscaler.poll();
-  if (is_ready) health_sampler.poll();
+  if (is_ready) std::ranges::move(health_sampler.poll(), std::back_inserter(news));
   if (history != nullptr) history->look_after();
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;

@@ -11,8 +11,7 @@ namespace {
 /// Rows that a rule could not evaluate. A condition that is false is not among them.
 constexpr std::array loss_counters = {
     catalog::Counter::condition_without_value, catalog::Counter::dropped_by_map, catalog::Counter::not_sent,
-    catalog::Counter::lookup_failed,           catalog::Counter::late,           catalog::Counter::join_without_key,
-    catalog::Counter::join_buffer_full,        catalog::Counter::run_evicted};
+    catalog::Counter::lookup_failed,           catalog::Counter::late,           catalog::Counter::join_without_key};
 
 std::string loss_text(LossWindow::Counts loss) {
   return fmt::format("{} of {}", grouped(loss.lost), grouped(loss.total));

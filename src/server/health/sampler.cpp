@@ -1,16 +1,23 @@
 #include "server/health/sampler.h"
 
+#include <fmt/format.h>
+
 namespace varpulis::server {
 
-void HealthSampler::poll() {
+std::vector<std::string> HealthSampler::poll() {
+  std::vector<std::string> warnings;
   if (remaining_.empty()) {
     numbers_.sweep();
     remaining_ = directory_.programs({});
   }
   for (std::size_t i = 0; i < pipelines_per_poll && !remaining_.empty(); ++i) {
-    numbers_.sample(remaining_.back()->id);
+    const tenancy::Program& program = *remaining_.back();
+    numbers_.sample(program.id);
+    for (const std::string& warning : numbers_.take_warnings(program.id))
+      warnings.push_back(fmt::format("pipeline {}: {}", program.name, warning));
     remaining_.pop_back();
   }
+  return warnings;
 }
 
 }  // namespace varpulis::server

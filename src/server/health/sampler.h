@@ -1,6 +1,7 @@
 #pragma once
 // Samples pipelines in the background, so that their history exists before a client asks for their health.
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "server/known_numbers.h"
@@ -16,8 +17,8 @@ class HealthSampler {
   HealthSampler(const tenancy::Directory& directory, KnownNumbers& numbers)
       : directory_(directory), numbers_(numbers) {}
 
-  /// Once per second, on one thread. Does not block.
-  void poll();
+  /// Once per second, on one thread. Does not block. Returns warnings for the log.
+  [[nodiscard]] std::vector<std::string> poll();
 
  private:
   const tenancy::Directory& directory_;

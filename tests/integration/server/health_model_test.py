@@ -19,6 +19,12 @@ def issues(api: Api, **headers: str) -> set[str]:
     return {each["cause"]["code"] for each in api.call("GET", "/api/v1/overview", **headers).json["issues"]}
 
 
+def log_line(api: Api, words: str) -> str:
+    """Waits for the next one that contains the words."""
+    assert api.process.stderr is not None
+    return next(line for line in api.process.stderr if words in line)
+
+
 class Health(Program):
     def status(self, api: Api, *words: str, code: int = 0) -> str:
         return self.run_program(*words, "--server", api.url, "--api-key", KEY, code=code).stdout
@@ -60,6 +66,13 @@ class Health(Program):
     def test_in_a_cluster_whose_worker_receives_the_events(self) -> None:
         cluster = Cluster(self, workers=0, survives=False, key=KEY)
         self.check_alerts_drops_and_quota(cluster, cluster.add_worker())
+
+    def test_one_evicted_key_is_logged_and_is_an_issue(self) -> None:
+        api = Api(self, key=KEY)
+        api.deploy("stream New = T .distinct(id, max_keys: 500) .emit(id: id)")
+        api.call("POST", "/api/v1/pipelines/rules/events-batch", {"events": [{"event_type": "T", "fields": {"id": key}} for key in range(501)]})
+        self.expect_everywhere(api, "warning", "state_evicted")
+        assert_names(log_line(api, "has evicted state"), "rules", "`New`", "Hint")
 
     def test_silence_bad_records_and_dead_letters(self) -> None:
         api = Api(self, "--state-dir", "state", key=KEY)

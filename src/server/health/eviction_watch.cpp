@@ -1,0 +1,59 @@
+#include "server/health/eviction_watch.h"
+
+#include <array>
+#include <cstdlib>
+
+#include "base/digits.h"
+
+namespace varpulis::server {
+namespace {
+
+/// Omits the cache of `.enrich`, whose evicted entries are looked up again.
+constexpr std::array eviction_counters = {catalog::Counter::forgotten_key, catalog::Counter::join_buffer_full,
+                                          catalog::Counter::run_evicted};
+
+std::string eviction_message(const std::string& stream, catalog::Counter counter, std::uint64_t count) {
+  return fmt::format("stream `{}` has evicted state, so results may be missing or repeated ({}: {})", stream,
+                     catalog::describe(counter), grouped(count));
+}
+
+}  // namespace
+
+void EvictionWatch::observe(const hosting::Numbers& numbers, std::int64_t date) {
+  // Rebuilding the map removes what a new version no longer has.
+  auto former = std::exchange(evictions_, {});
+  for (const engine::StreamStatistics& stream : numbers.engine.streams) {
+    for (const catalog::Counter counter : eviction_counters) {
+      const auto index = static_cast<std::size_t>(counter);
+      if (index >= stream.counters.size() || stream.counters[index] == 0) continue;
+      const Key key(stream.name, counter);
+      Evictions& own = evictions_[key] = former[key];
+      const bool has_changed = std::exchange(own.count, stream.counters[index]) != stream.counters[index];
+      if (has_changed || own.last_at > date) own.last_at = date;  // the clock may have been set back
+    }
+  }
+}
+
+void EvictionWatch::add_issues(std::vector<HealthIssue>& issues, std::int64_t date) const {
+  for (const auto& [key, own] : evictions_) {
+    if (date - own.last_at >= issue_duration) continue;
+    issues.push_back({.cause = {"state_evicted", eviction_message(key.first, key.second, own.count)},
+                      .stream = key.first,
+                      .counter = catalog::name(key.second),
+                      .count = own.count});
+  }
+}
+
+std::vector<std::string> EvictionWatch::take_warnings() {
+  std::vector<std::string> warnings;
+  for (auto& [key, own] : evictions_) {
+    if (std::abs(own.last_at - own.logged_at) < issue_duration) continue;
+    own.logged_at = own.last_at;
+    warnings.push_back(eviction_message(key.first, key.second, own.count) +
+                       ". Hint: raise --max-program-memory or the operator's own limit, or shorten the time for which "
+                       "the rule stores state");
+  }
+  return warnings;
+}
+
+}  // namespace varpulis::server
