@@ -30,6 +30,18 @@ constexpr std::string_view alert_file_name = "alerts.db";
 /// impossible size, and stop applying the log until they are upgraded.
 constexpr std::string_view lifecycle_record_prefix = "\xff\xff\xff\xff";
 
+/// Releases that evict the oldest alerts remove at most one prefix, so they reject this one in the same way.
+constexpr std::string_view eviction_record_prefix = "\xff\xff\xff\xff\xff\xff\xff\xff";
+
+/// `by_age` applies the records of earlier releases as their own replicas do.
+enum class EvictionOrder : bool { by_age, by_importance };
+
+Result<void> enforce_size_limit(AlertTable& table, const std::string& tenant, const AlertChange& change,
+                                EvictionOrder order) {
+  return order == EvictionOrder::by_age ? table.shrink(tenant, change.bytes_max, INT64_MIN, SIZE_MAX, change.date)
+                                        : table.evict(tenant, change.bytes_max, change.date);
+}
+
 bool uses_lifecycle(const AlertChange& change) {
   const auto has_state = [](const hosting::Alert& alert) {
     return alert.is_silenced || alert.resolve_after != 0 || !alert.trackers.empty();
@@ -41,10 +53,10 @@ bool uses_lifecycle(const AlertChange& change) {
          !change.imports.empty() || change.expires;
 }
 
-Result<void> change_lifecycle(AlertTable& table, const AlertChange& change) {
+Result<void> change_lifecycle(AlertTable& table, const AlertChange& change, EvictionOrder order) {
   for (const AlertBatch& batch : change.imports) {
     VARPULIS_CHECK(import_batch(table, batch));
-    VARPULIS_CHECK(table.shrink(batch.tenant, change.bytes_max, INT64_MIN, SIZE_MAX));
+    VARPULIS_CHECK(enforce_size_limit(table, batch.tenant, change, order));
   }
   for (const Transition& each : change.transitions) VARPULIS_CHECK(table.advance(each));
   for (const hosting::Silence& each : change.silences) VARPULIS_CHECK(table.add_silence(each));
@@ -62,11 +74,11 @@ std::set<std::string> moving_pipelines(const tenancy::Directory& directory) {
 }
 
 /// What is to be removed may be gone already.
-Result<void> change_table(AlertTable& table, const AlertChange& change) {
+Result<void> change_table(AlertTable& table, const AlertChange& change, EvictionOrder order) {
   for (const AlertChange::Addition& each : change.additions) {
     VARPULIS_CHECK(table.add(each.tenant, each.alerts, each.version, change.date));
     if (table.tenants().at(each.tenant).bytes > change.bytes_max)
-      VARPULIS_CHECK(table.shrink(each.tenant, change.bytes_max, INT64_MIN, SIZE_MAX));
+      VARPULIS_CHECK(enforce_size_limit(table, each.tenant, change, order));
   }
   for (const std::string& program : change.gone_programs) {
     if (table.programs().contains(program))
@@ -77,10 +89,12 @@ Result<void> change_table(AlertTable& table, const AlertChange& change) {
       VARPULIS_CHECK(table.remove_tenant(tenant));
   }
   for (const std::string& tenant : change.outgrown_tenants) {
-    if (table.tenants().contains(tenant))
-      VARPULIS_CHECK(table.shrink(tenant, change.bytes_max, change.stored_since, swept_max));
+    if (!table.tenants().contains(tenant)) continue;
+    const std::uint64_t bytes_max = order == EvictionOrder::by_age ? change.bytes_max : UINT64_MAX;
+    VARPULIS_CHECK(table.shrink(tenant, bytes_max, change.stored_since, swept_max, change.date));
+    if (order == EvictionOrder::by_importance) VARPULIS_CHECK(table.evict(tenant, change.bytes_max, change.date));
   }
-  return change_lifecycle(table, change);
+  return change_lifecycle(table, change, order);
 }
 
 }  // namespace
@@ -141,7 +155,8 @@ Result<void> AlertFile::transact(std::span<const AlertChange> changes, const Pla
   VARPULIS_CHECK(open());
   Result<void> done = table_->begin();
   for (const AlertChange& each : changes) {
-    if (done) done = change_table(*table_, each);
+    const EvictionOrder order = place == nullptr || each.evicts ? EvictionOrder::by_importance : EvictionOrder::by_age;
+    if (done) done = change_table(*table_, each, order);
   }
   if (done && place != nullptr) done = table_->set_place(*place);
   const std::vector<std::string> tenants = table_->changed_tenants();
@@ -175,6 +190,7 @@ Result<void> AlertFile::find_removals(const tenancy::Directory& directory, Alert
     if (change.gone_programs.empty() && !directory.tenant(tenant)) change.gone_tenants.push_back(tenant);
     else if (totals.bytes > change.bytes_max || (totals.oldest_at != 0 && totals.oldest_at < change.stored_since))
       change.outgrown_tenants.push_back(tenant);
+    change.evicts = change.evicts || totals.bytes > change.bytes_max;
   }
   return {};
 }
@@ -222,7 +238,11 @@ std::shared_ptr<const AlertFile::Silences> AlertFile::silences() const {
 }
 
 std::string AlertFile::record_of(const AlertChange& change) {
-  return std::string(uses_lifecycle(change) ? lifecycle_record_prefix : "") + cluster::wire_bytes(change);
+  if (change.evicts) return std::string(eviction_record_prefix) + cluster::wire_bytes(change);
+  // Without a limit, every release applies the record alike. The next sweep evicts the excess.
+  AlertChange unlimited = change;
+  unlimited.bytes_max = UINT64_MAX;
+  return std::string(uses_lifecycle(change) ? lifecycle_record_prefix : "") + cluster::wire_bytes(unlimited);
 }
 
 Result<cluster::Replica::Holding> AlertFile::holding() {
@@ -237,8 +257,11 @@ Result<void> AlertFile::apply(const std::vector<std::string>& records, const Pla
   if (!records.empty()) VARPULIS_CHECK(check_room());
   std::vector<AlertChange> changes;
   for (std::string_view record : records) {
-    if (record.starts_with(lifecycle_record_prefix)) record.remove_prefix(lifecycle_record_prefix.size());
+    const bool evicts = record.starts_with(eviction_record_prefix);
+    if (evicts) record.remove_prefix(eviction_record_prefix.size());
+    else if (record.starts_with(lifecycle_record_prefix)) record.remove_prefix(lifecycle_record_prefix.size());
     VARPULIS_TRY(changes.emplace_back(), cluster::wire_value<AlertChange>(record));
+    changes.back().evicts = evicts;
   }
   return transact(changes, &place);
 }

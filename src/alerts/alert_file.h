@@ -25,6 +25,7 @@ struct AlertChange {
   std::vector<std::string> gone_programs = {}, gone_tenants = {};
   std::vector<std::string> outgrown_tenants = {};  // which have too much, or alerts from before `stored_since`
   std::int64_t stored_since = INT64_MIN;
+  bool evicts = false;  // one of `outgrown_tenants` has too much; a record has this as a prefix
   std::vector<Transition> transitions = {};
   std::vector<hosting::Silence> silences = {}, removed_silences = {};
   std::vector<AlertBatch> imports = {};

@@ -72,6 +72,17 @@ Result<std::vector<OpenAlerts>> count_open(AlertTable& table, const std::string&
     if (all.empty() || all.back().program != program) all.push_back({.tenant = tenant, .program = program});
     all.back().by_severity.at(severity) += count;
   }
+  using Evicted = std::tuple<std::string, std::uint64_t, std::int64_t>;
+  VARPULIS_TRY(const auto evictions,
+               table.sql().select<Evicted>("SELECT program, count, at FROM evictions WHERE tenant = ?", tenant));
+  const auto sorted = std::ssize(all);
+  for (const auto& [program, count, at] : evictions) {
+    const auto found = std::ranges::lower_bound(all.begin(), all.begin() + sorted, program, {}, &OpenAlerts::program);
+    const bool is_listed = found != all.begin() + sorted && found->program == program;
+    OpenAlerts& own = is_listed ? *found : all.emplace_back(OpenAlerts{.tenant = tenant, .program = program});
+    own.evicted = count;
+    own.evicted_at = at;
+  }
   return all;
 }
 

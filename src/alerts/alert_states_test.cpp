@@ -186,6 +186,26 @@ TEST_F(AlertStatesTest, an_import_is_idempotent_and_a_second_export_has_only_cha
   EXPECT_TRUE(has_expirations(copy.sql(), 51).value());
 }
 
+TEST(AlertRecords, only_a_record_that_earlier_releases_reject_evicts_by_importance) {
+  const hosting::Alert critical = raised_at(1, "a", 4);
+  const AlertChange added{
+      .date = 1,
+      .bytes_max = critical.bytes(),
+      .additions = {{.tenant = "north", .alerts = {.program = "p", .list = {critical, raised_at(2, "a", 1)}}}}};
+  AlertFile replica("", nullptr);
+  ASSERT_TRUE(replica.apply({AlertFile::record_of(added)}, {.log = "log", .number = 1}).ok());
+  EXPECT_EQ(replica.open_alerts("north").at(0).evicted, 0U);
+  const std::string sweep =
+      AlertFile::record_of({.date = 2, .bytes_max = critical.bytes(), .outgrown_tenants = {"north"}, .evicts = true});
+  EXPECT_FALSE(cluster::wire_value<cluster::Nothing>(sweep.substr(4)).ok());
+  AlertFile follower("", nullptr);
+  // Without its prefix, this is the record of an earlier leader.
+  ASSERT_TRUE(follower.apply({AlertFile::record_of(added), sweep.substr(8)}, {.log = "log", .number = 2}).ok());
+  ASSERT_TRUE(replica.apply({sweep}, {.log = "log", .number = 2}).ok());
+  EXPECT_EQ(replica.open_alerts("north").at(0).by_severity, (std::array<std::uint64_t, 5>{0, 0, 0, 0, 1}));
+  EXPECT_EQ(follower.open_alerts("north").at(0).by_severity, (std::array<std::uint64_t, 5>{0, 1, 0, 0, 0}));
+}
+
 TEST(AlertRecords, earlier_releases_reject_exactly_the_records_that_they_would_misapply) {
   AlertChange change{.date = 1,
                      .bytes_max = 1'000'000,

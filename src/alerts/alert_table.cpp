@@ -80,6 +80,7 @@ Result<void> AlertTable::set_up() {
     VARPULIS_CHECK(add_lifecycle_tables(database_));
     VARPULIS_CHECK(database_.execute(fmt::format("PRAGMA user_version = {}; COMMIT", format)));
   }
+  VARPULIS_CHECK(set_up_eviction());
   return database_.execute(
       "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 8388608");
 }
@@ -189,7 +190,7 @@ Result<std::vector<hosting::Silence>> AlertTable::silences(const std::string& te
 }
 
 Result<void> AlertTable::shrink(const std::string& tenant, std::uint64_t bytes_max, std::int64_t stored_since,
-                                std::size_t alerts_max) {
+                                std::size_t alerts_max, std::int64_t date) {
   Totals& totals = change(tenant);
   std::int64_t last_removed = 0;
   {
@@ -208,6 +209,7 @@ Result<void> AlertTable::shrink(const std::string& tenant, std::uint64_t bytes_m
       ++totals.removed;
     }
   }
+  VARPULIS_CHECK(count_evicted(tenant, 0, last_removed, date));
   VARPULIS_CHECK(database_.run("DELETE FROM alerts WHERE tenant = ? AND number <= ?", tenant, last_removed));
   return remove_unused_actions(database_, tenant);
 }
@@ -230,6 +232,8 @@ Result<void> AlertTable::remove_program(const std::string& program, std::size_t 
   VARPULIS_CHECK(shrink(programs_.at(program), UINT64_MAX, INT64_MIN, 0));  // finds the oldest one that is left
   if (count == alerts_max) return {};
   VARPULIS_CHECK(database_.run("DELETE FROM tallies WHERE tenant = ? AND program = ?", programs_.at(program), program));
+  VARPULIS_CHECK(
+      database_.run("DELETE FROM evictions WHERE tenant = ? AND program = ?", programs_.at(program), program));
   programs_.erase(program);
   return database_.run("DELETE FROM programs WHERE id = ?", program);
 }
@@ -267,7 +271,15 @@ Result<AlertTable::Page> AlertTable::search(const std::string& tenant, const Ale
   // Scanning `states` alone is fast enough to need no limit.
   const bool filters_rows = !(query.program + query.rule + query.key + query.value).empty() ||
                             query.from != INT64_MIN || query.until != INT64_MAX;
-  const std::int64_t searched_after = filters_rows ? std::max(after, before - 1 - searched_max) : after;
+  std::int64_t searched_after = after;
+  if (filters_rows && before - 1 - searched_max > after) {
+    // Eviction leaves gaps in the numbers, so the limit counts rows.
+    VARPULIS_TRY(const std::int64_t first_skipped,
+                 database_.integer("SELECT number FROM alerts WHERE tenant = ? AND number < ? ORDER BY number DESC "
+                                   "LIMIT 1 OFFSET ?",
+                                   tenant, before, searched_max));
+    searched_after = std::max(after, first_skipped);
+  }
   std::string value = query.value;
   for (char& c : value) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   const std::string text = fmt::format(

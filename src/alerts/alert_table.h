@@ -20,9 +20,10 @@ class AlertTable {
   struct Totals {
     std::int64_t last = 0;  // number
     std::uint64_t bytes = 0;
-    std::uint64_t removed = 0;   // for their age, or for room
-    std::uint64_t missed = 0;    // never stored
-    std::int64_t oldest_at = 0;  // when the oldest one was stored, or earlier; 0: there is none
+    std::uint64_t removed = 0;        // for their age, or for room
+    std::uint64_t missed = 0;         // never stored
+    std::int64_t oldest_at = 0;       // when the oldest one was stored, or earlier; 0: there is none
+    std::uint64_t evicted_bytes = 0;  // since evict() last removed unused actions; not stored
   };
   struct Page {
     std::vector<StoredAlert> alerts;  // the last stored first
@@ -49,8 +50,12 @@ class AlertTable {
   [[nodiscard]] Result<void> add_silence(const hosting::Silence& silence);
   [[nodiscard]] Result<void> remove_silence(const hosting::Silence& silence);
   /// Removes the oldest ones, `alerts_max` at most, while it has more bytes or they were stored earlier.
+  /// The removal of open alerts is recorded with `date`.
   [[nodiscard]] Result<void> shrink(const std::string& tenant, std::uint64_t bytes_max, std::int64_t stored_since,
-                                    std::size_t alerts_max);
+                                    std::size_t alerts_max, std::int64_t date = 0);
+  /// Removes alerts while the tenant has more bytes: the resolved ones, then the others by ascending severity. Within a
+  /// severity, acknowledged and silenced alerts precede open ones, and older ones precede newer ones.
+  [[nodiscard]] Result<void> evict(const std::string& tenant, std::uint64_t bytes_max, std::int64_t date);
   /// Removes so many of its alerts at most; it is among programs() until none is left.
   [[nodiscard]] Result<void> remove_program(const std::string& program, std::size_t alerts_max);
   /// One that has no programs here.
@@ -78,7 +83,11 @@ class AlertTable {
  private:
   explicit AlertTable(tenancy::Database database) : database_(std::move(database)) {}
   [[nodiscard]] Result<void> set_up();
+  [[nodiscard]] Result<void> set_up_eviction();
   [[nodiscard]] Result<void> load();
+  /// Before the alerts with these numbers are deleted: records those that are a health issue.
+  [[nodiscard]] Result<void> count_evicted(const std::string& tenant, std::int64_t first, std::int64_t last,
+                                           std::int64_t date);
   Totals& change(const std::string& tenant);
 
   Statements database_;

@@ -5,6 +5,8 @@
 #include <random>
 #include <ranges>
 
+#include "alerts/alert_groups.h"
+
 namespace varpulis::alerts {
 namespace {
 
@@ -82,6 +84,84 @@ TEST_F(AlertTableTest, the_oldest_go_by_age_and_by_size_and_are_counted) {
   EXPECT_EQ(times(), Times{5});
   const AlertTable::Totals totals = table_.tenants().at("north");
   EXPECT_EQ(std::tuple(totals.removed, totals.bytes, totals.oldest_at), std::tuple(4U, alert_at(1).bytes(), 5));
+}
+
+class AlertEviction : public AlertTableTest {
+ protected:
+  /// Its time is its number.
+  void raise(const std::string& severity, const std::string& key = "a", bool is_silenced = false) {
+    hosting::Alert alert = alert_at(table_.last_number("north") + 1, key);
+    alert.summary = R"({"severity":")" + severity + R"("})";
+    alert.is_silenced = is_silenced;
+    alert.trackers = {"Pager"};
+    add({.program = "p", .list = {alert}}, alert.time);
+  }
+  void advance_last(AlertState to) {
+    const std::int64_t last = table_.last_number("north");
+    const Transition change{
+        .tenant = "north", .to = to, .action = {.at = last}, .rule = "Hot", .first = last, .last = last};
+    ASSERT_TRUE(table_.advance(change).ok());
+  }
+  void evict_one(std::int64_t date = 1) {
+    ASSERT_TRUE(table_.evict("north", table_.tenants().at("north").bytes - 1, date).ok());
+  }
+  OpenAlerts open_alerts() { return count_open(table_, "north").value().at(0); }
+};
+
+TEST_F(AlertEviction, goes_by_state_severity_and_age_and_counts_open_alerts) {
+  for (const char* const severity : {"critical", "low", "low", "info", "low"}) raise(severity);
+  advance_last(AlertState::acknowledged);
+  raise("low", "a", true);
+  raise("critical");
+  advance_last(AlertState::resolved);
+  Times left = times();
+  const std::vector<std::pair<std::int64_t, std::uint64_t>> steps = {{7, 0}, {4, 0}, {5, 0}, {6, 0},
+                                                                     {2, 1}, {3, 2}, {1, 3}};
+  for (const auto& [number, evicted] : steps) {
+    evict_one();
+    std::erase(left, number);
+    EXPECT_EQ(times(), left);
+    EXPECT_EQ(open_alerts().evicted, evicted);
+  }
+  const AlertTable::Totals totals = table_.tenants().at("north");
+  EXPECT_EQ(std::tuple(totals.removed, totals.bytes, totals.oldest_at), std::tuple(7U, 0U, 0));
+}
+
+TEST_F(AlertEviction, of_the_latest_alert_leaves_its_group_listed_and_firing) {
+  raise("critical");
+  raise("info");
+  evict_one();
+  const GroupPage page = search_groups(table_, "north", {.alerts_max = 9}).value();
+  ASSERT_EQ(page.groups.size(), 1U);
+  EXPECT_EQ(page.groups[0].latest.number, 1);
+  EXPECT_EQ(list_sent(table_, "p", 0, 9).value().at(0).resolved_at, 0);
+}
+
+TEST_F(AlertEviction, by_age_is_reported_for_15_minutes) {
+  raise("critical");
+  raise("critical");
+  ASSERT_TRUE(table_.shrink("north", UINT64_MAX, 2, SIZE_MAX, ns_per_hour).ok());
+  EXPECT_TRUE(open_alerts().has_recent_evictions(ns_per_hour + 14 * ns_per_minute));
+  EXPECT_FALSE(open_alerts().has_recent_evictions(ns_per_hour + 15 * ns_per_minute));
+  evict_one(2 * ns_per_hour);
+  EXPECT_EQ(open_alerts().evicted, 1U);
+  ASSERT_TRUE(table_.remove_program("p", 9).ok());
+  EXPECT_TRUE(count_open(table_, "north").value().empty());
+}
+
+TEST_F(AlertEviction, behind_an_old_alert_leaves_no_actions_or_empty_pages) {
+  raise("critical", "old");
+  advance_last(AlertState::acknowledged);
+  table_.skip_to("north", 100 * AlertTable::searched_max);
+  for (int i = 0; i < 100; ++i) {
+    raise("low");
+    advance_last(AlertState::resolved);
+    evict_one();
+  }
+  EXPECT_LE(table_.sql().number("SELECT count(*) FROM actions").value(), 3);
+  const AlertTable::Page page = table_.search("north", {.key = "old", .alerts_max = 9}).value();
+  ASSERT_EQ(page.alerts.size(), 1U);
+  EXPECT_EQ(page.alerts[0].state(), AlertState::acknowledged);
 }
 
 TEST_F(AlertTableTest, a_program_goes_piece_by_piece_and_its_numbers_are_not_given_again) {

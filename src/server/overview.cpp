@@ -156,6 +156,9 @@ void add_unhandled_issues(const ProgramFacts& facts, std::vector<HealthIssue>& i
   };
   add(HealthLevel::critical, "critical_alerts", facts.alerts.critical, "open critical alert");
   add(HealthLevel::warning, "open_alerts", facts.alerts.others, "open alert");
+  if (const std::uint64_t evicted = facts.alerts.evicted; evicted > 0)
+    issues.push_back(
+        {.cause = {"alerts_evicted", "retention deleted " + counted(evicted, "open alert")}, .count = evicted});
   if (facts.dead_letters) add(HealthLevel::warning, "dead_letters", *facts.dead_letters, "dead letter");
   else issues.push_back({HealthLevel::unknown, {"metrics_unavailable", "the number of dead letters is not available"}});
 }

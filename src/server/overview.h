@@ -18,6 +18,7 @@ enum class Health : std::uint8_t { failed, late, starting, silent, fine, paused,
 /// Open alerts that are not silenced.
 struct UnhandledAlerts {
   std::uint64_t critical = 0, others = 0;
+  std::uint64_t evicted = 0;  // recently, while they were open
 };
 
 /// What is known of a program.

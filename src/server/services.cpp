@@ -96,6 +96,9 @@ std::vector<std::string> Services::look_after() {
   }
   if (std::string trouble = alerts == nullptr ? "" : alerts->look_after(); !trouble.empty())
     news.push_back(std::move(trouble));
+  if (alerts != nullptr)
+    std::ranges::move(alert_evictions_.warnings(alerts->open_alerts(), directory, clock.date()),
+                      std::back_inserter(news));
   if (std::string trouble = audit.take_trouble(); !trouble.empty()) news.push_back(std::move(trouble));
   for (std::string& trouble : programs.take_troubles()) news.push_back(std::move(trouble));
   return news;

@@ -14,6 +14,7 @@
 #include "server/console/console_files.h"
 #include "server/console/live_overviews.h"
 #include "server/global_programs.h"
+#include "server/health/alert_eviction_log.h"
 #include "server/health/sampler.h"
 #include "server/known_numbers.h"
 #include "server/measurements.h"
@@ -150,6 +151,7 @@ class Services {
 
  private:
   [[nodiscard]] static std::string random_word(const tenancy::Chance& chance);
+  AlertEvictionLog alert_evictions_;
   std::int64_t looked_at_ = 0, saved_at_ = 0, connections_told_at_ = 0;
 };
 

@@ -32,9 +32,10 @@ std::vector<Option> limit_options() {
       limit("alert-retention-days", "DAYS", "VARPULIS_ALERT_RETENTION_DAYS", 0,
             "Retention period for alerts and their events; 0 disables alert storage, which speeds up patterns", 36'500)
           .or_default("30"),
-      limit("max-alerts", "MB", "VARPULIS_MAX_ALERTS", 1,
-            "Storage limit for the alerts of one tenant, above which the oldest are evicted. At most 16 without "
-            "--state-dir")
+      limit(
+          "max-alerts", "MB", "VARPULIS_MAX_ALERTS", 1,
+          "Storage limit for the alerts of one tenant, above which the least important are evicted. At most 16 without "
+          "--state-dir")
           .or_default("256"),
       limit("max-recording", "MB", "VARPULIS_MAX_RECORDING", 0,
             "Memory per pipeline for recording recent events, on which rules can be tested; 0 disables recording")

@@ -44,6 +44,7 @@ std::map<std::string, UnhandledAlerts> unhandled_alerts(
   for (const alerts::OpenAlerts& open : services.alerts->open_alerts(is_one_tenant ? tenant : std::string())) {
     UnhandledAlerts& own = counts[open.program];
     own.critical = open.by_severity[alerts::OpenAlerts::critical];
+    if (open.has_recent_evictions(services.clock.date())) own.evicted = open.evicted;
     for (std::size_t severity = 1; severity < alerts::OpenAlerts::critical; ++severity)
       own.others += open.by_severity[severity];
   }

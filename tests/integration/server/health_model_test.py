@@ -74,6 +74,15 @@ class Health(Program):
         self.expect_everywhere(api, "warning", "state_evicted")
         assert_names(log_line(api, "has evicted state"), "rules", "`New`", "Hint")
 
+    def test_retention_spares_a_critical_alert_and_reports_open_ones(self) -> None:
+        api = Api(self, "--max-alerts", "1", key=KEY)
+        api.deploy(ALERTING + '\nstream Seen = U .alert(severity: "low")')
+        api.inject("rules", "T", v=2)
+        api.call("POST", "/api/v1/pipelines/rules/events-batch", {"events": [{"event_type": "U", "fields": {"n": n}} for n in range(5000)]})
+        self.assertEqual(len(api.call("GET", "/api/v1/alerts?severity=critical").json["alerts"]), 1)
+        self.expect_everywhere(api, "critical", "critical_alerts", "open_alerts", "alerts_evicted")
+        assert_names(log_line(api, "retention deleted"), "rules", "--max-alerts")
+
     def test_silence_bad_records_and_dead_letters(self) -> None:
         api = Api(self, "--state-dir", "state", key=KEY)
         api.deploy(READING.format("1s"))
