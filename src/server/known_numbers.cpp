@@ -50,7 +50,7 @@ void KnownNumbers::sample(const std::string& id) {
   if (status && status->state == hosting::Status::State::paused) {
     // The time of a pause is not silence.
     const MutexLock guard(shared_->mutex);
-    shared_->entry(id, status->run)->silence = SilenceWatch();
+    shared_->entry(id, status->run)->history.silence = SilenceWatch();
   }
   if (!status || status->state != hosting::Status::State::running || !status->waits_for.empty()) return;
   const std::uint64_t activity = status->events + status->outputs + status->bad_records;
@@ -74,7 +74,8 @@ void KnownNumbers::sample(const std::string& id) {
 std::vector<std::string> KnownNumbers::take_warnings(const std::string& id) {
   const MutexLock lock(shared_->mutex);
   const auto found = shared_->entries.find(id);
-  return found == shared_->entries.end() ? std::vector<std::string>() : found->second->evictions.take_warnings();
+  return found == shared_->entries.end() ? std::vector<std::string>()
+                                         : found->second->history.evictions.take_warnings();
 }
 
 void KnownNumbers::sweep() {
@@ -85,20 +86,32 @@ void KnownNumbers::sweep() {
   std::erase_if(shared_->entries, [this](const auto& each) { return !worker_.status(each.first); });
 }
 
+PipelineHistories KnownNumbers::histories() const {
+  const MutexLock lock(shared_->mutex);
+  PipelineHistories all = shared_->restored;
+  for (const auto& [id, entry] : shared_->entries) all[id] = entry->history;
+  return all;
+}
+
+void KnownNumbers::restore(PipelineHistories stored) {
+  const MutexLock lock(shared_->mutex);
+  shared_->restored = std::move(stored);
+}
+
 std::shared_ptr<KnownNumbers::Entry> KnownNumbers::Shared::entry(const std::string& id, std::uint64_t run) {
   std::shared_ptr<Entry>& kept = entries[id];
   if (!kept || kept->run != run) {
     const std::shared_ptr<Entry> former = std::exchange(kept, std::make_shared<Entry>());
-    if (former) kept->silence = former->silence;  // a failover must not hide a dead source
-    if (former) kept->evictions = former->evictions;
+    if (former) kept->history = former->history;  // a failover must not hide a dead source
+    else if (auto stored = restored.extract(id)) kept->history = std::move(stored.mapped());
     kept->run = run;
   }
   return kept;
 }
 
 void KnownNumbers::observe(Entry& entry, const hosting::Numbers& numbers, std::int64_t now, std::int64_t date) {
-  entry.silence.observe(numbers, date);
-  entry.evictions.observe(numbers, date);
+  entry.history.silence.observe(numbers, date);
+  entry.history.evictions.observe(numbers, date);
   entry.losses.observe(numbers, date);
   entry.order.observe(numbers, date);
   const std::vector<Progress> before = std::exchange(entry.sinks, {});
@@ -124,8 +137,8 @@ KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {
   Known known{.numbers = entry.numbers, .date = entry.date, .told_at = entry.told_at, .unanswered = entry.asked_at ? now - *entry.asked_at : 0, .stalls = {}};
   for (const Progress& progress : entry.sinks) known.stalls.push_back(entry.told_at - progress.since);
   known.has_request_failed = entry.has_request_failed;
-  entry.silence.add_issues(known.input_issues, entry.date);
-  entry.evictions.add_issues(known.input_issues, entry.date);
+  entry.history.silence.add_issues(known.input_issues, entry.date);
+  entry.history.evictions.add_issues(known.input_issues, entry.date);
   entry.losses.add_issues(known.input_issues, entry.date);
   if (entry.numbers) entry.order.add_issues(known.input_issues, *entry.numbers, entry.date);
   return known;

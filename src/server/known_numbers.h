@@ -11,10 +11,9 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "hosting/worker.h"
-#include "server/health/eviction_watch.h"
 #include "server/health/loss_watch.h"
 #include "server/health/order_watch.h"
-#include "server/health/silence_watch.h"
+#include "server/health/pipeline_history.h"
 #include "server/overview.h"
 #include "tenancy/records.h"
 
@@ -53,6 +52,11 @@ class KnownNumbers {
   /// Removes the entries of pipelines that no longer exist.
   void sweep();
 
+  /// Includes what was restored for pipelines that have not been sampled yet.
+  [[nodiscard]] PipelineHistories histories() const;
+  /// Before the first sample.
+  void restore(PipelineHistories stored);
+
  private:
   /// How a sink gets on.
   struct Progress {
@@ -71,8 +75,7 @@ class KnownNumbers {
     std::uint64_t requests = 0;  // by ask()
     bool is_sampling = false;
     std::optional<std::uint64_t> sampled_activity;  // the sum of the status counters at the last sample
-    SilenceWatch silence;
-    EvictionWatch evictions;
+    PipelineHistory history;
     LossWatch losses;
     OrderWatch order;
   };
@@ -81,7 +84,8 @@ class KnownNumbers {
     Mutex mutex;
     std::condition_variable answered;
     std::map<std::string, std::shared_ptr<Entry>, std::less<>> entries
-        VARPULIS_GUARDED_BY(mutex);  // by id of the program
+        VARPULIS_GUARDED_BY(mutex);                         // by id of the program
+    PipelineHistories restored VARPULIS_GUARDED_BY(mutex);  // until a pipeline has an entry
     std::int64_t swept_at VARPULIS_GUARDED_BY(mutex) = 0;
 
     /// Each run of a pipeline gets a new entry.

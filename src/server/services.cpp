@@ -84,6 +84,7 @@ std::vector<std::string> Services::look_after() {
   global_programs.spread();
   if (is_ready) autoscaler.poll();
   if (is_ready) std::ranges::move(health_sampler.poll(), std::back_inserter(news));
+  if (std::string warning = health_history.poll(); !warning.empty()) news.push_back(std::move(warning));
   if (history != nullptr) history->look_after();
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;

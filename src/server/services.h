@@ -15,6 +15,7 @@
 #include "server/console/live_overviews.h"
 #include "server/global_programs.h"
 #include "server/health/alert_eviction_log.h"
+#include "server/health/history_store.h"
 #include "server/health/sampler.h"
 #include "server/known_numbers.h"
 #include "server/measurements.h"
@@ -110,6 +111,7 @@ class Services {
   GlobalPrograms global_programs;
   KnownNumbers numbers{worker, clock};
   HealthSampler health_sampler{directory, numbers};
+  HealthHistoryStore health_history{directory, numbers, clock};
   Autoscaler autoscaler{*this};
   ComponentHealth health;
   ConsoleFiles console;

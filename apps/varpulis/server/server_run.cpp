@@ -10,6 +10,7 @@
 #include "apps/varpulis/server/trial.h"
 #include "cluster/routes/member_routes.h"
 #include "hosting/crash_watch.h"
+#include "journal/folder_store.h"
 #include "net/egress.h"
 #include "net/listener.h"
 #include "os/process.h"
@@ -222,6 +223,11 @@ Result<void> ServerRun::open() {
   services_->history = history_.get();
   if (history_) services_->audit.keep_in(*history_);
   else if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
+  if (history_ || !folder.empty()) {
+    const Result<void> loaded =
+        services_->health_history.open(history_ ? history_->health() : journal::folder_store(folder));
+    if (!loaded) tell("cannot load the health history, so it starts empty: " + loaded.error().message());
+  }
   VARPULIS_CHECK(invocation_.has("console-dir") ? services_->console.read_folder(invocation_.text("console-dir"))
                                                 : services_->console.read_archive(server::built_in_console()));
   services_->version = version();

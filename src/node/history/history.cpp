@@ -17,7 +17,8 @@ History::History(cluster::KeyValues& keys, cluster::Scheduler& scheduler, Mirror
       alert_mirror_(keys, scheduler, alerts_, {.name = "alerts", .title = "the stored alerts"}, options_),
       audit_mirror_(keys, scheduler, audit_, {.name = "audit", .title = "the audit log"}, options_),
       models_(cluster::etcd_objects(keys, scheduler, "models")),
-      sign_in_(cluster::etcd_objects(keys, scheduler, "sign-in")) {}
+      sign_in_(cluster::etcd_objects(keys, scheduler, "sign-in")),
+      health_(cluster::etcd_objects(keys, scheduler, "health")) {}
 
 void History::start() {
   alert_mirror_.start();

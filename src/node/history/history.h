@@ -33,6 +33,7 @@ class History {
   AuditReplica audit_;
   Mirror alert_mirror_, audit_mirror_;
   const std::unique_ptr<journal::ObjectStore> models_, sign_in_;
+  const std::shared_ptr<journal::ObjectStore> health_;
 };
 
 /// The History, as the leader reads and writes it.
@@ -66,6 +67,7 @@ class HistoryTerm final : public alerts::Replication {
 
   [[nodiscard]] ModelShelf& models() { return models_; }
   [[nodiscard]] SignInShelf& sign_in() { return sign_in_; }
+  [[nodiscard]] std::shared_ptr<journal::ObjectStore> health() const { return history_.health_; }
 
   /// Now and then, on one thread.
   void look_after();

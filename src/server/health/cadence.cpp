@@ -22,6 +22,12 @@ void Cadence::observe(std::uint64_t messages, std::int64_t date) {
   silent_since_ = date;
 }
 
+void Cadence::resume(std::uint64_t messages, std::int64_t last_arrival) {
+  messages_ = messages;
+  has_received_ = has_received_ || last_arrival > 0;
+  silent_since_ = std::max(silent_since_, last_arrival);
+}
+
 std::optional<std::int64_t> Cadence::limit() const {
   if (current_.pauses + previous_.pauses < pauses_min) return std::nullopt;
   Period both = current_;

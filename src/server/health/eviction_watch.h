@@ -21,11 +21,15 @@ class EvictionWatch {
   /// For the log: a message for each stream and counter with new evictions, at most once per `issue_duration`.
   [[nodiscard]] std::vector<std::string> take_warnings();
 
+  static auto wire_members(auto& of) { return std::tie(of.evictions_); }
+
  private:
   using Key = std::pair<std::string, catalog::Counter>;  // the stream
   struct Evictions {
     std::uint64_t count = 0;
     std::int64_t last_at = 0, logged_at = 0;  // `logged_at` is `last_at` as of the latest warning
+
+    static auto wire_members(auto& of) { return std::tie(of.count, of.last_at, of.logged_at); }
   };
 
   std::map<Key, Evictions> evictions_;

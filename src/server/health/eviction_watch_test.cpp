@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "cluster/wire.h"
+
 namespace varpulis::server {
 namespace {
 
@@ -44,6 +46,7 @@ TEST_F(EvictedState, is_an_issue_for_15_minutes_after_the_last_eviction) {
   EXPECT_EQ(at(0), "forgotten_key 1;");
   evict(catalog::Counter::forgotten_key);
   EXPECT_EQ(at(10), "forgotten_key 2;");
+  watch_ = cluster::wire_value<EvictionWatch>(cluster::wire_bytes(watch_)).value();  // a restart
   EXPECT_EQ(at(24), "forgotten_key 2;");
   EXPECT_EQ(at(25), "");
 }

@@ -44,7 +44,13 @@ void SilenceWatch::observe(const hosting::Numbers& numbers, std::int64_t date) {
       const Key key(connector.name, type);
       const auto known = sources_.find(key);
       const bool is_new = known == sources_.end();
-      Source source{.cadence = is_new ? Cadence(date) : known->second.cadence};
+      Source source{.cadence = is_new ? Cadence(date) : known->second.cadence, .is_stored = false};
+      if (!is_new && known->second.is_stored) {
+        // Recovery changes the counts without any arrival.
+        const bool has_arrived = messages > 0 && (type.empty() || messages != source.cadence.messages());
+        source.cadence.resume(messages, has_arrived ? std::min(date, connector.last_message) : 0);
+        source.is_stored = connector.last_message == 0;
+      }
       // A new leader finds sources that have long been silent.
       source.cadence.observe(messages, is_new && messages > 0 && connector.last_message > 0
                                            ? std::min(date, connector.last_message)

@@ -18,6 +18,8 @@ class SilenceWatch {
   void observe(const hosting::Numbers& numbers, std::int64_t date);
   void add_issues(std::vector<HealthIssue>& issues, std::int64_t date) const;
 
+  static auto wire_members(auto& of) { return std::tie(of.sources_); }
+
  private:
   /// The connector, empty for the HTTP API, and the event type if the connector delivers several.
   using Key = std::pair<std::string, std::string>;
@@ -25,6 +27,9 @@ class SilenceWatch {
     Cadence cadence;
     std::optional<std::int64_t> expected = {};  // `expect_every`
     bool is_required = false;                   // false: it may never deliver anything
+    bool is_stored = true;                      // it was loaded, and its connector has not delivered anything since
+
+    static auto wire_members(auto& of) { return std::tie(of.cadence); }
   };
   [[nodiscard]] static std::optional<HealthIssue> issue_of(const Key& key, const Source& source, std::int64_t date);
 

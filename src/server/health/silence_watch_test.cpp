@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "cluster/wire.h"
+
 namespace varpulis::server {
 namespace {
 
@@ -39,6 +41,14 @@ class SilentSources : public ::testing::Test {
     for (const HealthIssue& each : issues)
       text += fmt::format("{} {}/{}", name(each.level), each.cause.connector, each.event_type);
     return text;
+  }
+
+  void reload() { watch_ = cluster::wire_value<SilenceWatch>(cluster::wire_bytes(watch_)).value(); }
+  void restart() {
+    reload();
+    numbers_.input.connectors.back().messages = 0;
+    numbers_.input.connectors.back().last_message = 0;
+    numbers_.measured.events.clear();
   }
 
   std::shared_ptr<plan::Plan> plan_ = std::make_shared<plan::Plan>();
@@ -94,6 +104,47 @@ TEST_F(SilentSources, a_new_leader_sees_the_silence_so_far) {
   receive(1, 1);
   watch_ = SilenceWatch();
   EXPECT_EQ(after(11), "warning Bus/");
+}
+
+TEST_F(SilentSources, a_restart_keeps_the_limit_and_the_last_arrival) {
+  receive(9, 60);
+  restart();
+  EXPECT_EQ(after(240), "");
+  EXPECT_EQ(after(1), "warning /");
+  receive(1, 1);
+  EXPECT_EQ(after(0), "");
+}
+
+TEST_F(SilentSources, downtime_is_not_learned) {
+  receive(9, 1);
+  for (int outage = 0; outage < 2; ++outage) {
+    restart();
+    receive(1, 3600);
+  }
+  EXPECT_EQ(after(20), "");
+  EXPECT_EQ(after(1), "warning /");
+}
+
+TEST_F(SilentSources, replayed_events_are_not_arrivals) {
+  subscribe("A");
+  subscribe("B", 10);
+  receive(12, 1);
+  restart();
+  for (int step = 0; step < 2; ++step) {
+    ++numbers_.measured.events["B"];
+    EXPECT_EQ(after(0), "warning Bus/B");
+  }
+  receive(1, 1);
+  EXPECT_EQ(after(0), "warning Bus/B");
+}
+
+TEST_F(SilentSources, a_new_leader_sees_arrivals_since_the_last_save) {
+  receive(9, 60);
+  reload();
+  ++numbers_.input.connectors.back().messages;
+  numbers_.input.connectors.back().last_message = date_ += 100 * ns_per_s;
+  EXPECT_EQ(after(240), "");
+  EXPECT_EQ(after(1), "warning /");
 }
 
 TEST_F(SilentSources, a_timer_needs_no_input) {

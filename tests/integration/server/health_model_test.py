@@ -7,6 +7,7 @@ import urllib.request
 from api import Api
 from clusters import Cluster
 from connectors import wait_until
+from coordinators import Coordinators, Etcd
 from crowded import KEY
 from program import Program, assert_names, main
 from small_machine import SmallDisk
@@ -23,6 +24,33 @@ def log_line(api: Api, words: str) -> str:
     """Waits for the next one that contains the words."""
     assert api.process.stderr is not None
     return next(line for line in api.process.stderr if words in line)
+
+
+def silent_since(api: Api | Coordinators) -> str | None:
+    """Of the HTTP input, once the pipeline reports its metrics. None: there is no such issue."""
+    found: dict[str, str | None] = {}
+
+    def has_metrics() -> bool:
+        found.clear()
+        found.update({each["cause"]["code"]: each.get("since") for each in api.call("GET", "/api/v1/overview").json["issues"]})
+        return found.keys() <= {"source_silent", "source_idle"}
+
+    wait_until(has_metrics, "the metrics")
+    return found.get("source_silent")
+
+
+def fall_silent(api: Api | Coordinators) -> str | None:
+    """Sends events until the server has seen eight pauses, then waits for the issue."""
+    samples: set[str] = set()
+
+    def has_learned() -> bool:
+        api.call("POST", "/api/v1/pipelines/rules/events", {"event_type": "T", "fields": {"v": 1}})
+        samples.add(api.call("GET", "/api/v1/overview/rules").json.get("numbers_of", ""))
+        return len(samples) > 12
+
+    wait_until(has_learned, "enough samples")
+    wait_until(lambda: silent_since(api) is not None, "the silence")
+    return silent_since(api)
 
 
 class Health(Program):
@@ -92,6 +120,21 @@ class Health(Program):
         self.expect_everywhere(api, "warning", "dead_letters")
         api.call("DELETE", "/api/v1/pipelines/rules/dlq")
         self.expect_everywhere(api, "inactive")
+
+    def test_a_restart_does_not_hide_a_silent_source(self) -> None:
+        api = Api(self, "--state-dir", "state", key=KEY)
+        api.deploy("stream All = T .emit(v: v)")
+        since = fall_silent(api)
+        api.kill()
+        api.start()
+        self.assertEqual(silent_since(api), since)
+
+    def test_a_new_leader_does_not_hide_a_silent_source(self) -> None:
+        cluster = Coordinators(self, count=2, workers=1, etcd=Etcd(self), key=KEY, timeout=60)
+        cluster.deploy("stream All = T .emit(v: v)")
+        since = fall_silent(cluster)
+        cluster.leader().kill()
+        self.assertEqual(silent_since(cluster), since)
 
     def test_disk_space(self) -> None:
         disk = SmallDisk(self, 90)
