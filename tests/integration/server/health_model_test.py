@@ -41,11 +41,11 @@ def silent_since(api: Api | Coordinators) -> str | None:
 
 def fall_silent(api: Api | Coordinators) -> str | None:
     """Sends events until the server has seen eight pauses, then waits for the issue."""
-    samples: set[str] = set()
+    samples: set[int] = set()
 
     def has_learned() -> bool:
         api.call("POST", "/api/v1/pipelines/rules/events", {"event_type": "T", "fields": {"v": 1}})
-        samples.add(api.call("GET", "/api/v1/overview/rules").json.get("numbers_of", ""))
+        samples.add(api.call("GET", "/api/v1/overview").json["sums"]["events"])  # changes only with a new sample
         return len(samples) > 12
 
     wait_until(has_learned, "enough samples")
