@@ -18,7 +18,8 @@ auto members(cluster::Wire /*wire*/, cluster::A<AlertChange::Addition> auto& of)
 }
 auto members(cluster::Wire /*wire*/, cluster::A<AlertChange> auto& of) {
   return std::tie(of.date, of.bytes_max, of.additions, of.gone_programs, of.gone_tenants, of.outgrown_tenants,
-                  of.stored_since, of.transitions, of.silences, of.removed_silences, of.imports, of.expires);
+                  of.stored_since, of.transitions, of.silences, of.removed_silences, of.imports, of.expires,
+                  of.is_removal_by_user);
 }
 
 namespace {
@@ -60,7 +61,10 @@ Result<void> change_lifecycle(AlertTable& table, const AlertChange& change, Evic
   }
   for (const Transition& each : change.transitions) VARPULIS_CHECK(table.advance(each));
   for (const hosting::Silence& each : change.silences) VARPULIS_CHECK(table.add_silence(each));
-  for (const hosting::Silence& each : change.removed_silences) VARPULIS_CHECK(table.remove_silence(each));
+  for (const hosting::Silence& each : change.removed_silences) {
+    VARPULIS_CHECK(table.remove_silence(each));
+    if (change.is_removal_by_user) VARPULIS_CHECK(remember_deleted_silence(table.sql(), each, change.date));
+  }
   return change.expires ? table.expire(change.date) : Result<void>();
 }
 

@@ -30,6 +30,8 @@ struct AlertChange {
   std::vector<hosting::Silence> silences = {}, removed_silences = {};
   std::vector<AlertBatch> imports = {};
   bool expires = false;  // the silences and groups that are due at `date`
+  /// Of `removed_silences`, which a restore then omits. Those that are removed with their pipeline return with it.
+  bool is_removal_by_user = false;
 
   [[nodiscard]] bool adds_alerts() const { return !additions.empty() || !imports.empty(); }
   [[nodiscard]] bool affects_silences() const {

@@ -231,6 +231,27 @@ Result<std::vector<std::string>> apply_expirations(Statements& sql, std::int64_t
   return tenants;
 }
 
+Result<void> remember_deleted_silence(Statements& sql, const hosting::Silence& silence, std::int64_t date) {
+  constexpr std::int64_t deleted_silences_max = 10'000;  // of a tenant
+  // Created on demand, so that the format is unchanged: earlier releases ignore the table.
+  VARPULIS_CHECK(
+      sql.execute("CREATE TABLE IF NOT EXISTS deleted_silences (tenant TEXT, id TEXT, deleted_at INTEGER, "
+                  "expires_at INTEGER, PRIMARY KEY (tenant, id)) WITHOUT ROWID"));
+  VARPULIS_CHECK(sql.run("REPLACE INTO deleted_silences VALUES (?, ?, ?, ?)", silence.tenant, silence.id, date,
+                         silence.expires_at));
+  VARPULIS_CHECK(sql.run("DELETE FROM deleted_silences WHERE expires_at <= ?", date));
+  return sql.run(
+      "DELETE FROM deleted_silences WHERE tenant = ?1 AND id IN "
+      "(SELECT id FROM deleted_silences WHERE tenant = ?1 ORDER BY deleted_at DESC, id LIMIT -1 OFFSET ?2)",
+      silence.tenant, deleted_silences_max);
+}
+
+Result<std::vector<std::string>> deleted_silence_ids(Statements& sql, const std::string& tenant) {
+  VARPULIS_TRY(const std::int64_t tables, sql.integer("SELECT 1 FROM sqlite_master WHERE name = 'deleted_silences'"));
+  if (tables == 0) return std::vector<std::string>();
+  return sql.select<std::string>("SELECT id FROM deleted_silences WHERE tenant = ? ORDER BY id", tenant);
+}
+
 Result<void> remove_unused_actions(Statements& sql, const std::string& tenant) {
   return sql.run(
       "DELETE FROM actions WHERE tenant = ?1 AND last < coalesce((SELECT min(number) FROM states WHERE tenant = ?1), "

@@ -29,6 +29,10 @@ struct AlertPlace {
 [[nodiscard]] Result<bool> has_expirations(Statements& sql, std::int64_t date);
 /// Applies a bounded number of them, and returns the tenants concerned.
 [[nodiscard]] Result<std::vector<std::string>> apply_expirations(Statements& sql, std::int64_t date);
+/// Records a deletion until the silence would have expired, so that a restore does not undo it.
+[[nodiscard]] Result<void> remember_deleted_silence(Statements& sql, const hosting::Silence& silence,
+                                                    std::int64_t date);
+[[nodiscard]] Result<std::vector<std::string>> deleted_silence_ids(Statements& sql, const std::string& tenant);
 /// Deletes the actions whose alerts are all gone.
 [[nodiscard]] Result<void> remove_unused_actions(Statements& sql, const std::string& tenant);
 

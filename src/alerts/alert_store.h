@@ -4,6 +4,7 @@
 
 #include "alerts/alert_file.h"
 #include "alerts/open_alerts.h"
+#include "alerts/restored_silences.h"
 #include "base/clock.h"
 #include "hosting/alert_cache.h"
 #include "hosting/work_queue.h"
@@ -80,7 +81,10 @@ class AlertStore final : public hosting::AlertOutlet {
   [[nodiscard]] Result<std::optional<hosting::Silence>> remove_silence(const std::string& tenant,
                                                                        const std::string& id);
   [[nodiscard]] Result<AlertBatch> export_alerts(const ExportQuery& query);
+  /// For a move.
   [[nodiscard]] Result<void> import_alerts(AlertBatch batch);
+  /// For a backup: imports only the silences that choose_silences() selects, and returns its notes.
+  [[nodiscard]] Result<std::vector<std::string>> restore_alerts(AlertBatch batch, const RestoreScope& scope);
   /// While the result lives, alerts outlast their pipeline, so that a restore can replace it.
   [[nodiscard]] std::shared_ptr<const void> retain_removed_pipelines();
 
@@ -112,6 +116,7 @@ class AlertStore final : public hosting::AlertOutlet {
   void tell(std::string text);
   void note_loss(const std::string& tenant);
   [[nodiscard]] Result<void> make_durable(const AlertChange& change);
+  [[nodiscard]] Result<void> write_import(AlertBatch batch) VARPULIS_REQUIRES(editing_);
   [[nodiscard]] Result<void> check_silence_limit(const std::string& tenant, const std::vector<hosting::Silence>& added);
   [[nodiscard]] Result<void> refresh_cache();
   [[nodiscard]] Result<hosting::AlertView> view(const hosting::AlertViewRequest& request);

@@ -5,6 +5,13 @@
 #include "base/time.h"
 
 namespace varpulis::alerts {
+namespace {
+
+void erase_expired_silences(std::vector<hosting::Silence>& silences, std::int64_t date) {
+  std::erase_if(silences, [date](const hosting::Silence& each) { return each.expires_at <= date; });
+}
+
+}  // namespace
 
 Result<std::int64_t> AlertStore::advance(Transition transition) {
   const MutexLock lock(editing_);
@@ -30,7 +37,7 @@ Result<void> AlertStore::make_durable(const AlertChange& change) {
 Result<std::vector<hosting::Silence>> AlertStore::silences(const std::string& tenant) {
   VARPULIS_TRY(auto all,
                read<std::vector<hosting::Silence>>([&](AlertTable& table) { return table.silences(tenant); }));
-  std::erase_if(all, [date = clock_.date()](const hosting::Silence& each) { return each.expires_at <= date; });
+  erase_expired_silences(all, clock_.date());
   return all;
 }
 
@@ -61,6 +68,7 @@ Result<std::optional<hosting::Silence>> AlertStore::remove_silence(const std::st
   if (found == active.end()) return std::optional<hosting::Silence>();
   AlertChange change = empty_change();
   change.removed_silences.push_back(*found);
+  change.is_removal_by_user = true;
   VARPULIS_CHECK(make_durable(change));
   return std::optional(*found);
 }
@@ -70,12 +78,30 @@ Result<AlertBatch> AlertStore::export_alerts(const ExportQuery& query) {
 }
 
 Result<void> AlertStore::import_alerts(AlertBatch batch) {
-  constexpr std::int64_t timeout = 5 * ns_per_s, retry_pause = 200 * ns_per_ms;
-  AlertChange change = empty_change();
-  std::erase_if(batch.silences, [&change](const hosting::Silence& each) { return each.expires_at <= change.date; });
-  if (batch.empty()) return {};
+  erase_expired_silences(batch.silences, clock_.date());
   const MutexLock lock(editing_);
-  VARPULIS_CHECK(check_silence_limit(batch.tenant, batch.silences));
+  if (!batch.empty()) VARPULIS_CHECK(check_silence_limit(batch.tenant, batch.silences));
+  return write_import(std::move(batch));
+}
+
+Result<std::vector<std::string>> AlertStore::restore_alerts(AlertBatch batch, const RestoreScope& scope) {
+  erase_expired_silences(batch.silences, clock_.date());
+  const MutexLock lock(editing_);
+  KnownSilences known{.active = {}, .deleted_ids = {}, .active_max = silences_max};
+  VARPULIS_TRY(known.active, silences(batch.tenant));
+  const auto find_deleted = [&batch](AlertTable& table) { return deleted_silence_ids(table.sql(), batch.tenant); };
+  VARPULIS_TRY(known.deleted_ids, read<std::vector<std::string>>(find_deleted));
+  // The choice is made before the change, so replicas of an earlier release import the same silences.
+  RestoredSilences chosen = choose_silences(batch.silences, scope, known);
+  batch.silences = std::move(chosen.added);
+  VARPULIS_CHECK(write_import(std::move(batch)));
+  return std::move(chosen.notes);
+}
+
+Result<void> AlertStore::write_import(AlertBatch batch) {
+  constexpr std::int64_t timeout = 5 * ns_per_s, retry_pause = 200 * ns_per_ms;
+  if (batch.empty()) return {};
+  AlertChange change = empty_change();
   change.imports.push_back(std::move(batch));
   // Replication limits the rate.
   for (const std::int64_t deadline = clock_.now() + timeout;;) {

@@ -249,10 +249,8 @@ ApiResult<std::string> Client::exchange_bytes(std::string_view method, std::stri
 
 ApiResult<std::string> Client::fetch(std::string_view path) { return exchange_bytes("GET", path, {}); }
 
-ApiResult<void> Client::upload(std::string_view path, std::string_view bytes) {
-  const ApiResult<std::string> sent = exchange_bytes("POST", path, bytes);
-  if (!sent) return {sent.error(), sent.rejection()};
-  return {};
+ApiResult<std::string> Client::upload(std::string_view path, std::string_view bytes) {
+  return exchange_bytes("POST", path, bytes);
 }
 
 ApiResult<data::Map> Client::ask(std::string_view method, std::string_view path, std::string_view body) {

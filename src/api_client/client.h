@@ -68,7 +68,7 @@ class Client {
   [[nodiscard]] ApiResult<data::Map> ask(std::string_view method, std::string_view path, std::string_view body = {});
   /// GET of what is no JSON, and POST of it. They wait while the server says that it is asked too often.
   [[nodiscard]] ApiResult<std::string> fetch(std::string_view path);
-  [[nodiscard]] ApiResult<void> upload(std::string_view path, std::string_view bytes);
+  [[nodiscard]] ApiResult<std::string> upload(std::string_view path, std::string_view bytes);
 
   /// An answer that goes on: `take` gets what comes, and an empty text after each `pause` without anything; it returns false to end it. The result is an
   /// answer of status 200 when the stream has ended, or a refusal.

@@ -90,7 +90,7 @@ Result<void> check_confirmed(const std::vector<tenancy::Change>& changes, bool i
 
 /// The coordinator begins anew behind its answer, which may also get lost: the directory says what has happened.
 Result<void> hand_in(api_client::Client& server, const cluster::RestorePlan& plan, StateAccess& access) {
-  const Result<void> taken = server.upload("/api/v1/cluster/restore", cluster::wire_bytes(plan.restoration));
+  const auto taken = server.upload("/api/v1/cluster/restore", cluster::wire_bytes(plan.restoration));
   if (!taken && taken.error().code() == ErrorCode::invalid_argument)
     return give_up_restore(plan, access, taken.error());
   const Result<cluster::OfferedCopy> after = fetch_copy(server, false);
@@ -127,8 +127,9 @@ Result<RestoredCluster> restore_cluster(const BackupContext& context, api_client
   if (const Result<void> written = write_states(plan, archive, access); !written)
     return give_up_restore(plan, access, written.error());
   VARPULIS_CHECK(hand_in(coordinator, plan, access));
-  VARPULIS_CHECK(restore_alerts(coordinator, archive, saved));
-  return RestoredCluster{.records = saved, .notes = omitted_files(index, saved)};
+  RestoredCluster restored{.records = saved, .notes = omitted_files(index, saved)};
+  VARPULIS_CHECK(restore_alerts(coordinator, archive, saved, restored.notes));
+  return restored;
 }
 
 }  // namespace varpulis::node

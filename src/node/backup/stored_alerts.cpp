@@ -1,7 +1,10 @@
 #include "node/backup/stored_alerts.h"
 
+#include <nlohmann/json.hpp>
+
 #include "alerts/alert_transfer.h"
 #include "api_client/path.h"
+#include "cluster/transport/json_fields.h"
 
 namespace varpulis::node {
 namespace {
@@ -34,16 +37,22 @@ transfer::ArchiveSource::OpenAlerts alerts_from(api_client::Client& coordinator)
 }
 
 Result<void> restore_alerts(api_client::Client& coordinator, const transfer::ArchiveInput& archive,
-                            const tenancy::Contents& restored) {
+                            const tenancy::Contents& restored, std::vector<std::string>& notes) {
   return transfer::read_archive(archive, [&](const journal::Frame& frame) -> Result<void> {
     if (static_cast<transfer::ArchiveKind>(frame.kind) != transfer::ArchiveKind::alerts) return {};
     VARPULIS_TRY(const alerts::AlertBatch batch, alerts::decode_batch(frame.bytes));
     if (!restored.tenants.find(batch.tenant)) return {};
     const auto sent =
         until_leader_responds(coordinator, [&] { return coordinator.upload(stored_alerts_path, frame.bytes); });
-    if (sent) return {};
-    return Error(sent.error().code(),
-                 "the pipelines are restored, but not all of their alerts and silences: " + sent.error().message());
+    if (!sent) {
+      return Error(sent.error().code(),
+                   "the pipelines are restored, but not all of their alerts and silences: " + sent.error().message());
+    }
+    const nlohmann::json response = nlohmann::json::parse(*sent, nullptr, false);
+    for (const nlohmann::json& note : cluster::member_of(response, "notes")) {
+      if (note.is_string()) notes.push_back(note.get<std::string>());
+    }
+    return {};
   });
 }
 

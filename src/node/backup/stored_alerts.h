@@ -7,8 +7,8 @@ namespace varpulis::node {
 
 /// `coordinator` outlives the result.
 [[nodiscard]] transfer::ArchiveSource::OpenAlerts alerts_from(api_client::Client& coordinator);
-/// Uploads the alerts and silences of the `restored` tenants.
+/// Uploads the alerts and silences of the `restored` tenants, and appends what the coordinator reports to `notes`.
 [[nodiscard]] Result<void> restore_alerts(api_client::Client& coordinator, const transfer::ArchiveInput& archive,
-                                          const tenancy::Contents& restored);
+                                          const tenancy::Contents& restored, std::vector<std::string>& notes);
 
 }  // namespace varpulis::node

@@ -11,7 +11,8 @@ class RestorePlanner {
   RestorePlanner(const transfer::ArchiveContents& contents, const RestoreRequest& request, const BackupParts& parts)
       : contents_(contents), request_(request), directory_(parts.moves.directory), cluster_(parts.cluster) {
     plan.ids = {.own_there = contents.head.own_tenant, .own_here = parts.moves.own_tenant};
-    plan.replaces_files = request.replaces && request.pipeline.empty();
+    plan.has_whole_tenants = request.pipeline.empty();
+    plan.replaces_files = request.replaces && plan.has_whole_tenants;
   }
 
   [[nodiscard]] Result<void> choose() {

@@ -32,6 +32,7 @@ struct RestorePlan {
   std::vector<tenancy::Command> cluster_records;  // puts groups, connectors and models
   std::map<std::string, std::string> models;      // their files, by the ids that they have here
   bool replaces_files = false;
+  bool has_whole_tenants = false;  // no pipeline was selected
   std::vector<std::string> notes;  // what is left out, and why
 
   /// Errors: the backup lacks what is asked for, the server has it already, or its disk has no room.

@@ -102,7 +102,23 @@ class Restorer {
     };
     keep_planned(batch.alerts);
     keep_planned(batch.silences);
-    return parts_.moves.alert_store->import_alerts(std::move(batch));
+    const alerts::RestoreScope scope = scope_in(batch.tenant);
+    VARPULIS_TRY(const auto silence_notes, parts_.moves.alert_store->restore_alerts(std::move(batch), scope));
+    notes_.insert(notes_.end(), silence_notes.begin(), silence_notes.end());
+    return {};
+  }
+
+  /// The pipelines that the restore replaces have been removed by now.
+  [[nodiscard]] alerts::RestoreScope scope_in(const std::string& tenant) const {
+    alerts::RestoreScope scope;
+    for (const auto& [id, program] : plan_.programs) {
+      if (program.record.tenant == tenant && !tenancy::is_task(id))
+        scope.pipelines[program.record.id] = program.record.name;
+    }
+    const auto is_restored = [&scope](const Programs::ProgramPtr& each) { return scope.pipelines.contains(each->id); };
+    scope.is_whole_tenant =
+        plan_.has_whole_tenants && std::ranges::all_of(parts_.moves.directory.programs(tenant), is_restored);
+    return scope;
   }
 
   [[nodiscard]] Result<void> begin_program(const RestorePlan::Program& program) {

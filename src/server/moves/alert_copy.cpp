@@ -62,7 +62,7 @@ Result<void> import_moved_alerts(const MoveParts& parts, const tenancy::Move& mo
   }
   for (hosting::Silence& each : batch.silences) {
     // Each pipeline that moves gets its own copy of a tenant-wide silence.
-    if (each.program.empty()) each.id = tenancy::hash_of(each.id + move.program.id).substr(0, each.id.size());
+    if (each.program.empty()) each = alerts::restricted_to(each, move.program.id);
     each.program = move.program.id;
   }
   return parts.alert_store->import_alerts(std::move(batch));

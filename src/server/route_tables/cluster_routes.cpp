@@ -248,7 +248,7 @@ constexpr Route cluster_table[] = {
      .body_bytes_max = Route::large_body,
      .summary = "Import a batch of alerts and silences. Used by `varpulis cluster restore`.",
      .takes_bytes = true,
-     .gives = "{restored: bool, pending_workers?: int}",
+     .gives = "{restored: bool, notes: [text], pending_workers?: int}",
      .handle = &import_stored_alerts,
      .action = "alerts_restore"},
 

@@ -2,12 +2,11 @@
 import shutil
 
 from alert_triage import Triage
-from cluster_backup_test import restore
 from clusters import Cluster
 from connectors import wait_until
 from coordinators import Coordinators, Etcd
 from machines import Machine
-from program import Program, main
+from program import Program, assert_names, main
 
 
 class Workers(Program):
@@ -56,12 +55,19 @@ class Faults(Program):
         cluster = Cluster(self, workers=1, timeout=20)
         triage = Triage(self, cluster)
         triage.prepare()
+        (deleted,) = triage.call("GET", "silences")["silences"]
+        triage.silence(key="quiet", pipeline="rules")
         cluster.command("cluster", "backup", "monday")
+        triage.call("DELETE", f"silences/{deleted['id']}")
+        triage.prepared = triage.stored()
         triage.call("DELETE", "pipelines/rules")
-        triage.call("DELETE", f"silences/{triage.call('GET', 'silences')['silences'][0]['id']}")
         wait_until(lambda: triage.call("GET", "alerts")["kept"]["bytes"] == 0, "the removal of the alerts")
-        restore(cluster, "monday", "--yes")
+        wait_until(lambda: not triage.call("GET", "silences")["silences"], "the removal of the pipeline's silence")
+        notes = cluster.command("cluster", "restore", "monday", "--yes").stderr
+        cluster.wait_until_running()
         triage.check_survival()
+        assert_names(notes, "pipeline rules", "restored")
+        assert_names(notes, "all pipelines", "deleted")
 
     def test_a_worker_that_has_not_confirmed_a_silence_is_reported(self) -> None:
         cluster = Cluster(self, workers=1, survives=False)

@@ -208,6 +208,33 @@ class Survival(OnServer):
         self.api.command("restore", "backups", "--replace")
         self.assertEqual(self.triage.alerts(), before)
 
+    def test_a_restore_does_not_revive_a_deleted_silence(self) -> None:
+        triage = self.triage
+        self.api.deploy("stream S = T .emit(v: v)", "other")
+        self.api.command("backup", "backups")
+        (silence,) = triage.call("GET", "silences")["silences"]
+        triage.call("DELETE", f"silences/{silence['id']}")
+        self.api.restart()
+        for selection in (("--pipeline", "other"), ("--pipeline", "rules"), ()):
+            notes = self.api.command("restore", "backups", "--replace", *selection).stderr
+            self.assertEqual(triage.call("GET", "silences")["silences"], [])
+            self.assertRegex(notes, "note: the silence of rule Hot and key quiet .* was deleted")
+        triage.read("quiet")
+        self.assertIn("quiet", triage.sent())
+
+    def test_a_restored_silence_applies_only_to_the_restored_pipelines(self) -> None:
+        triage = self.triage
+        self.api.command("backup", "backups")
+        for name, selection in (("one", ("--pipeline", "rules")), ("all", ())):
+            triage.server = Machine(self, name)
+            triage.server.deploy(triage.rules, "unrelated")
+            notes = triage.server.command("restore", "backups", *selection).stderr
+            before = triage.sent().count("quiet")
+            for pipeline in ("rules", "unrelated"):
+                triage.read("quiet", pipeline=pipeline)
+                self.assertEqual(triage.sent(pipeline).count("quiet") - before, int(pipeline == "unrelated"))
+            self.assertIn("note: the silence of rule Hot and key quiet in pipeline rules is restored", notes)
+
     def test_move_with_changes_during_the_copy(self) -> None:
         triage, target = self.triage, Machine(self, "target")
         link = Between(self, target)

@@ -40,9 +40,14 @@ void import_stored_alerts(Services& services, const CallPtr& call) {
     return !program || program->tenant != batch->tenant;
   });
   const bool has_silences = !batch->silences.empty();
-  if (const Result<void> done = services.alerts->import_alerts(std::move(*batch)); !done)
-    return call->refuse(done.error());
-  const JsonObject restored = JsonObject().set("restored", true);
+  // A cluster restore replaces all pipelines of the tenant.
+  alerts::RestoreScope scope{.pipelines = {}, .is_whole_tenant = true};
+  for (const auto& program : services.directory.programs(batch->tenant)) scope.pipelines[program->id] = program->name;
+  const Result<std::vector<std::string>> imported = services.alerts->restore_alerts(std::move(*batch), scope);
+  if (!imported) return call->refuse(imported.error());
+  JsonList notes;
+  for (const std::string& note : *imported) notes.add(note);
+  const JsonObject restored = JsonObject().set("restored", true).set("notes", notes);
   if (has_silences) answer_when_distributed(services, call, restored);
   else call->answer(200, restored);
 }
