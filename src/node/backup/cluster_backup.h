@@ -22,6 +22,7 @@ struct BackupContext {
   std::string state_directory;             // of a coordinator, or of `cluster init` or `join`
   cluster::StorageAccess checkpoints;      // without servers; its place is empty unless it is a directory or S3
   std::string etcd_program, nats_program;  // empty: search for them
+  std::function<void(const std::string& text)> note;  // reports what the backup omits
 };
 
 /// The name of what `cluster backup` wrote there, in either format; empty: nothing.

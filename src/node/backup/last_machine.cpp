@@ -2,12 +2,15 @@
 
 #include <filesystem>
 
+#include "alerts/alert_transfer.h"
 #include "base/display_width.h"
 #include "cluster/etcd/etcd_objects.h"
 #include "cluster/etcd/etcd_store.h"
 #include "cluster/transport/jetstream_store.h"
 #include "journal/small_objects.h"
+#include "node/directory.h"
 #include "node/etcd/etcd_process.h"
+#include "node/history/shared_log.h"
 #include "node/nats/cluster_storage.h"
 #include "node/random.h"
 #include "node/security/certificate_files.h"
@@ -50,6 +53,7 @@ Result<cluster::OfferedCopy> LastMachine::open() {
   VARPULIS_CHECK(start_etcd());
   cluster::OfferedCopy offer;
   VARPULIS_TRY(offer.copy, read_copy());
+  VARPULIS_CHECK(copy_alerts());
   VARPULIS_TRY(const tenancy::Contents contents, cluster::contents_in(offer.copy));
   if (std::ranges::none_of(contents.placements.all(), [](const auto& each) { return each->is_replicated; }))
     return offer;
@@ -130,6 +134,50 @@ Result<cluster::ClusterCopy> LastMachine::read_copy() {
     VARPULIS_TRY(copy.models[model->id], read_object(*shelf, *name));
   }
   return copy;
+}
+
+Result<void> LastMachine::copy_alerts() {
+  const std::string from = std::filesystem::path(source_).parent_path().string(), to = scratch_ + "/alerts";
+  VARPULIS_CHECK(make_empty_folder(to));
+  // SQLite would modify the files if it opened them in place.
+  for (const char* const name : {"/alerts.db", "/alerts.db-wal"}) {
+    if (os::exists(from + name)) VARPULIS_CHECK(copy_engine_data(from + name, to));
+  }
+  alerts_.emplace(to, [this, from](const std::string& /*sentence*/) {
+    context_.note(
+        fmt::format("the alert store in {} is corrupt, so the backup has only the alerts and silences that "
+                    "etcd retains",
+                    from));
+  });
+  const Result<bool> is_current = update_alerts();
+  // The pipelines are worth saving even without the newest alerts.
+  if (is_current && *is_current) return {};
+  context_.note(fmt::format("the backup may lack alerts, silences and changes to them: {}",
+                            is_current
+                                ? "this node's replica is out of date, and etcd no longer has the missing entries"
+                                : is_current.error().message()));
+  return {};
+}
+
+Result<bool> LastMachine::update_alerts() {
+  SharedLog shared(*keys_, threads_, "alerts");
+  VARPULIS_TRY(const SharedLog::Head head, shared.head());
+  VARPULIS_TRY(const cluster::Replica::Holding holding, alerts_->holding());
+  if (head.revision == 0) return true;
+  const bool is_same_log = holding.place.log == head.log;
+  if (!is_same_log && !(holding.is_empty && head.begins_empty)) return false;
+  return shared.read(is_same_log ? holding.place.number : 0, head.number,
+                     [&](const std::vector<std::string>& records, std::uint64_t number) {
+                       return alerts_->apply(records, {.log = head.log, .number = number});
+                     });
+}
+
+transfer::ArchiveSource::OpenAlerts LastMachine::stored_alerts() {
+  const alerts::BatchSource source = [this](const alerts::ExportQuery& query) {
+    return alerts_->read<alerts::AlertBatch>(
+        [&query](alerts::AlertTable& table) { return alerts::export_batch(table, query); });
+  };
+  return [source](const std::string& tenant) { return alerts::encoded_batches(source, tenant); };
 }
 
 Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {

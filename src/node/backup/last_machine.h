@@ -1,10 +1,12 @@
 #pragma once
 // What the folder of one coordinator has of a cluster whose other coordinators are lost. Its engines can elect no leader,
 // so copies of their data are given to an etcd and a nats-server that stand alone. The folder itself is only read.
+#include "alerts/alert_file.h"
 #include "cluster/backup/cluster_copy.h"
 #include "cluster/transport/etcd_client.h"
 #include "node/backup/cluster_backup.h"
 #include "node/nats/nats_process.h"
+#include "transfer/archive_writer.h"
 
 namespace varpulis::node {
 
@@ -16,10 +18,15 @@ class LastMachine {
 
   /// The storage of the result lives as long as this does.
   [[nodiscard]] Result<cluster::OfferedCopy> open();
+  /// After open(). This object outlives the result.
+  [[nodiscard]] transfer::ArchiveSource::OpenAlerts stored_alerts();
 
  private:
   [[nodiscard]] Result<void> start_etcd();
   [[nodiscard]] Result<cluster::ClusterCopy> read_copy();
+  [[nodiscard]] Result<void> copy_alerts();
+  /// Applies the records that etcd has but the node had not applied yet. False: some are unavailable.
+  [[nodiscard]] Result<bool> update_alerts();
   [[nodiscard]] Result<void> start_nats(cluster::StorageAccess& access);
   /// Until `attempt` succeeds. `look_after` says why its engine has ended.
   [[nodiscard]] Result<void> await(const std::function<std::string()>& look_after,
@@ -34,6 +41,7 @@ class LastMachine {
   std::optional<EngineProcess> etcd_;
   std::optional<NatsProcess> nats_;
   std::optional<cluster::EtcdClient> keys_;
+  std::optional<alerts::AlertFile> alerts_;
 };
 
 }  // namespace varpulis::node

@@ -64,8 +64,9 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
                        fmt::format("cannot back up the state of pipeline {}: {}", name, pieces.error().message()),
                        "check `varpulis cluster status` and that this host can read the checkpoint store, then retry"));
     };
-    VARPULIS_TRY(const auto archive, cluster::archive_of(offer.copy, context.release, read,
-                                                         coordinator == nullptr ? nullptr : alerts_from(*coordinator)));
+    VARPULIS_TRY(const auto archive,
+                 cluster::archive_of(offer.copy, context.release, read,
+                                     coordinator == nullptr ? last.stored_alerts() : alerts_from(*coordinator)));
     bool has_changed = false;
     const Result<void> written = store.write(cluster_backup_name, [&]() -> Result<std::string> {
       Result<std::string> bytes = archive();

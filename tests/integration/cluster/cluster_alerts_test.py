@@ -1,10 +1,11 @@
 """Alert states and silences survive the faults of a cluster.   usage: cluster_alerts_test.py PROGRAM"""
+import pathlib
 import shutil
 
 from alert_triage import Triage
-from clusters import Cluster
+from clusters import NATS_SERVER, Cluster
 from connectors import wait_until
-from coordinators import Coordinators, Etcd
+from coordinators import ETCD, Coordinators, Etcd
 from machines import Machine
 from program import Program, assert_names, main
 
@@ -68,6 +69,23 @@ class Faults(Program):
         triage.check_survival()
         assert_names(notes, "pipeline rules", "restored")
         assert_names(notes, "all pipelines", "deleted")
+
+    def test_backup_from_the_last_node(self) -> None:
+        cluster = Coordinators(self, "--checkpoint-store", "jetstream", workers=1, survives=True, timeout=30, lease=30)
+        triage = Triage(self, cluster)
+        triage.prepare()
+        last = cluster.leader()
+        for each in (*cluster.all, *cluster.workers.values()):
+            each.kill()
+        engines = {"VARPULIS_ETCD_SERVER": str(ETCD), "VARPULIS_NATS_SERVER": str(NATS_SERVER), "TMPDIR": self.folder.name}
+        for backup in ("current", "lagging"):
+            self.assertEqual(self.run_program("cluster", "backup", backup, "--from", last.name, env=engines).stderr, "")
+            triage.server = Machine(self, f"from-{backup}")
+            triage.server.command("restore", backup)
+            self.assertEqual((triage.states(rule="Hot"), triage.stored()[1]), (["open", "acknowledged", "resolved", "resolved", "open"], triage.prepared[1]))
+            # As if the node had applied none of the records in etcd.
+            for file in pathlib.Path(self.path(last.name)).glob("alerts.db*"):
+                file.unlink()
 
     def test_a_worker_that_has_not_confirmed_a_silence_is_reported(self) -> None:
         cluster = Cluster(self, workers=1, survives=False)

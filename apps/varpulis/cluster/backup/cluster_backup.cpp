@@ -30,6 +30,10 @@ std::string unreplicated_in(const tenancy::Contents& contents) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
+void print_backup_note(Session& session, const std::string& note) {
+  session.error.write(fmt::format("note: {}\n", one_line(note)));
+}
+
 Result<void> run_cluster_backup(const node::BackupContext& context, const Remote& remote, const Invocation& invocation,
                                 Session& session) {
   const std::string& place = invocation.positionals[1];
@@ -56,7 +60,7 @@ Result<void> run_cluster_restore(const node::BackupContext& context, const Remot
   if (const std::string names = unreplicated_in(restored.records); !names.empty())
     session.out.write(fmt::format(
         "These pipelines resume from the local state on their node, or start with empty state: {}.\n", names));
-  for (const std::string& note : restored.notes) session.error.write(fmt::format("note: {}\n", one_line(note)));
+  for (const std::string& note : restored.notes) print_backup_note(session, note);
   return {};
 }
 
@@ -77,7 +81,8 @@ Result<void> run_cluster_transfer(bool is_backup, const Invocation& invocation, 
                                                     .checkpoints = invocation.text("checkpoint-store"),
                                                     .s3_url = invocation.text("s3-url")},
                                     .etcd_program = session.environment("VARPULIS_ETCD_SERVER").value_or(""),
-                                    .nats_program = session.environment("VARPULIS_NATS_SERVER").value_or("")};
+                                    .nats_program = session.environment("VARPULIS_NATS_SERVER").value_or(""),
+                                    .note = std::bind_front(&print_backup_note, std::ref(session))};
   return (is_backup ? run_cluster_backup : run_cluster_restore)(context, remote, invocation, session);
 }
 
