@@ -40,7 +40,7 @@ struct TransferPlace {
 
 enum class Renewal : std::uint8_t { no_checkpoint, not_needed, saved };
 /// Saves the newest checkpoint once more, after live::forget_row_numbers().
-[[nodiscard]] Result<Renewal> renew_row_numbers(live::CheckpointFolder& checkpoints);
+[[nodiscard]] Result<Renewal> renew_row_numbers(live::CheckpointFolder& checkpoints, bool keeps_routes = false);
 
 /// Removes what the host has of that id. `program` has its plan, for a move; `adopt` gets the standby that has taken over.
 [[nodiscard]] Result<std::unique_ptr<StateImport>> open_import(const TransferPlace& place, Assignment program,

@@ -23,6 +23,11 @@ Result<std::uint64_t> Program::position() {
 
 Result<std::uint64_t> Program::save_soon() {
   VARPULIS_CHECK(check_running());
+  // Without a checkpoint that names the series of its routes, a restored pipeline would send its rows again as new ones.
+  if (const Result<void> begun = instance_->deployment().begin_outputs(instance_->input()); !begun) {
+    fail(begun.error());
+    return begun.error();
+  }
   instance_->deployment().save_soon();
   return position();
 }

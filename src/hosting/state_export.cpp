@@ -38,8 +38,7 @@ class LocalExport final : public StateExport {
     add({.kind = PieceKind::identity, .bytes = std::move(identity)});
     if (Result<std::string> hint = os::read_file(folder_ + std::string(state_size_name)))
       add({.kind = PieceKind::memory, .bytes = std::move(*hint)});
-    VARPULIS_CHECK(add_checkpoint());
-    return is_moving_ ? Result<void>() : add_rest(std::nullopt);
+    return add_checkpoint();
   }
 
   Result<std::optional<Piece>> next() override {
@@ -51,6 +50,7 @@ class LocalExport final : public StateExport {
   }
 
   Result<void> catch_up() override {
+    if (!is_moving_) return add_rest(std::nullopt);
     if (!running_) return add_news();
     // First: the journal has all that this position needs then.
     VARPULIS_TRY(const std::uint64_t position, place_.ask<std::uint64_t>(*running_, &Program::position));

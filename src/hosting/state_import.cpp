@@ -136,7 +136,7 @@ class LocalImport final : public StateImport {
     next_entry_ = first;
     VARPULIS_CHECK(checkpoint_.sync());
     // A restore has thousands of these at a time, so none keeps a file open.
-    if (std::exchange(checkpoint_, {}).file && purpose_ == Purpose::restore) VARPULIS_CHECK(renew_checkpoint());
+    if (std::exchange(checkpoint_, {}).file && is_restore(purpose_)) VARPULIS_CHECK(renew_checkpoint());
     // Now, so that the end has less to wait for.
     for (const std::string& folder : {checkpoints_.path(), folder_, folder_ + "/..", folder_ + "/../.."})
       VARPULIS_CHECK(disk_->sync_folder(folder));
@@ -144,7 +144,7 @@ class LocalImport final : public StateImport {
   }
 
   [[nodiscard]] Result<void> renew_checkpoint() {
-    VARPULIS_TRY(const Renewal renewal, renew_row_numbers(checkpoints_));
+    VARPULIS_TRY(const Renewal renewal, renew_row_numbers(checkpoints_, purpose_ == Purpose::restore_with_receivers));
     if (renewal == Renewal::no_checkpoint) return wrong_piece("the checkpoint is unreadable");
     return renewal == Renewal::saved ? disk_->remove(checkpoints_.path(1)) : Result<void>();
   }
@@ -241,12 +241,12 @@ Result<void> PieceCheck::accept(PieceKind kind, std::string_view bytes) {
   return {};
 }
 
-Result<Renewal> renew_row_numbers(live::CheckpointFolder& checkpoints) {
+Result<Renewal> renew_row_numbers(live::CheckpointFolder& checkpoints, bool keeps_routes) {
   std::vector<std::string> damaged;
   VARPULIS_TRY(std::optional<live::Checkpoint> checkpoint, checkpoints.latest(damaged));
   if (!checkpoint) return Renewal::no_checkpoint;
   const std::size_t places = checkpoint->outputs.size();
-  live::forget_row_numbers(checkpoint->outputs);
+  live::forget_row_numbers(checkpoint->outputs, keeps_routes);
   if (checkpoint->outputs.size() == places) return Renewal::not_needed;
   VARPULIS_CHECK(checkpoints.save(*checkpoint));
   return Renewal::saved;

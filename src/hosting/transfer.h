@@ -37,7 +37,7 @@ struct Piece {
 class StateExport {
  public:
   enum class Purpose : std::uint8_t {
-    backup,  // next() gives all, from a checkpoint that is saved for it
+    backup,  // a checkpoint is saved for it; one catch_up() sets the end of the journal, and then next() gives all
     move,    // next() gives the newest checkpoint; then what catch_up() and hand_over() add
   };
 
@@ -58,15 +58,20 @@ class StateExport {
 class StateImport {
  public:
   enum class Purpose : std::uint8_t {
-    restore,   // the program has gone on since, and its sinks know of that
-    move,      // a standby loads the checkpoint and follows the journal, so that it can take over at once
-    takeover,  // from a replica; what this machine has noted of crashes with the program stays
+    restore,                 // the program has gone on since, and its sinks know of that
+    move,                    // a standby loads the checkpoint and follows the journal, so that it can take over at once
+    takeover,                // from a replica; what this machine has noted of crashes with the program stays
+    restore_with_receivers,  // as `restore`, but its routes continue, because their receivers are restored too
   };
   enum class Progress : std::uint8_t {
     behind,
     caught_up,
     complete,  // all has come and is on the disk: Worker::start() would go on from it
   };
+
+  [[nodiscard]] static bool is_restore(Purpose purpose) {
+    return purpose == Purpose::restore || purpose == Purpose::restore_with_receivers;
+  }
 
   /// Ends the standby. The files stay, for Worker::start() or Worker::remove().
   virtual ~StateImport() = default;

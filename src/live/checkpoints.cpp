@@ -110,11 +110,11 @@ Result<void> read_places(std::string_view inputs, std::string_view outputs, Chec
   return {};
 }
 
-Result<std::string> without_row_numbers(std::string_view file) {
+Result<std::string> without_row_numbers(std::string_view file, bool keeps_routes) {
   VARPULIS_TRY(const state::SavedState saved, state::SavedState::open(file));
   Checkpoint places;
   VARPULIS_CHECK(read_saved_places(saved, places));
-  forget_row_numbers(places.outputs);
+  forget_row_numbers(places.outputs, keeps_routes);
   const std::string outputs = outputs_bytes(places);
   const state::Blob* const replaced = saved.find({}, outputs_part);
   std::string bytes;

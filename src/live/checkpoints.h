@@ -35,7 +35,7 @@ struct Checkpoint {
 [[nodiscard]] std::string outputs_bytes(const Checkpoint& checkpoint);
 [[nodiscard]] Result<void> read_places(std::string_view inputs, std::string_view outputs, Checkpoint& checkpoint);
 /// The bytes of a checkpoint file, after forget_row_numbers().
-[[nodiscard]] Result<std::string> without_row_numbers(std::string_view file);
+[[nodiscard]] Result<std::string> without_row_numbers(std::string_view file, bool keeps_routes);
 
 /// Where the checkpoints of a program are kept.
 class CheckpointStore {

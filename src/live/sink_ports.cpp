@@ -237,8 +237,9 @@ SinkStatistics SinkPort::statistics() {
           .is_failing = health.is_cut_off || (records_ + taken_ > durable_ && health.failures > failures_before_)};
 }
 
-void forget_row_numbers(std::vector<OutputPlace>& places) {
-  std::erase_if(places, [](const OutputPlace& place) {
+void forget_row_numbers(std::vector<OutputPlace>& places, bool keeps_routes) {
+  std::erase_if(places, [keeps_routes](const OutputPlace& place) {
+    if (keeps_routes && place.sink.starts_with(std::string(route_type) + ' ')) return false;
     const bool is_file_offset = place.sink.starts_with("file ") && !place.text.starts_with("rows ");
     return !place.sink.starts_with(unsent_mark) && !is_file_offset;
   });

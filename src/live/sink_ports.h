@@ -84,7 +84,8 @@ class SinkPort : public Port {
 
 /// For a checkpoint that is taken up after its program has gone on from it, as that of a backup is. A sink that numbers
 /// its rows would take new ones for those that it has had since, so it begins with other numbers. Files go back.
-void forget_row_numbers(std::vector<OutputPlace>& places);
+/// `keeps_routes`: their receivers return to the same backup, and need the numbers to discard duplicates.
+void forget_row_numbers(std::vector<OutputPlace>& places, bool keeps_routes);
 
 /// The ports of all sinks of a program. Sinks with one target share a port.
 class SinkPorts {

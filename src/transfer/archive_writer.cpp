@@ -1,6 +1,7 @@
 #include "transfer/archive_writer.h"
 
 #include <filesystem>
+#include <set>
 
 namespace varpulis::transfer {
 namespace {
@@ -49,13 +50,39 @@ void ArchiveWriter::add_frame(ArchiveKind kind, std::string bytes) {
   steps_.emplace_back([this, kind, payload = std::move(bytes)] { return write(kind, payload); });
 }
 
+void ArchiveWriter::add_pipelines(const tenancy::Contents& records, const std::string& tenant) {
+  const auto listed = [&records](const std::shared_ptr<const tenancy::Program>& program) {
+    ArchiveSource::Pipeline pipeline{.record = program, .versions = {}};
+    for (const auto& version : records.versions_of(program->id)) pipeline.versions.push_back(*version);
+    return pipeline;
+  };
+  std::set<std::string> routed;
+  for (const auto& group : records.groups.of(tenant)) {
+    if (!source_.routed_pipelines || group->tenant != tenant) continue;
+    Cut cut;
+    for (const std::string& id : source_.routed_pipelines(*group)) {
+      const auto program = records.programs.find(id);
+      if (program && program->tenant == tenant && routed.insert(id).second) cut.push_back(listed(program));
+    }
+    add_cut(std::move(cut));
+  }
+  for (const auto& program : records.programs.of(tenant)) {
+    if (!routed.contains(program->id)) add_cut(Cut(1, listed(program)));
+  }
+}
+
+void ArchiveWriter::add_cut(Cut pipelines) {
+  const auto cut = std::make_shared<Cut>(std::move(pipelines));
+  steps_.emplace_back([this, cut] { return capture(*cut); });
+  for (std::size_t i = 0; i < cut->size(); ++i) {
+    steps_.emplace_back([this, cut, i] { return write_program((*cut)[i]); });
+    steps_.emplace_back([this, cut, i] { return write_state((*cut)[i]); });
+  }
+}
+
 void ArchiveWriter::add_tenant(const tenancy::Contents& records, const std::string& tenant) {
   add_frame(ArchiveKind::account, record_bytes(records.account_of(tenant)));
-  for (const auto& program : records.programs.of(tenant)) {
-    ArchiveSource::Pipeline listed{.record = program, .versions = {}};
-    for (const auto& version : records.versions_of(program->id)) listed.versions.push_back(*version);
-    steps_.emplace_back([this, pipeline = std::move(listed)]() mutable { return write_pipeline(pipeline); });
-  }
+  add_pipelines(records, tenant);
   for (const auto& model : records.models.of(tenant)) {
     if (!source_.cluster.empty() && !model->hash.empty())
       steps_.emplace_back([this, model] { return write_model(*model); });
@@ -88,19 +115,42 @@ Result<ArchiveWriter::Step> ArchiveWriter::write(ArchiveKind kind, std::string_v
   return Step::done;
 }
 
-Result<ArchiveWriter::Step> ArchiveWriter::write_pipeline(ArchiveSource::Pipeline& pipeline) {
-  if (pipeline.state) {
-    VARPULIS_TRY(const std::optional<hosting::Piece> piece, pipeline.state());
-    if (!piece) return Step::done;
-    VARPULIS_CHECK(frames_.append(bytes_, {.kind = static_cast<std::uint8_t>(piece->kind), .bytes = piece->bytes}));
-    return Step::goes_on;
+/// All checkpoints precede all ends of journals, and the end of a receiver's journal precedes that of its senders.
+Result<ArchiveWriter::Step> ArchiveWriter::capture(Cut& cut) const {
+  constexpr int capture_attempts_max = 5;
+  for (int attempt = 1;; ++attempt) {
+    Cut opened = cut;
+    for (ArchiveSource::Pipeline& pipeline : opened) {
+      VARPULIS_TRY(const bool is_open, source_.open_pipeline(pipeline));
+      if (!is_open) return Step::waits;
+    }
+    Result<void> ended;
+    for (ArchiveSource::Pipeline& pipeline : opened) {
+      if (ended && pipeline.catch_up) ended = std::exchange(pipeline.catch_up, nullptr)();
+    }
+    if (ended) {
+      cut = std::move(opened);
+      return Step::done;
+    }
+    if (ended.error().code() != ErrorCode::unavailable || attempt == capture_attempts_max) return ended.error();
   }
-  VARPULIS_TRY(const bool is_open, source_.open_pipeline(pipeline));
-  if (!is_open) return Step::waits;
-  if (pipeline.record)
-    VARPULIS_CHECK(write(ArchiveKind::program,
-                         record_bytes(*pipeline.record, pipeline.versions) + trailing_bytes(*pipeline.record)));
-  return pipeline.state ? Step::goes_on : Step::done;
+}
+
+Result<ArchiveWriter::Step> ArchiveWriter::write_program(const ArchiveSource::Pipeline& pipeline) {
+  if (!pipeline.record) return Step::done;
+  return write(ArchiveKind::program,
+               record_bytes(*pipeline.record, pipeline.versions) + trailing_bytes(*pipeline.record));
+}
+
+Result<ArchiveWriter::Step> ArchiveWriter::write_state(ArchiveSource::Pipeline& pipeline) {
+  if (!pipeline.state) return Step::done;
+  VARPULIS_TRY(const std::optional<hosting::Piece> piece, pipeline.state());
+  if (!piece) {
+    pipeline.state = nullptr;  // releases its journal
+    return Step::done;
+  }
+  VARPULIS_CHECK(frames_.append(bytes_, {.kind = static_cast<std::uint8_t>(piece->kind), .bytes = piece->bytes}));
+  return Step::goes_on;
 }
 
 Result<ArchiveWriter::Step> ArchiveWriter::write_model(const tenancy::Model& model) {

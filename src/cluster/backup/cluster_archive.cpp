@@ -1,25 +1,31 @@
 #include "cluster/backup/cluster_archive.h"
 
+#include "cluster/backup/route_cut.h"
+
 namespace varpulis::cluster {
 
 Result<journal::ObjectStore::Source> archive_of(const ClusterCopy& copy, const std::string& release,
                                                 const StateReader& read,
-                                                transfer::ArchiveSource::OpenAlerts open_alerts) {
+                                                transfer::ArchiveSource::OpenAlerts open_alerts,
+                                                const StateExtender& extend) {
   VARPULIS_TRY(const tenancy::Contents records, contents_in(copy));
   transfer::ArchiveSource source{.head = {.release = release, .created_at = copy.taken_at}, .cluster = copy.cluster};
   for (const auto& tenant : records.tenants.all()) {
     if (tenant->name == tenancy::own_tenant_name) source.head.own_tenant = tenant->id;
   }
-  source.open_pipeline = [read, placements =
-                                    records.placements](transfer::ArchiveSource::Pipeline& pipeline) -> Result<bool> {
+  source.open_pipeline =
+      [read, extend, placements = records.placements](transfer::ArchiveSource::Pipeline& pipeline) -> Result<bool> {
     const auto placement = placements.find(tenancy::placement_id(pipeline.record->id, pipeline.record->number));
     if (!placement || !placement->is_replicated) return true;
     VARPULIS_TRY(std::deque<hosting::Piece> pieces, read(*placement));
-    pipeline.state = [all = std::move(pieces), at = std::size_t{0}]() mutable {
-      return at < all.size() ? std::optional(std::move(all[at++])) : std::nullopt;
+    const auto all = std::make_shared<std::deque<hosting::Piece>>(std::move(pieces));
+    if (extend) pipeline.catch_up = [extend, placement, all] { return extend(*placement, *all); };
+    pipeline.state = [all, at = std::size_t{0}]() mutable {
+      return at < all->size() ? std::optional(std::move((*all)[at++])) : std::nullopt;
     };
     return true;
   };
+  source.routed_pipelines = &routed_pipelines;
   source.read_model = [&copy](const tenancy::Model& model) -> Result<std::string> {
     if (const auto found = copy.models.find(model.id); found != copy.models.end()) return found->second;
     return Error(ErrorCode::invalid_data,

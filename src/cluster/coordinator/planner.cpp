@@ -1,5 +1,7 @@
 #include "cluster/coordinator/planner.h"
 
+#include <set>
+
 #include "base/hinted_message.h"
 #include "cluster/coordinator/choice.h"
 
@@ -18,11 +20,18 @@ tenancy::Place place_at(const PlacementView& placement, const std::string& machi
           .above = placement.at_owner ? placement.at_owner->owner_generation : 0};
 }
 
+/// Of a removed placement. A new leader does not know whether a route end has stopped until its worker reports.
+bool may_still_run(const PlacementView& placement, const MachineView* owner) {
+  return owner != nullptr && !owner->is_silent && (placement.at_owner || (placement.has_routes && !owner->report));
+}
+
 class Planner {
  public:
   Planner(const View& view, const Policy& policy) : view_(view), policy_(policy), choice_(view) {
     for (const PlacementView& each : view.placements) {
       if (!each.record->target.empty()) ++departures_[each.record->machine];
+      if (!each.program && each.has_routes && may_still_run(each, view.machine(each.record->machine)))
+        stopping_routes_.insert(each.record->owner);
     }
   }
 
@@ -35,6 +44,8 @@ class Planner {
       const auto is_expected = [](const MachineView& each) { return !each.report && !each.is_lost(); };
       if (record.is_stateless() && std::ranges::any_of(view_.machines, is_expected)) return std::nullopt;
       const bool is_new = record.generation == 0;
+      // After a cluster restore, a replaced pipeline would exchange rows with a restored one under the same numbers.
+      if (!is_new && placement.has_routes && stopping_routes_.contains(record.owner)) return std::nullopt;
       return elsewhere(placement, is_new ? policy_.strategy : Strategy::least_loaded,
                        is_new ? Reason::deploy : Reason::failover);
     }
@@ -71,7 +82,7 @@ class Planner {
 
   /// The owner first, which may still write checkpoints.
   [[nodiscard]] static std::optional<Action> removal(const PlacementView& placement, const MachineView* owner) {
-    if (owner != nullptr && !owner->is_silent && placement.at_owner) return std::nullopt;
+    if (may_still_run(placement, owner)) return std::nullopt;
     return Action{.placement = &placement,
                   .command = tenancy::RemovePlacement{.id = placement.record->id},
                   .reason = Reason::removal};
@@ -124,6 +135,7 @@ class Planner {
   const Policy& policy_;
   Choice choice_;
   std::map<std::string, std::size_t> departures_;
+  std::set<std::string> stopping_routes_;  // tenants with a removed route end that may still run
 };
 
 }  // namespace

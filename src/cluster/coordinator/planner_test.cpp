@@ -93,6 +93,18 @@ TEST_F(Planning, reassigns_shuffle_tasks_without_a_move_or_replicated_state) {
   EXPECT_THAT(planned(), ElementsAre("q#0-0 starts on b", "q#1-0 starts on c", "q#2-0 starts on b"));
 }
 
+TEST_F(Planning, starts_restored_route_ends_only_after_the_replaced_ones_have_stopped) {
+  add("a", true).program = nullptr;
+  add("", true, [](tenancy::Placement& record) { record.generation = 1'000'000; });
+  for (PlacementView& each : view.placements) each.has_routes = true;
+  EXPECT_THAT(planned(), IsEmpty());
+  view.placements[0].at_owner = nullptr;
+  const std::shared_ptr<const Report> first_report = std::exchange(machine("a").report, nullptr);
+  EXPECT_THAT(planned(), IsEmpty());
+  machine("a").report = first_report;
+  EXPECT_THAT(planned(), ElementsAre("p0 is removed", ::testing::StartsWith("p1 starts on")));
+}
+
 TEST_F(Planning, deals_new_programs_out_by_its_strategy) {
   add("b", true);
   add("", true);

@@ -49,10 +49,6 @@ class Transfers::Export final : public hosting::StateExport {
                   [this, owner](const PullCall& call) { return transfers_.ask(owner, call); });
     return {};
   }
-  [[nodiscard]] Result<void> begin_backup() {
-    VARPULIS_TRY(pieces_, transfers_.read_backup(program_));
-    return {};
-  }
 
   Result<std::optional<hosting::Piece>> next() override { return pull_ ? pull_->next() : take_first(pieces_); }
   Result<void> catch_up() override { return pull_ ? pull_->catch_up() : Result<void>(); }
@@ -116,7 +112,8 @@ class Transfers::Push final : public hosting::StateImport {
         owner_(owner),
         call_{.program = owner.placement.record->program,
               .generation = owner.placement.record->generation,
-              .is_restore = purpose == Purpose::restore} {}
+              .is_restore = is_restore(purpose),
+              .keeps_routes = purpose == Purpose::restore_with_receivers} {}
 
   Result<void> add(hosting::PieceKind kind, std::string_view bytes) override {
     // Only a standby needs these.
@@ -140,41 +137,70 @@ class Transfers::Push final : public hosting::StateImport {
   Progress progress_ = Progress::caught_up;
 };
 
+/// Reads everything into memory, so that a slow download does not delay a restart or a reload of the pipeline.
+class Transfers::Backup final : public hosting::StateExport {
+ public:
+  [[nodiscard]] Result<void> begin(Transfers& transfers, const hosting::Assignment& program) {
+    const std::optional<Located> owner = transfers.coordinator_.locate(program.id);
+    if (!owner) {  // it has never started
+      pieces_ = {{.kind = hosting::PieceKind::identity, .bytes = hosting::identity_for(program.id)},
+                 {.kind = hosting::PieceKind::journal, .bytes = "1"},
+                 {.kind = hosting::PieceKind::end}};
+      return {};
+    }
+    // Without a new checkpoint, the backup just contains more of the journal.
+    if (owner->machine && owner->placement.runs())
+      static_cast<void>(transfers.ask(*owner, PullCall{.program = program.id, .step = PullCall::Step::save}));
+    if (owner->placement.record->is_replicated) {
+      VARPULIS_TRY(const StoredState state, transfers.stored(owner->placement.record->id));
+      VARPULIS_TRY(pieces_, read_state(replicated_.emplace(state), program.id, &copied_));
+      return {};
+    }
+    // The first two rounds of a move give the checkpoint and the journal.
+    local_ = std::make_unique<Export>(transfers, program);
+    VARPULIS_CHECK(local_->begin_move());
+    return read_round();
+  }
+
+  Result<void> catch_up() override {
+    if (replicated_) return extend_state(*replicated_, copied_, pieces_);
+    if (!local_) return {};
+    VARPULIS_CHECK(local_->catch_up());
+    VARPULIS_CHECK(read_round());
+    local_.reset();
+    pieces_.push_back({.kind = hosting::PieceKind::end});
+    return {};
+  }
+  Result<std::optional<hosting::Piece>> next() override { return take_first(pieces_); }
+  // The pipeline keeps running during a backup.
+  Result<void> hand_over() override { return {}; }
+  Result<void> call_back() override { return {}; }
+
+ private:
+  [[nodiscard]] Result<void> read_round() {
+    for (;;) {
+      VARPULIS_TRY(std::optional<hosting::Piece> piece, local_->next());
+      if (!piece) return {};
+      if (piece->kind != hosting::PieceKind::position) pieces_.push_back(std::move(*piece));
+    }
+  }
+
+  std::deque<hosting::Piece> pieces_;
+  std::optional<StoredState> replicated_;
+  Claim copied_;
+  std::unique_ptr<Export> local_;
+};
+
 Result<std::unique_ptr<hosting::StateExport>> Transfers::export_state(const hosting::Assignment& program,
                                                                       hosting::StateExport::Purpose purpose) {
+  if (purpose == hosting::StateExport::Purpose::backup) {
+    auto backup = std::make_unique<Backup>();
+    VARPULIS_CHECK(backup->begin(*this, program));
+    return std::unique_ptr<hosting::StateExport>(std::move(backup));
+  }
   auto state = std::make_unique<Export>(*this, program);
-  VARPULIS_CHECK(purpose == hosting::StateExport::Purpose::move ? state->begin_move() : state->begin_backup());
+  VARPULIS_CHECK(state->begin_move());
   return std::unique_ptr<hosting::StateExport>(std::move(state));
-}
-
-/// Reads everything at once, so that a slow download does not delay a restart or a reload of the pipeline.
-Result<std::deque<hosting::Piece>> Transfers::read_backup(const hosting::Assignment& program) {
-  const std::optional<Located> owner = coordinator_.locate(program.id);
-  if (!owner) {  // it has never started
-    return std::deque<hosting::Piece>{
-        {.kind = hosting::PieceKind::identity, .bytes = hosting::identity_for(program.id)},
-        {.kind = hosting::PieceKind::journal, .bytes = "1"},
-        {.kind = hosting::PieceKind::end}};
-  }
-  // Without a new checkpoint, the backup just contains more of the journal.
-  if (owner->machine && owner->placement.runs())
-    static_cast<void>(ask(*owner, PullCall{.program = program.id, .step = PullCall::Step::save}));
-  if (owner->placement.record->is_replicated) {
-    VARPULIS_TRY(const StoredState state, stored(owner->placement.record->id));
-    return read_state(state, program.id);
-  }
-  // The first two rounds of a move give the checkpoint and the journal.
-  Export source(*this, program);
-  VARPULIS_CHECK(source.begin_move());
-  std::deque<hosting::Piece> pieces;
-  for (bool has_journal = false;;) {
-    VARPULIS_TRY(std::optional<hosting::Piece> piece, source.next());
-    if (!piece && std::exchange(has_journal, true)) break;
-    if (!piece) VARPULIS_CHECK(source.catch_up());
-    if (piece && piece->kind != hosting::PieceKind::position) pieces.push_back(std::move(*piece));
-  }
-  pieces.push_back({.kind = hosting::PieceKind::end});
-  return pieces;
 }
 
 Result<std::unique_ptr<hosting::StateImport>> Transfers::import_state(const hosting::Assignment& program,

@@ -26,6 +26,7 @@ class Transfers {
 
  private:
   class Export;
+  class Backup;
   class Push;
 
   /// Waits until a reachable worker has reported the current generation, and `is_ready` (if given) is true.
@@ -39,7 +40,6 @@ class Transfers {
   template <typename Call>
   [[nodiscard]] Result<typename Call::Answer> ask(const Located& owner, const Call& call);
   [[nodiscard]] Result<StoredState> stored(const std::string& placement);
-  [[nodiscard]] Result<std::deque<hosting::Piece>> read_backup(const hosting::Assignment& program);
 
   Coordinator& coordinator_;
   Deliveries& deliveries_;

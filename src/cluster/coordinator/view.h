@@ -44,6 +44,7 @@ struct PlacementView {
   std::size_t failures = 0;  // of starts and moves in a row
   bool may_try = true;       // false: the last of them was too recent
   std::string trouble = {};  // the cause of that one
+  bool has_routes = false;   // set only if it was removed or has no machine
 
   [[nodiscard]] bool is_in(TaskReport::Phase phase) const { return at_owner && at_owner->phase == phase; }
   /// It takes events, as far as its owner has said.

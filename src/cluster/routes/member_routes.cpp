@@ -9,11 +9,16 @@
 namespace varpulis::cluster {
 namespace {
 
-void add_member_routes(const nlohmann::json& layout, const std::string& pipeline,
-                       std::vector<live::RouteSpec>& routes) {
+std::map<std::string, std::string> member_ids_by_name(const nlohmann::json& layout) {
   std::map<std::string, std::string> ids;
   for (const nlohmann::json& each : member_of(layout, "pipelines"))
     ids[text_in(each, "name")] = text_in(each, "pipeline_id");
+  return ids;
+}
+
+void add_member_routes(const nlohmann::json& layout, const std::string& pipeline,
+                       std::vector<live::RouteSpec>& routes) {
+  std::map<std::string, std::string> ids = member_ids_by_name(layout);
   for (const nlohmann::json& each : member_of(layout, "routes")) {
     const std::string from = text_in(each, "from_pipeline"), to = text_in(each, "to_pipeline"),
                       transport = text_in(each, "transport");
@@ -51,6 +56,17 @@ std::vector<live::RouteSpec> routes_of_member(const tenancy::Directory& director
   std::vector<live::RouteSpec> routes;
   directory.read([&](const tenancy::Contents& contents) { routes = routes_of_member(contents, tenant, pipeline); });
   return routes;
+}
+
+ReceiversBySender receivers_in(const tenancy::Group& group) {
+  const nlohmann::json layout = nlohmann::json::parse(group.layout, nullptr, false);
+  std::map<std::string, std::string> ids = member_ids_by_name(layout);
+  ReceiversBySender receivers;
+  for (const nlohmann::json& each : member_of(layout, "routes")) {
+    if (text_in(each, "transport").empty()) continue;
+    receivers[ids[text_in(each, "from_pipeline")]].insert(ids[text_in(each, "to_pipeline")]);
+  }
+  return receivers;
 }
 
 }  // namespace varpulis::cluster

@@ -100,8 +100,9 @@ class StoredImport final : public hosting::StateImport {
 
   [[nodiscard]] Result<void> finish() {
     Buffer whole = std::exchange(buffer_, {});
-    if (purpose_ == Purpose::restore && !whole.checkpoint.empty()) {
-      VARPULIS_TRY(whole.checkpoint, live::without_row_numbers(whole.checkpoint));
+    if (is_restore(purpose_) && !whole.checkpoint.empty()) {
+      VARPULIS_TRY(whole.checkpoint,
+                   live::without_row_numbers(whole.checkpoint, purpose_ == Purpose::restore_with_receivers));
     }
     VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, state_.storage.open_store(state_.name));
     VARPULIS_CHECK(write_checkpoint(
@@ -127,17 +128,28 @@ class StoredImport final : public hosting::StateImport {
 
 }  // namespace
 
-Result<std::deque<hosting::Piece>> read_state(const StoredState& state, const std::string& program) {
+Result<std::deque<hosting::Piece>> read_state(const StoredState& state, const std::string& program, Claim* copied) {
   Takeover takeover(state.storage, state.name, {}, state.is_wanted);
   std::deque<hosting::Piece> pieces;
   for (int attempt = 1;; ++attempt) {
-    const Result<void> read = takeover.copy([&]() -> Result<std::unique_ptr<hosting::StateImport>> {
+    const Result<Claim> read = takeover.copy([&]() -> Result<std::unique_ptr<hosting::StateImport>> {
       pieces.assign(1, {.kind = hosting::PieceKind::identity, .bytes = takeover.identity(program)});
       return std::unique_ptr<hosting::StateImport>(std::make_unique<PieceCollector>(pieces));
     });
+    if (read && copied != nullptr) *copied = *read;
     if (read) return pieces;
     if (read.error().code() != ErrorCode::invalid_data || attempt == state_read_attempts_max) return read.error();
   }
+}
+
+Result<void> extend_state(const StoredState& state, const Claim& copied, std::deque<hosting::Piece>& pieces) {
+  pieces.pop_back();  // the piece `end`
+  PieceCollector collector(pieces);
+  Result<void> read = Takeover(state.storage, state.name, {}, state.is_wanted).copy_later_entries(copied, collector);
+  if (read || read.error().code() != ErrorCode::invalid_data) return read;
+  return Error(ErrorCode::unavailable,
+               "newer checkpoints released the journal while the backup was reading it. Hint: retry under a lower "
+               "load, or increase --checkpoint-interval");
 }
 
 std::unique_ptr<hosting::StateImport> open_stored_import(StoredState state, std::uint64_t generation,

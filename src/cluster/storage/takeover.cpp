@@ -115,18 +115,29 @@ Result<Claim> Takeover::fetch(const OpenImport& open_import) {
   return import_state(claim, open_import);
 }
 
-Result<void> Takeover::copy(const OpenImport& open_import) {
-  std::uint64_t owner_sequence = 0;
-  VARPULIS_CHECK(read_owner(owner_sequence));
+Result<Claim> Takeover::read_end() {
   VARPULIS_TRY(const auto last, patiently<std::optional<Stream::Message>>(
                                     [&](const auto& done) { storage_.stream.last(entries_subject(state_), done); }));
   VARPULIS_TRY(const JournalMessage message, last ? stored_value<JournalMessage>(last->bytes) : JournalMessage());
-  VARPULIS_CHECK(import_state({.sequence = last ? last->sequence : 0,
-                               .next_entry = message.next_entry,
-                               .newest = message.newest,
-                               .before = message.before},
-                              open_import));
-  return {};
+  return Claim{.sequence = last ? last->sequence : 0,
+               .next_entry = message.next_entry,
+               .newest = message.newest,
+               .before = message.before};
+}
+
+Result<Claim> Takeover::copy(const OpenImport& open_import) {
+  std::uint64_t owner_sequence = 0;
+  VARPULIS_CHECK(read_owner(owner_sequence));
+  VARPULIS_TRY(const Claim end, read_end());
+  return import_state(end, open_import);
+}
+
+Result<void> Takeover::copy_later_entries(const Claim& copied, hosting::StateImport& into) {
+  VARPULIS_TRY(Claim end, read_end());
+  if (end.next_entry == copied.next_entry) return into.add(hosting::PieceKind::end, {});
+  // The next entry may have begun in any message since the checkpoint.
+  end.newest = {.first_entry = copied.next_entry, .sequence = copied.newest.sequence};
+  return import_entries(end, into);
 }
 
 Result<void> Takeover::append(const JournalMessage& message) {

@@ -33,7 +33,9 @@ class Takeover {
   /// Only fences: the machine has the state from a move.
   [[nodiscard]] Result<Claim> claim();
   /// As fetch(), and the owner stays. Errors: also `invalid_data` where that has removed what was being read.
-  [[nodiscard]] Result<void> copy(const OpenImport& open_import);
+  [[nodiscard]] Result<Claim> copy(const OpenImport& open_import);
+  /// The entries that were appended since copy() returned `copied`, and the piece `end`. Errors: as for copy().
+  [[nodiscard]] Result<void> copy_later_entries(const Claim& copied, hosting::StateImport& into);
   /// After claim(), for who is no program.
   [[nodiscard]] Result<void> append(const JournalMessage& message);
   /// With the generation OwnerRecord::retired: fences all owners for ever, and removes the state.
@@ -55,6 +57,8 @@ class Takeover {
   /// The last owner, and the sequence of its record (0: there is none). Inherits its identity.
   [[nodiscard]] Result<OwnerRecord> read_owner(std::uint64_t& sequence);
   [[nodiscard]] Result<std::uint64_t> write_owner();
+  /// What the journal has now. The sequence is that of its last message.
+  [[nodiscard]] Result<Claim> read_end();
   /// Gives each message from `from` up to the owner's record once.
   [[nodiscard]] Result<void> read_messages(std::uint64_t from, std::uint64_t claim, const Take& take);
   [[nodiscard]] Result<Claim> import_state(Claim claim, const OpenImport& open_import);

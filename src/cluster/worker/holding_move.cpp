@@ -122,7 +122,8 @@ Result<PushCall::Answer> Holding::serve(const PushCall& call, const std::optiona
                  "`varpulis cluster status` reports no problems");
   if (pushes_++ == 0) {
     VARPULIS_CHECK(note_in_ledger(*task));
-    const Purpose purpose = call.is_restore ? Purpose::restore : Purpose::takeover;
+    const Purpose restore = call.keeps_routes ? Purpose::restore_with_receivers : Purpose::restore;
+    const Purpose purpose = call.is_restore ? restore : Purpose::takeover;
     VARPULIS_TRY(pushed_, parts_.runner.import_state(assignment_of(*task), purpose));
   }
   for (const hosting::Piece& piece : call.pieces) VARPULIS_CHECK(pushed_->add(piece.kind, piece.bytes));

@@ -33,6 +33,7 @@ struct PushCall {
   std::uint64_t generation = 0, count = 0;  // `count` as in PullCall
   bool is_restore = false;
   std::vector<hosting::Piece> pieces = {};
+  bool keeps_routes = false;  // of a restore
 };
 struct RenewRowNumbersCall {
   static constexpr std::string_view name = "renew-row-numbers";
@@ -40,7 +41,7 @@ struct RenewRowNumbersCall {
   std::string program;
 };
 auto members(Wire /*wire*/, A<PushCall> auto& of) {
-  return std::tie(of.program, of.generation, of.count, of.is_restore, of.pieces);
+  return std::tie(of.program, of.generation, of.count, of.is_restore, of.pieces, of.keeps_routes);
 }
 auto members(Wire /*wire*/, A<RenewRowNumbersCall> auto& of) { return std::tie(of.program); }
 auto members(Wire /*wire*/, A<PullCall> auto& of) {

@@ -2,6 +2,7 @@
 #include "base/hinted_message.h"
 #include "cluster/backup/cluster_archive.h"
 #include "cluster/backup/restoration.h"
+#include "cluster/backup/route_cut.h"
 #include "cluster/releases.h"
 #include "cluster/storage/takeover.h"
 #include "node/backup/cluster_backup.h"
@@ -24,8 +25,9 @@ Result<transfer::ArchiveContents> index_of(const transfer::ArchiveInput& archive
   return Error(read.error().code(), before_hint(read.error().message(), "; nothing was restored"));
 }
 
-Result<void> write_states(const cluster::RestorePlan& plan, const transfer::ArchiveInput& archive,
-                          StateAccess& access) {
+Result<void> write_states(const cluster::RestorePlan& plan, const cluster::RestoredRoutes& routes,
+                          const transfer::ArchiveInput& archive, StateAccess& access) {
+  using Purpose = hosting::StateImport::Purpose;
   std::unique_ptr<hosting::StateImport> state;  // null: the pipeline is skipped
   std::size_t complete = 0;
   const auto take = [&](const journal::Frame& frame) -> Result<void> {
@@ -40,8 +42,9 @@ Result<void> write_states(const cluster::RestorePlan& plan, const transfer::Arch
     tenancy::Program record;
     VARPULIS_CHECK(transfer::read_records(frame.bytes, record));
     if (const auto name = plan.states.find(tenancy::placement_id(record.id, record.number)); name != plan.states.end())
-      state = cluster::open_stored_import(access.state(name->second), plan.restoration.generation,
-                                          hosting::StateImport::Purpose::restore);
+      state = cluster::open_stored_import(
+          access.state(name->second), plan.restoration.generation,
+          routes.continued.contains(record.id) ? Purpose::restore_with_receivers : Purpose::restore);
     return {};
   };
   VARPULIS_CHECK(transfer::read_archive(archive, take));
@@ -124,10 +127,14 @@ Result<RestoredCluster> restore_cluster(const BackupContext& context, api_client
   VARPULIS_TRY(const std::vector<tenancy::Change> changes, cluster::restoring_changes(plan.restoration, now));
   VARPULIS_CHECK(check_confirmed(changes, may_replace));
   if (!plan.states.empty()) VARPULIS_CHECK(access.open(offer, coordinator.url()));
-  if (const Result<void> written = write_states(plan, archive, access); !written)
+  const cluster::RestoredRoutes routes = cluster::restored_routes(index, [&plan](const auto& each) {
+    return plan.states.contains(tenancy::placement_id(each.record.id, each.record.number));
+  });
+  if (const Result<void> written = write_states(plan, routes, archive, access); !written)
     return give_up_restore(plan, access, written.error());
   VARPULIS_CHECK(hand_in(coordinator, plan, access));
   RestoredCluster restored{.records = saved, .notes = omitted_files(index, saved)};
+  restored.notes.insert(restored.notes.end(), routes.notes.begin(), routes.notes.end());
   VARPULIS_CHECK(restore_alerts(coordinator, archive, saved, restored.notes));
   return restored;
 }

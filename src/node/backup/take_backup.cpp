@@ -49,6 +49,7 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
     VARPULIS_TRY(cluster::OfferedCopy offer, coordinator == nullptr ? last.open() : fetch_copy(*coordinator, true));
     if (!context.tenant.empty()) { VARPULIS_TRY(offer.copy, cluster::part_of(offer.copy, context.tenant)); }
     VARPULIS_TRY(tenancy::Contents saved, cluster::contents_in(offer.copy));
+    std::map<std::string, cluster::Claim> copied;  // by placement
     const auto read = [&](const tenancy::Placement& placement) -> Result<std::deque<hosting::Piece>> {
       if (!access.is_open())
         VARPULIS_CHECK(access.open(offer, coordinator == nullptr ? "http://127.0.0.1" : coordinator->url()));
@@ -56,7 +57,7 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
       if (coordinator != nullptr)
         static_cast<void>(
             coordinator->call("POST", "/api/v1/cluster/backup/" + api_client::path_part(placement.program)));
-      auto pieces = cluster::read_state(access.state(placement.id), placement.program);
+      auto pieces = cluster::read_state(access.state(placement.id), placement.program, &copied[placement.id]);
       if (pieces) return pieces;
       const std::string name = one_line(saved.program_of(placement)->name);
       return Error(pieces.error().code(),
@@ -64,9 +65,15 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
                        fmt::format("cannot back up the state of pipeline {}: {}", name, pieces.error().message()),
                        "check `varpulis cluster status` and that this host can read the checkpoint store, then retry"));
     };
-    VARPULIS_TRY(const auto archive,
-                 cluster::archive_of(offer.copy, context.release, read,
-                                     coordinator == nullptr ? last.stored_alerts() : alerts_from(*coordinator)));
+    const auto extend = [&](const tenancy::Placement& placement, std::deque<hosting::Piece>& state) -> Result<void> {
+      Result<void> extended = cluster::extend_state(access.state(placement.id), copied.at(placement.id), state);
+      if (extended) return extended;
+      return std::move(extended).error().during("reading the state of " + one_line(saved.program_of(placement)->name));
+    };
+    VARPULIS_TRY(
+        const auto archive,
+        cluster::archive_of(offer.copy, context.release, read,
+                            coordinator == nullptr ? last.stored_alerts() : alerts_from(*coordinator), extend));
     bool has_changed = false;
     const Result<void> written = store.write(cluster_backup_name, [&]() -> Result<std::string> {
       Result<std::string> bytes = archive();

@@ -5,6 +5,7 @@
 #include "alerts/alert_store.h"
 #include "alerts/alert_transfer.h"
 #include "base/hinted_message.h"
+#include "cluster/backup/route_cut.h"
 #include "os/process.h"
 #include "server/backups/file_snapshot.h"
 #include "server/cluster/handlers.h"
@@ -32,7 +33,12 @@ Result<bool> export_pipeline(const BackupParts& parts, transfer::ArchiveSource::
   };
   auto opened = server.worker.export_state(Programs::assignment_of(record), hosting::StateExport::Purpose::backup);
   if (!opened) return named(opened.error());
-  pipeline.state = [named, state = std::shared_ptr<hosting::StateExport>(std::move(*opened))] {
+  const std::shared_ptr<hosting::StateExport> state = std::move(*opened);
+  pipeline.catch_up = [named, state, held = *turn]() -> Result<void> {
+    const Result<void> ended = state->catch_up();
+    return ended ? ended : Result<void>(named(ended.error()));
+  };
+  pipeline.state = [named, state] {
     auto piece = state->next();
     return piece ? std::move(piece) : named(piece.error());
   };
@@ -82,6 +88,7 @@ transfer::ArchiveSource backup_source(const BackupParts& parts, const std::strin
   return {.head = {.release = server.release, .created_at = server.clock.date(), .own_tenant = server.own_tenant},
           .cluster = parts.cluster == nullptr ? "" : parts.cluster->coordinator().options().welcome.cluster,
           .open_pipeline = [&parts](auto& pipeline) { return export_pipeline(parts, pipeline); },
+          .routed_pipelines = &cluster::routed_pipelines,
           .read_model = [&parts](const tenancy::Model& model) { return verified_bytes_of(*parts.cluster, model); },
           .open_files = [&parts, snapshot](const std::string& tenant) -> Result<std::string> {
             if (tenant.empty()) return parts.state + "/audit";

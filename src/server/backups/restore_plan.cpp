@@ -1,5 +1,6 @@
 #include "server/backups/restore_plan.h"
 
+#include "cluster/backup/route_cut.h"
 #include "server/cluster/cluster.h"
 #include "server/cluster/group_layout.h"
 
@@ -54,6 +55,7 @@ class RestorePlanner {
       if (is_chosen(id) && (request_.pipeline.empty() || with_programs.contains(id)))
         VARPULIS_CHECK(add_account(id, account));
     }
+    plan_routes();
     add_files();
     add_cluster_records("model", contents_.cluster.models);
     if (request_.pipeline.empty()) {
@@ -84,6 +86,14 @@ class RestorePlanner {
     plan.file_tenants.insert(id);
     std::ranges::move(clashes_of(plan.accounts.back(), directory_), std::back_inserter(plan.notes));
     return {};
+  }
+
+  void plan_routes() {
+    const cluster::RestoredRoutes restored = cluster::restored_routes(
+        contents_, [this](const auto& each) { return plan.programs.contains(each.record.id); });
+    for (const std::string& id : restored.continued)
+      plan.programs.at(id).purpose = hosting::StateImport::Purpose::restore_with_receivers;
+    plan.notes.insert(plan.notes.end(), restored.notes.begin(), restored.notes.end());
   }
 
   /// Routes are stored in the group, which the restore of a single pipeline omits.

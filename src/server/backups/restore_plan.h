@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "hosting/transfer.h"
 #include "server/accounts.h"
 #include "server/backups/backup_parts.h"
 #include "transfer/archive_contents.h"
@@ -24,6 +25,7 @@ struct RestorePlan {
     std::vector<Programs::ProgramPtr> replaced;
     bool has_state = true;
     std::string affinity = {};
+    hosting::StateImport::Purpose purpose = hosting::StateImport::Purpose::restore;
   };
   TenantIds ids;
   std::vector<tenancy::Account> accounts;         // with the ids that they have here

@@ -135,8 +135,7 @@ class Restorer {
                                          .created_at = server.clock.date(),
                                          .program = record},
                                 .versions = program.versions};
-    auto arrival = Arrival::begin(server, turns_[record.id], std::move(command), hosting::StateImport::Purpose::restore,
-                                  program.affinity);
+    auto arrival = Arrival::begin(server, turns_[record.id], std::move(command), program.purpose, program.affinity);
     if (!arrival) return std::move(arrival).error().during("restoring " + record.name);
     arrivals_.push_back(std::move(*arrival));
     takes_pieces_ = program.has_state;

@@ -302,6 +302,91 @@ class OneServer(Routes):
         self.assert_values([95, 96])
 
 
+class Backups(Routes):
+    """A chain a -> b -> c. Each member counts its rows, and reports the count for a `Close` event."""
+
+    COUNT = "stream Count = merge({0}, Close) .window(1d) .aggregate(n: count()) .emit(count: n)\n"
+
+    def back_up_under_load(self, server, *command):
+        members = {"a": "stream Row = T .emit(v: v)\n" + self.COUNT.format("T"),
+                   "b": "stream Relayed = Row .emit(v: v)\n" + self.COUNT.format("Row"),
+                   "c": 'stream Last = Relayed .where(v == 1) .alert(message: "last")\n' + self.COUNT.format("Relayed")}
+        # Partial matches make the checkpoints slow, so that rows are routed during the backup.
+        ballast = "stream Open = X as x -> Y .partition_by(k) .within(9d) .emit(k: x.k)"
+        self.deploy(server, {name: source + ballast for name, source in members.items()}, route("a", "b", "Row"), route("b", "c", "Relayed"))
+        for name in members:
+            self.send(server, name, [event("X", 0, k=k) for k in range(20_000)])
+        stopped, accepted = threading.Event(), []
+
+        def load():
+            while not stopped.is_set():
+                with contextlib.suppress(OSError):
+                    accepted.append(server.post("events-batch", {"events": [event("T", 0, v=0)] * 5}, "a").status == 200)
+
+        threads = [threading.Thread(target=load) for _ in range(4)]
+        for each in threads:
+            each.start()
+
+        def stop_load():
+            stopped.set()
+            for each in threads:
+                each.join()
+
+        self.addCleanup(stop_load)
+        wait_until(lambda: sum(accepted) >= 20, "the load")
+        server.command(*command, "saved")
+        return stop_load
+
+    def assert_equal_counts(self, server):
+        # A new row must arrive too, and follows all restored ones.
+        self.send(server, "a", [event("T", 0, v=1)])
+        wait_until(lambda: server.call("GET", "/api/v1/alerts").json["alerts"], "the row after the restore")
+        counts = {}
+        for name in "cba":
+            rows = server.post("events-batch", {"events": [event("Close", 3 * 86_400_000)]}, name).json["output_events"]
+            counts[name] = next(row["fields"]["count"] for row in rows if "count" in row["fields"])
+            self.assertEqual(server.call("GET", f"/api/v1/pipelines/{name}/dlq").json["total"], 0)
+        self.assertGreater(counts["a"], 100)
+        self.assertEqual(counts, dict.fromkeys("abc", counts["a"]))
+
+    def test_a_server(self):
+        server = Machine(self, "server")
+        stop_load = self.back_up_under_load(server, "backup")
+        stop_load()
+        for target, options in ((Machine(self, "new"), ()), (server, ("--replace",))):
+            self.assertNotIn("Hint", target.command("restore", "saved", *options).stderr)
+            self.assert_equal_counts(target)
+
+    def test_a_sender_that_is_restored_alone_is_noted_and_its_new_rows_arrive(self):
+        server = Machine(self, "server")
+        self.deploy(server, {"a": HOT, "b": KEEP}, route("a", "b"))
+        server.command("backup", "saved")
+        self.send(server, "a", [event("T", 0, v=31)])
+        self.assert_values([31])
+        notes = server.command("restore", "saved", "--pipeline", "a", "--replace").stderr
+        self.send(server, "a", [event("T", 1, v=32)])
+        self.assert_values([31, 32])
+        assert_names(notes, "note: a ", "receiver b")
+
+    def check_cluster(self, cluster, *prefix):
+        stop_load = self.back_up_under_load(cluster, *prefix, "backup")
+        # The replaced pipelines still route rows during the restore.
+        cluster.command(*prefix, "restore", "saved", "--yes" if prefix else "--replace")
+        stop_load()
+        for name in "abc":
+            cluster.wait_until_running(name)
+        self.assert_equal_counts(cluster)
+
+    def test_a_cluster_with_local_state(self):
+        self.check_cluster(Cluster(self, survives=False))
+
+    def test_a_cluster_with_replicated_state(self):
+        self.check_cluster(Cluster(self, timeout=20))
+
+    def test_a_cluster_backup(self):
+        self.check_cluster(Cluster(self, timeout=20), "cluster")
+
+
 class FanIn(Routes):
     """An order every 20 s, which is paid 5 s later unless its number is 2."""
 
