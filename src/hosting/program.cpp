@@ -4,6 +4,7 @@
 
 #include "engine/epoch_size.h"
 #include "hosting/crash_watch.h"
+#include "hosting/in_doubt.h"
 #include "hosting/program_sink.h"
 #include "hosting/replicated_checkpoints.h"
 #include "live/backfill.h"
@@ -426,7 +427,7 @@ void Program::stop(const Error& cause, Cause known) {
   // Others must not send into the void.
   crash_note_.reset();
   if (instance_) instance_->close_input();
-  for (Request& request : requests) request.done(cause);
+  for (Request& request : requests) request.done(in_doubt(cause));
   tell_start(Error(ErrorCode::unavailable, cause.message()));
 }
 

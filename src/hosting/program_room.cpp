@@ -186,12 +186,12 @@ void Program::drop_state() {
 /// They came just before the disk was found full. Parts of them may be in the journal, so they are not taken back.
 void Program::refuse_stuck_requests() {
   if (surroundings_.disk == nullptr || !surroundings_.disk->is_journal_full()) return;
-  const Error in_doubt(
+  const Error unconfirmed(
       ErrorCode::unavailable,
       "the server's disk filled up during this request. The events were not acknowledged but may still be processed "
       "when space "
       "is available. Hint: resend them with their original Idempotency-Key; without one, they may be duplicated");
-  for (Request& request : take_requests()) request.done(in_doubt);
+  for (Request& request : take_requests()) request.done(unconfirmed);
 }
 
 }  // namespace varpulis::hosting

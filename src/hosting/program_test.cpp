@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/hinted_message.h"
 #include "base/testing/folder.h"
 #include "connect/register.h"
 #include "engine/compile.h"
@@ -339,9 +340,32 @@ TEST(Program, stops_where_its_state_grows_beyond_what_it_may_use) {
   const std::string event = fmt::format(R"({{"event_type": "T", "v": "{}"}})", std::string(1000, 'x'));
   std::string last;
   for (int i = 0; i < 100'000 && last.empty(); ++i) last = outcome(*program, {event});
-  EXPECT_EQ(last, stopped.get_future().get());
+  const std::string cause = stopped.get_future().get();
+  EXPECT_TRUE(last.starts_with(without_hint(cause))) << last;
   EXPECT_NE(last.find("the largest consumer is All"), std::string::npos) << last;
-  EXPECT_EQ(outcome(*program, {event}), last);
+  EXPECT_EQ(outcome(*program, {event}), cause);
+}
+
+TEST(Program, does_not_claim_that_journaled_events_were_refused) {
+  SteadyClock clock(ns_per_s);  // each step checks the limit
+  const TestFolder folder;
+  const std::unique_ptr<Host> host =
+      Host::open(extensions(), clock,
+                 {.folder = folder / "state", .checkpoint_interval = ns_per_day, .memory = {.program = 100'000}})
+          .value();
+  const std::shared_ptr<Program> program =
+      host->start("owner", "a", "hoard", 1,
+                  plan_of("stream All = T .window(1000000) .aggregate(x: collect(v)) .emit(x: x)"))
+          .value();
+  const std::string event = fmt::format(R"({{"event_type": "T", "v": "{}"}})", std::string(1000, 'x'));
+  // The pipeline stops in the middle of this request, whose events recovery will process.
+  const std::vector<std::string_view> events(2000, event);
+  std::promise<Result<Taken>> answer;
+  program->take(events, [&answer](Result<Taken> taken) { answer.set_value(std::move(taken)); });
+  const Result<Taken> taken = answer.get_future().get();
+  ASSERT_FALSE(taken.ok());
+  EXPECT_EQ(taken.error().code(), ErrorCode::unavailable);
+  EXPECT_NE(taken.error().message().find("may have been processed"), std::string::npos) << taken.error().message();
 }
 
 TEST(Program, takes_from_connectors_what_is_allowed_and_the_rest_later) {

@@ -1,6 +1,7 @@
 #include "cluster/coordinator/deliveries.h"
 
 #include "base/hinted_message.h"
+#include "hosting/in_doubt.h"
 
 namespace varpulis::cluster {
 
@@ -94,6 +95,8 @@ void Deliveries::take_answer(const std::string& program, std::uint64_t call, Res
       ++next;
       continue;
     }
+    // The refusal of a retry says nothing about the earlier attempt.
+    if (!own && next->may_be_taken) own = hosting::in_doubt(own.error());
     queue.bytes -= next->request.size();
     answers.emplace_back(std::move(next->done), std::move(own));
     next = queue.waiting.erase(next);
@@ -107,16 +110,11 @@ void Deliveries::take_answer(const std::string& program, std::uint64_t call, Res
 
 void Deliveries::refuse(Queue& queue, std::int64_t moment, const Error& cause, Answers& answers) {
   const auto first = queue.waiting.begin() + static_cast<std::ptrdiff_t>(queue.sent);
+  const Error unaccepted(cause.code(), before_hint(cause.message(), "; the events were not accepted and can be sent again"));
   auto each = first;
   for (; each != queue.waiting.end() && each->since < moment; ++each) {
-    const std::string& cause_text = cause.message();
-    std::string message =
-        each->may_be_taken
-            ? add_to_hint(before_hint(cause_text, "; the events were not acknowledged but may have been processed"),
-                          "resend the events with their original Idempotency-Key; without one, they may be duplicated")
-            : before_hint(cause_text, "; the events were not accepted and can be sent again");
     queue.bytes -= each->request.size();
-    answers.emplace_back(std::move(each->done), Error(cause.code(), std::move(message)));
+    answers.emplace_back(std::move(each->done), each->may_be_taken ? hosting::in_doubt(cause) : unaccepted);
   }
   queue.waiting.erase(first, each);
 }

@@ -2,8 +2,8 @@
 
 #include <thread>
 
-#include "base/hinted_message.h"
 #include "cluster/routes/route_network.h"
+#include "hosting/in_doubt.h"
 
 namespace varpulis::cluster {
 
@@ -64,11 +64,8 @@ Done<hosting::Taken> Router::take_locally(const std::string& id, const std::vect
     const bool is_immediate = std::this_thread::get_id() == attempt->caller && !attempt->has_returned;
     if (taken || (taken.error().code() != ErrorCode::unavailable && taken.error().code() != ErrorCode::io))
       attempt->done(std::move(taken));
-    else if (is_immediate) attempt->is_rejected = true;
-    else
-      attempt->done(Error(ErrorCode::unavailable, without_hint(taken.error().message()) +
-                                                      "; the events may have been processed. Hint: retry with the same "
-                                                      "Idempotency-Key; without one, they may be duplicated"));
+    else if (is_immediate && !hosting::is_in_doubt(taken.error())) attempt->is_rejected = true;
+    else attempt->done(hosting::in_doubt(taken.error()));
   };
   local_.worker.take(id, events, keys, finish, lend);
   attempt->has_returned = true;
