@@ -25,62 +25,69 @@ AlertStore::AlertStore(const tenancy::Directory& directory, Clock& clock, Option
                     : std::make_unique<AlertFile>(options_.folder, [this](const std::string& text) { tell(text); })),
       file_(own_file_ ? *own_file_ : options_.history->alerts()) {}
 
-std::optional<AlertStore::Waiting> AlertStore::addition_of(hosting::Alerts alerts) {
-  if (const std::optional<std::uint32_t> task = tenancy::task_index(alerts.program)) {
-    // Each source task numbers its own events, so fingerprints are unique only within a task.
-    for (hosting::Alert& alert : alerts.list) alert.fingerprint += fmt::format("#{}", *task);
-    alerts.program.resize(tenancy::pipeline_of(alerts.program).size());
-  }
-  const std::shared_ptr<const tenancy::Program> program = directory_.program(alerts.program);
-  if (!program || options_.days == 0) return std::nullopt;
-  if (!has_room()) alerts.count_as_missed();
-  if (alerts.missed > 0) note_loss(program->tenant);
-  if (alerts.missed > 0)
-    tell(
-        fmt::format("some alerts of pipeline {} are counted but not stored: alerts arrive faster than they can be "
-                    "written, or too many matches "
-                    "are buffered after their pattern. Hint: make the rules more selective",
-                    program->name));
+std::uint64_t AlertStore::current_version(std::string_view program_id) {
+  const std::shared_ptr<const tenancy::Program> program = directory_.program(tenancy::pipeline_of(program_id));
+  if (!program) return 0;
   const MutexLock lock(mutex_);
   Version& version = versions_[program->id];
   if (version.program != program) {
     const std::vector<tenancy::Version> all = directory_.versions(program->id);
     version = {.program = program, .number = all.empty() ? 0 : all.back().number};
   }
-  return Waiting{.tenant = program->tenant, .version = version.number, .alerts = std::move(alerts)};
+  return version.number;
+}
+
+AlertChange AlertStore::change_that_adds(std::vector<hosting::Alerts> all) {
+  AlertChange change = empty_change();
+  for (hosting::Alerts& alerts : all) {
+    if (const std::optional<std::uint32_t> task = tenancy::task_index(alerts.program)) {
+      // Each source task numbers its own events, so fingerprints are unique only within a task.
+      for (hosting::Alert& alert : alerts.list) alert.fingerprint += fmt::format("#{}", *task);
+      alerts.program.resize(tenancy::pipeline_of(alerts.program).size());
+    }
+    const std::shared_ptr<const tenancy::Program> program = directory_.program(alerts.program);
+    if (!program || options_.days == 0) continue;
+    if (alerts.missed > 0) {
+      note_loss(program->tenant);
+      tell(
+          fmt::format("some alerts of pipeline {} are counted but not stored: one step raised more than its memory "
+                      "limit allows, or too many matches are buffered after their pattern. Hint: make the rules more "
+                      "selective, or increase --max-program-memory",
+                      program->name));
+    }
+    const std::uint64_t version = alerts.version != 0 ? alerts.version : current_version(program->id);
+    change.additions.push_back({.tenant = program->tenant, .version = version, .alerts = std::move(alerts)});
+  }
+  return change;
 }
 
 void AlertStore::add(hosting::Alerts alerts) {
-  std::optional<Waiting> next = addition_of(std::move(alerts));
-  if (!next) return;
-  waiting_bytes_ += next->alerts.bytes();
-  const MutexLock lock(mutex_);
-  added_ += next->alerts.count();
-  if (waiting_.empty()) {
-    work_.add([this] { write(); });
-  } else if (hosting::Alerts& last = waiting_.back().alerts;
-             last.program == next->alerts.program && last.resolutions.empty() && next->alerts.resolutions.empty() &&
-             waiting_.back().version == next->version && last.may_be_repeated == next->alerts.may_be_repeated) {
-    last.missed += next->alerts.missed;
-    std::ranges::move(next->alerts.list, std::back_inserter(last.list));
-    return;
-  }
-  waiting_.push_back(std::move(*next));
+  alerts.version = current_version(alerts.program);
+  queue_.add(std::move(alerts));
+  // After a failure, look_after() retries.
+  if (has_write_failed_ || is_write_due_.exchange(true)) return;
+  work_.add([this] {
+    is_write_due_ = false;
+    write(false);
+  });
 }
 
 Result<void> AlertStore::take(std::vector<hosting::Alerts> all) {
-  AlertChange change = empty_change();
-  for (hosting::Alerts& alerts : all) {
-    // A first attempt that the network delayed can arrive after its retry, or after a successor's replay.
-    alerts.may_be_repeated = true;
-    if (std::optional<Waiting> next = addition_of(std::move(alerts))) change.additions.push_back(std::move(*next));
-  }
+  // A first attempt that the network delayed can arrive after its retry, or after a successor's replay.
+  for (hosting::Alerts& alerts : all) alerts.may_be_repeated = true;
+  const AlertChange change = change_that_adds(std::move(all));
   Result<void> made = change.additions.empty() ? Result<void>() : make(change);
-  has_take_failed_ = !made;
-  if (!made)
-    tell(fmt::format("cannot store alerts, so the workers keep them buffered: {}",
-                     with_default_hint(made.error().message(), "check the free space and permissions of --state-dir")));
+  if (made && options_.history == nullptr) made = file_.sync();
+  note_write(made);
   return made;
+}
+
+void AlertStore::note_write(const Result<void>& written) {
+  has_write_failed_ = !written;
+  if (written) return;
+  tell(
+      fmt::format("cannot store alerts, so they stay queued, and pipelines pause when their queue is full: {}",
+                  with_default_hint(written.error().message(), "check the free space and permissions of --state-dir")));
 }
 
 void AlertStore::note_loss(const std::string& tenant) {
@@ -89,7 +96,7 @@ void AlertStore::note_loss(const std::string& tenant) {
 }
 
 bool AlertStore::is_incomplete(const std::string& tenant) const {
-  if (has_take_failed_ || has_sweep_failed_) return true;
+  if (has_write_failed_ || has_sweep_failed_) return true;
   const MutexLock lock(mutex_);
   const auto lost = lost_at_.find(tenant);
   return lost != lost_at_.end() && clock_.now() - lost->second < 15 * ns_per_minute;
@@ -104,52 +111,40 @@ Result<void> AlertStore::make(const AlertChange& change) {
   return options_.history == nullptr ? file_.change(change) : options_.history->add(change);
 }
 
-void AlertStore::write() {
+void AlertStore::write(bool syncs) {
   const MutexLock writing(writing_);
-  AlertChange change = empty_change();
-  {
-    const MutexLock lock(mutex_);
-    change.additions.swap(waiting_);
+  if (const Result<void> written = write_queued(syncs); !written) {
+    queue_.rewind();
+    unsynced_bytes_ = 0;
+    note_write(written);
   }
-  if (change.additions.empty()) return;
-  for (auto& [tenant, counted] : std::exchange(unwritten_, {}))
-    change.additions.push_back({.tenant = tenant, .alerts = std::move(counted)});
-  if (const Result<void> written = make(change); !written) {
-    tell(fmt::format(
-        "cannot store alerts, so they are only counted: {}",
-        with_default_hint(written.error().message(), "check the free space and permissions of --state-dir")));
-    for (const Waiting& each : change.additions) {
-      note_loss(each.tenant);
-      hosting::Alerts& counted = unwritten_[each.tenant];
-      counted.program = each.alerts.program;
-      counted.missed += each.alerts.missed + each.alerts.count();
-    }
-  }
-  for (const Waiting& each : change.additions) waiting_bytes_ -= each.alerts.bytes();
 }
 
-bool AlertStore::secure() {
-  write();
-  if (const Result<void> synced = file_.sync(); !synced)
-    tell(fmt::format(
-        "cannot sync the latest alerts to disk, so a host crash may lose them: {}",
-        with_default_hint(synced.error().message(), "check the free space and permissions of --state-dir")));
-  return true;
+Result<void> AlertStore::write_queued(bool syncs) {
+  // Well below a pipeline's share of the queue, so that it does not wait for the periodic sync.
+  constexpr std::size_t unsynced_bytes_max = std::size_t{4} << 20U;
+  std::vector<hosting::Alerts> next = queue_.take(SIZE_MAX);
+  for (const hosting::Alerts& alerts : next) unsynced_bytes_ += sizeof alerts + alerts.bytes();
+  if (unsynced_bytes_ == 0) return {};
+  if (const AlertChange change = change_that_adds(std::move(next)); !change.additions.empty())
+    VARPULIS_CHECK(make(change));
+  if (!syncs && unsynced_bytes_ < unsynced_bytes_max && !has_write_failed_) return {};
+  VARPULIS_CHECK(file_.sync());
+  queue_.acknowledge();
+  unsynced_bytes_ = 0;
+  note_write({});
+  return {};
 }
 
-/// Afterwards the file has all that was added.
+/// Afterwards the file has all that was added, unless writes are failing.
 Result<void> AlertStore::settle() {
-  write();
+  if (!has_write_failed_) write(false);
   return options_.history == nullptr ? Result<void>() : options_.history->await_alerts();
 }
 
 Result<AlertStore::Found> AlertStore::search(const std::string& tenant, const AlertQuery& query) {
   VARPULIS_CHECK(settle());
-  const MutexLock writing(writing_);
-  VARPULIS_TRY(Found found, file_.search(tenant, query));
-  if (const auto counted = unwritten_.find(tenant); counted != unwritten_.end())
-    found.totals.missed += counted->second.missed;
-  return found;
+  return file_.search(tenant, query);
 }
 
 Result<std::optional<StoredAlert>> AlertStore::find(const std::string& tenant, std::int64_t number) {
@@ -173,6 +168,7 @@ std::string AlertStore::look_after() {
   constexpr std::int64_t telling_interval = 60 * ns_per_s;
   if (!is_sweeping_.exchange(true)) {
     work_.add([this] {
+      flush();
       const Result<void> swept = sweep(), refreshed = refresh_cache();
       has_sweep_failed_ = !swept || !refreshed;
       if (!swept)

@@ -7,6 +7,7 @@
 #include "alerts/restored_silences.h"
 #include "base/clock.h"
 #include "hosting/alert_cache.h"
+#include "hosting/alert_queue.h"
 #include "hosting/work_queue.h"
 
 namespace varpulis::alerts {
@@ -22,10 +23,9 @@ class Replication {
   [[nodiscard]] virtual AlertFile& alerts() = 0;
 };
 
-/// Programs never wait for it: what it cannot take is counted as missed. Any thread.
+/// The alerts of local pipelines stay queued until they are durable. Any thread.
 class AlertStore final : public hosting::AlertOutlet {
  public:
-  static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;
   static constexpr std::uint64_t memory_bytes_max = std::uint64_t{16} << 20U;  // of a tenant, without a folder
   static constexpr std::size_t silences_max = 1'000;                           // active ones of a tenant
   static constexpr std::size_t sent_groups_max = 10'000;                       // of a pipeline, in a view
@@ -42,13 +42,11 @@ class AlertStore final : public hosting::AlertOutlet {
   /// Loads the silences. Called before any pipeline runs; links to alerts begin with `server_url`.
   void start(std::string server_url);
 
-  [[nodiscard]] bool has_room() const override { return waiting_bytes_ < waiting_bytes_max; }
   void add(hosting::Alerts alerts) override;
-  bool secure() override;
-  [[nodiscard]] std::uint64_t sequence() const override { return added_; }
+  void flush() override { write(true); }
+  [[nodiscard]] const hosting::AlertQueue& queue() const override { return queue_; }
   [[nodiscard]] std::shared_ptr<hosting::AlertCache> cache() const override { return cache_; }
-  /// From a worker. Waits until they survive the process, and among several coordinators this machine. After an error the
-  /// worker has to bring them again.
+  /// From a worker. Waits until they are durable. After an error, the worker has to send them again.
   [[nodiscard]] Result<void> take(std::vector<hosting::Alerts> all);
 
   using Found = AlertFile::Found;
@@ -99,21 +97,24 @@ class AlertStore final : public hosting::AlertOutlet {
   [[nodiscard]] std::string look_after();
 
  private:
-  using Waiting = AlertChange::Addition;
   struct Version {
     std::shared_ptr<const tenancy::Program> program;
     std::uint64_t number = 0;
   };
 
-  /// None: they are not to be stored.
-  [[nodiscard]] std::optional<Waiting> addition_of(hosting::Alerts alerts);
+  /// 0: the pipeline does not exist.
+  [[nodiscard]] std::uint64_t current_version(std::string_view program_id);
+  /// Omits the alerts that are not to be stored.
+  [[nodiscard]] AlertChange change_that_adds(std::vector<hosting::Alerts> all);
   [[nodiscard]] AlertChange empty_change() const { return {.date = clock_.date(), .bytes_max = options_.bytes_max}; }
   [[nodiscard]] Result<void> make(const AlertChange& change);
-  /// Waits until what was added survives the process.
-  void write();
+  /// Writes the queued alerts. Syncs and acknowledges them if `syncs`, or if they have become many.
+  void write(bool syncs);
+  [[nodiscard]] Result<void> write_queued(bool syncs) VARPULIS_REQUIRES(writing_);
   [[nodiscard]] Result<void> settle();
   [[nodiscard]] Result<void> sweep();
   void tell(std::string text);
+  void note_write(const Result<void>& written);
   void note_loss(const std::string& tenant);
   [[nodiscard]] Result<void> make_durable(const AlertChange& change);
   [[nodiscard]] Result<void> write_import(AlertBatch batch) VARPULIS_REQUIRES(editing_);
@@ -134,22 +135,20 @@ class AlertStore final : public hosting::AlertOutlet {
   std::weak_ptr<const void> retainers_ VARPULIS_GUARDED_BY(editing_);
   Mutex refreshing_;  // taken before writing_
 
-  Mutex writing_;                                                                   // taken before mutex_
-  std::map<std::string, hosting::Alerts> unwritten_ VARPULIS_GUARDED_BY(writing_);  // by tenant: only `missed`
+  hosting::AlertQueue queue_;
+  Mutex writing_;                                                 // taken before mutex_
+  std::size_t unsynced_bytes_ VARPULIS_GUARDED_BY(writing_) = 0;  // written, but not acknowledged
 
   mutable Mutex mutex_;
-  std::vector<Waiting> waiting_ VARPULIS_GUARDED_BY(mutex_);
   std::map<std::string, Version> versions_ VARPULIS_GUARDED_BY(mutex_);
   std::string trouble_ VARPULIS_GUARDED_BY(mutex_);
   std::optional<std::int64_t> told_at_ VARPULIS_GUARDED_BY(mutex_);
   std::string server_url_ VARPULIS_GUARDED_BY(mutex_);
   std::map<std::string, std::string> worker_silences_ VARPULIS_GUARDED_BY(mutex_);  // the version that each has
-  std::atomic<std::uint64_t> added_ = 0;
   std::atomic<bool> is_loaded_ = false;
-  std::atomic<std::size_t> waiting_bytes_ = 0;
   std::map<std::string, std::int64_t> lost_at_ VARPULIS_GUARDED_BY(mutex_);  // by tenant
-  std::atomic<bool> has_take_failed_ = false, has_sweep_failed_ = false;
-  std::atomic<bool> is_sweeping_ = false;
+  std::atomic<bool> has_write_failed_ = false, has_sweep_failed_ = false;
+  std::atomic<bool> is_sweeping_ = false, is_write_due_ = false;
 
   hosting::WorkQueue work_{1};  // last, as it ends after all that waits
 };

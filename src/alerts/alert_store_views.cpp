@@ -25,12 +25,11 @@ void AlertStore::start(std::string server_url) {
 Result<void> AlertStore::refresh_cache() {
   if (options_.history != nullptr) return {};  // a coordinator runs no pipelines
   const MutexLock lock(refreshing_);
-  const std::uint64_t added = added_;
+  const std::uint64_t added = queue_.added();
   const hosting::AlertViewRequest request = cache_->request();
   VARPULIS_TRY(hosting::AlertView answer, view(request));
   // Sinks must not mistake an alert that could not be written for a resolved one.
-  const MutexLock writing(writing_);
-  cache_->update(request, std::move(answer), unwritten_.empty() ? added : 0);
+  cache_->update(request, std::move(answer), has_write_failed_ ? 0 : added);
   return {};
 }
 

@@ -13,7 +13,7 @@ class AlertCache {
   using Silences = std::shared_ptr<const std::vector<Silence>>;
 
   [[nodiscard]] AlertViewRequest request();
-  /// `view` answers `request`, and reflects all alerts up to `sequence` (AlertOutlet::sequence()).
+  /// `view` answers `request`, and reflects all alerts up to `sequence` (AlertQueue::added()).
   void update(const AlertViewRequest& request, AlertView view, std::uint64_t sequence);
 
   /// Null: the tenant has none. Some may have expired.

@@ -1,8 +1,11 @@
 #include "hosting/alert_collector.h"
-#include "data/text.h"
 
 #include <algorithm>
 #include <ranges>
+
+#include "data/text.h"
+#include "hosting/alert_queue.h"
+#include "live/backfill.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -33,7 +36,7 @@ std::vector<AlertResolution> resolutions_in(const std::deque<Finding>& findings)
   std::vector<AlertResolution> all;
   std::map<std::pair<std::string_view, std::string_view>, std::size_t> latest;
   for (const Finding& each : findings) {
-    if (each.is_missed) continue;
+    if (each.is_missed && !each.lifecycle.resolves) continue;
     if (!each.lifecycle.resolves) {
       const auto preceding = latest.extract({each.rule, each.key});
       if (preceding) exclude_position(all[preceding.mapped()], each.position);
@@ -71,6 +74,13 @@ bool gives_type(const plan::Plan& plan, std::string_view stream, std::string_vie
 
 }  // namespace
 
+AlertCollector::AlertCollector(const AlertSource& source, const Surroundings& surroundings)
+    : program_(source.id),
+      outlet_(surroundings.outlet),
+      findings_max_(findings_max(surroundings.memory_limit)),
+      gate_(std::make_shared<PipelineAlertGate>(source, outlet_.cache(), surroundings.clock, surroundings.journal)),
+      outlets_(source.id, outlet_, *gate_, surroundings.clock) {}
+
 void AlertCollector::use(std::shared_ptr<const plan::Plan> plan) {
   plan_ = std::move(plan);
   gate_->use(*plan_);
@@ -90,11 +100,21 @@ void AlertCollector::use(std::shared_ptr<const plan::Plan> plan) {
   }
 }
 
-void AlertCollector::begin_epoch(const data::Epoch& epoch, bool is_history, std::int64_t date) {
+Result<void> AlertCollector::begin_step(live::Instance& instance) {
+  if (!std::exchange(has_recovered_silences_, true))
+    VARPULIS_CHECK(gate_->history().recover(live::first_entry_of(instance.intake()->places())));
+  // The step may journal events that it does not process yet.
+  gate_->refresh(instance.engine().next_position(), !instance.intake()->has_started());
+  return gate_->check();
+}
+
+void AlertCollector::begin_epoch(const data::Epoch& epoch, live::Instance& instance) {
+  if (instance.is_standby()) return;
   epoch_ = &epoch;
   first_position_ = epoch.first_position;
-  is_history_ = is_history;
-  gate_->begin_epoch(date);
+  is_history_ = instance.backfill().is_history();
+  is_replay_ = instance.intake() == nullptr || !instance.intake()->has_started();
+  gate_->begin_epoch(first_position_, is_replay_);
 }
 
 void AlertCollector::match(const catalog::MatchRecord& record) {
@@ -102,10 +122,10 @@ void AlertCollector::match(const catalog::MatchRecord& record) {
   match_order_.push_back(record.root);
 }
 
-Finding* AlertCollector::add(Finding finding) {
-  if (findings_.size() >= findings_max || !outlet_.has_room()) {
-    if (std::exchange(last_missed_, finding.root) != finding.root) ++missed_;
-    if (!gate_->is_active()) return nullptr;
+Finding* AlertCollector::add(Finding finding, bool resolves) {
+  if (findings_.size() >= findings_max_) {
+    if (!resolves && std::exchange(last_missed_, finding.root) != finding.root) ++missed_;
+    if (!resolves && !gate_->is_active()) return nullptr;
     finding.is_missed = true;
   }
   Finding& added = findings_.emplace_back(std::move(finding));
@@ -116,14 +136,15 @@ Finding* AlertCollector::add(Finding finding) {
 }
 
 /// What stems from a match belongs to it, whichever stream it comes from.
-Finding* AlertCollector::find(std::uint64_t root, std::string_view stream) {
+Finding* AlertCollector::find(std::uint64_t root, std::string_view stream, bool resolves) {
   const auto [begin, end] = by_root_.equal_range(root);
   for (auto each = begin; each != end; ++each) {
     if (each->second->match || gives_type(*plan_, each->second->stream, stream)) return each->second;
   }
   const auto match = matches_.find(root);
   if (match == matches_.end()) return nullptr;
-  return add({.stream = match->second->stream, .root = root, .time = match->second->time, .match = match->second});
+  return add({.stream = match->second->stream, .root = root, .time = match->second->time, .match = match->second},
+             resolves);
 }
 
 std::optional<ShownEvent> AlertCollector::input_at(std::uint64_t root) const {
@@ -155,8 +176,9 @@ std::string_view AlertCollector::key_field_of(const Finding& finding) const {
 
 Finding* AlertCollector::find_for_alert(std::string_view stream, const catalog::AlertOrigin& origin,
                                         const catalog::AlertLifecycle& lifecycle) {
-  const Finding* const known = find(origin.root, stream);
-  if (known == nullptr) return add({.stream = std::string(stream), .root = origin.root, .time = origin.time});
+  const Finding* const known = find(origin.root, stream, lifecycle.resolves);
+  if (known == nullptr)
+    return add({.stream = std::string(stream), .root = origin.root, .time = origin.time}, lifecycle.resolves);
   const auto group = [&](const catalog::AlertLifecycle& of) {
     return std::pair(rule_and_key(*known, of, key_field_of(*known)), of.resolves);
   };
@@ -167,7 +189,8 @@ Finding* AlertCollector::find_for_alert(std::string_view stream, const catalog::
               .root = known->root,
               .time = known->time,
               .match = known->match,
-              .results = known->results});
+              .results = known->results},
+             lifecycle.resolves);
 }
 
 void AlertCollector::alert(std::string_view stream, const catalog::AlertOrigin& origin,
@@ -231,7 +254,7 @@ bool AlertCollector::attach_sent_alert(const data::Rows& rows, std::size_t row, 
 }
 
 Alerts AlertCollector::complete_findings() {
-  Alerts alerts{.program = program_, .missed = std::exchange(missed_, 0)};
+  Alerts alerts{.program = program_, .missed = std::exchange(missed_, 0), .may_be_repeated = is_replay_};
   for (Finding& finding : findings_) {
     std::tie(finding.rule, finding.key) = rule_and_key(finding, finding.lifecycle, key_field_of(finding));
     finding.is_silenced = gate_->silences(finding);
@@ -243,7 +266,7 @@ Alerts AlertCollector::complete_findings() {
   return alerts;
 }
 
-void AlertCollector::end_epoch(bool may_be_repeated) {
+void AlertCollector::end_epoch() {
   epoch_ = nullptr;
   for (const Unclaimed& each : std::exchange(unclaimed_, {})) {
     for (std::size_t row = each.begin; row < each.end && !by_root_.empty(); ++row) {
@@ -255,14 +278,8 @@ void AlertCollector::end_epoch(bool may_be_repeated) {
     forgotten_.add(match_order_.front());
   }
   if (findings_.empty() && missed_ == 0) return gate_->end_epoch(0);
-  Alerts alerts = complete_findings();
-  alerts.may_be_repeated = may_be_repeated;
-  if (!outlet_.has_room()) {
-    alerts.count_as_missed();
-    for (Finding& finding : findings_) finding.is_missed = true;
-  }
-  outlet_.add(std::move(alerts));
-  gate_->end_epoch(outlet_.sequence());
+  outlet_.add(complete_findings());
+  gate_->end_epoch(outlet_.queue().added());
   findings_.clear();
   by_root_.clear();
 }

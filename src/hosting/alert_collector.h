@@ -6,8 +6,9 @@
 #include <map>
 #include <unordered_map>
 
+#include "hosting/alert_outlets.h"
 #include "hosting/alert_text.h"
-#include "hosting/pipeline_alert_gate.h"
+#include "live/instance.h"
 #include "plan/plan.h"
 
 namespace varpulis::hosting {
@@ -39,25 +40,38 @@ class ForgottenRoots {
 /// Told of an epoch as an engine::OutputSink is, on the thread of the program.
 class AlertCollector {
  public:
-  static constexpr std::size_t findings_max = 20'000;  // of one epoch; further ones are counted
   static constexpr std::size_t waiting_max = 1'000;  // matches of earlier epochs of which something may still come out
 
-  /// `outlet` outlives it.
-  AlertCollector(const AlertSource& source, AlertOutlet& outlet)
-      : program_(source.id), outlet_(outlet), gate_(std::make_shared<PipelineAlertGate>(source, outlet.cache())) {}
+  /// The references and the journal outlive the collector.
+  struct Surroundings {
+    AlertOutlet& outlet;
+    Clock& clock;
+    journal::ProgramJournal* journal = nullptr;  // null: nothing is recovered
+    std::uint64_t memory_limit = 0;              // of the pipeline, in bytes
+  };
+  /// An epoch cannot wait for the store, so memory limits its alerts. Further ones are counted.
+  [[nodiscard]] static constexpr std::size_t findings_max(std::uint64_t memory_limit) {
+    constexpr std::uint64_t least = 20'000, finding_bytes = 4096;
+    return std::max(least, memory_limit / finding_bytes);
+  }
+
+  AlertCollector(const AlertSource& source, const Surroundings& surroundings);
 
   [[nodiscard]] std::shared_ptr<live::AlertGate> gate() const { return gate_; }
+  [[nodiscard]] AlertOutlets& outlets() { return outlets_; }
 
   void use(std::shared_ptr<const plan::Plan> plan);
 
-  /// `epoch` lives until end_epoch(). `date` decides which silences are active.
-  void begin_epoch(const data::Epoch& epoch, bool is_history, std::int64_t date);
+  /// Before each step of the instance, unless it is a standby.
+  [[nodiscard]] Result<void> begin_step(live::Instance& instance);
+  /// `epoch` lives until end_epoch().
+  void begin_epoch(const data::Epoch& epoch, live::Instance& instance);
   void match(const catalog::MatchRecord& record);
   void alert(std::string_view stream, const catalog::AlertOrigin& origin, const catalog::AlertLifecycle& lifecycle,
              std::string_view message);
   /// Rows [begin, end) that go to `sink`; none: they are outputs.
   void take(const data::Rows& rows, std::size_t begin, std::size_t end, std::optional<std::size_t> sink);
-  void end_epoch(bool may_be_repeated);
+  void end_epoch();
 
  private:
   using MatchPtr = std::shared_ptr<const catalog::MatchRecord>;
@@ -71,7 +85,7 @@ class AlertCollector {
   /// Adds the row to its finding. False: it has none.
   bool attach(const data::Rows& rows, std::size_t row, std::optional<std::size_t> sink);
   /// Null: the row stems from neither a match nor an `.alert` of its stream.
-  [[nodiscard]] Finding* find(std::uint64_t root, std::string_view stream);
+  [[nodiscard]] Finding* find(std::uint64_t root, std::string_view stream, bool resolves = false);
   [[nodiscard]] Finding* find_for_alert(std::string_view stream, const catalog::AlertOrigin& origin,
                                         const catalog::AlertLifecycle& lifecycle);
   /// The findings of the same row, including this one. A row has one for each name and key of its alerts.
@@ -79,19 +93,23 @@ class AlertCollector {
   bool attach_sent_alert(const data::Rows& rows, std::size_t row, const sema::BoundSink& sink);
   [[nodiscard]] std::string_view key_field_of(const Finding& finding) const;
   [[nodiscard]] Alerts complete_findings();
-  [[nodiscard]] Finding* add(Finding finding);
+  /// Null: the epoch has too many. A resolution is never dropped, because its group would stay open.
+  [[nodiscard]] Finding* add(Finding finding, bool resolves);
   [[nodiscard]] std::optional<ShownEvent> input_at(std::uint64_t root) const;
 
   const std::string program_;
   AlertOutlet& outlet_;
+  const std::size_t findings_max_;
   const std::shared_ptr<PipelineAlertGate> gate_;
+  AlertOutlets outlets_;
+  bool has_recovered_silences_ = false;
   std::shared_ptr<const plan::Plan> plan_;
   std::map<const catalog::PatternDescription*, std::string> patterns_;  // as pattern_members() writes them
   std::map<std::string, std::string, std::less<>> key_fields_;          // by stream
   bool may_alert_after_rows_ = false;
 
   const data::Epoch* epoch_ = nullptr;
-  bool is_history_ = false;
+  bool is_history_ = false, is_replay_ = false;
   std::uint64_t first_position_ = 0, position_ = 0;  // of the epoch, and of the current row
   std::uint64_t raised_ = 0;
   std::unordered_map<std::uint64_t, MatchPtr> matches_;  // by root

@@ -31,7 +31,7 @@ struct Finding {
   std::uint64_t raised = 0;                // orders the last `.alert` of each finding; 0: it has none
   std::vector<std::string> written = {};   // those of `told` that `.to` wrote to
   std::vector<std::string> trackers = {};  // as in Alert
-  bool is_missed = false;                  // not stored, and only kept to apply silences
+  bool is_missed = false;                  // not stored as an alert, but silences and resolutions apply
   // Set at the end of the epoch.
   std::string rule = {}, key = {};
   bool is_silenced = false;

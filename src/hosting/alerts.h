@@ -9,6 +9,7 @@
 namespace varpulis::hosting {
 
 class AlertCache;
+class AlertQueue;
 
 /// Of a match with more events only an outline is kept: catalog::PatternDescription::recorded_events_max.
 inline constexpr std::uint32_t alert_events_max = 100;
@@ -51,9 +52,10 @@ struct AlertSource {
 struct Alerts {
   std::string program;
   std::vector<Alert> list = {};
-  std::uint64_t missed = 0;                       // further ones, for which there was no room
+  std::uint64_t missed = 0;                       // further ones, beyond the limits of AlertCollector
   bool may_be_repeated = false;                   // they may have been given before
   std::vector<AlertResolution> resolutions = {};  // applied after `list`
+  std::uint64_t version = 0;                      // of the program; 0: its current one. Not sent to other nodes
 
   [[nodiscard]] std::size_t count() const { return list.size() + resolutions.size(); }
   [[nodiscard]] std::size_t bytes() const {
@@ -62,25 +64,16 @@ struct Alerts {
     for (const AlertResolution& each : resolutions) sum += each.bytes();
     return sum;
   }
-  void count_as_missed() {
-    missed += count();
-    list.clear();
-    resolutions.clear();
-  }
 };
 
 /// Any thread.
 class AlertOutlet {
  public:
-  /// False: alerts are only to be counted at the moment.
-  [[nodiscard]] virtual bool has_room() const = 0;
-  /// Does not wait.
+  /// Queues them for the store. Does not wait.
   virtual void add(Alerts alerts) = 0;
-  /// A checkpoint follows, after which the journal does not give again what was added. May wait for a disk.
-  /// False: some are only in memory for now, and the checkpoint should be postponed.
-  [[nodiscard]] virtual bool secure() = 0;
-  /// The number of alerts and resolutions that add() has accepted.
-  [[nodiscard]] virtual std::uint64_t sequence() const = 0;
+  /// Waits briefly for the store to acknowledge what is queued, unless the store is failing.
+  virtual void flush() = 0;
+  [[nodiscard]] virtual const AlertQueue& queue() const = 0;
   [[nodiscard]] virtual std::shared_ptr<AlertCache> cache() const = 0;
 
  protected:

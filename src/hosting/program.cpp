@@ -42,8 +42,6 @@ std::shared_ptr<letters::LetterJournal> letters_in(const std::string& directory,
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
   account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
-  if (surroundings_.alerts != nullptr)
-    alerts_.emplace(AlertSource{.id = who_.id, .name = who_.name, .tenant = who_.tenant}, *surroundings_.alerts);
   use(std::move(plan));
   const MutexLock lock(mutex_);
   is_replaced_ = surroundings_.opening == Opening::as_standby;
@@ -100,6 +98,14 @@ Result<void> Program::open() {
   }
   if (journal_ && checkpoints_)
     dead_letters_ = letters_in(who_.folder, journal_, surroundings_.clock, replicated_ != nullptr);
+  if (surroundings_.alerts != nullptr) {
+    alerts_.emplace(AlertSource{.id = who_.id, .name = who_.name, .tenant = who_.tenant},
+                    AlertCollector::Surroundings{.outlet = *surroundings_.alerts,
+                                                 .clock = surroundings_.clock,
+                                                 .journal = journal_.get(),
+                                                 .memory_limit = surroundings_.memory.limits().program});
+    alerts_->use(plan_);
+  }
   const Result<live::Past> past =
       journal_ && checkpoints_ ? live::look_back(who_.folder, surroundings_.release, *journal_) : live::Past();
   const Result<void> may_go_on = past ? judge(*past) : past.error();
@@ -122,7 +128,8 @@ Result<void> Program::open() {
                                             .permissions = surroundings_.permissions,
                                             .tell = report,
                                             .routes = surroundings_.routes,
-                                            .is_current = [this] { return is_current(); }};
+                                            .is_current = [this] { return is_current(); },
+                                            .alerts = alerts_ ? &alerts_->outlets() : nullptr};
   VARPULIS_TRY(instance_, live::Instance::open(plan_, around, std::move(options)));
   if (checkpoints_) {
     using Idle = live::CrashNote::Idle;
@@ -167,10 +174,8 @@ live::Instance::Options Program::instance_options() {
   // Tables grow by doubling, and other state needs memory too: eviction has to start well before the limit stops the pipeline.
   options.engine.memory_budget = surroundings_.memory.limits().program / 4;
   const auto write_aside = [this](std::function<Result<void>()> work) {
-    return saver_->begin([this, work = std::move(work), bytes = account_->bytes(),
-                          may_postpone = !instance_->input().needs_checkpoint()] {
-      return write_checkpoint(work, bytes, may_postpone);
-    });
+    return saver_->begin(
+        [this, work = std::move(work), bytes = account_->bytes()] { return write_checkpoint(work, bytes); });
   };
   options.steps = {
       .epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
@@ -183,7 +188,7 @@ live::Instance::Options Program::instance_options() {
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
             samples_.look_at(epoch);
-            if (alerts_) alerts_->begin_epoch(epoch, instance_->backfill().is_history(), surroundings_.clock.date());
+            if (alerts_) alerts_->begin_epoch(epoch, *instance_);
           },
       .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
       .may_save = [this] { return may_save(); }};
@@ -320,6 +325,7 @@ Result<Program::Next> Program::step() {
   if (instance_->is_standby()) return step_as_standby();
   live::Deployment& deployment = instance_->deployment();
   live::Intake& intake = *instance_->intake();
+  if (alerts_) VARPULIS_CHECK(alerts_->begin_step(*instance_));
   if (const Next until = throttle()) {
     VARPULIS_CHECK(instance_->pass_on());
     return until;
@@ -361,9 +367,6 @@ Result<Program::Next> Program::step() {
 
 /// Until when its quota lets it take nothing; none: it goes on. Time stands still for it, so that nothing seems to be missing that only waits.
 Program::Next Program::throttle() {
-  // History can produce alerts faster than they are stored, and can wait.
-  if (alerts_ && instance_->backfill().is_active() && !surroundings_.alerts->has_room())
-    return surroundings_.clock.now() + claim_interval;
   if (!surroundings_.allow || plan_->sources.empty()) return {};
   const std::int64_t now = surroundings_.clock.now();
   if (now >= throttled_until_) {
@@ -397,7 +400,7 @@ void Program::close(std::function<void(Result<void>)> done) {
     // Many programs close together, and each waits for the disk.
     static_cast<void>(saver_->begin([this, done] {
       const RunningHere running(crash_note_);
-      const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes(), false);
+      const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes());
       stop(closed ? Error(ErrorCode::unavailable,
                           fmt::format("{} was stopped. Hint: check its status with `varpulis pipelines`", who_.name))
                   : closed.error());

@@ -224,8 +224,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] bool may_save();
   void refuse_stuck_requests();
   [[nodiscard]] bool may_load();
-  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes,
-                                              bool may_postpone);
+  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes);
   [[nodiscard]] bool wait_to_save_last();
   [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
   [[nodiscard]] std::uint64_t saving_bytes() const;
@@ -269,6 +268,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   // program_end.cpp
   [[nodiscard]] bool must_answer() const;
   [[nodiscard]] Result<void> save_last();
+  [[nodiscard]] std::optional<std::string> describe_pending_alerts();
 
   /// `known`: the code and parameters of the cause, if the caller knows them.
   void stop(const Error& cause, Cause known = {});

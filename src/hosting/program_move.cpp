@@ -57,10 +57,8 @@ Result<live::Handover> Program::hand_over() {
     const MutexLock lock(mutex_);
     is_replaced_ = true;
   }
-  if (alerts_ && !surroundings_.alerts->secure())
-    tell(
-        "the latest alerts have not reached the coordinator, so a move out of this cluster omits them. Hint: check the "
-        "connection from this worker");
+  // The handover contains the remaining alerts, but should be small.
+  if (alerts_ && alerts_->outlets().pending() > 0) surroundings_.alerts->flush();
   Result<live::Handover> handover = instance_->hand_over(rows_patience);
   if (handover) dead_letters_->suspend();
   if (handover) answer_unread();

@@ -51,14 +51,8 @@ bool Program::may_save() {
 }
 
 /// On a thread of the savers.
-Result<void> Program::write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes,
-                                       bool may_postpone) {
-  const bool are_alerts_safe = surroundings_.alerts == nullptr || surroundings_.alerts->secure();
-  Result<void> written = are_alerts_safe || !may_postpone
-                             ? write()
-                             : Error(ErrorCode::cancelled,
-                                     "alerts have not reached the coordinator. Hint: check the connection from this "
-                                     "worker to the coordinator");
+Result<void> Program::write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes) {
+  Result<void> written = write();
   account_->release();
   if (!written || who_.folder.empty()) return written;
   const std::uint64_t file_bytes = checkpoints_->newest_state_bytes();

@@ -45,9 +45,7 @@ void Program::Sink::match(const catalog::MatchRecord& record) {
 }
 
 void Program::Sink::end_epoch(const engine::HandedOut& /*so_far*/) {
-  if (!program_.alerts_) return;
-  const live::Intake* const intake = program_.instance_ ? program_.instance_->intake() : nullptr;
-  program_.alerts_->end_epoch(intake == nullptr || !intake->has_started());
+  if (program_.alerts_) program_.alerts_->end_epoch();
 }
 
 void Program::Sink::alert_lifecycle(std::string_view stream, const catalog::AlertLifecycle& lifecycle,

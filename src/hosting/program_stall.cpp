@@ -1,4 +1,5 @@
 // When a program is cut off from its input: what it reports, and whether its idle clock is held.
+#include "hosting/alert_queue.h"
 #include "hosting/program.h"
 #include "live/backfill.h"
 
@@ -53,6 +54,12 @@ Cause Program::stall() const {
             fmt::format("current events are skipped, because the history ends in the future, at {}. Hint: correct the "
                         "history's timestamps or time zone, then undeploy the pipeline and repeat the backfill",
                         format_time(end))};
+  if (surroundings_.alerts != nullptr && !surroundings_.alerts->queue().has_room(who_.id))
+    return {
+        "backlog",
+        "the pipeline waits for the alert store, which is unreachable or slower than the alerts arrive. Hint: check "
+        "the free space of --state-dir and, in a cluster, the connection to the leader; or make the rules more "
+        "selective"};
   const std::string source = instance_->intake()->unreachable_source(stall_reported_after);
   if (source.empty()) return {};
   return {.code = "source_unreachable",

@@ -211,7 +211,8 @@ Result<bool> Deployment::resume(codec::EventReader& reader) {
 
 Result<void> Deployment::resume_outputs(const codec::EventReader& reader) {
   begin_ = reader.places();
-  is_open_ = !found_->outputs.empty() && !found_->has_ended;
+  const auto is_output = [](const OutputPlace& place) { return place.sink != silences_place; };
+  is_open_ = std::ranges::any_of(found_->outputs, is_output) && !found_->has_ended;
   // What events set off that do not come again stays. Pipes that begin alike are not the same for that.
   constexpr std::size_t telling_bytes = 1024;
   const bool is_clear = !options_.is_live || resumed_.inputs.comes_again ||
@@ -355,6 +356,7 @@ Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
     }
   }
   checkpoint.outputs.insert(checkpoint.outputs.end(), unsent.begin(), unsent.end());
+  std::ranges::move(surroundings_.outlets->context(), std::back_inserter(checkpoint.outputs));
   saved_unsent_ = fingerprint_of(unsent);
   return {};
 }
@@ -383,10 +385,6 @@ Result<void> Deployment::take_saved(codec::EventReader& reader, const Result<voi
   const Saving saved = std::move(*saving_);
   saving_.reset();
   if (result) return note_saved(reader, saved.what);
-  if (!saved.copy && result.error().code() == ErrorCode::cancelled) {
-    next_checkpoint_ = std::min(next_checkpoint_, surroundings_.clock->now() + 5 * ns_per_s);
-    return {};
-  }
   if (!saved.copy || result.error().code() != ErrorCode::unavailable) return result.error();
   // There is no room for a copy: this process does it, at once.
   options_.saves_aside = false;

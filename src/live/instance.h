@@ -49,6 +49,7 @@ class Instance {
     std::function<void(std::string_view)> show = nullptr;            // what sinks of type `console` write
     RouteConnector* routes = nullptr;                                // required if the plan has routes
     std::function<bool()> is_current = nullptr;                      // as for RouteConnector::open_sink()
+    Outlets* alerts = nullptr;                                       // the alert store; it has no places
   };
 
   struct Options {

@@ -102,6 +102,7 @@ Result<void> Instance::Exit::check() const {
   const journal::ProgramJournal* const journal = instance_.surroundings_.journal;
   if (journal != nullptr && journal->is_fenced()) return journal->check();
   if (instance_.answers_) VARPULIS_CHECK(instance_.answers_->check());
+  if (Outlets* const alerts = instance_.surroundings_.alerts) VARPULIS_CHECK(alerts->pass_on(true));
   return instance_.check();
 }
 
@@ -122,7 +123,9 @@ Result<bool> Instance::Exit::pass_on(bool at_once) {
 }
 
 std::optional<std::int64_t> Instance::Exit::full_until() const {
-  const std::optional<std::int64_t> until = instance_.ports_ ? instance_.ports_->retries_at() : std::nullopt;
+  std::optional<std::int64_t> until = instance_.ports_ ? instance_.ports_->retries_at() : std::nullopt;
+  if (const Outlets* const alerts = instance_.surroundings_.alerts; alerts != nullptr && !until)
+    until = alerts->full_until();
   return until && instance_.options_.must_go_on && instance_.options_.must_go_on() ? std::nullopt : until;
 }
 
@@ -170,11 +173,20 @@ std::vector<OutputPlace> Instance::Exit::unsent() {
   std::vector<OutputPlace> rows = instance_.ports_->unsent();
   // What was refused meanwhile is not among them.
   instance_.write_dead_letters(true);
+  if (Outlets* const alerts = instance_.surroundings_.alerts)
+    std::ranges::move(alerts->unsent(), std::back_inserter(rows));
   return rows;
 }
 
+std::vector<OutputPlace> Instance::Exit::context() {
+  Outlets* const alerts = instance_.surroundings_.alerts;
+  return alerts == nullptr ? std::vector<OutputPlace>() : alerts->context();
+}
+
 void Instance::Exit::take_up(const std::vector<OutputPlace>& unsent) {
-  if (instance_.ports_) instance_.ports_->take_up(unsent);
+  if (!instance_.ports_) return;
+  instance_.ports_->take_up(unsent);
+  if (Outlets* const alerts = instance_.surroundings_.alerts) alerts->take_up(unsent);
 }
 
 void Instance::Exit::repeat(const std::vector<OutputPlace>& places) {

@@ -49,6 +49,7 @@ class Instance::Exit final : public engine::OutputSink, public catalog::AlertLif
   [[nodiscard]] Result<void> commit(const std::vector<OutputPlace>& places) override;
   [[nodiscard]] std::vector<OutputPlace> unsent() override;
   [[nodiscard]] Result<void> check_dead_letters() const override;
+  [[nodiscard]] std::vector<OutputPlace> context() override;
   void take_up(const std::vector<OutputPlace>& unsent) override;
   void repeat(const std::vector<OutputPlace>& places) override;
 

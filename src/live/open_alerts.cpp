@@ -134,7 +134,7 @@ Result<OpenAlerts> OpenAlerts::load(std::string_view bytes) {
     VARPULIS_CHECK(from.get(entry.time));
     bool is_stored = false;
     VARPULIS_CHECK(from.get(is_stored));
-    if (is_stored) entry.sequence = 0;  // checkpoints wait for the store
+    if (is_stored) entry.sequence = 0;  // the feed has no snapshot until the store has the alerts of the checkpoint
     loaded.bytes_ += entry.record.size();
     Identity identity = identity_of(entry.record);
     loaded.alerts_.emplace(std::move(identity), std::move(entry));

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -13,6 +14,9 @@ struct OutputPlace {
   std::string sink, text;
   friend bool operator==(const OutputPlace&, const OutputPlace&) = default;
 };
+
+/// OutputPlace::sink of the alerts that the alert store has not acknowledged, and of the history of silences.
+inline constexpr std::string_view stored_alerts_place = "stored alerts", silences_place = "silences";
 
 /// Where the outputs of a program go behind the engine: what its owner has opened for them. An error ends the program.
 class Outlets {
@@ -47,6 +51,8 @@ class Outlets {
   [[nodiscard]] virtual std::vector<OutputPlace> unsent() { return {}; }
   /// After unsent(), which can find more rejected rows: why no checkpoint may cover their dead letters.
   [[nodiscard]] virtual Result<void> check_dead_letters() const { return {}; }
+  /// What recovery needs to repeat earlier decisions. Each checkpoint has it, but it causes none. take_up() gets it.
+  [[nodiscard]] virtual std::vector<OutputPlace> context() { return {}; }
   /// What an earlier run kept so is sent now. Places are among it, and left alone.
   virtual void take_up(const std::vector<OutputPlace>& /*unsent*/) {}
   /// What comes now was written before these places by an earlier run: it is not written again where it still is.

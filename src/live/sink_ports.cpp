@@ -239,6 +239,7 @@ SinkStatistics SinkPort::statistics() {
 
 void forget_row_numbers(std::vector<OutputPlace>& places, bool keeps_routes) {
   std::erase_if(places, [keeps_routes](const OutputPlace& place) {
+    if (place.sink == stored_alerts_place || place.sink == silences_place) return false;
     if (keeps_routes && place.sink.starts_with(std::string(route_type) + ' ')) return false;
     const bool is_file_offset = place.sink.starts_with("file ") && !place.text.starts_with("rows ");
     return !place.sink.starts_with(unsent_mark) && !is_file_offset;

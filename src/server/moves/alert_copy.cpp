@@ -1,9 +1,8 @@
 #include "server/moves/alert_copy.h"
 
-#include <nlohmann/json.hpp>
-
 #include "alerts/alert_store.h"
 #include "alerts/alert_transfer.h"
+#include "hosting/saved_alerts.h"
 #include "server/alert_json.h"
 
 namespace varpulis::server {
@@ -15,15 +14,8 @@ bool fit_alert_request(std::initializer_list<std::string_view> texts) {
 
 bool is_importable_alert(const alerts::StoredAlert& stored) {
   constexpr std::int64_t value_max = INT64_MAX / 2;  // so that sums cannot overflow
-  // Responses embed both objects as they are.
-  const auto is_object = [](std::string json) {
-    std::ranges::replace_if(
-        json, [](char c) { return static_cast<unsigned char>(c) >= 0x80; }, '?');  // events may have any encoding
-
-    return json.starts_with("{\"") && nlohmann::json::accept(json);
-  };
-  return is_object(stored.alert.summary) && is_object(stored.alert.details) && stored.number < value_max &&
-         stored.stored_at > 0 && stored.stored_at < value_max &&
+  return hosting::has_valid_json(stored.alert) && stored.number < value_max && stored.stored_at > 0 &&
+         stored.stored_at < value_max &&
          fit_alert_request(
              {stored.acknowledged.by, stored.acknowledged.comment, stored.resolved.by, stored.resolved.comment});
 }

@@ -3,11 +3,12 @@ import pathlib
 import shutil
 
 from alert_triage import Triage
-from clusters import NATS_SERVER, Cluster
+from clusters import NATS_SERVER, Cluster, Member
 from connectors import wait_until
 from coordinators import ETCD, Coordinators, Etcd
 from machines import Machine
 from program import Program, assert_names, main
+from relay import Relay
 
 
 class Workers(Program):
@@ -22,6 +23,59 @@ class Workers(Program):
         self.assertEqual(triage.call("DELETE", f"silences/{silence['id']}"), {"deleted": True})
         triage.read("quiet")
         self.assertEqual(triage.sent().count("quiet"), 1)
+
+
+class Delivery(Program):
+    """A worker whose link to the coordinator is slow or cut accepts events itself."""
+
+    def start(self, survives: bool, rate: int = 0) -> None:
+        self.cluster = Cluster(self, workers=0, survives=survives, timeout=60)
+        self.link = Relay(self.cluster.port, rate=rate)
+        self.addCleanup(self.link.close)
+        self.worker = self.cluster.workers["w1"] = Member(
+            self, "w1", "server", "--coordinator", f"http://127.0.0.1:{self.link.port}", "--worker-id", "w1", "--checkpoint-interval", "1s")
+        wait_until(lambda: self.cluster.ask("GET", "workers/w1").json.get("takes_no_pipelines") == "", "the worker")
+        self.cluster.deploy('stream Hot = Reading .where(celsius > 90) .alert(key: machine, severity: "critical", message: "{text}")\n'
+                            'stream Cooled = Reading .where(celsius < 80) .alert(name: "Hot", key: machine, resolve: true)')
+        self.direct, self.triage = Triage(self, self.worker), Triage(self, self.cluster)
+        self.read(["first"])
+        wait_until(self.triage.alerts, "the first alert")
+
+    def read(self, machines: list[str], celsius: int = 95, text: str = "") -> None:
+        self.direct.send("Reading", *({"machine": machine, "celsius": celsius, "text": text} for machine in machines))
+
+    def stored_after_restart(self) -> tuple[int, int, int]:
+        """The open, resolved and missed alerts, without the first and the last one."""
+        self.worker.start()
+        self.cluster.wait_until_running()
+        self.read(["last"])
+        wait_until(lambda: self.triage.alerts(key="last"), "an alert that follows all others")
+        (rule,) = self.triage.call("GET", "alert-rules")["rules"]
+        return rule["open"] - 2, rule["resolved"], self.triage.call("GET", "alerts?limit=1")["kept"]["missed"]
+
+    def check_graceful_stop(self, survives: bool) -> None:
+        self.start(survives)
+        self.link.stop()
+        self.read([f"m{number}" for number in range(50)])
+        self.read(["m1", "m2"], celsius=20)
+        log = self.worker.stop()
+        self.link.start()
+        self.assertEqual(self.stored_after_restart(), (48, 2, 0))
+        self.assertIn("52 alerts or resolutions have not reached the alert store", log)
+
+    def test_a_graceful_stop_keeps_the_alerts_of_a_local_pipeline(self) -> None:
+        self.check_graceful_stop(survives=False)
+
+    def test_a_graceful_stop_keeps_the_alerts_of_a_replicated_pipeline(self) -> None:
+        self.check_graceful_stop(survives=True)
+
+    def test_a_checkpoint_during_a_burst_keeps_the_queued_alerts(self) -> None:
+        self.start(survives=False, rate=3_000_000)
+        for batch in range(5):
+            self.read([f"m{batch}-{number}" for number in range(1000)], text="x" * 600)
+        wait_until(lambda: not self.triage.call("GET", "pipelines/rules/checkpoints").get("unsaved_ms"), "a checkpoint")
+        self.worker.kill()
+        self.assertEqual(self.stored_after_restart(), (5000, 0, 0))
 
 
 class Faults(Program):

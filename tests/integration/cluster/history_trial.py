@@ -58,14 +58,9 @@ class Trial(history_test.Kept):
             answer = self.cluster.call("POST", "/api/v1/pipelines/rules/events-batch", {"events": batch}, idempotency_key=f"batch {part}")
             self.assertEqual(answer.json.get("accepted"), len(batch), answer.json.get("error"))
 
-        def missed() -> int:
-            return int(self.cluster.call("GET", "/api/v1/alerts?limit=1").json["kept"]["missed"])
-
-        # The worker may not have room for all.
-        self.cluster.wait(lambda: len(self.alerts()) + missed() >= 480, "all to be stored or counted")
+        self.cluster.wait(lambda: len(self.alerts()) >= 480, "all to be stored")
         messages = [each["message"] for each in self.alerts()]
-        self.assertEqual((len(messages) + missed(), len(set(messages))), (480, len(messages)))
-        print(f"{len(messages)} stored, {missed()} counted")
+        self.assertEqual((len(messages), len(set(messages))), (480, 480))
         self.cluster.wait(lambda: len(rows_below(self.etcd, "o/models/names/")) == 1, "the first version to go", 300)
         self.lose(self.cluster.all[0])
         self.cluster.all[0].start()

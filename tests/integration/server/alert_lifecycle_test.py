@@ -121,6 +121,39 @@ class Silences(OnServer):
         triage.call("DELETE", "pipelines/other")
         wait_until(lambda: not triage.call("GET", "silences")["silences"], "the silence to be deleted with its pipeline")
 
+    def test_recovery_does_not_send_what_an_ended_silence_suppressed(self) -> None:
+        triage = self.triage
+        self.api.deploy(triage.rules)
+        for has_checkpoint in (False, True):
+            before = triage.sent()
+            silence = triage.silence(key="quiet")
+            triage.read("quiet", "loud")
+            if has_checkpoint:
+                self.api.stop()
+                self.api.start()
+            triage.read("quiet", "loud")
+            triage.call("DELETE", f"silences/{silence['id']}")
+            triage.read("quiet")
+            self.assertEqual(triage.sent(), [*before, "loud", "loud", "quiet"])
+            for _ in range(2):
+                self.api.kill()
+                self.api.start()
+                self.assertEqual(triage.sent(), [*before, "loud", "loud", "quiet"])
+
+    def test_recovery_sends_an_undelivered_alert_that_precedes_a_silence(self) -> None:
+        triage = self.triage
+        self.api.deploy(triage.rules)
+        triage.receiver.answers = [(503, {}, "")] * 1000
+        triage.read("noisy")
+        triage.silence(key="noisy")
+        self.api.kill()
+        triage.receiver.answers.clear()
+        triage.receiver.requests.clear()
+        self.api.start()
+        triage.read("noisy", "fire")
+        self.assertEqual(list(dict.fromkeys(triage.sent())), ["noisy", "fire"])
+        self.assertEqual([each["silenced"] for each in triage.alerts(rule="Hot")], [False, True, False])
+
     def test_to_is_unaffected_even_on_the_same_connector(self) -> None:
         self.api.deploy('connector Log = file(path: "hot.jsonl")\n'
                         'stream Hot = Reading .partition_by(machine) .alert(to: Log, message: "alert {machine}") .emit(text: machine) .to(Log)')
@@ -267,6 +300,14 @@ class StoredFormats(Program):
         triage.call("POST", "alert-rules/acknowledge", {"rule": "Hot"})
         triage.server.restart()
         self.assertEqual(triage.states(), ["open", "acknowledged"])
+
+    def test_alerts_and_silences_in_a_checkpoint(self) -> None:
+        (example,) = STORED.glob("*/pending-alerts.tar.gz")
+        unpack(example, self.folder.name)
+        triage = self.serve("state")
+        wait_until(lambda: len(triage.alerts()) == 5, "the alerts of the checkpoint and the journal")
+        self.assertEqual([(each["key"], each["state"], each["silenced"]) for each in triage.alerts()],
+                         [("cooled", "resolved", False), ("quiet", "open", True), ("quiet", "open", True), ("quiet", "open", False), ("last", "open", False)])
 
     def test_format_2_and_its_backup(self) -> None:
         (example,) = STORED.glob("*/alert-states.tar.gz")

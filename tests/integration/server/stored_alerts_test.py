@@ -215,6 +215,19 @@ class HowLong(Program):
         self.assertTrue(900_000 < kept["bytes"] <= 1 << 20, kept)
         self.assertEqual((machines(api, limit=1000), kept["missed"]), (names[kept["removed"]:][::-1], 0))
 
+    def test_a_step_with_too_many_alerts_counts_them_and_still_resolves(self) -> None:
+        # This memory limit allows 20,000 alerts in a step. The last event closes 21,000 windows, and resolves after them.
+        api = Api(self, "--max-program-memory", "64")
+        api.deploy("stream Start = Begin .alert(key: id)\n"
+                   "stream Sums = T .partition_by(id) .window(1m) .aggregate(id: last(id)) .alert(key: id)\n"
+                   'stream End = T .where(id < 0) .alert(name: "Start", key: "x", resolve: true)')
+        send(api, event("Begin", 0, id="x"))
+        for first in range(0, 21_000, 7000):
+            send(api, *(event("T", 1, id=number) for number in range(first, first + 7000)))
+        send(api, event("T", 600, id=-1))
+        rules = {each["rule"]: each for each in api.call("GET", "/api/v1/alert-rules").json["rules"]}
+        self.assertEqual((rules["Start"]["resolved"], page(api)["kept"]["missed"]), (1, 1000))
+
     def test_matches_that_wait_in_too_great_numbers_are_counted(self) -> None:
         api = Api(self)
         api.deploy("stream Pairs = Open as a -> Close where id == a.id as b .select(id: a.id)\n"
