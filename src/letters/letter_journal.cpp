@@ -70,7 +70,7 @@ Result<void> LetterJournal::recover_from(std::uint64_t first_entry) {
   // After a reload or an aborted move, the file is already current.
   if (!is_recovered_) VARPULIS_CHECK(repair_file(std::move(history), first_entry));
   is_recovered_ = true;
-  file_bytes_ = file_.bytes();
+  file_bytes_ = file_->bytes();
   write_all(false);
   return {};
 }
@@ -79,14 +79,14 @@ Result<void> LetterJournal::repair_file(History history, std::uint64_t first_ent
   std::set<std::string_view> missing(history.added.begin(), history.added.end());
   std::vector<std::string> obsolete;
   std::set<std::string, std::less<>> tags;
-  VARPULIS_TRY(const std::string torn, file_.scan([&](std::string_view line) {
+  VARPULIS_TRY(const std::string torn, file_->scan([&](std::string_view line) {
     missing.erase(line);
     if (const std::string_view tag = tag_of(line); entry_of_tag(tag) >= first_entry) tags.emplace(tag);
     if (!history.removed.empty() && history.removed.erase(id_of(line)) > 0) obsolete.push_back(id_of(line));
   }));
   const auto completes_torn = [&torn](std::string_view line) { return line.starts_with(torn); };
   if (!torn.empty() && std::ranges::any_of(missing, completes_torn)) obsolete.push_back(id_of(torn));
-  VARPULIS_CHECK(file_.remove(obsolete));
+  VARPULIS_CHECK(file_->remove(obsolete));
   known_tags_.merge(tags);
   for (const std::string& line : history.added) {
     if (missing.contains(line) && !history.removed.contains(id_of(line))) unwritten_.append(line).push_back('\n');
@@ -131,7 +131,7 @@ void LetterJournal::add_line(std::string line, std::string_view record, const co
 
 bool LetterJournal::has_space() {
   // Another process may have removed letters.
-  if (file_bytes_ + unwritten_.size() >= file_bytes_max) file_bytes_ = file_.bytes();
+  if (file_bytes_ + unwritten_.size() >= file_bytes_max) file_bytes_ = file_->bytes();
   is_full_ = file_bytes_ + unwritten_.size() >= file_bytes_max;
   has_reported_full_ = has_reported_full_ && is_full_;
   return !is_full_;
@@ -161,10 +161,10 @@ void LetterJournal::write_all(bool to_disk) {
   const bool syncs = to_disk && has_unsynced_ && !options_.is_replicated && !sync_error_;
   // A letter must not outlive its receipt in a power loss: the row would be sent and rejected again.
   const Result<void> journaled = syncs ? journal_->sync() : Result<void>();
-  Result<void> stored = file_.append(unwritten_);
+  Result<void> stored = file_->append(unwritten_);
   if (stored) file_bytes_ += std::exchange(unwritten_, {}).size();
   if (stored && syncs) {
-    stored = file_.sync();
+    stored = file_->sync();
     if (!stored) sync_error_ = stored.error();
   }
   write_error_ = stored ? std::nullopt : std::optional(stored.error());
@@ -223,9 +223,9 @@ Result<void> LetterJournal::prepare_access() {
 Result<Letters::Page> LetterJournal::read_page(const Filter& filter, std::size_t offset, std::size_t letters_max) {
   MutexLock lock(mutex_);
   VARPULIS_CHECK(prepare_access());
-  if (!unwritten_.empty()) return file_.read_with(unwritten_, filter, offset, letters_max);
+  if (!unwritten_.empty()) return file_->read_with(unwritten_, filter, offset, letters_max);
   lock.unlock();
-  return file_.read(filter, offset, letters_max);
+  return file_->read(filter, offset, letters_max);
 }
 
 /// The file changes first: a checkpoint after the journal entry must not contain the removed letters.
@@ -238,10 +238,10 @@ Result<std::uint64_t> LetterJournal::remove(const Letters::LineTest& goes) {
     ids.push_back(id_of(line));
     return true;
   };
-  const std::uint64_t bytes_before = file_.bytes();
-  Result<std::uint64_t> removed = file_.remove_lines(selects);
+  const std::uint64_t bytes_before = file_->bytes();
+  Result<std::uint64_t> removed = file_->remove_lines(selects);
   // If only the sync of the directory failed, the letters are gone, and a retry would not journal their removal.
-  if (!removed && file_.bytes() >= bytes_before) return removed;
+  if (!removed && file_->bytes() >= bytes_before) return removed;
   const std::string unwritten = std::exchange(unwritten_, {});
   for (const std::string_view line : lines_of(unwritten)) {
     if (!selects(line)) unwritten_.append(line).push_back('\n');

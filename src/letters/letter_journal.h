@@ -27,10 +27,14 @@ class LetterJournal final : public codec::DeadLetters {
     bool is_replicated = false;
     /// The argument for recover(), if the letters are accessed before the pipeline has called it.
     std::function<Result<std::uint64_t>()> first_entry;
+    std::shared_ptr<const Letters> file = nullptr;  // null: the one at `path`
   };
   /// `clock` outlives this.
   LetterJournal(std::shared_ptr<journal::ProgramJournal> journal, Clock& clock, Options options)
-      : clock_(clock), options_(std::move(options)), file_(options_.path), journal_(std::move(journal)) {}
+      : clock_(clock),
+        options_(std::move(options)),
+        file_(options_.file ? options_.file : std::make_shared<const Letters>(options_.path)),
+        journal_(std::move(journal)) {}
 
   [[nodiscard]] Result<void> recover(std::uint64_t first_entry) override;
   void add(const codec::BadRecord& record) override { add_input(record, {}); }
@@ -79,7 +83,7 @@ class LetterJournal final : public codec::DeadLetters {
 
   Clock& clock_;
   const Options options_;
-  const Letters file_;
+  const std::shared_ptr<const Letters> file_;
   const View view_{*this};
   std::atomic<std::uint64_t> written_ = 0;
   std::atomic<bool> needs_flush_ = false;  // lets a step skip the mutex, which a removal holds for long

@@ -32,11 +32,11 @@ class Letters {
   using LineTest = std::function<bool(std::string_view line)>;
   [[nodiscard]] virtual Result<std::uint64_t> remove_lines(const LineTest& goes) const;
   /// Visits each complete line, and returns the text after the last one.
-  [[nodiscard]] Result<std::string> scan(const std::function<void(std::string_view line)>& visit) const;
+  [[nodiscard]] virtual Result<std::string> scan(const std::function<void(std::string_view line)>& visit) const;
   /// Appends all of the lines or, on error, none.
-  [[nodiscard]] Result<void> append(std::string_view lines) const;
-  [[nodiscard]] Result<void> sync() const;
-  [[nodiscard]] std::uint64_t bytes() const;
+  [[nodiscard]] virtual Result<void> append(std::string_view lines) const;
+  [[nodiscard]] virtual Result<void> sync() const;
+  [[nodiscard]] virtual std::uint64_t bytes() const;
 
  private:
   std::string path_;

@@ -19,7 +19,8 @@ class Chaos {
                            &Chaos::fill_disk, &Chaos::fill_stream, &Chaos::stop_sink,   &Chaos::restart,
                            &Chaos::move,      &Chaos::move,        &Chaos::drain,       &Chaos::pause,
                            &Chaos::reload,    &Chaos::crash,       &Chaos::lose_leader, &Chaos::sleep_long,
-                           &Chaos::suspend,   &Chaos::oversleep};
+                           &Chaos::suspend,   &Chaos::oversleep,   &Chaos::slow_link,   &Chaos::limit_memory,
+                           &Chaos::two_faults};
     // With only some kinds in a run, each of them comes often enough to meet itself.
     std::vector<Act> acts;
     for (std::int64_t left = world_.about(3, 12); left > 0; --left) acts.push_back(all[world_.below(std::size(all))]);
@@ -223,8 +224,46 @@ class Chaos {
     later([&receiver] { receiver.is_down = false; });
   }
 
-  void restart() {
+  /// A burst follows, whose alerts the link cannot carry.
+  void slow_link() { slow_link(some_worker()); }
+  void slow_link(const std::string& worker) {
+    note("faults: slow link", worker);
+    network_.slow_down(worker, world_.about(100, 4'000),
+                       world_.timeline().now() + world_.about(4 * ns_per_s, 32 * ns_per_s));
+    send_burst(worker);
+  }
+  void send_burst(const std::string& worker) {
+    simulation_.clients().send({.program = program_, .requests = 6, .gap = ns_per_ms, .worker = worker});
+  }
+
+  /// An operator restarts the worker with a higher limit.
+  void limit_memory() { limit_memory(some_worker()); }
+  void limit_memory(const std::string& worker) {
+    note("faults: memory limit", worker);
+    WorkerProcess* const process = simulation_.site().workers.at(worker);
+    process->limit_memory();
+    send_some();
+    later([this, worker, process] {
+      if (!process->ends()) restart(worker);
+    });
+  }
+
+  /// One fault holds back the effects of a burst, and the other ends the worker before they are delivered.
+  void two_faults() {
     const std::string worker = some_worker();
+    note("faults: two at once", worker);
+    const std::uint64_t first = world_.below(5);
+    if (first == 0) slow_link(worker);
+    else if (first == 1) stop_sink();
+    else if (first == 2) limit_memory(worker);
+    else cut("faults: partition worker-coordinator", worker, simulation_.leading());
+    send_burst(worker);
+    simulation_.run_for(world_.about(20 * ns_per_ms, 4 * ns_per_s));
+    world_.one_in(2) ? restart(worker) : crash(worker);
+  }
+
+  void restart() { restart(some_worker()); }
+  void restart(const std::string& worker) {
     note("asked: stop of a worker", worker);
     simulation_.site().workers.at(worker)->stop();
     later([this, worker] { simulation_.start(worker); });

@@ -46,8 +46,8 @@ TEST(Chaos, finds_that_a_rule_is_missing) {
   for (const Rule rule :
        {Rule::failover_needs_stream, Rule::owner_over_lower_only, Rule::journal_fences_input, Rule::sinks_fence_output,
         Rule::state_remembers_keys, Rule::target_syncs_first, Rule::answers_are_entries, Rule::named_checkpoints_only,
-        Rule::outages_hold_timers, Rule::terms_fence_directory, Rule::workers_respect_terms,
-        Rule::staged_changes_are_finished}) {
+        Rule::outages_hold_timers, Rule::last_checkpoint_has_alerts, Rule::periodic_checkpoints_have_alerts,
+        Rule::terms_fence_directory, Rule::workers_respect_terms, Rule::staged_changes_are_finished}) {
     std::uint64_t seed = 1;
     while (seed <= seeds_max && run_by_chance({.seed = seed, .without = rule}, testing::plans()).violations.empty())
       ++seed;

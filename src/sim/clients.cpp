@@ -23,7 +23,21 @@ void Clients::send_one(const Series& series) {
     request.events.push_back(event_text(event));
     sent_[series.program][event].at = world.timeline().now();
   }
-  if (!ask_worker(series, request) && !deliver(series.program, request)) return;
+  if (world.one_in(4)) {
+    request.events.push_back(malformed_text(last));
+    sent_[series.program][last].has_malformed_record = true;
+  }
+  bool is_taken = ask_worker(series, request);
+  if (series.worker.empty()) {
+    const Result<hosting::Taken> answer = ask_coordinator(series.program, request, Network::default_timeout);
+    is_taken = answer.ok();
+    if (!answer && answer.error().code() == ErrorCode::limit_exceeded) {
+      world.count("requests refused");
+      for (std::int64_t event = first; event <= last; ++event) sent_[series.program][event].is_refused = true;
+      return;
+    }
+  }
+  if (!is_taken && !deliver(series.program, request)) return;
   world.trace(machine, "{} has acknowledged {} to {}", series.program, first, last);
   world.count("events acknowledged", request.events.size());
   for (std::int64_t event = first; event <= last; ++event)
@@ -46,13 +60,13 @@ bool Clients::ask_worker(const Series& series, const hosting::ForwardedRequest& 
   return answer && !answer->front().failure;
 }
 
-bool Clients::ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request,
-                              std::int64_t timeout) {
+Result<hosting::Taken> Clients::ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request,
+                                                std::int64_t timeout) {
   const auto serve = [program, request](Leader& leader, const auto& reply) {
     leader.deliveries().take(program, request, {}, reply);
   };
-  return process_.awaited<hosting::Taken>([&](const auto& done) { gateway_.ask<hosting::Taken>(serve, done, timeout); })
-      .ok();
+  return process_.awaited<hosting::Taken>(
+      [&](const auto& done) { gateway_.ask<hosting::Taken>(serve, done, timeout); });
 }
 
 }  // namespace varpulis::sim

@@ -1,5 +1,5 @@
 #pragma once
-// Those who send events. Each request has a key, and is sent again until it is acknowledged.
+// Those who send events. Each request has a key, and is sent again until it is acknowledged or refused.
 #include "hosting/forwarded_request.h"
 #include "sim/coordinator_process.h"
 
@@ -13,6 +13,8 @@ class Clients {
   struct Sent {
     std::int64_t at = 0;
     std::optional<std::int64_t> acknowledged_at = {};
+    bool is_refused = false;            // with a 4xx status at the first attempt
+    bool has_malformed_record = false;  // in its request
   };
   struct Series {
     std::string program;
@@ -37,8 +39,8 @@ class Clients {
  private:
   void send_one(const Series& series);
   [[nodiscard]] bool ask_worker(const Series& series, const hosting::ForwardedRequest& request);
-  [[nodiscard]] bool ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request,
-                                     std::int64_t timeout);
+  [[nodiscard]] Result<hosting::Taken> ask_coordinator(const std::string& program,
+                                                       const hosting::ForwardedRequest& request, std::int64_t timeout);
 
   Site& site_;
   Process process_;

@@ -47,14 +47,14 @@ class Gateway {
 
   template <typename T>
   void ask(std::function<void(Leader& leader, const cluster::Done<T>& reply)> serve, cluster::Done<T> done,
-           std::int64_t timeout = Network::default_timeout) {
+           std::int64_t timeout = Network::default_timeout, std::size_t bytes = 0) {
     const auto answer = [serve = std::move(serve)](CoordinatorProcess& asked, const cluster::Done<T>& reply) {
       if (asked.leader() != nullptr) serve(*asked.leader(), reply);
       else reply(Error(ErrorCode::unavailable, "not the leader"));
     };
     CoordinatorProcess* const first = site_.coordinators.at(machine());
     site_.network.ask<T>(
-        {.from = process_, .to = &first->process(), .patience = timeout},
+        {.from = process_, .to = &first->process(), .patience = timeout, .bytes = bytes},
         [&site = site_, first, answer](const cluster::Done<T>& reply) {
           CoordinatorProcess* const next = first->leader() != nullptr ? nullptr : first->known_leader();
           if (next == nullptr) return answer(*first, reply);

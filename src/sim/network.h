@@ -18,6 +18,7 @@ class Network {
     Edge edge = Edge::network;
     std::int64_t patience = default_timeout;
     ErrorCode silence = ErrorCode::io;  // of the error without an answer
+    std::size_t bytes = 0;              // matters only on a slow link
   };
   /// `serve` is called at the other end, unless the request is lost; `done` once, and never before this returns.
   template <typename T>
@@ -27,7 +28,7 @@ class Network {
       if (*waiting) std::exchange(*waiting, nullptr)(std::move(answer));
     };
     const auto reply = [this, request, finish](Result<T> answer) {
-      carry(*request.to, request.from, [finish, answer = std::move(answer)] { finish(answer); });
+      carry(*request.to, request.from, 0, [finish, answer = std::move(answer)] { finish(answer); });
     };
     send(
         request, [serve = std::move(serve), reply] { serve(reply); },
@@ -40,16 +41,26 @@ class Network {
   [[nodiscard]] bool is_cut(const std::string& from, const std::string& to) const { return cuts_.contains({from, to}); }
   /// Until that true time, messages from and to the machine may take seconds, and some get lost.
   void disturb(const std::string& machine, std::int64_t end) { disturbed_until_[machine] = end; }
+  /// Until that true time, the machine's requests travel at this rate.
+  void slow_down(const std::string& machine, std::int64_t bytes_per_s, std::int64_t end) {
+    slow_links_[machine] = {.bytes_per_s = bytes_per_s, .end = end};
+  }
   void mend_all();
 
  private:
+  struct SlowLink {
+    std::int64_t bytes_per_s = 0, end = 0;
+  };
+
   void send(const Request& request, std::function<void()> arrive, const std::function<void()>& give_up);
-  void carry(Process& from, Process& to, std::function<void()> arrive);
+  void carry(Process& from, Process& to, std::size_t bytes, std::function<void()> arrive);
+  [[nodiscard]] std::int64_t sending_time(const Process& from, std::size_t bytes) const;
   [[nodiscard]] bool is_disturbed(const Process& process) const;
 
   World& world_;
   std::multiset<std::pair<std::string, std::string>> cuts_;
   std::map<std::string, std::int64_t> disturbed_until_;
+  std::map<std::string, SlowLink> slow_links_;
 };
 
 }  // namespace varpulis::sim

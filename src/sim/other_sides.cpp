@@ -3,6 +3,7 @@
 #include "base/assert.h"
 #include "catalog/sink.h"
 #include "data/text.h"
+#include "sim/programs.h"
 
 namespace varpulis::sim {
 namespace {
@@ -18,7 +19,7 @@ class NumberingSink final : public catalog::Sink {
         receiver_(current_sides->receiver_of(host.identity)),
         generation_(host.generation),
         series_(receiver_.is_table ? 0 : world_.below(1'000'000'000)),
-        next_(receiver_.is_table ? receiver_.rows.size() : 0) {}
+        next_(receiver_.is_table ? receiver_.next_row : 0) {}
 
   void encode(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& lines) override {
     for (std::size_t i = begin; i < begin + count; ++i)
@@ -30,10 +31,19 @@ class NumberingSink final : public catalog::Sink {
     if (receiver_.is_down)
       return catalog::SinkAnswer{.outcome = catalog::SinkAnswer::Outcome::try_again, .cause = "it is down"};
     if (receiver_.is_table) VARPULIS_CHECK(begin_transaction());
-    for (std::string_view rest = records.lines; !rest.empty(); rest.remove_prefix(rest.find('\n') + 1))
+    const std::uint64_t before = taken_;
+    for (std::string_view rest = records.lines; !rest.empty(); rest.remove_prefix(rest.find('\n') + 1)) {
+      if (awaits_confirmation_) {
+        return catalog::SinkAnswer{.outcome = catalog::SinkAnswer::Outcome::try_again,
+                                   .taken = taken_ - before,
+                                   .cause = "a rejection is not durable yet"};
+      }
       add(std::string(rest.substr(0, rest.find('\n'))));
+    }
     return catalog::SinkAnswer{};
   }
+  std::vector<catalog::Refusal> take_refusals() override { return std::exchange(refusals_, {}); }
+  void confirm_refusals() override { awaits_confirmation_ = false; }
   Result<std::uint64_t> make_durable() override { return taken_; }
   [[nodiscard]] bool delivers_later() const override { return true; }
   Result<std::string> place() override { return fmt::format("{}:{}", series_, next_); }
@@ -50,7 +60,7 @@ class NumberingSink final : public catalog::Sink {
       return Error(ErrorCode::unavailable, "a newer generation writes to the table");
     }
     receiver_.generation = generation_;
-    if (!found_) found_ = receiver_.rows.size();
+    if (!found_) found_ = receiver_.next_row;
     return {};
   }
 
@@ -61,7 +71,14 @@ class NumberingSink final : public catalog::Sink {
     if (first->second != row)
       world_.violate(fmt::format("an output id has two contents: {} is {} and {}", id, first->second, row));
     if (!is_new) world_.count("rows made again");
-    if (receiver_.is_table ? next_ >= *found_ : is_new) receiver_.rows.push_back(row);
+    const bool is_skipped = receiver_.is_table && next_ < *found_;
+    if (!is_skipped && receiver_.rejects_rows && is_rejected(row)) {
+      refusals_.push_back({.record = row, .cause = "the total is even"});
+      awaits_confirmation_ = true;
+    } else if (!is_skipped && (receiver_.is_table || is_new)) {
+      receiver_.rows.push_back(row);
+      receiver_.next_row = std::max(receiver_.next_row, next_ + 1);
+    }
     ++next_;
     ++taken_;
   }
@@ -71,7 +88,9 @@ class NumberingSink final : public catalog::Sink {
   Receiver& receiver_;
   const std::uint64_t generation_;
   std::uint64_t series_, next_, taken_ = 0;
-  std::optional<std::uint64_t> found_;  // rows in the table, at the first transaction
+  std::optional<std::uint64_t> found_;  // Receiver::next_row, at the first transaction
+  std::vector<catalog::Refusal> refusals_;
+  bool awaits_confirmation_ = false;
 };
 
 class ChangingService final : public catalog::LookupSource {

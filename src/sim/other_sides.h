@@ -13,8 +13,10 @@ struct Receiver {
   /// webhook does, and only the id of a row tells that it has come before.
   bool is_table = true;
   bool is_down = false;
+  bool rejects_rows = false;  // those for which is_rejected() holds
   std::uint64_t generation = 0;
-  std::vector<std::string> rows = {};                  // each id once
+  std::uint64_t next_row = 0;          // of a table: the number after its last row, which counts rejected ones too
+  std::vector<std::string> rows = {};  // each id once
   std::map<std::string, std::string> rows_by_id = {};  // that any sink has had
 };
 

@@ -1,9 +1,11 @@
 #include "sim/program_run.h"
 
 #include "cluster/wire.h"
+#include "hosting/in_doubt.h"
 #include "hosting/replica.h"
 #include "hosting/transfer.h"
 #include "os/file_system.h"
+#include "sim/site.h"
 
 namespace varpulis::sim {
 namespace {
@@ -28,15 +30,23 @@ class ProgramRun::Checkpoints final : public live::CheckpointStore {
   explicit Checkpoints(ProgramRun& run) : run_(run), folder_(run.premises_.folder) {}
 
   Result<void> save(const live::Checkpoint& checkpoint) override {
+    World& world = run_.process_.world();
+    live::Checkpoint places{.inputs = {}, .engine = {}, .outputs = checkpoint.outputs};
+    const auto has_alerts = [](const live::OutputPlace& place) { return place.sink == live::stored_alerts_place; };
+    if (world.lacks(run_.is_pausing_ ? Rule::last_checkpoint_has_alerts : Rule::periodic_checkpoints_have_alerts))
+      std::erase_if(places.outputs, has_alerts);
     const std::string bytes = cluster::wire_bytes(
-        std::vector{live::inputs_bytes(checkpoint), live::outputs_bytes(checkpoint), checkpoint.engine});
+        std::vector{live::inputs_bytes(checkpoint), live::outputs_bytes(places), checkpoint.engine});
     const std::uint64_t first_entry = live::first_entry_of(checkpoint.inputs);
     VARPULIS_CHECK(reach(folder_, run_.process_, true));
     folder_.checkpoints[run_.program_.id] = bytes;
-    run_.process_.world().trace(run_.process_.machine(), "{} saves from entry {}", run_.program_.id, first_entry);
-    run_.process_.world().count("checkpoints");
+    world.trace(run_.process_.machine(), "{} saves from entry {}", run_.program_.id, first_entry);
+    world.count("checkpoints");
+    if (std::ranges::any_of(places.outputs, has_alerts)) world.count("checkpoints with alerts");
     if (!run_.program_.replica) return {};
-    return run_.program_.replica->keep({.bytes = state::StoredBytes::of(bytes), .first_entry = first_entry});
+    const std::string letters = folder_.letters[run_.program_.id].text;
+    return run_.program_.replica->keep(
+        {.bytes = state::StoredBytes::of(bytes), .first_entry = first_entry, .letters = letters});
   }
   Result<std::optional<live::Checkpoint>> latest(std::vector<std::string>& /*damaged*/) override {
     VARPULIS_CHECK(reach(folder_, run_.process_, false));
@@ -51,15 +61,32 @@ class ProgramRun::Checkpoints final : public live::CheckpointStore {
   StateFolder& folder_;
 };
 
-/// Only sinks are watched.
-class ProgramRun::NoResults final : public engine::OutputSink {
+/// As hosting::Program::Sink, for `.alert` alone. Rows are watched at their sinks.
+class ProgramRun::AlertSink final : public engine::OutputSink, public catalog::AlertLifecycleObserver {
  public:
+  explicit AlertSink(hosting::AlertCollector& collector) : collector_(collector) {}
+
+  void alert_origin(const catalog::AlertOrigin& origin) override { origin_ = origin; }
+  void alert_lifecycle(std::string_view stream, const catalog::AlertLifecycle& lifecycle,
+                       std::string_view message) override {
+    if (lifecycle.resolves) collector_.alert(stream, origin_, lifecycle, message);
+    else lifecycle_ = lifecycle;
+  }
+  void alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) override {
+    collector_.alert(stream, origin_, std::exchange(lifecycle_, {}), message);
+  }
+  void end_epoch(const engine::HandedOut& /*so_far*/) override { collector_.end_epoch(); }
+
   void output(const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
   void print(std::string_view /*line*/) override {}
   void log(catalog::LogLevel /*level*/, std::string_view /*stream*/, std::string_view /*line*/) override {}
-  void alert(std::string_view /*stream*/, std::string_view /*message*/, std::string_view /*webhook*/) override {}
   void warning(std::string_view /*stream*/, std::string_view /*message*/) override {}
   void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
+
+ private:
+  hosting::AlertCollector& collector_;
+  catalog::AlertOrigin origin_;
+  catalog::AlertLifecycle lifecycle_;
 };
 
 ProgramRun::ProgramRun(const Premises& premises, hosting::Assignment program, bool is_standby)
@@ -83,12 +110,21 @@ Result<void> ProgramRun::open() {
   World& world = process_.world();
   world.trace(process_.machine(), "{} opens as generation {}{}", program_.id, program_.generation,
               takes_requests_ ? "" : ", a standby");
-  journal_ = premises_.shared.take(program_.number);
-  if (program_.replica) journal_ = program_.replica->journal_over(std::move(journal_), [this] { wake(); });
+  std::unique_ptr<journal::ProgramJournal> local = premises_.shared.take(program_.number);
+  journal_ = program_.replica ? program_.replica->journal_over(std::move(local), [this] { wake(); }) : std::move(local);
+  letters_.emplace(journal_, process_,
+                   letters::LetterJournal::Options{.path = program_.id,
+                                                   .is_replicated = program_.replica != nullptr,
+                                                   .file = letters_of(premises_.folder, process_, program_.id)});
+  alerts_.emplace(
+      hosting::AlertSource{.id = program_.id, .name = program_.id, .tenant = Site::only_tenant},
+      hosting::AlertCollector::Surroundings{.outlet = premises_.alerts, .clock = process_, .journal = journal_.get()});
+  alerts_->use(premises_.plans.of(program_.source));
   checkpoints_ = std::make_unique<Checkpoints>(*this);
-  results_ = std::make_unique<NoResults>();
+  results_ = std::make_unique<AlertSink>(*alerts_);
   live::Instance::Options options{.opens_sinks = true, .is_standby = !takes_requests_};
   options.engine.owns_saved_state = true;
+  options.alert_gate = alerts_->gate();
   tasks_ = premises_.tasks.tasks_of(program_);
   options.partitions = {.count = tasks_.count, .linker = tasks_.group};
   // Each run cuts its epochs and checkpoints elsewhere.
@@ -96,7 +132,8 @@ Result<void> ProgramRun::open() {
                    .answers_at_once = true,
                    .is_live = true,
                    .checkpoint_interval = world.about(500 * ns_per_ms, 16 * ns_per_s),
-                   .may_save = [this] { return !premises_.folder.is_full; }};
+                   .before_epoch = [this](const data::Epoch& epoch) { alerts_->begin_epoch(epoch, *instance_); },
+                   .may_save = [this] { return !premises_.folder.is_full && !premises_.lacks_memory; }};
   options.intake = {.input = {.idle_wait_ms = 0}, .takes_guests = true, .wake = [this] { wake(); }};
   if (!world.lacks(Rule::outages_hold_timers))
     options.intake->holds_clock = [this] {
@@ -107,8 +144,10 @@ Result<void> ProgramRun::open() {
                                             .clock = &process_,
                                             .checkpoints = checkpoints_.get(),
                                             .journal = journal_.get(),
+                                            .dead_letters = &*letters_,
                                             .identity = hosting::identity_for(program_.id),
-                                            .generation = program_.generation};
+                                            .generation = program_.generation,
+                                            .alerts = &alerts_->outlets()};
   VARPULIS_TRY(instance_, live::Instance::open(premises_.plans.of(program_.source), around, std::move(options)));
   if (!tasks_.group) return resume();
   // Loading waits for the tasks, which the caller must not.
@@ -137,6 +176,7 @@ void ProgramRun::live() {
   }
   if (status_.is_active()) stop(Error(ErrorCode::unavailable, "it has ended"));
   instance_.reset();
+  letters_->detach();
   journal_.reset();
   program_.replica.reset();
   has_ended_ = true;
@@ -152,6 +192,7 @@ Result<std::optional<std::int64_t>> ProgramRun::step() {
     if (is_there && to_follow_ == goal) to_follow_.reset();
     return at_once;
   }
+  VARPULIS_CHECK(alerts_->begin_step(*instance_));
   const std::uint64_t before = instance_->engine().next_position();
   const Result<live::Deployment::Step> step = instance_->step();
   if (step && *step == live::Deployment::Step::held_up) return instance_->deployment().wakes_at();
@@ -163,6 +204,10 @@ Result<std::optional<std::int64_t>> ProgramRun::step() {
   // As in hosting::Program, also where the step has failed behind them.
   answer_up_to(intake.guests().read);
   if (!step) return step.error();
+  if (premises_.lacks_memory && process_.world().one_in(4)) {
+    process_.world().count("pipelines stopped at the memory limit");
+    return *(refusal_ = Error(ErrorCode::limit_exceeded, "the state exceeds the memory limit"));
+  }
   if (intake.has_started() && status_.state == State::starting) {
     status_.state = State::running;
     if (started_) std::exchange(started_, nullptr)(hosting::Recovery());
@@ -183,14 +228,15 @@ void ProgramRun::stop(const Error& cause) {
   if (!process_.is_dead()) process_.world().trace(process_.machine(), "{} stops: {}", program_.id, cause.message());
   status_.state = State::stopped;
   status_.failure = {"error", cause.message()};
+  if (refusal_) status_.failure.code = "pipeline_memory_limit";
   if (os::mentions_full_disk(cause.message())) status_.failure.code = "disk_full";
   if (instance_) instance_->close_input();
-  const Error refusal(ErrorCode::unavailable, cause.message());
-  for (const Request& request : std::exchange(requests_, {})) request.done(refusal);
-  if (started_) std::exchange(started_, nullptr)(refusal);
+  for (const Request& request : std::exchange(requests_, {})) request.done(hosting::in_doubt(cause));
+  if (started_) std::exchange(started_, nullptr)(Error(ErrorCode::unavailable, cause.message()));
 }
 
 void ProgramRun::take(const hosting::ForwardedRequest& request, Done<hosting::Taken> done) {
+  if (refusal_) return done(*refusal_);
   if (!status_.is_active() || !takes_requests_ || premises_.folder.is_full)
     return done(Error(ErrorCode::unavailable, "it takes no events now"));
   const live::RequestKeys keys =
@@ -230,12 +276,18 @@ Result<void> ProgramRun::check_running() const {
   return Error(ErrorCode::unavailable, "it does not run: " + status_.failure.message);
 }
 
+void ProgramRun::flush_alerts() {
+  if (alerts_->outlets().pending() > 0) premises_.alerts.flush();
+}
+
 void ProgramRun::pause() {
   takes_requests_ = false;
   await_answers(5 * ns_per_s);
   static_cast<void>(ask<void>([this] {
     if (!status_.is_active()) return Result<void>();
-    const bool is_closed = instance_->is_standby() || instance_->stop().ok();
+    is_pausing_ = true;
+    flush_alerts();
+    const bool is_closed = instance_->is_standby() || (!premises_.lacks_memory && instance_->stop().ok());
     stop(Error(ErrorCode::unavailable, is_closed ? "it was paused" : "it was paused without a last checkpoint"));
     return Result<void>();
   }));
@@ -275,6 +327,7 @@ Result<void> ProgramRun::change_to(const hosting::Assignment& version, const hos
     return Error(ErrorCode::unavailable, "the version was not stored");
   }
   static_cast<void>(instance_->commit());
+  alerts_->use(instance_->plan());
   program_.source = version.source;
   tasks_ = tasks;
   process_.world().trace(process_.machine(), "{} has another version", program_.id);
@@ -309,7 +362,9 @@ Result<live::Handover> ProgramRun::hand_over() {
   return ask<live::Handover>([this]() -> Result<live::Handover> {
     VARPULIS_CHECK(check_running());
     takes_requests_ = false;
+    flush_alerts();
     Result<live::Handover> handover = instance_->hand_over(ns_per_s);
+    if (handover) letters_->suspend();
     takes_requests_ = !handover;
     if (handover) answer_up_to(UINT64_MAX);
     else if (const Result<void> goes_on = instance_->check(); !goes_on) stop(goes_on.error());

@@ -2,9 +2,11 @@
 // A live::Instance on a fiber of its own. It stands for hosting::Program, which needs threads and files.
 #include <deque>
 
+#include "hosting/alert_collector.h"
 #include "hosting/forwarded_request.h"
 #include "hosting/runner.h"
 #include "journal/shared_journal.h"
+#include "letters/letter_journal.h"
 #include "live/instance.h"
 #include "sim/programs.h"
 #include "sim/state_folder.h"
@@ -22,6 +24,8 @@ struct Premises {
   const live::InputWatch& leader_watch;
   WorkerTasks& tasks;
   const bool& has_idle_clock;
+  hosting::AlertOutlet& alerts;
+  const bool& lacks_memory;
 };
 
 /// The entry with which a start from that checkpoint, as a StateFolder has it, begins.
@@ -62,7 +66,7 @@ class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
  private:
   using State = hosting::Status::State;
   class Checkpoints;
-  class NoResults;
+  class AlertSink;
   struct Request {
     std::uint64_t last = 0;  // as Intake::take() gives it
     Done<hosting::Taken> done;
@@ -83,6 +87,7 @@ class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
   [[nodiscard]] Result<void> change_to(const hosting::Assignment& version, const hosting::Runner::Keep& keep);
   void await_answers(std::int64_t time);
   void answer_up_to(std::uint64_t read);
+  void flush_alerts();
   void stop(const Error& cause);
 
   const Premises premises_;
@@ -90,14 +95,17 @@ class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
   hosting::Assignment program_;
   const std::shared_ptr<cluster::Signal> woken_;
   hosting::Status status_;
-  bool takes_requests_, ends_ = false, has_ended_ = false;
+  bool takes_requests_, is_pausing_ = false, ends_ = false, has_ended_ = false;
+  std::optional<Error> refusal_;  // of new requests, at the memory limit
   std::optional<std::uint64_t> to_follow_;
   std::deque<std::function<void()>> asked_;
   std::deque<Request> requests_;
   Done<hosting::Recovery> started_;
-  std::unique_ptr<journal::ProgramJournal> journal_;
+  std::shared_ptr<journal::ProgramJournal> journal_;
   std::unique_ptr<Checkpoints> checkpoints_;
-  std::unique_ptr<NoResults> results_;
+  std::optional<letters::LetterJournal> letters_;
+  std::optional<hosting::AlertCollector> alerts_;
+  std::unique_ptr<AlertSink> results_;
   hosting::TaskSet tasks_;
   std::size_t task_count_ = 0;
   std::unique_ptr<live::Instance> instance_;

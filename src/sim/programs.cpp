@@ -12,11 +12,21 @@ stream Asked = T .enrich(O, key: v, fields: [weight], cache_ttl: 0s)
 stream Each = Asked .emit(event: v, weight: weight, version: {}) .to(O)
 stream Sums = Asked .window(3) .aggregate(total: sum(v * weight)) .emit(total: total) .to(O)
 stream Drops = Asked where weight == 3 as a -> Asked where weight == 1 as b .within(1d) .emit(high: a.v, low: b.v) .to(O)
+stream Raised = Asked .where(weight != 2) .alert(name: "Seen", key: v % 3, message: "event {{v}}")
+stream Cleared = Asked .where(weight == 2) .alert(name: "Seen", key: v % 3, resolve: true)
 )",
                      version);
 }
 
 std::string event_text(std::int64_t number) { return fmt::format(R"({{"event_type": "T", "v": {}}})", number); }
+
+std::string malformed_text(std::int64_t number) {
+  return fmt::format(R"({{"event_type": "T", "v": {} oops}})", number);
+}
+
+bool is_rejected(std::string_view row) {
+  return row.starts_with("{total: ") && std::string_view("02468").find(row[row.size() - 2]) != std::string_view::npos;
+}
 
 std::optional<Counted> Counted::of(const std::string& row) {
   if (!row.starts_with("{event: ")) return std::nullopt;
@@ -38,6 +48,19 @@ std::vector<std::string> rows_of(const std::vector<Counted>& events) {
       rows.push_back(fmt::format("{{high: {}, low: {}}}", high, each.event));
   }
   return rows;
+}
+
+std::vector<std::string> alerts_of(const std::vector<Counted>& events) {
+  std::vector<std::string> alerts;
+  for (auto each = events.begin(); each != events.end(); ++each) {
+    if (each->weight == 2) continue;
+    const auto resolves = [each](const Counted& later) {
+      return later.weight == 2 && later.event % 3 == each->event % 3;
+    };
+    alerts.push_back(
+        fmt::format("event {}, {}", each->event, std::any_of(each, events.end(), resolves) ? "resolved" : "open"));
+  }
+  return alerts;
 }
 
 Plans::Plans(catalog::Catalog catalog) : catalog_(std::move(catalog)) { OtherSides::add_connector(catalog_); }

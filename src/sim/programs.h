@@ -14,6 +14,10 @@ namespace varpulis::sim {
 /// Versions differ in a number that their rows have.
 [[nodiscard]] std::string source_of(std::int64_t version);
 [[nodiscard]] std::string event_text(std::int64_t number);
+/// A record that becomes a dead letter.
+[[nodiscard]] std::string malformed_text(std::int64_t number);
+/// Whether the receiver rejects the row, which then becomes a dead letter.
+[[nodiscard]] bool is_rejected(std::string_view row);
 
 /// An event as it has counted. The program gives one row that says so.
 struct Counted {
@@ -24,6 +28,8 @@ struct Counted {
 };
 /// All rows of a server that takes these events, gets these answers, and never crashes.
 [[nodiscard]] std::vector<std::string> rows_of(const std::vector<Counted>& events);
+/// Its stored alerts, each as its message and its state.
+[[nodiscard]] std::vector<std::string> alerts_of(const std::vector<Counted>& events);
 
 /// Compiles each text once, for any number of runs.
 class Plans {

@@ -111,5 +111,30 @@ TEST(Rules, a_checkpoint_counts_only_when_a_record_names_it) {
   });
 }
 
+TEST(Rules, the_last_checkpoint_has_the_unacknowledged_alerts) {
+  const Scenario scenario{
+      .rule = Rule::last_checkpoint_has_alerts, .is_replicated = false, .violation = "alert .* is lost"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    story.send(3);
+    story.cluster.part(story.first, story.cluster.leading());
+    story.begin_to_send(4, story.first);
+    story.cluster.run_for(100 * ns_per_ms);
+    story.cluster.site().workers.at(story.first)->stop();
+    story.until([&] { return story.cluster.process_of(story.first).is_dead(); });
+  });
+}
+
+TEST(Rules, periodic_checkpoints_have_the_unacknowledged_alerts) {
+  const Scenario scenario{
+      .rule = Rule::periodic_checkpoints_have_alerts, .is_replicated = false, .violation = "alert .* is lost"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    story.send(3);
+    story.cluster.site().network.slow_down(story.first, 10, story.world.timeline().now() + ns_per_minute);
+    story.begin_to_send(4, story.first);
+    story.cluster.run_for(30 * ns_per_s);
+    story.cluster.crash(story.first, false);
+  });
+}
+
 }  // namespace
 }  // namespace varpulis::sim

@@ -49,6 +49,7 @@ Result<void> Runner::remove_now(const std::string& id, std::uint32_t number) {
   if (number != 0) VARPULIS_CHECK(premises_.journal.release(number, premises_.journal.next_number(number)));
   VARPULIS_CHECK(reach(premises_.folder, premises_.process, false));
   premises_.folder.checkpoints.erase(id);
+  premises_.folder.letters.erase(id);
   return {};
 }
 

@@ -18,10 +18,16 @@ Outcome Simulation::finish() {
   for (const std::string& program : programs_) clients_.send({.program = program, .requests = 3});
   has_settled = has_settled && settle();
   for (const std::string& program : programs_) {
-    const Record record{.sent = clients_.sent_to(program), .rows = receiver_of(program).rows, .others = others_};
+    const Record record{.sent = clients_.sent_to(program),
+                        .rows = receiver_of(program).rows,
+                        .others = others_,
+                        .alerts = stored_alerts(program),
+                        .letters = dead_letters(program)};
     if (const std::string wrong = verdict_on(record); !wrong.empty())
       world().violate(fmt::format("{}: {}", program, wrong));
     world().count("rows compared", record.rows.size());
+    world().count("alerts compared", record.alerts.size());
+    world().count("dead letters compared", record.letters.size());
   }
   if (shop_) check_shop();
   else if (has_settled && world().one_in(4)) remove_programs();
@@ -46,6 +52,7 @@ void Simulation::end_faults() {
     process_of(machine).remove_trap();
     process_of(machine).go_on();
     if (folders_.contains(machine)) set_disk_full(machine, false);
+    if (folders_.contains(machine) && site_.workers.at(machine)->lacks_memory()) crash(machine, false);
     start(machine);
   }
   // Behind what operators have asked for before.
@@ -66,6 +73,7 @@ std::string Simulation::unrest_of(const std::string& program) const {
   if (running.generation != record.generation) return "an older generation runs";
   if (running.source != located->placement.program->source) return "another version runs than is stored";
   for (const auto& [machine, worker] : site_.workers) {
+    if (worker->has_queued_alerts()) return fmt::format("the alerts of {} are not acknowledged", machine);
     if (machine == record.machine) continue;
     if (runs_on(program, machine)) return "it runs on two machines";
     if (worker->ledger() == nullptr || worker->ledger()->contents().programs.contains(program) ||
@@ -88,6 +96,27 @@ bool Simulation::settle() {
   }
   world().violate(unrest);
   return false;
+}
+
+std::vector<std::string> Simulation::stored_alerts(const std::string& program) {
+  alerts::AlertQuery query;
+  query.program = program;
+  query.alerts_max = SIZE_MAX;
+  std::vector<std::string> described;
+  for (const alerts::StoredAlert& each : site_.alerts.search(Site::only_tenant, query).value().page.alerts) {
+    const std::string message = each.alert.summary.substr(each.alert.summary.find("event "));
+    described.push_back(fmt::format("{}, {}", message.substr(0, message.find('"')), alerts::name(each.state())));
+  }
+  return described;
+}
+
+std::vector<std::string> Simulation::dead_letters(const std::string& program) {
+  std::vector<std::string> records;
+  const auto folder = folders_.find(placement_of(program)->machine);
+  if (folder == folders_.end()) return records;
+  for (const std::string_view line : letters::lines_of(folder->second.letters[program].text))
+    records.push_back(letters::letter_of(line).record);
+  return records;
 }
 
 void Simulation::check_shop() {

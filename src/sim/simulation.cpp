@@ -6,8 +6,6 @@
 namespace varpulis::sim {
 namespace {
 
-constexpr const char* only_tenant = "tenant";
-
 std::vector<std::string> coordinator_names(std::size_t count) {
   std::vector<std::string> names;
   while (names.size() < count) names.push_back(fmt::format("c{}", names.size() + 1));
@@ -22,7 +20,7 @@ Simulation::Simulation(World& world, Plans& plans, const Options& options)
       others_(world),
       clients_(site_) {
   tenancy::Tenant tenant;
-  tenant.id = tenant.name = only_tenant;
+  tenant.id = tenant.name = Site::only_tenant;
   site_.directory.take(std::make_shared<const tenancy::Tenant>(tenant));
   if (options.coordinators > 1) open_etcd(options);
   for (const std::string& machine : coordinators()) start(machine);
@@ -55,6 +53,7 @@ void Simulation::write_at_once(const tenancy::Command& command) {
 
 void Simulation::deploy(const Deployment& deployment) {
   programs_.push_back(deployment.program);
+  receiver_of(deployment.program).rejects_rows = true;
   deploy_unchecked(deployment, source_of(1));
 }
 
@@ -66,7 +65,7 @@ void Simulation::open_shop(bool is_replicated, std::uint32_t partitions) {
 void Simulation::deploy_unchecked(const Deployment& deployment, std::string source) {
   tenancy::Program program;
   program.id = program.name = deployment.program;
-  program.tenant = only_tenant;
+  program.tenant = Site::only_tenant;
   program.source = std::move(source);
   program.partitioning.count = deployment.partitions;
   receiver_of(program.id).is_table = deployment.writes_to_table;

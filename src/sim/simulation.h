@@ -87,6 +87,8 @@ class Simulation {
   /// Empty: it runs where the directory says, and no other machine has anything of it.
   [[nodiscard]] std::string unrest_of(const std::string& program) const;
   [[nodiscard]] bool settle();
+  [[nodiscard]] std::vector<std::string> stored_alerts(const std::string& program);
+  [[nodiscard]] std::vector<std::string> dead_letters(const std::string& program);
   void check_shop();
   void remove_programs();
   void end_processes();

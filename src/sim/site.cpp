@@ -19,8 +19,10 @@ void Connections::send(const cluster::Endpoint& worker, std::string_view name, s
                        cluster::Done<std::string> done) {
   const auto found = site_.workers.find(worker.url);
   WorkerProcess* const to = found != site_.workers.end() ? found->second : nullptr;
+  const Network::Request request{
+      .from = process_, .to = to == nullptr ? nullptr : &to->process(), .bytes = bytes.size()};
   site_.network.ask<std::string>(
-      {.from = process_, .to = to == nullptr ? nullptr : &to->process()},
+      request,
       [to, worker, call = std::string(name), bytes = std::move(bytes)](const auto& reply) {
         if (to->endpoint() == worker) to->serve(call, bytes, reply);
         else reply(Error(ErrorCode::unavailable, "the token belongs to another process"));

@@ -1,5 +1,6 @@
 #pragma once
 // What the processes of a cluster find around them.
+#include "alerts/alert_file.h"
 #include "cluster/etcd/etcd_store.h"
 #include "cluster/link.h"
 #include "cluster/storage/storage.h"
@@ -24,6 +25,7 @@ struct Etcd {
 
 struct Site {
   static constexpr const char* store_machine = "store";
+  static constexpr const char* only_tenant = "tenant";
 
   World& world;
   Plans& plans;
@@ -31,6 +33,7 @@ struct Site {
   Network network{world};
   StreamServer stream{world, network};
   std::map<std::string, Objects> checkpoints = {};  // by state
+  alerts::AlertFile alerts{{}, nullptr};            // in memory; all coordinators share it, and it never loses a change
   bool is_stream_nearly_full = false;
   bool has_idle_clock = true;        // false: only events advance the time of pipelines
   tenancy::Contents directory = {};  // on the disk of the only coordinator; with several, as far as it is acknowledged

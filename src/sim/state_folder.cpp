@@ -83,6 +83,50 @@ class WatchedDisk final : public journal::Disk {
   Disk& disk_;
 };
 
+class WatchedLetters final : public letters::Letters {
+ public:
+  WatchedLetters(StateFolder& folder, Process& process, std::string program)
+      : Letters(program), folder_(folder), process_(process), program_(std::move(program)) {}
+
+  Result<std::string> scan(const std::function<void(std::string_view line)>& visit) const override {
+    if (process_.is_dead()) return reach(folder_, process_, false).error();
+    const std::string_view text = file().text, whole = text.substr(0, text.rfind('\n') + 1);
+    for (const std::string_view line : letters::lines_of(whole)) visit(line);
+    return std::string(text.substr(whole.size()));
+  }
+  Result<void> append(std::string_view lines) const override {
+    if (lines.empty()) return {};
+    VARPULIS_CHECK(reach(folder_, process_, true));
+    std::string& text = file().text;
+    text.append(text.empty() || text.ends_with('\n') ? "" : "\n").append(lines);
+    return {};
+  }
+  Result<void> sync() const override {
+    VARPULIS_CHECK(reach(folder_, process_, false));
+    file().synced = file().text.size();
+    return {};
+  }
+  Result<std::uint64_t> remove_lines(const LineTest& goes) const override {
+    VARPULIS_CHECK(reach(folder_, process_, false));
+    std::uint64_t removed = 0;
+    std::string kept;
+    for (const std::string_view line : letters::lines_of(file().text)) {
+      if (goes(line)) ++removed;
+      else kept.append(line).push_back('\n');
+    }
+    if (removed > 0) file() = {.text = kept, .synced = kept.size()};
+    return removed;
+  }
+  [[nodiscard]] std::uint64_t bytes() const override { return file().text.size(); }
+
+ private:
+  [[nodiscard]] StateFolder::LetterFile& file() const { return folder_.letters[program_]; }
+
+  StateFolder& folder_;
+  Process& process_;
+  const std::string program_;
+};
+
 }  // namespace
 
 Result<void> reach(StateFolder& folder, Process& process, bool writes) {
@@ -94,6 +138,16 @@ Result<void> reach(StateFolder& folder, Process& process, bool writes) {
 
 std::unique_ptr<journal::Disk> disk_of(StateFolder& folder, Process& process) {
   return std::make_unique<WatchedDisk>(folder, process);
+}
+
+std::unique_ptr<letters::Letters> letters_of(StateFolder& folder, Process& process, std::string program) {
+  return std::make_unique<WatchedLetters>(folder, process, std::move(program));
+}
+
+void lose_power(StateFolder& folder, World& world) {
+  folder.journal.lose_power();
+  for (auto& [program, file] : folder.letters)
+    file.text.resize(file.synced += world.below(file.text.size() - file.synced + 1));
 }
 
 }  // namespace varpulis::sim

@@ -12,6 +12,7 @@ class Runner::Export final : public hosting::StateExport {
   Export(Runner& runner, const hosting::Assignment& program)
       : premises_(runner.premises_),
         hold_(premises_.journal.hold(program.number)),
+        id_(program.id),
         number_(program.number),
         running_(runner.find(program.id)) {
     if (running_ && !running_->status().is_active()) running_.reset();
@@ -63,15 +64,20 @@ class Runner::Export final : public hosting::StateExport {
     VARPULIS_TRY(journal::Journal::Reader reader, premises_.journal.read(number_, next_entry_));
     for (;;) {
       VARPULIS_TRY(const std::optional<journal::Entry> entry, reader.next());
-      if (!entry) return {};
+      if (!entry) break;
       next_entry_ = entry->number + 1;
       pieces_.push_back(
           {.kind = PieceKind::entry, .bytes = std::string(1, static_cast<char>(entry->kind)).append(entry->bytes)});
     }
+    pieces_.push_back({.kind = PieceKind::letters_anew});
+    if (const std::string& letters = premises_.folder.letters[id_].text; !letters.empty())
+      pieces_.push_back({.kind = PieceKind::letters, .bytes = letters});
+    return {};
   }
 
   const Premises premises_;
   const std::shared_ptr<const void> hold_;
+  const std::string id_;
   const std::uint32_t number_;
   std::shared_ptr<ProgramRun> running_;  // null: it is paused, or has stopped
   std::deque<hosting::Piece> pieces_;
@@ -93,6 +99,11 @@ class Runner::Import final : public hosting::StateImport {
     if (kind == PieceKind::checkpoint) checkpoint_ += bytes;
     if (kind == PieceKind::journal) return begin_journal(std::stoull(std::string(bytes)));
     if (kind == PieceKind::entry) return add_entry(static_cast<std::uint8_t>(bytes.front()), bytes.substr(1));
+    if (kind == PieceKind::letters_anew) premises_.folder.letters.erase(program_.id);
+    if (kind == PieceKind::letters) {
+      StateFolder::LetterFile& file = premises_.folder.letters[program_.id];
+      file.synced = file.text.append(bytes).size();
+    }
     if (kind == PieceKind::position) follow(std::stoull(std::string(bytes)));
     if (kind == PieceKind::handover) {
       VARPULIS_TRY(handover_, live::Handover::of(bytes));

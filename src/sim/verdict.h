@@ -1,5 +1,5 @@
 #pragma once
-// Whether the rows of a program are those of a server that never crashed.
+// Whether the rows, alerts and dead letters of a program are those of a server that never crashed.
 #include "sim/clients.h"
 #include "sim/other_sides.h"
 
@@ -10,6 +10,8 @@ struct Record {
   const std::map<std::int64_t, Clients::Sent>& sent;
   const std::vector<std::string>& rows;
   const OtherSides& others;
+  std::vector<std::string> alerts;   // as alerts_of() describes them
+  std::vector<std::string> letters;  // their records
 };
 
 /// The first thing that is wrong; empty: nothing is.

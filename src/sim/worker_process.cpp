@@ -1,6 +1,16 @@
 #include "sim/worker_process.h"
 
 namespace varpulis::sim {
+namespace {
+
+/// Half of the workers have room for only a few alerts, so that their pipelines wait for the store.
+hosting::AlertQueue::Limits random_alert_limits(World& world) {
+  if (world.one_in(2)) return {};
+  const auto bytes = static_cast<std::size_t>(world.about(1'000, 16'000));
+  return {.pipeline_bytes = bytes, .total_bytes = bytes, .reserved_bytes = 1};
+}
+
+}  // namespace
 
 WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder& folder, std::string token)
     : site_(site),
@@ -8,6 +18,7 @@ WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder
       process_(site.world, machine),
       endpoint_{.url = machine, .token = Secret(std::move(token))},
       ending_(process_.signal()),
+      alerts_(process_, random_alert_limits(site.world)),
       connections_(site, process_),
       tasks_(site, process_, connections_, std::string(endpoint_.token.reveal())),
       gateway_(site, process_),
@@ -18,7 +29,7 @@ WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder
 void WorkerProcess::crash(bool loses_power) {
   if (process_.is_dead()) return;
   process_.die();
-  loses_power ? folder_.journal.lose_power() : folder_.journal.end_process();
+  loses_power ? lose_power(folder_, site_.world) : folder_.journal.end_process();
   stop();
 }
 
@@ -38,6 +49,7 @@ void WorkerProcess::live() {
     agent_->leave();
     agent_->release();
   }
+  alerts_.stop();
   crash(false);
 }
 
@@ -56,7 +68,9 @@ Result<void> WorkerProcess::open_folder() {
                              .plans = site_.plans,
                              .leader_watch = leader_watch_,
                              .tasks = tasks_,
-                             .has_idle_clock = site_.has_idle_clock});
+                             .has_idle_clock = site_.has_idle_clock,
+                             .alerts = alerts_,
+                             .lacks_memory = lacks_memory_});
   }
   auto store =
       store_over(site_.world, folder_.ledger, [this](bool writes) { return reach(folder_, process_, writes); });
@@ -86,6 +100,7 @@ Result<void> WorkerProcess::start_agent() {
           .welcome = std::move(welcome),
           .describe = [this](cluster::Report& report) { report.is_short = report.lacks_disk = folder_.is_full; },
           .leader_watch = leader_watch_});
+  alerts_.start([this](const auto& batches, cluster::Done<void> done) { send_alerts(batches, std::move(done)); });
   agent_->start();
   return {};
 }
@@ -138,6 +153,20 @@ void WorkerProcess::await_workload(const std::string& machine, const std::string
         }
         done(std::move(workload));
       });
+}
+
+/// The leader does what alerts::AlertStore::take() does.
+void WorkerProcess::send_alerts(const std::vector<hosting::Alerts>& batches, cluster::Done<void> done) {
+  const std::string bytes = cluster::wire_bytes(batches);
+  const auto store = [&site = site_, bytes](Leader& leader, const cluster::Done<void>& reply) {
+    alerts::AlertChange change{.date = leader.process().date(), .bytes_max = UINT32_MAX};
+    for (hosting::Alerts& batch : cluster::wire_value<std::vector<hosting::Alerts>>(bytes).value()) {
+      batch.may_be_repeated = true;
+      change.additions.push_back({.tenant = Site::only_tenant, .alerts = std::move(batch)});
+    }
+    reply(site.alerts.change(change));
+  };
+  gateway_.ask<void>(store, std::move(done), Network::default_timeout, bytes.size());
 }
 
 void WorkerProcess::serve(std::string_view name, std::string_view bytes, const cluster::Done<std::string>& reply) {

@@ -2,6 +2,7 @@
 // One start of a worker: the real agent and ledger, over a simulated runner.
 #include "cluster/calls.h"
 #include "cluster/worker/agent.h"
+#include "cluster/worker/alert_relay.h"
 #include "sim/coordinator_process.h"
 #include "sim/runner.h"
 
@@ -16,12 +17,16 @@ class WorkerProcess final : cluster::Uplink {
   void crash(bool loses_power);
   /// As on SIGTERM. It is dead a little later.
   void stop();
+  /// Until the process ends, it saves no checkpoint, and its pipelines may stop in any step.
+  void limit_memory() { lacks_memory_ = true; }
   void serve(std::string_view name, std::string_view bytes, const cluster::Done<std::string>& reply);
 
   [[nodiscard]] Process& process() { return process_; }
   [[nodiscard]] const cluster::Endpoint& endpoint() const { return endpoint_; }
   [[nodiscard]] const WorkerTasks& tasks() const { return tasks_; }
   [[nodiscard]] bool ends() const { return ends_; }
+  [[nodiscard]] bool lacks_memory() const { return lacks_memory_; }
+  [[nodiscard]] bool has_queued_alerts() const { return alerts_.queue().acknowledged() < alerts_.queue().added(); }
   /// The coordinator whose answer with a workload it waits for; empty: none.
   [[nodiscard]] const std::string& listens_to() const { return listens_to_; }
   /// Null: it has not come so far.
@@ -37,6 +42,8 @@ class WorkerProcess final : cluster::Uplink {
   template <typename T, typename Serve>
   void ask_coordinator(Serve serve, cluster::Done<T> done, std::int64_t timeout = Network::default_timeout);
 
+  void send_alerts(const std::vector<hosting::Alerts>& batches, cluster::Done<void> done);
+
   void live();
   [[nodiscard]] Result<void> open_folder();
   [[nodiscard]] Result<void> start_agent();
@@ -47,7 +54,8 @@ class WorkerProcess final : cluster::Uplink {
   Process process_;
   const cluster::Endpoint endpoint_;
   const std::shared_ptr<cluster::Signal> ending_;
-  bool ends_ = false;
+  bool ends_ = false, lacks_memory_ = false;
+  cluster::AlertRelay alerts_;
   Connections connections_;
   WorkerTasks tasks_;
   Gateway gateway_;

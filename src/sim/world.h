@@ -15,15 +15,17 @@ namespace varpulis::sim {
 /// What the cluster relies on. A run may lack one, to show that the checks notice: the simulator's own parts then do
 /// what the comment says.
 enum class Rule : std::uint8_t {
-  failover_needs_stream,   // the directory takes a state for replicated that its worker keeps on its disk
-  owner_over_lower_only,   // whoever reads an owner's record finds generation 0
-  journal_fences_input,    // the stream does not compare sequences
-  sinks_fence_output,      // tables ignore generations
-  state_remembers_keys,    // the keys of requests do not reach the program
-  target_syncs_first,      // the sync of an import does nothing
-  answers_are_entries,     // an import gets the entries of answers empty
-  named_checkpoints_only,  // the store gives the object that was written last, whichever is asked for
-  outages_hold_timers,     // a pipeline does not learn that the leader cannot reach its worker
+  failover_needs_stream,             // the directory takes a state for replicated that its worker keeps on its disk
+  owner_over_lower_only,             // whoever reads an owner's record finds generation 0
+  journal_fences_input,              // the stream does not compare sequences
+  sinks_fence_output,                // tables ignore generations
+  state_remembers_keys,              // the keys of requests do not reach the program
+  target_syncs_first,                // the sync of an import does nothing
+  answers_are_entries,               // an import gets the entries of answers empty
+  named_checkpoints_only,            // the store gives the object that was written last, whichever is asked for
+  outages_hold_timers,               // a pipeline does not learn that the leader cannot reach its worker
+  last_checkpoint_has_alerts,        // that of a graceful stop omits the unacknowledged alerts
+  periodic_checkpoints_have_alerts,  // all others omit them
   // Of several coordinators.
   terms_fence_directory,        // etcd does not compare the revision of the directory's head
   workers_respect_terms,        // workloads come without their term
