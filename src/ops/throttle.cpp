@@ -110,15 +110,14 @@ class Throttle final : public Operator {
   /// An idle key still suppresses late rows and has a count to report. Unless neither applies, only the budget evicts it.
   void forget(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     while (order_.oldest() != data::KeyTable::none && is_over(states_[order_.oldest()], rows.time(i))) {
-      const bool tells = states_[order_.oldest()].suppressed > 0;
-      if ((tells || !plan_->expires_keys) && !budget_.is_exceeded(context.evaluation)) return;
-      if (tells) {
+      if (states_[order_.oldest()].suppressed > 0 || !plan_->expires_keys) {
+        if (!budget_.is_exceeded(context.evaluation)) return;
         context.effects.count(Counter::forgotten_key);
         context.effects.warn_once(
             rows, i, "throttle forgets",
             fmt::format(
                 ".throttle reached its memory budget of {} MB and evicts the oldest idle "
-                "keys, whose next events lack `_suppressed`. Hint: throttle by fewer keys, or raise --max-state-memory",
+                "keys, whose next events lack `_suppressed` and pass even if they are late. Hint: throttle by fewer keys, or raise --max-state-memory",
                 context.evaluation.memory_budget / 1'000'000));
       }
       budget_.remove(keys_.key(order_.oldest()));
