@@ -278,7 +278,7 @@ void AlertCollector::end_epoch() {
     forgotten_.add(match_order_.front());
   }
   if (findings_.empty() && missed_ == 0) return gate_->end_epoch(0);
-  outlet_.add(complete_findings());
+  outlets_.add(complete_findings());
   gate_->end_epoch(outlet_.queue().added());
   findings_.clear();
   by_root_.clear();

@@ -9,6 +9,17 @@
 
 namespace varpulis::hosting {
 
+void AlertOutlets::add(Alerts alerts) {
+  if (withholds_) withheld_.push_back(std::move(alerts));
+  else outlet_.add(std::move(alerts));
+}
+
+void AlertOutlets::note_checkpoint() {
+  withholds_ = false;
+  for (Alerts& batch : std::exchange(withheld_, {})) outlet_.add(std::move(batch));
+  gate_.await_store(outlet_.queue().added());
+}
+
 Result<bool> AlertOutlets::pass_on(bool /*at_once*/) {
   if (failure_) return *failure_;
   VARPULIS_CHECK(gate_.check());
@@ -23,6 +34,7 @@ std::optional<std::int64_t> AlertOutlets::full_until() const {
 std::vector<live::OutputPlace> AlertOutlets::unsent() {
   state::SnapshotWriter to;
   outlet_.queue().visit_pending(program_, [&to](const Alerts& batch) { save_alerts(batch, to); });
+  for (const Alerts& batch : withheld_) save_alerts(batch, to);
   std::vector<live::OutputPlace> places;
   if (to.size() > 0) places.push_back({.sink = std::string(live::stored_alerts_place), .text = to.take()});
   return places;

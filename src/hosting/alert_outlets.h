@@ -13,9 +13,13 @@ class AlertOutlets final : public live::Outlets {
   AlertOutlets(std::string program, AlertOutlet& outlet, PipelineAlertGate& gate, Clock& clock)
       : program_(std::move(program)), outlet_(outlet), gate_(gate), clock_(clock) {}
 
+  void add(Alerts alerts);
+
   [[nodiscard]] Result<bool> pass_on(bool at_once) override;
   [[nodiscard]] std::optional<std::int64_t> full_until() const override;
   [[nodiscard]] Result<bool> secure(std::uint64_t /*position*/) override { return pass_on(true); }
+  void withhold() override { withholds_ = true; }
+  void note_checkpoint() override;
   [[nodiscard]] std::vector<live::OutputPlace> unsent() override;
   [[nodiscard]] std::vector<live::OutputPlace> context() override;
   void take_up(const std::vector<live::OutputPlace>& places) override;
@@ -30,6 +34,8 @@ class AlertOutlets final : public live::Outlets {
   AlertOutlet& outlet_;
   PipelineAlertGate& gate_;
   Clock& clock_;
+  bool withholds_ = false;
+  std::vector<Alerts> withheld_;
   std::optional<Error> failure_;
 };
 

@@ -13,6 +13,7 @@ engine::OutputSink& Instance::Exit::results() {
     // A recovery could give other rows under the same numbers.
     withholds_ = true;
     instance_.ports_->withhold(true);
+    if (Outlets* const alerts = instance_.surroundings_.alerts) alerts->withhold();
   }
   return instance_.surroundings_.results;
 }
@@ -96,6 +97,7 @@ void Instance::Exit::note_checkpoint() {
   instance_.answers_->note_checkpoint();
   withholds_ = false;
   instance_.ports_->withhold(false);
+  if (Outlets* const alerts = instance_.surroundings_.alerts) alerts->note_checkpoint();
 }
 
 Result<void> Instance::Exit::check() const {

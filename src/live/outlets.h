@@ -39,6 +39,8 @@ class Outlets {
   /// Rows are held that may leave only once a checkpoint has them; note_checkpoint() says that one has.
   [[nodiscard]] virtual bool awaits_checkpoint() const { return false; }
   virtual void note_checkpoint() {}
+  /// Recovery might not reproduce what follows, so it may leave only after note_checkpoint().
+  virtual void withhold() {}
 
   /// Where outputs end that can be taken back; after secure(), or before anything was written.
   [[nodiscard]] virtual Result<std::vector<OutputPlace>> places() { return std::vector<OutputPlace>(); }

@@ -113,12 +113,11 @@ class Throttle final : public Operator {
       if (states_[order_.oldest()].suppressed > 0 || !plan_->expires_keys) {
         if (!budget_.is_exceeded(context.evaluation)) return;
         context.effects.count(Counter::forgotten_key);
-        context.effects.warn_once(
-            rows, i, "throttle forgets",
-            fmt::format(
-                ".throttle reached its memory budget of {} MB and evicts the oldest idle "
-                "keys, whose next events lack `_suppressed` and pass even if they are late. Hint: throttle by fewer keys, or raise --max-state-memory",
-                context.evaluation.memory_budget / 1'000'000));
+        context.effects.warn_once(rows, i, "throttle forgets",
+                                  fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
+                                              "keys, whose next events lack `_suppressed` and pass even if they are "
+                                              "late. Hint: throttle by fewer keys, or raise --max-state-memory",
+                                              context.evaluation.memory_budget / 1'000'000));
       }
       budget_.remove(keys_.key(order_.oldest()));
       keys_.erase(order_.take_oldest());

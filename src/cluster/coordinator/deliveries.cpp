@@ -110,7 +110,8 @@ void Deliveries::take_answer(const std::string& program, std::uint64_t call, Res
 
 void Deliveries::refuse(Queue& queue, std::int64_t moment, const Error& cause, Answers& answers) {
   const auto first = queue.waiting.begin() + static_cast<std::ptrdiff_t>(queue.sent);
-  const Error unaccepted(cause.code(), before_hint(cause.message(), "; the events were not accepted and can be sent again"));
+  const Error unaccepted(cause.code(),
+                         before_hint(cause.message(), "; the events were not accepted and can be sent again"));
   auto each = first;
   for (; each != queue.waiting.end() && each->since < moment; ++each) {
     queue.bytes -= each->request.size();
