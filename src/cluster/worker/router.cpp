@@ -64,8 +64,8 @@ Done<hosting::Taken> Router::take_locally(const std::string& id, const std::vect
     const bool is_immediate = std::this_thread::get_id() == attempt->caller && !attempt->has_returned;
     if (taken || (taken.error().code() != ErrorCode::unavailable && taken.error().code() != ErrorCode::io))
       attempt->done(std::move(taken));
-    else if (is_immediate && !hosting::is_in_doubt(taken.error())) attempt->is_rejected = true;
-    else attempt->done(hosting::in_doubt(taken.error()));
+    else if (is_immediate) attempt->is_rejected = true;
+    else attempt->done(taken.error().code() == ErrorCode::io ? hosting::in_doubt(taken.error()) : taken.error());
   };
   local_.worker.take(id, events, keys, finish, lend);
   attempt->has_returned = true;
