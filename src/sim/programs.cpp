@@ -20,9 +20,7 @@ stream Cleared = Asked .where(weight == 2) .alert(name: "Seen", key: v % 3, reso
 
 std::string event_text(std::int64_t number) { return fmt::format(R"({{"event_type": "T", "v": {}}})", number); }
 
-std::string malformed_text(std::int64_t number) {
-  return fmt::format(R"({{"event_type": "T", "v": {} oops}})", number);
-}
+std::string malformed_text(std::int64_t number) { return event_text(number) + " oops"; }
 
 bool is_rejected(std::string_view row) {
   return row.starts_with("{total: ") && std::string_view("02468").find(row[row.size() - 2]) != std::string_view::npos;
