@@ -372,6 +372,19 @@ TEST_F(Lives, keep_times_of_arrival_from_going_back_on_a_machine_whose_clock_is_
   EXPECT_EQ(sides.table[1], sides.table[0]);
 }
 
+TEST_F(Lives, keep_times_of_arrival_from_going_back_for_a_request_during_recovery) {
+  constexpr std::string_view times = "stream S = T .emit(at: timestamp) .to(O)";
+  start(times);
+  give(1);
+  settle();
+  clock.date_at_start -= ns_per_hour;
+  start(times);
+  give(1);
+  settle();
+  ASSERT_EQ(sides.table.size(), 2U);
+  EXPECT_EQ(sides.table[1], sides.table[0]);
+}
+
 TEST_F(Lives, tell_some_late_events_each_minute_and_count_the_others) {
   start("stream S = T .watermark(out_of_order: 10s) .emit(v: v)");
   const auto at = [](int second) {

@@ -52,6 +52,10 @@ Result<void> Intake::start() {
   {
     const MutexLock lock(mutex_);
     arrivals_.go_on_from(last_arrival_, clock_.now());
+    // Requests that came during recovery were stamped before the last arrival in the journal was known.
+    for (MessageBatch& batch : waiting_) {
+      if (MessageBatchView::of(batch.kind, batch.bytes).arrival < last_arrival_) batch.set_arrival(last_arrival_);
+    }
     if (const std::int64_t date = clock_.date(); last_arrival_ > date + Calendar::believed_after) {
       news_.push_back(
           fmt::format("earlier messages have arrival times {} ahead of the system clock; arrival times never decrease, "
