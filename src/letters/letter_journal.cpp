@@ -84,8 +84,8 @@ Result<void> LetterJournal::repair_file(History history, std::uint64_t first_ent
     if (const std::string_view tag = tag_of(line); entry_of_tag(tag) >= first_entry) tags.emplace(tag);
     if (!history.removed.empty() && history.removed.erase(id_of(line)) > 0) obsolete.push_back(id_of(line));
   }));
-  const auto completes_torn = [&torn](std::string_view line) { return line.starts_with(torn); };
-  if (!torn.empty() && std::ranges::any_of(missing, completes_torn)) obsolete.push_back(id_of(torn));
+  // An incomplete line is later than the checkpoint, so the journal has it or recovery produces it again.
+  if (!torn.empty()) obsolete.push_back(id_of(torn));
   VARPULIS_CHECK(file_->remove(obsolete));
   known_tags_.merge(tags);
   for (const std::string& line : history.added) {

@@ -117,6 +117,13 @@ TEST_F(JournaledLetters, recover_from_any_prefix_of_an_old_file) {
   }
 }
 
+TEST_F(JournaledLetters, a_torn_line_that_the_journal_lacks_leaves_no_extra_letter) {
+  ASSERT_TRUE(os::write_file(path, R"({"timestamp": "2026-)").ok());
+  start();
+  read_input();
+  EXPECT_EQ(ids().size(), 3U);
+}
+
 TEST_F(JournaledLetters, rejected_rows_are_added_once_whichever_entries_survive) {
   for (std::size_t surviving = 0; surviving <= 2; ++surviving) {
     entries->entries.resize(surviving);
