@@ -67,20 +67,25 @@ class NumberingSink final : public catalog::Sink {
   void add(const std::string& row) {
     const std::string id = *place();
     world_.trace(process_.machine(), "row {} {}", id, row);
+    const bool is_skipped = receiver_.is_table && next_ < *found_;
+    if (!receiver_.rejects_rows || !is_rejected(row)) {
+      accept(id, row, is_skipped);
+    } else if (!is_skipped) {
+      refusals_.push_back({.record = row, .cause = "the total is even"});
+      awaits_confirmation_ = true;
+    }
+    ++next_;
+    ++taken_;
+  }
+
+  void accept(const std::string& id, const std::string& row, bool is_skipped) {
     const auto [first, is_new] = receiver_.rows_by_id.emplace(id, row);
     if (first->second != row)
       world_.violate(fmt::format("an output id has two contents: {} is {} and {}", id, first->second, row));
     if (!is_new) world_.count("rows made again");
-    const bool is_skipped = receiver_.is_table && next_ < *found_;
-    if (!is_skipped && receiver_.rejects_rows && is_rejected(row)) {
-      refusals_.push_back({.record = row, .cause = "the total is even"});
-      awaits_confirmation_ = true;
-    } else if (!is_skipped && (receiver_.is_table || is_new)) {
-      receiver_.rows.push_back(row);
-      receiver_.next_row = std::max(receiver_.next_row, next_ + 1);
-    }
-    ++next_;
-    ++taken_;
+    if (receiver_.is_table ? is_skipped : !is_new) return;
+    receiver_.rows.push_back(row);
+    receiver_.next_row = std::max(receiver_.next_row, next_ + 1);
   }
 
   World& world_;

@@ -161,6 +161,12 @@ void WorkerProcess::send_alerts(const std::vector<hosting::Alerts>& batches, clu
   const auto store = [&site = site_, bytes](Leader& leader, const cluster::Done<void>& reply) {
     alerts::AlertChange change{.date = leader.process().date(), .bytes_max = UINT32_MAX};
     for (hosting::Alerts& batch : cluster::wire_value<std::vector<hosting::Alerts>>(bytes).value()) {
+      for (const hosting::Alert& each : batch.list)
+        site.world.trace("alerts", "{} raises key {} at position {}, time {}", batch.program, each.key, each.position,
+                         each.time);
+      for (const hosting::AlertResolution& each : batch.resolutions)
+        site.world.trace("alerts", "{} resolves key {} at position {}, time {}", batch.program, each.key, each.position,
+                         each.time);
       batch.may_be_repeated = true;
       change.additions.push_back({.tenant = Site::only_tenant, .alerts = std::move(batch)});
     }
