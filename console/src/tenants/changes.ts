@@ -14,7 +14,7 @@ export async function changeTenant(
   const now = await api.get('/api/v1/tenants/{id}', { path }).catch((thrown) => notify(asApiError(thrown).message));
   if (!now) return;
   const status = kind === 'suspend' ? 'suspended' : 'active';
-  const asked: ApiRequest<{ pending_worker_ids?: string[] }> =
+  const asked: ApiRequest<{ pending_worker_ids?: string[] | null }> =
     kind === 'remove'
       ? request('delete', '/api/v1/tenants/{id}', { path })
       : request('put', '/api/v1/admin/tenants/{id}/status', { path, body: { status } });
