@@ -8,12 +8,12 @@
 
 #include <gtest/gtest.h>
 
-#include "base/hinted_message.h"
 #include "base/testing/folder.h"
 #include "connect/register.h"
 #include "engine/compile.h"
 #include "functions/register.h"
 #include "hosting/host.h"
+#include "hosting/in_doubt.h"
 #include "ops/register.h"
 
 namespace varpulis::hosting {
@@ -341,7 +341,8 @@ TEST(Program, stops_where_its_state_grows_beyond_what_it_may_use) {
   std::string last;
   for (int i = 0; i < 100'000 && last.empty(); ++i) last = outcome(*program, {event});
   const std::string cause = stopped.get_future().get();
-  EXPECT_TRUE(last.starts_with(without_hint(cause))) << last;
+  // The last request comes either after the stop or just before it.
+  EXPECT_TRUE(last == cause || last == in_doubt(Error(ErrorCode::limit_exceeded, cause)).message()) << last;
   EXPECT_NE(last.find("the largest consumer is All"), std::string::npos) << last;
   EXPECT_EQ(outcome(*program, {event}), cause);
 }
