@@ -109,14 +109,20 @@ bool Source::open_client(std::string& cause) {
 Outcome Source::resize_queues(std::size_t partition_count) {
   if (partition_count < 2 * limits_.partitions) return {};
   PrefetchLimits previous = std::exchange(limits_, PrefetchLimits(settings_, partition_count));
+  Outcome outcome = replace_client();
+  if (outcome.result != varpulis_fine) limits_ = std::move(previous);
+  return outcome;
+}
+
+Outcome Source::replace_client() {
   std::string cause;
-  if (!open_client(cause)) {
-    limits_ = std::move(previous);
-    return not_now(cause);
-  }
+  if (!open_client(cause)) return not_now(cause);
   static_cast<void>(look_up(*client_, cause));  // connects at once; refresh_ends() reports a failure
   for (auto& [key, partition] : partitions_) {
     if (const Outcome outcome = assign(partition); outcome.result != varpulis_fine) return never(outcome.text);
+  }
+  for (const std::unique_ptr<Topic>& topic : topics_) {
+    if (topic->is_suspended && !topic->trouble.empty()) suspend(*topic);
   }
   return {};
 }
@@ -232,7 +238,8 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
       next_look_ = std::chrono::steady_clock::now() + missing_interval;
       missing = trouble;
       if (!partitions_.empty() && topic->trouble != trouble) taker.tell(trouble);
-      topic->was_missing = topic->was_missing || (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !partitions_.empty());
+      if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !partitions_.empty() && !topic->is_suspended)
+        suspend(*topic);
       topic->trouble = trouble;
       continue;
     }
@@ -244,6 +251,7 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
       found.push_back({.topic = topic.get(), .id = id, .name = topic->name + "/" + std::to_string(id), .next = RD_KAFKA_OFFSET_INVALID, .confirmed = RD_KAFKA_OFFSET_INVALID, .committed = RD_KAFKA_OFFSET_INVALID});
     }
   }
+  if (Outcome resumed = resume_topics(taker); resumed.result != varpulis_fine) return resumed;
   for (const Partition& each : found) taker.set_state(each.name, varpulis_behind);
   for (const Topic* const topic : recovered) taker.set_state(topic->name, varpulis_closed);
   if (found.empty() && partitions_.empty() && !missing.empty()) return not_now(missing);
@@ -399,6 +407,7 @@ void Source::take(Partition& partition, std::span<rd_kafka_message_t* const> mes
     partition.next = message->offset + 1;
     rd_kafka_timestamp_type_t type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
     const std::int64_t time = rd_kafka_message_timestamp(message, &type);
+    partition.latest_time = std::max(partition.latest_time, time);
     pack_members(members_, *message);
     ends_.push_back(members_.size());
     // What has a key and no payload says that there is nothing under this key any more.
@@ -462,6 +471,7 @@ Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
   const Owned<rd_kafka_error_t> released(rd_kafka_incremental_unassign(client_->get(), ends.get()));
   if (released != nullptr) return not_now(client_->why(*released));
   partition.next = partition.confirmed = begin;
+  partition.latest_time = -1;
   return assign(partition);
 }
 

@@ -35,6 +35,7 @@ class Source {
     bool is_known = false;           // partitions that are new from now on are read from their beginning
     std::string trouble = {};        // that was told
     bool was_missing = false;        // while it was read
+    bool is_suspended = false;       // it was missing, and its partitions have not been assigned again
     int partition_count = 0;         // in the latest metadata
     bool is_unreadable = false;      // it may exist, but its metadata is an error
     bool ignores_group = false;      // when choosing the initial offsets
@@ -48,6 +49,7 @@ class Source {
     std::int64_t end = 0;           // was reached: the marks that end transactions have offsets too, and are no messages
 
     std::unique_ptr<PartitionQueue> queue = nullptr;
+    std::int64_t latest_time = -1;  // the greatest timestamp of the messages that were taken, in ms
     std::int32_t leader = -1;
     std::int64_t readable_end = 0;  // at the last query; excludes open transactions
     bool is_end_stale = true;
@@ -69,6 +71,7 @@ class Source {
       : settings_(std::move(settings)), host_(std::move(host)), limits_(settings_, 1) {}
   bool open_client(std::string& cause);
   [[nodiscard]] Outcome resize_queues(std::size_t partition_count);
+  [[nodiscard]] Outcome replace_client();
   bool add(const Settings& subscription, std::string& cause);
   [[nodiscard]] Outcome find_partitions(const Taker& taker, int timeout_ms);
   [[nodiscard]] Outcome begin(std::vector<Partition>& found, const Taker& taker);
@@ -82,6 +85,11 @@ class Source {
   void tell_behind(const Partition& partition, std::int64_t end, const Taker& taker) const;
   void commit();
   void note_commits(const Taker* taker, int wait_ms);
+
+  // kafka_recreation.cpp
+  void suspend(Topic& topic);
+  [[nodiscard]] Outcome resume_topics(const Taker& taker);
+  [[nodiscard]] Outcome rewind_if_recreated(Partition& partition, const Taker& taker);
 
   // kafka_splits.cpp
   [[nodiscard]] static Owned<rd_kafka_topic_partition_list_t> end_request(const std::vector<Partition*>& partitions);

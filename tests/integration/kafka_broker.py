@@ -73,6 +73,18 @@ class KafkaClient:
     def delete_topic(self, name: str) -> None:
         self.admin.delete_topics([name])[name].result(60)
 
+    def end_offset(self, topic: str) -> int | None:
+        """Of partition 0, or None while it has no leader."""
+        from confluent_kafka import Consumer, KafkaException, TopicPartition
+        consumer = Consumer(self.address | {"group.id": "observer"})
+        try:
+            ends = consumer.get_watermark_offsets(TopicPartition(topic, 0), timeout=10)
+        except KafkaException:
+            return None
+        finally:
+            consumer.close()
+        return None if ends is None else int(ends[1])
+
     def add_partitions(self, topic: str, count: int) -> None:
         from confluent_kafka.admin import NewPartitions
         self.admin.create_partitions([NewPartitions(topic, count)])[topic].result(60)

@@ -3,6 +3,7 @@
 usage: kafka_connector_test.py PROGRAM [--kills N] [--server-kills N] [--seed N]
 """
 import argparse
+import contextlib
 import itertools
 import json
 import pathlib
@@ -261,17 +262,33 @@ class KafkaDetails(KafkaTest):
         self.assertEqual(run.stop(), 0, run.said())
         assert_names(run.said(), "note[W221]", "`Out`", "`topic`", f'"{large}"')
 
-    def test_a_topic_that_is_deleted_and_made_anew(self) -> None:
+    def check_recreated_topic(self, new_count: int) -> None:
         run = self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .emit(id: id) .to(Out)', auto_offset_reset='"earliest"', topic_metadata_refresh_interval_ms="300")
         self.client.publish(self.topic, (json.dumps({"id": i}) for i in range(5)))
         wait_until(lambda: len(self.rows()) == 5, f"5 rows: {run.said()}")
         self.client.delete_topic(self.topic)
         wait_until(lambda: f"unknown topic {self.topic}" in run.said(), f"no topic: {run.said()}")
+        run.process.send_signal(signal.SIGSTOP)  # it must find the new topic with all its messages
         self.client.make_topic(self.topic)
-        self.client.publish(self.topic, (json.dumps({"id": i}) for i in range(5, 8)))
-        wait_until(lambda: len(self.rows()) >= 8 or run.process.poll() is not None, f"8 rows: {run.said()}")
+        # The broker removes the old partition asynchronously, and until then it may append to that one.
+        wait_until(lambda: self.client.end_offset(self.topic) == 0, "an empty topic")
+        self.client.publish(self.topic, (json.dumps({"id": 5 + i}) for i in range(new_count)))
+        self.assertEqual(self.client.end_offset(self.topic), new_count)
+        run.process.send_signal(signal.SIGCONT)
+        with contextlib.suppress(TimeoutError):
+            wait_until(lambda: 4 + new_count in self.ids_of_rows() or run.process.poll() is not None, "the last row")
         self.assertEqual(run.stop(), 0, run.said())
-        self.assertEqual([row["id"] for row in self.rows()], list(range(8)))
+        self.assertEqual(self.ids_of_rows(), list(range(5 + new_count)), run.said())
+        self.assertEqual(run.said().count("was recreated"), 1, run.said())
+
+    def ids_of_rows(self) -> list[int]:
+        return [row["id"] for row in self.rows()]
+
+    def test_a_topic_that_is_deleted_and_made_anew(self) -> None:
+        self.check_recreated_topic(3)
+
+    def test_a_recreated_topic_that_is_longer_than_the_old_one(self) -> None:
+        self.check_recreated_topic(8)
 
     def begin_without_state(self, **changes: str) -> Run:
         """In a group that is called as the topic."""
