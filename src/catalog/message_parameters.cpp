@@ -39,6 +39,13 @@ constexpr ConnectorParameter parameters[] = {
               "arrival processes them as they are fetched. Default: time."),
     parameter("max_wait", ParameterKind::duration,
               "How long other input waits while this connector or one of its partitions is unreachable. Default: 5m."),
+    parameter("max_delay", ParameterKind::duration,
+              "How long the producer may hold events back, for example to send them in batches. Idle time counts only "
+              "after that. Default: 0s."),
+    parameter("max_ahead", ParameterKind::duration,
+              "How far a timestamp may be ahead of its arrival. A later event is a bad record. Default: 1d."),
+    parameter("trust_clocks", ParameterKind::boolean,
+              "Let every timestamp advance time, even one that is far ahead of the other events. Default: false."),
 };
 
 }  // namespace
@@ -49,7 +56,7 @@ void add_message_parameters(ConnectorDescriptor& descriptor) {
   if (has_format) format->in_from = true;  // its summary speaks of rows, too
   for (const ConnectorParameter& each : parameters) {
     const bool applies_to_rows = each.name.starts_with("time_") || each.name == "expect_every" ||
-                                 each.name == "order" || each.name == "max_wait";
+                                 each.name == "order" || each.name.starts_with("max_") || each.name == "trust_clocks";
     if ((has_format && each.name == "format") || (descriptor.gives_rows && !applies_to_rows)) continue;
     descriptor.parameters.push_back(each);
     if (each.name == "columns") descriptor.parameters.back().in_to = writes_formats;

@@ -186,6 +186,7 @@ struct EventTimeSettings {
   std::uint64_t out_of_order = 0;      // ns
   std::uint64_t allowed_lateness = 0;  // ns
   std::string late_to;                 // type under which late rows go on; empty: they are only counted
+  std::uint64_t per_key = 0;  // ns by which the time of a key may trail the watermark; 0: all keys share one time
   OperatorSpecPtr reorder;             // holds rows until the watermark reaches them: put before the first operator that needs_order()
 };
 
@@ -262,6 +263,10 @@ class OperatorSpec {
   [[nodiscard]] virtual OperatorSpecPtr partitioned(const PartitionKey&) const { return nullptr; }
   /// This operator in a stream under `.watermark`.
   [[nodiscard]] virtual OperatorSpecPtr in_event_time(const EventTimeSettings&) const { return nullptr; }
+  /// After in_event_time() and fusion: this operator with a time for each key. Null: it does not support that.
+  [[nodiscard]] virtual OperatorSpecPtr with_time_per_key(const EventTimeSettings&) const { return nullptr; }
+  /// Whether this is a result of with_time_per_key().
+  [[nodiscard]] virtual bool has_time_per_key() const { return false; }
   /// One operator that does what this one and the one behind it do.
   [[nodiscard]] virtual OperatorSpecPtr fused_with(const OperatorSpec&) const { return nullptr; }
   /// This operator when nothing but `of_output` is ever read of what it passes on.

@@ -43,6 +43,7 @@ void apply_event_time(std::vector<BoundOperator>& operators, const EventTimeSett
   for (BoundOperator& each : operators) {
     if (OperatorSpecPtr changed = each.spec->in_event_time(event_time)) each.spec = std::move(changed);
   }
+  if (event_time.per_key > 0) return;
   const auto first = std::ranges::find_if(operators, [](const BoundOperator& each) {
     return each.spec->needs_order() || each.spec->closes_keys_together();
   });
@@ -51,7 +52,15 @@ void apply_event_time(std::vector<BoundOperator>& operators, const EventTimeSett
   operators.insert(first, {.name = "watermark", .spec = event_time.reorder, .at = at});
 }
 
+void apply_time_per_key(std::vector<BoundOperator>& operators, const EventTimeSettings& event_time) {
+  const auto first = std::ranges::find_if(operators, &depends_on_time_or_order);
+  if (first == operators.end()) return;
+  if (OperatorSpecPtr changed = first->spec->with_time_per_key(event_time)) first->spec = std::move(changed);
+}
+
 }  // namespace
+
+bool depends_on_time_or_order(const BoundOperator& op) { return op.spec->needs_time() || op.spec->needs_order(); }
 
 std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators) {
   return fuse_neighbours(std::move(operators), false);
@@ -62,10 +71,11 @@ std::vector<BoundOperator> rewrite(std::vector<BoundOperator> operators, StreamS
   operators = partition(std::move(operators), nullptr);
   if (settings.event_time) apply_event_time(operators, *settings.event_time);
   operators = fuse_neighbours(std::move(operators), !fast_paths);
-  if (fast_paths) return operators;
   for (BoundOperator& each : operators) {
-    if (OperatorSpecPtr general = each.spec->without_fast_paths()) each.spec = std::move(general);
+    if (OperatorSpecPtr general = fast_paths ? nullptr : each.spec->without_fast_paths())
+      each.spec = std::move(general);
   }
+  if (settings.event_time && settings.event_time->per_key > 0) apply_time_per_key(operators, *settings.event_time);
   return operators;
 }
 

@@ -7,6 +7,7 @@ namespace varpulis::catalog {
 
 /// The last `.partition_by` before an operator counts for it; `outer` for those before the first one (null: none).
 [[nodiscard]] std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const PartitionKey* outer);
+[[nodiscard]] bool depends_on_time_or_order(const BoundOperator& op);
 /// Neighbours that can run as one become one operator.
 [[nodiscard]] std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators);
 /// Lets the operators of a stream take part in what stands around them: settings leave the pipeline and go to `settings`, partitions wrap

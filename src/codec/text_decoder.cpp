@@ -4,6 +4,7 @@
 #include "codec/record_faults.h"
 #include "codec/time_sample.h"
 #include "codec/utf8.h"
+#include "data/text.h"
 
 namespace varpulis::codec {
 namespace {
@@ -306,7 +307,10 @@ std::size_t TextDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder,
     if (time > faults_.times.not_after) [[unlikely]] {
       if (event == Event::json) json_.take_back();
       else evt_.take_back();
-      bad(fmt::format("timestamp {} is more than a day ahead; check the sender's clock", format_time(time)), line);
+      const auto limit = static_cast<std::uint64_t>(faults_.times.ahead_max);
+      bad(fmt::format("timestamp {} is more than {} ahead; check the sender's clock", format_time(time),
+                      faults_.times.ahead_max == ns_per_day ? "a day" : data::format_duration(limit)),
+          line);
       continue;
     }
     builder.end_event(type, time);

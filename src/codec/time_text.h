@@ -47,6 +47,7 @@ struct InputTimes {
   EventTime last = EventTime::min();        // time of the record before; min(): none had one
   std::optional<EventTime> arrival;         // of live input: when the records came, which is the time of those without one
   EventTime not_after = EventTime::max();   // of live input: a later time is a mistake, which would move the time of all
+  std::int64_t ahead_max = ns_per_day;      // how far that is after the arrival, for the message
   bool reads_zone_names = false;            // `CEST` is a zone: in files, not in the messages of connectors
   std::string open_zone;                    // a first such name that several zones have, where the user names none
   std::string serial_day;                   // a first number like the days of a spreadsheet, taken for milliseconds

@@ -1,5 +1,6 @@
 #pragma once
 // Batch and Rows: what decoders make and operators pass on.
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
@@ -150,6 +151,12 @@ struct Epoch {
   Buffer<std::uint32_t> type_of_position;    // index into `types`, or no_type
   Buffer<std::int64_t> clock;                // engine clock at each position, ns (running maximum of event time in simulation)
   std::shared_ptr<const TimeParser> time_parser;  // of the inputs; null: the events were not read from text
+  std::vector<std::uint32_t> outliers;  // ascending positions of events from a fast clock, which do not advance time
+
+  /// Whether a row with this position and timestamp is an outlier, or was derived from one.
+  [[nodiscard]] bool is_outlier(std::uint32_t position, EventTime time) const {
+    return !outliers.empty() && std::ranges::binary_search(outliers, position) && time.ns > clock[position];
+  }
 };
 
 }  // namespace varpulis::data

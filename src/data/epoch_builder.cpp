@@ -298,7 +298,20 @@ TypeBuilder& EpochBuilder::find_type(std::string_view name) {
   return *(last_type_ = &types_.back());
 }
 
+void EpochBuilder::end_guarded_event(TypeBuilder& type, EventTime time) {
+  const TimeGuard::Times times = guard_->check(time);
+  if (times.trusted < times.timestamp && clock_ < times.timestamp) {
+    outliers_.push_back(positions());
+    in_order_ = false;
+  }
+  add_event(type, times.timestamp, times.trusted);
+}
+
 void EpochBuilder::end_events(TypeBuilder& type, std::span<const std::int64_t> times) {
+  if (guard_ != nullptr) {
+    for (const std::int64_t time : times) end_guarded_event(type, {time});
+    return;
+  }
   if (times.empty()) return;
   end_event(type, {times.front()});  // settles the layout
   times = times.subspan(1);
@@ -386,6 +399,7 @@ void EpochBuilder::finish(Epoch& epoch) {
     if (type != Epoch::no_type) type = epoch_index_[type] - 1;
   }
   epoch.in_order = std::exchange(in_order_, true);
+  epoch.outliers = std::exchange(outliers_, {});
   first_position_ += epoch.positions;
   std::swap(epoch.type_of_position, type_of_position_);
   std::swap(epoch.clock, clocks_);

@@ -137,6 +137,17 @@ class TypeBuilder {
   Recycled<Keys> small_keys_;
 };
 
+/// Decides, event by event, which timestamps of a live input are trusted.
+class TimeGuard {
+ public:
+  struct Times {
+    EventTime timestamp;
+    EventTime trusted;  // what the event proves about the time; earlier than `timestamp` for an outlier
+  };
+  virtual ~TimeGuard() = default;
+  [[nodiscard]] virtual Times check(EventTime timestamp) = 0;
+};
+
 /// Collects events into an epoch. Decoders call type(), field() and end_event(); their driver calls finish().
 class EpochBuilder {
  public:
@@ -150,15 +161,12 @@ class EpochBuilder {
   }
   /// Ends the event whose fields were written to `type`; it takes the next position.
   void end_event(TypeBuilder& type, EventTime time) {
-    if (type.wanted()) {
-      in_order_ = in_order_ && time >= clock_;
-      type.end_row(positions(), time);
-    }
-    clock_ = std::max(clock_, time);
-    type_of_position_.push_back(type.index_);
-    clocks_.push_back(clock_.ns);
-    full_ |= type.names_ > TypeBuilder::fields_kept_max;
+    if (guard_ != nullptr) [[unlikely]]
+      return end_guarded_event(type, time);
+    add_event(type, time, time);
   }
+  /// The following events are checked by `guard`, until it is replaced. Null: all timestamps are trusted.
+  void set_guard(TimeGuard* guard) { guard_ = guard; }
   /// Ends one event for each time, in ns. Each of their fields was written once, with ColumnBuilder::append().
   void end_events(TypeBuilder& type, std::span<const std::int64_t> times);
   /// A tick of the engine clock while nothing arrives: a position without event. A clock that stands still needs none.
@@ -206,6 +214,17 @@ class EpochBuilder {
  private:
   TypeBuilder& find_type(std::string_view name);
   [[nodiscard]] Epoch finish_taken();
+  void end_guarded_event(TypeBuilder& type, EventTime time);
+  void add_event(TypeBuilder& type, EventTime time, EventTime trusted) {
+    if (type.wanted()) {
+      in_order_ = in_order_ && time >= clock_;
+      type.end_row(positions(), time);
+    }
+    clock_ = std::max(clock_, trusted);
+    type_of_position_.push_back(type.index_);
+    clocks_.push_back(clock_.ns);
+    full_ |= type.names_ > TypeBuilder::fields_kept_max;
+  }
 
   const Projection& projection_;
   TypeBuilder* last_type_ = nullptr;
@@ -218,6 +237,8 @@ class EpochBuilder {
   Buffer<std::uint32_t> type_of_position_;
   Buffer<std::int64_t> clocks_;
   std::uint32_t ticks_ = 0;
+  TimeGuard* guard_ = nullptr;
+  std::vector<std::uint32_t> outliers_;
   std::vector<std::uint32_t> epoch_index_;  // of types_: index in the epoch being finished, from 1 on; 0: no event is of it
   std::shared_ptr<const TimeParser> time_parser_;
   std::optional<Epoch> taken_;              // but for what is in the buffers above

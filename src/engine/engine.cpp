@@ -55,6 +55,7 @@ struct Engine::Implementation final : runtime::EffectSink {
                                .state_max = options.state_max,
                                .memory_budget = options.memory_budget,
                                .idle_timeout = options.idle_timeout,
+                               .max_delay = options.max_delay,
                                .pattern_observer = options.pattern_observer,
                                .answers = options.answers,
                                .late_observer = options.late_observer,
@@ -143,6 +144,12 @@ Engine::Engine(std::shared_ptr<const plan::Plan> plan, const EngineOptions& opti
 Engine::~Engine() = default;
 
 const data::Projection& Engine::projection() const { return implementation_->plan->projection; }
+
+std::int64_t Engine::idle_timeout() const {
+  return implementation_->plan->input.idle_timeout.value_or(implementation_->options.idle_timeout);
+}
+
+const plan::Plan& Engine::plan() const { return *implementation_->plan; }
 
 void Engine::feed(const data::Epoch& epoch) { implementation_->graph->run(epoch, *implementation_, implementation_->options.stage_observer); }
 

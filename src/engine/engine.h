@@ -60,6 +60,7 @@ struct EngineOptions {
   std::uint64_t memory_budget =
       1'000'000'000;  // bytes, about, that joins, `.distinct` and `.throttle` share before they evict
   std::int64_t idle_timeout = 30'000'000'000;  // ns of the engine clock after which an input that is silent lets time pass
+  std::int64_t max_delay = 0;                  // ns for which the input may hold events back before idle time counts
   std::size_t workers = 1;                  // threads at most for streams outside contexts; results never depend on it
   std::size_t cores = 0;                    // above 0: `.concurrent` asks for threads itself, up to so many; else it only sets limits
   bool use_contexts = false;                // each `.context` that has streams gets a thread; results never depend on it
@@ -117,6 +118,9 @@ class Engine {
 
   /// What decoders have to materialise for this program.
   [[nodiscard]] const data::Projection& projection() const;
+  [[nodiscard]] const plan::Plan& plan() const;
+  /// In ns: the program's own setting, or else that of the options.
+  [[nodiscard]] std::int64_t idle_timeout() const;
   /// Runs one epoch through all streams. Epochs must follow each other: first_position is the number of events fed so far.
   /// With several threads its outputs may come during a later call; drain() waits for them.
   void feed(const data::Epoch& epoch);

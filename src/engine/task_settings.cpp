@@ -57,6 +57,7 @@ std::string task_settings(const plan::Plan& plan, const runtime::GraphOptions& o
   const std::vector<std::string> marked = plan::time_marked_types(plan);
   wire.item(marked.size());
   for (const std::string& type : marked) wire.item(type);
+  if (options.max_delay > 0) wire.item(options.max_delay);  // earlier releases can read the settings without it
   return wire.take();
 }
 
@@ -77,7 +78,9 @@ Result<TaskSettings> parse_task_settings(const plan::Plan& plan, std::string_vie
   transfer_task_options(wire, parsed.options);
   parsed.time_marked_types.resize(wire.count());
   for (std::string& type : parsed.time_marked_types) wire.item(type);
-  if (!wire.is_complete()) return runtime::corrupt_task_message("its settings cannot be decoded");
+  if (!wire.is_complete()) wire.item(parsed.options.max_delay);
+  if (!wire.is_complete() || parsed.options.max_delay < 0)
+    return runtime::corrupt_task_message("its settings cannot be decoded");
   if (fingerprint != task_plan_fingerprint(plan)) {
     return Error(ErrorCode::version_mismatch,
                  "this worker compiled a different plan than the pipeline's merging task. Hint: run all workers with "

@@ -58,6 +58,14 @@ struct RecentEventsCall {
   live::Stretch stretch;
   static auto wire_members(auto& of) { return std::tie(of.program, of.stretch); }
 };
+/// Likewise.
+struct RecordedInputCall {
+  static constexpr std::string_view name = "recorded-input";
+  static constexpr std::size_t bytes_max = std::size_t{8} << 20U;
+  using Answer = live::RecordedInput;
+  std::string program;
+  static auto wire_members(auto& of) { return std::tie(of.program); }
+};
 /// As StreamSamples::ask(). Further errors: `not_found` if there is no such stream or event type.
 struct SampleCall {
   static constexpr std::string_view name = "sample";
@@ -96,6 +104,6 @@ struct CallList {
   using Pending = std::variant<std::pair<Each, Runner::Done<typename Each::Answer>>...>;
 };
 using Calls = CallList<SnapshotCall, RestoreCall, ReplayLettersCall, NumbersCall, RecentCall, RecentEventsCall,
-                       SampleCall, ListCheckpointsCall, ReadLettersCall, RemoveLettersCall>;
+                       SampleCall, ListCheckpointsCall, ReadLettersCall, RemoveLettersCall, RecordedInputCall>;
 
 }  // namespace varpulis::hosting

@@ -101,6 +101,7 @@ class LocalWorker final : public Worker {
   void answer(const RecentCall& request, const Done<Recent>& done);
   // local_worker_looks.cpp
   void answer(const RecentEventsCall& request, Done<live::RecentEvents> done);
+  void answer(const RecordedInputCall& request, Done<live::RecordedInput> done);
   void answer(const SampleCall& request, Done<Sample> done);
   void answer(const ListCheckpointsCall& request, Done<std::vector<CheckpointFile>> done);
   // local_worker_letters.cpp

@@ -7,21 +7,51 @@
 #include "os/file_system.h"
 
 namespace varpulis::hosting {
+namespace {
+
+Error recording_disabled() {
+  return {ErrorCode::unsupported,
+          "recording of recent events is disabled. Hint: start the server with --max-recording greater than 0"};
+}
+
+Error too_many_replays() {
+  return {ErrorCode::limit_exceeded, "too many requests for recorded events are queued. Hint: retry later"};
+}
+
+}  // namespace
+
+live::RecordedInput Program::replay_settings() {
+  const bool has_intake = instance_ && instance_->intake() != nullptr;
+  return {.protected_inputs = has_intake ? instance_->intake()->protected_inputs() : std::vector<std::string>(),
+          .idle_timeout = surroundings_.limits.idle_timeout,
+          .max_delay = surroundings_.limits.max_delay};
+}
+
+void LocalWorker::answer(const RecordedInputCall& request, Done<live::RecordedInput> done) {
+  const Run run = run_of(request.program);
+  if (!run.program) return done(not_here(request.program));
+  if (run.program->recent_input() == nullptr) return done(recording_disabled());
+  run.program->between_steps(
+      [this, own = run.program.get(), owner = owner_of(request.program), done = std::move(done)] {
+        const auto copy = [input = own->recent_input(), settings = own->replay_settings(), done] {
+          live::RecordedInput recorded = settings;
+          recorded.set_entries(*input, RecordedInputCall::bytes_max);
+          done(std::move(recorded));
+        };
+        if (!replays_.try_add(owner, copy)) done(too_many_replays());
+      });
+}
 
 void LocalWorker::answer(const RecentEventsCall& request, Done<live::RecentEvents> done) {
   const Run run = run_of(request.program);
   if (!run.program) return done(not_here(request.program));
-  if (run.program->recent_input() == nullptr)
-    return done(
-        Error(ErrorCode::unsupported,
-              "recording of recent events is disabled. Hint: start the server with --max-recording greater than 0"));
+  if (run.program->recent_input() == nullptr) return done(recording_disabled());
   run.program->between_steps([this, own = run.program.get(), owner = owner_of(request.program),
                               stretch = request.stretch, done = std::move(done)] {
     const auto read = [this, input = own->recent_input(), plan = own->plan(), stretch, done] {
       done(live::recent_events(*input, *plan, host_.catalog(), clock_, stretch));
     };
-    if (!replays_.try_add(owner, read))
-      done(Error(ErrorCode::limit_exceeded, "too many requests for recorded events are queued. Hint: retry later"));
+    if (!replays_.try_add(owner, read)) done(too_many_replays());
   });
 }
 

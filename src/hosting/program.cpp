@@ -171,6 +171,8 @@ live::Instance::Options Program::instance_options() {
   options.engine.seed = live::seed_of(who_.state_id);
   options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
+  options.engine.idle_timeout = surroundings_.limits.idle_timeout;
+  options.engine.max_delay = surroundings_.limits.max_delay;
   // Tables grow by doubling, and other state needs memory too: eviction has to start well before the limit stops the pipeline.
   options.engine.memory_budget = surroundings_.memory.limits().program / 4;
   const auto write_aside = [this](std::function<Result<void>()> work) {

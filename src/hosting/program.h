@@ -29,6 +29,7 @@
 #include "live/checkpoints.h"
 #include "live/instance.h"
 #include "live/meter.h"
+#include "live/recent_events.h"
 #include "live/recent_input.h"
 #include "live/stop_notes.h"
 
@@ -59,6 +60,7 @@ struct Tenure {
 /// What one program may use, beside memory.
 struct Limits {
   std::uint64_t fuel = 1'000'000;  // instructions of one call of a user function
+  std::int64_t idle_timeout = engine::EngineOptions().idle_timeout, max_delay = 0;  // as in engine::EngineOptions
 };
 
 /// What all programs of a process use. Outlives them.
@@ -186,6 +188,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] Cause stop_cause() const;
   [[nodiscard]] Cause stall() const;
   [[nodiscard]] Cause degradation() const;
+  /// Between steps: what a replay of recent_input() needs, without the entries.
+  [[nodiscard]] live::RecordedInput replay_settings();
   [[nodiscard]] const std::shared_ptr<live::RecentInput>& recent_input() const { return surroundings_.recent_input; }
   /// Null without a state directory.
   [[nodiscard]] const std::shared_ptr<letters::LetterJournal>& dead_letters() const { return dead_letters_; }

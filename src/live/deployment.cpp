@@ -60,8 +60,9 @@ Deployment::Deployment(Engines engines, const Surroundings& surroundings, Option
   if (options_.is_paced) options_.epoch_size = engine::EpochSize::fixed(1);
   make_builder();
   if (!needs_clock) return;
-  paused_since_ = surroundings_.clock->now();
-  next_checkpoint_ = paused_since_ + options_.checkpoint_interval;
+  const std::int64_t now = surroundings_.clock->now();
+  idle_clock_.restart({}, now);
+  next_checkpoint_ = now + options_.checkpoint_interval;
 }
 
 Deployment::Deployment(std::unique_ptr<engine::Engine> engine, const Surroundings& surroundings, Options options)
@@ -83,12 +84,15 @@ void Deployment::make_builder() {
   projection_ = options_.reads_everything ? data::Projection::all() : united(engines_);
   if (options_.reads_whole_objects) remove_member_paths(projection_);
   builder_ = std::make_unique<data::EpochBuilder>(projection_);
+  idle_clock_.forget_plans();
+  for (const std::unique_ptr<engine::Engine>& engine : engines_)
+    idle_clock_.watch(engine->plan(), engine->idle_timeout());
 }
 
 void Deployment::go_on_from(std::uint64_t next_position, EventTime clock) {
   woken_after_ = UINT64_MAX;
   builder_->resume(next_position, clock);
-  clock_before_pause_ = clock;
+  idle_clock_.set_clock(clock);
 }
 
 std::vector<std::string> Deployment::types_occurred() const {
@@ -237,10 +241,11 @@ Result<Deployment::Step> Deployment::step(codec::EventReader& reader) {
   }
   const Result<bool> more = reader.read(*builder_, std::min(options_.epoch_size.next(), positions_max_));
   if (more && !*more) return Step::input_ended;
-  if (more && options_.is_live) VARPULIS_CHECK(follow_clock(reader));
+  if (more && options_.is_live && builder_->positions() == 0) VARPULIS_CHECK(tick_if_due(reader));
   if (builder_->positions() > 0) {
     VARPULIS_CHECK(begin_outputs(reader));
     builder_->finish(epoch_);
+    if (options_.is_live) idle_clock_.observe(epoch_, surroundings_.clock->now());
     // What was read before an error still counts.
     if (more && options_.is_paced && !wait_for(epoch_)) {
       not_fed_ = epoch_.positions;
@@ -278,33 +283,26 @@ void Deployment::wait_for_room() {
   static_cast<void>(surroundings_.clock->wait_until(std::min(wakes_at().value_or(latest), latest)));
 }
 
-Result<void> Deployment::follow_clock(codec::EventReader& reader) {
-  const std::int64_t now = surroundings_.clock->now();
-  // A tick that was asked for may come later.
-  const bool was_silent = builder_->events() == 0 && builder_->clock() == asked_tick_;
-  if (builder_->positions() > 0 && !was_silent) {
-    paused_since_ = now;
-    clock_before_pause_ = builder_->clock();
-  } else if (builder_->positions() == 0 && builder_->next_position() > 0) {
-    const EventTime clock{clock_before_pause_.ns + (now - paused_since_)};
-    const std::optional<EventTime> next = next_wake();
-    if (!next || clock < *next || clock <= builder_->clock()) return {};
-    asked_tick_ = clock;
-    VARPULIS_TRY(const bool is_noted, reader.note_tick(clock));
-    if (is_noted) builder_->tick(clock);
-  }
+Result<void> Deployment::tick_if_due(codec::EventReader& reader) {
+  if (builder_->next_position() == 0) return {};
+  const EventTime clock = idle_clock_.at(surroundings_.clock->now());
+  const std::optional<EventTime> next = next_tick();
+  if (!next || clock < *next || clock <= builder_->clock()) return {};
+  idle_clock_.note_request(clock);
+  VARPULIS_TRY(const bool is_noted, reader.note_tick(clock));
+  if (is_noted) builder_->tick(clock);
   return {};
 }
 
-/// The engine clock at which silence makes something happen.
-std::optional<EventTime> Deployment::next_wake() const {
-  if (woken_after_ == builder_->next_position()) return wakes_at_;
-  woken_after_ = builder_->next_position();
-  wakes_at_.reset();
-  for (const std::unique_ptr<engine::Engine>& engine : engines_) {
-    if (const std::optional<EventTime> next = engine->wakes_at()) wakes_at_ = std::min(wakes_at_.value_or(EventTime::max()), *next);
+std::optional<EventTime> Deployment::next_tick() const {
+  if (std::exchange(woken_after_, builder_->next_position()) != builder_->next_position()) {
+    wakes_at_.reset();
+    for (const std::unique_ptr<engine::Engine>& engine : engines_) {
+      if (const std::optional<EventTime> next = engine->wakes_at())
+        wakes_at_ = std::min(wakes_at_.value_or(EventTime::max()), *next);
+    }
   }
-  return wakes_at_;
+  return wakes_at_ ? std::optional(idle_clock_.tick_for(*wakes_at_)) : std::nullopt;
 }
 
 std::optional<std::int64_t> Deployment::wakes_at() const {
@@ -321,9 +319,8 @@ std::optional<std::int64_t> Deployment::wakes_at() const {
   }
   if (options_.is_live && builder_->next_position() > 0) {
     // A tick that was asked for and has not come is on its way through the journal.
-    const bool is_asked = asked_tick_ != EventTime::max() && asked_tick_ > builder_->clock();
-    if (is_asked) next = std::min(next, now + asking_interval);
-    else if (const std::optional<EventTime> wake = next_wake()) next = std::min(next, paused_since_ + (wake->ns - clock_before_pause_.ns));
+    if (idle_clock_.awaits_tick()) next = std::min(next, now + asking_interval);
+    else if (const std::optional<EventTime> tick = next_tick()) next = std::min(next, idle_clock_.reaches(*tick));
   }
   return next == INT64_MAX ? std::nullopt : std::optional(next);
 }

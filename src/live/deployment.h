@@ -13,6 +13,7 @@
 #include "engine/epoch_size.h"
 #include "live/checkpoints.h"
 #include "live/handover.h"
+#include "live/idle_clock.h"
 #include "live/outlets.h"
 #include "os/snapshot_process.h"
 
@@ -161,8 +162,9 @@ class Deployment {
   [[nodiscard]] std::uint64_t given_out() const;
   void feed(data::Epoch& epoch);
   void forget_epoch();
-  [[nodiscard]] Result<void> follow_clock(codec::EventReader& reader);
-  [[nodiscard]] std::optional<EventTime> next_wake() const;
+  [[nodiscard]] Result<void> tick_if_due(codec::EventReader& reader);
+  /// The engine clock at which the next tick is needed; none: nothing waits for time.
+  [[nodiscard]] std::optional<EventTime> next_tick() const;
   [[nodiscard]] bool wait_for(const data::Epoch& epoch);
   [[nodiscard]] std::vector<codec::InputPlace> taken_places(const codec::EventReader& reader) const;
   [[nodiscard]] Result<void> resume_outputs(const codec::EventReader& reader);
@@ -205,11 +207,9 @@ class Deployment {
 
   std::optional<EventTime> first_time_;  // of paced input
   std::int64_t start_ = 0;               // when that event came, by the clock
-  std::int64_t paused_since_ = 0;        // the last event came then, and left the engine clock at clock_before_pause_
-  EventTime clock_before_pause_;
-  EventTime asked_tick_ = EventTime::max();  // the last one; events cannot have that time
+  IdleClock idle_clock_;
   mutable std::uint64_t woken_after_ = UINT64_MAX;  // the position up to which this holds:
-  mutable std::optional<EventTime> wakes_at_;       // see next_wake()
+  mutable std::optional<EventTime> wakes_at_;       // see next_tick()
 
   Resumed resumed_;
   std::optional<Checkpoint> found_;      // the newest one, without the state, which is loaded

@@ -16,10 +16,10 @@ Result<bool> Deployment::follow(codec::EventReader& reader, std::uint64_t positi
 }
 
 Result<Handover> Deployment::hand_over(const codec::EventReader& reader) {
-  const std::int64_t silence = builder_->next_position() == 0 ? 0 : surroundings_.clock->now() - paused_since_;
-  Handover handover{.position = engine().next_position(),
-                    .clock = EventTime{clock_before_pause_.ns + silence},
-                    .places = {.inputs = taken_places(reader), .engine = {}, .outputs = {}}};
+  Handover handover{
+      .position = engine().next_position(),
+      .clock = builder_->next_position() == 0 ? builder_->clock() : idle_clock_.at(surroundings_.clock->now()),
+      .places = {.inputs = taken_places(reader), .engine = {}, .outputs = {}}};
   VARPULIS_CHECK(surroundings_.outlets->secure(handover.position));
   // No checkpoint has these rows.
   const std::string saved_unsent = saved_unsent_;
@@ -41,9 +41,10 @@ Result<void> Deployment::take_over(const Handover& handover) {
   outlets.take_up(handover.places.outputs);
   has_begun_ = true;
   is_open_ = outputs_can_go_back_ = !places.empty();
-  paused_since_ = surroundings_.clock->now();
-  clock_before_pause_ = handover.clock;
-  next_checkpoint_ = paused_since_ + options_.checkpoint_interval;
+  const std::int64_t now = surroundings_.clock->now();
+  idle_clock_.set_clock(builder_->clock());
+  idle_clock_.restart(handover.clock, now);
+  next_checkpoint_ = now + options_.checkpoint_interval;
   return {};
 }
 

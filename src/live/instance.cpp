@@ -68,8 +68,12 @@ void Instance::start_monitor() {
   monitor_ = std::make_unique<SourceMonitor>(*surroundings_.clock, late_events_);
   late_events_.watch_deadlines();
   options_.steps.before_epoch = [this, others = options_.steps.before_epoch](const data::Epoch& epoch) {
-    if (is_monitoring() && !backfill().is_history()) monitor_->observe(epoch, intake_->source_runs(), *plan_, engine());
-    else monitor_->reset();
+    if (is_monitoring() && !backfill().is_history()) {
+      monitor_->observe(epoch, intake_->source_runs(), *plan_, engine());
+      if (!intake_->outliers().empty()) monitor_->observe_outliers(epoch, *intake_, *plan_);
+    } else {
+      monitor_->reset();
+    }
     if (others) others(epoch);
   };
 }

@@ -15,6 +15,7 @@
 #include "live/request_batch.h"
 #include "live/route_plan.h"
 #include "live/route_records.h"
+#include "sema/input_settings.h"
 
 namespace varpulis::live {
 namespace {
@@ -111,15 +112,26 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
     }
   }
   use(plan);
+  for (const std::string& connector : options_.protected_inputs) {
+    if (Origin* const origin = origin_named(connector)) origin->guard.begin_protected();
+  }
   const MutexLock lock(mutex_);
   open_sources_ = origins_.size();
   return {};
 }
 
 void Intake::use(const plan::Plan& plan) {
+  const std::vector<MergePolicy> policies = merge_policies(plan);
   {
     const MutexLock lock(mutex_);
-    splits_->configure(merge_policies(plan));
+    splits_->configure(policies);
+  }
+  stray_guard_.configure(plan.input, false);
+  for (const std::unique_ptr<Origin>& origin : origins_) {
+    const auto policy = std::ranges::find(policies, origin->connector, &MergePolicy::connector);
+    origin->is_merged = policy != policies.end() && policy->is_merged;
+    origin->guard.configure(sema::input_settings_of(origin->connector, plan.sources, plan.input),
+                            origin->type != nullptr);
   }
   reads_topics_ = reads_members_ = false;
   notes_origins_ =
@@ -226,6 +238,7 @@ Result<bool> Intake::read_events(data::EpochBuilder& builder, std::size_t positi
   taking_.first = 0;
   decoded_.clear();
   source_runs_.clear();
+  outliers_.clear();
   VARPULIS_CHECK(begin());
   const std::size_t before = builder.positions();
   bool was_alone = false, was_history = false;
@@ -233,6 +246,7 @@ Result<bool> Intake::read_events(data::EpochBuilder& builder, std::size_t positi
   // While it goes to the disk, what has come there is read.
   if (has_started_) review_splits();
   if (has_started_ && !open_records_.empty()) note_silence(false);
+  if (has_started_ && lines_.empty()) VARPULIS_CHECK(expire_probations(false));
   if (has_started_) VARPULIS_CHECK(take_waiting());
   while (builder.positions() < positions_max && !builder.full()) {
     const std::optional<std::uint64_t> entry = next_entry();
@@ -262,8 +276,9 @@ Result<bool> Intake::read_events(data::EpochBuilder& builder, std::size_t positi
     if (!has_started_) VARPULIS_CHECK(begin_new_messages());
     VARPULIS_TRY(const Waiting waiting, wait());
     if (waiting == Waiting::has_ended) {
-      if (open_records_.empty()) return false;
-      note_silence(true);
+      if (open_records_.empty() && !probation_ends_at_) return false;
+      if (open_records_.empty()) VARPULIS_CHECK(expire_probations(true));
+      else note_silence(true);
     }
     if (waiting == Waiting::nothing) break;
     VARPULIS_CHECK(take_waiting());
@@ -295,12 +310,14 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
   if (entry->kind == lost_entry) return true;
   if (entry->kind == end_entry) {
     has_seen_end_ = true;
+    end_probations();
     merge_->wait_for({});  // as release_held() did in the recorded run
     return true;
   }
   if (entry->kind == tick_entry) {
     EventTime clock;
     std::memcpy(&clock.ns, entry->bytes.data(), sizeof clock.ns);
+    if (!left) end_probations();
     if (left || is_left_out({.entry = number_, .left = 0})) return true;
     note_taking({.entry = number_, .left = 0}, is_taken_alone(number_));
     builder.tick(clock);
@@ -443,14 +460,22 @@ Result<std::size_t> Intake::decode_text(Lines& lines, std::string_view text, dat
   } else {
     type.decoding.has_legacy_rules = lines.has_legacy_rules;
     type.faults.times.arrival = lines.time;
-    type.faults.times.not_after = EventTime{lines.arrival.ns + ahead_max};
+    ClockGuard& guard = guard_of(lines);
+    type.faults.times.not_after = guard.limit(lines.arrival);
+    type.faults.times.ahead_max = guard.ahead_max();
     if (type.reading) type.faults.times.written_before = lines.arrival;  // texts without a year are of the last one
     const std::uint64_t first = builder.next_position();
     const EventTime clock = builder.clock();
+    guard.expect({.at = lines.arrival, .written = lines.time}, builder);
+    builder.set_guard(lines.is_guarded && lines.origin != nullptr ? &guard : nullptr);
     used = read_lines(type, lines, text, builder, positions_max);
+    builder.set_guard(nullptr);
+    const std::size_t outliers_before = outliers_.size();
+    for (const ClockGuard::Outlier& each : guard.take_outliers())
+      outliers_.push_back({.connector = lines.origin->connector, .event = each});
     if (lines.holds_clock || passed_time_) limit_clock(builder, positions_before, clock, lines.holds_clock);
     note_source_run(lines.origin, first, builder.next_position() - first);
-    if (notes_origins_) {
+    if (notes_origins_ || outliers_.size() > outliers_before) {
       decoded_.push_back({.lines = lines, .first = first, .count = builder.next_position() - first});
       decoded_.back().lines.text = text.substr(0, used);
     }

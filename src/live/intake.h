@@ -22,6 +22,7 @@
 #include "journal/program_journal.h"
 #include "live/answer_journal.h"
 #include "live/arrival_clock.h"
+#include "live/clock_guard.h"
 #include "live/input_watch.h"
 #include "live/message_batch.h"
 #include "live/message_reading.h"
@@ -38,6 +39,7 @@ namespace varpulis::live {
 class Backfill;
 struct HistoryPart;
 class SplitMerge;
+struct SplitKey;
 class SplitTracker;
 class TimeScanner;
 
@@ -93,6 +95,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::function<bool()> holds_clock = nullptr;   // true: the driver knows that events may be waiting elsewhere
     RouteConnector* routes = nullptr;              // required if the plan has routes, except for a replay
     Backfill* backfill = nullptr;                  // holds the sources and the clock until the history is complete
+    std::vector<std::string> protected_inputs = {};  // of a replay without its start: see protected_inputs()
   };
 
   /// Opens the sources of the plan; they start with the first read(). All arguments outlive the reader.
@@ -161,6 +164,15 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   /// The events of the last read(), in ascending order. Those of unknown origin are omitted.
   [[nodiscard]] std::span<const SourceRun> source_runs() const { return source_runs_; }
 
+  /// An event of the last read() that did not advance time.
+  struct Outlier {
+    std::string_view connector;  // empty: the API
+    ClockGuard::Outlier event;
+  };
+  [[nodiscard]] std::span<const Outlier> outliers() const { return outliers_; }
+  /// The connectors whose outliers do not advance time at present. An empty name stands for the API.
+  [[nodiscard]] std::vector<std::string> protected_inputs() const;
+
   /// The run ends its input here: for the recording.
   [[nodiscard]] Result<void> note_end();
   /// Whether the run that is replayed did so.
@@ -189,7 +201,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   /// Likewise, the occasions on which the merge stopped waiting.
   [[nodiscard]] std::vector<std::string> warnings();
 
-  /// Where an event of the last read() came from, as members of a JSON object, in a program that has `.watermark`. Empty:
+  /// Where an event of the last read() came from, as members of a JSON object, in a program that has `.watermark` or for an outlier. Empty:
   /// it was handed over, or that is not known.
   [[nodiscard]] std::string origin_at(std::uint64_t position);
 
@@ -248,6 +260,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     bool has_paused = false;  // its last messages left no room
     Statistics::Connector statistics;
     std::optional<std::int64_t> unreachable_since;  // as Clock::now()
+    ClockGuard guard;
+    bool is_merged = false;  // as in MergePolicy
 
     void confirm(const Safe& safe) const;
   };
@@ -282,6 +296,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::uint64_t following = 0;  // guests of that take() that are not in here
     Repeats repeats = {};         // of their batch; where all are, there is no text
     bool has_legacy_rules = false;                             // of their batch
+    bool is_guarded = true;                                    // likewise
     bool holds_clock = false;                                  // they pass a merge that is waiting
     std::shared_ptr<const OpenRecords> open_before = nullptr;  // when their batch was opened; null: none
     std::shared_ptr<const std::string> parsed = nullptr;   // records that the text of the batch refers to; null: none
@@ -342,6 +357,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   }
   [[nodiscard]] Result<void> record(std::uint8_t kind, std::string_view bytes);
   [[nodiscard]] Result<void> record_left_out(std::uint64_t entry);
+  [[nodiscard]] Result<bool> enter_tick(EventTime clock);
   [[nodiscard]] Result<void> record_tick(EventTime clock);
   void add_lines(Type& type, std::string lines, EventTime time, EventTime arrival);
   static void render_first_batch(std::deque<Lines>& lines);
@@ -372,7 +388,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   void add_split_statistics(Statistics& statistics) VARPULIS_REQUIRES(mutex_);
   // intake_merge.cpp, intake_merge_state.cpp
   [[nodiscard]] bool is_merging() const;
-  void scan_times(QueuedBatch& batch);
+  [[nodiscard]] std::vector<std::int64_t> scan_times(const std::deque<Lines>& batch, const SplitKey& split);
+  void admit(Origin& origin, std::string_view part, std::deque<Lines> lines);
   void enqueue(std::unique_ptr<QueuedBatch> batch);
   [[nodiscard]] std::optional<std::uint64_t> next_entry() const;
   [[nodiscard]] Result<void> decode_merged(data::EpochBuilder& builder, std::size_t positions_max);
@@ -382,6 +399,16 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] bool release_clock(data::EpochBuilder& builder);
   [[nodiscard]] std::string save_merge_index() const;
   [[nodiscard]] Result<void> load_merge_index(std::string_view index);
+  // intake_clocks.cpp
+  [[nodiscard]] ClockGuard& guard_of(const Lines& lines);
+  void preview_clocks(Origin& origin, const std::deque<Lines>& lines, std::span<const std::int64_t> times);
+  void set_merge_times(QueuedBatch& batch, std::int64_t previous);
+  [[nodiscard]] bool has_probation() const;
+  void follow_probations();
+  void end_probations();
+  [[nodiscard]] Result<void> expire_probations(bool has_ended);
+  [[nodiscard]] std::string save_guards() const;
+  [[nodiscard]] Result<void> load_guard(std::string_view line);
   // intake_history.cpp
   [[nodiscard]] bool is_backfilling() const;
   void open_history(MessageBatchView batch, HistoryPart part, std::uint64_t number);
@@ -457,6 +484,10 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   std::uint64_t strangers_ = 0;                         // messages in the journal of connectors that the program does not have any more
 
   std::vector<SourceRun> source_runs_;
+  std::vector<Outlier> outliers_;
+  ClockGuard stray_guard_;  // only its limit is used, for lines of unknown origin
+  std::optional<std::int64_t>
+      probation_ends_at_;                  // as Clock::now(); INT64_MAX: the end is on its way through the journal
   std::unique_ptr<SplitMerge> merge_;      // its events follow lines_
   QueuedBatch* decoding_batch_ = nullptr;  // null: the first of lines_ is being decoded
   std::optional<EventTime> passed_time_;   // the latest event that was kept from advancing the engine clock

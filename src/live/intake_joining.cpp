@@ -71,7 +71,8 @@ void Intake::note_silence(bool has_ended) {
 std::optional<std::int64_t> Intake::looks_at() const {
   static constexpr std::int64_t interval = 100 * ns_per_ms;
   const MutexLock lock(mutex_);
-  const bool is_due = !open_records_.empty() || (sources_run_ && (splits_->is_waiting() || splits_->has_backlog()));
+  const bool is_due = !open_records_.empty() || probation_ends_at_ ||
+                      (sources_run_ && (splits_->is_waiting() || splits_->has_backlog()));
   return is_due && !options_.is_replay ? std::optional(clock_.now() + interval) : std::nullopt;
 }
 

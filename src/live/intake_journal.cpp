@@ -106,11 +106,15 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
   for (bool is_first = true; !kept_.empty() && is_safe(kept_.front()); kept_.pop_front(), is_first = false) {
     Kept& kept = kept_.front();
     // As in a replay, the merge releases all that it can after each entry. Otherwise sync timing would change the order.
-    if (!is_first && builder != nullptr && (kept.batch.is_wait_list || is_merging())) break;
+    // Likewise, a preview follows the decoding of all earlier entries.
+    const bool is_previewed =
+        !kept.tick && kept.batch.has_origin() && origins_[kept.batch.origin]->guard.needs_preview();
+    if (!is_first && builder != nullptr && (kept.batch.is_wait_list || is_merging() || is_previewed)) break;
     if (kept.tick) {
       number_ = kept.number;
       note_taking({.entry = number_, .left = 0}, true);
       VARPULIS_CHECK(record_tick(*kept.tick));
+      end_probations();
       builder->tick(*kept.tick);
       kept_.pop_front();
       break;
@@ -182,6 +186,11 @@ Result<bool> Intake::note_tick(EventTime clock) {
   if (options_.is_replay) return false;
   if (holds_clock() || is_merging()) return false;
   if (const MutexLock lock(mutex_); queue_wait_list() || !waiting_.empty() || splits_->is_waiting()) return false;
+  return enter_tick(clock);
+}
+
+/// True: there is no journal, so the tick takes effect at once.
+Result<bool> Intake::enter_tick(EventTime clock) {
   if (!keeps()) {
     VARPULIS_CHECK(record_tick(clock));
     return true;

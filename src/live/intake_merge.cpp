@@ -9,26 +9,50 @@
 
 namespace varpulis::live {
 
-bool Intake::is_merging() const { return !merge_->empty() || merge_->is_waiting() || passed_time_; }
+bool Intake::is_merging() const {
+  return !merge_->empty() || merge_->is_waiting() || passed_time_ || probation_ends_at_;
+}
 
-void Intake::scan_times(QueuedBatch& batch) {
+/// One time for each line.
+std::vector<std::int64_t> Intake::scan_times(const std::deque<Lines>& batch, const SplitKey& split) {
+  std::vector<std::int64_t> times;
   std::vector<TimeScanner*> begun;
-  for (const Lines& lines : batch.lines) {
+  for (const Lines& lines : batch) {
     Type& type = *lines.type;
     if (type.name == route_input) {
       for (std::string_view rest = lines.text; !rest.empty(); rest.remove_prefix(rest.find('\n') + 1))
-        batch.times.push_back(route_record_time(rest.substr(0, rest.find('\n'))).value_or(TimeScanner::no_event));
+        times.push_back(route_record_time(rest.substr(0, rest.find('\n'))).value_or(TimeScanner::no_event));
       continue;
     }
     if (!type.scanner) type.scanner = std::make_shared<TimeScanner>(type.decoding, type.faults.times);
     if (std::ranges::count(begun, type.scanner.get()) == 0) {
       begun.push_back(type.scanner.get());
       type.decoding.has_legacy_rules = lines.has_legacy_rules;
-      type.scanner->begin_batch(lines.arrival, {lines.arrival.ns + ahead_max}, merge_->last_time(batch.split));
+      type.scanner->begin_batch(lines.arrival, guard_of(lines).limit(lines.arrival), merge_->last_time(split));
     }
-    type.scanner->scan(lines.text, lines.parsed.get(), lines.time, batch.times);
+    type.scanner->scan(lines.text, lines.parsed.get(), lines.time, times);
   }
   for (TimeScanner* const scanner : begun) scanner->end_batch();
+  return times;
+}
+
+/// Puts the lines of a new batch into the merge, or behind the lines to be read.
+void Intake::admit(Origin& origin, std::string_view part, std::deque<Lines> lines) {
+  auto batch = std::make_unique<QueuedBatch>();
+  batch->split = merge_->split_of(origin.connector, part);
+  const bool is_previewed = !lines.empty() && lines.front().is_guarded && origin.guard.needs_preview();
+  if (is_previewed) {
+    batch->times = scan_times(lines, batch->split);
+    preview_clocks(origin, lines, batch->times);
+  }
+  if (origin.type == nullptr || !(is_merging() && merge_->must_queue(batch->split))) {
+    std::ranges::move(lines, std::back_inserter(lines_));
+    return;
+  }
+  if (!is_previewed) batch->times = scan_times(lines, batch->split);
+  batch->lines = std::move(lines);
+  set_merge_times(*batch, merge_->last_time(batch->split).value_or(TimeScanner::no_event));
+  enqueue(std::move(batch));
 }
 
 void Intake::enqueue(std::unique_ptr<QueuedBatch> batch) {
@@ -119,6 +143,8 @@ bool Intake::holds_unjournaled_events() const { return !keeps() && !options_.is_
 Result<void> Intake::release_held(data::EpochBuilder& builder, std::size_t positions_max) {
   decoded_.clear();
   source_runs_.clear();
+  outliers_.clear();
+  end_probations();
   if (merge_->is_waiting()) {
     warnings_.emplace_back(
         "the run ends while events wait for input that is behind or unreachable; they are processed without it, so "

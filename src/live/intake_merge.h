@@ -6,8 +6,8 @@
 
 namespace varpulis::live {
 
-/// A live record further ahead of its arrival is rejected.
-inline constexpr std::int64_t ahead_max = 24 * ns_per_hour;
+/// Begins a line in the checkpoint's place of the journal: the state of a ClockGuard, a tab, and its connector.
+inline constexpr std::string_view guard_line = "\tguard ";
 
 /// The lines of one journal entry, one for each time.
 struct Intake::QueuedBatch final : SplitMerge::Batch {

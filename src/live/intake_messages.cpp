@@ -147,15 +147,11 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   const std::size_t size = lines.text.size();
   const std::shared_ptr<const std::string> kept = padded(std::move(lines.text));
   const auto parsed = lines.parsed.empty() ? nullptr : std::make_shared<const std::string>(std::move(lines.parsed));
-  std::unique_ptr<QueuedBatch> queued;
-  if (origin != nullptr && origin->type != nullptr && !is_reopened && is_merging()) {
-    if (SplitKey split = merge_->split_of(batch.connector, batch.part); merge_->must_queue(split)) {
-      queued = std::make_unique<QueuedBatch>();
-      queued->split = std::move(split);
-    }
-  }
+  std::optional<std::deque<Lines>> admitted;  // none: they bypass the merge and the preview
+  if (origin != nullptr && !is_reopened && ((origin->type != nullptr && is_merging()) || origin->guard.needs_preview()))
+    admitted.emplace();
   const bool holds_clock = merge_->is_waiting() && merge_->wait_list().find(batch.connector) == nullptr;
-  std::deque<Lines>& target = queued ? queued->lines : lines_;
+  std::deque<Lines>& target = admitted ? *admitted : lines_;
   for (std::size_t i = 0; i < pieces.size(); ++i) {
     const std::size_t begin = pieces[i].begin, end = i + 1 < pieces.size() ? pieces[i + 1].begin : size;
     if (begin == end) continue;
@@ -168,14 +164,12 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
                       .arrival = EventTime{batch.arrival},
                       .number = number,
                       .has_legacy_rules = batch.has_legacy_rules,
+                      .is_guarded = batch.is_guarded,
                       .holds_clock = holds_clock,
                       .open_before = open_before,
                       .parsed = parsed});
   }
-  if (queued) {
-    scan_times(*queued);
-    enqueue(std::move(queued));
-  }
+  if (admitted) admit(*origin, origin->type == nullptr ? std::string_view() : batch.part, std::move(*admitted));
   return repeats;
 }
 

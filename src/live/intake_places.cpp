@@ -72,6 +72,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
         verdicts.remove_prefix(std::min(verdicts.size(), verdict.size() + 1));
         read_number(verdict, arrival_line, last_arrival_);
         read_number(verdict, answers_line, first_answers_);
+        if (verdict.starts_with(guard_line)) VARPULIS_CHECK(load_guard(verdict));
         if (verdict.starts_with(merge_line)) merge_index = verdict.substr(merge_line.size());
         const std::size_t end = verdict.find(' ');
         for (const std::unique_ptr<Type>& type : types_) {
@@ -100,6 +101,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
     }
   }
   if (!merge_index.empty()) VARPULIS_CHECK(load_merge_index(from_base64(merge_index).value_or("")));
+  follow_probations();
   if (was_kept && number_ > 0 && options_.journal == nullptr)
     return lacking(
         fmt::format("the latest checkpoint covers {} journal entries, but "
@@ -128,6 +130,7 @@ std::vector<codec::InputPlace> Intake::places() const {
   if (last_arrival_ != INT64_MIN) verdicts += fmt::format("{}{}\n", arrival_line, last_arrival_);
   if (options_.answers != nullptr && has_begun_)
     verdicts += fmt::format("{}{}\n", answers_line, options_.answers->first_needed());
+  if (last_arrival_ != INT64_MIN) verdicts += save_guards();
   if (is_merging()) {
     append_base64(verdicts += merge_line, save_merge_index());
     verdicts += '\n';

@@ -14,7 +14,8 @@ namespace {
 
 // What a message has anew, as bits.
 constexpr unsigned new_topic = 1, new_time = 2, new_members = 4;
-constexpr unsigned current_rules = 8;  // in the first message only
+// In the first message only.
+constexpr unsigned current_decoding = 8, guarded_times = 16, current_rules = current_decoding | guarded_times;
 
 /// Sources mostly hand over the very same topic with each message.
 bool differ(std::string_view one, std::string_view other) {
@@ -113,7 +114,9 @@ MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes)
   view.place = get_text(bytes);
   view.messages = bytes;
   view.has_legacy_rules =
-      !bytes.empty() && (kind != messages_entry || (static_cast<unsigned char>(bytes.front()) & current_rules) == 0);
+      !bytes.empty() && (kind != messages_entry || (static_cast<unsigned char>(bytes.front()) & current_decoding) == 0);
+  view.is_guarded =
+      !bytes.empty() && !view.has_legacy_rules && (static_cast<unsigned char>(bytes.front()) & guarded_times) != 0;
   return view;
 }
 

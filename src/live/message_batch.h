@@ -37,7 +37,8 @@ inline constexpr std::string_view silence_connector = "(silence)", final_silence
 /// Messages that a source handed over at once, in the form in which the journal keeps them: arrival (8 bytes),
 /// connector, part and place. Then for each message a byte that says which of topic, time (8 bytes) and members differ
 /// from those of the message before, these, and the payload. A text has its size in front of it (4 bytes).
-/// A further bit in that byte of the first message is unset in batches of releases that had DecodeOptions::has_legacy_rules.
+/// A further bit in that byte of the first message is unset in batches of releases that had DecodeOptions::has_legacy_rules,
+/// and another in those of releases without a ClockGuard.
 struct MessageBatch {
   std::size_t origin = 0;       // in the intake
   std::uint64_t last = 0;       // number of its last message, for the source
@@ -66,6 +67,7 @@ struct MessageBatchView {
   std::uint8_t kind = messages_entry;
   catalog::SourceMessage last = {};  // that was taken
   bool has_legacy_rules = false;     // by which the run that journaled it has read it
+  bool is_guarded = false;           // that run had a ClockGuard
 
   /// `kind`: one that has messages.
   [[nodiscard]] static MessageBatchView of(std::uint8_t kind, std::string_view bytes);

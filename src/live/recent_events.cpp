@@ -5,6 +5,7 @@
 #include "codec/writer.h"
 #include "live/input_declarations.h"
 #include "live/intake.h"
+#include "live/recording_file.h"
 
 namespace varpulis::live {
 namespace {
@@ -58,16 +59,48 @@ class LatestLines {
   bool is_cut_ = false;
 };
 
+Result<std::unique_ptr<Intake>> open_replay(journal::ProgramJournal& input, const plan::Plan& plan,
+                                            const catalog::Catalog& catalog, Clock& clock,
+                                            Intake::Options options = {}) {
+  use_declarations(options.input, plan);
+  options.journal = &input;
+  options.is_replay = options.takes_guests = true;
+  return Intake::open(plan, catalog, clock, std::move(options));
+}
+
 }  // namespace
+
+void RecordedInput::set_entries(const RecentInput& input, std::size_t bytes_max) {
+  constexpr std::size_t entry_overhead_bytes = 32;
+  const RecentInput::Snapshot all = input.snapshot();
+  std::size_t first = all.entries.size();
+  for (std::size_t bytes = 0; first > 0; --first) {
+    bytes += all.entries[first - 1].bytes.size() + entry_overhead_bytes;
+    if (bytes > bytes_max) break;
+  }
+  is_complete = all.is_complete && first == 0;
+  entries = recording_header;
+  for (const journal::Entry& entry : std::span(all.entries).subspan(first)) append_recording_entry(entries, entry);
+  append_recording_commit(entries, UINT64_MAX);
+}
+
+Result<std::unique_ptr<codec::EventReader>> RecordedInput::read(RecentInput& journal, const plan::Plan& plan,
+                                                                const catalog::Catalog& catalog, Clock& clock) const {
+  const CommittedRecording recording = parse_recording(entries);
+  if (recording.size != entries.size())
+    return Error(ErrorCode::invalid_data,
+                 "the recorded input is corrupt. Hint: retry, and report a bug if this recurs");
+  for (const journal::Entry& entry : recording.entries) VARPULIS_CHECK(journal.append_copy(entry));
+  Intake::Options options;
+  if (!is_complete) options.protected_inputs = protected_inputs;
+  VARPULIS_TRY(std::unique_ptr<Intake> intake, open_replay(journal, plan, catalog, clock, std::move(options)));
+  return std::unique_ptr<codec::EventReader>(std::move(intake));
+}
 
 Result<RecentEvents> recent_events(journal::ProgramJournal& input, const plan::Plan& plan,
                                    const catalog::Catalog& catalog, Clock& clock, const Stretch& stretch) {
   constexpr std::size_t positions_max = 4096;
-  Intake::Options options;
-  use_declarations(options.input, plan);
-  options.journal = &input;
-  options.is_replay = options.takes_guests = true;
-  VARPULIS_TRY(const std::unique_ptr<Intake> intake, Intake::open(plan, catalog, clock, std::move(options)));
+  VARPULIS_TRY(const std::unique_ptr<Intake> intake, open_replay(input, plan, catalog, clock));
   const data::Projection everything = data::Projection::all();
   data::EpochBuilder builder(everything);
   LatestLines latest(stretch);

@@ -43,26 +43,35 @@ void RecentInput::drop_beyond(std::size_t bytes) {
   for (; bytes_ > bytes && !full_.empty(); full_.pop_front()) {
     bytes_ -= full_.front()->size();
     used_ -= full_.front()->size();
+    has_dropped_ = true;
   }
 }
 
 Result<std::optional<std::uint64_t>> RecentInput::append_copy(const journal::Entry& entry) {
-  // Ticks are no events, and would push those of a quiet program out.
-  if (entry.kind == tick_entry) return std::optional<std::uint64_t>(1);
-  const std::uint64_t size = entry.bytes.size(), whole = recent_entry_head_bytes + size;
   const MutexLock lock(mutex_);
+  // Only the last tick of a pause is kept, so that ticks do not push the events of a quiet program out.
+  if (entry.kind == tick_entry) {
+    last_tick_ = entry.bytes;
+  } else {
+    if (!last_tick_.empty()) add(tick_entry, entry.number, std::exchange(last_tick_, {}));
+    add(entry.kind, entry.number, entry.bytes);
+  }
+  return std::optional<std::uint64_t>(1);
+}
+
+void RecentInput::add(std::uint8_t kind, std::uint64_t number, std::string_view bytes) {
+  const std::uint64_t size = bytes.size(), whole = recent_entry_head_bytes + size;
   if (!open_.empty() && open_.size() + whole > block_bytes) {
     open_.shrink_to_fit();
     full_.push_back(std::make_shared<const std::string>(std::exchange(open_, {})));
   }
-  open_ += static_cast<char>(entry.kind);
-  open_.append(reinterpret_cast<const char*>(&entry.number), sizeof entry.number);
+  open_ += static_cast<char>(kind);
+  open_.append(reinterpret_cast<const char*>(&number), sizeof number);
   open_.append(reinterpret_cast<const char*>(&size), sizeof size);
-  open_ += entry.bytes;
+  open_ += bytes;
   bytes_ += whole;
   used_ += whole;
   drop_beyond(bytes_max_);
-  return std::optional<std::uint64_t>(1);
 }
 
 Result<std::unique_ptr<journal::ProgramJournal::Reader>> RecentInput::read_from(std::uint64_t /*number*/) {
@@ -74,6 +83,7 @@ RecentInput::Snapshot RecentInput::snapshot() const {
   {
     const MutexLock lock(mutex_);
     all.blocks = full_;
+    all.is_complete = !has_dropped_;
     all.blocks.push_back(std::make_shared<const std::string>(open_));
   }
   for (const std::shared_ptr<const std::string>& block : all.blocks) {
@@ -88,6 +98,7 @@ RecentInput::Snapshot RecentInput::snapshot() const {
       rest.remove_prefix(recent_entry_head_bytes + size);
     }
   }
+  all.is_complete = all.is_complete && (all.entries.empty() || all.entries.front().number <= 1);
   return all;
 }
 

@@ -27,6 +27,7 @@ class RecentInput final : public journal::ProgramJournal {
   struct Snapshot {
     std::deque<std::shared_ptr<const std::string>> blocks;
     std::vector<journal::Entry> entries;  // views into `blocks`, with their original numbers
+    bool is_complete = true;              // they begin with the pipeline's first input
   };
   [[nodiscard]] Snapshot snapshot() const;
 
@@ -50,6 +51,7 @@ class RecentInput final : public journal::ProgramJournal {
 
  private:
   void drop_beyond(std::size_t bytes) VARPULIS_REQUIRES(mutex_);
+  void add(std::uint8_t kind, std::uint64_t number, std::string_view bytes) VARPULIS_REQUIRES(mutex_);
 
   const std::size_t bytes_max_;
   std::atomic<std::size_t>& used_;
@@ -57,6 +59,8 @@ class RecentInput final : public journal::ProgramJournal {
   std::deque<std::shared_ptr<const std::string>> full_ VARPULIS_GUARDED_BY(mutex_);  // readers share them
   std::string open_ VARPULIS_GUARDED_BY(mutex_);  // entries: kind (1 byte), number (8), size (8), bytes
   std::size_t bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::string last_tick_ VARPULIS_GUARDED_BY(mutex_);  // since the last other entry
+  bool has_dropped_ VARPULIS_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace varpulis::live

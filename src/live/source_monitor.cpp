@@ -4,14 +4,16 @@
 
 #include "codec/bad_record.h"
 #include "live/backfill.h"
+#include "plan/event_keys.h"
 #include "plan/time_marks.h"
 
 namespace varpulis::live {
 namespace {
 
 constexpr std::int64_t disorder_lasts = ns_per_minute, disorder_warning_interval = ns_per_minute;
-constexpr std::int64_t unread_grace = 5 * ns_per_s;   // a shared topic may begin with other types
-constexpr std::int64_t assessment_pause_factor = 50;  // limits assessments to 2% of the time
+constexpr std::int64_t fast_clock_lasts = 10 * ns_per_minute;  // devices may report rarely
+constexpr std::int64_t unread_grace = 5 * ns_per_s;            // a shared topic may begin with other types
+constexpr std::int64_t assessment_pause_factor = 50;           // limits assessments to 2% of the time
 
 std::vector<std::uint64_t> disorder_counters(const engine::Engine& engine) {
   const engine::Statistics statistics = engine.statistics();
@@ -38,6 +40,7 @@ void SourceMonitor::observe(const data::Epoch& epoch, std::span<const Intake::So
   for (const Intake::SourceRun& run : runs) {
     if (Source& source = source_named(run.connector); !source.quality.is_read) find_unread(source, epoch, run, plan);
   }
+  note_ticks(epoch);
   if (epoch.in_order) return;
   for (const data::Rows& rows : epoch.types) {
     if (!rows.empty() && !rows.type->starts_with(plan::time_mark_prefix)) find_delayed(rows, epoch, runs);
@@ -46,6 +49,41 @@ void SourceMonitor::observe(const data::Epoch& epoch, std::span<const Intake::So
   // Earlier counts come from a restored state or a backfill.
   counted_ = disorder_counters(engine);
   for (const plan::Stage& stage : plan.stages) static_cast<void>(late_events_.take_missed_deadlines(stage.name));
+}
+
+void SourceMonitor::note_ticks(const data::Epoch& epoch) {
+  for (std::uint32_t position = 0; epoch.ticks > 0 && position < epoch.positions; ++position) {
+    if (epoch.type_of_position[position] != data::Epoch::no_type) continue;
+    const std::int64_t before = position == 0 ? clock_after_epoch_ : epoch.clock[position - 1];
+    if (before != idle_until_) idle_from_ = before;
+    idle_until_ = epoch.clock[position];
+  }
+  clock_after_epoch_ = epoch.clock.back();
+}
+
+void SourceMonitor::observe_outliers(const data::Epoch& epoch, Intake& intake, const plan::Plan& plan) {
+  const std::int64_t now = clock_.now();
+  for (const auto& [connector, event] : intake.outliers()) {
+    if (event.position - epoch.first_position >= epoch.positions) continue;  // of an earlier epoch
+    Source& source = source_named(connector);
+    SourceQuality::FastClock& fast = source.quality.fast_clock;
+    if (now >= std::exchange(source.fast_clock_ends_at, now + fast_clock_lasts)) fast = {};
+    ++source.quality.outliers;
+    ++fast.events;
+    source.has_new_outliers = now >= source.next_clock_warning_at;
+    // The lead of one clock varies a little with the time of delivery.
+    const auto ahead = static_cast<std::uint64_t>(event.ahead_ns);
+    if (ahead <= fast.ahead_ns + fast.ahead_ns / 10) continue;
+    const auto position = static_cast<std::uint32_t>(event.position - epoch.first_position);
+    const data::Rows& rows = epoch.types[epoch.type_of_position[position]];
+    const plan::EventKeys keys(plan);
+    const std::optional<std::size_t> row = plan::row_at(rows, position);
+    fast = {.events = fast.events,
+            .ahead_ns = ahead,
+            .event_type = codec::excerpt(*rows.type),
+            .key = row ? keys.text(*rows.type, keys.value(rows, *row)) : std::string(),
+            .origin = codec::excerpt(intake.origin_at(event.position))};
+  }
 }
 
 void SourceMonitor::find_unread(Source& source, const data::Epoch& epoch, const Intake::SourceRun& run,
@@ -90,6 +128,7 @@ void SourceMonitor::find_delayed(const data::Rows& rows, const data::Epoch& epoc
       delayed = &source_named(run->connector).delayed[*rows.type];
     }
     ++delayed->events;
+    if (clock == idle_until_ && time >= idle_from_) ++delayed->after_idle_time;
     delayed->delay_ns =
         std::max(delayed->delay_ns, static_cast<std::uint64_t>(clock) - static_cast<std::uint64_t>(time));
     has_delayed_ = true;
@@ -98,7 +137,10 @@ void SourceMonitor::find_delayed(const data::Rows& rows, const data::Epoch& epoc
 
 std::optional<std::int64_t> SourceMonitor::due_at() const {
   std::int64_t due = has_delayed_ ? next_assessment_at_ : INT64_MAX;
-  for (const Source& source : sources_) due = std::min(due, source.unread_due_at.value_or(INT64_MAX));
+  for (const Source& source : sources_) {
+    due = std::min(due, source.unread_due_at.value_or(INT64_MAX));
+    if (source.has_new_outliers) due = std::min(due, clock_.now());
+  }
   return due == INT64_MAX ? std::nullopt : std::optional(due);
 }
 
@@ -108,6 +150,10 @@ std::vector<std::string> SourceMonitor::update(const plan::Plan& plan, const eng
   const std::int64_t now = clock_.now();
   if (has_delayed_ && (is_final || now >= next_assessment_at_)) assess(plan, engine, warnings);
   for (Source& source : sources_) {
+    if (std::exchange(source.has_new_outliers, false)) {
+      source.next_clock_warning_at = now + fast_clock_lasts;
+      warnings.push_back(fast_clock_message(source.quality));
+    }
     if (now < source.unread_due_at.value_or(INT64_MAX)) continue;
     source.unread_due_at.reset();
     warnings.push_back(unread_message(source.quality));
@@ -148,6 +194,7 @@ void SourceMonitor::attribute(const plan::Stage& stage, std::uint64_t count) {
     for (const auto& [type, delayed] : source.delayed) {
       if (!std::ranges::binary_search(stage.raw_types, type)) continue;
       sum.events += delayed.events;
+      sum.after_idle_time += delayed.after_idle_time;
       sum.delay_ns = std::max(sum.delay_ns, delayed.delay_ns);
     }
     if (sum.events > 0) suspects.emplace_back(&source, sum);
@@ -160,13 +207,16 @@ void SourceMonitor::attribute(const plan::Stage& stage, std::uint64_t count) {
     source->harmful = std::max(source->harmful, share);  // several streams may count the same event
     SourceQuality::Disorder& recent = source->quality.recent;
     recent.delay_ns = std::max(recent.delay_ns, delayed.delay_ns);
+    recent.follows_idle_time = delayed.after_idle_time == delayed.events;
     add_listed_name(recent.streams, stage.name);
   }
 }
 
 void SourceMonitor::reset() {
   for (Source& source : sources_)
-    source = {.quality = {.connector = source.quality.connector, .out_of_order = source.quality.out_of_order}};
+    source = {.quality = {.connector = source.quality.connector,
+                          .out_of_order = source.quality.out_of_order,
+                          .outliers = source.quality.outliers}};
   counted_.clear();
   has_delayed_ = false;
 }
@@ -176,6 +226,7 @@ std::vector<SourceQuality> SourceMonitor::statistics() const {
   for (const Source& source : sources_) {
     SourceQuality& quality = all.emplace_back(source.quality);
     if (clock_.now() >= source.disorder_ends_at) quality.recent = {};
+    if (clock_.now() >= source.fast_clock_ends_at) quality.fast_clock = {};
     if (source.unread_due_at) quality.unread = 0;
   }
   return all;

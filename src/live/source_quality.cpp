@@ -49,6 +49,11 @@ void add_task_quality(SourceQuality& total, const SourceQuality& task) {
   total.recent.events += task.recent.events;
   total.recent.delay_ns = std::max(total.recent.delay_ns, task.recent.delay_ns);
   for (const std::string& stream : task.recent.streams) add_listed_name(total.recent.streams, stream);
+  total.recent.follows_idle_time = total.recent.follows_idle_time || task.recent.follows_idle_time;
+  total.outliers += task.outliers;
+  const std::uint64_t recent_outliers = total.fast_clock.events + task.fast_clock.events;
+  if (task.fast_clock.ahead_ns > total.fast_clock.ahead_ns) total.fast_clock = task.fast_clock;
+  total.fast_clock.events = recent_outliers;
   total.is_read = total.is_read || task.is_read;
   total.unread = total.is_read ? 0 : total.unread + task.unread;
   for (const std::string& type : task.unread_types) add_listed_name(total.unread_types, type);
@@ -64,7 +69,24 @@ std::string suggested_watermark(std::uint64_t delay_ns) {
   return fmt::format("{}d", delay_ns / static_cast<std::uint64_t>(ns_per_day) + 1);
 }
 
+std::string fast_clock_message(const SourceQuality& source) {
+  const SourceQuality::FastClock& fast = source.fast_clock;
+  return fmt::format(
+      "{} did not advance time because of a clock that is ahead, by {} for `{}`{}{}. Hint: correct the sender's clock; "
+      "to let such events advance time, set `trust_clocks: true` {}",
+      events_from_text(fast.events, source.connector), source_delay_text(fast.ahead_ns), fast.event_type,
+      fast.key.empty() ? "" : " with " + fast.key, fast.origin.empty() ? "" : " from {" + fast.origin + "}",
+      source.connector.empty() ? "in `config input { ... }`" : "for the connector");
+}
+
 std::string disorder_message(const SourceQuality& source) {
+  if (source.recent.follows_idle_time) {
+    return fmt::format(
+        "{} arrived up to {} after idle time had passed them and missed a deadline in {}, so results may be missing or "
+        "false. Hint: if the producer sends in batches, declare its longest pause with `max_delay:`",
+        events_from_text(source.recent.events, source.connector), source_delay_text(source.recent.delay_ns),
+        listed_names_text(source.recent.streams));
+  }
   return fmt::format(
       "{} arrived up to {} out of order and missed a deadline in {}, so results may be missing or false. Hint: set "
       "`.watermark(out_of_order: {})` there, or send the events in time order",

@@ -52,6 +52,7 @@ void add_order_members(JsonObject& to, const Intake::Statistics::Connector& sour
   const auto quality = std::ranges::find(qualities, source.name, &SourceQuality::connector);
   if (quality == qualities.end()) return;
   if (quality->out_of_order > 0) to.set("out_of_order", quality->out_of_order);
+  if (quality->outliers > 0) to.set("outliers", quality->outliers);
   if (quality->unread > 0) to.set("unread", quality->unread);
 }
 

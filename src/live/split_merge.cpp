@@ -26,8 +26,16 @@ SplitKey SplitMerge::split_of(std::string_view connector, std::string_view part)
 }
 
 bool SplitMerge::must_queue(const SplitKey& split) const {
+  if (is_suspended_) return true;
   if (list_.find(split.connector) == nullptr) return !groups_[unlisted_group].heads.empty();
   return !empty() || queues_.size() > queues_.count(split);
+}
+
+void SplitMerge::retime(const std::function<void(Batch&)>& change) {
+  for (auto& [key, queue] : queues_) {
+    for (const std::unique_ptr<Batch>& batch : queue.batches) change(*batch);
+  }
+  wait_for(WaitList(list_));  // rebuilds the heaps
 }
 
 void SplitMerge::push(std::unique_ptr<Batch> batch) {
@@ -42,6 +50,7 @@ void SplitMerge::push(std::unique_ptr<Batch> batch) {
 }
 
 SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
+  if (is_suspended_) return {};
   Head first{.time = INT64_MAX, .serial = UINT64_MAX}, second = first;
   for (std::size_t i = 0; i < groups_.size(); ++i) {
     const Group& group = groups_[i];

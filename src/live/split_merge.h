@@ -1,6 +1,7 @@
 #pragma once
 // Orders the events of several splits by time. It reads no clock: the order follows from the sequence of batches and
 // wait lists, provided that all releasable events are taken after each of them.
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -36,6 +37,10 @@ class SplitMerge {
 
   /// False: a batch of this split would be released at once, so its times need not be read.
   [[nodiscard]] bool must_queue(const SplitKey& split) const;
+  /// While it is suspended, nothing is released.
+  void suspend(bool is_suspended) { is_suspended_ = is_suspended; }
+  /// Lets `change` alter the times of the queued batches, split by split in the order of push().
+  void retime(const std::function<void(Batch&)>& change);
   /// The batch has at least one event.
   void push(std::unique_ptr<Batch> batch);
   [[nodiscard]] Run peek(std::size_t count_max) const;
@@ -81,6 +86,7 @@ class SplitMerge {
   std::map<SplitKey, Queue> queues_;  // awaited or not empty
   std::vector<Group> groups_ = std::vector<Group>(1);
   int empty_awaited_ = 0, empty_behind_ = 0;
+  bool is_suspended_ = false;
   std::size_t batch_count_ = 0;
   std::uint64_t serials_ = 0;
 };

@@ -50,7 +50,7 @@ class Distinct final : public Operator {
     data::Bitmap keep(rows.size(), false);
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (!foreign.empty()) observe({foreign[i]});
-      if (within_) observe(rows.time(i));
+      if (within_ && !context.epoch.is_outlier(rows.position(i), rows.time(i))) observe(rows.time(i));
       const data::KeyTable::Found found = keys_.find_or_add(columns, i, hashes[i]);
       order_.touch(found.id);
       if (within_) {

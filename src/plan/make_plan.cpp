@@ -17,6 +17,7 @@
 #include "plan/components.h"
 #include "plan/division.h"
 #include "plan/nested_projection.h"
+#include "sema/input_settings.h"
 
 namespace varpulis::plan {
 namespace {
@@ -200,6 +201,19 @@ void share_bounds(std::vector<Stage>& stages) {
   }
 }
 
+/// A message may name its own type, so any source may deliver a type that has no `.from`.
+std::int64_t max_delay_of(const Stage& stage, const BoundProgram& program) {
+  const bool has_undeclared_type = std::ranges::any_of(stage.input_types, [&](const std::string& type) {
+    return std::ranges::count(program.sources, type, &sema::BoundSource::event) == 0;
+  });
+  std::int64_t delay = program.input.max_delay;
+  for (const sema::BoundSource& source : program.sources) {
+    if (has_undeclared_type || std::ranges::binary_search(stage.raw_types, source.event))
+      delay = std::max(delay, sema::input_settings_of(source.connector, program.sources, program.input).max_delay);
+  }
+  return delay;
+}
+
 }  // namespace
 
 std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
@@ -232,6 +246,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
     std::ranges::copy_if(stage.raw_types, std::back_inserter(stage.input_types),
                          [&](const std::string& type) { return offers.of(type).empty(); });
     stage.upstream = upstream(stage, plan->stages, offers);
+    stage.max_delay = max_delay_of(stage, program);
     if (stream.timer) {
       plan->timers.push_back({.stage = stage.rank,
                               .type = fmt::format("Timer_{}", stage.name),
@@ -251,6 +266,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   plan->lookups = std::move(program.lookups);
   plan->contexts = std::move(program.contexts);
   plan->reads_sigma_events = program.reads_sigma_events;
+  plan->input = program.input;
   for (Component& component : plan->components) component.division = division(*plan, {&component, 1});
   return plan;
 }

@@ -84,6 +84,7 @@ struct Stage {
   std::vector<std::string> raw_types;         // input types from which rows can reach it: they move its stream time; sorted
   std::vector<std::string> input_types;       // those of raw_types that no stream produces; sorted
   std::vector<std::uint32_t> upstream;        // ranks of all stages from which rows can reach it, ascending
+  std::int64_t max_delay = 0;                 // ns for which its sources may hold events back
 };
 
 struct Plan {
@@ -98,6 +99,7 @@ struct Plan {
   std::vector<std::shared_ptr<const catalog::BoundLookup>> lookups;  // that `.enrich` asks
   std::vector<sema::BoundContext> contexts;   // declared ones; streams name theirs in their settings
   bool reads_sigma_events = false;            // see sema::BoundProgram
+  sema::InputSettings input;
   bool fast_paths = true;                     // streams that are alike may run together
 };
 

@@ -75,8 +75,15 @@ Rows BatchScheduler::collect_shard_input(std::uint32_t rank, std::uint32_t shard
 void BatchScheduler::publish_input(std::uint32_t rank, std::uint32_t shard, DividedInput& divided, EpochTask& task) {
   ExchangedInput& own = divided.exchanged.at(rank)[shard];
   own.rows = collect_shard_input(rank, shard, divided, task);
-  if (!own.rows.empty())
-    own.for_others = state_.plan->stages[rank].operators.front().spec->rows_for_other_shards(own.rows);
+  if (own.rows.empty()) return;
+  const catalog::OperatorSpec& first = *state_.plan->stages[rank].operators.front().spec;
+  own.for_others = first.rows_for_other_shards(own.rows);
+  if (task.epoch.outliers.empty() || first.state_scope().cross_key != catalog::StateScope::CrossKey::expiry) return;
+  data::Bitmap trusted(own.for_others.size(), true);
+  for (std::size_t i = 0; i < own.for_others.size(); ++i) {
+    if (task.epoch.is_outlier(own.for_others.position(i), own.for_others.time(i))) trusted.reset(i);
+  }
+  if (!trusted.all()) own.for_others = own.for_others.where(trusted);
 }
 
 Rows BatchScheduler::shard_input(std::uint32_t rank, std::uint32_t shard, const DividedInput& divided,

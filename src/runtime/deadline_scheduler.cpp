@@ -268,7 +268,7 @@ void DeadlineScheduler::receive(std::uint32_t rank, Rows rows, bool end_of_input
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const Rows row = rows.slice(i, 1);
     if (time.under_watermark()) {
-      if (is_derived(rank, row.type_of(0))) {
+      if (is_derived(rank, row.type_of(0)) && !epoch_->is_outlier(row.position(0), row.time(0))) {
         time.observe_derived(row.type_of(0), row.time(0), clock_);
         run_deadlines(rank, {}, false);
       }
@@ -480,10 +480,10 @@ void DeadlineScheduler::finish_stage(std::span<DeadlineScheduler> shards, std::u
   }
 }
 
-/// Rows held for reordering come first, as if the watermark had reached the last of them.
+/// Rows held for reordering come first, as if the watermark had reached the last of them. Outliers do not raise it.
 void DeadlineScheduler::release_held_rows(Place place) {
-  for (auto held = operator_at(place).next_deadline(); held && held->release;
-       held = operator_at(place).next_deadline()) {
+  for (auto held = operator_at(place).next_deadline();
+       held && held->release && held->time <= time_of(place.rank).latest(); held = operator_at(place).next_deadline()) {
     time_of(place.rank).raise_watermark(held->time);
     state_.times[place.rank].raise_watermark(held->time);
     run_deadlines(place.rank, {}, true);

@@ -15,7 +15,8 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
       batch_scheduler_(state_),
       component_of_(state_.stages.size()),
       tasks_(std::move(tasks)),
-      notices_(*state_.plan, state_.raw_types) {
+      notices_(*state_.plan, state_.raw_types),
+      clock_jump_(*state_.plan) {
   for (const plan::Component& component : state_.plan->components) {
     for (const std::uint32_t rank : component.stages) component_of_[rank] = static_cast<std::uint32_t>(deadline_schedulers_.size());
     const bool steps = component.stepped || options.step_everything;
@@ -132,6 +133,7 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
 
 void Graph::prepare(EpochTask& task) {
   notices_.look(task.epoch, task.raw, task.together);
+  clock_jump_.look(task.epoch, task.together);
   const bool is_idle = !workers_ || workers_->in_flight() == 0;
   for (const std::unique_ptr<StageGroup>& group : groups_) group->run(task, is_idle);
   if (task.epoch.in_order) {

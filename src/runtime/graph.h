@@ -7,6 +7,7 @@
 #include "data/key_class.h"
 #include "plan/state_parts.h"
 #include "runtime/batch_scheduler.h"
+#include "runtime/clock_jump.h"
 #include "runtime/deadline_scheduler.h"
 #include "runtime/graph_state.h"
 #include "runtime/notices.h"
@@ -105,6 +106,7 @@ class Graph {
   std::unique_ptr<TaskSet> tasks_;
   WarningDeduplicator warnings_;
   Notices notices_;
+  ClockJump clock_jump_;
   std::vector<std::uint32_t> unmerged_stages_;             // ranks of stages that take rows by type, where they are in order
   bool needs_arrival_times_ = false;                  // some stage is under `.watermark`, or deadlines are run one by one
   std::vector<ShardWork> used_;                       // of the last epoch, cleared: its memory is used again

@@ -9,10 +9,11 @@ namespace varpulis::runtime {
 GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOptions& with)
     : plan(std::move(from)), options(with), raw_types(*plan), globals(plan->globals), timers(*plan) {
   const plan::Plan* const own = plan.get();
+  options.idle_timeout = plan->input.idle_timeout.value_or(options.idle_timeout);
   if (!options.prefilter) options.prefilter = Prefilter::make({&own, 1});
   for (const plan::Stage& stage : plan->stages) {
     stages.emplace_back(stage, options.prefilter);
-    times.emplace_back(stage, options.idle_timeout);
+    times.emplace_back(stage, options.idle_timeout, options.max_delay);
   }
   is_read.resize(stages.size(), false);
   for (const plan::Stage& stage : plan->stages) {

@@ -20,6 +20,7 @@ struct GraphOptions {
   std::uint64_t memory_budget = UINT64_MAX;    // bytes, about, that the operators which evict share
   std::uint32_t task_count = 1;                // in a task: the number of tasks that share `memory_budget`
   std::int64_t idle_timeout = 30'000'000'000;  // ns of the engine clock after which an input that is silent lets time pass
+  std::int64_t max_delay = 0;    // ns for which all input may hold events back; see plan::Stage::max_delay
   std::size_t workers = 1;       // threads at most for streams outside contexts, and shards among which rows are divided
   std::size_t cores = 0;         // above 0: `.concurrent` asks for threads itself, up to so many; else it only sets limits
   bool use_contexts = false;     // streams of a `.context` run on a thread of their own

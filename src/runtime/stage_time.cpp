@@ -12,6 +12,8 @@ EventTime plus(EventTime a, std::int64_t b) { return a.ns > EventTime::max().ns 
 /// a - b without overflow, b >= 0.
 EventTime minus(EventTime a, std::int64_t b) { return a.ns < EventTime::min().ns + b ? EventTime::min() : EventTime{a.ns - b}; }
 
+std::int64_t signed_ns(std::uint64_t ns) { return static_cast<std::int64_t>(std::min<std::uint64_t>(ns, INT64_MAX)); }
+
 /// Writes in place: copying a temporary with narrow fields stalls store forwarding.
 void add_time_step(std::vector<catalog::TimeStep>& steps, std::uint32_t position, EventTime time, bool inferred) {
   catalog::TimeStep& step = steps.emplace_back();
@@ -31,12 +33,16 @@ Arrivals::Arrivals(const data::Epoch& from, bool with_times) : epoch(from) {
   }
 }
 
-StageTime::StageTime(const plan::Stage& stage, std::int64_t idle_timeout)
-    : stage_(stage), idle_timeout_(idle_timeout), under_watermark_(stage.settings.event_time.has_value()) {
+StageTime::StageTime(const plan::Stage& stage, std::int64_t idle_timeout, std::int64_t max_delay)
+    : stage_(stage),
+      delay_(std::max(max_delay, stage.max_delay)),
+      idle_timeout_(plus({idle_timeout}, delay_).ns),
+      under_watermark_(stage.settings.event_time.has_value()) {
   if (!under_watermark_) return;
   for (const plan::Input& input : stage.inputs) {
     if (std::ranges::find(sources_, input.type, &Source::name) != sources_.end()) continue;
-    sources_.push_back({.name = input.type, .out_of_order = static_cast<std::int64_t>(input.out_of_order), .last_clock = {}});
+    const EventTime bound = plus({signed_ns(input.out_of_order)}, signed_ns(stage.settings.event_time->per_key));
+    sources_.push_back({.name = input.type, .out_of_order = bound.ns, .last_clock = {}});
   }
 }
 
@@ -48,7 +54,20 @@ StageTime::Meaning StageTime::meaning(std::string_view type) const {
   return result;
 }
 
+EventTime StageTime::latest() const {
+  EventTime latest = EventTime::min();
+  for (const Source& source : sources_) latest = std::max(latest, source.largest);
+  return latest;
+}
+
 void StageTime::see(Source& source, EventTime time, EventTime clock) {
+  // A dropped row does not keep its source active, unless only idle time made it late: then the source has resumed,
+  // and the watermark has to wait for it.
+  if (is_late(time, watermark_) && is_late(time, minus(latest(), source.out_of_order))) [[unlikely]] {
+    if (source.seen) return;
+    // A new source has one idle timeout to catch up.
+    time = std::min(latest(), plus(watermark_, source.out_of_order));
+  }
   source.largest = std::max(source.largest, time);
   source.last_clock = std::max(clock, std::min(source.largest, last_clock_));
   source.seen = true;
@@ -72,11 +91,16 @@ void StageTime::arrive(const Meaning& meaning, EventTime time, EventTime clock) 
   advance_watermark(clock, false);
 }
 
+/// An outlier counts like an event of another type. It only starts a time that nothing else has started.
+void StageTime::arrive_outlier(const Meaning& meaning, EventTime clock) {
+  arrive(seen_ ? Meaning{} : meaning, clock, clock);
+}
+
 void StageTime::idle(EventTime clock) {
   if (!seen_) return;
   const std::int64_t pause = between(last_clock_, clock);
   if (pause < idle_timeout_) return;
-  const EventTime reached = plus(idle_base_, pause);
+  const EventTime reached = plus(idle_base_, idle_part(pause));
   if (reached <= time_) return;
   time_ = reached;
   time_inferred_ = true;
@@ -91,7 +115,7 @@ void StageTime::advance_watermark(EventTime clock, bool end_of_input) {
     any_seen = true;
     const std::int64_t pause = between(std::min(source.last_clock, clock), clock);
     const EventTime reached = minus(source.largest, source.out_of_order);
-    all = std::min(all, plus(reached, pause));
+    all = std::min(all, plus(reached, end_of_input ? pause : idle_part(pause)));
     if (pause < idle_timeout_) {
       any_live = true;
       live = std::min(live, reached);
@@ -110,7 +134,7 @@ std::optional<EventTime> StageTime::earliest_clock(EventTime to, EventTime clock
   if (time() >= to) return EventTime::min();
   if (!under_watermark_) {
     if (!seen_) return std::nullopt;
-    return plus(last_clock_, std::max(idle_timeout_, between(idle_base_, to)));
+    return plus(last_clock_, std::max(idle_timeout_, plus({between(idle_base_, to)}, delay_).ns));
   }
   bool any_seen = false;
   EventTime held_until = EventTime::min();      // by names that are not there yet: then these are idle
@@ -123,7 +147,9 @@ std::optional<EventTime> StageTime::earliest_clock(EventTime to, EventTime clock
     const EventTime live_until = plus(source.last_clock, idle_timeout_);
     EventTime& until = reached < to ? held_until : any_live_until;
     until = std::max(until, live_until);
-    all = std::max(all, reached < to ? plus(source.last_clock, std::max(idle_timeout_, between(reached, to))) : live_until);
+    all = std::max(all, reached < to
+                            ? plus(source.last_clock, std::max(idle_timeout_, plus({between(reached, to)}, delay_).ns))
+                            : live_until);
   }
   if (!any_seen) return std::nullopt;
   return any_live_until > std::max(held_until, clock) ? held_until : all;
@@ -152,7 +178,8 @@ void StageTime::observe(const Arrivals& arrivals, const RawRows::List& own, std:
     const std::uint32_t type = epoch.type_of_position[p];
     const Meaning& means = type < meanings.size() ? meanings[type] : nothing;
     const EventTime before = time();
-    arrive(means, {arrivals.time[p]}, {epoch.clock[p]});
+    if (means.moves_time && epoch.is_outlier(p, {arrivals.time[p]})) arrive_outlier(means, {epoch.clock[p]});
+    else arrive(means, {arrivals.time[p]}, {epoch.clock[p]});
     if (time() != before) add_time_step(steps, p, time(), inferred());
   }
 }
@@ -199,7 +226,7 @@ bool StageTime::has_pause(const data::Epoch& epoch, const RawRows::List& own, co
 
 void StageTime::observe_own(const data::Epoch& epoch, const RawRows::List& own, std::uint32_t begin, std::uint32_t end,
                             std::vector<catalog::TimeStep>& steps) {
-  const bool is_whole = begin == 0 && end == epoch.positions && begin < end;
+  const bool is_whole = begin == 0 && end == epoch.positions && begin < end && epoch.outliers.empty();
   if (is_whole && !own.empty() && seen_ && between(last_clock_, {epoch.clock[end - 1]}) < idle_timeout_) {
     if (const auto order = order_by_position(own)) return observe_without_pause(epoch, own, *order, steps);
   }
@@ -240,7 +267,11 @@ void StageTime::observe_own(const data::Epoch& epoch, const RawRows::List& own, 
     }
     if (nearest == nullptr) return;
     const EventTime row_time = nearest->rows->time(nearest->next++);
-    observe_one(next, [&] { arrive({.moves_time = true, .source = {}}, row_time, {epoch.clock[next]}); });
+    observe_one(next, [&] {
+      const Meaning own_type{.moves_time = true, .source = {}};
+      if (epoch.is_outlier(next, row_time)) arrive_outlier(own_type, {epoch.clock[next]});
+      else arrive(own_type, row_time, {epoch.clock[next]});
+    });
     at = next + 1;
   }
 }
@@ -272,7 +303,13 @@ void StageTime::end_input(EventTime clock) {
     const EventTime reached = plus(idle_base_, between(std::min(last_clock_, clock), clock));
     if (reached > time_) time_ = reached;
   }
-  if (under_watermark_) advance_watermark(clock, true);
+  if (!under_watermark_) return;
+  advance_watermark(clock, true);
+  // No key can deliver anything more, so all of them reach the time of the input.
+  if (stage_.settings.event_time->per_key > 0 && seen_ && clock > watermark_) {
+    watermark_ = clock;
+    watermark_inferred_ = false;
+  }
 }
 
 bool StageTime::is_late(EventTime row, EventTime watermark) const {

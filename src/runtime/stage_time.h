@@ -24,8 +24,8 @@ struct Arrivals {
 /// which rows can reach it; under `.watermark` its watermark. Both go on with the engine clock while the input is idle.
 class StageTime {
  public:
-  /// `stage` outlives this. `idle_timeout` in ns of the engine clock.
-  StageTime(const plan::Stage& stage, std::int64_t idle_timeout);
+  /// `stage` outlives this. Both durations are in ns of the engine clock; the stage's own `max_delay` counts if it is longer.
+  StageTime(const plan::Stage& stage, std::int64_t idle_timeout, std::int64_t max_delay = 0);
 
   /// Observes the positions [begin, end) of the epoch and appends the steps that they cause. Under `.watermark` the arrivals must have times;
   /// otherwise the cost is that of `own`, the rows of the types that move the stage's time, and of pauses between them that reach the idle
@@ -61,6 +61,8 @@ class StageTime {
   /// it does not hold the watermark back until all are idle.
   [[nodiscard]] std::optional<EventTime> next_idle_name(EventTime clock) const;
   [[nodiscard]] bool under_watermark() const { return under_watermark_; }
+  /// Under `.watermark`: the greatest timestamp that counted. Only outliers are later.
+  [[nodiscard]] EventTime latest() const;
   /// A row with this timestamp comes too late when the watermark stands at `watermark`.
   [[nodiscard]] bool is_late(EventTime row, EventTime watermark) const;
   [[nodiscard]] bool inferred() const { return under_watermark_ ? watermark_inferred_ : time_inferred_; }
@@ -75,7 +77,7 @@ class StageTime {
   /// A name that a stage under `.watermark` reads itself.
   struct Source {
     std::string name;
-    std::int64_t out_of_order = 0;  // ns, the largest bound declared for the name
+    std::int64_t out_of_order = 0;  // ns, the largest bound declared for the name, plus `per_key`
     EventTime largest = EventTime::min();
     EventTime last_clock;           // engine clock when a row last came
     bool seen = false;
@@ -92,12 +94,16 @@ class StageTime {
   void observe_without_pause(const data::Epoch& epoch, const RawRows::List& own, std::span<const data::RowReference> order,
                              std::vector<catalog::TimeStep>& steps);
   [[nodiscard]] bool has_pause(const data::Epoch& epoch, const RawRows::List& own, const IdleGaps& pauses) const;
+  void arrive_outlier(const Meaning& meaning, EventTime clock);
   void idle(EventTime clock);
+  /// The part of a pause by which time advances.
+  [[nodiscard]] std::int64_t idle_part(std::int64_t pause) const { return std::max<std::int64_t>(pause - delay_, 0); }
   void see(Source& source, EventTime time, EventTime clock);
   void advance_watermark(EventTime clock, bool end_of_input);
 
   const plan::Stage& stage_;
-  std::int64_t idle_timeout_;
+  std::int64_t delay_;
+  std::int64_t idle_timeout_;  // includes `delay_`
   bool under_watermark_;
   EventTime time_ = EventTime::min();
   bool time_inferred_ = false;

@@ -7,11 +7,13 @@
 #include "sema/bind_stream.h"
 #include "sema/bind_variables.h"
 #include "sema/check_context.h"
+#include "sema/check_key_time.h"
 #include "sema/check_live_order.h"
 #include "sema/check_pattern.h"
 #include "sema/check_state.h"
 #include "sema/collect.h"
 #include "sema/find_siblings.h"
+#include "sema/input_settings.h"
 #include "sema/lower_function.h"
 #include "sema/notes.h"
 #include "sema/stream_graph.h"
@@ -57,6 +59,7 @@ BoundProgram analyze(const vpl::Program& program, const catalog::Catalog& catalo
   collect_declarations(analysis);
   lower_functions(analysis);
   bind_variables(analysis);
+  bind_input_settings(analysis);
   collect_emitted_types(analysis);
   check_connectors(analysis);
   check_contexts(analysis);
@@ -65,6 +68,7 @@ BoundProgram analyze(const vpl::Program& program, const catalog::Catalog& catalo
   for (const auto& [name, pattern] : analysis.declarations.patterns) check_pattern_declaration(analysis, *pattern);
   route_emitted_types(analysis);
   find_siblings(analysis);
+  check_key_time(analysis);
   check_live_order(analysis);
   if (options.notes != nullptr) note_program(analysis);
   return std::move(analysis.bound);

@@ -245,18 +245,21 @@ void check_expected_interval(Analysis& analysis, const BoundSource& source) {
   }
 }
 
-/// `order` and `max_wait` apply to a connector as a whole.
+/// The parameters for order and time apply to a connector as a whole.
 void check_merge_parameters(Analysis& analysis, const BoundSource& source) {
   for (const auto& [name, value] : source.parameters) {
-    if (name != "order" && name != "max_wait") continue;
+    const bool is_duration = name == "max_wait" || name == "max_delay" || name == "max_ahead";
+    if (!is_duration && name != "order" && name != "trust_clocks") continue;
     const std::string text = data::display(value);
     if (text.find("${") != std::string::npos) continue;  // known when the program runs
-    if (name == "order" ? text != "time" && text != "arrival" : value.kind() != data::Kind::duration) {
+    if (name == "order" ? text != "time" && text != "arrival"
+                        : value.kind() != (is_duration ? data::Kind::duration : data::Kind::boolean)) {
       analysis
           .error(code::operator_argument, source.at,
                  fmt::format("parameter `{}` of connector `{}` cannot be \"{}\"", name, source.connector, text))
-          .help =
-          name == "order" ? "valid values: time arrival" : "write a duration without quotes, such as `max_wait: 10m`";
+          .help = is_duration       ? fmt::format("write a duration without quotes, such as `{}: 10m`", name)
+                  : name == "order" ? "valid values: time arrival"
+                                    : "write `true` or `false` without quotes";
     }
     for (const BoundSource& other : analysis.bound.sources) {
       const auto same = std::ranges::find(other.parameters, name, &std::pair<std::string, data::Value>::first);

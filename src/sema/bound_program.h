@@ -77,6 +77,14 @@ struct BoundContext {
   std::vector<std::int64_t> cores;  // that its thread may run on; empty: any
 };
 
+/// The time settings of `config input { ... }`, which apply to all input of a program. Durations are in ns.
+struct InputSettings {
+  std::optional<std::int64_t> idle_timeout;
+  std::optional<std::int64_t> max_ahead;
+  std::int64_t max_delay = 0;
+  bool trust_clocks = false;
+};
+
 struct BoundProgram {
   std::vector<BoundStream> streams;  // in declaration order; acyclic
   catalog::Globals globals;          // with their initial values
@@ -86,6 +94,7 @@ struct BoundProgram {
   std::vector<std::shared_ptr<const catalog::BoundLookup>> lookups;  // of `.enrich`
   std::vector<BoundContext> contexts;  // by name
   bool reads_sigma_events = false;     // `config input { sigma_events: true }`
+  InputSettings input;
 };
 
 }  // namespace varpulis::sema

@@ -189,6 +189,12 @@ constexpr CodeDescription texts[] = {
      "that reads this one: early results go to the program output, but not to other streams.",
      "stream S = T .window(1h, early: 1m) .aggregate(n: count()) .limit(10) .emit(n: n)",
      "stream N = T .window(1h, early: 1m) .aggregate(n: count()) .emit(n: n)\nstream S = N .limit(10) .emit(n: n)"},
+    {"E227", "operator needs one time for all keys",
+     "`.watermark(per_key:)` supports one partitioned pattern or time window in a stream. Its results are not in time "
+     "order across keys,\n"
+     "so an operator that depends on their order belongs in a later stream with a watermark that covers `per_key`.",
+     "stream S = T .watermark(per_key: 1h) .window(1m) .aggregate(n: count()) .emit(n: n)",
+     "stream S = T .watermark(per_key: 1h) .partition_by(k) .window(1m) .aggregate(n: count()) .emit(n: n)"},
     {"E235", "ambiguous first event after a leading NOT",
      "`NOT A where x == b.x within 5m` compares A with the first event of the match, but several steps can match that "
      "event.\n"

@@ -65,7 +65,7 @@ class Collection {
     const auto [entry, is_new] = declarations_.contexts.try_emplace(node.name.text, &node);
     if (!is_new) twice(code::duplicate_context, "context", node.name, entry->second->name.at);
   }
-  /// Programs may contain any other setting, which has no effect.
+  /// See also input_settings.h. Programs may contain any other setting, which has no effect.
   void add(const vpl::ConfigDeclaration& node) {
     if (node.name.text != "input") return;
     for (const vpl::Argument& entry : node.entries) {

@@ -297,10 +297,11 @@ const std::vector<NamedShape>& named_shapes() {
        "{level: HealthLevel, message: text, cause: Cause, tenant_id: text, pipeline_id?: text, pipeline?: text, "
        "stream?: text, counter?: text, event_type?: text, count?: int, total?: int, since?: time, "
        "streams?: [text], delay_ms?: int, watermark?: text, event_types?: [text], split?: text, blocking_seconds?: "
-       "int, wait_expired?: bool}",
+       "int, wait_expired?: bool, key?: text, ahead_ms?: int}",
        "One reason why a pipeline or tenant is not healthy. Lists contain the 50 worst issues; `issue_count` counts "
        "all. For `out_of_order`, `watermark` is a duration that covers the longest delay, `delay_ms`. `streams` and "
-       "`event_types` have at most six names."},
+       "`event_types` have at most six names. For `clock_ahead`, `key` and `ahead_ms` describe the event that was "
+       "furthest ahead."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, level: HealthLevel, issues: [HealthIssue], issue_count: int, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "
@@ -319,7 +320,7 @@ const std::vector<NamedShape>& named_shapes() {
       {"SourceState",
        R"({connector: text, state: "open" | "connected" | "waiting", since?: time, messages: int, waiting: int, last_message?: time, )"
        "splits?: [SplitState], split_count?: int, waits_expired?: int, overflows?: int, out_of_order?: int, unread?: "
-       "int}",
+       "int, outliers?: int}",
        "The status of a source. `waiting` means that the endpoint is not responding; `open` means that the connector "
        "has no connection to monitor. `splits` lists at most 100 of `split_count`. `out_of_order` counts the events "
        "that missed a deadline, and `unread` the events of a source that no stream reads. Optional counts are omitted "

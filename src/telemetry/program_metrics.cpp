@@ -251,6 +251,11 @@ const Metric program_table[] = {
          samples.add_real({{"connector", source_label(source)}}, static_cast<double>(source.recent.delay_ns) / 1e9);
      },
      Together::greatest},
+    {Group::sources, "varpulis_source_outlier_events_total", MetricKind::counter, "connector",
+     "Events that were processed without advancing time, because their clock was ahead.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& source : run.live.quality) samples.add({{"connector", source_label(source)}}, source.outliers);
+     }},
     {Group::sources, "varpulis_source_unread_events", MetricKind::gauge, "connector",
      "Events of a source that has delivered only types that no stream reads; otherwise 0. Check the type names and "
      "type_field.",

@@ -10,8 +10,9 @@ namespace {
 
 /// Those of a server, but for what is about running programs.
 std::vector<Option> server_options_of_coordinator() {
-  constexpr std::array<std::string_view, 5> of_programs{"checkpoint-interval", "max-recording", "max-memory",
-                                                        "max-tenant-memory", "max-program-memory"};
+  constexpr std::array<std::string_view, 7> of_programs{"checkpoint-interval", "idle-timeout", "max-delay",
+                                                        "max-recording",       "max-memory",   "max-tenant-memory",
+                                                        "max-program-memory"};
   std::vector<Option> options = single_server_command().options;
   std::erase_if(options,
                 [&](const Option& each) { return std::ranges::find(of_programs, each.name) != of_programs.end(); });

@@ -54,6 +54,11 @@ std::vector<Option> plain_engine_options() {
        .default_value = "30s",
        .summary = "Time without events after which a stream is idle, so that its time advances with the other streams "
                   "or the clock"},
+      {.name = "max-delay",
+       .kind = ValueKind::duration,
+       .value_name = "TIME",
+       .summary = "How long the input may hold events back, for example to send them in batches. Idle time counts only "
+                  "after that"},
   };
 }
 
@@ -61,6 +66,7 @@ engine::EngineOptions engine_options_of(const Invocation& invocation) {
   engine::EngineOptions options;
   options.seed = static_cast<std::uint64_t>(invocation.integer("seed"));
   options.idle_timeout = invocation.duration_ns("idle-timeout");
+  if (invocation.has("max-delay")) options.max_delay = invocation.duration_ns("max-delay");
   options.workers = static_cast<std::size_t>(invocation.integer("workers"));
   if (!invocation.has("workers")) options.cores = std::thread::hardware_concurrency();
   options.matches_max = static_cast<std::uint64_t>(invocation.integer("max-matches"));

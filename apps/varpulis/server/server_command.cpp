@@ -63,6 +63,13 @@ Command single_server_command() {
            duration_option("checkpoint-interval",
                            "Interval between the checkpoints of a pipeline, such as 90s, 5m or a number of seconds")
                .or_default("60s"),
+           duration_option("idle-timeout",
+                           "Time without events after which a stream follows the clock, unless its program sets "
+                           "`idle_timeout`")
+               .or_default("30s"),
+           duration_option(
+               "max-delay",
+               "How long the input of every pipeline may hold events back. Idle time counts only after that"),
            duration_option(
                "drain-timeout",
                "Timeout for graceful shutdown: one third for pending requests, the rest for saving pipeline state")

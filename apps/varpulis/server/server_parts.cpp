@@ -45,6 +45,8 @@ hosting::Host::Options host_options_of(const Invocation& invocation, std::string
   return {.folder = std::move(folder),
           .threads = std::thread::hardware_concurrency(),
           .checkpoint_interval = invocation.duration_ns("checkpoint-interval"),
+          .limits = {.idle_timeout = invocation.duration_ns("idle-timeout"),
+                     .max_delay = invocation.has("max-delay") ? invocation.duration_ns("max-delay") : 0},
           .memory = memory,
           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
           .permissions = std::move(permissions),

@@ -5,8 +5,7 @@
 
 #include <algorithm>
 
-#include "data/kept_events.h"
-#include "data/merge_rows.h"
+#include "ops/event_time/released_rows.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/rows/time_merge.h"
 #include "state/keyed_items.h"
@@ -100,9 +99,9 @@ class Reorder final : public Operator {
     const auto take = [&](std::uint32_t i) {
       const std::uint32_t row = rows.row(i);
       const std::int64_t time = times[row];
-      // Shards number arrivals by position, so that their numbers can be compared.
       if (context.notes != nullptr)
-        arrivals_ = std::max(arrivals_, (context.epoch.first_position + positions[row]) * arrivals_per_position);
+        arrivals_ =
+            std::max(arrivals_, (context.epoch.first_position + positions[row]) * ReleasedRows::arrivals_per_position);
       if (time <= watermark_) {
         released_.push_back({.row = i | arriving, .position = positions[row], .deadline = rows.deadline(i), .inferred = false});
         ++at_once;
@@ -194,15 +193,7 @@ class Reorder final : public Operator {
   }
 
  private:
-  static constexpr std::uint32_t arriving = 0x80000000;
-  static constexpr std::uint64_t arrivals_per_position = 65'536;
-
-  struct Released {
-    std::uint32_t row;  // as in Waiting
-    std::uint32_t position;
-    std::int64_t deadline;
-    bool inferred;
-  };
+  static constexpr std::uint32_t arriving = ReleasedRows::arriving;
 
   /// Call before the row is added to `released_`, which emit() numbers in order.
   void note_turn(const Waiting& row, const OperatorContext& context) const {
@@ -236,64 +227,13 @@ class Reorder final : public Operator {
     });
   }
 
-  /// Hands on `released_`; each row is a current list of its own.
   void emit(const data::Rows& rows, OperatorContext& context, Emitter& out) {
-    if (released_.empty()) return;
-    const std::size_t count = released_.size();
-    auto keys = std::make_shared<data::Keys>();
-    keys->first_position = context.epoch.first_position;
-    keys->position.resize(count);
-    keys->time.resize(count);
-    keys->deadline.resize(count);
-    keys->list.resize(count);
-    keys->root.resize(count);
-    const bool flags =
-        store_.has_flags() || (rows.keys && !rows.keys->flags.empty()) || std::ranges::any_of(released_, &Released::inferred);
-    if (flags) keys->flags.resize(count);
-    stored_.clear();
-    order_.resize(count);
-    for (std::size_t i = 0; i < count; ++i) {
-      const Released& row = released_[i];
-      keys->position[i] = row.position;
-      keys->deadline[i] = row.deadline;
-      keys->list[i] = context.next_list++;
-      if (flags) keys->flags[i] = row.inferred ? data::Keys::inferred : std::uint8_t{0};
-      if ((row.row & arriving) != 0) {
-        const std::uint32_t index = row.row & ~arriving;
-        order_[i] = {.chunk = 1, .index = index};
-        keys->time[i] = rows.time(index).ns;
-        keys->root[i] = rows.root(index);
-        if (flags) keys->flags[i] = static_cast<std::uint8_t>(keys->flags[i] | rows.flags(index));
-      } else {
-        order_[i] = {.chunk = 0, .index = static_cast<std::uint32_t>(stored_.size())};
-        keys->time[i] = store_.time(row.row).ns;
-        keys->root[i] = store_.root(row.row);
-        if (flags) keys->flags[i] = static_cast<std::uint8_t>(keys->flags[i] | store_.flags(row.row));
-        stored_.push_back(row.row);
-      }
-    }
-    data::Rows result;
-    if (stored_.size() == count) {
-      result = store_.gather(stored_).rows;
-      result.keys = std::move(keys);
-    } else if (stored_.empty()) {
-      for (data::RowReference& each : order_) each.chunk = 0;
-      result = data::pick_rows({&rows, 1}, order_, std::move(keys));
-    } else {
-      const data::Rows chunks[] = {store_.gather(stored_).rows, rows};
-      result = data::pick_rows(chunks, order_, std::move(keys));
-    }
-    store_.erase(stored_);
-    store_.end();
-    out.emit(std::move(result));
+    if (!released_.empty()) out.emit(released_.gather(store_, rows, context));
   }
 
   WaitingRows waiting_;
   data::KeptEvents store_;
-  // Of one call:
-  std::vector<Released> released_;
-  std::vector<std::uint32_t> stored_;      // ids of those that come from the store
-  std::vector<data::RowReference> order_;
+  ReleasedRows released_;  // of one call
   std::int64_t watermark_ = EventTime::min().ns;
   std::uint64_t arrivals_ = 0;
 };

@@ -42,13 +42,16 @@ class EventTimeSetting : public OperatorSpec {
 
 class Watermark final : public EventTimeSetting {
  public:
-  explicit Watermark(const BoundCall& call) : EventTimeSetting(call), out_of_order_(duration(call.find("out_of_order"))) {}
+  explicit Watermark(const BoundCall& call)
+      : EventTimeSetting(call),
+        out_of_order_(duration(call.find("out_of_order"))),
+        per_key_(duration(call.find("per_key"))) {}
 
  private:
   void set(StreamSettings& settings) const override {
-    settings.event_time = EventTimeSettings{.out_of_order = out_of_order_, .reorder = reorder()};
+    settings.event_time = EventTimeSettings{.out_of_order = out_of_order_, .per_key = per_key_, .reorder = reorder()};
   }
-  std::uint64_t out_of_order_;
+  std::uint64_t out_of_order_, per_key_;
 };
 
 class AllowedLateness final : public EventTimeSetting {
@@ -74,7 +77,15 @@ OperatorDescriptor watermark_operator() {
                       .required = false,
                       .named = true,
                       .summary = "The maximum delay of out-of-order events. Default: 0."},
-                     late_to},
+                     late_to,
+                     {.name = "per_key",
+                      .kind = ParameterKind::duration,
+                      .required = false,
+                      .named = true,
+                      .summary =
+                          "Gives each key of a partitioned pattern or time window its own time, which follows the "
+                          "key's events and trails the watermark by at most this duration. Default: all keys "
+                          "share the watermark."}},
       .summary = "Processes the stream in event time, waiting up to a bound for out-of-order events.",
       .details =
           "The watermark is the minimum, over the stream's direct inputs, of the largest timestamp seen minus the "

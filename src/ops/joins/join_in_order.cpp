@@ -27,6 +27,7 @@ void JoinOperator::choose_way(std::span<const JoinArrival> arrivals, std::span<c
   if (arrivals.empty()) return;
   bool is_sorted = arrivals.front().time >= greatest_time_ && std::ranges::is_sorted(arrivals, {}, &JoinArrival::time);
   greatest_time_ = std::max(greatest_time_, is_sorted ? arrivals.back().time : std::ranges::max_element(arrivals, {}, &JoinArrival::time)->time);
+  is_sorted = is_sorted && std::ranges::none_of(arrivals, &JoinArrival::is_outlier);
   for (std::size_t i = 0; i + 1 < foreign.size(); ++i) is_sorted = is_sorted && foreign[i] <= arrivals[i].time;
   if (!is_sorted) {
     if (is_in_order_) leave_order();

@@ -18,6 +18,7 @@ struct JoinArrival {
   std::uint32_t key = 0;
   std::uint32_t row = 0;     // its fields, in the source's KeptRows
   std::uint32_t entry = 0;   // in the buffer, once it is there
+  bool is_outlier = false;   // its time expires no other row
   std::int64_t time = 0;
 };
 

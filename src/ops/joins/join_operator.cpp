@@ -55,6 +55,8 @@ void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
   if (!rows.empty()) {
     if (is_logged_) leave_log();
     all = input_.arrivals(rows, context);
+    for (JoinArrival& each : context.epoch.outliers.empty() ? std::span<JoinArrival>() : all)
+      each.is_outlier = context.epoch.is_outlier(rows.position(each.index), {each.time});
   }
   const std::vector<std::int64_t> foreign = foreign_times(all, rows, context);
   if (!rows.empty()) {
@@ -84,7 +86,7 @@ void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
 
 void JoinOperator::take(JoinArrival& arrival, const Rows& rows, OperatorContext& context) {
   const JoinOptions& options = plan_->options;
-  expire(options.at_expiry ? expiry_time(arrival.time) : arrival.time);
+  if (!arrival.is_outlier) expire(options.at_expiry ? expiry_time(arrival.time) : arrival.time);
   const std::uint64_t position = rows.keys->first_position + rows.position(arrival.index);
   const std::uint32_t entry = buffer_.add(arrival.key, arrival.source, arrival.time, arrival.row, position);
   arrival.entry = entry;
@@ -350,7 +352,8 @@ std::optional<catalog::Deadline> JoinOperator::next_deadline() {
 
 void JoinOperator::fire(const catalog::Firing& firing, OperatorContext& context, catalog::Emitter& out) {
   begin_monitoring(context);
-  time_ = std::max(time_, context.time.ns);
+  // Rows between the deadline and the watermark may still be held for reordering.
+  time_ = std::max(time_, plan_->event_time ? std::min(context.time, firing.deadline).ns : context.time.ns);
   come_out_alone(unmatched_.first(), {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
   emit({}, context, out);
   keep_rows({});

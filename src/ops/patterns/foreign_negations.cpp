@@ -1,7 +1,6 @@
 // A negated event without the key cancels partial matches of all keys, so every shard has to see it.
-#include <algorithm>
-
 #include "ops/patterns/match_operator.h"
+#include "ops/rows/foreign_rows.h"
 
 namespace varpulis::ops {
 namespace {
@@ -27,28 +26,13 @@ class DiscardedEffects final : public catalog::Effects {
 
 void MatchOperator::advance_with_foreign_rows(catalog::TimeSteps steps, const data::Rows& rows,
                                               catalog::OperatorContext& context, catalog::Emitter& out) {
-  std::vector<data::Rows> foreign;
-  for (const data::Rows* of_shard : context.notes->foreign_rows) {
-    for (std::size_t i = 0; i < of_shard->size(); ++i) foreign.push_back(of_shard->slice(i, 1));
-  }
-  std::ranges::stable_sort(foreign, {}, [](const data::Rows& row) { return row.position(0); });
-  std::size_t next_row = 0;
-  const auto advance_to = [&](std::uint32_t position) {
-    const std::size_t first_row = next_row;
-    while (next_row < rows.size() && rows.position(next_row) < position) ++next_row;
-    const data::Rows own =
-        next_row == first_row ? data::Rows() : data::compact(rows.slice(first_row, next_row - first_row));
-    const auto later = std::ranges::upper_bound(steps, position, {}, &catalog::TimeStep::position);
+  const auto advance = [&](catalog::TimeSteps own_steps, const data::Rows& own) {
     begin(own, context);
-    take_rows({steps.begin(), later}, own, context);
+    take_rows(own_steps, own, context);
     end(own, context, out);
-    steps = {later, steps.end()};
   };
-  for (const data::Rows& row : foreign) {
-    advance_to(row.position(0));
-    take_foreign_row(data::compact(row), context, out);
-  }
-  advance_to(context.epoch.positions);
+  split_at_foreign_rows(steps, rows, context, advance,
+                        [&](const data::Rows& row) { take_foreign_row(row, context, out); });
 }
 
 void MatchOperator::take_foreign_row(const data::Rows& row, catalog::OperatorContext& context, catalog::Emitter& out) {

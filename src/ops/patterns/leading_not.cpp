@@ -37,7 +37,7 @@ LeadingNot::LeadingNot(const MatchPlan& match, const catalog::PatternPart& alter
 }
 
 std::uint64_t LeadingNot::take(std::uint32_t event, MatchEvents& events) {
-  now_ = std::max(now_, events.times[event]);
+  if (!events.is_outlier(event)) now_ = std::max(now_, events.times[event]);
   const std::uint64_t own = std::uint64_t{1} << item_;
   const std::uint64_t items = events.items[event];
   if ((items & (own | openers_)) == 0) return items;

@@ -23,6 +23,7 @@ class MatchSpec final : public OperatorSpec {
  public:
   struct Settings {
     bool event_time = false;
+    bool per_key = false;  // only the general matcher fires the deadlines of one key
     bool fast_paths = true;
     bool is_whole = false;  // the pattern is known as a whole, and what is read of its matches
   };
@@ -34,6 +35,7 @@ class MatchSpec final : public OperatorSpec {
 
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
     std::shared_ptr<const MatchPlan> plan = this->plan();
+    if (settings_.per_key) return std::make_unique<MatchOperator>(std::move(plan), roots_, type_);
     if (plan->is_chain) return std::make_unique<ChainOperator>(std::move(plan), roots_, type_);
     if (plan->has_one_run) return std::make_unique<OneRunOperator>(std::move(plan), roots_, type_);
     if (pattern_->forecast) return std::make_unique<ForecastOperator>(std::move(plan), roots_, type_);
@@ -68,7 +70,12 @@ class MatchSpec final : public OperatorSpec {
     return ops::fields_read(*pattern_, std::move(of_output));
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
-    return std::make_shared<MatchSpec>(pattern_, of_output, Settings{.event_time = settings_.event_time, .fast_paths = settings_.fast_paths, .is_whole = true}, roots_, type_);
+    return std::make_shared<MatchSpec>(pattern_, of_output,
+                                       Settings{.event_time = settings_.event_time,
+                                                .per_key = settings_.per_key,
+                                                .fast_paths = settings_.fast_paths,
+                                                .is_whole = true},
+                                       roots_, type_);
   }
   [[nodiscard]] OperatorSpecPtr without_fast_paths() const override {
     return std::make_shared<MatchSpec>(pattern_, of_output_, Settings{.event_time = settings_.event_time, .fast_paths = false, .is_whole = settings_.is_whole}, roots_, type_);
@@ -107,6 +114,15 @@ class MatchSpec final : public OperatorSpec {
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings&) const override {
     return std::make_shared<MatchSpec>(pattern_, of_output_, Settings{.event_time = true, .fast_paths = settings_.fast_paths}, roots_, type_);
   }
+  [[nodiscard]] OperatorSpecPtr with_time_per_key(const EventTimeSettings& event_time) const override {
+    if (!pattern_->partition || pattern_->forecast || pattern_->selection != MatchSelection::next ||
+        std::ranges::any_of(pattern_->steps, is_silence))
+      return nullptr;
+    Settings settings = settings_;
+    settings.per_key = true;
+    return keyed_in_time(std::make_shared<MatchSpec>(pattern_, of_output_, settings, roots_, type_),
+                         pattern_->partition, event_time);
+  }
   [[nodiscard]] std::uint32_t state_version() const override { return pattern_state_version; }
   /// A condition by which a step compares its own events leaves one unfinished match in a partition, so that it counts.
   [[nodiscard]] std::string state_key() const override {
@@ -132,7 +148,7 @@ class MatchSpec final : public OperatorSpec {
       return fmt::format("timestamps of the events of the leading NOT, for the last {}",
                          data::described_duration(longest));
     }
-    const std::string chain = plan()->is_chain ? ", in a chain" : "";
+    const std::string chain = plan()->is_chain && !settings_.per_key ? ", in a chain" : "";
     return pattern_->within ? fmt::format("partial matches{} of the last {}{}", partition,
                                           data::described_duration(*pattern_->within), chain)
                             : fmt::format("partial matches{} indefinitely{}", partition, chain);

@@ -15,6 +15,7 @@ struct MatchCause {
   bool inferred = false;
   // Where it stands among those of other keys, if it is no row.
   std::int64_t due = 0, first = 0;
+  bool is_of_key = false;  // the time of one key has reached `due`; `deadline` is that of the row that advanced it
 
   [[nodiscard]] bool is_row() const { return index != no_row; }
 };

@@ -34,6 +34,9 @@ class MatchEvents final : public pattern::Events {
   }
   /// Copies of what runs have taken become independent of the rows. Call Runs::settle() behind it, then forget().
   void end();
+  [[nodiscard]] bool is_outlier(std::uint32_t event) const {
+    return context_->epoch.is_outlier(rows_->position(event), rows_->time(event));
+  }
   [[nodiscard]] std::size_t size() const { return rows_ == nullptr ? 0 : rows_->size(); }
 
   [[nodiscard]] data::Value key(std::uint32_t column, std::uint32_t event) const override { return keys_[column]->value(event); }

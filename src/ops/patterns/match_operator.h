@@ -2,6 +2,7 @@
 #include <deque>
 #include <memory>
 
+#include "ops/event_time/key_time.h"
 #include "ops/patterns/leading_not.h"
 #include "ops/patterns/match_results.h"
 #include "ops/patterns/pattern_reporter.h"
@@ -11,7 +12,7 @@
 namespace varpulis::ops {
 
 /// Matches a pattern: every alternative by a matcher of its own, over the same events.
-class MatchOperator : public catalog::Operator {
+class MatchOperator : public catalog::Operator, public KeyTimed {
  public:
   MatchOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
@@ -22,6 +23,14 @@ class MatchOperator : public catalog::Operator {
   void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
+
+  // keyed_matching.cpp
+  void begin_keyed(const data::Rows& rows, catalog::OperatorContext& context) override;
+  void reach_floor(const catalog::TimeStep& step, catalog::OperatorContext& context) override;
+  void take_keyed(std::uint32_t row, EventTime key_time, catalog::OperatorContext& context) override;
+  void reach_key(const KeyStep& step, catalog::OperatorContext& context) override;
+  void end_keyed(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void take_foreign_row(const data::Rows& row, catalog::OperatorContext& context, catalog::Emitter& out) override;
 
   [[nodiscard]] catalog::StateUsage usage() const override;
   void save(state::SnapshotWriter& to) const override;
@@ -61,7 +70,9 @@ class MatchOperator : public catalog::Operator {
   [[nodiscard]] bool take_triples(catalog::TimeSteps steps, const data::Rows& rows);
   void advance_with_foreign_rows(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context,
                                  catalog::Emitter& out);
-  void take_foreign_row(const data::Rows& row, catalog::OperatorContext& context, catalog::Emitter& out);
+  /// Fires the deadlines before `time` of one key. `partition_of(m)` is its partition in matcher m, or none.
+  template <typename PartitionOf>
+  void expire_key(PartitionOf partition_of, EventTime time, MatchCause cause);
   void evict(std::uint32_t event);
   /// Lets an observer of this stream see what becomes of its runs.
   void begin_watch(const data::Rows& rows, catalog::OperatorContext& context);

@@ -83,7 +83,10 @@ void MatchResults::add(const pattern::Match& match, bool timed_out) {
   if (reads_.keys) keys_.value(size_, elements_->key_of(match));
   if (reads_.partitions) partitions_.value(size_, elements_->partition_of(match));
   if (plan_->names_matches) {
-    Named named{.identity = {}, .partition = {}, .deadline = cause_.deadline, .timed_out = timed_out};
+    Named named{.identity = {},
+                .partition = {},
+                .deadline = cause_.is_of_key ? cause_.due : cause_.deadline,
+                .timed_out = timed_out};
     if (plan_->description->partition) named.partition = elements_->key_of(match);
     const bool is_outlined = match.events > plan_->description->recorded_events_max && !plan_->shows_identity;
     named.identity =

@@ -16,6 +16,10 @@ class WindowKeys {
   /// True from the first row on whose key is equal to that of its slot but not the same value: 1.0 and 1. Then key() and keys_of() say how
   /// some row spelled it, and an operator that shows keys follows the spelling row by row.
   [[nodiscard]] bool spellings_differ() const { return spellings_differ_; }
+  /// The slot of a key, or KeyTable::none. Requires a partition.
+  [[nodiscard]] std::uint32_t find(std::span<const data::ColumnPtr> key, std::size_t row, std::uint64_t hash) const {
+    return keys_.find(key, row, hash);
+  }
   /// The keys of the rows that slots() was last called for.
   [[nodiscard]] const data::Column& column() const { return *column_; }
   [[nodiscard]] const data::ColumnPtr& column_pointer() const { return column_; }

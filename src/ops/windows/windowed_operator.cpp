@@ -29,6 +29,14 @@ StateScope WindowPlan::state_scope() const {
           .tumbling_size = tumbles ? aligned->grid.size : 0};
 }
 
+/// An outlier would close the window that all senders share, and open one that lasts until time reaches the outlier.
+data::KeysPtr WindowedOperator::without_outlier_times(data::Keys keys, const data::Epoch& epoch) {
+  for (std::size_t i = 0; i < keys.time.size(); ++i) {
+    if (epoch.is_outlier(keys.position[i], {keys.time[i]})) keys.time[i] = epoch.clock[keys.position[i]];
+  }
+  return std::make_shared<const data::Keys>(std::move(keys));
+}
+
 WindowedOperator::WindowedOperator(const std::shared_ptr<const WindowPlan>& plan, bool tells_spans)
     : keys_(plan->partition), policy_(plan->policy->make(tells_spans)) {
   changes_.tells_spans = tells_spans;
@@ -39,6 +47,8 @@ void WindowedOperator::begin_changes(const data::Rows& rows, OperatorContext& co
   data::KeysPtr row_keys;
   if (!rows.empty()) {
     row_keys = gather(rows.keys, rows.selection);
+    if (!keys_.has_keys() && !context.epoch.outliers.empty())
+      row_keys = without_outlier_times(*row_keys, context.epoch);
     seen.count = rows.size();
     seen.slot = keys_.slots(rows, context);
     seen.key_hash = keys_.hashes();

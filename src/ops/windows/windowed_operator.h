@@ -56,6 +56,7 @@ class WindowedOperator : public catalog::StepwiseOperator {
   [[nodiscard]] std::uint64_t windows_bytes() const { return keys_.bytes() + policy_->bytes(); }
 
  private:
+  [[nodiscard]] static data::KeysPtr without_outlier_times(data::Keys keys, const data::Epoch& epoch);
   void begin_changes(const data::Rows& rows, catalog::OperatorContext& context);
   void apply_changes(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out);
   [[nodiscard]] WindowSpellings initial_spellings() const;

@@ -41,6 +41,12 @@ class Matcher final : public Matching, public MatchElements {
     return expiries_.empty() ? INT64_MAX : expiries_.front().time;
   }
   void expire(Events& events, Matches& matches) override;
+  /// With a time per key: the next expiry among the runs of one partition, whose events come in time order.
+  [[nodiscard]] std::optional<Expiry> next_expiry_of(std::uint32_t partition);
+  /// Ends what next_expiry_of() returns, ahead of the runs of other partitions.
+  void expire_in(std::uint32_t partition, Events& events, Matches& matches);
+  /// Removes the deadlines of ended runs once they outnumber the others. An open run before them keeps them queued.
+  void compact_expiries();
   /// Passes an open run on as if it matched now, with what it has taken so far.
   void show(std::uint32_t run, std::int64_t time, const Events& events, Matches& matches) { matches.match(view(run, time, events)); }
   /// Whether an expiry can have a result.
@@ -161,7 +167,7 @@ class Matcher final : public Matching, public MatchElements {
   // ---- State of a run ----
   [[nodiscard]] bool is_open(const data::DeadlineQueue::Entry& expiry) const {
     const Run& run = runs_.run(expiry.slot);
-    return run.live && run.serial == expiry.serial;
+    return run.live && run.serial == expiry.serial && !run.is_past;
   }
   [[nodiscard]] bool is_complete(std::uint32_t run, std::uint32_t sequence) const;
   [[nodiscard]] bool is_filled(std::uint32_t run, const Part& part) const;
@@ -213,6 +219,9 @@ class Matcher final : public Matching, public MatchElements {
   void note_first(std::uint32_t run);
   void drop_same_first(std::uint32_t partition, Events& events);
   void enter_expiry(std::uint32_t run);
+  void expire_run(std::uint32_t run, std::int64_t deadline, Events& events, Matches& matches);
+  [[nodiscard]] std::uint32_t first_to_expire(std::uint32_t partition) const;
+  [[nodiscard]] std::int64_t deadline_of_run(std::uint32_t run) const;
   [[nodiscard]] bool is_due_then(const data::DeadlineQueue::Entry& expiry);
   [[nodiscard]] bool is_over_at(const data::DeadlineQueue::Entry& expiry);
   [[nodiscard]] std::int64_t held_by(std::uint32_t slot) const;

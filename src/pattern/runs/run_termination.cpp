@@ -133,16 +133,57 @@ void Matcher::expire(Events& events, Matches& matches) {
   const data::DeadlineQueue::Entry front = expiries_.front();
   expiries_.pop();
   if (sliding_ == Sliding::apart) return expire_apart(front.slot, front.time, events, matches);
-  if (!is_over_at(front)) return;
-  note_expired(front.slot, front.time);
-  const std::uint32_t run = front.slot;
+  if (is_over_at(front)) expire_run(front.slot, front.time, events, matches);
+}
+
+std::uint32_t Matcher::first_to_expire(std::uint32_t partition) const {
+  std::uint32_t run = runs_.first_of_partition(partition);
+  while (run != none && runs_.run(run).is_past) run = runs_.next(run, runs_.all_runs());
+  return run;
+}
+
+std::int64_t Matcher::deadline_of_run(std::uint32_t run) const {
+  return deadline_of(sliding_ == Sliding::whole ? runs_.next_start(run) : runs_.run(run).start, *program_.within);
+}
+
+std::optional<Matcher::Expiry> Matcher::next_expiry_of(std::uint32_t partition) {
+  const std::uint32_t run = program_.within ? first_to_expire(partition) : none;
+  if (run == none) return std::nullopt;
+  return Expiry{.deadline = deadline_of_run(run),
+                .position = runs_.run(runs_.first_of_partition(partition)).position,
+                .partition = partition};
+}
+
+void Matcher::expire_in(std::uint32_t partition, Events& events, Matches& matches) {
+  event_ = none;
+  const std::uint32_t run = first_to_expire(partition);
+  const std::int64_t deadline = deadline_of_run(run);
+  if (sliding_ == Sliding::apart) return expire_apart(run, deadline, events, matches);
+  // A sliding run that goes on keeps its entry in the queue, which is_due_then() corrects.
+  if (sliding_ == Sliding::whole && runs_.pass(run, deadline, *program_.within)) return;
+  expire_run(run, deadline, events, matches);
+}
+
+void Matcher::compact_expiries() {
+  constexpr std::size_t tolerated = 4096;
+  if (expiries_.size() <= 2 * std::size_t{runs_.size()} + tolerated) return;
+  data::DeadlineQueue open;
+  expiries_.for_each([&](const data::DeadlineQueue::Entry& each) {
+    if (is_open(each)) open.push(each);
+  });
+  expiries_ = std::move(open);
+}
+
+void Matcher::expire_run(std::uint32_t run, std::int64_t deadline, Events& events, Matches& matches) {
+  note_expired(run, deadline);
   const bool absence = is_sequence_ ? !only_sequence().absent.empty() : !program_.absent.empty();
   if ((absence || waits_for_end_) && is_complete(run)) {
-    come_out(run, absence ? front.time : runs_.element(runs_.last_of(run)).time, RunObserver::End::expired, events, matches);
+    come_out(run, absence ? deadline : runs_.element(runs_.last_of(run)).time, RunObserver::End::expired, events,
+             matches);
     return;
   }
   if (!is_complete(run)) ++timed_out_;
-  if (program_.reports_timeouts && !is_complete(run)) matches.timed_out(view(run, front.time, events));
+  if (program_.reports_timeouts && !is_complete(run)) matches.timed_out(view(run, deadline, events));
   end(run, RunObserver::End::expired, events);
 }
 

@@ -239,7 +239,7 @@ bool can_chain_stage(const ChainShard& chain, std::uint32_t rank) {
   StageRunner& runner = chain.state.stage(chain.shard, rank);
   const plan::Stage& stage = runner.stage();
   const auto& event_time = stage.settings.event_time;
-  if (event_time && (!stage.upstream.empty() || !event_time->late_to.empty())) return false;
+  if (event_time && (!stage.upstream.empty() || !event_time->late_to.empty() || event_time->per_key > 0)) return false;
   for (std::uint32_t op = 0; op < stage.operators.size(); ++op) {
     if (stage.operators[op].name == "fork" || stage.operators[op].name == "on_error") return false;
     if (may_multiply_rows(stage.operators[op])) return false;

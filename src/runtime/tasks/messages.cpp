@@ -1,5 +1,7 @@
 #include "runtime/tasks/messages.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 namespace varpulis::runtime {
@@ -15,6 +17,14 @@ class MessageLayout {
     choice(of.kind, TaskRequest::Kind::load);
     wire_.epoch(of.first_position, of.positions);
     all(of.reports_late_rows, of.reports_stage_rows, of.environment, of.clock, of.timeline, of.regions, of.states);
+    // Omitted if there are none, so that a worker of an earlier release can read the other requests.
+    if constexpr (Wire::reads) {
+      for (std::uint32_t position = 0; wire_.is_valid() && !wire_.is_complete(); of.outliers.push_back(position))
+        wire_.position(position);
+      wire_.require(std::ranges::is_sorted(of.outliers));
+    } else {
+      for (const std::uint32_t position : of.outliers) wire_.position(position);
+    }
   }
   void one(TaskReply& of) {
     wire_.epoch(of.first_position, of.positions);

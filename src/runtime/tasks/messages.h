@@ -52,7 +52,8 @@ struct TaskRequest {
   std::vector<catalog::TimeStep> clock = {};  // exact wherever the task can have a row
   std::vector<data::Rows> timeline = {};      // for stepped regions: the events of all tasks, without fields
   std::vector<RegionInput> regions = {};
-  std::vector<OperatorState> states = {};  // load
+  std::vector<OperatorState> states = {};    // load
+  std::vector<std::uint32_t> outliers = {};  // as in data::Epoch
 };
 
 /// What the merging task knows of an operator between epochs.

@@ -47,7 +47,8 @@ TaskRequest TaskSet::common_request(const EpochTask& task) {
                       .positions = epoch.positions,
                       .reports_late_rows = state_->options.late_observer != nullptr,
                       .reports_stage_rows = task.stage_observer != nullptr,
-                      .clock = {{.position = 0, .time = {epoch.clock[0]}}}};
+                      .clock = {{.position = 0, .time = {epoch.clock[0]}}},
+                      .outliers = epoch.outliers};
   for (const data::Rows& rows : epoch.types) {
     if (!rows.empty() && timeline_types_.contains(*rows.type)) request.timeline.push_back(without_fields(rows));
   }

@@ -27,6 +27,8 @@ struct HealthIssue {
   bool is_wait_expired = false;
   std::uint64_t delay_ns = 0;
   std::vector<std::string> streams = {}, event_types = {};
+  std::string key = {};
+  std::uint64_t ahead_ns = 0;
 };
 
 [[nodiscard]] HealthLevel worst_level(std::span<const HealthIssue> issues, HealthLevel at_least);

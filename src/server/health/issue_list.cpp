@@ -19,6 +19,8 @@ void add_order_parameters(JsonObject& to, const HealthIssue& issue) {
   if (!issue.split.empty()) to.set("split", issue.split);
   if (issue.blocking_ns > 0) to.set("blocking_seconds", issue.blocking_ns / ns_per_s);
   if (issue.is_wait_expired) to.set("wait_expired", true);
+  if (!issue.key.empty()) to.set("key", issue.key);
+  if (issue.ahead_ns > 0) to.set("ahead_ms", issue.ahead_ns / static_cast<std::uint64_t>(ns_per_ms));
   if (issue.delay_ns == 0) return;
   to.set("delay_ms", (issue.delay_ns - 1) / static_cast<std::uint64_t>(ns_per_ms) + 1);
   to.set("watermark", live::suggested_watermark(issue.delay_ns));

@@ -15,6 +15,14 @@ void add_quality_issues(std::vector<HealthIssue>& issues, const live::SourceQual
          .delay_ns = source.recent.delay_ns,
          .streams = source.recent.streams});
   }
+  if (const live::SourceQuality::FastClock& fast = source.fast_clock; fast.events > 0) {
+    issues.push_back(
+        {.cause = {.code = "clock_ahead", .message = live::fast_clock_message(source), .connector = source.connector},
+         .event_type = fast.event_type,
+         .count = fast.events,
+         .key = fast.key,
+         .ahead_ns = fast.ahead_ns});
+  }
   if (source.unread > 0) {
     issues.push_back(
         {.cause = {.code = "source_unread", .message = live::unread_message(source), .connector = source.connector},

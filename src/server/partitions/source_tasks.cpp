@@ -218,6 +218,13 @@ class SourceTasks final : public hosting::Worker {
     call_all<hosting::RecentEventsCall>(ids, request, done);
   }
 
+  static void call_all(const std::vector<std::string>& /*ids*/, const hosting::RecordedInputCall& /*request*/,
+                       const Done<live::RecordedInput>& done) {
+    done(Error(ErrorCode::invalid_argument,
+               "a pipeline whose tasks read their own input partitions has no single recording. Hint: verify a "
+               "deployment without `partitioned_by`, or a recording of `varpulis run --record`"));
+  }
+
   /// Any task may hold the whole page and all that precedes it.
   void call_all(const std::vector<std::string>& ids, hosting::ReadLettersCall request,
                 const Done<letters::Letters::Page>& done) {
