@@ -27,7 +27,7 @@ LAYERS = [
     ["hosting", "coverage", "backtest", "interactive", "compare"],
     ["transfer"],
     ["cluster", "mutate", "chaos", "mcp"],
-    ["alerts"],
+    ["alerts", "verify"],
     ["node"],
     ["server", "sim"],
 ]

@@ -33,7 +33,7 @@ endif()
 if(VARPULIS_DEMO)
   target_compile_definitions(varpulis_app PRIVATE VARPULIS_DEMO)
 else()
-  target_link_libraries(varpulis_app PUBLIC varpulis_telemetry varpulis_detect varpulis_mcp varpulis_letters varpulis_scenario varpulis_lsp varpulis_mutate varpulis_backtest varpulis_compare varpulis_chaos)
+  target_link_libraries(varpulis_app PUBLIC varpulis_telemetry varpulis_detect varpulis_mcp varpulis_letters varpulis_scenario varpulis_lsp varpulis_mutate varpulis_backtest varpulis_compare varpulis_chaos varpulis_verify)
 endif()
 target_link_libraries(varpulis_app PUBLIC varpulis_replay varpulis_workloads varpulis_report varpulis_whynot varpulis_options PRIVATE external::yaml)
 

@@ -9,6 +9,8 @@ constexpr std::size_t events_read_ahead = 1024;
 
 EventTime later_by(EventTime time, std::int64_t ns) { return {std::min(time.ns, EventTime::max().ns - ns) + ns}; }
 
+}  // namespace
+
 void copy_event(const data::Rows& rows, std::size_t i, EventTime time, data::EpochBuilder& builder) {
   data::TypeBuilder& type = builder.type(rows.type_of(i));
   const data::Batch& batch = *rows.batch;
@@ -20,8 +22,6 @@ void copy_event(const data::Rows& rows, std::size_t i, EventTime time, data::Epo
   }
   builder.end_event(type, time);
 }
-
-}  // namespace
 
 DisturbedReader::DisturbedReader(std::unique_ptr<codec::EventReader> input, Disturbance disturbance,
                                  std::vector<bool>* tried)

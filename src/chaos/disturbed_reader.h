@@ -10,6 +10,9 @@
 
 namespace varpulis::chaos {
 
+/// Adds the i-th row to the builder, as an event of that time.
+void copy_event(const data::Rows& rows, std::size_t i, EventTime time, data::EpochBuilder& builder);
+
 /// The events of a reader with a fault. Memory: the events that are on their way, and eight bytes for each that has come.
 class DisturbedReader final : public codec::ForwardingReader, public compare::Course {
  public:

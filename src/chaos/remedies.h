@@ -23,6 +23,8 @@ using Stages = std::set<std::string, std::less<>>;
 
 /// A watermark of `bound` ns for those that keep something between events, or have a shorter one.
 [[nodiscard]] Remedy with_watermark(const compare::Version& version, const Stages& stages, std::int64_t bound);
+/// The same with a time per key.
+[[nodiscard]] Remedy with_key_time(const compare::Version& version, const Stages& stages, std::int64_t bound);
 /// `more` ns for the patterns among them that have a time limit.
 [[nodiscard]] Remedy with_more_time(const compare::Version& version, const Stages& stages, std::int64_t more);
 /// Of events with the same time and fields only the first one reaches them; `within` ns: for how long it is remembered.

@@ -22,27 +22,28 @@ SourceSpan last_step_of(const vpl::StreamDeclaration& stream) {
   return at;
 }
 
-whynot::Edit bound_edit(const vpl::Call& watermark, const std::string& bound) {
+/// `setting`: a parameter with its value.
+whynot::Edit bound_edit(const vpl::Call& watermark, std::string_view parameter, const std::string& setting) {
   for (const vpl::Argument& argument : watermark.arguments) {
-    if (!argument.name || argument.name->text == "out_of_order")
-      return {.at = argument.at, .text = "out_of_order: " + bound};
+    if ((argument.name ? argument.name->text : "out_of_order") == parameter)
+      return {.at = argument.at, .text = setting};
   }
   const SourceSpan inside{.file = watermark.at.file, .begin = watermark.at.begin, .end = watermark.at.end - 1};
-  if (watermark.arguments.empty()) return appended(inside, "out_of_order: " + bound);
-  return appended(watermark.arguments.back().at, ", out_of_order: " + bound);
+  if (watermark.arguments.empty()) return appended(inside, setting);
+  return appended(watermark.arguments.back().at, ", " + setting);
 }
 
-}  // namespace
-
-Remedy with_watermark(const compare::Version& version, const Stages& stages, std::int64_t bound) {
-  const std::string literal = data::duration_literal(static_cast<std::uint64_t>(bound));
-  const std::string text = fmt::format(".watermark(out_of_order: {})", literal);
+Remedy with_bound(const compare::Version& version, const Stages& stages, std::string_view parameter,
+                  std::uint64_t catalog::EventTimeSettings::* current, std::int64_t bound) {
+  const std::string setting =
+      fmt::format("{}: {}", parameter, data::duration_literal(static_cast<std::uint64_t>(bound)));
+  const std::string text = fmt::format(".watermark({})", setting);
   Remedy remedy;
   for (const WrittenStream& stream : streams_of(version, stages)) {
     if (const vpl::Call* const watermark = stream.call("watermark")) {
       const std::optional<catalog::EventTimeSettings>& has = stream.stages.back()->settings.event_time;
-      if (has && has->out_of_order >= static_cast<std::uint64_t>(bound)) continue;
-      add_edit(remedy, bound_edit(*watermark, literal));
+      if (has && (*has).*current >= static_cast<std::uint64_t>(bound)) continue;
+      add_edit(remedy, bound_edit(*watermark, parameter, setting));
     } else {
       if (std::ranges::none_of(stream.stages, &keeps_something)) continue;
       add_edit(remedy, appended(last_step_of(*stream.declaration), " " + text));
@@ -50,6 +51,16 @@ Remedy with_watermark(const compare::Version& version, const Stages& stages, std
     remedy.suggestions.push_back({.stream = stream.name(), .text = text});
   }
   return remedy;
+}
+
+}  // namespace
+
+Remedy with_watermark(const compare::Version& version, const Stages& stages, std::int64_t bound) {
+  return with_bound(version, stages, "out_of_order", &catalog::EventTimeSettings::out_of_order, bound);
+}
+
+Remedy with_key_time(const compare::Version& version, const Stages& stages, std::int64_t bound) {
+  return with_bound(version, stages, "per_key", &catalog::EventTimeSettings::per_key, bound);
 }
 
 Remedy with_more_time(const compare::Version& version, const Stages& stages, std::int64_t more) {

@@ -75,6 +75,7 @@ Result<std::vector<Alert>> Run::step() {
   if (is_over_ && (!setup_.has_ended || setup_.has_ended(*parts_.reader))) engine_->finish();
   last_messages_.clear();
   std::vector<Alert> alerts = join_effects(std::exchange(produced_, {}));
+  std::erase_if(alerts, [&](const Alert& each) { return each.time > setup_.until; });
   const auto is_untraced = [](const Alert& each) { return !each.origin.match && each.positions.empty(); };
   if (origins_.has_forgotten()) untraced_ += static_cast<std::uint64_t>(std::ranges::count_if(alerts, is_untraced));
   return alerts;

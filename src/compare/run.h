@@ -20,6 +20,7 @@ struct Setup {
   /// Asked between epochs; null: never.
   std::function<bool()> is_interrupted = nullptr;
   Ignored ignored = {};
+  EventTime until = EventTime::max();  // alerts with a later timestamp are omitted
 };
 
 /// Of a reader that does not give the events as they are in the input.

@@ -124,6 +124,8 @@ class Commands(Program):
                     os.unlink(self.path("master.key"))
                 if "rollback" in command:
                     server.call("POST", "/api/v1/pipelines/rules/reload", {"source": f"{RULES}# {ran}\n"})
+                if "varpulis verify" in command:
+                    server.inject("rules", "Reading", value=5)
                 second.call("DELETE", "/api/v1/pipelines/rules")
                 line = command.replace("https://second:9000", second.url) + (f" --server {second.url}" if "varpulis restore" in command else "")
                 line += f" --server {cluster.url}" if "varpulis cluster" in command else ""

@@ -38,7 +38,7 @@ const std::vector<ExitCode>& exit_codes() {
        "the command failed, for example because of an invalid program, a failed test or an unreadable file; see "
        "standard error"},
       {exit_usage, "usage error: an unknown option, or a missing or invalid value"},
-      {exit_found, "findings were reported: by compare or, on request, by detect, analyze and chaos"},
+      {exit_found, "findings were reported: by compare and verify or, on request, by detect, analyze and chaos"},
   };
   return codes;
 }
@@ -57,7 +57,7 @@ const std::vector<Command>& command_table() {
         import_command, list_command, parse_command}},
       {"Analyze",
        {whynot_command, replay_command, compare_command, backtest_command, analyze_command, chaos_command,
-        forecast_report_command}},
+        verify_command, forecast_report_command}},
       {"Deploy",
        {server_command, deploy_command, deploy_rules_command, plan_command, versions_command, rollback_command,
         undeploy_command, init_command, service_command}},

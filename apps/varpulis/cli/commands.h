@@ -20,6 +20,7 @@ namespace varpulis::app {
 [[nodiscard]] Command whynot_command();
 [[nodiscard]] Command compare_command();
 [[nodiscard]] Command chaos_command();
+[[nodiscard]] Command verify_command();
 [[nodiscard]] Command fmt_command();
 [[nodiscard]] Command forecast_report_command();
 [[nodiscard]] Command gen_command();

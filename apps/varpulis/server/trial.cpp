@@ -23,7 +23,8 @@ Result<TrialAnswer> answer_trial(const Session& session) {
   VARPULIS_TRY(const server::Body body, server::Body::parse(std::string_view(request).substr(line)));
   VARPULIS_TRY(const std::string kind, head.text("kind"));
   VARPULIS_TRY(const std::string files, head.text("files"));
-  VARPULIS_TRY(const std::string source, kind == "infer" ? Result<std::string>(std::string()) : body.text("source"));
+  const Result<std::string> given = kind == "verify" ? head.text("running") : body.text("source");
+  VARPULIS_TRY(const std::string source, kind == "infer" ? Result<std::string>(std::string()) : given);
   const Trial trial{.catalog = session.catalog, .head = head, .body = body, .source = source, .files = files};
   if (kind == "infer") return try_inference(trial);
   if (kind == "run") return try_run(trial);
@@ -32,6 +33,7 @@ Result<TrialAnswer> answer_trial(const Session& session) {
   if (kind == "backtest") return try_backtest(trial);
   if (kind == "test") return try_scenario(trial);
   if (kind == "plan") return try_plan(trial);
+  if (kind == "verify") return try_verification(trial);
   if (kind == "playground") return try_in_playground(trial);
   return Error(ErrorCode::invalid_argument,
                fmt::format("internal error: unknown sandbox operation `{}`. Hint: report this as a bug", kind));

@@ -100,7 +100,10 @@ Result<void> ComparedEvents::open_recording(const std::string& path) {
                  fmt::format("the initial state of recording {} is corrupt. Hint: use an intact copy, or record "
                              "again with `varpulis run --record DIR`",
                              path));
-  if (start && recording_->first_position() > 0) setup_.state = std::move(start->engine);
+  if (start && recording_->first_position() > 0) {
+    setup_.state = std::move(start->engine);
+    start_ = std::move(start->inputs);
+  }
   setup_.has_ended = [](const codec::EventReader& of) { return static_cast<const live::Intake&>(of).has_seen_end(); };
   return {};
 }
@@ -124,7 +127,12 @@ Result<std::unique_ptr<codec::EventReader>> ComparedEvents::reader(const plan::P
   std::vector<codec::ReaderOptions> inputs = inputs_;
   for (codec::ReaderOptions& input : inputs) use_declarations(input, plan);
   // The messages belong to the sources of the program that took them in.
-  if (recording_) return recording_->read(*recorded_plan_, session_.catalog, clock_, {.input = inputs.front()});
+  if (recording_) {
+    VARPULIS_TRY(auto replayed, recording_->read(*recorded_plan_, session_.catalog, clock_, {.input = inputs.front()}));
+    // The start has the events that waited in the merge, and what was known of the clocks.
+    if (codec::Resumption resumption; !start_.empty()) VARPULIS_CHECK(replayed->resume(start_, resumption));
+    return replayed;
+  }
   if (invocation_.text("order") == "time")
     return codec::open_ordered_reader(inputs, {.temporary_directory = session_.temporary_directory()});
   return inputs.size() == 1 ? codec::open_reader(inputs.front()) : codec::open_merged_reader(inputs);

@@ -1,5 +1,5 @@
 #pragma once
-// The events of `compare`, `plan` and `chaos`, which are read many times: files, standard input, or a recording.
+// The events of `compare`, `plan`, `chaos` and `verify`, which are read many times: files, standard input, or a recording.
 #include <memory>
 #include <set>
 #include <string>
@@ -42,6 +42,7 @@ class ComparedEvents final : codec::BadRecords {
   std::vector<codec::ReaderOptions> inputs_;  // of a recording one, for its messages
   std::unique_ptr<replay::Recording> recording_;
   std::shared_ptr<const plan::Plan> recorded_plan_;
+  std::vector<codec::InputPlace> start_;  // of a recording that began with a state
   compare::Setup setup_;
   std::string first_bad_record_;
   std::set<std::string> told_;

@@ -94,6 +94,23 @@ constexpr Route trial_table[] = {
      .gives = "{from_version: int, changes: [{stream: text, "
               R"(state: "unchanged" | "goes_on" | "begins_anew" | "new" | "gone", reasons: [text]}]})",
      .handle = &with<program_of, plan_version>},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/verify",
+     .summary =
+         "Run the pipeline's recorded input in arrival order and in event-time order, and compare the alerts, as "
+         "`varpulis verify` does. It covers the latest 8 MB of input. The response lists up to `limit` alerts "
+         "and senders (default: 20). `ignore` is a comma-separated list of fields. Nothing is changed.",
+     .takes = "{limit?: count(1000), ignore?: text}",
+     .is_body_optional = true,
+     .gives =
+         "{verified: bool, events: int, from?: time, until?: time, same_count: int, missed_count: int, "
+         "false_count: int, changed_count: int, "
+         R"(alerts: [{kind: "missed" | "false" | "changed", event_type: text, timestamp: time, text: text, )"
+         "causes: [{sender: text, event_type: text, timestamp: time, offset_ms: int}]}], sender_count: int, "
+         "senders: [{sender: text, late_events: int, late_ms: int, early_events: int, early_ms: int, alerts: int}], "
+         R"(recommendation?: {setting: "per_key" | "out_of_order" | "max_delay", value: text, )"
+         "edits: [{stream?: text, text: text}], remaining: int, side_effects: int}, notes: [text], text: text}",
+     .handle = &with<program_of, verify_pipeline>},
     {.method = "GET",
      .path = "/api/v1/lsp",
      .pace = Pace::quick,

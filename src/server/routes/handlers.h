@@ -151,7 +151,7 @@ Handler list_users, add_user, change_user;
 
 // trials.cpp
 Handler run_tenant_trial, open_editor;
-ProgramHandler plan_version;
+ProgramHandler plan_version, verify_pipeline;
 /// `done` gets the answer of the process, on another thread. Where there is none the call is refused.
 void ask_trial(Services& services, const CallPtr& call, std::string_view owner, std::string request,
                std::function<void(const Body& head, std::string_view rest)> done);

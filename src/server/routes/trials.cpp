@@ -1,5 +1,6 @@
 // `/api/v1/trials`, `/plan` and `/lsp`: what a tenant asks about a program that is not deployed.
 #include "server/trials.h"
+#include "base/base64.h"
 #include "base/hinted_message.h"
 
 #include "server/body.h"
@@ -70,6 +71,26 @@ void plan_version(Services& services, const CallPtr& call, const ProgramPtr& pro
   JsonObject head;
   head.set("kind", "plan").set("running", versions.empty() ? program->source : versions.back().source);
   ask_for_tenant(services, call, head.set("version", versions.empty() ? 1 : versions.back().number));
+}
+
+void verify_pipeline(Services& services, const CallPtr& call, const ProgramPtr& program) {
+  const std::vector<tenancy::Version> versions = services.directory.versions(program->id);
+  const std::string source = versions.empty() ? program->source : versions.back().source;
+  const auto verify = [&services, call, source](const Result<live::RecordedInput>& input) {
+    if (!input && input.error().code() == ErrorCode::unsupported)
+      return call->refuse(409, "not_recorded", input.error().message());
+    if (!input) return call->refuse(input.error());
+    std::string entries;
+    append_base64(entries, input->entries);
+    JsonObject head;
+    head.set("kind", "verify").set("running", source).set("entries", entries).set("complete", input->is_complete);
+    head.set("idle_timeout", input->idle_timeout).set("max_delay", input->max_delay);
+    std::string connectors;
+    for (const std::string& each : input->protected_inputs) connectors += each + '\n';
+    if (call->body.empty()) call->body = "{}";
+    ask_for_tenant(services, call, head.set("protected", connectors));
+  };
+  services.worker.call(hosting::RecordedInputCall{program->id}, verify);
 }
 
 void open_editor(Services& services, const CallPtr& call) {

@@ -13,6 +13,8 @@ namespace varpulis::app {
 [[nodiscard]] Result<TrialAnswer> try_scenario(const Trial& trial);
 /// The line of the server also has the text that is `running`, and its `version`.
 [[nodiscard]] Result<TrialAnswer> try_plan(const Trial& trial);
+/// The line of the server also has the text that is `running`, and the members of a live::RecordedInput.
+[[nodiscard]] Result<TrialAnswer> try_verification(const Trial& trial);
 /// Its first line is `{"ok", "events_processed", "truncated", "diagnostics", "error"?}`; results follow, a line each.
 [[nodiscard]] Result<TrialAnswer> try_in_playground(const Trial& trial);
 
