@@ -74,3 +74,26 @@ stream Paid = Order as o -> Payment .partition_by(id) .within(10m) .emit(id: o.i
   await expect(page.locator('[data-test=splits]').getByRole('row', { name: /Shop/ })).toContainText(/caught up.*10:31/);
   await check();
 });
+
+test('a fast clock is named, and verification finds a late device', async ({ page, north, signIn, check }) => {
+  const id = await north.deploy(
+    'orders',
+    'stream Paid = Order as o -> Payment .partition_by(id) .within(10s) .emit(id: o.id)',
+  );
+  const start = Date.now() - 600_000;
+  const at = (event_type: string, second: number, key: number) => ({
+    event_type,
+    timestamp: start + 1000 * second,
+    fields: { id: key },
+  });
+  const pair = (second: number, key: number) => [at('Order', second, key), at('Payment', second + 1, key)];
+  const punctual = Array.from({ length: 60 }, (_, i) => pair(2 * i, i)).flat();
+  const events = [...punctual, at('Order', 7800, 700), ...pair(70, 800), ...pair(200, 61)];
+  await north.call('POST', `/api/v1/pipelines/${id}/events-batch`, { events });
+  await signIn(north.key);
+  await expectIssue(page, 'clock_ahead', /clock is .* ahead.*id: 700.*trust_clocks/);
+  await page.goto(`/console/pipelines/${id}/verify`);
+  await expect(page.locator('[data-test=verification]')).toContainText(/1 missed, 0 false.*per_key: 1m.*no difference/);
+  await expect(page.getByRole('row', { name: /Missed.*Paid/ })).toContainText(/id: 800.*late/);
+  await check();
+});

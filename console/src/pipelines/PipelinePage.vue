@@ -18,6 +18,7 @@ import CheckpointsTab from './CheckpointsTab.vue';
 import FlowTab from './FlowTab.vue';
 import PartitionsTab from './PartitionsTab.vue';
 import PipelineActions from './PipelineActions.vue';
+import VerifyTab from './VerifyTab.vue';
 import VersionsTab from './VersionsTab.vue';
 
 const props = defineProps<{ id: string; tab?: string }>();
@@ -35,7 +36,7 @@ const issues = computed(() => [
 ]);
 // Another user has removed it, which the server then says.
 watch(details, (now) => now || pipeline.reload());
-const tabs = ['', 'connectors', 'letters', 'checkpoints', 'partitions', 'versions'];
+const tabs = ['', 'connectors', 'letters', 'checkpoints', 'verify', 'partitions', 'versions'];
 </script>
 
 <template>
@@ -72,6 +73,7 @@ const tabs = ['', 'connectors', 'letters', 'checkpoints', 'partitions', 'version
       <ConnectorsOfPipeline v-if="tab === 'connectors'" :details="details" />
       <LettersTab v-else-if="tab === 'letters'" :program="details.program" :is-own="!pipeline.data.read_only" />
       <CheckpointsTab v-else-if="tab === 'checkpoints'" :program="details.program" :is-own="!pipeline.data.read_only" />
+      <VerifyTab v-else-if="tab === 'verify'" :program="details.program" />
       <PartitionsTab v-else-if="tab === 'partitions'" :program="details.program" :is-own="!pipeline.data.read_only" />
       <VersionsTab v-else-if="tab === 'versions'" :details="details" />
       <FlowTab v-else :details="details" />

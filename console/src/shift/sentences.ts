@@ -20,7 +20,8 @@ export function issueText(issue: Shape<'HealthIssue'>): { text: string; lang?: s
   const key = `shift.causes.${cause.code}`;
   if (!hasText(key)) return { text: issue.message, lang: 'en' };
   const { connector } = cause;
-  const source = t(`shift.sources.${split ? 'split' : event_type ? 'type' : connector ? 'connector' : 'http'}`, {
+  const isOfType = event_type && !issue.ahead_ms;
+  const source = t(`shift.sources.${split ? 'split' : isOfType ? 'type' : connector ? 'connector' : 'http'}`, {
     connector,
     event_type,
     split,
@@ -35,6 +36,8 @@ export function issueText(issue: Shape<'HealthIssue'>): { text: string; lang?: s
     reason,
     since: since && formatTime(since),
     delay: formatDuration(issue.delay_ms ?? 0),
+    ahead: formatDuration(issue.ahead_ms ?? 0),
+    sender: quoted([issue.key ?? event_type ?? '']),
     streams: quoted(issue.streams),
     types: quoted(issue.event_types),
   });
