@@ -60,10 +60,11 @@ EventTime StageTime::latest() const {
   return latest;
 }
 
-void StageTime::see(Source& source, EventTime time, EventTime clock) {
+inline void StageTime::see(Source& source, EventTime time, EventTime clock) {
   // A dropped row does not keep its source active, unless only idle time made it late: then the source has resumed,
   // and the watermark has to wait for it.
-  if (is_late(time, watermark_) && is_late(time, minus(latest(), source.out_of_order))) [[unlikely]] {
+  if (time < watermark_ && is_late(time, watermark_) && is_late(time, minus(latest(), source.out_of_order)))
+      [[unlikely]] {
     if (source.seen) return;
     // A new source has one idle timeout to catch up.
     time = std::min(latest(), plus(watermark_, source.out_of_order));
@@ -107,24 +108,27 @@ void StageTime::idle(EventTime clock) {
 }
 
 void StageTime::advance_watermark(EventTime clock, bool end_of_input) {
-  bool any_seen = false, any_live = false, any_idle = false;
-  EventTime live = EventTime::max();
-  EventTime all = EventTime::max();
+  bool any_live = false, any_idle = false;
+  EventTime watermark = EventTime::max();
   for (const Source& source : sources_) {
     if (!source.seen) continue;
-    any_seen = true;
-    const std::int64_t pause = between(std::min(source.last_clock, clock), clock);
-    const EventTime reached = minus(source.largest, source.out_of_order);
-    all = std::min(all, plus(reached, end_of_input ? pause : idle_part(pause)));
-    if (pause < idle_timeout_) {
+    if (between(std::min(source.last_clock, clock), clock) < idle_timeout_) {
       any_live = true;
-      live = std::min(live, reached);
+      watermark = std::min(watermark, minus(source.largest, source.out_of_order));
     } else {
       any_idle = true;
     }
   }
-  if (!any_seen) return;
-  const EventTime watermark = any_live && !end_of_input ? live : all;
+  if (!any_live || end_of_input) [[unlikely]] {
+    if (!any_live && !any_idle) return;
+    watermark = EventTime::max();
+    for (const Source& source : sources_) {
+      if (!source.seen) continue;
+      const std::int64_t pause = between(std::min(source.last_clock, clock), clock);
+      const EventTime reached = minus(source.largest, source.out_of_order);
+      watermark = std::min(watermark, plus(reached, end_of_input ? pause : idle_part(pause)));
+    }
+  }
   if (watermark <= watermark_) return;
   watermark_ = watermark;
   watermark_inferred_ = any_idle && !end_of_input;
@@ -174,11 +178,13 @@ void StageTime::observe(const Arrivals& arrivals, const RawRows::List& own, std:
   meanings.reserve(epoch.types.size());
   for (const data::Rows& rows : epoch.types) meanings.push_back(rows.type ? meaning(*rows.type) : Meaning{});
   const Meaning nothing;
+  const bool has_outliers = !epoch.outliers.empty();
   for (std::uint32_t p = begin; p < end; ++p) {
     const std::uint32_t type = epoch.type_of_position[p];
     const Meaning& means = type < meanings.size() ? meanings[type] : nothing;
     const EventTime before = time();
-    if (means.moves_time && epoch.is_outlier(p, {arrivals.time[p]})) arrive_outlier(means, {epoch.clock[p]});
+    if (has_outliers && means.moves_time && epoch.is_outlier(p, {arrivals.time[p]}))
+      arrive_outlier(means, {epoch.clock[p]});
     else arrive(means, {arrivals.time[p]}, {epoch.clock[p]});
     if (time() != before) add_time_step(steps, p, time(), inferred());
   }

@@ -119,6 +119,15 @@ class KeyTime final : public Operator {
     return INT64_MIN + static_cast<std::int64_t>(row.arrival);
   }
 
+  /// Writes in place: copying a temporary with narrow fields stalls store forwarding.
+  void add_action(Action::Kind kind, std::uint32_t index, std::int64_t time, bool inferred = false) {
+    Action& action = actions_.emplace_back();
+    action.kind = kind;
+    action.inferred = inferred;
+    action.index = index;
+    action.time = time;
+  }
+
   void run(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) {
     data::Buffer<std::uint32_t> slots;
     data::Rows keyless;
@@ -148,24 +157,23 @@ class KeyTime final : public Operator {
   }
 
   void raise_floor(const TimeStep& step, const OperatorContext& context) {
-    while (const std::optional<std::uint32_t> slot = clocks_.first_slot(step.time.ns)) {
+    while (clocks_.held_rows() > 0) {
+      const std::optional<std::uint32_t> slot = clocks_.first_slot(step.time.ns);
+      if (!slot) break;
       const std::int64_t time = clocks_.first_of(*slot)->time;
-      actions_.push_back(
-          {.kind = Action::Kind::floor, .inferred = step.inferred, .index = step.position, .time = time});
+      add_action(Action::Kind::floor, step.position, time, step.inferred);
       release_at_floor(*slot, {.position = step.position, .deadline = {time}, .inferred = step.inferred}, context);
     }
     clocks_.raise_floor(step.time.ns);
-    actions_.push_back({.kind = context.end_of_input ? Action::Kind::last_floor : Action::Kind::floor,
-                        .inferred = step.inferred,
-                        .index = step.position,
-                        .time = step.time.ns});
+    add_action(context.end_of_input ? Action::Kind::last_floor : Action::Kind::floor, step.position, step.time.ns,
+               step.inferred);
   }
 
   void release_at_floor(std::uint32_t slot, const Firing& firing, const OperatorContext& context) {
     const KeyClocks::Held row = clocks_.take_first_of(slot);
     const auto index = static_cast<std::uint32_t>(released_.size());
     if (context.notes != nullptr) context.notes->add(context.next_list + index, {row.time}, turn_of(row));
-    actions_.push_back({.index = index, .time = row.time});
+    add_action(Action::Kind::row, index, row.time);
     released_.push_back(
         {.row = row.id, .position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
   }
@@ -185,12 +193,12 @@ class KeyTime final : public Operator {
     held_rows_.push_back(i);
     held_ids_.push_back(clocks_.store().reserve());
     clocks_.hold(slot, {.time = time, .arrival = arrivals_++, .id = held_ids_.back()});
-    if (now > before) actions_.push_back({.kind = Action::Kind::key, .index = i, .time = now});
+    if (now > before) add_action(Action::Kind::key, i, now);
   }
 
   /// `cause`: the arriving row with which it goes on.
   void pass_on(std::uint32_t row, const data::Rows& rows, std::uint32_t cause, std::int64_t key_time) {
-    actions_.push_back({.index = static_cast<std::uint32_t>(released_.size()), .time = key_time});
+    add_action(Action::Kind::row, static_cast<std::uint32_t>(released_.size()), key_time);
     released_.push_back(
         {.row = row, .position = rows.position(cause), .deadline = rows.deadline(cause), .inferred = false});
     passed_at_once_ += (row & ReleasedRows::arriving) != 0 ? 1U : 0U;
