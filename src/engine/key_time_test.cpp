@@ -94,7 +94,7 @@ class FleetMaker {
   }
 
  private:
-  std::mt19937 random_;
+  std::mt19937 random_{0};
 };
 
 struct FleetRun {

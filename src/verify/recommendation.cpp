@@ -32,6 +32,9 @@ class Advisor {
   /// A later setting has to be better than the earlier ones.
   Result<void> consider(std::string_view setting, std::int64_t needed_at_most) {
     std::vector<std::int64_t> values = durations_up_to(needed_at_most);
+    // A smaller watermark can remove a false alert too, but only by dropping the late events.
+    if (setting != max_delay)
+      std::erase_if(values, [&](std::int64_t each) { return each < std::min(search_.harmful_delay, needed_at_most); });
     if (best_ && best_->remaining == 0)
       std::erase_if(values, [&](std::int64_t each) { return each >= best_->value_ns; });
     if (values.empty() || (best_ && is_out_of_time())) return {};

@@ -21,6 +21,7 @@ struct Search {
   const compare::Version& version;
   const Runs& runs;
   const Disorder& disorder;
+  std::int64_t harmful_delay = 0;  // the longest of an event that changed an alert
   /// True ends the search for a smaller value; null: never.
   std::function<bool()> is_out_of_time = nullptr;
 };

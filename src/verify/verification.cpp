@@ -23,6 +23,14 @@ Result<std::set<std::string>> fields_by_position(const Runs& runs, const std::sh
   return names;
 }
 
+std::int64_t longest_delay(const std::vector<std::vector<Cause>>& causes) {
+  std::int64_t longest = 0;
+  for (const std::vector<Cause>& of_alert : causes) {
+    for (const Cause& cause : of_alert) longest = std::max(longest, -cause.offset_ns);
+  }
+  return longest;
+}
+
 Result<void> compare_orders(Runs& runs, const std::shared_ptr<const plan::Plan>& plan, Verification& found) {
   VARPULIS_TRY(found.difference, runs.effect_of_order(plan));
   if (found.difference.count(compare::Fate::changed) == 0) return {};
@@ -68,6 +76,7 @@ Result<Verification> verify(const whynot::Case& program, const compare::Setup& s
                       .version = version,
                       .runs = runs,
                       .disorder = disorder,
+                      .harmful_delay = longest_delay(found.causes),
                       .is_out_of_time = options.is_out_of_time};
   VARPULIS_TRY(found.recommendation, recommend(search, found.difference));
   if (found.recommendation && options.is_out_of_time && options.is_out_of_time())

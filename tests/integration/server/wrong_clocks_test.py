@@ -136,6 +136,12 @@ class Verification(Program):
         self.assertEqual([report["recommendation"][each] for each in ("setting", "value", "remaining")], ["per_key", "1m", 0])
         assert_names(server.command("verify", "rules", code=3).stdout, "Unpaid", ".watermark(per_key: 1m)")
 
+    def test_the_recommendation_does_not_drop_the_late_events(self):
+        server = Machine(self, "one")
+        server.deploy(RULES.splitlines()[1])
+        send(server, self.pair(0, 1) + self.pair(100, 2) + self.pair(55, 3) + self.pair(200, 4))
+        self.assertEqual([server.post("verify", {}).json["recommendation"][each] for each in ("setting", "value")], ["per_key", "1m"])
+
     def test_disorder_within_a_key_needs_out_of_order(self):
         server = Machine(self, "one")
         server.deploy(RULES)
