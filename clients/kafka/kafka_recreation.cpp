@@ -27,8 +27,15 @@ Outcome Source::resume_topics(const Taker& taker) {
     if (!has_returned(*partition.topic) || partition.is_deleted()) continue;
     if (Outcome outcome = rewind_if_recreated(partition, taker); outcome.result != varpulis_fine) return outcome;
   }
-  for (const std::unique_ptr<Topic>& topic : topics_)
-    topic->is_suspended = topic->is_suspended && !has_returned(*topic);
+  // Only now may they be fetched: the failure of a fetch at an old offset would rewind them a second time.
+  for (const std::unique_ptr<Topic>& topic : topics_) {
+    if (!has_returned(*topic)) continue;
+    topic->is_suspended = false;
+    for (auto& [key, partition] : partitions_) {
+      if (partition.topic != topic.get()) continue;
+      if (const Outcome outcome = assign(partition); outcome.result != varpulis_fine) return never(outcome.text);
+    }
+  }
   return {};
 }
 

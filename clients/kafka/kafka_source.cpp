@@ -121,9 +121,6 @@ Outcome Source::replace_client() {
   for (auto& [key, partition] : partitions_) {
     if (const Outcome outcome = assign(partition); outcome.result != varpulis_fine) return never(outcome.text);
   }
-  for (const std::unique_ptr<Topic>& topic : topics_) {
-    if (topic->is_suspended && !topic->trouble.empty()) suspend(*topic);
-  }
   return {};
 }
 
@@ -360,6 +357,7 @@ Outcome Source::assign(Partition& partition) {
   partition.end = 0;
   partition.is_at_eof = false;
   partition.is_end_stale = has_stale_ends_ = true;
+  if (partition.topic->is_suspended) return {};
   const Owned<rd_kafka_topic_partition_list_t> list(rd_kafka_topic_partition_list_new(1));
   rd_kafka_topic_partition_list_add(list.get(), partition.topic->name.c_str(), partition.id)->offset = partition.next;
   const Owned<rd_kafka_error_t> error(rd_kafka_incremental_assign(client_->get(), list.get()));
@@ -468,7 +466,8 @@ Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
                  "messages, and raise the topic's `retention.ms`");
   taker.tell(is_new ? where + " was recreated; reading from the beginning"
                     : what + "; resuming with the remaining messages");
-  const Owned<rd_kafka_error_t> released(rd_kafka_incremental_unassign(client_->get(), ends.get()));
+  const Owned<rd_kafka_error_t> released(
+      partition.topic->is_suspended ? nullptr : rd_kafka_incremental_unassign(client_->get(), ends.get()));
   if (released != nullptr) return not_now(client_->why(*released));
   partition.next = partition.confirmed = begin;
   partition.latest_time = -1;
