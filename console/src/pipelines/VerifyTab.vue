@@ -73,7 +73,7 @@ const differing = computed(() =>
       </template>
       <template v-if="report.data.recommendation">
         <h3>{{ text('recommendation') }}</h3>
-        <p v-for="edit in report.data.recommendation.edits" :key="edit.stream">
+        <p v-for="(edit, i) in report.data.recommendation.edits" :key="i">
           <Words :text="text(edit.stream ? 'setIn' : 'add', edit)" />
         </p>
         <p>
