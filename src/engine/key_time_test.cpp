@@ -51,7 +51,7 @@ constexpr std::array other_keyed_rules = {
 
 class FleetMaker {
  public:
-  explicit FleetMaker(std::uint32_t seed) : random_(seed) {}
+  explicit FleetMaker(std::uint32_t seed) : seed_(seed) {}
   std::int64_t below(std::int64_t end) { return static_cast<std::int64_t>(random_()) % end; }
 
   /// Timestamps often fall on a deadline. `has_ties`: they may also equal each other.
@@ -94,7 +94,8 @@ class FleetMaker {
   }
 
  private:
-  std::mt19937 random_{0};
+  std::uint32_t seed_;
+  std::mt19937 random_{seed_};
 };
 
 struct FleetRun {

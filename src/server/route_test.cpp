@@ -75,6 +75,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/playground/session",
                                              "/api/v1/playground/run",
                                              "/api/v1/playground/validate",
+                                             "/api/v1/pipelines/{id}/verify",
                                              "/api/v1/moves/outgoing/decision",
                                              "/api/v1/cluster/pipeline-groups/{id}/inject",
                                              "/api/v1/cluster/pipeline-groups/{id}/inject-batch",
