@@ -5,7 +5,18 @@
 namespace varpulis::ops {
 namespace {
 
-using namespace event_time_windows;
+using catalog::AlignedWindows;
+using catalog::CarriedField;
+using catalog::EventTimeSettings;
+using catalog::FieldUse;
+using catalog::Operator;
+using catalog::OperatorSpec;
+using catalog::OperatorSpecPtr;
+using catalog::PartitionKey;
+using catalog::StateScope;
+using catalog::WindowGrid;
+using event_time_windows::EventTimeWindowPlan;
+using event_time_windows::EventTimeWindows;
 
 class EventTimeWindowSpec final : public OperatorSpec {
  public:

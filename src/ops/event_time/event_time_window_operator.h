@@ -2,6 +2,8 @@
 // Windows of time under `.watermark`. A row belongs to windows by its own timestamp, whenever it comes; a window comes out when the
 // watermark passes its end, in the order (end, first timestamp, text of the key). Without `.watermark`, stream time takes its place for aligned
 // windows that slide, are ranked or have empty results.
+#include <fmt/format.h>
+
 #include "catalog/late_observer.h"
 #include "catalog/stepwise_operator.h"
 #include "data/held_times.h"
@@ -19,7 +21,17 @@
 namespace varpulis::ops {
 namespace event_time_windows {
 
-using namespace catalog;
+using catalog::Deadline;
+using catalog::Emitter;
+using catalog::EmptyWindows;
+using catalog::Firing;
+using catalog::LateObserver;
+using catalog::OperatorContext;
+using catalog::PartitionKey;
+using catalog::StateUsage;
+using catalog::StepwiseOperator;
+using catalog::TimeStep;
+using catalog::TimeSteps;
 
 struct EventTimeWindowPlan {
   EventTimeWindow window;

@@ -12,7 +12,25 @@
 namespace varpulis::ops {
 namespace {
 
-using namespace catalog;
+using catalog::AlignedWindows;
+using catalog::CarriedField;
+using catalog::Deadline;
+using catalog::Emitter;
+using catalog::EventTimeSettings;
+using catalog::ExpressionPtr;
+using catalog::FieldUse;
+using catalog::Firing;
+using catalog::LateObserver;
+using catalog::Lineage;
+using catalog::Operator;
+using catalog::OperatorContext;
+using catalog::OperatorSpec;
+using catalog::OperatorSpecPtr;
+using catalog::PatternPtr;
+using catalog::StateScope;
+using catalog::StateUsage;
+using catalog::TimeStep;
+using catalog::TimeSteps;
 
 struct KeyTimePlan {
   OperatorSpecPtr inner;
