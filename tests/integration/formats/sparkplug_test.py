@@ -46,7 +46,7 @@ class Sparkplug(BrokerPipeline):
         self.assertEqual(self.values(2 * len(cases)), [(f"m{i}", case[3]) for i, case in enumerate(cases)] * 2)
 
     def test_fields_of_metrics_deaths_and_states(self) -> None:
-        self.connect(PARAMETERS, RULES)
+        self.connect(f"{PARAMETERS}, trust_clocks: true", RULES)  # so that the undated NDEATH keeps its arrival time
         quality = field(1, "Quality") + field(2, field(1, 3) + field(3, 192))
         self.publish([message("DDATA/edge/oven", metric(name="t", double=1.0, timestamp=START - 1000, historical=1, properties=quality)),
                       message("DDEATH/edge/oven"), message("NDEATH/edge", metric(name="bdSeq", long=4)), ("spBv1.0/STATE/scada", b'{"online": false}')])
