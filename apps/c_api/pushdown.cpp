@@ -119,7 +119,8 @@ class FilteredTable final : public codec::TableFile {
     codec::ArrowBatchPtr batch;
     std::size_t begin = 0, rows = 0;
     bool is_counted = false;
-    bool keeps_first = true, keeps_last = true;  // the ends of each ordered run of times are never skipped
+    bool keeps_first = true, keeps_last = true;  // the ends of the table are never skipped
+    std::uint64_t steps = 0;                     // of time, forward
 
     [[nodiscard]] codec::ArrowData column(std::size_t index) const {
       codec::ArrowData array = codec::shared_array(*batch->children[index], batch);
@@ -144,8 +145,10 @@ class FilteredTable final : public codec::TableFile {
     const auto times = [this](const Block& of) {
       return std::span(values_in<std::int64_t>(of.column(time_column_)), of.rows);
     };
-    if (!blocks_.empty() && are_ordered_and_in_range(times(blocks_.back()).back(), times(block).front()))
-      blocks_.back().keeps_last = block.keeps_first = false;
+    const std::optional<std::uint64_t> steps = is_ordered_ ? ordered_steps(block.column(time_column_)) : std::nullopt;
+    is_ordered_ = steps && (blocks_.empty() || times(blocks_.back()).back() <= times(block).front());
+    block.steps = steps.value_or(0);
+    if (!blocks_.empty()) blocks_.back().keeps_last = block.keeps_first = false;
     blocks_.push_back(std::move(block));
   }
 
@@ -179,10 +182,10 @@ class FilteredTable final : public codec::TableFile {
   }
 
   codec::ArrowData filter(Block& block, std::span<const std::size_t> selected) {
+    // The engine needs every row to diagnose disorder, such as a jump in time.
+    if (!is_ordered_) return block.whole(selected);
     const data::Selection rows = candidates(block);
     if (rows.size() > block.rows / 2) return block.whole(selected);
-    const std::optional<std::uint64_t> steps = ordered_steps(block.column(time_column_));
-    if (!steps) return block.whole(selected);
     const auto take = [&](std::size_t column) {
       return take_rows(columns()[column], block.column(column), {rows.rows(), rows.size()});
     };
@@ -192,7 +195,7 @@ class FilteredTable final : public codec::TableFile {
     if (!std::exchange(block.is_counted, true)) {
       skipped_.count += block.rows - rows.size();
       counts_->events += block.rows - rows.size();
-      counts_->times_forward += *steps - *ordered_steps(times);
+      counts_->times_forward += block.steps - *ordered_steps(times);
     }
     return taken;
   }
@@ -203,6 +206,7 @@ class FilteredTable final : public codec::TableFile {
   SkippedRows& skipped_;
   codec::ReadCounts* counts_ = nullptr;
   std::vector<Block> blocks_;
+  bool is_ordered_ = true;  // all blocks, and each after the one before
 };
 
 /// The timestamp column that the reader uses as it is, without sampling the rows.

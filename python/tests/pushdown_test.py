@@ -44,11 +44,6 @@ def random_table(chance):
     return pa.Table.from_batches(table.slice(skipped).to_batches(chance.choice([70, 1000])))
 
 
-def without_clock_jump(messages):
-    """That warning needs 50 older events after the jump, and skipped rows do not count."""
-    return [each for each in messages if "moved time ahead" not in each]
-
-
 class Pushdown(Program):
     def test_random_programs(self):
         warnings.simplefilter("ignore", varpulis.VarpulisWarning)
@@ -59,7 +54,7 @@ class Pushdown(Program):
             with self.subTest(seed=seed, source=source):
                 found, expected = (varpulis.run(source, data, event_type="T", time="ts") for data in (table, table.to_reader()))
                 self.assertEqual(found.to_json(), expected.to_json())
-                self.assertEqual(without_clock_jump(found.warnings), without_clock_jump(expected.warnings))
+                self.assertEqual(found.warnings, expected.warnings)
                 self.assertEqual(found.counters, expected.counters)
 
     def test_skipped_rows_are_not_converted(self):
