@@ -58,6 +58,12 @@ class Sparkplug(BrokerPipeline):
         self.assertEqual([row["timestamp"] for row in rows[:2]], ["2026-03-02T08:59:59Z", "2026-03-02T09:00:00Z"])
         self.assertNotEqual(rows[2]["timestamp"], rows[1]["timestamp"])
 
+    def test_a_death_in_a_backlog_inherits_the_time_of_the_data(self) -> None:
+        self.connect(PARAMETERS, RULES)
+        data = [message("NDATA/edge", metric(name="t", double=1.0, timestamp=START + delay)) for delay in (5000, 6000)]
+        self.publish([*data, message("NDEATH/edge", metric(name="bdSeq", long=4))])
+        self.assertEqual([row["timestamp"] for row in self.rows(3)], ["2026-03-02T09:00:05Z", "2026-03-02T09:00:06Z", "2026-03-02T09:00:06Z"])
+
     def test_aliases_survive_restarts_until_the_next_birth(self) -> None:
         data = message("DDATA/edge/oven", metric(alias=1, int=255))
         self.connect(PARAMETERS, RULES, "--checkpoint-interval", "1h")
