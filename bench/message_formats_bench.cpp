@@ -3,12 +3,12 @@
 
 #include "engine/compile.h"
 #include "formats/register.h"
+#include "formats/shared/schema/document.h"
+#include "formats/shared/schema/framing.h"
+#include "formats/shared/schema/language.h"
 #include "functions/register.h"
 #include "live/intake.h"
 #include "ops/register.h"
-#include "schema/document.h"
-#include "schema/framing.h"
-#include "schema/language.h"
 
 namespace varpulis {
 namespace {

@@ -4,7 +4,7 @@ if(VARPULIS_SANITIZE)  # its runtime has the callbacks
   set(VARPULIS_FUZZ_COMPARISONS -fsanitize-coverage=trace-cmp)
 endif()
 # These have no fuzzer of their own, but do part of the work of those that have.
-set(VARPULIS_FUZZED_INDIRECTLY base data schema pattern)
+set(VARPULIS_FUZZED_INDIRECTLY base data input pattern)
 
 # varpulis_fuzzers(<folder> <file>...): one program for each file. tools/suite/fuzzers.py adds the seeds and the length of the run.
 function(varpulis_fuzzers name)

@@ -15,9 +15,9 @@ LAYERS = [
     ["client", "journal"],
     ["data", "vpl", "net"],
     ["codec", "state", "sums", "regex", "pattern", "mqtt", "identity", "workloads"],
-    ["trend", "forecast", "api_client", "schema", "sigma"],
-    ["catalog", "avro", "protobuf"],
-    ["expr", "functions", "formats", "connect"],
+    ["trend", "forecast", "api_client", "sigma"],
+    ["catalog"],
+    ["expr", "functions", "formats", "input", "connect"],
     ["sema", "ops"],
     ["plan"],
     ["runtime"],
@@ -47,13 +47,13 @@ APP_LAYERS = [
 APP_LAYER_OF = {directory: level for level, directories in enumerate(APP_LAYERS) for directory in directories}
 
 # Only programs under apps/ may include these, to fill the Catalog: everybody else reaches them through it.
-LEAVES = {"ops", "functions", "formats", "connect"}
+LEAVES = {"ops", "functions", "connect"}
 
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 LIBRARY = re.compile(r"\bvarpulis_library\s*\(\s*(\w+)([^)]*)\)")
 # A row of the table in ARCHITECTURE.md: | 3 | `codec` | ...
 ROW = re.compile(r"^\| *(\d+) *\| *`(\w+)` *\|", re.MULTILINE)
-KEYWORDS = {"DEPS", "LINKS", "TEST_DEPS", "APART", "WITHOUT"}
+KEYWORDS = {"DEPS", "LINKS", "TEST_DEPS", "APART", "WITHOUT", "TOGETHER"}
 
 Declarations = dict[str, tuple[list[str], list[str], Path]]
 

@@ -3,9 +3,9 @@
 #include <unordered_map>
 
 #include "base/json_quoted.h"
-#include "codec/arrow_export.h"
 #include "data/column_builder.h"
 #include "data/result_marks.h"
+#include "formats/shared/table/arrow_export.h"
 
 namespace varpulis::c_api {
 namespace {

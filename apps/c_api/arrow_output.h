@@ -2,8 +2,8 @@
 // Exports a table of outputs as an Arrow stream that shares its numeric columns.
 #include <map>
 
-#include "codec/table/arrow_stream.h"
 #include "data/batch.h"
+#include "formats/shared/table/arrow_stream.h"
 
 namespace varpulis::c_api {
 

@@ -1,6 +1,6 @@
 #include "apps/c_api/arrow_take.h"
 
-#include "codec/table/arrow_values.h"
+#include "formats/shared/table/arrow_values.h"
 
 namespace varpulis::c_api {
 namespace {

@@ -2,7 +2,7 @@
 // Copies selected rows of an Arrow array.
 #include <span>
 
-#include "codec/table/arrow_stream.h"
+#include "formats/shared/table/arrow_stream.h"
 
 namespace varpulis::c_api {
 

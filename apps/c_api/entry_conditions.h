@@ -1,6 +1,6 @@
 #pragma once
 // Decides which rows of the only input type can be skipped without changing results or counters.
-#include "codec/table/row_filters.h"
+#include "formats/shared/table/row_filters.h"
 #include "plan/plan.h"
 
 namespace varpulis::c_api {

@@ -5,9 +5,9 @@
 #include "apps/varpulis/input/input_options.h"
 #include "base/split.h"
 #include "base/time_zone.h"
-#include "codec/merge.h"
-#include "codec/ordering.h"
-#include "codec/table/table_file.h"
+#include "formats/shared/table/table_file.h"
+#include "input/merge.h"
+#include "input/ordering.h"
 
 namespace varpulis::c_api {
 namespace {

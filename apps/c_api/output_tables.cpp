@@ -1,6 +1,6 @@
 #include "apps/c_api/output_tables.h"
 
-#include "codec/table_schema.h"
+#include "formats/shared/table/table_schema.h"
 
 namespace varpulis::c_api {
 namespace {

@@ -1,8 +1,8 @@
 #include "apps/c_api/outputs.h"
 
 #include "apps/c_api/typed_json.h"
-#include "codec/arrow_export.h"
-#include "codec/writer.h"
+#include "formats/json/json_writer.h"
+#include "formats/shared/table/arrow_export.h"
 #include "report/match_timeline.h"
 
 namespace varpulis::c_api {

@@ -4,11 +4,11 @@
 
 #include "apps/c_api/arrow_take.h"
 #include "apps/c_api/entry_conditions.h"
-#include "codec/record_source.h"
-#include "codec/table/arrow_values.h"
-#include "codec/table/table_envelope.h"
 #include "data/time_steps.h"
 #include "expr/bits_where.h"
+#include "formats/shared/table/arrow_values.h"
+#include "formats/shared/table/table_envelope.h"
+#include "input/record_source.h"
 
 namespace varpulis::c_api {
 namespace {

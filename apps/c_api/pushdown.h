@@ -2,8 +2,8 @@
 // Predicate pushdown for a table that is the entire input: numeric conditions are evaluated on its Arrow buffers, and
 // rows that can only be counted are not converted. The remaining rows get consecutive positions, so the program must
 // not observe positions, and its state must not be saved.
-#include "codec/reader.h"
 #include "engine/engine.h"
+#include "input/reader.h"
 
 namespace varpulis::c_api {
 

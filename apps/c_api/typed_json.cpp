@@ -4,10 +4,10 @@
 
 #include "codec/input.h"
 #include "codec/json_scanner.h"
-#include "codec/log_format.h"
-#include "codec/own_time.h"
 #include "codec/utf8.h"
 #include "data/to_json.h"
+#include "formats/shared/log/log_format.h"
+#include "formats/shared/time/own_time.h"
 
 namespace varpulis::c_api {
 namespace {

@@ -1,4 +1,4 @@
-// The entry point: writes the descriptors of a schema as the JSON that src/protobuf/types.h describes.
+// The entry point: writes the descriptors of a schema as the JSON that src/formats/protobuf/types.h describes.
 #include <bit>
 #include <unordered_map>
 

@@ -53,10 +53,12 @@ endif()
 
 function(varpulis_adapt_unoptimized_mingw)
   # The precompiled header leaves __OPTIMIZE__ defined, so GCC selects SIMD intrinsics that do not compile at -O0.
-  set_target_properties(varpulis_codec PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
-  target_compile_options(varpulis_codec PRIVATE "SHELL:-include ${PROJECT_SOURCE_DIR}/cmake/precompiled.h")
+  foreach(name IN ITEMS codec formats input)
+    set_target_properties(varpulis_${name} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+    target_compile_options(varpulis_${name} PRIVATE "SHELL:-include ${PROJECT_SOURCE_DIR}/cmake/precompiled.h")
+  endforeach()
   # Without inlining, the largest groups exceed the GNU assembler's limit of 10 MB of section names. LLVM's is also much faster for them.
-  foreach(name IN ITEMS alerts app cluster codec net node options server tenancy)
+  foreach(name IN ITEMS alerts app cluster formats input net node options server tenancy)
     target_compile_options(varpulis_${name} PRIVATE -B${CMAKE_CURRENT_FUNCTION_LIST_DIR}/llvm/ -specs=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/llvm/assemble.specs)
   endforeach()
 endfunction()

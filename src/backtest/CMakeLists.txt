@@ -1,1 +1,1 @@
-varpulis_library(backtest DEPS engine codec report)
+varpulis_library(backtest DEPS engine input report)

@@ -4,7 +4,7 @@
 
 #include "backtest/outcome.h"
 #include "backtest/variants.h"
-#include "codec/ordering.h"
+#include "input/ordering.h"
 
 namespace varpulis::backtest {
 

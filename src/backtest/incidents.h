@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "backtest/time_notation.h"
-#include "codec/reader.h"
+#include "input/reader.h"
 
 namespace varpulis::backtest {
 

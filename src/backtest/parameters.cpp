@@ -5,10 +5,10 @@
 #include "base/digits.h"
 #include "base/edit_distance.h"
 #include "base/similar_name.h"
-#include "codec/evt_text.h"
 #include "data/duration_text.h"
 #include "data/key_table.h"
 #include "data/text.h"
+#include "formats/evt/evt_text.h"
 #include "vpl/literals.h"
 
 namespace varpulis::backtest {

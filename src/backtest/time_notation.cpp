@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <numeric>
 
-#include "codec/input_verdict.h"
-#include "codec/time_sample.h"
 #include "codec/zone_name.h"
+#include "formats/shared/time/time_sample.h"
+#include "input/input_verdict.h"
 
 namespace varpulis::backtest {
 namespace {

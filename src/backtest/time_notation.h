@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "codec/ordering.h"
+#include "input/ordering.h"
 
 namespace varpulis::backtest {
 

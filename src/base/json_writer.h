@@ -1,6 +1,6 @@
 #pragma once
 // The JSON writer. It appends to one buffer in call order and escapes every name and string. Only result rows bypass it,
-// for speed (codec/json_writer.cpp).
+// for speed (formats/json/json_writer.cpp).
 #include <concepts>
 #include <functional>
 #include <optional>

@@ -20,7 +20,7 @@ class Catalog {
   void add(FunctionDescriptor descriptor);
   void add(AggregateDescriptor descriptor);
   void add(OperatorDescriptor descriptor);
-  void add(codec::FormatDescriptor descriptor) { formats_.add(std::move(descriptor)); }
+  void set_formats(codec::FormatRegistry formats) { formats_ = std::move(formats); }
   /// After the formats: their names replace `{source formats}` and `{sink formats}` in the summaries of parameters.
   void add(ConnectorDescriptor descriptor);
 

@@ -19,7 +19,8 @@ struct ConnectorSettings {
   std::string connector;  // declared name
   std::string type;       // connector type
   std::vector<std::pair<std::string, data::Value>> parameters;
-  const codec::FormatRegistry* formats = &codec::FormatRegistry::core();  // what `format` may name: Catalog::formats()
+  /// What `format` may name: Catalog::formats(). Null: only JSON, CSV and lines.
+  const codec::FormatRegistry* formats = nullptr;
 
   /// The parameter's value, or null.
   [[nodiscard]] const data::Value* find(std::string_view name) const {

@@ -1,5 +1,5 @@
 #pragma once
-// The interface of the plugin that parses Protobuf schemas. src/protobuf/types.h describes its result.
+// The interface of the plugin that parses Protobuf schemas. src/formats/protobuf/types.h describes its result.
 #include "client/lookup_abi.h"
 
 // NOLINTBEGIN(readability-identifier-naming)

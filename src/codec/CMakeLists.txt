@@ -1,6 +1,4 @@
-varpulis_library(codec DEPS data state LINKS external::zlib external::zstd external::snappy external::lz4 external::brotli TEST_DEPS formats APART csv_verdict.cpp format_guess.cpp gzip_source.cpp)
+varpulis_library(codec DEPS data state TEST_DEPS formats)
 if(VARPULIS_FUZZERS)
-  foreach(fuzzer IN ITEMS csv evt json_lines log)
-    target_link_libraries(${fuzzer}_fuzzer PRIVATE varpulis_formats)  # for testing/read_all.h
-  endforeach()
+  target_link_libraries(json_fuzzer PRIVATE varpulis_formats)  # for testing/check_index.h
 endif()

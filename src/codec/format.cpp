@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/assert.h"
-#include "codec/format_guess.h"
 
 namespace varpulis::codec {
 
@@ -17,11 +16,6 @@ bool FormatDescriptor::supports(FormatUse use) const {
 }
 
 bool FormatDescriptor::supports(FormatOption option) const { return std::ranges::count(options, option) > 0; }
-
-const FormatRegistry& FormatRegistry::core() {
-  static const FormatRegistry registry;
-  return registry;
-}
 
 void FormatRegistry::add(FormatDescriptor descriptor) {
   VARPULIS_ASSERT(std::ranges::count(all_, descriptor.name, &FormatDescriptor::name) == 0);
@@ -62,6 +56,13 @@ std::vector<std::string_view> FormatRegistry::names(FormatUse use) const {
     result.insert(result.end(), format->aliases.begin(), format->aliases.end());
   }
   return result;
+}
+
+std::string_view without_compression_suffix(std::string_view path) {
+  for (const std::string_view suffix : {".gz", ".zst"}) {
+    if (path.ends_with(suffix)) return path.substr(0, path.size() - suffix.size());
+  }
+  return path;
 }
 
 std::string alternatives_text(std::span<const std::string_view> names) {

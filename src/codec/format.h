@@ -97,19 +97,12 @@ struct FormatDescriptor {
   [[nodiscard]] bool supports(FormatOption option) const;
 };
 
-/// The formats that this library implements. Every FormatRegistry has them, at these addresses.
-[[nodiscard]] const FormatDescriptor& evt_format();
-[[nodiscard]] const FormatDescriptor& json_lines_format();
-[[nodiscard]] const FormatDescriptor& json_format();
-[[nodiscard]] const FormatDescriptor& nested_json_format();
-[[nodiscard]] const FormatDescriptor& csv_format();
-[[nodiscard]] const FormatDescriptor& lines_format();
-
 /// Formats in the order of registration. Lookups return null if nothing matches.
 class FormatRegistry {
  public:
-  /// Only the formats of this library; Catalog::formats() has all.
-  [[nodiscard]] static const FormatRegistry& core();
+  FormatRegistry() = default;
+  /// The descriptors outlive the registry and its copies.
+  explicit FormatRegistry(std::vector<const FormatDescriptor*> formats) : all_(std::move(formats)) {}
 
   void add(FormatDescriptor descriptor);
 
@@ -121,10 +114,11 @@ class FormatRegistry {
   [[nodiscard]] std::vector<std::string_view> names(FormatUse use) const;
 
  private:
-  std::vector<const FormatDescriptor*> all_ = {&evt_format(),         &json_lines_format(), &json_format(),
-                                               &nested_json_format(), &csv_format(),        &lines_format()};
+  std::vector<const FormatDescriptor*> all_;
   std::vector<std::shared_ptr<const FormatDescriptor>> added_;
 };
+
+[[nodiscard]] std::string_view without_compression_suffix(std::string_view path);
 
 /// `a, b or c`. There is at least one name.
 [[nodiscard]] std::string alternatives_text(std::span<const std::string_view> names);

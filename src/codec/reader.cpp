@@ -1,39 +1,6 @@
 #include "codec/reader.h"
 
-#include "codec/file_set.h"
-#include "codec/merge.h"
-#include "codec/record_source.h"
-#include "codec/work_offer.h"
-
 namespace varpulis::codec {
-namespace {
-
-class ArrivalReader final : public EventReader, public SharingReader {
- public:
-  explicit ArrivalReader(std::unique_ptr<RecordSource> source) : source_(std::move(source)) {
-    source_->add_to(time_parser_);
-  }
-  Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
-    Result<bool> has_more = source_->decode(builder, positions_max);
-    builder.set_time_parser(time_parser_.current());
-    return has_more;
-  }
-  void share_decoding(WorkOffer& offers) override { source_->share_decoding(offers); }
-  [[nodiscard]] ReadCounts counts() const override { return source_->faults().counts; }
-  [[nodiscard]] std::vector<Finding> findings() const override { return source_->faults().findings(); }
-  [[nodiscard]] std::vector<InputPlace> places() const override { return {source_->place()}; }
-  Result<bool> resume(const std::vector<InputPlace>& places, Resumption& resumption) override {
-    std::vector<InputPlace> unknown = places;
-    return source_->resume(unknown, resumption);
-  }
-  [[nodiscard]] std::optional<double> progress() const override { return source_->progress(); }
-
- private:
-  std::unique_ptr<RecordSource> source_;
-  InputTimeParser time_parser_;
-};
-
-}  // namespace
 
 std::vector<InputPlace> EventReader::described(std::vector<InputPlace> begin) const {
   std::vector<InputPlace> described = places();
@@ -42,16 +9,6 @@ std::vector<InputPlace> EventReader::described(std::vector<InputPlace> begin) co
     described[i].bytes = begin[i].bytes;
   }
   return described;
-}
-
-std::unique_ptr<EventReader> make_arrival_reader(std::unique_ptr<RecordSource> source) {
-  return std::make_unique<ArrivalReader>(std::move(source));
-}
-
-Result<std::unique_ptr<EventReader>> open_reader(const ReaderOptions& options) {
-  if (is_file_set(options)) return open_merged_reader({&options, 1});
-  VARPULIS_TRY(auto source, RecordSource::open(options));
-  return make_arrival_reader(std::move(source));
 }
 
 }  // namespace varpulis::codec

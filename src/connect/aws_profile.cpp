@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "codec/evt_text.h"
+#include "formats/evt/evt_text.h"
 
 namespace varpulis::connect {
 

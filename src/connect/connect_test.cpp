@@ -3,12 +3,14 @@
 #include <set>
 
 #include "connect/register.h"
+#include "formats/register.h"
 
 namespace varpulis::connect {
 namespace {
 
 catalog::Catalog filled() {
   catalog::Catalog catalog;
+  formats::register_formats(catalog);
   register_connectors(catalog);
   return catalog;
 }

@@ -1,9 +1,9 @@
 // console: lines on standard output, for looking at events.
 #include "base/time.h"
-#include "codec/writer.h"
 #include "connect/loaded_lookup.h"
 #include "connect/parameters.h"
 #include "data/text.h"
+#include "formats/json/json_writer.h"
 
 namespace varpulis::connect {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "base/mutex.h"
 #include "catalog/split_port.h"
-#include "codec/glob.h"
 #include "connect/loaded_lookup.h"
 #include "connect/matched_files.h"
+#include "input/glob.h"
 #include "os/file_system.h"
 
 namespace varpulis::connect {

@@ -2,8 +2,8 @@
 
 #include <charconv>
 
-#include "codec/table/random_access_file.h"
 #include "connect/open_file.h"
+#include "formats/shared/table/random_access_file.h"
 #include "os/file_system.h"
 
 namespace varpulis::connect {

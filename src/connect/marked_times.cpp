@@ -4,6 +4,7 @@
 
 #include "base/time.h"
 #include "data/column_builder.h"
+#include "formats/json/json_writer.h"
 
 namespace varpulis::connect {
 namespace {

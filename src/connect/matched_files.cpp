@@ -5,8 +5,8 @@
 #include <filesystem>
 
 #include "catalog/split_port.h"
-#include "codec/glob.h"
 #include "connect/open_file.h"
+#include "input/glob.h"
 #include "os/file_system.h"
 #include "os/path.h"
 #include "os/resources.h"

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "connect/register.h"
+#include "formats/register.h"
 #include "net/egress.h"
 
 namespace varpulis::connect {
@@ -22,6 +23,7 @@ using catalog::ParameterKind;
 const catalog::Catalog& all() {
   static const catalog::Catalog& catalog = *[] {
     auto* const made = new catalog::Catalog;
+    formats::register_formats(*made);
     register_connectors(*made);
     return made;
   }();

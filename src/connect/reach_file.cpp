@@ -1,9 +1,9 @@
 #include <filesystem>
 
-#include "codec/glob.h"
 #include "connect/file_sink.h"
 #include "connect/matched_files.h"
 #include "connect/reach.h"
+#include "input/glob.h"
 #include "os/file_system.h"
 
 namespace varpulis::connect {

@@ -5,6 +5,7 @@
 #include "connect/loaded_lookup.h"
 #include "data/one_line.h"
 #include "data/text.h"
+#include "formats/core_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -66,7 +67,7 @@ std::string_view payload_of(std::string_view line, std::deque<std::string>& unes
 
 const codec::FormatDescriptor* row_format(const catalog::ConnectorSettings& settings) {
   const std::string_view name = text_of(settings, "format");
-  return name.empty() ? &codec::json_format() : settings.formats->find(name, codec::FormatUse::sink);
+  return name.empty() ? &codec::json_format() : codec::or_core_formats(settings.formats).find(name, codec::FormatUse::sink);
 }
 
 std::string_view media_type(const catalog::ConnectorSettings& settings) {
@@ -79,7 +80,7 @@ Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::Connector
   if (format == nullptr) {
     return Error(ErrorCode::invalid_argument,
                  fmt::format(R"(`format` must be {} for a sink, got "{}")",
-                             codec::alternatives_text(settings.formats->names(codec::FormatUse::sink)),
+                             codec::alternatives_text(codec::or_core_formats(settings.formats).names(codec::FormatUse::sink)),
                              text_of(settings, "format")));
   }
   if (format->make_writer == nullptr)

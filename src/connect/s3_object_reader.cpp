@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "input/compression.h"
+
 namespace varpulis::connect {
 namespace {
 

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "codec/compressed_text.h"
-#include "codec/staged_rows.h"
 #include "connect/csv_table.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
@@ -12,6 +10,8 @@
 #include "connect/own_client.h"
 #include "connect/s3_store.h"
 #include "connect/table_file_sink.h"
+#include "formats/shared/compression/compressed_text.h"
+#include "formats/shared/table/staged_rows.h"
 
 namespace varpulis::connect {
 namespace {

@@ -4,9 +4,12 @@
 
 #include "codec/byte_source.h"
 #include "codec/json_answer.h"
-#include "codec/opened_input.h"
 #include "codec/utf8.h"
 #include "data/text.h"
+#include "formats/core_formats.h"
+#include "input/compression.h"
+#include "input/opened_input.h"
+#include "input/plain_text.h"
 
 namespace varpulis::connect {
 namespace {

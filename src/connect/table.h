@@ -9,8 +9,8 @@
 
 #include "base/mutex.h"
 #include "base/result.h"
-#include "codec/reader.h"
 #include "data/value.h"
+#include "input/reader.h"
 
 namespace varpulis::connect {
 
@@ -18,7 +18,7 @@ namespace varpulis::connect {
 struct TablePath {
   std::string path, sheet;
   bool follows_links = true;
-  const codec::FormatRegistry* formats = &codec::FormatRegistry::core();
+  const codec::FormatRegistry* formats = &codec::core_formats();
 };
 
 /// Rows with named columns. Immutable, apart from indexes that are made when they are asked for. Thread-safe.

@@ -5,11 +5,12 @@
 #include <deque>
 #include <filesystem>
 
-#include "codec/staged_rows.h"
 #include "connect/file_sink.h"
 #include "connect/loaded_lookup.h"
 #include "connect/open_file.h"
 #include "connect/rotation.h"
+#include "formats/core_formats.h"
+#include "formats/shared/table/staged_rows.h"
 #include "os/file_system.h"
 
 namespace varpulis::connect {
@@ -310,7 +311,7 @@ class TableFileSink final : public catalog::Sink {
 
 const codec::FormatDescriptor* table_sink_format(const catalog::ConnectorSettings& settings) {
   const std::string_view name = text_of(settings, "format");
-  for (const codec::FormatDescriptor* const format : settings.formats->all()) {
+  for (const codec::FormatDescriptor* const format : codec::or_core_formats(settings.formats).all()) {
     if (format->make_table_writer != nullptr && name == format->name) return format;
   }
   return nullptr;

@@ -4,6 +4,7 @@
 #include "connect/loaded_lookup.h"
 #include "connect/watched_table.h"
 #include "data/text.h"
+#include "formats/core_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -17,7 +18,7 @@ class TableLookup final : public catalog::LocalSource {
       : source_{.path = std::string(text_of(settings, settings.find("path") == nullptr ? "url" : "path")),
                 .sheet = std::string(text_of(settings, "sheet")),
                 .follows_links = follows_links,
-                .formats = settings.formats},
+                .formats = &codec::or_core_formats(settings.formats)},
         key_(text_of(settings, "key")) {}
 
   Result<void> set_question(std::string_view key, std::span<const std::string> fields) override {

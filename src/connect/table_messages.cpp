@@ -2,11 +2,12 @@
 
 #include <cmath>
 
-#include "codec/opened_input.h"
-#include "codec/record_source.h"
-#include "codec/table/random_access_file.h"
 #include "connect/loaded_lookup.h"
 #include "data/text.h"
+#include "formats/core_formats.h"
+#include "formats/shared/table/random_access_file.h"
+#include "input/opened_input.h"
+#include "input/record_source.h"
 
 namespace varpulis::connect {
 namespace {
@@ -42,10 +43,10 @@ void append_table_cell(std::string& out, const data::Value& value) {
 void TableSubscription::add(const catalog::ConnectorSettings& subscription) {
   const auto text = [&subscription](std::string_view name) { return std::string(text_of(subscription, name)); };
   if (types_.empty()) {
-    const codec::FormatDescriptor* const format = subscription.formats->find(text("format"), codec::FormatUse::file);
+    const codec::FormatDescriptor* const format = codec::or_core_formats(subscription.formats).find(text("format"), codec::FormatUse::file);
     detects_ = text("format").empty();
     options_.format = format != nullptr && format->is_table ? format : nullptr;
-    options_.formats = subscription.formats;
+    options_.formats = &codec::or_core_formats(subscription.formats);
     options_.decode.event_type = subscribed_types;
     options_.times = {
         {.event = {}, .field = text("time_field"), .format = text("time_format"), .zone = text("time_zone")}};

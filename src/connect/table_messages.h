@@ -3,7 +3,7 @@
 #include <set>
 
 #include "catalog/lookup.h"
-#include "codec/reader.h"
+#include "input/reader.h"
 #include "os/file.h"
 
 namespace varpulis::connect {

@@ -1,7 +1,7 @@
 #include "detect/log_sources.h"
 
 #include "base/assert.h"
-#include "codec/sigma_input.h"
+#include "input/sigma_input.h"
 
 namespace varpulis::detect {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "codec/sigma_input.h"
 #include "codec/utf8.h"
 #include "detect/rule_files.h"
+#include "input/sigma_input.h"
 #include "live/program_text.h"
 #include "os/path.h"
 

@@ -1,8 +1,8 @@
 // W3C logs, line protocol and XML: files do not depend on chunks, and messages yield valid UTF-8 on one line.
-#include "codec/message_format.h"
-#include "codec/parsed_message.h"
-#include "codec/testing/check_any_chunks.h"
 #include "codec/utf8.h"
+#include "formats/shared/message/message_format.h"
+#include "formats/shared/message/parsed_message.h"
+#include "formats/testing/check_any_chunks.h"
 
 namespace varpulis::codec {
 namespace {

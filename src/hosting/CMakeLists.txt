@@ -1,1 +1,1 @@
-varpulis_library(hosting DEPS live letters TEST_DEPS ops functions formats connect)
+varpulis_library(hosting DEPS live letters TEST_DEPS ops functions connect)

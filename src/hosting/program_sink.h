@@ -1,6 +1,6 @@
 #pragma once
 // What leaves the engine of a hosted program.
-#include "codec/writer.h"
+#include "formats/json/json_writer.h"
 #include "hosting/program.h"
 
 namespace varpulis::hosting {

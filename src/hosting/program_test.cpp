@@ -1,5 +1,5 @@
-#include "hosting/program.h"
 #include "formats/register.h"
+#include "hosting/program.h"
 
 #include <filesystem>
 #include <fstream>

@@ -9,6 +9,7 @@
 #include "base/digits.h"
 #include "data/members.h"
 #include "engine/compile.h"
+#include "input/reader.h"
 #include "interactive/written_program.h"
 #include "live/program_text.h"
 #include "os/text_file.h"

@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/hinted_message.h"
-#include "codec/reader.h"
 #include "data/text.h"
+#include "input/reader.h"
 #include "live/input_declarations.h"
 #include "live/message_lines.h"
 

@@ -9,6 +9,7 @@
 #include "codec/forwarding_reader.h"
 #include "engine/compile.h"
 #include "engine/testing/every_extension.h"
+#include "input/reader.h"
 #include "live/deployment.h"
 #include "live/testing/clock.h"
 #include "live/testing/written.h"

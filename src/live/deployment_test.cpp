@@ -4,6 +4,7 @@
 
 #include "engine/compile.h"
 #include "engine/testing/every_extension.h"
+#include "input/reader.h"
 #include "live/testing/clock.h"
 #include "live/testing/written.h"
 

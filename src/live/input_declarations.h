@@ -1,5 +1,5 @@
 #pragma once
-#include "codec/reader.h"
+#include "input/reader.h"
 #include "plan/plan.h"
 
 namespace varpulis::live {

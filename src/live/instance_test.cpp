@@ -5,6 +5,7 @@
 
 #include "data/text.h"
 #include "engine/compile.h"
+#include "formats/register.h"
 #include "functions/register.h"
 #include "journal/shared_journal.h"
 #include "journal/testing/memory_disk.h"
@@ -83,6 +84,7 @@ constexpr catalog::LookupSupport changing = {
 const catalog::Catalog& with_other_sides() {
   static const catalog::Catalog catalog = [] {
     catalog::Catalog everything;
+    formats::register_formats(everything);
     ops::register_operators(everything);
     functions::register_functions(everything);
     functions::register_aggregates(everything);

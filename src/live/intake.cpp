@@ -5,8 +5,8 @@
 #include <cstring>
 
 #include "base/time.h"
-#include "codec/record_source.h"
 #include "data/text.h"
+#include "input/record_source.h"
 #include "live/history_part.h"
 #include "live/intake_merge.h"
 #include "live/intake_port.h"

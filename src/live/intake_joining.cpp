@@ -1,8 +1,8 @@
 // Records that span several messages, and the silence that ends them.
 #include <algorithm>
 
-#include "codec/log_format.h"
 #include "codec/record_faults.h"
+#include "formats/shared/log/log_format.h"
 #include "live/intake.h"
 #include "live/split_tracker.h"
 

@@ -3,8 +3,9 @@
 
 #include "base/assert.h"
 #include "codec/padding.h"
-#include "codec/type_member.h"
 #include "data/text.h"
+#include "formats/json/type_member.h"
+#include "formats/shared/schema/framing.h"
 #include "live/history_part.h"
 #include "live/intake_merge.h"
 #include "live/message_lines.h"
@@ -12,7 +13,6 @@
 #include "live/message_schemas.h"
 #include "live/request_batch.h"
 #include "live/route_plan.h"
-#include "schema/framing.h"
 
 namespace varpulis::live {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <charconv>
 
-#include "schema/framing.h"
+#include "formats/shared/schema/framing.h"
 
 #include "base/base64.h"
 #include "live/backfill.h"

@@ -1,5 +1,5 @@
-#include "live/intake.h"
 #include "formats/register.h"
+#include "live/intake.h"
 
 #include <gtest/gtest.h>
 

@@ -4,17 +4,18 @@
 #include <charconv>
 
 #include "catalog/table_formats.h"
-#include "codec/encoding.h"
-#include "codec/log_format.h"
 #include "codec/padding.h"
-#include "codec/record_source.h"
-#include "codec/type_member.h"
 #include "data/fingerprint.h"
 #include "data/one_line.h"
 #include "data/text.h"
+#include "formats/core_formats.h"
+#include "formats/json/type_member.h"
+#include "formats/shared/log/log_format.h"
+#include "formats/shared/schema/framing.h"
+#include "formats/shared/text/encoding.h"
+#include "input/record_source.h"
 #include "live/message_lines.h"
 #include "live/message_schemas.h"
-#include "schema/framing.h"
 
 namespace varpulis::live {
 namespace {
@@ -114,12 +115,12 @@ Result<void> use_record_parameters(const catalog::ConnectorSettings& subscriptio
   if (reading.words.is_multiline && !format.supports(codec::FormatOption::multiline))
     return wrong(subscription,
                  fmt::format("`multiline` does not apply to the format {}. Set `format` to {}", format.name,
-                             formats_with(*subscription.formats, codec::FormatOption::multiline)));
+                             formats_with(codec::or_core_formats(subscription.formats), codec::FormatOption::multiline)));
   const std::string records = text_of(subscription, "records");
   if (records.empty()) return {};
   if (!format.supports(codec::FormatOption::records))
     return wrong(subscription, fmt::format("`records` does not apply to the format {}. Set `format` to {}", format.name,
-                                           formats_with(*subscription.formats, codec::FormatOption::records)));
+                                           formats_with(codec::or_core_formats(subscription.formats), codec::FormatOption::records)));
   Result<codec::RecordPath> path = codec::RecordPath::parse(records);
   if (!path) return wrong(subscription, path.error().message());
   reading.words.records = std::move(*path);
@@ -142,7 +143,7 @@ Result<void> use_type_field(const catalog::ConnectorSettings& subscription, Mess
 Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input, std::string_view usual_format) {
   auto reading = std::make_shared<MessageReading>();
   std::string given, format = text_of(subscription, "format");
-  if (catalog::reads_as_table(subscription.type, subscription.formats->find(format, codec::FormatUse::file)))
+  if (catalog::reads_as_table(subscription.type, codec::or_core_formats(subscription.formats).find(format, codec::FormatUse::file)))
     return std::shared_ptr<const MessageReading>();
   if (!usual_format.empty() && subscription.find("format") == nullptr) {
     data::append_bytes(given, "format");
@@ -162,11 +163,11 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
     return std::shared_ptr<const MessageReading>();
   reading->mark = fmt::format("{}", data::fingerprint(given));
   reading->format =
-      format.empty() ? &codec::json_format() : subscription.formats->find(format, codec::FormatUse::source);
+      format.empty() ? &codec::json_format() : codec::or_core_formats(subscription.formats).find(format, codec::FormatUse::source);
   if (reading->format == nullptr)
     return wrong(subscription,
                  fmt::format("unknown message format `{}`. Hint: use {}", format,
-                             codec::alternatives_text(subscription.formats->names(codec::FormatUse::source))));
+                             codec::alternatives_text(codec::or_core_formats(subscription.formats).names(codec::FormatUse::source))));
   const auto schemas = SchemaReading::of(subscription, *reading->format);
   if (!schemas) return wrong(subscription, schemas.error().message());
   reading->schemas = *schemas;

@@ -6,10 +6,10 @@
 #include <string_view>
 
 #include "catalog/lookup.h"
-#include "codec/message_format.h"
-#include "codec/parsed_message.h"
-#include "codec/reader.h"
-#include "codec/record_lists.h"
+#include "formats/json/record_lists.h"
+#include "formats/shared/message/message_format.h"
+#include "formats/shared/message/parsed_message.h"
+#include "input/reader.h"
 
 namespace varpulis::live {
 

@@ -3,9 +3,10 @@
 #include "base/hinted_message.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
-#include "schema/debezium.h"
-#include "schema/document.h"
-#include "schema/framing.h"
+#include "formats/core_formats.h"
+#include "formats/shared/schema/debezium.h"
+#include "formats/shared/schema/document.h"
+#include "formats/shared/schema/framing.h"
 
 namespace varpulis::live {
 namespace {
@@ -63,7 +64,7 @@ Result<std::shared_ptr<const SchemaReading>> SchemaReading::of(const catalog::Co
     return std::shared_ptr<const SchemaReading>();
   return std::make_shared<const SchemaReading>(
       SchemaReading{.connector = subscription.connector,
-                    .formats = subscription.formats,
+                    .formats = &codec::or_core_formats(subscription.formats),
                     .format = has("format") ? &format : nullptr,
                     .file_part = is_binary && has("schema") ? schema::file_part(text("event_type"), text("topic")) : "",
                     .is_framed = has("schema_registry"),

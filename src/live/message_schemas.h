@@ -1,10 +1,10 @@
 #pragma once
-// Messages with a schema or an envelope. Their schemas come from the journal (schema/framing.h). A message is copied
+// Messages with a schema or an envelope. Their schemas come from the journal (formats/shared/schema/framing.h). A message is copied
 // when its batch is opened, and decoded into columns when it is read.
 #include <map>
 
+#include "formats/shared/schema/event_decoder.h"
 #include "live/message_reading.h"
-#include "schema/event_decoder.h"
 
 namespace varpulis::live {
 

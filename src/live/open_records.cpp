@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "codec/cri_line.h"
-#include "codec/log_format.h"
+#include "formats/cri/cri_line.h"
+#include "formats/shared/log/log_format.h"
 #include "state/snapshot.h"
 
 namespace varpulis::live {

@@ -1,6 +1,7 @@
 #include "live/program_text.h"
 
 #include "codec/byte_source.h"
+#include "input/plain_text.h"
 #include "os/text_file.h"
 
 namespace varpulis::live {

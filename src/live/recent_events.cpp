@@ -2,7 +2,7 @@
 
 #include <deque>
 
-#include "codec/writer.h"
+#include "formats/json/json_writer.h"
 #include "live/input_declarations.h"
 #include "live/intake.h"
 #include "live/recording_file.h"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/base64.h"
-#include "codec/writer.h"
+#include "formats/json/json_writer.h"
 #include "plan/time_marks.h"
 #include "state/snapshot.h"
 

@@ -1,5 +1,5 @@
 #pragma once
-#include "codec/table/row_filters.h"
+#include "formats/shared/table/row_filters.h"
 #include "plan/plan.h"
 
 namespace varpulis::live {

@@ -1,8 +1,8 @@
 #pragma once
 #include <vector>
 
-#include "codec/parsed_message.h"
-#include "codec/text_decoder.h"
+#include "formats/json/text_decoder.h"
+#include "formats/shared/message/parsed_message.h"
 
 namespace varpulis::live {
 

@@ -3,8 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "codec/ordering.h"
 #include "data/epoch_builder.h"
+#include "input/ordering.h"
 #include "interactive/event_shapes.h"
 #include "live/input_declarations.h"
 #include "live/program_text.h"

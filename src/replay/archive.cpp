@@ -13,6 +13,7 @@
 #include "base/assert.h"
 #include "base/out_of_memory.h"
 #include "codec/byte_source.h"
+#include "input/compression.h"
 #include "os/path.h"
 #include "os/text_file.h"
 

@@ -2,12 +2,12 @@
 
 #include "base/mutex.h"
 #include "engine/silent_sink.h"
+#include "formats/shared/schema/framing.h"
 #include "journal/shared_journal.h"
 #include "live/message_batch.h"
 #include "live/message_members.h"
 #include "replay/archive.h"
 #include "replay/pseudonyms.h"
-#include "schema/framing.h"
 
 namespace varpulis::replay {
 namespace {

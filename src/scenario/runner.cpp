@@ -2,10 +2,11 @@
 
 #include "base/hinted_message.h"
 #include "base/split.h"
-#include "codec/csv_column_names.h"
-#include "codec/ordering.h"
 #include "engine/compile.h"
 #include "engine/loss_report.h"
+#include "formats/core_formats.h"
+#include "formats/csv/csv_column_names.h"
+#include "input/ordering.h"
 #include "live/input_declarations.h"
 #include "scenario/compare.h"
 #include "scenario/literal.h"

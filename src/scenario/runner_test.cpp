@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "formats/register.h"
 #include "functions/register.h"
 #include "ops/register.h"
 #include "scenario/vpl_test_file.h"
@@ -15,6 +16,7 @@ const catalog::Catalog& full_catalog() {
     catalog::Catalog made;
     functions::register_functions(made);
     functions::register_aggregates(made);
+    formats::register_formats(made);
     ops::register_operators(made);
     return made;
   }();

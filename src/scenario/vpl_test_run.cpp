@@ -1,7 +1,7 @@
 #include <cmath>
 
-#include "codec/reader.h"
 #include "engine/compile.h"
+#include "input/reader.h"
 #include "live/input_declarations.h"
 #include "scenario/literal.h"
 #include "scenario/program_run.h"

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "codec/json_special.h"
-#include "codec/known_layouts.h"
 #include "codec/padding.h"
 #include "codec/utf8.h"
+#include "formats/shared/text/known_layouts.h"
 #include "server/event_layout.h"
 
 namespace varpulis::server {

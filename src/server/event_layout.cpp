@@ -1,6 +1,6 @@
 #include "server/event_layout.h"
 
-#include "codec/value_span.h"
+#include "formats/shared/text/value_span.h"
 
 namespace varpulis::server {
 namespace {

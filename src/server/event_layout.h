@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "codec/expected_bytes.h"
+#include "formats/shared/text/expected_bytes.h"
 #include "server/json_cursor.h"
 
 namespace varpulis::server {

@@ -3,7 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "formats/core_formats.h"
 #include "functions/register.h"
+#include "input/reader.h"
 #include "ops/register.h"
 #include "whynot/render_json.h"
 #include "whynot/render_text.h"

@@ -7,9 +7,10 @@
 #include <map>
 #include <numeric>
 
-#include "codec/record_source.h"
-#include "codec/writer.h"
 #include "expr/bits_where.h"
+#include "formats/core_formats.h"
+#include "formats/json/json_writer.h"
+#include "input/record_source.h"
 #include "journal/crc32c.h"
 #include "pattern/chain/run_lists.h"
 #include "sums/exact_sum.h"

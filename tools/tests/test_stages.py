@@ -142,7 +142,7 @@ class Fuzzers(unittest.TestCase):
         self.assertRaisesRegex(SystemExit, "new_fuzzer has no seeds", fuzzers.arguments, ROOT, "new_fuzzer", 0)
 
     def test_a_change_selects_the_fuzzers_that_use_it(self):
-        for file, selected, other in [("src/formats/parquet/column_reader.cpp", "parquet", "websocket"), ("src/codec/block_compression.cpp", "parquet", "jwt"),
+        for file, selected, other in [("src/formats/parquet/column_reader.cpp", "parquet", "websocket"), ("src/formats/shared/compression/block_compression.cpp", "parquet", "jwt"),
                                       ("src/base/base64.cpp", "jwt", "pattern"), ("tests/fuzz/json/new", "json", "json_lines"),
                                       ("src/transfer/archive.cpp", "archive", "parquet"), ("src/live/message_batch.cpp", "recording_file", "wait_list"),
                                       ("apps/c_api/typed_json.cpp", "typed_json", "json")]:

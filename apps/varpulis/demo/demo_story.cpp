@@ -5,8 +5,8 @@
 
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/input/program_file.h"
-#include "codec/reader.h"
 #include "engine/silent_sink.h"
+#include "input/reader.h"
 #include "os/text_file.h"
 #include "report/match_timeline.h"
 

@@ -1,9 +1,9 @@
 #include "apps/varpulis/detect/detection_input.h"
 
 #include "apps/varpulis/input/input_options.h"
-#include "codec/merge.h"
-#include "codec/ordering.h"
-#include "codec/sigma_input.h"
+#include "input/merge.h"
+#include "input/ordering.h"
+#include "input/sigma_input.h"
 #include "os/file_system.h"
 
 namespace varpulis::app {

@@ -4,7 +4,7 @@
 
 #include "apps/varpulis/input/input_options.h"
 #include "codec/forwarding_reader.h"
-#include "codec/ordering.h"
+#include "input/ordering.h"
 
 namespace varpulis::app {
 namespace {

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <filesystem>
 
-#include "codec/csv_column_names.h"
+#include "formats/csv/csv_column_names.h"
 #include "library/builtin_catalog.h"
 
 namespace varpulis::app {

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "apps/varpulis/cli/command_line.h"
-#include "codec/reader.h"
+#include "input/reader.h"
 #include "live/input_declarations.h"
 
 namespace varpulis::app {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "codec/thread_pair.h"
+#include "input/thread_pair.h"
 
 namespace varpulis::app {
 

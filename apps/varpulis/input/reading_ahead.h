@@ -4,9 +4,9 @@
 #include <string>
 
 #include "apps/varpulis/cli/command_line.h"
-#include "codec/read_ahead.h"
 #include "codec/work_offer.h"
 #include "engine/engine.h"
+#include "input/read_ahead.h"
 #include "live/deployment.h"
 
 namespace varpulis::app {

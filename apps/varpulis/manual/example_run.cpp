@@ -2,6 +2,7 @@
 
 #include "base/split.h"
 #include "engine/compile.h"
+#include "formats/core_formats.h"
 #include "live/input_declarations.h"
 #include "os/text_file.h"
 #include "scenario/program_run.h"

@@ -3,6 +3,8 @@
 #include "codec/json_answer.h"
 #include "data/result_marks.h"
 #include "data/text.h"
+#include "formats/json/json_writer.h"
+#include "formats/listing/listing_writer.h"
 
 namespace varpulis::app {
 namespace {

@@ -5,6 +5,7 @@
 #include "apps/varpulis/run/run_options.h"
 #include "apps/varpulis/run/trace_printer.h"
 #include "base/time.h"
+#include "formats/json/json_writer.h"
 #include "library/run_clock.h"
 #include "replay/incident.h"
 

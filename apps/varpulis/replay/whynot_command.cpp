@@ -4,7 +4,7 @@
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/run_options.h"
 #include "base/digits.h"
-#include "codec/ordering.h"
+#include "input/ordering.h"
 #include "library/run_clock.h"
 #include "whynot/investigate.h"
 #include "whynot/render_json.h"

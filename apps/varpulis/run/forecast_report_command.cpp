@@ -4,8 +4,8 @@
 #include "apps/varpulis/run/run_options.h"
 #include "apps/varpulis/text/forecast_table.h"
 #include "base/json_writer.h"
-#include "codec/ordering.h"
 #include "engine/statistics_json.h"
+#include "input/ordering.h"
 
 namespace varpulis::app {
 namespace {

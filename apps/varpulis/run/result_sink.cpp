@@ -3,8 +3,9 @@
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/readable_times.h"
-#include "codec/json_pieces.h"
 #include "data/text.h"
+#include "formats/json/json_pieces.h"
+#include "formats/listing/listing_writer.h"
 #include "report/match_timeline.h"
 
 namespace varpulis::app {

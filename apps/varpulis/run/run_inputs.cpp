@@ -3,9 +3,9 @@
 #include <set>
 
 #include "apps/varpulis/input/input_options.h"
-#include "codec/merge.h"
-#include "codec/ordering.h"
-#include "codec/sigma_input.h"
+#include "input/merge.h"
+#include "input/ordering.h"
+#include "input/sigma_input.h"
 #include "live/row_filters.h"
 
 namespace varpulis::app {

@@ -10,7 +10,7 @@
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/run/trace_printer.h"
 #include "apps/varpulis/text/listing.h"
-#include "codec/ordering.h"
+#include "input/ordering.h"
 #include "library/run_clock.h"
 #include "os/file_system.h"
 

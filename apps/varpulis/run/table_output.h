@@ -1,7 +1,7 @@
 #pragma once
 // `--output hits.parquet`: the outputs of a run as one table file.
 #include "apps/varpulis/cli/command_line.h"
-#include "codec/staged_rows.h"
+#include "formats/shared/table/staged_rows.h"
 
 namespace varpulis::app {
 

@@ -18,6 +18,7 @@
 #include "base/digits.h"
 #include "base/display_width.h"
 #include "codec/dead_letter.h"
+#include "formats/core_formats.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {

@@ -7,7 +7,7 @@
 #include "chaos/disturbed_reader.h"
 #include "chaos/render.h"
 #include "chaos/wording.h"
-#include "codec/writer.h"
+#include "formats/json/json_writer.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {

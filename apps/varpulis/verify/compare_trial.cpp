@@ -1,6 +1,6 @@
 #include "apps/varpulis/server/trials/trial_kinds.h"
-#include "codec/ordering.h"
 #include "compare/render.h"
+#include "input/ordering.h"
 #include "server/trials.h"
 
 namespace varpulis::app {

@@ -7,8 +7,8 @@
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/run_options.h"
 #include "base/digits.h"
-#include "codec/merge.h"
-#include "codec/ordering.h"
+#include "input/merge.h"
+#include "input/ordering.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {

@@ -1,8 +1,8 @@
 #pragma once
 // Differential checks of the structural index against the scalar decoder, for tests and fuzzers.
-#include "codec/json_index.h"
 #include "codec/json_member.h"
 #include "codec/padding.h"
+#include "formats/json/json_index.h"
 
 namespace varpulis::codec::testing {
 

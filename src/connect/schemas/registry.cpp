@@ -2,8 +2,8 @@
 
 #include "base/json_writer.h"
 #include "connect/http_settings.h"
-#include "schema/document.h"
-#include "schema/logical_types.h"
+#include "formats/shared/schema/document.h"
+#include "formats/shared/schema/logical_types.h"
 
 namespace varpulis::connect {
 namespace {

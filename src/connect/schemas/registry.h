@@ -6,7 +6,7 @@
 #include "catalog/lookup.h"
 #include "connect/http_exchange.h"
 #include "connect/http_settings.h"
-#include "schema/language.h"
+#include "formats/shared/schema/language.h"
 
 namespace varpulis::connect {
 

@@ -8,8 +8,8 @@
 #include "connect/schemas/delayed_splits.h"
 #include "connect/schemas/registry.h"
 #include "connect/schemas/source_filter.h"
+#include "formats/shared/schema/framing.h"
 #include "net/backoff.h"
-#include "schema/framing.h"
 
 namespace varpulis::connect {
 namespace {

@@ -5,8 +5,8 @@
 #include "connect/schemas/tagged_rows.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
+#include "formats/shared/schema/framing.h"
 #include "net/backoff.h"
-#include "schema/framing.h"
 
 namespace varpulis::connect {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 #include "catalog/lookup.h"
-#include "schema/language.h"
+#include "formats/shared/schema/language.h"
 
 namespace varpulis::connect {
 

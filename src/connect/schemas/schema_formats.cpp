@@ -8,6 +8,7 @@
 #include "connect/row_format.h"
 #include "connect/schemas/tagged_rows.h"
 #include "data/fingerprint.h"
+#include "formats/core_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -33,7 +34,7 @@ constexpr catalog::ConnectorParameter schema_parameters[] = {
 /// Stands in for the formats with schemas, whose messages the wrapping sink encodes.
 const codec::FormatRegistry& tagged_formats() {
   static const codec::FormatRegistry formats = [] {
-    codec::FormatRegistry all;
+    codec::FormatRegistry all = codec::core_formats();
     all.add({.name = "avro",
              .aliases = {"protobuf"},
              .summary = {},

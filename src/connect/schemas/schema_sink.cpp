@@ -8,8 +8,8 @@
 #include "connect/schemas/row_encoder.h"
 #include "connect/schemas/schema_formats.h"
 #include "connect/schemas/tagged_rows.h"
-#include "schema/document.h"
-#include "schema/logical_types.h"
+#include "formats/shared/schema/document.h"
+#include "formats/shared/schema/logical_types.h"
 
 namespace varpulis::connect {
 namespace {

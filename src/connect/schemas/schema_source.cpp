@@ -5,7 +5,8 @@
 #include "connect/schemas/schema_file.h"
 #include "connect/schemas/schema_formats.h"
 #include "connect/schemas/source_filter.h"
-#include "schema/framing.h"
+#include "formats/core_formats.h"
+#include "formats/shared/schema/framing.h"
 
 namespace varpulis::connect {
 namespace {
@@ -19,7 +20,7 @@ TopicTest topics_of(const catalog::SourceSupport& support, std::vector<catalog::
 struct SchemaNeeds {
   Result<void> add(const catalog::ConnectorSettings& subscription, const catalog::SourceHost& host) {
     const std::string_view name = text_of(subscription, "format");
-    const codec::FormatDescriptor* const format = subscription.formats->find(name, codec::FormatUse::source);
+    const codec::FormatDescriptor* const format = codec::or_core_formats(subscription.formats).find(name, codec::FormatUse::source);
     const bool has_schemas = format != nullptr && format->schemas != nullptr;
     if (name == "sparkplug") sparkplug.push_back(subscription);
     if (subscription.find("schema_registry") != nullptr && (has_schemas || name.empty() || name == "json")) {
@@ -58,7 +59,7 @@ Result<std::unique_ptr<catalog::Source>> open_schema_source(
   if (!needs.framed.empty()) {
     VARPULIS_TRY(auto registry, SchemaRegistry::open(needs.framed.front(), host.permissions));
     source = with_registry(std::move(source), topics_of(inner, needs.framed), std::move(registry),
-                           *needs.framed.front().formats);
+                           codec::or_core_formats(needs.framed.front().formats));
   }
   if (!needs.sparkplug.empty()) source = with_sparkplug(std::move(source), topics_of(inner, needs.sparkplug));
   return source;

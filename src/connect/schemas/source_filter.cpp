@@ -1,6 +1,6 @@
 #include "connect/schemas/source_filter.h"
 
-#include "schema/framing.h"
+#include "formats/shared/schema/framing.h"
 
 namespace varpulis::connect {
 

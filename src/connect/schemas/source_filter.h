@@ -1,6 +1,6 @@
 #pragma once
 // A source between a connector's own source and the intake. It stores what decoding needs as offsets of its own
-// (schema/framing.h), and may change payloads before the journal gets them.
+// (formats/shared/schema/framing.h), and may change payloads before the journal gets them.
 #include <deque>
 #include <functional>
 

@@ -1,6 +1,6 @@
 #include "connect/schemas/source_filter.h"
-#include "protobuf/sparkplug_births.h"
-#include "schema/framing.h"
+#include "formats/shared/schema/framing.h"
+#include "formats/sparkplug/sparkplug_births.h"
 
 namespace varpulis::connect {
 namespace {

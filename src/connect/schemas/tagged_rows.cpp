@@ -2,7 +2,7 @@
 
 #include "catalog/sink.h"
 #include "data/result_marks.h"
-#include "schema/document.h"
+#include "formats/shared/schema/document.h"
 
 namespace varpulis::connect {
 namespace {

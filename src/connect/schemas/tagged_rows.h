@@ -2,7 +2,7 @@
 // Rows of Avro and Protobuf sinks before they are encoded: JSON in schema::JsonStyle::tagged, whose first two members
 // are the type and the time. Checkpoints and dead letters hold this form, which does not depend on a schema ID.
 #include "codec/writer.h"
-#include "schema/language.h"
+#include "formats/shared/schema/language.h"
 
 namespace varpulis::connect {
 

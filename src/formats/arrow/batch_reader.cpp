@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "codec/block_compression.h"
-#include "codec/table/arrow_values.h"
-#include "codec/table/table_memory.h"
+#include "formats/shared/compression/block_compression.h"
+#include "formats/shared/table/arrow_values.h"
+#include "formats/shared/table/table_memory.h"
 
 namespace varpulis::formats::arrow {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 #include <map>
 
-#include "codec/table/arrow_stream.h"
-#include "codec/table/random_access_file.h"
 #include "formats/arrow/flat_table.h"
+#include "formats/shared/table/arrow_stream.h"
+#include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::formats::arrow {
 

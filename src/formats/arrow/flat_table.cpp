@@ -2,7 +2,7 @@
 
 #include <flatbuffers/flatbuffers.h>
 
-#include "codec/table/arrow_field.h"
+#include "formats/shared/table/arrow_field.h"
 
 namespace varpulis::formats::arrow {
 

@@ -1,6 +1,6 @@
 #pragma once
-#include "codec/table/random_access_file.h"
-#include "codec/table/table_file.h"
+#include "formats/shared/table/random_access_file.h"
+#include "formats/shared/table/table_file.h"
 
 namespace varpulis::formats::arrow {
 

@@ -1,6 +1,6 @@
 #include "formats/arrow/schema.h"
 
-#include "codec/table/random_access_file.h"
+#include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::formats::arrow {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-#include "codec/table/arrow_field.h"
 #include "formats/arrow/flat_table.h"
+#include "formats/shared/table/arrow_field.h"
 
 namespace varpulis::formats::arrow {
 

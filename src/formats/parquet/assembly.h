@@ -1,6 +1,6 @@
 #pragma once
-#include "codec/table/arrow_stream.h"
 #include "formats/parquet/column_reader.h"
+#include "formats/shared/table/arrow_stream.h"
 
 namespace varpulis::formats::parquet {
 

@@ -2,7 +2,7 @@
 
 #include <bit>
 
-#include "codec/table/arrow_values.h"
+#include "formats/shared/table/arrow_values.h"
 
 namespace varpulis::formats::parquet {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "codec/block_compression.h"
-#include "codec/table/random_access_file.h"
+#include "formats/shared/compression/block_compression.h"
+#include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::formats::parquet {
 namespace {

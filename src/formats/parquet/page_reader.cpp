@@ -2,8 +2,8 @@
 
 #include <zlib.h>
 
-#include "codec/block_compression.h"
-#include "codec/table/arrow_values.h"
+#include "formats/shared/compression/block_compression.h"
+#include "formats/shared/table/arrow_values.h"
 
 namespace varpulis::formats::parquet {
 namespace {

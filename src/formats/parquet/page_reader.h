@@ -1,6 +1,6 @@
 #pragma once
-#include "codec/table/random_access_file.h"
 #include "formats/parquet/encodings.h"
+#include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::formats::parquet {
 

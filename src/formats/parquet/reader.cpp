@@ -1,9 +1,9 @@
 #include "formats/parquet/reader.h"
 
-#include "codec/table/arrow_scalar.h"
-#include "codec/table/arrow_values.h"
-#include "codec/table/table_memory.h"
 #include "formats/parquet/assembly.h"
+#include "formats/shared/table/arrow_scalar.h"
+#include "formats/shared/table/arrow_values.h"
+#include "formats/shared/table/table_memory.h"
 
 namespace varpulis::formats::parquet {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "codec/table/random_access_file.h"
+#include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::formats::parquet {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-#include "codec/table/arrow_field.h"
 #include "formats/parquet/metadata.h"
+#include "formats/shared/table/arrow_field.h"
 
 namespace varpulis::formats::parquet {
 

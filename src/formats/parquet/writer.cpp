@@ -6,8 +6,8 @@
 #include <cmath>
 #include <optional>
 
-#include "codec/compressed_text.h"
 #include "formats/parquet/thrift_struct.h"
+#include "formats/shared/compression/compressed_text.h"
 
 namespace varpulis::formats {
 namespace parquet_output {

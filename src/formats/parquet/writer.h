@@ -1,7 +1,7 @@
 #pragma once
 #include <memory>
 
-#include "codec/table_writer.h"
+#include "formats/shared/table/table_writer.h"
 
 namespace varpulis::formats {
 

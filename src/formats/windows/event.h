@@ -2,7 +2,7 @@
 // The flat shape of a Windows event, whichever program exported it. docs/guide/windows-events.md defines it.
 #include <array>
 
-#include "codec/log_format.h"
+#include "formats/shared/log/log_format.h"
 
 namespace varpulis::formats::windows {
 

@@ -1,7 +1,7 @@
 #include "formats/windows/export_decoder.h"
 
-#include "codec/log_decoder.h"
 #include "codec/utf8.h"
+#include "formats/shared/log/log_decoder.h"
 #include "formats/windows/event_json.h"
 #include "formats/windows/event_xml.h"
 #include "formats/windows/frames.h"

@@ -1,5 +1,5 @@
 #pragma once
-#include "codec/log_format.h"
+#include "formats/shared/log/log_format.h"
 
 namespace varpulis::formats::windows {
 

@@ -4,6 +4,7 @@
 
 #include "codec/number.h"
 #include "codec/writer.h"
+#include "formats/csv/csv_format.h"
 #include "formats/xlsx/workbook.h"
 #include "formats/xlsx/xml_part.h"
 #include "formats/xlsx/zip_archive.h"

@@ -1,7 +1,7 @@
 #pragma once
 #include <vector>
 
-#include "codec/table/random_access_file.h"
+#include "formats/shared/table/random_access_file.h"
 #include "formats/xlsx/cell_style.h"
 
 namespace varpulis::formats::xlsx {

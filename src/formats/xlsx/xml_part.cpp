@@ -8,8 +8,8 @@
 #include <charconv>
 
 #include "base/out_of_memory.h"
-#include "codec/table/random_access_file.h"
 #include "codec/utf8.h"
+#include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::formats::xlsx {
 namespace {

@@ -1,5 +1,5 @@
 #pragma once
-#include "codec/table/random_access_file.h"
+#include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::formats::xlsx {
 

@@ -4,7 +4,8 @@
 #include <filesystem>
 
 #include "codec/byte_source.h"
-#include "codec/compressed_text.h"
+#include "formats/shared/compression/compressed_text.h"
+#include "input/compression.h"
 #include "os/text_file.h"
 
 namespace varpulis::server {

@@ -1,4 +1,5 @@
 #pragma once
+#include "formats/register.h"
 #include "functions/register.h"
 #include "ops/register.h"
 #include "sim/programs.h"
@@ -8,6 +9,7 @@ namespace varpulis::sim::testing {
 [[nodiscard]] inline Plans& plans() {
   static Plans all([] {
     catalog::Catalog everything;
+    formats::register_formats(everything);
     ops::register_operators(everything);
     functions::register_functions(everything);
     functions::register_aggregates(everything);

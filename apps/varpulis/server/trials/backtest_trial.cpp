@@ -4,6 +4,7 @@
 #include "backtest/parameters.h"
 #include "backtest/render.h"
 #include "codec/json_value.h"
+#include "formats/core_formats.h"
 #include "server/trials.h"
 
 namespace varpulis::app {

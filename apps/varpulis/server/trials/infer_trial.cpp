@@ -3,12 +3,12 @@
 
 #include "apps/varpulis/server/trials/trial_kinds.h"
 #include "apps/varpulis/text/readable_times.h"
-#include "codec/input_verdict.h"
 #include "codec/json_value.h"
-#include "codec/ordering.h"
 #include "data/amount.h"
 #include "data/epoch_builder.h"
 #include "data/members.h"
+#include "input/input_verdict.h"
+#include "input/ordering.h"
 #include "interactive/event_shapes.h"
 
 namespace varpulis::app {

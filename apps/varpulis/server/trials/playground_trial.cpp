@@ -1,5 +1,6 @@
 #include "apps/varpulis/server/trials/trial_kinds.h"
 #include "base/json_writer.h"
+#include "formats/core_formats.h"
 
 namespace varpulis::app {
 namespace {

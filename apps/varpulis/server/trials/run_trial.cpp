@@ -1,7 +1,7 @@
 #include "apps/varpulis/input/absent_types.h"
 #include "apps/varpulis/server/trials/trial_kinds.h"
-#include "codec/ordering.h"
 #include "engine/loss_report.h"
+#include "input/ordering.h"
 #include "server/output_events.h"
 #include "vpl/render_json.h"
 

@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "base/json_writer.h"
-#include "codec/reader.h"
-#include "codec/writer.h"
 #include "engine/compile.h"
 #include "engine/silent_sink.h"
+#include "formats/json/json_writer.h"
+#include "input/reader.h"
 #include "server/body.h"
 
 namespace varpulis::app {

@@ -1,7 +1,7 @@
 #include <deque>
 
 #include "apps/varpulis/server/trials/trial_kinds.h"
-#include "codec/ordering.h"
+#include "input/ordering.h"
 #include "server/trials.h"
 #include "whynot/investigate.h"
 #include "whynot/render_json.h"

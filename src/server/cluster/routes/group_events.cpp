@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "base/result.h"
-#include "codec/reader.h"
-#include "codec/writer.h"
 #include "data/epoch_builder.h"
+#include "formats/json/json_writer.h"
+#include "input/reader.h"
 #include "server/awaited.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"

@@ -1,1 +1,0 @@
-varpulis_library(avro DEPS schema)

@@ -1,9 +1,0 @@
-#pragma once
-#include "schema/language.h"
-
-namespace varpulis::avro {
-
-/// A definition is a JSON array of the referenced schemas, followed by the schema itself.
-[[nodiscard]] const schema::Language& language();
-
-}  // namespace varpulis::avro

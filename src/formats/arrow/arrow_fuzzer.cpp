@@ -1,0 +1,7 @@
+#include "formats/arrow/reader.h"
+#include "formats/testing/fuzz_table.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
+  varpulis::codec::testing::fuzz_table(bytes, size, &varpulis::formats::arrow::open_table);
+  return 0;
+}

@@ -1,0 +1,66 @@
+#pragma once
+#include "formats/shared/table/column_importer.h"
+#include "formats/shared/table/table_file.h"
+
+namespace varpulis::codec {
+
+/// A table with the constant fields that its path adds, which follow its own columns.
+struct TableInput {
+  /// Errors: a column name is repeated or not UTF-8.
+  [[nodiscard]] static Result<TableInput> of(std::shared_ptr<TableFile> file, const data::Map& partitions);
+
+  /// Null for a constant.
+  [[nodiscard]] const ArrowField* field(std::size_t column) const;
+  [[nodiscard]] const data::Value& constant(std::size_t column) const {
+    return constants[column - file->columns().size()];
+  }
+  [[nodiscard]] ColumnStatistics statistics(std::size_t group, std::size_t column) const;
+
+  std::shared_ptr<TableFile> file;
+  data::Schema schema;
+  std::vector<data::Value> constants;
+};
+
+/// Consecutive rows of a table.
+struct TableBlock {
+  std::size_t rows = 0;
+  std::vector<data::ColumnPtr> columns;  // by TableInput::schema; null if not selected
+};
+
+/// Reads some columns of a table in row order. It holds one batch at a time.
+class TableCursor {
+ public:
+  /// `input` and `options` outlive it. `selected` ascends.
+  TableCursor(const TableInput& input, const DecodeOptions& options, std::vector<std::size_t> selected,
+              std::uint64_t first_row);
+
+  [[nodiscard]] const std::vector<std::size_t>& selected() const { return selected_; }
+  /// The number of the next row, from 0.
+  [[nodiscard]] std::uint64_t row() const { return row_; }
+  /// The row group of that row; the number of groups at the end.
+  [[nodiscard]] std::size_t group() const { return group_; }
+  /// Skips the rest of the group, whose size must be known.
+  void skip_group();
+  /// At least one row, or none at the end. `on_unfit` receives each column that has values out of range.
+  [[nodiscard]] Result<TableBlock> next(std::size_t rows_max, ReadCounts& counts,
+                                        const std::function<void(std::size_t)>& on_unfit);
+
+ private:
+  void leave_finished_groups();
+  void leave_group(std::uint64_t end);
+  [[nodiscard]] Result<void> open_group();
+  /// Loads the batch with the next row. False: the end.
+  [[nodiscard]] Result<bool> find_batch();
+
+  const TableInput& input_;
+  const DecodeOptions& options_;
+  std::vector<std::size_t> selected_;
+  std::uint64_t row_, group_begin_ = 0, batch_begin_ = 0, batch_end_ = 0;
+  std::size_t group_ = 0;
+  std::optional<ArrowStream> stream_;
+  std::vector<ColumnImporter> importers_;  // of the selected columns of the file
+  bool has_nested_ = false;
+  ArrowBatchPtr batch_;
+};
+
+}  // namespace varpulis::codec

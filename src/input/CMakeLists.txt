@@ -1,0 +1,1 @@
+varpulis_library(input DEPS formats APART format_guess.cpp gzip_source.cpp)

@@ -1,0 +1,146 @@
+#include "input/merge.h"
+
+#include "formats/shared/table/table_decoder.h"
+#include "input/file_set.h"
+#include "input/record_source.h"
+
+namespace varpulis::codec {
+namespace {
+
+constexpr std::size_t records_per_scan = 1024;
+
+class MergingReader final : public EventReader {
+ public:
+  void add(std::unique_ptr<RecordSource> source) {
+    source->add_to(time_parser_);
+    inputs_.push_back({.source = std::move(source), .records = {}});
+  }
+
+  Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
+    if (!has_heads_) {
+      has_heads_ = true;
+      for (std::size_t i = 0; i < inputs_.size(); ++i) VARPULIS_CHECK(add_head(i));
+    }
+    builder.set_time_parser(time_parser_.current());
+    ++reads_;
+    const std::size_t before = builder.positions();
+    const auto comes_later = [this](std::size_t a, std::size_t b) { return is_before(b, a); };
+    while (builder.positions() < positions_max && !builder.full()) {
+      if (heap_.empty()) return builder.positions() > before;
+      std::ranges::pop_heap(heap_, comes_later);
+      const std::size_t index = heap_.back();
+      heap_.pop_back();
+      Input& input = inputs_[index];
+      const std::size_t filled = builder.positions();
+      if (input.table == nullptr) {
+        input.source->decoder().decode_record(input.records[input.next++], input.source->owner(), builder);
+      } else {
+        if (std::exchange(input.projected_in, reads_) != reads_) input.table->project(builder.projection());
+        input.table->decode_until(limit_of(index), builder, positions_max);
+      }
+      if (const auto& stop = input.source->faults().stop()) return *stop;
+      VARPULIS_CHECK(add_head(index));
+      if (builder.positions() >= filled + TableDecoder::shared_rows_min) break;
+    }
+    return true;
+  }
+  [[nodiscard]] ReadCounts counts() const override {
+    ReadCounts total;
+    for (const Input& input : inputs_) total += input.source->faults().counts;
+    return total;
+  }
+  [[nodiscard]] std::vector<Finding> findings() const override {
+    std::vector<Finding> all;
+    for (const Input& input : inputs_) add_findings(all, input.source->faults().findings());
+    return all;
+  }
+  [[nodiscard]] std::vector<InputPlace> places() const override {
+    std::vector<InputPlace> places;
+    for (const Input& input : inputs_) {
+      InputPlace& place = places.emplace_back(input.source->place());
+      // Multiline input resumes by its bytes, and scanning is ahead of the events.
+      if (input.source->is_multiline() && input.next < input.records.size())
+        place.bytes = input.records[input.next].offset;
+    }
+    return places;
+  }
+  Result<bool> resume(const std::vector<InputPlace>& places, Resumption& resumption) override {
+    if (!unknown_) unknown_ = places;
+    for (; resumed_ < inputs_.size(); ++resumed_) {
+      VARPULIS_TRY(const bool is_done, inputs_[resumed_].source->resume(*unknown_, resumption));
+      if (!is_done) return false;
+    }
+    return true;
+  }
+  [[nodiscard]] std::optional<double> progress() const override {
+    double sum = 0;
+    for (const Input& input : inputs_) {
+      const std::optional<double> share = input.source->progress();
+      if (!share) return std::nullopt;
+      sum += *share;
+    }
+    return sum / static_cast<double>(inputs_.size());
+  }
+
+ private:
+  struct Input {
+    std::unique_ptr<RecordSource> source;
+    std::vector<Record> records;  // in its current chunk
+    std::size_t next = 0;
+    EventTime head = {};
+    TableDecoder* table = nullptr;   // if set, it decodes runs of rows, and there are no records
+    std::uint64_t projected_in = 0;  // the read() that last selected its columns
+  };
+  static Result<std::optional<EventTime>> next_time(Input& input) {
+    if (input.table != nullptr) return input.table->merge_time();
+    if (input.next == input.records.size()) {
+      input.records.clear();
+      input.next = 0;
+      VARPULIS_CHECK(input.source->scan(input.records, records_per_scan));
+    }
+    return input.records.empty() ? std::nullopt : std::optional(input.records[input.next].time);
+  }
+  /// The latest time with which an input, just taken off the heap, stays first.
+  [[nodiscard]] EventTime limit_of(std::size_t index) const {
+    if (heap_.empty()) return EventTime::max();
+    return {inputs_[heap_.front()].head.ns - (heap_.front() < index ? 1 : 0)};
+  }
+  /// Puts the input's next record on the heap, unless it has ended.
+  Result<void> add_head(std::size_t index) {
+    Input& input = inputs_[index];
+    VARPULIS_TRY(input.table, input.source->table_decoder());
+    VARPULIS_TRY(const std::optional<EventTime> head, next_time(input));
+    if (!head) return {};
+    input.head = *head;
+    heap_.push_back(index);
+    std::ranges::push_heap(heap_, [this](std::size_t a, std::size_t b) { return is_before(b, a); });
+    return {};
+  }
+  [[nodiscard]] bool is_before(std::size_t a, std::size_t b) const {
+    const EventTime time_a = inputs_[a].head, time_b = inputs_[b].head;
+    return time_a != time_b ? time_a < time_b : a < b;
+  }
+
+  std::vector<Input> inputs_;
+  InputTimeParser time_parser_;
+  std::vector<std::size_t> heap_;  // inputs that have a next record, the first in order on top
+  bool has_heads_ = false;
+  std::uint64_t reads_ = 0;
+  std::optional<std::vector<InputPlace>> unknown_;  // while resuming: places whose input was not found yet
+  std::size_t resumed_ = 0;                         // inputs
+};
+
+}  // namespace
+
+Result<std::unique_ptr<EventReader>> open_merged_reader(std::span<const ReaderOptions> inputs) {
+  VARPULIS_TRY(const std::vector<ReaderOptions> files, expand_file_sets(inputs));
+  if (files.size() == 1) return open_reader(files.front());
+  auto reader = std::make_unique<MergingReader>();
+  for (const ReaderOptions& options : files) {
+    VARPULIS_TRY(auto source, RecordSource::open(options));
+    reader->add(std::move(source));
+  }
+  return std::unique_ptr<EventReader>(std::move(reader));
+}
+
+}  // namespace varpulis::codec

@@ -1,0 +1,66 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "codec/decoder.h"
+#include "codec/input.h"
+#include "codec/reader.h"
+#include "formats/core_formats.h"
+#include "formats/csv/csv_decoder.h"
+
+namespace varpulis::codec {
+
+/// In which order sorting leaves events of equal times.
+enum class EqualTimes : std::uint8_t {
+  automatic,  // reversed where the input runs backwards, else kept
+  keep,
+  reverse,
+};
+
+/// How times are written, in words: compiled into DecodeOptions when the input is opened.
+struct TimeWords {
+  std::string event;   // whose times these are; empty: all that are not declared
+  std::string field;   // see TimePlace; `none`: no other than the format's own is looked for
+  std::string format;  // see TimeFormat
+  std::string zone;    // `Europe/Copenhagen`
+};
+
+struct RowFilters;
+
+/// Options for tables and workbooks.
+struct TableOptions {
+  std::shared_ptr<TableFile> file = {};            // the input itself, in place of the path
+  std::shared_ptr<const RowFilters> filters = {};  // rows that fail them may be skipped; null: none may
+  std::string sheet = {};                          // a name or a number from 1; empty: the first
+  std::string temporary_directory = "/tmp";        // for a copy of a pipe or of a compressed file
+  std::string folder = {};                         // whose expansion found the path; it names the event type
+  bool may_change_projection = false;              // between two reads, so sorting must keep all columns
+};
+
+struct ReaderOptions {
+  std::string path;                 // "-": standard input. Unused when `text` is given
+  std::optional<std::string> text;  // the input itself
+  const FormatDescriptor* format = nullptr;                 // null: one of `formats`, by extension, else by content
+  const FormatRegistry* formats = &core_formats();  // outlives the reader
+  std::string encoding;             // the characters of the input, by a name that iconv(1) knows; empty: found out
+  DecodeOptions decode;
+  std::vector<TimeWords> times;
+  std::optional<EventTime> now;  // for times without a year in what is no file
+  std::string records;  // see RecordPath; empty: JSON with one list of objects in it is found out
+  CsvOptions csv;
+  EqualTimes equal_times = EqualTimes::automatic;  // of readers that sort (ordering.h)
+  BadRecords* bad_records = nullptr;  // outlives the reader; null: bad records are only counted
+  bool strict = false;                // the first record that is bad or misread is an error
+  int idle_wait_ms = -1;              // read() gives up waiting for a pausing input after this time; negative: never
+  std::size_t chunk_bytes = Input::chunk_bytes_default;
+  bool decodes_in_two = false;  // a second thread decodes half of a large file, with the same result
+  bool expands_path = false;    // a folder or a glob stands for its files, merged by time
+  TableOptions table = {};
+};
+
+/// One input in arrival order. Errors: the input cannot be opened, its format cannot be told.
+[[nodiscard]] Result<std::unique_ptr<EventReader>> open_reader(const ReaderOptions& options);
+
+}  // namespace varpulis::codec

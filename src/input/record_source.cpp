@@ -1,0 +1,430 @@
+#include "input/record_source.h"
+
+#include "formats/core_formats.h"
+#include "formats/json/text_decoder.h"
+#include "formats/shared/log/log_decoder.h"
+#include "formats/shared/table/table_decoder.h"
+#include "input/file_set.h"
+#include "input/format_guess.h"
+#include "input/opened_input.h"
+#include "input/second_decoder.h"
+#include "input/sigma_input.h"
+#include "os/file_system.h"
+
+namespace varpulis::codec {
+namespace {
+
+constexpr int record_silence_ms = 1000;  // after so long a multiline record is complete
+
+}  // namespace
+
+std::string source_name(const ReaderOptions& options) {
+  if (options.text) return options.path.empty() ? "<text>" : options.path;
+  return options.path == "-" ? "<stdin>" : options.path;
+}
+
+RecordSource::RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source)
+    : options_(options),
+      faults_({.source = source_name(options), .sink = options.bad_records, .strict = options.strict, .time_use = options.decode.time_use}),
+      input_(std::move(source), options.decodes_in_two ? 2 * options.chunk_bytes : options.chunk_bytes),
+      names_type_by_path_(options.decode.event_type.empty()) {
+  options_.text.reset();  // it is in the source, and may be large
+}
+
+Result<DecodeOptions> RecordSource::compiled(const ReaderOptions& options) {
+  DecodeOptions result = options.decode;
+  if (!options.records.empty()) { VARPULIS_TRY(result.records, RecordPath::parse(options.records)); }
+  for (const TimeWords& words : options.times) {
+    TimeSpelling spelling{.unit = result.time_unit, .format = nullptr, .zone = nullptr};
+    if (!words.format.empty()) {
+      VARPULIS_TRY(TimeFormat format, TimeFormat::compile(words.format));
+      spelling.format = std::make_shared<const TimeFormat>(std::move(format));
+    }
+    if (!words.zone.empty()) { VARPULIS_TRY(spelling.zone, find_time_zone(words.zone)); }
+    if (!words.event.empty()) {
+      result.declared_times.push_back({.event = words.event, .field = words.field, .spelling = std::move(spelling)});
+      continue;
+    }
+    if (words.field == "none") result.finds_time = false;
+    else if (!words.field.empty()) result.time_field = words.field;
+    result.time_format = std::move(spelling.format);
+    result.time_zone = spelling.zone;
+  }
+  return result;
+}
+
+Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& options,
+                                                         std::unique_ptr<ByteSource> source,
+                                                         std::shared_ptr<RandomAccessFile> file) {
+  VARPULIS_TRY(DecodeOptions decode, compiled(options));
+  const bool has_path = !options.text && options.path != "-" && !file;
+  VARPULIS_TRY(OpenedInput input, open_input_bytes(options, std::move(source), std::move(file)));
+  std::unique_ptr<RecordSource> result(new RecordSource(options, std::move(input.text.source)));
+  result->format_by_name_ = input.format;
+  result->options_.table.file = std::move(input.table);
+  result->options_.decode = std::move(decode);
+  result->options_.decode.is_utf8 = input.text.is_utf8;
+  if (options.decode.reads_sigma_events) {
+    use_sigma_type(result->options_.decode, result->faults_);
+    result->names_type_by_path_ = false;
+  }
+  if (!input.note.empty())
+    result->faults_.tell(input.note, fmt::format("{}: {}", result->name(), input.note), Severity::note);
+  const os::FileStatus status = has_path ? os::status(options.path).value : os::FileStatus();
+  if (status.is_regular) result->faults_.times.written_before = EventTime{status.modified / ns_per_s * ns_per_s};
+  else result->faults_.times.written_before = options.now;
+  result->faults_.times.reads_zone_names = result->options_.decode.finds_time;
+  if (auto begun = input.is_table ? result->begin_table() : result->begin(); !begun.ok())
+    return std::move(begun).error().during("reading " + source_name(options));
+  return result;
+}
+
+RecordSource::~RecordSource() = default;
+
+Result<TableDecoder*> RecordSource::table_decoder() {
+  if (table_decoder_ != nullptr) VARPULIS_CHECK(look_for_times(-1));
+  return table_decoder_;
+}
+
+Result<void> RecordSource::project(const data::Projection& projection) {
+  VARPULIS_TRY(TableDecoder* const table, table_decoder());
+  if (table != nullptr && !options_.table.may_change_projection) table->project(projection);
+  return {};
+}
+
+std::optional<double> RecordSource::progress() const {
+  return table_decoder_ != nullptr ? table_decoder_->progress() : input_.progress();
+}
+
+Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions& options, Faults& faults) const {
+  const FormatDescriptor& format = *options_.format;
+  const RowFilters* const filters = options_.strict ? nullptr : options_.table.filters.get();
+  if (options_.table.file) {
+    // A sample must not take a partition such as date=2026-03-02 for the time of its rows.
+    const bool is_searching = &faults != &faults_ && options.time_field.empty();
+    VARPULIS_TRY(TableInput table,
+                 TableInput::of(options_.table.file, is_searching ? data::Map() : hive_partitions(options_.path)));
+    return std::unique_ptr<Decoder>(std::make_unique<TableDecoder>(std::move(table), options, faults, filters));
+  }
+  if (format.make_decoder != nullptr)
+    return format.make_decoder({.options = options,
+                                .csv = options_.csv,
+                                .faults = faults,
+                                .front = input_.bytes(),
+                                .filters = &faults == &faults_ ? filters : nullptr});
+  return std::unique_ptr<Decoder>(std::make_unique<LogDecoder>(format.make_parser(options), options, faults));
+}
+
+Result<void> RecordSource::renew_decoder() {
+  if (names_type_by_path_ && options_.format == &csv_format() && !options_.table.folder.empty())
+    options_.decode.event_type = event_type_of_table(options_);
+  else if (names_type_by_path_)
+    options_.decode.event_type = options_.format == &csv_format() ? event_type_of_path(options_.path) : std::string();
+  VARPULIS_TRY(decoder_, make_decoder(options_.decode, faults_));
+  text_decoder_ = dynamic_cast<TextDecoder*>(decoder_.get());
+  table_decoder_ = options_.table.file ? static_cast<TableDecoder*>(decoder_.get()) : nullptr;
+  if (!verdict_.of_decoder.empty()) decoder_->follow(verdict_.of_decoder);
+  return {};
+}
+
+Result<bool> RecordSource::look_for_times(int wait_ms) {
+  if (knows_times_) [[likely]]
+    return true;
+  const DecodeOptions& decode = options_.decode;
+  const bool may_find = decode.finds_time && decode.time_field.empty();
+  const bool is_settled = verdict_.found && !verdict_.found->empty();
+  if (!decode.finds_time || is_settled || (!may_find && decode.time_use.empty())) return knows_times_ = true;
+  if (table_decoder_ != nullptr && table_decoder_->has_timestamp_column()) return knows_times_ = true;
+  if (const std::string column = table_decoder_ != nullptr && may_find && decode.declared_times.empty()
+                                     ? obvious_time_column(*options_.table.file)
+                                     : "";
+      !column.empty()) {
+    faults_.tell("time-field " + column,
+                 fmt::format("{}: reading event time from `{}`. Use --time-field to select another field, or none",
+                             name(), column),
+                 Severity::note);
+    verdict_.found.emplace(FoundTimes{.field = column}).tell_decoders(options_.decode);
+    VARPULIS_CHECK(renew_decoder());
+    return knows_times_ = true;
+  }
+  if (!sample_) {
+    const auto make = [this](const DecodeOptions& options, Faults& faults) { return make_decoder(options, faults); };
+    VARPULIS_TRY(sample_, EventSample::open(decode, faults_, options_.format->is_plain_text, make));
+  }
+  VARPULIS_TRY(const bool is_complete, take_sample(wait_ms));
+  if (!is_complete) return false;
+  const std::unique_ptr<EventSample> sample = std::move(sample_);
+  knows_times_ = true;
+  if (!verdict_.found && sample->has_begun()) verdict_.found = may_find ? find_times(*sample, decode, faults_) : FoundTimes();
+  if (!verdict_.found || verdict_.found->empty()) {
+    // A strict run ends at the first time that cannot be read.
+    if (!options_.strict || !sample->has_unread_times()) tell_lack_of_times(*sample, decode, faults_);
+    return true;
+  }
+  verdict_.found->tell_decoders(options_.decode);
+  VARPULIS_CHECK(renew_decoder());
+  return true;
+}
+
+Result<bool> RecordSource::take_sample(int wait_ms) {
+  // Events that trickle in without such a pause would be held back for minutes: half a second of waiting is enough, too.
+  static constexpr int step_ms = 2, waited_ms_max = 500;
+  int waited_ms = 0;
+  while (!sample_->take(whole_chunk())) {
+    if (has_paused_ && sample_->has_begun()) break;
+    int silent_ms = 0;
+    for (; !has_paused_ && silent_ms < pause_ms && !input_.ready(step_ms); silent_ms += step_ms) {}
+    if (silent_ms >= pause_ms) {
+      has_paused_ = true;
+      continue;
+    }
+    if (sample_->has_begun()) {
+      waited_ms += silent_ms;
+      if (waited_ms >= waited_ms_max) break;
+    }
+    if (!input_.ready(wait_ms)) return false;
+    VARPULIS_CHECK(fill());
+  }
+  return true;
+}
+
+bool RecordSource::decode_chunk(data::EpochBuilder& builder, std::size_t positions_max) {
+  Chunk front = chunk();
+  if (offers_ == nullptr || text_decoder_ == nullptr || builder.positions() > 0) {
+    const std::size_t used = decoder_->decode(front, builder, positions_max);
+    input_.consume(used);
+    return front.ends_record && used > 0;
+  }
+  if (builder_ != &builder) {
+    second_ = std::make_unique<SecondDecoder>(options_.decode, builder.projection(), *text_decoder_, faults_, *offers_);
+    builder_ = &builder;
+  }
+  const std::size_t half = second_->begin(front, positions_max);
+  if (half > 0) {
+    front.bytes = front.bytes.substr(0, half);
+    front.is_last = false;
+  }
+  const std::size_t used = decoder_->decode(front, builder, positions_max);
+  second_->end(used, builder.positions());
+  input_.consume(used);
+  return half > 0;
+}
+
+Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t positions_max) {
+  const std::size_t before = builder.positions();
+  VARPULIS_TRY(const bool knows_times, look_for_times(before > 0 ? 0 : options_.idle_wait_ms));
+  if (!knows_times) return true;
+  for (;;) {
+    if (second_ && second_->has_events()) {
+      // Each half is an epoch of its own.
+      if (builder.positions() > 0) return true;
+      input_.consume(second_->take(builder));
+      return true;
+    }
+    if (builder.positions() == 0) fill_early();
+    const bool was_part = decode_chunk(builder, positions_max);
+    if (faults_.stop()) return *faults_.stop();
+    if (builder.positions() >= positions_max || builder.full()) return true;
+    if (was_part) continue;
+    if (input_.at_end()) {
+      if (builder.positions() == before) tell_emptiness();
+      return builder.positions() > before;
+    }
+    if (pauses()) continue;
+    if (builder.positions() == 0 && awaits_lines() && !input_.ready(pause_ms)) {
+      silent_ms_ += pause_ms;
+      if (awaits_lines() && options_.idle_wait_ms >= 0) return true;
+      continue;
+    }
+    // Do not hold back what is there while a live input pauses.
+    const int wait_ms = builder.positions() > 0 ? 0 : options_.idle_wait_ms;
+    if (!input_.ready(wait_ms)) return true;
+    VARPULIS_CHECK(fill());
+  }
+}
+
+void RecordSource::tell_emptiness() {
+  static constexpr std::string_view topic = "empty";
+  const bool has_given = passed_over_ + faults_.counts.events + faults_.counts.bad_records > 0;
+  if (has_given || options_.path.empty() || options_.path == "-" || !faults_.wants(topic)) return;
+  faults_.tell(topic,
+               fmt::format("{}: {}", faults_.source(),
+                           input_.consumed() == 0 && table_decoder_ == nullptr ? "the file is empty"
+                                                                               : "the file contains no events"),
+               Severity::note);
+}
+
+Chunk RecordSource::whole_chunk() const {
+  return {.bytes = input_.bytes(),
+          .is_last = input_.at_end(),
+          .has_paused = has_paused_,
+          .ends_record = silent_ms_ >= record_silence_ms,
+          .owner = &input_.owner()};
+}
+
+Chunk RecordSource::chunk() const {
+  Chunk front = whole_chunk();
+  if (!is_multiline()) return front;
+  const auto next = std::ranges::upper_bound(verdict_.record_ends, input_.consumed());
+  const std::uint64_t end = next != verdict_.record_ends.end() ? *next : known_bytes_;
+  if (end <= input_.consumed()) return front;
+  // The earlier run may have seen a last line without its line end.
+  const std::size_t line_end = front.bytes.find('\n', static_cast<std::size_t>(end - input_.consumed() - 1));
+  if (line_end == std::string_view::npos) return front;
+  return {.bytes = front.bytes.substr(0, line_end + 1),
+          .is_last = false,
+          .has_paused = true,
+          .ends_record = true,
+          .owner = front.owner};
+}
+
+void RecordSource::end_record_at(std::uint64_t offset) {
+  if (verdict_.record_ends.empty() || verdict_.record_ends.back() < offset) verdict_.record_ends.push_back(offset);
+}
+
+bool RecordSource::awaits_lines() const { return decoder_->awaits_lines() && silent_ms_ < record_silence_ms; }
+
+bool RecordSource::pauses() {
+  if (has_paused_ || !decoder_->holds_back() || input_.ready(pause_ms)) return false;
+  return has_paused_ = true;
+}
+
+Result<void> RecordSource::fill() {
+  has_paused_ = false;
+  silent_ms_ = 0;
+  if (early_error_) return *early_error_;
+  return input_.fill();
+}
+
+void RecordSource::fill_early() {
+  if (!second_ || !second_->wants_more_than(input_.bytes().size()) || !input_.ready(0)) return;
+  if (Result<void> filled = fill(); !filled) early_error_ = std::move(filled).error();
+}
+
+Result<std::optional<std::size_t>> RecordSource::recognise(const std::vector<InputPlace>& places) {
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    const std::string& front = places[i].front;
+    while (!front.empty()) {
+      const std::size_t common = std::min(front.size(), input_.front().size());
+      if (front.compare(0, common, input_.front(), 0, common) != 0) break;
+      if (common == front.size() || (input_.at_end() && common > 0)) return std::optional(i);
+      if (input_.at_end()) break;
+      if (!input_.ready(options_.idle_wait_ms)) return std::optional<std::size_t>();
+      VARPULIS_CHECK(input_.fill());
+    }
+  }
+  return std::optional(places.size());
+}
+
+InputPlace RecordSource::place() const {
+  InputVerdict verdict = verdict_;
+  verdict.times = faults_.times.save();
+  verdict.of_decoder = decoder_->verdict();
+  return {.front = input_.front(),
+          .events = passed_over_ + faults_.counts.events,
+          .bytes = table_decoder_ != nullptr ? table_decoder_->rows_read() : input_.consumed(),
+          .verdict = to_text(verdict)};
+}
+
+Result<void> RecordSource::follow(std::string_view verdict) {
+  using Rules = InputVerdict::Rules;
+  verdict_ = input_verdict(verdict);
+  has_followed_ = true;
+  DecodeOptions& decode = options_.decode;
+  decode.counts_like_0_1 = verdict_.rules == Rules::of_0_1;
+  decode.has_legacy_rules = verdict_.rules < Rules::joins_lines;
+  if (document_bytes_ > 0) VARPULIS_CHECK(choose_list());
+  if (decode.is_multiline != verdict_.is_multiline) {
+    decode.is_multiline = verdict_.is_multiline;
+    faults_.tell(
+        "multiline-resumed",
+        fmt::format(
+            "{}: the checkpoint was written {} --multiline, and this input continues to be read that way. Use a new "
+            "checkpoint directory to change it",
+            faults_.source(), verdict_.is_multiline ? "with" : "without"));
+  }
+  faults_.times.reads_zone_names &= verdict_.rules >= Rules::finds_times;
+  faults_.times.load(verdict_.times);
+  use_guess();
+  // Options of this run win over what an earlier one has found.
+  if (verdict_.found && (!decode.finds_time || !decode.time_field.empty())) verdict_.found.emplace();
+  if (verdict_.found) verdict_.found->tell_decoders(decode);
+  return renew_decoder();
+}
+
+bool RecordSource::turns_round(StepCounts steps) const {
+  if (options_.equal_times != EqualTimes::automatic) return options_.equal_times == EqualTimes::reverse;
+  if (has_followed_) return verdict_.is_turned;
+  // An `.evt` file is a script, whose lines of one time stand as they are meant; events without a time say nothing of the order.
+  return steps.runs_backwards() && options_.format != &evt_format() && faults_.untimed == 0;
+}
+
+Result<bool> RecordSource::resume(std::vector<InputPlace>& places, Resumption& resumption) {
+  if (!to_pass_over_) {
+    VARPULIS_TRY(const std::optional<std::size_t> found, recognise(places));
+    if (!found) return false;
+    const bool is_known = *found < places.size();
+    to_pass_over_ = is_known ? places[*found].events : 0;
+    if (is_known) VARPULIS_CHECK(follow(places[*found].verdict));
+    if (is_known && is_multiline() && *to_pass_over_ > 0) known_bytes_ = places[*found].bytes;
+    if (is_known) places.erase(places.begin() + static_cast<std::ptrdiff_t>(*found));
+    else resumption.other_inputs.push_back(name());
+  }
+  VARPULIS_TRY(const bool knows_times, look_for_times(options_.idle_wait_ms));
+  if (!knows_times) return false;
+  faults_.set_silent(true);  // the earlier run has told
+  VARPULIS_TRY(const bool is_done, skip_known());
+  if (!is_done) return false;
+  faults_.set_silent(false);
+  resumption.passed_over += passed_over_;
+  return true;
+}
+
+Result<bool> RecordSource::skip_known() {
+  // Where a multiline record ended depended on pauses of the input, so only the bytes tell what was read.
+  const bool is_by_bytes = known_bytes_ > 0;
+  std::vector<Record> records;
+  while (is_by_bytes ? input_.consumed() < known_bytes_ : passed_over_ < *to_pass_over_) {
+    static constexpr std::uint64_t records_per_scan = 1024;
+    records.clear();
+    const std::uint64_t left = is_by_bytes ? records_per_scan : *to_pass_over_ - passed_over_;
+    const std::size_t used = decoder_->scan(
+        chunk(), records, static_cast<std::size_t>(std::min(left, records_per_scan)), table_decoder_ != nullptr);
+    input_.consume(used);
+    if (faults_.stop()) return *faults_.stop();
+    passed_over_ += records.size();
+    if (!records.empty() || (is_by_bytes && used > 0)) continue;
+    if (input_.at_end()) {
+      if (passed_over_ == 0) return true;  // nothing but a header
+      return input_is_shorter(name(), *to_pass_over_, passed_over_);
+    }
+    if (pauses()) continue;
+    if (!input_.ready(options_.idle_wait_ms)) return false;
+    VARPULIS_CHECK(fill());
+  }
+  passed_over_ = *to_pass_over_;
+  return true;
+}
+
+Error input_is_shorter(const std::string& name, std::uint64_t taken, std::uint64_t events) {
+  return Error(
+      ErrorCode::invalid_data,
+      fmt::format("{}: the checkpoint covers {} events, but this input has only {}. Hint: restore the original "
+                  "input, or use a new checkpoint directory",
+                  name, taken, events));
+}
+
+Result<void> RecordSource::scan(std::vector<Record>& records, std::size_t records_max, bool times_only) {
+  VARPULIS_CHECK(look_for_times(-1));
+  for (;;) {
+    const Chunk front = chunk();
+    const std::size_t used = decoder_->scan(front, records, records_max, times_only);
+    input_.consume(used);
+    if (faults_.stop()) return *faults_.stop();
+    if (!records.empty() || front.is_last) return {};
+    if (front.ends_record && used > 0) continue;
+    if (!pauses()) VARPULIS_CHECK(fill());
+  }
+}
+
+}  // namespace varpulis::codec

@@ -1,0 +1,143 @@
+#pragma once
+#include "codec/time_order.h"
+#include "formats/shared/time/input_time_parser.h"
+#include "input/input_verdict.h"
+#include "input/reader.h"
+
+namespace varpulis::codec {
+
+class SecondDecoder;
+class TableDecoder;
+class TextDecoder;
+class WorkOffer;
+
+/// One input with its decoder: the part that all readers share.
+class RecordSource {
+ public:
+  /// Of `options` only what concerns one input is used. Opens the input unless `source` or `file` is given.
+  [[nodiscard]] static Result<std::unique_ptr<RecordSource>> open(const ReaderOptions& options,
+                                                                  std::unique_ptr<ByteSource> source = nullptr,
+                                                                  std::shared_ptr<RandomAccessFile> file = nullptr);
+
+  /// What the options say to decoders.
+  [[nodiscard]] static Result<DecodeOptions> compiled(const ReaderOptions& options);
+
+  RecordSource(const RecordSource&) = delete;
+  RecordSource& operator=(const RecordSource&) = delete;
+  ~RecordSource();
+
+  [[nodiscard]] Result<bool> decode(data::EpochBuilder& builder, std::size_t positions_max);
+  /// As SharingReader::share_decoding(), where the options allow it.
+  void share_decoding(WorkOffer& offers) { offers_ = options_.decodes_in_two ? &offers : nullptr; }
+  /// Appends up to `records_max` records that lie in one chunk; valid until the next call, or as long as `owner` is kept. None: the end.
+  [[nodiscard]] Result<void> scan(std::vector<Record>& records, std::size_t records_max, bool times_only = false);
+  /// As EventReader::resume() for this input. A place that is found is taken out of `places`.
+  [[nodiscard]] Result<bool> resume(std::vector<InputPlace>& places, Resumption& resumption);
+  /// The place among `places` of an input that begins like this one; no result while a live input pauses before that is clear. The place
+  /// beyond the last one: there is none.
+  [[nodiscard]] Result<std::optional<std::size_t>> recognise(const std::vector<InputPlace>& places);
+  /// Goes on by what an earlier run judged; to be called before any record is taken.
+  [[nodiscard]] Result<void> follow(std::string_view verdict);
+  /// Whether lines are joined into records that may have ended early in an earlier run.
+  [[nodiscard]] bool is_multiline() const { return options_.decode.is_multiline; }
+  /// Makes a multiline record end at this offset, as it did in an earlier run, and stores that in the verdict.
+  void end_record_at(std::uint64_t offset);
+  /// Whether sorting reverses the events of equal times, where the times of the input take these steps.
+  [[nodiscard]] bool turns_round(StepCounts steps) const;
+  void set_turned(bool is_turned) { verdict_.is_turned = is_turned; }
+  /// Behind the events that were decoded.
+  [[nodiscard]] InputPlace place() const;
+  [[nodiscard]] std::string name() const { return faults_.source(); }
+  void add_to(InputTimeParser& parser) const { parser.add_input(options_.decode, faults_.times); }
+  [[nodiscard]] Decoder& decoder() { return *decoder_; }
+  /// Null unless the input has typed columns. Settles where the times are.
+  [[nodiscard]] Result<TableDecoder*> table_decoder();
+  /// Lets scan() of a table leave out the columns that are not read.
+  [[nodiscard]] Result<void> project(const data::Projection& projection);
+  [[nodiscard]] Faults& faults() { return faults_; }
+  [[nodiscard]] const Faults& faults() const { return faults_; }
+  [[nodiscard]] const std::shared_ptr<const void>& owner() const { return input_.owner(); }
+  /// The share of the input that was read, where its size is known.
+  [[nodiscard]] std::optional<double> progress() const;
+
+ private:
+  static constexpr int pause_ms = 100;  // a live input that is silent for so long is judged by what is there
+
+  RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source);
+  [[nodiscard]] Result<void> begin();
+  [[nodiscard]] Result<void> begin_table();
+  [[nodiscard]] Result<void> guess_format();
+  /// Reads what is available of the first lines, waiting up to `wait_ms` for each part.
+  [[nodiscard]] Result<std::string_view> read_front(std::size_t lines, int wait_ms);
+  /// Sets the format by the verdict. Has no effect where the format was not guessed from the content.
+  void use_guess();
+  void report_unused_options();
+  [[nodiscard]] Result<std::unique_ptr<Decoder>> make_decoder(const DecodeOptions& options, Faults& faults) const;
+  /// By the options and the verdict as they are now; before any record is taken.
+  [[nodiscard]] Result<void> renew_decoder();
+  /// Settles where the times are, before any record is taken. False: a live input was silent for `wait_ms` before its first record.
+  [[nodiscard]] Result<bool> look_for_times(int wait_ms);
+  [[nodiscard]] Result<bool> take_sample(int wait_ms);
+  /// Whether the input is one JSON object with a list of events in it, and the program does not read that as it is.
+  [[nodiscard]] Result<void> look_for_list();
+  /// Decides that for the document at the front, by the current options.
+  [[nodiscard]] Result<void> choose_list();
+  /// Selects the format `windows` if the input is an export of Windows events.
+  [[nodiscard]] Result<void> look_for_windows_export();
+  /// All bytes at hand.
+  [[nodiscard]] Chunk whole_chunk() const;
+  /// The same up to the next end of a record that an earlier run has set.
+  [[nodiscard]] Chunk chunk() const;
+  /// Whether the decoder holds a record that a second of silence would end.
+  [[nodiscard]] bool awaits_lines() const;
+  /// Skips the events or bytes that an earlier run has read. False: a live input pauses before that is done.
+  [[nodiscard]] Result<bool> skip_known();
+  /// Whether the decoder waits for more to judge by, and nothing comes for a while: then it is to go by what there is.
+  [[nodiscard]] bool pauses();
+  /// A file in which nothing was, as a failed export leaves it.
+  void tell_emptiness();
+  [[nodiscard]] Result<void> fill();
+  /// Before an epoch begins with so little that it cannot be shared.
+  void fill_early();
+  /// Decodes what is at hand, or the first part of it. True: it was a part.
+  [[nodiscard]] bool decode_chunk(data::EpochBuilder& builder, std::size_t positions_max);
+
+  ReaderOptions options_;
+  Faults faults_;
+  Input input_;
+  bool names_type_by_path_;
+  // What the stages of detection have found; null: nothing, or they were not needed.
+  const FormatDescriptor* format_by_name_ = nullptr;  // or by magic bytes
+  const FormatDescriptor* format_by_text_ = nullptr;
+  const FormatDescriptor* format_by_first_line_ = nullptr;
+  const FormatDescriptor* format_of_plain_log_ = nullptr;
+  InputVerdict verdict_;
+  std::unique_ptr<EventSample> sample_;  // while it is taken
+  std::unique_ptr<Decoder> decoder_;
+  TextDecoder* text_decoder_ = nullptr;             // the same, if it is one
+  TableDecoder* table_decoder_ = nullptr;           // likewise
+  std::unique_ptr<SecondDecoder> second_;           // null: one thread decodes
+  const data::EpochBuilder* builder_ = nullptr;     // for which that works
+  std::optional<std::uint64_t> to_pass_over_;  // known once the input is recognised
+  std::uint64_t passed_over_ = 0;
+  bool has_paused_ = false;   // since the last fill()
+  int silent_ms_ = 0;         // likewise, while the decoder awaits lines
+  std::size_t document_bytes_ = 0;  // of the only JSON object of the input, if it may hold a list of events
+  bool is_unstructured_ = false;    // a log because it is nothing else
+  std::uint64_t known_bytes_ = 0;   // that an earlier run has consumed
+  bool knows_times_ = false;  // look_for_times() is done
+  bool has_followed_ = false;
+  std::optional<Error> early_error_;  // of fill_early(): the records before it come first
+  WorkOffer* offers_ = nullptr;       // null: no other thread decodes
+};
+
+/// The error of an input that lacks events which an earlier run has taken from it.
+[[nodiscard]] Error input_is_shorter(const std::string& name, std::uint64_t taken, std::uint64_t events);
+
+/// Reads the source in arrival order.
+[[nodiscard]] std::unique_ptr<EventReader> make_arrival_reader(std::unique_ptr<RecordSource> source);
+
+/// The name of an input in messages: its path, or "<stdin>".
+[[nodiscard]] std::string source_name(const ReaderOptions& options);
+
+}  // namespace varpulis::codec

@@ -1,1 +1,0 @@
-varpulis_library(protobuf DEPS schema client)

@@ -1,9 +1,0 @@
-#pragma once
-#include "schema/language.h"
-
-namespace varpulis::protobuf {
-
-/// Only Language::define needs the plugin.
-[[nodiscard]] const schema::Language& language();
-
-}  // namespace varpulis::protobuf

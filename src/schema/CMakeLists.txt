@@ -1,1 +1,0 @@
-varpulis_library(schema DEPS codec)
