@@ -36,12 +36,13 @@ LAYER_OF = {folder: level for level, folders in enumerate(LAYERS) for folder in 
 # Directories of apps/, lowest first. Those of one row may not include each other, so there can be no cycle.
 APP_LAYERS = [
     ["library"],
-    ["varpulis/cli", "varpulis/text"],
+    ["options"],
+    ["c_api", "varpulis/cli", "varpulis/text"],
     ["varpulis/input"],
     ["varpulis/run", "varpulis/remote", "varpulis/server", "varpulis/manual", "varpulis/demo", "varpulis/interactive"],
     ["varpulis/detect", "varpulis/replay", "varpulis/verify", "varpulis/state", "varpulis/backup",
      "varpulis/connectors", "varpulis/mcp"],
-    ["varpulis/check", "varpulis/cluster", "c_api"],
+    ["varpulis/check", "varpulis/cluster"],
     ["varpulis", "fleet"],  # the files beside each main.cpp
 ]
 APP_LAYER_OF = {directory: level for level, directories in enumerate(APP_LAYERS) for directory in directories}

@@ -1,6 +1,6 @@
 #pragma once
 #include "apps/c_api/output_tables.h"
-#include "apps/varpulis/cli/command_line.h"
+#include "apps/options/invocation.h"
 #include "plan/plan.h"
 
 namespace varpulis::c_api {

@@ -1,8 +1,8 @@
 #include "apps/c_api/engine_run.h"
 
-#include "apps/varpulis/input/absent_types.h"
-#include "apps/varpulis/run/engine_options.h"
-#include "apps/varpulis/text/program_changes.h"
+#include "apps/options/absent_types.h"
+#include "apps/options/engine_options.h"
+#include "apps/options/program_changes.h"
 #include "base/split.h"
 #include "engine/loss_report.h"
 

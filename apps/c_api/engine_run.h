@@ -3,7 +3,7 @@
 #include "apps/c_api/compiled_program.h"
 #include "apps/c_api/inputs.h"
 #include "apps/c_api/outputs.h"
-#include "apps/varpulis/run/run_summary.h"
+#include "apps/options/run_summary.h"
 #include "live/deployment.h"
 #include "live/late_events.h"
 

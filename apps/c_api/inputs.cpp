@@ -2,7 +2,7 @@
 
 #include "apps/c_api/option_list.h"
 #include "apps/c_api/typed_json.h"
-#include "apps/varpulis/input/input_options.h"
+#include "apps/options/input_options.h"
 #include "base/split.h"
 #include "base/time_zone.h"
 #include "formats/shared/table/table_file.h"

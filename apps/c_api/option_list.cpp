@@ -1,9 +1,9 @@
 #include "apps/c_api/option_list.h"
 
 #include "apps/c_api/typed_json.h"
-#include "apps/varpulis/cli/option_values.h"
-#include "apps/varpulis/input/input_options.h"
-#include "apps/varpulis/run/engine_options.h"
+#include "apps/options/engine_options.h"
+#include "apps/options/input_options.h"
+#include "apps/options/option_values.h"
 
 namespace varpulis::c_api {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 // The "name=value" options of the C API, checked against the declarations of the command line.
-#include "apps/varpulis/cli/command_line.h"
+#include "apps/options/invocation.h"
 
 namespace varpulis::c_api {
 

@@ -11,17 +11,6 @@ if(VARPULIS_DEMO)
   list(FILTER sources EXCLUDE REGEX "/(completions|promises|inner_command|listen_address|random_text|trace_printer|gen_command|forecast_report_command|simulate_command)\\.cpp$")
 endif()
 
-# The options and the summary of `run`, which the C API shares.
-set(shared cli/option_values.cpp input/absent_types.cpp input/input_options.cpp run/engine_options.cpp run/run_summary.cpp
-           text/program_changes.cpp text/text_table.cpp)
-list(TRANSFORM shared PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-list(REMOVE_ITEM sources ${shared})
-varpulis_group(groups options FILES ${shared})
-add_library(varpulis_options STATIC ${groups})
-target_include_directories(varpulis_options PUBLIC ${PROJECT_SOURCE_DIR})
-target_precompile_headers(varpulis_options REUSE_FROM varpulis_base)
-target_link_libraries(varpulis_options PUBLIC varpulis_builtins)
-
 varpulis_group(groups app FILES ${sources} APART demo_story.cpp fmt_command.cpp language_forms.cpp sparkline.cpp)
 add_library(varpulis_app STATIC ${groups})
 target_include_directories(varpulis_app PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/src)

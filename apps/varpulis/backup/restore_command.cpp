@@ -1,9 +1,9 @@
 // `varpulis restore`: sends a backup to a server that runs, which checks all of it before it changes anything.
 #include "api_client/path.h"
+#include "apps/options/text_table.h"
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/remote_options.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "base/hinted_message.h"
 #include "base/json_writer.h"

@@ -1,7 +1,7 @@
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/input/input_findings.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
 #include "interactive/event_shapes.h"
 #include "os/text_file.h"

@@ -1,6 +1,6 @@
+#include "apps/options/program_changes.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/program_file.h"
-#include "apps/varpulis/text/program_changes.h"
 #include "apps/varpulis/verify/compared_versions.h"
 #include "live/stored_states.h"
 #include "plan/changes_json.h"

@@ -1,7 +1,7 @@
 #include "apps/varpulis/cli/command_line.h"
 
+#include "apps/options/option_values.h"
 #include "apps/varpulis/cli/former_spellings.h"
-#include "apps/varpulis/cli/option_values.h"
 #include "base/edit_distance.h"
 #include "base/split.h"
 #include "os/path.h"

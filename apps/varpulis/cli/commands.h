@@ -1,6 +1,6 @@
 #pragma once
 // One function per subcommand; each file describes its command and runs it. command_table.cpp lists them.
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 
 namespace varpulis::app {
 

@@ -1,6 +1,6 @@
 #include "apps/varpulis/cli/completions.h"
 
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/version.h"
 
 namespace varpulis::app {

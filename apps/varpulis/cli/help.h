@@ -2,7 +2,7 @@
 // --help and manual pages, from the command table.
 #include <string>
 
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 
 namespace varpulis::app {
 

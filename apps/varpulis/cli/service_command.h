@@ -1,5 +1,5 @@
 #pragma once
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 
 namespace varpulis::app {
 

@@ -1,5 +1,6 @@
 // `varpulis cluster status`, `drain`, `remove-worker`, `move` and `rebalance`.
 #include "api_client/path.h"
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/cluster/backup/cluster_backup.h"
@@ -7,7 +8,6 @@
 #include "apps/varpulis/cluster/machine/machine_command.h"
 #include "apps/varpulis/remote/health_text.h"
 #include "apps/varpulis/remote/remote_options.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/display_width.h"
 #include "data/members.h"
 #include "library/run_clock.h"

@@ -1,6 +1,6 @@
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/detect/detection_options.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "base/display_width.h"
 #include "data/text.h"

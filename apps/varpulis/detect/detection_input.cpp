@@ -1,6 +1,6 @@
 #include "apps/varpulis/detect/detection_input.h"
 
-#include "apps/varpulis/input/input_options.h"
+#include "apps/options/input_options.h"
 #include "input/merge.h"
 #include "input/ordering.h"
 #include "input/sigma_input.h"

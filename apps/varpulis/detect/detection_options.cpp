@@ -1,8 +1,8 @@
 #include "apps/varpulis/detect/detection_options.h"
 
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/credentials.h"
 #include "apps/varpulis/input/input_findings.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "base/display_width.h"

@@ -5,8 +5,8 @@
 #include <fstream>
 #include <set>
 
+#include "apps/options/text_table.h"
 #include "apps/varpulis/input/rule_source.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/display_width.h"
 #include "detect/sigma_rules.h"
 #include "os/file.h"

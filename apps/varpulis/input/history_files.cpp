@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "apps/varpulis/input/input_options.h"
+#include "apps/options/input_options.h"
 #include "codec/forwarding_reader.h"
 #include "input/ordering.h"
 

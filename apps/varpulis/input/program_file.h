@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/session.h"
 #include "base/digits.h"
 #include "engine/compile.h"

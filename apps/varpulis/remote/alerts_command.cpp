@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "api_client/path.h"
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/remote_options.h"
-#include "apps/varpulis/text/text_table.h"
 #include "data/members.h"
 #include "data/text.h"
 

@@ -1,7 +1,7 @@
 #include <filesystem>
 
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/remote/group_file.h"
 #include "apps/varpulis/remote/history_upload.h"

@@ -2,8 +2,8 @@
 
 #include <chrono>
 
+#include "apps/options/input_options.h"
 #include "apps/varpulis/input/input_findings.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/progress_line.h"
 #include "apps/varpulis/text/readable_times.h"
 #include "base/digits.h"

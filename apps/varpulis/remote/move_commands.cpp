@@ -1,8 +1,8 @@
 // `varpulis move` and `varpulis moves`.
 #include "api_client/path.h"
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/remote_options.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "base/hinted_message.h"
 #include "base/json_writer.h"

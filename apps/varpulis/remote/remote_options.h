@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "api_client/pipelines.h"
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/session.h"
 #include "base/secret.h"
 

@@ -1,10 +1,10 @@
 // `varpulis versions` and `varpulis rollback`.
 #include <set>
 
+#include "apps/options/program_changes.h"
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/remote_options.h"
-#include "apps/varpulis/text/program_changes.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/json_writer.h"
 #include "base/split.h"
 #include "data/members.h"

@@ -1,6 +1,6 @@
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/partition_options.h"
-#include "apps/varpulis/text/text_table.h"
 #include "data/members.h"
 
 namespace varpulis::app {

@@ -1,5 +1,5 @@
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/replay/replay_control.h"
 #include "apps/varpulis/run/console_outlets.h"
 #include "apps/varpulis/run/run_options.h"

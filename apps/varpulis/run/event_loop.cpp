@@ -1,8 +1,8 @@
 #include "apps/varpulis/run/event_loop.h"
 
-#include "apps/varpulis/input/absent_types.h"
+#include "apps/options/absent_types.h"
+#include "apps/options/program_changes.h"
 #include "apps/varpulis/text/listing.h"
-#include "apps/varpulis/text/program_changes.h"
 
 namespace varpulis::app {
 namespace {

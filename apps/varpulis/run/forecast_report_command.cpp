@@ -1,5 +1,5 @@
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/run/run_options.h"
 #include "apps/varpulis/text/forecast_table.h"

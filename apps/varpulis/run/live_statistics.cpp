@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
+#include "apps/options/text_table.h"
 #include "apps/varpulis/text/listing.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "data/text.h"
 #include "live/source_report.h"

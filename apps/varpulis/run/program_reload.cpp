@@ -1,7 +1,7 @@
 // A changed program takes the place of the one that runs, or of the one that ran before a crash.
+#include "apps/options/program_changes.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/program_run.h"
-#include "apps/varpulis/text/program_changes.h"
 #include "base/digits.h"
 #include "detect/sigma_rules.h"
 

@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
+#include "apps/options/input_options.h"
 #include "apps/varpulis/input/history_files.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/statistics_table.h"

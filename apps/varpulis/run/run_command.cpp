@@ -1,8 +1,8 @@
 
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/input/history_files.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/program_run.h"
 #include "os/terminal.h"

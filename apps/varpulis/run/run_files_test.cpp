@@ -1,8 +1,8 @@
 // Spools and summaries: what runs leave behind.
 #include <gtest/gtest.h>
 
+#include "apps/options/run_summary.h"
 #include "apps/varpulis/run/event_loop.h"
-#include "apps/varpulis/run/run_summary.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_spool.h"
 #include "base/digits.h"

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "apps/varpulis/input/input_options.h"
+#include "apps/options/input_options.h"
 #include "input/merge.h"
 #include "input/ordering.h"
 #include "input/sigma_input.h"

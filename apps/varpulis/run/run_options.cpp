@@ -1,7 +1,7 @@
 #include "apps/varpulis/run/run_options.h"
 
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/credentials.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/forecast_table.h"

@@ -3,12 +3,12 @@
 #include <memory>
 #include <vector>
 
-#include "apps/varpulis/run/engine_options.h"
+#include "apps/options/engine_options.h"
+#include "apps/options/run_summary.h"
 #include "apps/varpulis/run/event_loop.h"
 #include "apps/varpulis/run/live_statistics.h"
 #include "apps/varpulis/run/result_sink.h"
 #include "apps/varpulis/run/run_pages.h"
-#include "apps/varpulis/run/run_summary.h"
 #include "codec/dead_letter.h"
 #include "replay/recording.h"
 

@@ -1,8 +1,8 @@
 #include <filesystem>
 #include <thread>
 
+#include "apps/options/input_options.h"
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/input/reading_ahead.h"
 #include "apps/varpulis/run/console_outlets.h"

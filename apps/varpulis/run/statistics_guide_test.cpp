@@ -4,7 +4,7 @@
 #include <set>
 #include <sstream>
 
-#include "apps/varpulis/run/run_summary.h"
+#include "apps/options/run_summary.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "alerts/alert_store.h"
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/server/coordinator_role.h"
 #include "apps/varpulis/server/server_parts.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/server/server_log_writer.h"
 #include "base/clock.h"

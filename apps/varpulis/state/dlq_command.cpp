@@ -1,7 +1,7 @@
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/state/letter_place.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "codec/bad_record.h"
 

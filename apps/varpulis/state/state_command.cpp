@@ -1,9 +1,9 @@
 #include <filesystem>
 
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/state/journal_repair.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "live/state_folder.h"
 #include "live/stored_states.h"

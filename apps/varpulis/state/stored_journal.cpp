@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "apps/options/text_table.h"
 #include "apps/varpulis/text/listing.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "live/message_lines.h"
 #include "live/state_folder.h"

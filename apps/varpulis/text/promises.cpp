@@ -3,7 +3,7 @@
 #include <map>
 #include <set>
 
-#include "apps/varpulis/text/text_table.h"
+#include "apps/options/text_table.h"
 
 namespace varpulis::app {
 namespace {

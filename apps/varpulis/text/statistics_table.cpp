@@ -1,7 +1,7 @@
 #include "apps/varpulis/text/statistics_table.h"
 
+#include "apps/options/text_table.h"
 #include "apps/varpulis/text/listing.h"
-#include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
 #include "report/number_text.h"
 

@@ -1,15 +1,15 @@
 #include <cmath>
 #include <string>
 
+#include "apps/options/absent_types.h"
+#include "apps/options/input_options.h"
+#include "apps/options/run_summary.h"
+#include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/credentials.h"
-#include "apps/varpulis/input/absent_types.h"
 #include "apps/varpulis/input/input_findings.h"
-#include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/input/written_files.h"
-#include "apps/varpulis/run/run_summary.h"
-#include "apps/varpulis/text/text_table.h"
 #include "backtest/backtest.h"
 #include "backtest/outcome.h"
 #include "backtest/parameters.h"

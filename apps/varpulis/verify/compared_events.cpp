@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include "apps/varpulis/input/absent_types.h"
-#include "apps/varpulis/input/input_options.h"
+#include "apps/options/absent_types.h"
+#include "apps/options/input_options.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/run_options.h"
 #include "base/digits.h"

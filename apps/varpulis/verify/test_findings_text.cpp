@@ -1,4 +1,4 @@
-#include "apps/varpulis/text/text_table.h"
+#include "apps/options/text_table.h"
 #include "apps/varpulis/verify/test_findings.h"
 #include "base/display_width.h"
 

@@ -1,4 +1,4 @@
-#include "apps/varpulis/input/absent_types.h"
+#include "apps/options/absent_types.h"
 #include "apps/varpulis/server/trials/trial_kinds.h"
 #include "backtest/backtest.h"
 #include "backtest/parameters.h"

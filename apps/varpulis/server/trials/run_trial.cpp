@@ -1,4 +1,4 @@
-#include "apps/varpulis/input/absent_types.h"
+#include "apps/options/absent_types.h"
 #include "apps/varpulis/server/trials/trial_kinds.h"
 #include "engine/loss_report.h"
 #include "input/ordering.h"

@@ -1,4 +1,4 @@
-#include "apps/varpulis/run/engine_options.h"
+#include "apps/options/engine_options.h"
 
 #include <thread>
 

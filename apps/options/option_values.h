@@ -1,6 +1,6 @@
 #pragma once
 // Finds options and checks their values. It does not use the command table, so that the C API can link it.
-#include "apps/varpulis/cli/command_line.h"
+#include "apps/options/invocation.h"
 
 namespace varpulis::app {
 

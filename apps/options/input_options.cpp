@@ -1,4 +1,4 @@
-#include "apps/varpulis/input/input_options.h"
+#include "apps/options/input_options.h"
 
 #include <chrono>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "apps/varpulis/text/text_table.h"
+#include "apps/options/text_table.h"
 
 #include <algorithm>
 

@@ -112,23 +112,8 @@ struct Command {
   [[nodiscard]] const Option* option(std::string_view name) const;
 };
 
-struct ExitCode {
-  int code;
-  std::string_view meaning;
-};
-inline constexpr int exit_fine = 0;
-inline constexpr int exit_failed = 1;
-inline constexpr int exit_usage = 2;
-inline constexpr int exit_found = 3;
-/// Of every command.
-[[nodiscard]] const std::vector<ExitCode>& exit_codes();
-
-/// All commands in the order in which help lists them.
-[[nodiscard]] const std::vector<Command>& command_table();
 /// Options that stand before the command or with it.
 [[nodiscard]] const std::vector<Option>& global_options();
-/// By name or alias; null when unknown.
-[[nodiscard]] const Command* find_command(std::string_view name);
 
 /// `90s`, `1500ms`, `5m`, `2h`, `1d`, or a bare number of seconds; fractions are allowed. No result for anything else.
 [[nodiscard]] std::optional<std::int64_t> parse_duration_ns(std::string_view text);

@@ -1,6 +1,6 @@
-#include "apps/varpulis/text/program_changes.h"
+#include "apps/options/program_changes.h"
 
-#include "apps/varpulis/text/text_table.h"
+#include "apps/options/text_table.h"
 
 namespace varpulis::app {
 namespace {

@@ -1,4 +1,4 @@
-#include "apps/varpulis/cli/option_values.h"
+#include "apps/options/option_values.h"
 
 #include <charconv>
 #include <cmath>

@@ -1,6 +1,6 @@
 #pragma once
 // The options that configure an engine.
-#include "apps/varpulis/cli/command_line.h"
+#include "apps/options/invocation.h"
 #include "engine/engine.h"
 #include "engine/epoch_size.h"
 

@@ -2,7 +2,7 @@
 // The options of all commands that read events.
 #include <vector>
 
-#include "apps/varpulis/cli/command_line.h"
+#include "apps/options/invocation.h"
 #include "input/reader.h"
 #include "live/input_declarations.h"
 

@@ -1,4 +1,4 @@
-#include "apps/varpulis/input/absent_types.h"
+#include "apps/options/absent_types.h"
 
 #include <algorithm>
 

@@ -1,6 +1,5 @@
-#include "apps/varpulis/run/run_summary.h"
+#include "apps/options/run_summary.h"
 
-#include "apps/varpulis/text/listing.h"
 #include "base/digits.h"
 #include "data/text.h"
 #include "engine/statistics_json.h"

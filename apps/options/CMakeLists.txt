@@ -1,0 +1,6 @@
+file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+varpulis_group(groups options FILES ${sources})
+add_library(varpulis_options STATIC ${groups})
+target_include_directories(varpulis_options PUBLIC ${PROJECT_SOURCE_DIR})
+target_precompile_headers(varpulis_options REUSE_FROM varpulis_base)
+target_link_libraries(varpulis_options PUBLIC varpulis_builtins)
