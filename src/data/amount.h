@@ -11,6 +11,7 @@ struct Amount {
   Value number;              // an int or a float; null for a word such as `NA` among amounts
   std::string unit;          // the sign or unit; empty where only the spelling is unusual: `(0.27)`
   bool may_be_code = false;  // as `12B` may: it stays a text wherever a text gives a result
+  bool is_typed = false;     // see typed_text.h; `number` may then also be a timestamp or a boolean
 };
 
 /// The number of an amount; any other value as it is.

@@ -5,6 +5,7 @@
 
 #include "data/duration_text.h"
 #include "data/number_text.h"
+#include "data/typed_text.h"
 
 namespace varpulis::data {
 namespace {
@@ -165,7 +166,10 @@ void append_json(std::string& out, const Value& value, JsonLosses& losses) {
         out += "null";
       }
       return;
-    case Kind::text: append_json_text(out, value.as_text()); return;
+    case Kind::text:
+      if (is_wide_integer(value)) out += value.as_text();
+      else append_json_text(out, value.as_text());
+      return;
     case Kind::timestamp: append_integer(out, value.as_time().ns); return;
     case Kind::duration: append_unsigned(out, value.as_duration()); return;
     case Kind::array: {

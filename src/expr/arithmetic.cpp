@@ -87,6 +87,14 @@ Value of_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue* why
   return apply(op, data::for_calculation(a), data::for_calculation(b), why);
 }
 
+/// Whether `+` joins the text of an amount. A typed time is added only to a duration.
+bool concatenates(const Value& a, const Value& b) {
+  const auto has = [&](Kind kind) {
+    return data::for_comparison(a).kind() == kind || data::for_comparison(b).kind() == kind;
+  };
+  return has(Kind::text) || (has(Kind::timestamp) && !has(Kind::duration));
+}
+
 bool joins_text(const Value& value) { return value.is_number() || value.kind() == Kind::duration; }
 
 }  // namespace
@@ -99,8 +107,7 @@ Value add(const Value& a, const Value& b, NoValue* why) {
     return Value::integer(result);
   }
   if (both_numbers(a, b)) return Value::real(a.as_double() + b.as_double());
-  if (either_amount(a, b) && data::for_comparison(a).kind() != Kind::text && data::for_comparison(b).kind() != Kind::text)
-    return of_amounts(BinaryOperator::add, a, b, why);
+  if (either_amount(a, b) && !concatenates(a, b)) return of_amounts(BinaryOperator::add, a, b, why);
   if (both(a, b, Kind::text)) {
     std::string text;
     text.reserve(a.as_text().size() + b.as_text().size());

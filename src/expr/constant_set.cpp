@@ -2,8 +2,8 @@
 
 #include <bit>
 
-#include "data/amount.h"
 #include "data/compare.h"
+#include "data/typed_text.h"
 #include "expr/kernel_compare.h"
 
 namespace varpulis::expr {
@@ -38,6 +38,7 @@ ConstantSet::ConstantSet(const data::Array& elements) : slots_(std::bit_ceil(ele
 
 bool ConstantSet::contains(const Value& value) const {
   if (value.as_amount() != nullptr && data::for_comparison(value).is_number() && contains(data::for_comparison(value))) return true;
+  if (data::is_typed_text(value) && contains(data::for_calculation(value))) return true;
   return find(data::hash(value), [&](const Value& element) { return data::equal(element, value); });
 }
 

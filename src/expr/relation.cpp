@@ -1,8 +1,8 @@
 // Comparison, membership and logic on single values (arithmetic.h).
 #include <cmath>
 
-#include "data/amount.h"
 #include "data/compare.h"
+#include "data/typed_text.h"
 #include "expr/arithmetic.h"
 #include "expr/operand_error.h"
 
@@ -49,11 +49,12 @@ Value compare_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue
 
 Value compare(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
   if (a.is_missing() || b.is_missing()) return {};
-  if (compares_amounts(op, a, b)) return compare_amounts(op, a, b, why);
-  if (op == BinaryOperator::equal) return Value::boolean(data::equal(a, b));
-  if (op == BinaryOperator::not_equal) return Value::boolean(!data::equal(a, b));
+  const bool is_typed = data::is_typed_text(a) || data::is_typed_text(b);
+  if (!is_typed && compares_amounts(op, a, b)) return compare_amounts(op, a, b, why);
+  if (op == BinaryOperator::equal || op == BinaryOperator::not_equal)
+    return Value::boolean((is_typed ? data::equal_typed(a, b) : data::equal(a, b)) == (op == BinaryOperator::equal));
   const bool or_equal = op == BinaryOperator::less_equal || op == BinaryOperator::greater_equal;
-  const std::partial_ordering order = data::order(a, b);
+  const std::partial_ordering order = is_typed ? data::order_typed(a, b) : data::order(a, b);
   if (order == std::partial_ordering::unordered) {
     if (a.is_number() && b.is_number()) return Value::boolean(or_equal && is_nan(a) && is_nan(b));
     if (why != nullptr)

@@ -25,7 +25,7 @@ class ListOfQuantities final : public catalog::Accumulator {
       : numbers_(std::move(numbers)), result_(result) {}
 
   void add(Arguments arguments) override {
-    const Value& given = arguments[0];
+    const Value& given = data::for_calculation(arguments[0]);
     const Value number = given.kind() == Kind::timestamp ? given : quantities_.take(given);  // min and max take times
     const Quantity own = data::quantity_of(given);
     if (number.is_null() && (own == Quantity::number || own == Quantity::duration)) ++of_other_kind_;

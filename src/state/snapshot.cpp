@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "data/amount.h"
+#include "data/typed_text.h"
 
 namespace varpulis::state {
 namespace {
@@ -78,8 +78,9 @@ void SnapshotWriter::put(const data::Value& value) {
     case Kind::real: return put(value.as_real());
     case Kind::text:
       if (const data::Amount* const amount = value.as_amount()) {
-        put_tag(tag_amount);
+        put_tag(amount->is_typed ? tag_typed_text : tag_amount);
         put(amount->number);
+        if (amount->is_typed) return put(value.as_text());
         put(std::string_view(amount->unit));
         put(amount->may_be_code);
       }
@@ -207,6 +208,17 @@ Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
       std::string_view text;
       VARPULIS_CHECK(get(text));
       value = Value::text(text);
+      return {};
+    }
+    case tag_typed_text: {
+      ++at_;
+      Value typed;
+      std::string_view text;
+      VARPULIS_CHECK(get_value(typed, depth + 1));
+      if (!typed.is_number() && typed.kind() != data::Kind::timestamp && typed.kind() != data::Kind::boolean)
+        return damaged("the value of a typed string");
+      VARPULIS_CHECK(get(text));
+      value = data::typed_text(text, std::move(typed));
       return {};
     }
     case tag_amount: {

@@ -32,6 +32,7 @@ enum Tag : std::uint8_t {
   tag_array,
   tag_map,
   tag_amount,
+  tag_typed_text,
 };
 }  // namespace tags
 

@@ -1,5 +1,6 @@
 // contains(container, x): part of a text, element of an array, key of a map; what `x in container` tells.
 #include "data/compare.h"
+#include "data/typed_text.h"
 #include "functions/kernel.h"
 
 namespace varpulis::functions {
@@ -12,7 +13,8 @@ Value call(Arguments arguments, const CallContext&) {
   const Value& x = arguments[1];
   if (container.kind() == Kind::array) {
     for (const Value& element : container.as_array()) {
-      if (data::equal(element, x)) return Value::boolean(true);
+      const bool is_typed = data::is_typed_text(element) || data::is_typed_text(x);
+      if (is_typed ? data::equal_typed(element, x) : data::equal(element, x)) return Value::boolean(true);
     }
     return Value::boolean(false);
   }
