@@ -42,11 +42,26 @@ data::Value value_of_bytes(const Type& type, std::string_view bytes) {
   return data::Value::text(text);
 }
 
+std::string_view take_bytes_of(const Type& type, Cursor& from) {
+  if (type.kind == Kind::fixed) return from.bytes(type.size);
+  return type.is_unsized ? from.bytes(from.left()) : take_sized(from);
+}
+
 void decode_bytes(const Type& type, Cursor& from, Cell& cell) {
-  const std::string_view bytes = type.kind == Kind::fixed ? from.bytes(type.size) : take_sized(from);
+  const std::string_view bytes = take_bytes_of(type, from);
+  if (type.logical == Logical::promoted) return cell.set_text(from.checked_text(bytes));
   if (type.logical == Logical::decimal && bytes.size() > schema::decimal_bytes_max)
     return from.exceed("a decimal is longer than 64 bytes");
   if (cell.is_wanted) cell.set_value(value_of_bytes(type, bytes));
+}
+
+void decode_variable_decimal(Cursor& from, Cell& cell) {
+  constexpr std::int64_t scale_min = -100, scale_max = 1000;  // the result is always finite
+  const std::int64_t scale = take_long(from);
+  const std::string_view bytes = take_sized(from);
+  if (bytes.size() > schema::decimal_bytes_max || scale < scale_min || scale > scale_max)
+    return from.exceed("a decimal is longer than 64 bytes, or its scale is not between -100 and 1000");
+  if (cell.is_wanted) cell.set_value(schema::decimal_value(bytes, scale));
 }
 
 /// The number of items in the next block of an array or map. 0 ends it.
@@ -80,6 +95,7 @@ void decode_collection(const Type& type, Cursor& from, Cell& cell, std::size_t d
 }
 
 void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_t depth) {
+  if (type.logical == Logical::decimal) return decode_variable_decimal(from, cell);
   if (!from.enter(depth) || !from.charge(type.cost)) return;
   data::Map map;
   if (cell.is_wanted) map.reserve(type.children.size());

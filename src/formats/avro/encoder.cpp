@@ -59,6 +59,20 @@ std::optional<std::string> bytes_for(const Type& type, const data::Value& value,
   return parts;
 }
 
+/// Uses the smallest scale that preserves the number.
+bool append_variable_decimal(std::string& out, const data::Value& number) {
+  constexpr std::size_t digits_max = 150;  // these fit in decimal_bytes_max
+  for (std::uint32_t scale = 0; scale <= digits_max; ++scale) {
+    const std::optional<std::string> bytes = schema::decimal_bytes(number, scale, digits_max);
+    if (!bytes) break;
+    if (schema::decimal_value(*bytes, scale).as_double() != number.as_double()) continue;
+    schema::append_zigzag(out, scale);
+    append_sized(out, *bytes);
+    return true;
+  }
+  return false;
+}
+
 /// Whether the branch holds such a value without a conversion.
 bool is_natural_branch(const Type& type, const data::Value& value) {
   switch (value.kind()) {
@@ -108,7 +122,7 @@ bool Encoder::write_scalar(const Type& type, const data::Value& value, const Pla
       const auto bytes =
           type.kind == Kind::string ? schema::string_in(value) : bytes_for(type, value, place.is_default);
       if (!bytes) return false;
-      if (type.kind == Kind::fixed) out_ += *bytes;
+      if (type.kind == Kind::fixed || type.is_unsized) out_ += *bytes;
       else append_sized(out_, *bytes);
       return type.kind != Kind::fixed || bytes->size() == type.size;
     }
@@ -118,6 +132,7 @@ bool Encoder::write_scalar(const Type& type, const data::Value& value, const Pla
       schema::append_zigzag(out_, symbol - type.labels.begin());
       return symbol != type.labels.end();
     }
+    case Kind::record: return type.logical == Logical::decimal && append_variable_decimal(out_, value);
     default: return false;
   }
 }

@@ -24,11 +24,13 @@ class AvroSchema final : public schema::Schema {
   static Result<schema::SchemaPtr> open(std::string_view writer, std::string_view reader) {
     auto made = std::make_shared<AvroSchema>();
     VARPULIS_TRY(made->root_, parse_definition(made->types_, writer));
+    const bool is_bytes = made->root_->kind == Kind::bytes;
     if (!reader.empty()) {
       Types types;
       VARPULIS_TRY(const Type* const wanted, parse_definition(types, reader));
       VARPULIS_CHECK(resolve(made->types_, *made->root_, *wanted));
     }
+    if (is_bytes) made->framed_root_ = made->as_record(made->without_length(*made->root_));
     if (made->root_->kind == Kind::choice) {
       for (Type*& branch : made->root_->children) branch = made->as_record(branch);
     } else {
@@ -37,11 +39,12 @@ class AvroSchema final : public schema::Schema {
     return schema::SchemaPtr(std::move(made));
   }
 
-  const schema::RecordType* select(schema::Cursor& from, bool /*is_framed*/) const override {
+  const schema::RecordType* select(schema::Cursor& from, bool is_framed) const override {
+    if (is_framed && framed_root_ != nullptr) return framed_root_;
     return root_->kind == Kind::choice ? take_branch(*root_, from) : root_;
   }
-  Result<void> encode(const data::Value& row, bool /*is_framed*/, std::string& out) const override {
-    return Encoder(out).write(*root_, row, {});
+  Result<void> encode(const data::Value& row, bool is_framed, std::string& out) const override {
+    return Encoder(out).write(is_framed && framed_root_ != nullptr ? *framed_root_ : *root_, row, {});
   }
   [[nodiscard]] bool has_field(std::string_view name) const override {
     const auto has = [name](const Type* record) { return std::ranges::count(record->labels, name) > 0; };
@@ -58,8 +61,16 @@ class AvroSchema final : public schema::Schema {
     return record;
   }
 
+  Type* without_length(const Type& bytes) {
+    Type* const copy = types_.add(Kind::bytes, {});
+    *copy = bytes;
+    copy->is_unsized = true;
+    return copy;
+  }
+
   Types types_;
   Type* root_ = nullptr;  // a record, or a union of records
+  Type* framed_root_ = nullptr;  // only for the schema "bytes", which has no length after a registry header
 };
 
 Result<schema::Definition> define_avro(const schema::SchemaSource& source) {

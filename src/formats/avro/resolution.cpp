@@ -10,21 +10,29 @@ namespace varpulis::avro {
 namespace {
 
 bool is_promotable(const Type& writer, const Type& reader) {
+  if (writer.kind == Kind::bytes) return writer.logical == Logical::none && reader.kind == Kind::string;
+  if (writer.kind == Kind::string) return reader.kind == Kind::bytes && reader.logical == Logical::none;
   return (writer.kind == Kind::int32 || writer.kind == Kind::int64) && writer.logical == Logical::none &&
          (reader.kind == Kind::float32 || reader.kind == Kind::float64);
 }
 
-std::string_view short_name(const Type& type) { return std::string_view(type.name).substr(type.name.rfind('.') + 1); }
+std::string_view short_name(std::string_view name) { return name.substr(name.rfind('.') + 1); }
+std::string_view short_name(const Type& type) { return short_name(type.name); }
+
+bool is_renamed_to(const Type& writer, const Type& reader) {
+  const auto names_writer = [&](std::string_view alias) { return short_name(alias) == short_name(writer); };
+  return writer.kind == reader.kind && std::ranges::any_of(reader.aliases, names_writer);
+}
 
 /// The branch of the reader that corresponds to a type of the writer, or null.
 const Type* matching_branch(const Type& writer, const Type& reader) {
-  const Type* promoted = nullptr;
+  const Type* converted = nullptr;
   for (const Type* const branch : reader.children) {
     if (short_name(*branch) == short_name(writer) || (writer.kind == Kind::int32 && branch->kind == Kind::int64))
       return branch;
-    if (is_promotable(writer, *branch)) promoted = branch;
+    if (is_promotable(writer, *branch) || is_renamed_to(writer, *branch)) converted = branch;
   }
-  return promoted;
+  return converted;
 }
 
 class Resolver {
@@ -37,7 +45,8 @@ class Resolver {
       const auto [from, to] = open_.front();
       if (from->kind == Kind::choice) {
         for (Type* const branch : from->children) {
-          if (branch->kind != Kind::record || to->kind != Kind::record || short_name(*branch) == short_name(*to))
+          if (branch->kind != Kind::record || to->kind != Kind::record || short_name(*branch) == short_name(*to) ||
+              is_renamed_to(*branch, *to))
             open_.emplace_back(branch, to);
         }
         continue;
@@ -50,7 +59,10 @@ class Resolver {
 
  private:
   Result<void> apply(Type& writer, const Type& reader) {
-    if (is_promotable(writer, reader)) writer.logical = Logical::promoted;
+    if (is_promotable(writer, reader)) {
+      if (writer.kind == Kind::string) writer.kind = Kind::bytes;
+      else writer.logical = Logical::promoted;
+    }
     if (writer.kind != reader.kind) return {};
     if (writer.kind == Kind::array || writer.kind == Kind::map)
       open_.emplace_back(writer.children.front(), reader.children.front());

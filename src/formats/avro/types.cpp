@@ -59,6 +59,13 @@ void set_logical_type(Type& type, const data::Value& json) {
   type.scale = static_cast<std::size_t>(scale);
 }
 
+/// Debezium's form of a NUMERIC column that declares no scale.
+bool is_variable_decimal(const Type& record, const data::Value& json) {
+  constexpr std::string_view name = "io.debezium.data.VariableScaleDecimal";
+  return (record.name == name || text_at(json, "connect.name") == name) && record.children.size() == 2 &&
+         record.children[0]->kind == Kind::int32 && record.children[1]->kind == Kind::bytes;
+}
+
 std::string full_name(std::string_view name, std::string_view space) {
   if (space.empty() || name.find('.') != std::string_view::npos) return std::string(name);
   return fmt::format("{}.{}", space, name);
@@ -125,8 +132,12 @@ Result<Type*> Types::parse_named(Kind kind, const data::Value& json, std::string
   if (text_at(json, "name").empty() || type->name.size() > name_bytes_max)
     return invalid_schema(fmt::format("each {} needs a name of 1 to {} bytes", text_at(json, "type"), name_bytes_max));
   named_[type->name] = type;  // references may define the same type more than once
+  for (const data::Value& alias : items_at(json, "aliases")) {
+    if (alias.kind() == data::Kind::text) type->aliases.emplace_back(alias.as_text());
+  }
   if (kind == Kind::record) {
     VARPULIS_CHECK(parse_fields(*type, json));
+    if (is_variable_decimal(*type, json)) type->logical = Logical::decimal;
   } else if (kind == Kind::fixed) {
     const auto size = schema::integer_in(member_of(json, "size"), 0, 1 << 20);
     if (!size) return invalid_schema(fmt::format("`size` of {} must be between 0 and 1 MB", type->name));

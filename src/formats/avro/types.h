@@ -25,7 +25,8 @@ enum class Kind : std::uint8_t {
   constant,  // the default of a field that only the reader's schema has
 };
 
-/// `promoted` is an integer that the reader's schema declares as a float.
+/// `promoted` is an integer that the reader's schema declares as a float, or bytes that it declares as a string.
+/// A record that is a `decimal` has its scale in each value.
 enum class Logical : std::uint8_t { none, timestamp, local_timestamp, date, time, decimal, uuid, duration, promoted };
 
 struct Type final : schema::RecordType {
@@ -36,9 +37,11 @@ struct Type final : schema::RecordType {
 
   Kind kind = Kind::null;
   Logical logical = Logical::none;
+  bool is_unsized = false;                // bytes without a length, which extend to the end of the message
   std::vector<Type*> children;            // fields, branches, or the one item type; owned by Types
   std::vector<std::string> labels;        // field names or symbols
   std::vector<data::Value> declarations;  // of fields, with their defaults and aliases
+  std::vector<std::string> aliases;       // of a named type
   std::size_t cost = 0;                   // of a record or constant, for Cursor::charge()
   std::int64_t unit_ns = 1;
   std::size_t size = 0, scale = 0, precision = 0;
