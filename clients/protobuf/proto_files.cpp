@@ -1,34 +1,18 @@
 #include "clients/protobuf/proto_files.h"
 
+#include <algorithm>
+
 #include <google/protobuf/compiler/parser.h>
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
 #include "base/base64.h"
+#include "clients/protobuf/implied_files.h"
 
 namespace varpulis::clients::protobuf {
 namespace {
 
 constexpr int files_max = 100, braces_max = 32;
-
-/// Serializers do not register these, because Confluent's registry has them built in.
-constexpr std::pair<std::string_view, const char*> implied_files[] = {
-    {"confluent/meta.proto", R"(package confluent; import "google/protobuf/descriptor.proto";
-       message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }
-       extend google.protobuf.FileOptions { Meta file_meta = 1088; }
-       extend google.protobuf.MessageOptions { Meta message_meta = 1088; }
-       extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
-       extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
-       extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; })"},
-    {"confluent/type/decimal.proto",
-     "package confluent.type; message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }"},
-    {"google/type/date.proto", "package google.type; message Date { int32 year = 1; int32 month = 2; int32 day = 3; }"},
-    {"google/type/timeofday.proto",
-     "package google.type; message TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; "
-     "}"},
-    {"google/type/money.proto",
-     "package google.type; message Money { string currency_code = 1; int64 units = 2; int32 nanos = 3; }"},
-    {"google/type/latlng.proto", "package google.type; message LatLng { double latitude = 1; double longitude = 2; }"}};
 
 struct FirstError final : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
   void AddError(int line, int /*column*/, const std::string& message) override {
@@ -65,6 +49,55 @@ bool has_source_options(const pb::FileDescriptorProto& proto) {
   return proto.DebugString().find(" aggregate_value: ") != std::string::npos;
 }
 
+bool declares_edition(const std::string& text) {
+  pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
+  FirstError ignored;  // the parser reports it
+  pb::io::Tokenizer tokens(&input, &ignored);
+  return tokens.Next() && tokens.current().text == "edition";
+}
+
+bool affects_encoding(const pb::UninterpretedOption& option) {
+  if (option.name_size() != 1 || option.name(0).is_extension()) return false;
+  const std::string& name = option.name(0).name_part();
+  return name == "packed" || name == "map_entry" || name == "allow_alias" || name == "message_set_wire_format";
+}
+
+/// The library rejects options that are newer than itself, so only those that matter here are kept.
+void discard_other_options(pb::Message& part) {
+  const pb::Reflection& reflection = *part.GetReflection();
+  std::vector<const pb::FieldDescriptor*> fields;
+  reflection.ListFields(part, &fields);
+  for (const pb::FieldDescriptor* const field : fields) {
+    if (field->message_type() == nullptr) continue;
+    if (!field->is_repeated()) {
+      discard_other_options(*reflection.MutableMessage(&part, field));
+      continue;
+    }
+    for (int i = reflection.FieldSize(part, field) - 1; i >= 0; --i) {
+      pb::Message& item = *reflection.MutableRepeatedMessage(&part, field, i);
+      if (field->message_type() != pb::UninterpretedOption::descriptor()) {
+        discard_other_options(item);
+        continue;
+      }
+      pb::UninterpretedOption option;
+      option.CopyFrom(item);
+      if (affects_encoding(option)) continue;
+      reflection.SwapElements(&part, field, i, reflection.FieldSize(part, field) - 1);
+      reflection.RemoveLast(&part, field);
+    }
+  }
+}
+
+/// The indexes in a registry header count only the messages that the registered text declares. An entry type that the
+/// text spells out keeps its place, because its option is not interpreted yet.
+void move_map_entries_last(pb::RepeatedPtrField<pb::DescriptorProto>& messages) {
+  int declared = 0;
+  for (int i = 0; i < messages.size(); ++i) {
+    move_map_entries_last(*messages[i].mutable_nested_type());
+    if (!messages[i].options().map_entry()) messages.SwapElements(declared++, i);
+  }
+}
+
 varpulis_text abi_text(const std::string& text) { return {text.data(), text.size()}; }
 
 }  // namespace
@@ -75,6 +108,8 @@ bool ProtoFiles::parse(const std::string& name, const std::string& text, pb::Fil
     if (!proto.ParseFromString(*bytes) || has_source_options(proto))
       errors.keep("the text is neither source nor a compiled descriptor");
     sources_[name].clear();
+  } else if (declares_edition(text)) {
+    proto.set_syntax("editions");  // as in a compiled descriptor; build() rejects both
   } else if (is_too_deep(text)) {
     errors.keep("declarations are nested more than 32 levels deep");
   } else {
@@ -83,6 +118,8 @@ bool ProtoFiles::parse(const std::string& name, const std::string& text, pb::Fil
     pb::compiler::Parser parser;
     parser.RecordErrorsTo(&errors);
     if (!parser.Parse(&tokens, &proto)) errors.keep("syntax error");
+    discard_other_options(proto);
+    move_map_entries_last(*proto.mutable_message_type());
     sources_[name] = text;
   }
   proto.set_name(name);
@@ -121,6 +158,10 @@ bool ProtoFiles::build(const std::string& name) {
   }
   pb::FileDescriptorProto proto;
   if (!find_import(name, proto)) return false;
+  if (proto.syntax() == "editions") {
+    error_ = name + " uses Protobuf editions, but only proto2 and proto3 are supported";
+    return false;
+  }
   for (const std::string& dependency : proto.dependency()) {
     if (!build(dependency)) return false;
   }
@@ -136,6 +177,9 @@ const pb::Descriptor* ProtoFiles::load(const std::string& name, const std::strin
       std::any_of(set.file().begin(), set.file().end(), &has_source_options)) {
     set.Clear();
     if (!parse(name, text, *set.add_file())) return nullptr;
+  } else {
+    // A sink registers these files as text.
+    for (pb::FileDescriptorProto& file : *set.mutable_file()) move_map_entries_last(*file.mutable_message_type());
   }
   for (const pb::FileDescriptorProto& file : set.file()) given_[file.name()] = file;
   for (const pb::FileDescriptorProto& file : set.file()) {
