@@ -2,7 +2,10 @@
 
 #include <array>
 
+#include <fmt/format.h>
+
 #include "base/base64.h"
+#include "formats/shared/compression/block_compression.h"
 #include "formats/shared/schema/logical_types.h"
 
 namespace varpulis::protobuf::sparkplug {
@@ -119,7 +122,38 @@ Value property_value(const Fields& property, schema::Cursor& status, std::size_t
   return Value::array(std::move(sets));
 }
 
+std::optional<std::string_view> compressed_body(std::string_view payload) {
+  schema::Cursor from(payload);
+  std::string_view uuid, body;
+  for (WireField field; take_field(from, field);) {
+    if (field.number == payload_uuid) uuid = field.bytes;
+    if (field.number == payload_body) body = field.bytes;
+  }
+  return from.error == nullptr && uuid == "SPBV1.0_COMPRESSED" ? std::optional(body) : std::nullopt;
+}
+
 }  // namespace
+
+Result<std::string_view> uncompressed(std::string_view payload, std::string& buffer) {
+  constexpr std::size_t bytes_max = 4U << 20U;
+  const std::optional<std::string_view> body = compressed_body(payload);
+  if (!body) return payload;
+  // This codec recognizes the headers of both algorithms, GZIP and DEFLATE (zlib).
+  Result<std::string> inner = codec::decompress_block(codec::BlockCodec::gzip, *body, bytes_max);
+  if (!inner && inner.error().code() == ErrorCode::limit_exceeded)
+    return Error(
+        ErrorCode::limit_exceeded,
+        fmt::format("its {} compressed bytes expand to more than {} MB. Hint: publish fewer metrics in each message",
+                    body->size(), bytes_max >> 20U));
+  if (!inner || compressed_body(*inner))
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format(
+            "cannot decompress its body of {} bytes. Hint: make the node compress it once, with GZIP or DEFLATE",
+            body->size()));
+  buffer = std::move(*inner);
+  return std::string_view(buffer);
+}
 
 std::optional<Topic> Topic::parse(std::string_view topic) {
   if (!codec::is_utf8(topic)) return std::nullopt;
@@ -166,8 +200,20 @@ std::vector<std::string_view> Fields::repeated(std::uint64_t number) const {
   return items;
 }
 
+bool has_unknown_sign(const Fields& metric, std::size_t depth) {
+  if (metric.bits(metric_is_null) != 0 || depth > schema::nesting_max) return false;
+  if (const WireField* const instance = metric.find(metric_template)) {
+    schema::Cursor status(instance->bytes);  // metric_value() reports corruption
+    return std::ranges::any_of(Fields(instance->bytes, status).repeated(template_member), [&](std::string_view member) {
+      return has_unknown_sign(Fields(member, status), depth + 1);
+    });
+  }
+  return metric.bits(metric_datatype) == 0 &&
+         (metric.bits(metric_first_value) > INT32_MAX || metric.bits(metric_first_value + 1) > INT64_MAX);
+}
+
 Value metric_value(const Fields& metric, schema::Cursor& status, std::size_t depth) {
-  constexpr std::uint64_t bytes_field = 16, data_set_field = 17, template_field = 18, member_field = 2;
+  constexpr std::uint64_t bytes_field = 16, data_set_field = 17;
   const std::uint64_t type = metric.bits(metric_datatype);
   if (metric.bits(metric_is_null) != 0 || !status.enter(depth)) return Value::null();
   if (const WireField* const found = metric.find(bytes_field))
@@ -175,10 +221,10 @@ Value metric_value(const Fields& metric, schema::Cursor& status, std::size_t dep
                                                      : Value::text(to_base64(found->bytes));
   if (const WireField* const set = metric.find(data_set_field))
     return data_set_value(Fields(set->bytes, status), status);
-  const WireField* const instance = metric.find(template_field);
+  const WireField* const instance = metric.find(metric_template);
   if (instance == nullptr) return scalar_value(metric, metric_first_value, type, status);
   data::Map members;
-  for (const std::string_view bytes : Fields(instance->bytes, status).repeated(member_field)) {
+  for (const std::string_view bytes : Fields(instance->bytes, status).repeated(template_member)) {
     const Fields member(bytes, status);
     if (member.bytes(metric_name).empty()) status.fail("a template member has no name");
     schema::set_entry(members, status.checked_text(member.bytes(metric_name)), metric_value(member, status, depth + 1));

@@ -3,13 +3,23 @@
 #include <optional>
 #include <vector>
 
+#include "base/result.h"
 #include "data/value.h"
 #include "formats/protobuf/wire.h"
 
 namespace varpulis::protobuf::sparkplug {
 
 /// Field numbers.
-enum PayloadField : std::uint8_t { payload_timestamp = 1, payload_metric = 2, payload_seq = 3 };
+enum PayloadField : std::uint8_t {
+  payload_timestamp = 1,
+  payload_metric = 2,
+  payload_seq = 3,
+  payload_uuid = 4,
+  payload_body = 5,
+};
+/// Holds the `bdSeq` of a session that a birth has replaced. Protobuf reserves this number, so no producer uses it.
+inline constexpr std::uint64_t payload_replaced_session = 19'000;
+inline constexpr std::uint64_t template_member = 2;
 enum MetricField : std::uint8_t {
   metric_name = 1,
   metric_alias = 2,
@@ -19,6 +29,7 @@ enum MetricField : std::uint8_t {
   metric_is_null = 7,
   metric_properties = 9,
   metric_first_value = 10,
+  metric_template = 18,
 };
 
 /// `spBv1.0/group/kind/node[/device]`, or `spBv1.0/STATE/host`, whose host is in `node`.
@@ -42,6 +53,11 @@ class Fields {
   std::vector<WireField> all_;
 };
 
+/// The payload inside a compressed one, which `buffer` then owns, or else the payload itself.
+[[nodiscard]] Result<std::string_view> uncompressed(std::string_view payload, std::string& buffer);
+
+/// Whether the metric or a member is an integer without a type that is negative if its type is signed.
+[[nodiscard]] bool has_unknown_sign(const Fields& metric, std::size_t depth = 0);
 /// A data set is an array of maps, and a template a map of its metrics.
 [[nodiscard]] data::Value metric_value(const Fields& metric, schema::Cursor& status, std::size_t depth = 0);
 [[nodiscard]] data::Value property_map(std::string_view bytes, schema::Cursor& status, std::size_t depth = 0);

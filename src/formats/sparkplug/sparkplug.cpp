@@ -47,9 +47,17 @@ class SparkplugMessages final : public codec::MessageFormat {
           payload);
     events_.clear();
     unknown_alias_.reset();
-    schema::Cursor status(payload);
+    unknown_sign_.clear();
+    std::string buffer;
+    const Result<std::string_view> plain = sparkplug::uncompressed(payload, buffer);
+    if (!plain)
+      return records.bad(fmt::format("invalid Sparkplug B payload on {}: {}", topic_, plain.error().message()),
+                         payload);
+    schema::Cursor status(*plain);
     SparkplugEvent common;
-    common.add_text("message_type", topic->kind);
+    const bool is_stale = topic->kind == "NDEATH" &&
+                          sparkplug::Fields(*plain, status).find(sparkplug::payload_replaced_session) != nullptr;
+    common.add_text("message_type", is_stale ? "STALE_NDEATH" : topic->kind);
     if (topic->kind == "STATE") read_state(*topic, std::move(common), status);
     else read_payload(*topic, std::move(common), status);
     if (status.error != nullptr)
@@ -59,6 +67,11 @@ class SparkplugMessages final : public codec::MessageFormat {
       records.bad(fmt::format("no birth message has declared the metric alias {} on {}. Hint: subscribe to NBIRTH and "
                               "DBIRTH too, and request a rebirth of the node",
                               *unknown_alias_, topic_),
+                  payload);
+    else if (!unknown_sign_.empty())
+      records.bad(fmt::format("no birth message has declared the data type of the metric `{}` on {}, so its sign is "
+                              "unknown. Hint: subscribe to NBIRTH and DBIRTH too, and request a rebirth of the node",
+                              codec::excerpt(unknown_sign_), topic_),
                   payload);
   }
 
@@ -99,6 +112,10 @@ class SparkplugMessages final : public codec::MessageFormat {
       unknown_alias_ = metric.bits(sparkplug::metric_alias);
       return;
     }
+    if (has_unknown_sign(metric)) {
+      unknown_sign_ = name;
+      return;
+    }
     event.set_time(metric.bits(sparkplug::metric_timestamp), status);
     event.add_text("metric", name);
     event.add("value", metric_value(metric, status));
@@ -111,6 +128,7 @@ class SparkplugMessages final : public codec::MessageFormat {
   std::string_view topic_;
   std::vector<SparkplugEvent> events_;  // held until the whole payload is known to be valid
   std::optional<std::uint64_t> unknown_alias_;
+  std::string unknown_sign_;  // the name of such a metric
 };
 
 }  // namespace

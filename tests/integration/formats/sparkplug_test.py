@@ -1,6 +1,8 @@
 """Sparkplug B, with payloads built from the field numbers of its specification.   usage: sparkplug_test.py PROGRAM"""
+import gzip
 import json
 import struct
+import zlib
 
 from binary_messages import BrokerPipeline, fields_of, raw_of, varint
 from program import assert_names, main
@@ -29,6 +31,10 @@ def message(topic: str, *metrics: bytes) -> tuple[str, bytes]:
     return f"spBv1.0/plant/{topic}", field(1, START) + b"".join(metrics) + field(3, 7)
 
 
+def compressed(topic: str, algorithm: str, body: bytes) -> tuple[str, bytes]:
+    return message(topic, metric(name="algorithm", datatype=12, string=algorithm), field(4, "SPBV1.0_COMPRESSED"), field(5, body))
+
+
 class Sparkplug(BrokerPipeline):
     def values(self, count: int) -> list[tuple[str, object]]:
         return [(row["metric"], row["value"]) for row in self.rows(count)]
@@ -44,6 +50,44 @@ class Sparkplug(BrokerPipeline):
         self.publish([message("NBIRTH/edge", *(metric(name=f"m{i}", alias=i, datatype=kind, **{slot: value}) for i, (kind, slot, value, _) in enumerate(cases))),
                       message("NDATA/edge", *(metric(alias=i, **{slot: value}) for i, (_, slot, value, _) in enumerate(cases)))])
         self.assertEqual(self.values(2 * len(cases)), [(f"m{i}", case[3]) for i, case in enumerate(cases)] * 2)
+
+    def test_member_types_and_sessions_survive_a_restart(self) -> None:
+        def freezer(outer: int, inner: int) -> bytes:
+            door = metric(name="door", template=metric(name="celsius", datatype=inner, int=2**32 - 18))
+            return metric(name="Freezer", template=metric(name="celsius", datatype=outer, int=2**32 - 18) + door)
+
+        self.connect(PARAMETERS, RULES)
+        self.publish([message("NBIRTH/edge", metric(name="bdSeq", long=5), freezer(3, 7))])
+        self.rows(2)
+        self.assertEqual(self.live.stop(), 0)
+        self.connect(PARAMETERS, RULES)
+        self.publish([message("NDATA/edge", freezer(0, 0)), message("NDEATH/edge", metric(name="bdSeq", long=4))])
+        data, death = self.rows(4)[2:]
+        self.assertEqual((data["value"], death["message_type"]), ({"celsius": -18, "door": {"celsius": 2**32 - 18}}, "STALE_NDEATH"))
+
+    def test_an_integer_of_unknown_sign_is_a_dead_letter(self) -> None:
+        unknown = [metric(name="m", int=2**32 - 18), metric(name="m", long=2**63), metric(name="m", template=metric(name="n", int=2**31))]
+        self.connect(PARAMETERS, RULES)
+        self.publish([message("NDATA/edge", each, metric(name="positive", int=2**31 - 1)) for each in unknown])
+        self.assertEqual(self.values(3), [("positive", 2**31 - 1)] * 3)
+        for letter in self.letters(3):
+            assert_names(letter["cause"], "`m`", "data type", "Hint")
+
+    def test_only_the_death_of_a_replaced_session_is_stale(self) -> None:
+        steps = [("NBIRTH", 4), ("NBIRTH", 5), ("STALE_NDEATH", 4), ("NDEATH", 5), ("NDEATH", 6),
+                 ("NBIRTH", 0), ("NBIRTH", 0), ("STALE_NDEATH", 5), ("STALE_NDEATH", 255), ("NDEATH", 0)]
+        self.connect(PARAMETERS, RULES)
+        self.publish([message(kind.removeprefix("STALE_") + "/edge", metric(name="bdSeq", long=session)) for kind, session in steps])
+        self.assertEqual([(row["message_type"], row["value" if row["message_type"] == "NBIRTH" else "bd_seq"]) for row in self.rows(len(steps))], steps)
+
+    def test_compressed_payloads(self) -> None:
+        self.connect(PARAMETERS, RULES)
+        self.publish([compressed("NBIRTH/edge", "DEFLATE", zlib.compress(metric(name="celsius", alias=1, datatype=3, int=0))),
+                      compressed("NDATA/edge", "GZIP", gzip.compress(metric(alias=1, int=2500))),
+                      compressed("NDATA/edge", "GZIP", b"corrupt"), compressed("NDATA/edge", "GZIP", gzip.compress(bytes(4 * 2**20 + 1)))])
+        self.assertEqual(self.values(2), [("celsius", 0), ("celsius", 2500)])
+        for letter, cause in zip(self.letters(2), ("cannot decompress", "4 MB"), strict=True):
+            assert_names(letter["cause"], cause, "Hint")
 
     def test_fields_of_metrics_deaths_and_states(self) -> None:
         self.connect(f"{PARAMETERS}, trust_clocks: true", RULES)  # so that the undated NDEATH keeps its arrival time
