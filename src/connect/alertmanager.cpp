@@ -39,13 +39,31 @@ std::string valid_label_name(std::string_view given) {
 void add_alert_labels(AlertLabels& labels, const data::Value& map) {
   if (map.kind() != data::Kind::map) return;
   for (const auto& [name, value] : map.as_map().entries()) {
-    if (!value.is_absent()) labels[valid_label_name(name)] = data::display(value);
+    if (!value.is_absent()) labels[std::string(name)] = data::display(value);
+    else if (valid_label_name(name) != name) labels.try_emplace(std::string(name));  // it still collides
   }
+}
+
+/// Names that would become equal get their original bytes as a suffix. Alertmanager accepts UTF-8 only from 0.27.
+AlertLabels with_valid_label_names(const AlertLabels& labels) {
+  std::map<std::string, std::size_t> uses;
+  for (const auto& [given, value] : labels) ++uses[valid_label_name(given)];
+  AlertLabels renamed;
+  for (const auto& [given, value] : labels) {
+    std::string name = valid_label_name(given);
+    if (name != given && uses[name] > 1) {
+      name += '_';
+      for (const char c : given) name += fmt::format("{:02x}", static_cast<unsigned char>(c));
+      while (!uses.try_emplace(name, 1).second) name += '_';
+    }
+    renamed[name] = value;
+  }
+  return renamed;
 }
 
 JsonObject alert_labels_json(const AlertLabels& labels) {
   JsonObject json;
-  for (const auto& [name, value] : labels) {
+  for (const auto& [name, value] : with_valid_label_names(labels)) {
     if (!value.empty()) json.set(name, value);
   }
   return json;

@@ -106,7 +106,7 @@ Result<void> AlertmanagerPort::flush() {
 
 std::optional<std::int64_t> AlertmanagerPort::flushes_at() const {
   if (is_sending_ || open_.due() > 0) return flushed_at_ + 50 * ns_per_ms;
-  if (open_.size() == 0) return std::nullopt;
+  if (open_.size() == 0) return open_.resends_ends() ? std::optional(resent_at_ + resend_interval_) : std::nullopt;
   return std::min<std::int64_t>(resent_at_ + resend_interval_, feed_ ? follows_at_ : INT64_MAX);
 }
 

@@ -24,9 +24,18 @@ void OpenAlerts::note_change(const Identity& identity) {
   changed_.insert(identity);
 }
 
+void OpenAlerts::forget_end(const Identity& identity) {
+  const auto found = ended_.find(identity);
+  if (found == ended_.end()) return;
+  ended_bytes_ -= found->second.record.size();
+  repeated_.erase(identity);
+  ended_.erase(found);
+}
+
 bool OpenAlerts::raise(const Raised& raised, std::int64_t now) {
   const std::string& record = raised.record;
   const Identity identity = identity_of(record);
+  forget_end(identity);
   const auto known = alerts_.find(identity);
   const bool is_new = known == alerts_.end();
   const std::size_t bytes = bytes_ + record.size() - (is_new ? 0 : known->second.record.size());
@@ -84,6 +93,27 @@ void OpenAlerts::make_all_due() {
   for (const auto& [identity, entry] : alerts_) {
     if (!changed_.contains(identity)) repeated_.insert(repeated_.end(), identity);
   }
+  for (const auto& [identity, entry] : ended_) repeated_.insert(identity);
+}
+
+std::string OpenAlerts::take_line(const Identity& identity, std::int64_t now, std::int64_t lifetime) {
+  if (const auto ended = ended_.find(identity); ended != ended_.end()) {
+    const Entry& sent = ended->second;
+    if (now - sent.ends_at <= end_resent_for) return timed(sent.record, sent.starts_at, sent.ends_at);
+    forget_end(identity);
+    return {};
+  }
+  const auto found = alerts_.find(identity);
+  Entry& entry = found->second;
+  std::string line = timed(entry.record, entry.starts_at, std::min(entry.ends_at, now + lifetime));
+  if (entry.ends_at > now) return line;
+  bytes_ -= entry.record.size();
+  if (ended_bytes_ + entry.record.size() <= bytes_max) {
+    ended_bytes_ += entry.record.size();
+    ended_.emplace(identity, std::move(entry));
+  }
+  alerts_.erase(found);
+  return line;
 }
 
 std::string OpenAlerts::take_due(std::int64_t now, std::int64_t lifetime, std::size_t bytes_wanted) {
@@ -91,13 +121,8 @@ std::string OpenAlerts::take_due(std::int64_t now, std::int64_t lifetime, std::s
   // Each set gets half, so that constant changes cannot delay the other alerts until they expire.
   for (std::set<Identity>* const waiting : {&changed_, &repeated_}) {
     for (const std::size_t begin = lines.size(); !waiting->empty() && lines.size() - begin <= bytes_wanted / 2;) {
-      const auto found = alerts_.find(*waiting->begin());
-      waiting->erase(waiting->begin());
-      const Entry& entry = found->second;
-      lines += timed(entry.record, entry.starts_at, std::min(entry.ends_at, now + lifetime));
-      if (entry.ends_at > now) continue;
-      bytes_ -= entry.record.size();
-      alerts_.erase(found);
+      const auto next = waiting->extract(waiting->begin());
+      lines += take_line(next.value(), now, lifetime);
     }
   }
   return lines;

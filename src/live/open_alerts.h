@@ -17,6 +17,8 @@ class OpenAlerts {
   static constexpr std::size_t bytes_max = std::size_t{8} << 20U;
   /// How long the store may omit an alert before it counts as deleted. During a move it arrives after the pipeline.
   static constexpr std::int64_t unlisted_max = 300 * ns_per_s;
+  /// How long an end is resent, because Alertmanager forgets it if it restarts before it has notified its receivers.
+  static constexpr std::int64_t end_resent_for = 300 * ns_per_s;
 
   struct Raised {
     std::string record;  // an alert of Alertmanager's API, without times
@@ -32,12 +34,13 @@ class OpenAlerts {
   /// Ends the alerts that the store has resolved or deleted. Returns the number of deleted ones.
   std::size_t follow(const catalog::AlertSnapshot& snapshot, std::int64_t now);
   void make_all_due();
-  /// About `bytes_wanted` of due records, a line each, valid for `lifetime`. Forgets those that have ended.
+  /// About `bytes_wanted` of due records, a line each, valid for `lifetime`.
   [[nodiscard]] std::string take_due(std::int64_t now, std::int64_t lifetime, std::size_t bytes_wanted);
   /// The record as a line with both times.
   [[nodiscard]] static std::string timed(std::string_view record, std::int64_t starts_at, std::int64_t ends_at);
 
   [[nodiscard]] std::size_t size() const { return alerts_.size(); }
+  [[nodiscard]] bool resends_ends() const { return !ended_.empty(); }
   [[nodiscard]] std::size_t due() const { return changed_.size() + repeated_.size(); }
 
   [[nodiscard]] std::string save() const;
@@ -51,10 +54,15 @@ class OpenAlerts {
   };
   [[nodiscard]] static Identity identity_of(std::string_view record);
   void note_change(const Identity& identity);
+  [[nodiscard]] std::string take_line(const Identity& identity, std::int64_t now, std::int64_t lifetime);
+  void forget_end(const Identity& identity);
 
   std::map<Identity, Entry> alerts_;
   std::set<Identity> changed_, repeated_;  // disjoint; changes are sent first
   std::size_t bytes_ = 0;                  // of the records
+  // Their end was sent at least once. They are not saved, and have their own bytes_max so as not to displace alerts.
+  std::map<Identity, Entry> ended_;
+  std::size_t ended_bytes_ = 0;
 };
 
 }  // namespace varpulis::live

@@ -28,6 +28,18 @@ TEST_F(OpenAlertsTest, a_resolution_ends_all_label_sets_of_its_key_only) {
   EXPECT_EQ(alerts.size(), 1U);
 }
 
+TEST_F(OpenAlertsTest, an_end_is_resent_for_five_minutes_unless_the_alert_fires_again) {
+  constexpr std::int64_t last = 5 + 300 * ns_per_s;
+  for (const char* const key : {"a", "b"}) ASSERT_TRUE(alerts.raise({.record = record(key), .ends_at = 5}, 1));
+  due_at(5);
+  alerts.make_all_due();
+  ASSERT_TRUE(alerts.raise({.record = record("b")}, 6));
+  EXPECT_EQ(due_at(last), OpenAlerts::timed(record("b"), 6, last + 100) + OpenAlerts::timed(record("a"), 1, 5));
+  alerts.make_all_due();
+  EXPECT_EQ(due_at(last + 1), OpenAlerts::timed(record("b"), 6, last + 101));
+  EXPECT_FALSE(alerts.resends_ends());
+}
+
 TEST_F(OpenAlertsTest, a_late_resolution_leaves_a_newer_alert_open) {
   ASSERT_TRUE(alerts.raise({.record = record("a"), .time = {20}}, 1));
   alerts.resolve("Hot", "a", {19}, 2);

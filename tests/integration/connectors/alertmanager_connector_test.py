@@ -87,6 +87,14 @@ class WithRun(WithAlertmanager):
         feed(program, press=20, other=20)
         self.manager.wait_for("pump")
 
+    def test_colliding_label_names_stay_distinct(self) -> None:
+        given = {"цех": "a", "тип": "b"}
+        program = self.start("run", "-e", self.rules().replace('{"from-site": "north"}', json.dumps(given, ensure_ascii=False)))
+        feed(program, press=95)
+        labels = self.manager.wait_for("press")["press"]["labels"]
+        for name, value in given.items():
+            self.assertEqual(labels["_" * len(name.encode()) + "_" + name.encode().hex()], value)
+
     def test_resolve_after_needs_no_further_event(self) -> None:
         program = self.start("run", "-e", self.rules().replace("key: machine", "key: machine, resolve_after: 3s"))
         feed(program, press=95)
