@@ -248,7 +248,7 @@ void MessageReader::append_text(std::string& lines, std::string& parsed, std::st
 
 void MessageReader::append_json(std::string& lines, std::string_view json, std::string_view members) const {
   const bool is_nested = reading_->format == &codec::nested_json_format();
-  if (reading_->type_field == MessageReading::TypeField::none && !decoding_->ignores_type_members)
+  if ((is_typed_ || reading_->type_field == MessageReading::TypeField::none) && !decoding_->ignores_type_members)
     append_typed_message(lines, json, type_, members, is_nested);
   else if (is_nested) append_nested_message(lines, json, type_, members);
   else append_message(lines, json, members);
@@ -265,7 +265,8 @@ void MessageReader::append_records(std::string& lines, std::string_view json, st
   for (const FoundRecords::Part& part : found.parts) {
     if (!part.cause.empty()) {
       if (is_alone) append_bad(lines, part.cause, part.text);
-    } else if (is_alone || reading_->ignores_types || !codec::has_type_member(*decoding_, &part.text.front())) {
+    } else if (is_alone || is_typed_ || reading_->ignores_types ||
+               !codec::has_type_member(*decoding_, &part.text.front())) {
       append_json(lines,
                   reading_->decoding.reads_parent ? codec::with_parent(part.text, part.around) : std::string(part.text),
                   members);
@@ -276,7 +277,8 @@ void MessageReader::append_records(std::string& lines, std::string_view json, st
 std::optional<std::string_view> MessageReader::json_of(std::string_view payload) {
   if (format_ || lists_) return std::nullopt;
   if (reading_ && reading_->schemas) {
-    if (schema::framed_id(payload)) payload.remove_prefix(schema::frame_bytes);
+    if (schema::framed_id(payload) && reading_->type_field == MessageReading::TypeField::automatic)
+      payload.remove_prefix(schema::frame_bytes);
     const bool is_plain = !reading_->format->is_binary && !reading_->schemas->is_debezium && payload.starts_with('{');
     return is_plain ? std::optional(payload) : std::nullopt;
   }

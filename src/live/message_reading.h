@@ -66,6 +66,10 @@ class MessageReader {
   void set_topic(std::string_view topic) {
     if (format_) format_->set_topic(topic);
   }
+  /// JSON after a registry header cannot name its event type, unless `type_field` asks for that.
+  void set_framed(bool is_framed) {
+    is_typed_ = is_framed && reading_->type_field != MessageReading::TypeField::automatic;
+  }
   /// The payload in UTF-8; valid until the next call.
   [[nodiscard]] std::string_view converted(std::string_view payload);
   /// As append(), for what converted() has returned.
@@ -88,6 +92,7 @@ class MessageReader {
   std::unique_ptr<codec::MessageFormat> format_;  // null: JSON in some form
   std::optional<codec::RecordLists> lists_;
   std::string text_, json_;
+  bool is_typed_ = false;
 };
 
 }  // namespace varpulis::live

@@ -31,6 +31,12 @@ std::size_t referenced_offset(std::string_view line) {
 /// Kafka's source passes a record without a value as `null`.
 bool is_tombstone(std::string_view payload) { return payload.empty() || payload == "null"; }
 
+/// The version 3, a byte for no compression or zlib, and the UUID of the schema.
+bool has_glue_header(std::string_view payload) {
+  constexpr std::size_t header_bytes = 18;
+  return payload.size() >= header_bytes && payload[0] == '\3' && (payload[1] == '\0' || payload[1] == '\5');
+}
+
 std::string oversize_cause(std::string_view title, std::size_t size, std::size_t limit) {
   return fmt::format(
       "the {} message has {} bytes, and the limit is {}. Hint: make the producer split the record or omit its large "
@@ -68,7 +74,8 @@ Result<std::shared_ptr<const SchemaReading>> SchemaReading::of(const catalog::Co
                     .format = has("format") ? &format : nullptr,
                     .file_part = is_binary && has("schema") ? schema::file_part(text("event_type"), text("topic")) : "",
                     .is_framed = has("schema_registry"),
-                    .is_debezium = has("envelope")});
+                    .is_debezium = has("envelope"),
+                    .is_kafka = subscription.type == "kafka"});
 }
 
 std::string SchemaReading::mark() const {
@@ -118,11 +125,11 @@ SchemaMessages::Known& SchemaMessages::known(std::optional<std::uint32_t> id) {
   if (entry == nullptr) {
     entry = &all_.emplace_back();
     if (const Result<void> opened = open(part, *entry); !opened)
-      entry->failure =
-          with_default_hint(fmt::format("cannot use {}: {}", id ? fmt::format("schema ID {}", *id) : "the schema",
-                                        opened.error().message()),
-                            "correct the schema in the registry or in the connector's `schema` file; if both are set, "
-                            "they must be compatible");
+      entry->failure = with_default_hint(
+          fmt::format("cannot use {}: {}", id ? fmt::format("schema ID {}", schema::registered_id(*id)) : "the schema",
+                      opened.error().message()),
+          "correct the schema in the registry or in the connector's `schema` file; if both are set, "
+          "they must be compatible");
   }
   last_id_ = id;
   return *(last_ = entry);
@@ -133,16 +140,24 @@ void SchemaMessages::append(std::string& lines, std::string& parsed, std::string
   // A tombstone follows a delete event and adds nothing to it.
   if (reading_.is_debezium && is_tombstone(payload)) return;
   const std::optional<std::uint32_t> id = reading_.is_framed ? schema::framed_id(payload) : std::nullopt;
-  if (!id && (reading_.is_framed || reading_.file_part.empty()))
+  // Without a header an empty payload is a valid record, and only Kafka has tombstones.
+  if (!id && (reading_.is_framed || reading_.file_part.empty() || (reading_.is_kafka && payload == "null")))
     return append_unframed(lines, payload, members, is_alone);
   Known& entry = last_ != nullptr && last_id_ == id ? *last_ : known(id);
+  if (!id || schema::registered_id(*id) == *id) return append_with(entry, lines, parsed, payload, members, is_alone);
+  // A dead letter must have the producer's bytes.
+  append_with(entry, lines, parsed, schema::with_framed_id(payload, schema::registered_id(*id)), members, is_alone);
+}
+
+void SchemaMessages::append_with(Known& entry, std::string& lines, std::string& parsed, std::string_view payload,
+                                 std::string_view members, bool is_alone) {
   if (!entry.failure.empty()) return MessageReader::append_bad(lines, entry.failure, payload);
   if (!entry.codec) return append_text(lines, payload, schema::frame_bytes, members, is_alone);
   if (payload.size() > options_.limits.payload_bytes_max)
     return MessageReader::append_bad(
         lines, oversize_cause(entry.title, payload.size(), options_.limits.payload_bytes_max), payload);
-  schema::Cursor from(payload.substr(id ? schema::frame_bytes : 0));
-  const schema::RecordType* const type = entry.codec->select(from, id.has_value());
+  schema::Cursor from(payload.substr(reading_.is_framed ? schema::frame_bytes : 0));
+  const schema::RecordType* const type = entry.codec->select(from, reading_.is_framed);
   if (from.error != nullptr)
     return MessageReader::append_bad(lines, corruption_cause(entry.title, from.error), payload);
   const Header header{.decoder = &entry.decoders.try_emplace(type, *type, *this, entry.title).first->second,
@@ -161,6 +176,11 @@ void SchemaMessages::append_unframed(std::string& lines, std::string_view payloa
     if (cause.size() < rest.size() && codec::is_utf8(cause))
       return MessageReader::append_bad(lines, cause, rest.substr(cause.size() + 1));
   }
+  if (reading_.is_framed && has_glue_header(payload))
+    return MessageReader::append_bad(lines,
+                                     "the message has the header of the AWS Glue Schema Registry, which is not "
+                                     "supported. Hint: make the producer use the Confluent wire format",
+                                     payload);
   if (reading_.format == nullptr || reading_.format->schemas == nullptr)
     return append_text(lines, payload, 0, members, is_alone);
   if (is_tombstone(payload)) {
@@ -168,16 +188,20 @@ void SchemaMessages::append_unframed(std::string& lines, std::string_view payloa
     fields.set("value", data::Value::null());  // as in JSON
     return schema::append_event_line(lines, options_.event_type, {}, members, fields);
   }
-  MessageReader::append_bad(lines,
-                            "the message has no schema registry header. Hint: if the producer uses no registry, set "
-                            "`schema` instead of `schema_registry`",
-                            payload);
+  const std::string_view cause = reading_.is_kafka
+                                     ? "the value has no schema registry header, and an ID in the Kafka header "
+                                       "`__value_schema_id` is not supported. Hint: make the producer put the ID "
+                                       "before the value, or set `schema` instead of `schema_registry`"
+                                     : "the message has no schema registry header. Hint: if the producer uses no "
+                                       "registry, set `schema` instead of `schema_registry`";
+  MessageReader::append_bad(lines, cause, payload);
 }
 
 void SchemaMessages::append_text(std::string& lines, std::string_view payload, std::size_t prefix_bytes,
                                  std::string_view members, bool is_alone) {
   const std::string_view text = payload.substr(prefix_bytes);
   std::string no_records;
+  json_.set_framed(prefix_bytes > 0);
   if (!reading_.is_debezium) return json_.append(lines, no_records, text, members, is_alone);
   const data::Value message = schema::parse_document(text);
   const bool is_wrapped_tombstone =

@@ -19,7 +19,7 @@ struct SchemaReading {
   const codec::FormatRegistry* formats = nullptr;
   const codec::FormatDescriptor* format = nullptr;  // null: that of each message's schema
   std::string file_part;                            // empty: there is no `schema`
-  bool is_framed = false, is_debezium = false;
+  bool is_framed = false, is_debezium = false, is_kafka = false;
 };
 
 class SchemaMessages {
@@ -73,6 +73,8 @@ class SchemaMessages {
   [[nodiscard]] Result<std::string_view> definition_at(const std::string& part,
                                                        const codec::FormatDescriptor*& format) const;
   [[nodiscard]] Result<void> open(const std::string& part, Known& into) const;
+  void append_with(Known& entry, std::string& lines, std::string& parsed, std::string_view payload,
+                   std::string_view members, bool is_alone);
   void append_unframed(std::string& lines, std::string_view payload, std::string_view members, bool is_alone);
   void append_text(std::string& lines, std::string_view payload, std::size_t prefix_bytes, std::string_view members,
                    bool is_alone);

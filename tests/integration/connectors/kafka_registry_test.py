@@ -92,6 +92,14 @@ class BothDirections(Pipeline):
         writers = [AvroSerializer(self.registry, Schema(json.dumps(each), "AVRO", [SchemaReference("geo.Place", "place", 1)])) for each in (first, second)]
         self.relay("avro", "avro", lambda row, context: writers["price" in row](row, context), AvroDeserializer(self.registry))
 
+    def test_a_tombstone_without_a_registry(self) -> None:
+        self.path("r.avsc", json.dumps(avro_record("R", a="long", b="long", c="long", d="long")))
+        self.kafka.make_topic("deletions")
+        self.kafka.publish("deletions", [None, "\2\4\6\x08"])
+        self.begin(f'connector K = kafka(brokers: "127.0.0.1:{self.broker.port}", schema: "r.avsc")\n'
+                   'stream S = R.from(K, topic: "deletions", format: "avro", auto_offset_reset: "earliest") .emit() .to(Out)')
+        self.assertEqual([fields_of(row) for row in self.rows(2)], [{"value": None}, {"a": 1, "b": 2, "c": 3, "d": 4}])
+
     def test_json(self) -> None:
         from confluent_kafka.schema_registry.avro import AvroDeserializer
         from confluent_kafka.schema_registry.json_schema import JSONSerializer

@@ -27,6 +27,24 @@ inline void append_frame(std::string& out, std::uint32_t id) {
   for (const unsigned shift : {24U, 16U, 8U, 0U}) out += static_cast<char>(id >> shift);
 }
 
+/// Requires a framed payload.
+[[nodiscard]] inline std::string with_framed_id(std::string_view payload, std::uint32_t id) {
+  std::string changed;
+  append_frame(changed, id);
+  changed += payload.substr(frame_bytes);
+  return changed;
+}
+
+/// Registry contexts can give one ID to several schemas. A source stores the first under that ID, and the others under
+/// IDs that no registry assigns, which it also writes into their messages. None: the numbers do not fit.
+[[nodiscard]] inline std::optional<std::uint32_t> local_id(std::uint32_t id, std::uint32_t variant) {
+  if (variant == 0) return id;
+  if (id >= 1U << 24U || variant >= 0x80U) return std::nullopt;
+  return (0x80U | variant) << 24U | id;
+}
+/// Reverses local_id().
+[[nodiscard]] inline std::uint32_t registered_id(std::uint32_t id) { return id > INT32_MAX ? id & 0xff'ffffU : id; }
+
 /// Begins all parts that are not offsets of the connector.
 inline constexpr std::string_view part_prefix = "(schema 1) ";
 [[nodiscard]] inline std::string registry_part(std::uint32_t id) { return fmt::format("{}id {}", part_prefix, id); }
