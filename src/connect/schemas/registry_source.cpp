@@ -1,6 +1,6 @@
 // Fetches schemas on a thread of its own, because sources must not wait in SourcePort::take().
 #include <condition_variable>
-#include <set>
+#include <map>
 #include <thread>
 
 #include "base/hinted_message.h"
@@ -16,10 +16,10 @@ namespace {
 
 class RegistrySource final : public SourceFilter {
  public:
-  RegistrySource(std::unique_ptr<catalog::Source> inner, TopicTest applies, std::unique_ptr<SchemaRegistry> registry,
-                 const codec::FormatRegistry& formats)
+  RegistrySource(std::unique_ptr<catalog::Source> inner, TopicSubject subject_of,
+                 std::unique_ptr<SchemaRegistry> registry, const codec::FormatRegistry& formats)
       : SourceFilter(std::move(inner)),
-        applies_(std::move(applies)),
+        subject_of_(std::move(subject_of)),
         registry_(std::move(registry)),
         formats_(formats) {}
   ~RegistrySource() override {
@@ -54,7 +54,7 @@ class RegistrySource final : public SourceFilter {
 
  private:
   static constexpr std::size_t held_bytes_max = 4U << 20U, stored_bytes_max = 64U << 20U;
-  static constexpr std::chrono::seconds rejection_lifetime{5};
+  using Key = std::pair<std::uint32_t, std::string>;  // schema ID and subject
 
   /// A copy of the arguments of take().
   struct Held {
@@ -65,16 +65,23 @@ class RegistrySource final : public SourceFilter {
     std::size_t bytes = 0;
   };
 
-  [[nodiscard]] std::optional<std::uint32_t> missing_id(const catalog::SourceMessage& message) const
-      VARPULIS_REQUIRES(mutex_) {
+  /// None: the message can pass as it is.
+  [[nodiscard]] std::optional<Key> key_to_resolve(const catalog::SourceMessage& message) VARPULIS_REQUIRES(mutex_) {
     const std::optional<std::uint32_t> id = schema::framed_id(message.payload);
-    return id && !stored_.contains(*id) && applies_(message.topic) ? id : std::nullopt;
+    if (!id || (id == passed_id_ && message.topic == passed_topic_)) return std::nullopt;
+    if (std::optional<std::string> subject = subject_of_(message.topic)) {
+      Key key(*id, std::move(*subject));
+      if (const auto known = local_ids_.find(key); known == local_ids_.end() || known->second != *id) return key;
+    }
+    passed_id_ = id;
+    passed_topic_ = message.topic;
+    return std::nullopt;
   }
 
   bool take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) override {
     const MutexLock lock(mutex_);
     bool waits = !held_.empty();
-    for (const catalog::SourceMessage& message : messages) waits = waits || missing_id(message);
+    for (const catalog::SourceMessage& message : messages) waits = waits || key_to_resolve(message);
     has_paused_ = false;
     if (!waits) return is_accepted_ = SourceFilter::take(messages, place);
     Held& held = held_.emplace_back();
@@ -141,49 +148,68 @@ class RegistrySource final : public SourceFilter {
 
   /// Stores the schemas of the messages, and marks those without a usable one.
   Result<void> resolve(Held& held) {
-    if (const auto now = std::chrono::steady_clock::now(); now - rejected_since_ > rejection_lifetime) {
+    if (const auto now = std::chrono::steady_clock::now(); now - rejected_since_ > registry_rejection_lifetime) {
       rejected_.clear();
       rejected_since_ = now;
     }
     for (catalog::SourceMessage& message : held.messages) {
       MutexLock lock(mutex_);
-      const std::optional<std::uint32_t> id = missing_id(message);
-      lock.unlock();
-      if (!id) continue;
-      if (!rejected_.contains(*id)) VARPULIS_CHECK(fetch(*id));
-      if (const auto cause = rejected_.find(*id); cause != rejected_.end())
-        message.payload =
-            held.texts.emplace_back(fmt::format("{}{}\n{}", schema::rejected_mark, cause->second, message.payload));
+      const std::optional<Key> key = key_to_resolve(message);
+      if (!key) continue;
+      if (!local_ids_.contains(*key) && !rejected_.contains(*key)) {
+        lock.unlock();
+        VARPULIS_CHECK(fetch(*key));
+        lock.lock();
+      }
+      const auto known = local_ids_.find(*key);
+      message.payload = held.texts.emplace_back(
+          known != local_ids_.end() ? schema::with_framed_id(message.payload, known->second)
+                                    : fmt::format("{}{}\n{}", schema::rejected_mark, rejected_[*key], message.payload));
     }
     return {};
   }
 
-  Result<void> fetch(std::uint32_t id) {
-    const Result<std::string> text = stored_form(id);
-    if (text) {
-      store({.part = schema::registry_part(id), .text = *text});
-      stored_bytes_ += text->size();
+  Result<void> fetch(const Key& key) {
+    const Result<std::uint32_t> local = store_schema(key);
+    if (local) {
       const MutexLock lock(mutex_);
-      stored_.insert(id);
+      local_ids_[key] = *local;
       return {};
     }
-    if (text.error().code() != ErrorCode::not_found && text.error().code() != ErrorCode::invalid_data)
-      return text.error();
-    rejected_[id] = with_default_hint(fmt::format("cannot use schema ID {}: {}", id, text.error().message()),
-                                      text.error().code() == ErrorCode::not_found
-                                          ? "check that the producer uses the same registry"
-                                          : "correct or simplify the schema that the producer registers");
-    std::ranges::replace(rejected_[id], '\n', ' ');
+    const Error& error = local.error();
+    if (error.code() != ErrorCode::not_found && error.code() != ErrorCode::invalid_data) return error;
+    rejected_[key] = with_default_hint(
+        fmt::format("cannot use schema ID {}: {}", key.first, error.message()),
+        error.code() == ErrorCode::not_found
+            ? "check that the producer uses the same registry, and name its context in `schema_subject`"
+            : "correct or simplify the schema that the producer registers");
+    std::ranges::replace(rejected_[key], '\n', ' ');
     return {};
   }
 
-  Result<std::string> stored_form(std::uint32_t id) {
+  /// Returns the local ID. Subjects share it if they have the same schema under one ID.
+  Result<std::uint32_t> store_schema(const Key& key) {
+    VARPULIS_TRY(const std::string text, stored_form(key));
+    for (std::uint32_t variant = 0; const auto local = schema::local_id(key.first, variant); ++variant) {
+      const auto [entry, is_new] = stored_.try_emplace(*local, text);
+      if (is_new) {
+        store({.part = schema::registry_part(*local), .text = text});
+        stored_bytes_ += text.size();
+      }
+      if (entry->second == text) return *local;
+    }
+    return Error(
+        ErrorCode::invalid_data,
+        "another registry context has a different schema with this ID. Hint: declare a connector for each context");
+  }
+
+  Result<std::string> stored_form(const Key& key) {
     if (stored_bytes_ > stored_bytes_max)
       return Error(
           ErrorCode::invalid_data,
           "the connector's schemas exceed 64 MB. Hint: register fewer schema versions, then restart the pipeline");
     set_fetching(true);
-    const Result<RegisteredSchema> found = ask_until_answered(id);
+    const Result<RegisteredSchema> found = ask_until_answered(key.first, key.second);
     set_fetching(false);
     if (!found) return found.error();
     if (found->type == "JSON") return std::string("json\n");
@@ -197,10 +223,10 @@ class RegistrySource final : public SourceFilter {
                              found->type));
   }
 
-  Result<RegisteredSchema> ask_until_answered(std::uint32_t id) {
+  Result<RegisteredSchema> ask_until_answered(std::uint32_t id, std::string_view subject) {
     net::Backoff backoff(std::chrono::milliseconds(200), std::chrono::seconds(5));
     for (std::string told;;) {
-      Result<RegisteredSchema> found = registry_->by_id(id);
+      Result<RegisteredSchema> found = registry_->by_id(id, subject);
       if (found || found.error().code() != ErrorCode::unavailable) {
         if (!told.empty()) tell("the schema registry is available again");
         return found;
@@ -214,14 +240,16 @@ class RegistrySource final : public SourceFilter {
     }
   }
 
-  const TopicTest applies_;
+  const TopicSubject subject_of_;
   std::unique_ptr<SchemaRegistry> registry_;
   const codec::FormatRegistry& formats_;
   std::optional<DelayedSplits> splits_;
 
   Mutex mutex_;
   std::condition_variable changed_;
-  std::set<std::uint32_t> stored_ VARPULIS_GUARDED_BY(mutex_);  // by this run: the registry may have been replaced
+  std::map<Key, std::uint32_t> local_ids_ VARPULIS_GUARDED_BY(mutex_);  // of this run: registries get replaced
+  std::optional<std::uint32_t> passed_id_ VARPULIS_GUARDED_BY(mutex_);  // saves the lookup for a run of like messages
+  std::string passed_topic_ VARPULIS_GUARDED_BY(mutex_);
   std::deque<Held> held_ VARPULIS_GUARDED_BY(mutex_);
   std::size_t held_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::optional<std::optional<Error>> ending_ VARPULIS_GUARDED_BY(mutex_);
@@ -232,7 +260,8 @@ class RegistrySource final : public SourceFilter {
   bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
 
   // Of the thread.
-  std::map<std::uint32_t, std::string> rejected_;
+  std::map<std::uint32_t, std::string> stored_;  // by local ID
+  std::map<Key, std::string> rejected_;
   std::chrono::steady_clock::time_point rejected_since_;
   std::size_t stored_bytes_ = 0;
   std::thread thread_;
@@ -240,10 +269,10 @@ class RegistrySource final : public SourceFilter {
 
 }  // namespace
 
-std::unique_ptr<catalog::Source> with_registry(std::unique_ptr<catalog::Source> source, TopicTest applies,
+std::unique_ptr<catalog::Source> with_registry(std::unique_ptr<catalog::Source> source, TopicSubject subject_of,
                                                std::unique_ptr<SchemaRegistry> registry,
                                                const codec::FormatRegistry& formats) {
-  return std::make_unique<RegistrySource>(std::move(source), std::move(applies), std::move(registry), formats);
+  return std::make_unique<RegistrySource>(std::move(source), std::move(subject_of), std::move(registry), formats);
 }
 
 }  // namespace varpulis::connect

@@ -62,7 +62,10 @@ Result<std::string> RowEncoder::encode(const std::string& subject_name, const da
   VARPULIS_TRY(const std::string text, extended_schema(subject.version, row));
   const auto attempt = subject.attempts.find(data::fingerprint(text));
   if (attempt == subject.attempts.end()) return request(subject_name, data::fingerprint(text), row);
-  return attempt->second.empty() ? payload.error() : Error(ErrorCode::invalid_data, attempt->second);
+  const Registration& last = attempt->second;
+  if (last.rejection.empty()) return payload;
+  if (std::chrono::steady_clock::now() >= last.expires_at) return request(subject_name, attempt->first, row);
+  return Error(ErrorCode::invalid_data, last.rejection);
 }
 
 /// Without an attempt it loads the subject, else it extends the schema for the row.
@@ -95,7 +98,11 @@ Result<void> RowEncoder::take_response() {
   if (requested_attempt_.empty() && subjects_.size() >= cached_subjects_max) subjects_.clear();
   Subject& subject = subjects_[requested_subject_];
   if (subject.attempts.size() >= cached_attempts_max) subject.attempts.clear();
-  subject.attempts[requested_attempt_] = version ? std::string() : version.error().message();
+  subject.attempts[requested_attempt_] = {.rejection = version ? std::string() : version.error().message(),
+                                          .expires_at = std::chrono::steady_clock::now() + registry_rejection_lifetime};
+  if (!version && !subject.is_rejecting)
+    rejection_ = fmt::format("subject {}: {}", requested_subject_, version.error().message());
+  subject.is_rejecting = !version;
   if (version) subject.version = std::move(*version);
   return {};
 }

@@ -20,6 +20,8 @@ class RowEncoder {
   /// Why the registry is unavailable; empty: it is not.
   [[nodiscard]] const std::string& outage() const { return outage_; }
   [[nodiscard]] std::uint64_t failures() const { return failures_; }
+  /// Why a derived schema was rejected, once until a schema is accepted again; else empty.
+  [[nodiscard]] std::string take_rejection() { return std::exchange(rejection_, {}); }
 
  private:
   struct Version {
@@ -27,9 +29,14 @@ class RowEncoder {
     schema::SchemaPtr codec = nullptr;  // null: the subject has no schema yet
     std::optional<schema::RowType> derived = {};
   };
+  struct Registration {
+    std::string rejection;                             // empty: it was accepted
+    std::chrono::steady_clock::time_point expires_at;  // of the rejection
+  };
   struct Subject {
     Version version;
-    std::map<std::string, std::string> attempts;  // fingerprints of derived schemas, with the cause of a rejection
+    std::map<std::string, Registration> attempts;  // by the fingerprint of a derived schema
+    bool is_rejecting = false;
   };
 
   [[nodiscard]] Result<std::string> encode_with(const Version& version, const data::Value& row) const;
@@ -48,7 +55,7 @@ class RowEncoder {
   std::vector<schema::SchemaFile> local_files_;
   std::map<std::string, Subject> subjects_;
 
-  std::string outage_, requested_subject_, requested_attempt_;
+  std::string outage_, rejection_, requested_subject_, requested_attempt_;
   std::uint64_t failures_ = 0;
   net::Backoff backoff_{std::chrono::milliseconds(200), std::chrono::seconds(3)};
   std::chrono::steady_clock::time_point retry_at_;

@@ -27,7 +27,7 @@ constexpr catalog::ConnectorParameter schema_parameters[] = {
     names_file(
         anywhere("schema", text_kind, "For avro and protobuf: an `.avsc` file, a `.proto` file or a descriptor set.")),
     anywhere("message", text_kind, "For protobuf: the message type in the schema. Default: the first."),
-    sink_only("schema_subject", text_kind, "Subject in the schema registry. Default: `<topic>-value`."),
+    anywhere("schema_subject", text_kind, "Subject in the schema registry. Default: `<topic>-value`."),
     source_only("envelope", text_kind, "debezium: each message is a change event, and its row becomes the event."),
 };
 

@@ -1,5 +1,6 @@
 // Encodes tagged rows as Avro or Protobuf on their way into the connector's own sink.
 #include "base/base64.h"
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "connect/addressed_rows.h"
 #include "connect/http_settings.h"
@@ -21,18 +22,20 @@ constexpr std::size_t encoded_piece_bytes = 64U << 10U;
 class SchemaSink final : public catalog::Sink {
  public:
   SchemaSink(const catalog::ConnectorSettings& settings, std::unique_ptr<catalog::Sink> inner,
-             std::unique_ptr<RowEncoder> encoder)
+             std::unique_ptr<RowEncoder> encoder, const catalog::SinkHost& host)
       : connector_(settings.connector),
         subject_(text_of(settings, "schema_subject")),
         addresses_(settings, nullptr),
         inner_(std::move(inner)),
-        encoder_(std::move(encoder)) {}
+        encoder_(std::move(encoder)),
+        tell_(host.tell) {}
 
   Result<catalog::SinkAnswer> write(const catalog::SinkRecords& records) override {
     using Outcome = catalog::SinkAnswer::Outcome;
     std::size_t taken = 0;
     for (std::string_view rest = records.lines; !rest.empty();) {
       Piece piece = encode_piece(rest);
+      report_rejection();
       catalog::SinkAnswer answer;
       if (piece.count > 0) { VARPULIS_TRY(answer, inner_->write({.lines = piece.lines, .count = piece.count})); }
       if (answer.outcome == Outcome::done) answer.taken = piece.count;
@@ -102,6 +105,13 @@ class SchemaSink final : public catalog::Sink {
                        error.message());
   }
 
+  void report_rejection() {
+    const std::string cause = encoder_->take_rejection();
+    if (cause.empty() || !tell_) return;
+    tell_(with_default_hint(fmt::format("{}: rows that need a new schema become dead letters: {}", connector_, cause),
+                            "change `.emit`, or the compatibility level of the subject"));
+  }
+
   Result<std::string> payload_for(const AddressedRows::Record& record) {
     if (record.text.starts_with("{\"$")) {
       if (auto bytes = schema::bytes_in(schema::member_of(schema::parse_document(record.text), encoded_member)))
@@ -134,6 +144,7 @@ class SchemaSink final : public catalog::Sink {
   AddressedRows addresses_;
   std::unique_ptr<catalog::Sink> inner_;
   std::unique_ptr<RowEncoder> encoder_;
+  std::function<void(std::string_view text)> tell_;
   std::uint64_t passed_on_ = 0, rejected_ = 0;
   std::deque<Misfit> misfits_;
   std::vector<catalog::Refusal> refusals_;
@@ -149,7 +160,8 @@ Result<std::unique_ptr<catalog::Sink>> open_schema_sink(const catalog::SinkSuppo
   if (format == nullptr || format->schemas == nullptr) return inner.open(own, host);
   VARPULIS_TRY(auto encoder, RowEncoder::open(settings, *format->schemas, host.permissions));
   VARPULIS_TRY(auto sink, inner.open(own, host));
-  return std::unique_ptr<catalog::Sink>(std::make_unique<SchemaSink>(settings, std::move(sink), std::move(encoder)));
+  return std::unique_ptr<catalog::Sink>(
+      std::make_unique<SchemaSink>(settings, std::move(sink), std::move(encoder), host));
 }
 
 }  // namespace varpulis::connect

@@ -17,6 +17,21 @@ TopicTest topics_of(const catalog::SourceSupport& support, std::vector<catalog::
   };
 }
 
+TopicSubject subjects_of(const catalog::SourceSupport& support, std::vector<catalog::ConnectorSettings> subscriptions) {
+  return [matches = support.matches, all = std::move(subscriptions)](std::string_view topic) {
+    std::optional<std::string> subject;
+    for (const catalog::ConnectorSettings& each : all) {
+      if (matches != nullptr && !matches(each, topic)) continue;
+      if (const std::string_view given = text_of(each, "schema_subject"); !given.empty())
+        return std::optional<std::string>(given);
+      // A wildcard can match a topic per device, and each subject costs a request.
+      if (!topic.empty() && text_of(each, "topic") == topic) subject = fmt::format("{}-value", topic);
+      else if (!subject) subject.emplace();
+    }
+    return subject;
+  };
+}
+
 struct SchemaNeeds {
   Result<void> add(const catalog::ConnectorSettings& subscription, const catalog::SourceHost& host) {
     const std::string_view name = text_of(subscription, "format");
@@ -58,7 +73,7 @@ Result<std::unique_ptr<catalog::Source>> open_schema_source(
   source = std::make_unique<SourceFilter>(std::move(source), std::move(needs.files));
   if (!needs.framed.empty()) {
     VARPULIS_TRY(auto registry, SchemaRegistry::open(needs.framed.front(), host.permissions));
-    source = with_registry(std::move(source), topics_of(inner, needs.framed), std::move(registry),
+    source = with_registry(std::move(source), subjects_of(inner, needs.framed), std::move(registry),
                            codec::or_core_formats(needs.framed.front().formats));
   }
   if (!needs.sparkplug.empty()) source = with_sparkplug(std::move(source), topics_of(inner, needs.sparkplug));

@@ -3,6 +3,7 @@
 // (formats/shared/schema/framing.h), and may change payloads before the journal gets them.
 #include <deque>
 #include <functional>
+#include <optional>
 
 #include "base/mutex.h"
 #include "catalog/source.h"
@@ -45,10 +46,13 @@ class SourceFilter : public catalog::Source, protected catalog::SourcePort {
 
 /// Whether a filter applies to the messages of a topic.
 using TopicTest = std::function<bool(std::string_view topic)>;
+/// The registry subject of a topic; empty: it is unknown. None: the topic uses no registry.
+using TopicSubject = std::function<std::optional<std::string>(std::string_view topic)>;
 
 class SchemaRegistry;
 /// Stores the schema of each framed message. Messages wait, in their order, while the registry is asked.
-[[nodiscard]] std::unique_ptr<catalog::Source> with_registry(std::unique_ptr<catalog::Source> source, TopicTest applies,
+[[nodiscard]] std::unique_ptr<catalog::Source> with_registry(std::unique_ptr<catalog::Source> source,
+                                                             TopicSubject subject_of,
                                                              std::unique_ptr<SchemaRegistry> registry,
                                                              const codec::FormatRegistry& formats);
 /// Stores Sparkplug births and resolves aliases. It must be the outermost filter, because it reads its offsets.
