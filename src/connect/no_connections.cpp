@@ -91,6 +91,7 @@ Result<std::string> reach_kinesis(const ConnectorSettings& settings, ConnectorUs
 Result<std::string> reach_s3(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
 Result<std::string> reach_email(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
 Result<std::string> reach_mqtt(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
+Result<std::string> reach_registry(const ConnectorSettings& settings) { return no_network(settings.connector); }
 Result<std::string> reach_url(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
 
 }  // namespace varpulis::connect

@@ -7,6 +7,7 @@
 #include "connect/email_settings.h"
 #include "connect/loaded_lookup.h"
 #include "connect/mqtt_settings.h"
+#include "connect/schemas/registry.h"
 #include "net/connection.h"
 #include "os/process.h"
 
@@ -133,6 +134,16 @@ Result<std::string> reach_url(const catalog::ConnectorSettings& settings, catalo
   VARPULIS_TRY(const net::Address address, address_of(url));
   VARPULIS_CHECK(Attempt::make(address));
   return fmt::format("{} accepts connections; credentials are not verified until the first request", address.text());
+}
+
+Result<std::string> reach_registry(const catalog::ConnectorSettings& settings) {
+  VARPULIS_TRY(const auto registry, SchemaRegistry::open(settings, nullptr));
+  const std::string_view topic = text_of(settings, "topic");
+  std::string subject(text_of(settings, "schema_subject"));
+  if (subject.empty()) subject = fmt::format("{}-value", topic.empty() ? std::string_view(settings.connector) : topic);
+  const Result<RegisteredSchema> latest = registry->latest(subject);
+  if (!latest && latest.error().code() != ErrorCode::not_found) return latest.error();
+  return fmt::format("the schema registry answers, and has {} schema for the subject {}", latest ? "a" : "no", subject);
 }
 
 Result<std::string> reach_email(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use) {

@@ -13,5 +13,7 @@ namespace varpulis::connect {
 /// Of types whose client shows only with a request whether it is welcome: that a server listens at the address of
 /// `url`. A database in a file is looked for.
 [[nodiscard]] Result<std::string> reach_url(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use);
+/// That the connector's `schema_registry` answers and accepts its credentials. Registers nothing.
+[[nodiscard]] Result<std::string> reach_registry(const catalog::ConnectorSettings& settings);
 
 }  // namespace varpulis::connect

@@ -78,6 +78,15 @@ std::string_view words(ConnectorUse use) {
   return use == ConnectorUse::source ? ".from" : use == ConnectorUse::sink ? ".to" : ".enrich";
 }
 
+Result<std::string> reach_endpoints(const Wanted& wanted, const ConnectorDescriptor* type) {
+  const auto& [settings, use] = wanted;
+  Result<std::string> reached =
+      type != nullptr && type->test != nullptr ? type->test(settings, use) : connect::reach_url(settings, use);
+  if (!reached || use == ConnectorUse::lookup || settings.find("schema_registry") == nullptr) return reached;
+  VARPULIS_TRY(const std::string registry, connect::reach_registry(settings));
+  return fmt::format("{}; {}", *reached, registry);
+}
+
 int test(const std::string& file, const std::string& name, Session& session) {
   const Result<std::string> text = read_program(file);
   if (!text) return fail(session, text.error());
@@ -96,10 +105,7 @@ int test(const std::string& file, const std::string& name, Session& session) {
   }
   int code = exit_fine;
   for (const Wanted& each : wanted) {
-    const ConnectorDescriptor* const type = session.catalog.connector(each.settings.type);
-    const Result<std::string> reached = type != nullptr && type->test != nullptr
-                                            ? type->test(each.settings, each.use)
-                                            : connect::reach_url(each.settings, each.use);
+    const Result<std::string> reached = reach_endpoints(each, session.catalog.connector(each.settings.type));
     const std::string line = fmt::format("{} {}: {}", each.settings.connector, words(each.use),
                                          reached ? *reached : failure_text(reached.error(), each.settings.type));
     session.out.write(session.out.shown(session.secrets == nullptr ? line : session.secrets->hidden(line)) + "\n");
