@@ -166,6 +166,15 @@ TypeBuilder::Slot TypeBuilder::make_slot(std::string_view name) {
   return slot;
 }
 
+void TypeBuilder::add_defaults(std::span<const Map::Entry> defaults) {
+  for (const auto& [key, value] : defaults) {
+    if (wanted_ == nullptr || !wanted_->wants(key)) continue;
+    const auto known = field_index_.find(key);
+    if (known != field_index_.end() && known->second != unwanted && is_filled(fields_[known->second].column)) continue;
+    if (ColumnBuilder* const column = field(key)) column->value(row(), value);
+  }
+}
+
 void TypeBuilder::deviate() {
   deviated_ = true;
   order_.clear();

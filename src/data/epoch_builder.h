@@ -98,6 +98,7 @@ class TypeBuilder {
   [[nodiscard]] ColumnBuilder* search(std::string_view name);
   [[nodiscard]] Slot make_slot(std::string_view name);
   [[nodiscard]] bool is_filled(const ColumnBuilder& column) const { return column.rows() == row() + 1; }
+  void add_defaults(std::span<const Map::Entry> defaults);
   void deviate();
   ColumnBuilder* deviating_field(std::string_view name);
   std::uint32_t layout_of_deviating_row();
@@ -161,10 +162,14 @@ class EpochBuilder {
   }
   /// Ends the event whose fields were written to `type`; it takes the next position.
   void end_event(TypeBuilder& type, EventTime time) {
+    if (!defaults_.empty()) [[unlikely]]
+      type.add_defaults(defaults_);
     if (guard_ != nullptr) [[unlikely]]
       return end_guarded_event(type, time);
     add_event(type, time, time);
   }
+  /// end_event() adds these fields to events that lack them. They stay valid until they are replaced.
+  void set_defaults(std::span<const Map::Entry> fields) { defaults_ = fields; }
   /// The following events are checked by `guard`, until it is replaced. Null: all timestamps are trusted.
   void set_guard(TimeGuard* guard) { guard_ = guard; }
   /// Ends one event for each time, in ns. Each of their fields was written once, with ColumnBuilder::append().
@@ -238,6 +243,7 @@ class EpochBuilder {
   Buffer<std::int64_t> clocks_;
   std::uint32_t ticks_ = 0;
   TimeGuard* guard_ = nullptr;
+  std::span<const Map::Entry> defaults_;  // owned by the caller of set_defaults()
   std::vector<std::uint32_t> outliers_;
   std::vector<std::uint32_t> epoch_index_;  // of types_: index in the epoch being finished, from 1 on; 0: no event is of it
   std::shared_ptr<const TimeParser> time_parser_;
