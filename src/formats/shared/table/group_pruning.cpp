@@ -3,9 +3,17 @@
 #include <algorithm>
 
 #include "data/compare.h"
+#include "data/typed_text.h"
 
 namespace varpulis::codec {
 namespace {
+
+/// A typed text equals two values, so its order alone does not show equality.
+bool excludes_typed_text(const FieldBound& bound, const data::Value& value) {
+  if (bound.accepts_equal && data::equal_typed(value, bound.constant)) return false;
+  const std::partial_ordering order = data::order_typed(value, bound.constant);
+  return (std::is_lt(order) && !bound.accepts_less) || (std::is_gt(order) && !bound.accepts_greater);
+}
 
 bool excludes_group(const FieldBound& bound, const TableInput& input, std::size_t group, const DecodeOptions& options) {
   const std::size_t column = input.schema.find(bound.field);
@@ -14,6 +22,7 @@ bool excludes_group(const FieldBound& bound, const TableInput& input, std::size_
   if (field != nullptr && field->is_local_timestamp() && options.time_zone != nullptr) return false;
   const ColumnStatistics range = input.statistics(group, column);
   if (range.min.is_absent() || range.max.is_absent()) return false;
+  if (field == nullptr && data::is_typed_text(range.min)) return excludes_typed_text(bound, range.min);
   const std::partial_ordering low = data::order(range.min, bound.constant),
                               high = data::order(range.max, bound.constant);
   if (low == std::partial_ordering::unordered || high == std::partial_ordering::unordered) return false;
