@@ -27,6 +27,28 @@ class FileSource final : public ByteSource {
   std::optional<std::uint64_t> size_;  // of a regular file
 };
 
+class ReopeningSource final : public ByteSource {
+ public:
+  ReopeningSource(std::string path, const os::FileStatus& status) : path_(std::move(path)), status_(status) {}
+  Result<std::size_t> read(char* to, std::size_t size) override {
+    const os::Attempt<os::File> file = os::File::open(path_);
+    if (file.error) return os::file_error("open", path_, file.error);
+    if (file.value.status().value.id != status_.id)
+      return Error(ErrorCode::io, fmt::format("{} was replaced while it was read. Hint: run the command again", path_));
+    const auto [count, error] = file.value.read_at(offset_, {to, size});
+    if (error) return os::file_error("read", path_, error);
+    offset_ += count;
+    return count;
+  }
+  bool ready(int /*wait_ms*/) override { return true; }
+  [[nodiscard]] std::optional<std::uint64_t> size() const override { return status_.size; }
+
+ private:
+  std::string path_;
+  os::FileStatus status_;
+  std::uint64_t offset_ = 0;
+};
+
 class MemorySource final : public ByteSource {
  public:
   explicit MemorySource(std::string bytes) : bytes_(std::move(bytes)) {}
@@ -71,6 +93,12 @@ Result<std::unique_ptr<ByteSource>> open_file(const std::string& path) {
   if (file.status().value.is_directory) error = std::make_error_code(std::errc::is_a_directory);
   if (error) return os::file_error("open", path, error);
   return std::unique_ptr<ByteSource>(std::make_unique<FileSource>(std::move(file), path));
+}
+
+Result<std::unique_ptr<ByteSource>> open_file_for_each_read(const std::string& path) {
+  const auto [file, error] = os::File::open(path);
+  if (error) return os::file_error("open", path, error);
+  return std::unique_ptr<ByteSource>(std::make_unique<ReopeningSource>(path, file.status().value));
 }
 
 std::unique_ptr<ByteSource> standard_input() { return std::make_unique<FileSource>(os::File(), "<stdin>"); }

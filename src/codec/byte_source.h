@@ -21,6 +21,8 @@ class ByteSource {
 };
 
 [[nodiscard]] Result<std::unique_ptr<ByteSource>> open_file(const std::string& path);
+/// For a regular file. It holds no descriptor between reads, which fail once the path names another file.
+[[nodiscard]] Result<std::unique_ptr<ByteSource>> open_file_for_each_read(const std::string& path);
 [[nodiscard]] std::unique_ptr<ByteSource> standard_input();
 [[nodiscard]] std::unique_ptr<ByteSource> memory_source(std::string bytes);
 /// The bytes, which were read from `rest` before, and then the rest.
