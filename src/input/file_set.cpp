@@ -1,89 +1,76 @@
 #include "input/file_set.h"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
-#include <set>
 
-#include "codec/utf8.h"
 #include "input/format_guess.h"
 #include "input/glob.h"
+#include "input/live_files.h"
+#include "input/partitions.h"
+#include "input/shared_time.h"
 #include "os/file_system.h"
 
 namespace varpulis::codec {
 namespace {
 
-std::string hive_unescaped(std::string_view text) {
-  std::string result;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned byte = 0;
-    const char* const digits = &text[i] + 1;
-    const bool is_escape =
-        text[i] == '%' && i + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    result += is_escape ? static_cast<char>(byte) : text[i];
-    if (is_escape) i += 2;
+ReaderOptions file_of_input(const ReaderOptions& input, const std::string& path, const PathInTable& logged) {
+  ReaderOptions file = input;
+  file.path = path;
+  file.expands_path = false;
+  if (logged.table) file.table.logged = std::make_shared<const PathInTable>(logged);
+  return file;
+}
+
+void harmonize_files(std::vector<ReaderOptions>& all, const std::vector<std::size_t>& set) {
+  static constexpr std::size_t open_files_max = 128, chunk_bytes_of_closed = Input::front_bytes_max;
+  std::vector<ReaderOptions*> files;
+  for (const std::size_t index : set) {
+    ReaderOptions& file = *files.emplace_back(&all[index]);
+    if (all.size() <= open_files_max) continue;
+    file.keeps_file_open = file.decodes_in_two = false;
+    file.chunk_bytes = std::min(file.chunk_bytes, chunk_bytes_of_closed);
   }
-  return is_utf8(result) ? result : std::string(text);
-}
-
-bool is_calendar_partition(std::string_view key) {
-  static constexpr std::string_view units[] = {"year", "quarter", "month", "week", "day", "hour", "minute", "second"};
-  return std::ranges::find(units, key) != std::end(units);
-}
-
-/// Leading zeros are padding in `month=03`, but part of the value in `id=007`.
-data::Value hive_value(std::string_view key, const std::string& text) {
-  if (text == "__HIVE_DEFAULT_PARTITION__") return data::Value::null();
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return data::Value::text(text);
-  return is_calendar_partition(key) || std::to_string(number) == text ? data::Value::integer(number)
-                                                                      : data::Value::text(text);
+  assign_partitions(files);
+  share_time_column(files);
 }
 
 }  // namespace
 
 bool is_file_set(const ReaderOptions& input) {
-  if (!input.expands_path || input.text || input.path == "-") return false;
+  if (!input.expands_path || input.text || input.table.file || input.path == "-") return false;
   const auto [status, error] = os::status(input.path);
-  return error ? has_wildcard(input.path) : status.is_directory;
+  return error ? has_wildcard(input.path) : status.is_directory || status.is_regular;
 }
 
 Result<std::vector<ReaderOptions>> expand_file_sets(std::span<const ReaderOptions> inputs) {
   static constexpr std::size_t chunk_bytes_of_many = 64U << 10U;
   std::vector<ReaderOptions> result;
+  // Single files form the first set, because a shell may have expanded a glob.
+  std::vector<std::vector<std::size_t>> sets(1);
+  LoggedTables tables;
   for (const ReaderOptions& input : inputs) {
     if (!is_file_set(input)) {
       result.push_back(input);
       continue;
     }
-    const bool is_folder = os::exists(input.path);
-    VARPULIS_TRY(const std::set<std::string> files,
-                 is_folder ? files_of_folder(input.path) : files_of_glob(input.path));
-    if (files.empty())
-      return Error(ErrorCode::not_found, fmt::format("no files found in {}. Hint: check the path", input.path));
-    for (const std::string& path : files) {
-      ReaderOptions& file = result.emplace_back(input);
-      file.path = path;
-      file.expands_path = false;
+    const os::FileStatus status = os::status(input.path).value;
+    if (status.is_regular) {
+      VARPULIS_TRY(const PathInTable logged, tables.find_file(input.path));
+      sets.front().push_back(result.size());
+      result.push_back(file_of_input(input, input.path, logged));
+      continue;
+    }
+    VARPULIS_TRY(const auto files, live_files_of(input.path, tables));
+    sets.emplace_back();
+    for (const auto& [path, logged] : files) {
+      sets.back().push_back(result.size());
+      ReaderOptions& file = result.emplace_back(file_of_input(input, path, logged));
       file.chunk_bytes = std::min(input.chunk_bytes, chunk_bytes_of_many);
-      if (is_folder) file.table.folder = input.path;
+      if (status.is_directory) file.table.folder = input.path;
     }
   }
+  for (const std::vector<std::size_t>& set : sets) harmonize_files(result, set);
   return result;
-}
-
-data::Map hive_partitions(std::string_view path) {
-  data::Map fields;
-  for (const std::filesystem::path& part : std::filesystem::path(path).parent_path()) {
-    const std::string name = part.string();
-    const std::size_t equals = name.find('=');
-    if (is_hive_partition(name) && is_utf8(name))
-      fields.set(hive_unescaped(name.substr(0, equals)),
-                 hive_value(name.substr(0, equals), hive_unescaped(name.substr(equals + 1))));
-    else fields = {};
-  }
-  return fields;
 }
 
 std::string event_type_of_table(const ReaderOptions& input) {

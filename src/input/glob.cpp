@@ -29,10 +29,6 @@ bool matches_wildcards(std::string_view pattern, std::string_view name) {
   return pattern.find_first_not_of('*', at) == std::string_view::npos;
 }
 
-bool is_hidden_from_globs(std::string_view name) {
-  return name.starts_with('.') || (name.starts_with('_') && !is_hive_partition(name));
-}
-
 std::vector<std::string> levels_below_root(const std::string& path) {
   std::vector<std::string> levels;
   for (const std::filesystem::path& part : std::filesystem::path(path.substr(os::root_length(path))))
@@ -46,7 +42,6 @@ class FileSearch {
 
   /// Adds the files below `base` that match `patterns`, one for each level. A matching folder stands for all its files.
   Result<void> add(const std::filesystem::path& base, std::span<const std::string> patterns) {
-    static constexpr std::size_t files_max = 100'000;
     const std::string path = base.empty() ? "." : os::with_slashes(base.string());
     if (!options_.follows_links && os::is_link(path)) {
       files.insert(path);
@@ -56,12 +51,15 @@ class FileSearch {
     const auto [status, error] = os::status(path);
     if (error && !os::is_missing(error) && error != std::errc::not_a_directory) return fail("read", path, error);
     if (status.is_regular && patterns.empty()) files.insert(path);
-    if (files.size() > files_max)
-      return Error(ErrorCode::limit_exceeded,
-                   fmt::format("the input has more than {} files. Hint: select fewer with a glob", files_max));
+    VARPULIS_CHECK(check_file_count(files.size()));
     if (!status.is_directory || std::ranges::count(ancestors_, status.id) > 0) return {};
     // Several `**` reach one folder in exponentially many ways.
     if (!visited_.emplace(path, patterns.size()).second) return {};
+    if (options_.takes_folder) {
+      const std::string rest = fmt::format("{}", fmt::join(patterns, "/"));
+      VARPULIS_TRY(const bool is_taken, options_.takes_folder(base.empty() ? "" : path, rest));
+      if (is_taken) return {};
+    }
     if (!patterns.empty() && patterns[0] == "**") VARPULIS_CHECK(add(base, patterns.subspan(1)));
     ancestors_.push_back(status.id);
     VARPULIS_CHECK(add_entries(base, path, patterns));
@@ -80,7 +78,7 @@ class FileSearch {
       if (patterns.empty() && (name == "_delta_log" || name == ".hoodie" || name.ends_with(".metadata.json")))
         return Error(ErrorCode::unsupported,
                      fmt::format("{} belongs to a Delta Lake, Hudi or Iceberg table, whose files may contain deleted "
-                                 "rows. Hint: export the table, or select files with a glob",
+                                 "rows. Hint: export the table to plain Parquet files",
                                  path));
       if (is_hidden_from_globs(name)) continue;
       if (patterns.empty() || patterns[0] == "**") VARPULIS_CHECK(add(base / name, patterns));
@@ -108,14 +106,25 @@ bool is_hive_partition(std::string_view name) {
   return name.find('=') != std::string_view::npos && !name.starts_with('=');
 }
 
+bool is_hidden_from_globs(std::string_view name) {
+  return name.starts_with('.') || (name.starts_with('_') && !is_hive_partition(name));
+}
+
+Result<void> check_file_count(std::size_t count) {
+  static constexpr std::size_t files_max = 100'000;
+  if (count <= files_max) return {};
+  return Error(ErrorCode::limit_exceeded,
+               fmt::format("the input has more than {} files. Hint: select fewer with a glob", files_max));
+}
+
 Result<std::set<std::string>> files_of_glob(const std::string& glob, const GlobOptions& options) {
   FileSearch search(options);
   VARPULIS_CHECK(search.add(glob.substr(0, os::root_length(glob)), levels_below_root(glob)));
   return std::move(search.files);
 }
 
-Result<std::set<std::string>> files_of_folder(const std::string& folder) {
-  FileSearch search(GlobOptions{});
+Result<std::set<std::string>> files_of_folder(const std::string& folder, const GlobOptions& options) {
+  FileSearch search(options);
   VARPULIS_CHECK(search.add(folder, {}));
   return std::move(search.files);
 }

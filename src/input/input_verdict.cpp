@@ -1,6 +1,7 @@
 // The text: the number of the rules and a blank; the times and a line feed; from rules 4 on a list of words, each with its size and a colon in
 // front, and a line feed; the decoder's verdict. The words: `log`, `turned`, `found`; `field` with the field, `type` with type and field, `line`
 // with five digits for the members of LogTimeForm. From rules 5 on also `cri`, `multiline`, and `end` with an offset.
+// `delta` is followed by the ID of a table and a path in it.
 #include "input/input_verdict.h"
 
 #include <charconv>
@@ -44,6 +45,10 @@ void take_words(std::string_view& text, InputVerdict& verdict) {
       const std::string_view offset = take_sized(text);
       std::from_chars(offset.data(), offset.data() + offset.size(), verdict.record_ends.emplace_back());
     }
+    if (word == "delta") {
+      verdict.table_id = take_sized(text);
+      verdict.path_in_table = take_sized(text);
+    }
     has_found |= word == "found";
     if (word == "field") found.field = take_sized(text);
     if (word == "line") found.in_line = form_of_digits(take_sized(text));
@@ -65,6 +70,7 @@ std::string to_text(const InputVerdict& verdict) {
   if (verdict.is_container_log) append_sized(text, {"cri"});
   if (verdict.is_multiline) append_sized(text, {"multiline"});
   for (const std::uint64_t offset : verdict.record_ends) append_sized(text, {"end", std::to_string(offset)});
+  if (!verdict.path_in_table.empty()) append_sized(text, {"delta", verdict.table_id, verdict.path_in_table});
   if (verdict.found) {
     append_sized(text, {"found"});
     if (!verdict.found->field.empty()) append_sized(text, {"field", verdict.found->field});

@@ -29,6 +29,8 @@ struct InputVerdict {
       record_ends;                  // of multiline input, ascending: offsets at which earlier runs ended a record
   std::optional<FoundTimes> found;  // none: there was no event to judge by
   std::string of_decoder;           // Decoder::verdict()
+
+  std::string table_id, path_in_table;  // of a file in a Delta Lake table
 };
 
 [[nodiscard]] std::string to_text(const InputVerdict& verdict);

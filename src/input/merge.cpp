@@ -3,11 +3,12 @@
 #include "formats/shared/table/table_decoder.h"
 #include "input/file_set.h"
 #include "input/record_source.h"
+#include "input/rewrite_check.h"
 
 namespace varpulis::codec {
 namespace {
 
-constexpr std::size_t records_per_scan = 1024;
+constexpr std::size_t merged_records_per_scan = 1024;
 
 class MergingReader final : public EventReader {
  public:
@@ -33,7 +34,7 @@ class MergingReader final : public EventReader {
       Input& input = inputs_[index];
       const std::size_t filled = builder.positions();
       if (input.table == nullptr) {
-        input.source->decoder().decode_record(input.records[input.next++], input.source->owner(), builder);
+        input.source->decode_record(input.records[input.next++], input.source->owner(), builder);
       } else {
         if (std::exchange(input.projected_in, reads_) != reads_) input.table->project(builder.projection());
         input.table->decode_until(limit_of(index), builder, positions_max);
@@ -70,6 +71,9 @@ class MergingReader final : public EventReader {
       VARPULIS_TRY(const bool is_done, inputs_[resumed_].source->resume(*unknown_, resumption));
       if (!is_done) return false;
     }
+    RewriteCheck rewrites;
+    for (const Input& input : inputs_) rewrites.add(*input.source);
+    VARPULIS_CHECK(rewrites.verify(*unknown_));
     return true;
   }
   [[nodiscard]] std::optional<double> progress() const override {
@@ -96,7 +100,7 @@ class MergingReader final : public EventReader {
     if (input.next == input.records.size()) {
       input.records.clear();
       input.next = 0;
-      VARPULIS_CHECK(input.source->scan(input.records, records_per_scan));
+      VARPULIS_CHECK(input.source->scan(input.records, merged_records_per_scan));
     }
     return input.records.empty() ? std::nullopt : std::optional(input.records[input.next].time);
   }

@@ -4,7 +4,7 @@
 #include "formats/core_formats.h"
 #include "formats/shared/table/random_access_file.h"
 #include "input/compression.h"
-#include "input/file_set.h"
+#include "input/partitions.h"
 #include "input/record_source.h"
 
 namespace varpulis::codec {
@@ -13,7 +13,7 @@ namespace {
 Result<std::unique_ptr<ByteSource>> named_source(const ReaderOptions& options) {
   if (options.text) return memory_source(*options.text);
   if (options.path == "-") return standard_input();
-  return open_file(options.path);
+  return options.keeps_file_open ? open_file(options.path) : open_file_for_each_read(options.path);
 }
 
 const FormatDescriptor* format_by_name_or_magic(const ReaderOptions& options, std::string_view head) {

@@ -6,13 +6,14 @@
 #include "input/file_set.h"
 #include "input/merge.h"
 #include "input/record_source.h"
+#include "input/rewrite_check.h"
 #include "input/sorted_records.h"
 #include "os/file_system.h"
 
 namespace varpulis::codec {
 namespace {
 
-constexpr std::size_t records_per_scan = 8192;
+constexpr std::size_t sorted_records_per_scan = 8192;
 
 bool can_be_read_twice(const ReaderOptions& options) {
   if (options.text || options.table.file) return true;
@@ -79,7 +80,7 @@ Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource>
   EventTime last = EventTime::min();
   for (;;) {
     records.clear();
-    const auto scanned = records_source->scan(records, records_per_scan, true);
+    const auto scanned = records_source->scan(records, sorted_records_per_scan, true);
     // Only sorting can reject a record by its time, in any format.
     if (std::ranges::any_of(records, [&](const Record& each) { return each.time > ordering.not_after; }))
       return Order::unsorted;
@@ -124,7 +125,7 @@ class SortedInput {
     std::optional<EventTime> last;
     for (;;) {
       scanned.clear();
-      VARPULIS_CHECK(source_->scan(scanned, records_per_scan));
+      VARPULIS_CHECK(source_->scan(scanned, sorted_records_per_scan));
       if (scanned.empty()) break;
       VARPULIS_CHECK(reject_future(scanned));
       for (const Record& record : scanned) {
@@ -161,15 +162,17 @@ class SortedInput {
     }
     return head_;
   }
-  [[nodiscard]] Result<void> decode(data::EpochBuilder& builder) {
-    const Record copy = copier_.copy(*head_);
-    source_->decoder().decode_record(copy, copier_.owner(), builder);
+  [[nodiscard]] Result<void> decode(RecordCopier& copier, data::EpochBuilder& builder) {
+    const Record copy = copier.copy(*head_);
+    source_->decode_record(copy, copier.owner(), builder);
     is_at_head_ = false;
     if (const auto& stop = source_->faults().stop()) return *stop;
     return {};
   }
   [[nodiscard]] Result<void> project(const data::Projection& projection) { return source_->project(projection); }
   void add_to(InputTimeParser& parser) const { source_->add_to(parser); }
+  void share_file_of(const SortedInput& other) { records_.share_file_of(other.records_); }
+  void add_to(RewriteCheck& rewrites) const { rewrites.add(*source_); }
   [[nodiscard]] const Faults& faults() const { return source_->faults(); }
   [[nodiscard]] InputPlace place() const {
     InputPlace place = source_->place();
@@ -215,7 +218,6 @@ class SortedInput {
   SortedRecords records_;
   TimeSpan* span_;
   EventTime not_after_;
-  RecordCopier copier_;
   const Record* head_ = nullptr;
   bool is_sorted_ = false, is_at_head_ = false;
   std::uint64_t events_ = 0;
@@ -230,6 +232,7 @@ class SortingReader final : public EventReader {
  public:
   void add(std::unique_ptr<SortedInput> input) {
     input->add_to(time_parser_);
+    if (!inputs_.empty()) input->share_file_of(*inputs_.front());
     inputs_.push_back(std::move(input));
   }
 
@@ -245,7 +248,7 @@ class SortingReader final : public EventReader {
       if (heads_.empty()) return builder.positions() > before;
       const std::size_t first = heads_.top().second;
       heads_.pop();
-      VARPULIS_CHECK(inputs_[first]->decode(builder));
+      VARPULIS_CHECK(inputs_[first]->decode(copier_, builder));
       VARPULIS_CHECK(add_head(first));
     }
     return true;
@@ -268,6 +271,9 @@ class SortingReader final : public EventReader {
   Result<bool> resume(const std::vector<InputPlace>& places, Resumption& resumption) override {
     std::vector<InputPlace> unknown = places;
     for (const auto& input : inputs_) VARPULIS_CHECK(input->resume(unknown, resumption));
+    RewriteCheck rewrites;
+    for (const auto& input : inputs_) input->add_to(rewrites);
+    VARPULIS_CHECK(rewrites.verify(unknown));
     return true;
   }
 
@@ -280,6 +286,7 @@ class SortingReader final : public EventReader {
   }
 
   std::vector<std::unique_ptr<SortedInput>> inputs_;
+  RecordCopier copier_;
   std::size_t started_ = 0;
   std::priority_queue<Head, std::vector<Head>, std::greater<>> heads_;
   InputTimeParser time_parser_;

@@ -4,6 +4,7 @@
 #include "input/file_set.h"
 #include "input/merge.h"
 #include "input/record_source.h"
+#include "input/rewrite_check.h"
 
 namespace varpulis::codec {
 namespace {
@@ -24,7 +25,11 @@ class ArrivalReader final : public EventReader, public SharingReader {
   [[nodiscard]] std::vector<InputPlace> places() const override { return {source_->place()}; }
   Result<bool> resume(const std::vector<InputPlace>& places, Resumption& resumption) override {
     std::vector<InputPlace> unknown = places;
-    return source_->resume(unknown, resumption);
+    VARPULIS_TRY(const bool is_done, source_->resume(unknown, resumption));
+    RewriteCheck rewrites;
+    rewrites.add(*source_);
+    VARPULIS_CHECK(rewrites.verify(unknown));
+    return is_done;
   }
   [[nodiscard]] std::optional<double> progress() const override { return source_->progress(); }
 

@@ -27,6 +27,7 @@ struct TimeWords {
   std::string zone;    // `Europe/Copenhagen`
 };
 
+struct PathInTable;
 struct RowFilters;
 
 /// Options for tables and workbooks.
@@ -37,6 +38,9 @@ struct TableOptions {
   std::string temporary_directory = "/tmp";        // for a copy of a pipe or of a compressed file
   std::string folder = {};                         // whose expansion found the path; it names the event type
   bool may_change_projection = false;              // between two reads, so sorting must keep all columns
+  std::optional<data::Map> partitions = {};        // typed for the whole input; none: by the path alone
+  std::shared_ptr<const PathInTable> logged = {};  // null: the file is not in a table with a log
+  std::string time_column = {};                    // of the whole input; it replaces detection if the file has it
 };
 
 struct ReaderOptions {
@@ -57,6 +61,7 @@ struct ReaderOptions {
   std::size_t chunk_bytes = Input::chunk_bytes_default;
   bool decodes_in_two = false;  // a second thread decodes half of a large file, with the same result
   bool expands_path = false;    // a folder or a glob stands for its files, merged by time
+  bool keeps_file_open = true;  // false: the path, a regular file, is opened for each read
   TableOptions table = {};
 };
 

@@ -6,7 +6,9 @@
 #include "formats/shared/table/table_decoder.h"
 #include "input/file_set.h"
 #include "input/format_guess.h"
+#include "input/logged_table.h"
 #include "input/opened_input.h"
+#include "input/partitions.h"
 #include "input/second_decoder.h"
 #include "input/sigma_input.h"
 #include "os/file_system.h"
@@ -70,6 +72,12 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   }
   if (!input.note.empty())
     result->faults_.tell(input.note, fmt::format("{}: {}", result->name(), input.note), Severity::note);
+  if (const PathInTable* const listed = result->logged(); listed != nullptr && listed->live_file() == nullptr)
+    result->faults_.tell("not-live", fmt::format("{} is not a current file of the {}, so its rows may be deleted or "
+                                                 "duplicated. Hint: pass the folder, or a glob in quotes",
+                                                 result->name(), listed->table->name));
+  result->is_table_ = input.is_table;
+  result->use_row_partitions();
   const os::FileStatus status = has_path ? os::status(options.path).value : os::FileStatus();
   if (status.is_regular) result->faults_.times.written_before = EventTime{status.modified / ns_per_s * ns_per_s};
   else result->faults_.times.written_before = options.now;
@@ -80,6 +88,25 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
 }
 
 RecordSource::~RecordSource() = default;
+
+void RecordSource::use_row_partitions() {
+  if (options_.table.file || (!is_table_ && !options_.table.partitions)) return;
+  const data::Map fields = constant_fields(options_);
+  for (const auto& [key, value] : fields.entries()) {
+    if (key != "event_type") row_partitions_.set(key, value);
+  }
+  if (row_partitions_.size() == 0) return;
+  // These shortcuts assume that the record has all fields of its event.
+  options_.decodes_in_two = options_.decode.fast_paths = false;
+  options_.table.filters = nullptr;
+}
+
+void RecordSource::decode_record(const Record& record, const std::shared_ptr<const void>& keeper,
+                                 data::EpochBuilder& builder) {
+  builder.set_defaults(row_partitions_.entries());
+  decoder_->decode_record(record, keeper, builder);
+  builder.set_defaults({});
+}
 
 Result<TableDecoder*> RecordSource::table_decoder() {
   if (table_decoder_ != nullptr) VARPULIS_CHECK(look_for_times(-1));
@@ -103,7 +130,7 @@ Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions&
     // A sample must not take a partition such as date=2026-03-02 for the time of its rows.
     const bool is_searching = &faults != &faults_ && options.time_field.empty();
     VARPULIS_TRY(TableInput table,
-                 TableInput::of(options_.table.file, is_searching ? data::Map() : hive_partitions(options_.path)));
+                 TableInput::of(options_.table.file, is_searching ? data::Map() : constant_fields(options_)));
     return std::unique_ptr<Decoder>(std::make_unique<TableDecoder>(std::move(table), options, faults, filters));
   }
   if (format.make_decoder != nullptr)
@@ -138,15 +165,8 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
   if (const std::string column = table_decoder_ != nullptr && may_find && decode.declared_times.empty()
                                      ? obvious_time_column(*options_.table.file)
                                      : "";
-      !column.empty()) {
-    faults_.tell("time-field " + column,
-                 fmt::format("{}: reading event time from `{}`. Use --time-field to select another field, or none",
-                             name(), column),
-                 Severity::note);
-    verdict_.found.emplace(FoundTimes{.field = column}).tell_decoders(options_.decode);
-    VARPULIS_CHECK(renew_decoder());
-    return knows_times_ = true;
-  }
+      !column.empty() && (column == options_.table.time_column || !has_shared_time_column(nullptr)))
+    return use_time_column(column);
   if (!sample_) {
     const auto make = [this](const DecodeOptions& options, Faults& faults) { return make_decoder(options, faults); };
     VARPULIS_TRY(sample_, EventSample::open(decode, faults_, options_.format->is_plain_text, make));
@@ -155,6 +175,9 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
   if (!is_complete) return false;
   const std::unique_ptr<EventSample> sample = std::move(sample_);
   knows_times_ = true;
+  lacks_times_ = may_find && !sample->has_times();
+  if (lacks_times_ && !verdict_.found && has_shared_time_column(sample.get()))
+    return use_time_column(options_.table.time_column);
   if (!verdict_.found && sample->has_begun()) verdict_.found = may_find ? find_times(*sample, decode, faults_) : FoundTimes();
   if (!verdict_.found || verdict_.found->empty()) {
     // A strict run ends at the first time that cannot be read.
@@ -164,6 +187,35 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
   verdict_.found->tell_decoders(options_.decode);
   VARPULIS_CHECK(renew_decoder());
   return true;
+}
+
+Result<bool> RecordSource::use_time_column(const std::string& column) {
+  faults_.tell("time-field " + column,
+               fmt::format("{}: reading event time from `{}`. Use --time-field to select another field, or none",
+                           name(), column),
+               Severity::note);
+  verdict_.found.emplace(FoundTimes{.field = column}).tell_decoders(options_.decode);
+  VARPULIS_CHECK(renew_decoder());
+  return knows_times_ = true;
+}
+
+bool RecordSource::has_shared_time_column(const EventSample* sample) const {
+  const std::string_view whole = options_.table.time_column;
+  if (whole.empty() || !has_columns()) return false;
+  const auto is_its_column = [whole](std::string_view column) {
+    return column == whole || column == whole.substr(0, whole.find_first_of(".,"));
+  };
+  if (options_.table.file) return std::ranges::any_of(options_.table.file->columns(), is_its_column, &ArrowField::name);
+  return sample != nullptr && std::ranges::any_of(sample->events(), [&](const SampledEvent& event) {
+           return std::ranges::any_of(event.fields.entries(), is_its_column, &data::Map::Entry::first);
+         });
+}
+
+std::optional<std::string> RecordSource::detect_time_column() {
+  if (!has_columns() || !look_for_times(-1).ok()) return std::string();
+  if (verdict_.found && !verdict_.found->empty()) return verdict_.found->by_type.empty() ? verdict_.found->field : "";
+  if (lacks_times_) return std::nullopt;
+  return std::string();
 }
 
 Result<bool> RecordSource::take_sample(int wait_ms) {
@@ -222,7 +274,9 @@ Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t posit
       return true;
     }
     if (builder.positions() == 0) fill_early();
+    builder.set_defaults(row_partitions_.entries());
     const bool was_part = decode_chunk(builder, positions_max);
+    builder.set_defaults({});
     if (faults_.stop()) return *faults_.stop();
     if (builder.positions() >= positions_max || builder.full()) return true;
     if (was_part) continue;
@@ -313,6 +367,7 @@ Result<std::optional<std::size_t>> RecordSource::recognise(const std::vector<Inp
       VARPULIS_CHECK(input_.fill());
     }
   }
+  is_new_ = true;
   return std::optional(places.size());
 }
 
@@ -320,6 +375,10 @@ InputPlace RecordSource::place() const {
   InputVerdict verdict = verdict_;
   verdict.times = faults_.times.save();
   verdict.of_decoder = decoder_->verdict();
+  if (logged() != nullptr && logged()->table->is_delta) {
+    verdict.table_id = logged()->table->snapshot.id;
+    verdict.path_in_table = logged()->path;
+  }
   return {.front = input_.front(),
           .events = passed_over_ + faults_.counts.events,
           .bytes = table_decoder_ != nullptr ? table_decoder_->rows_read() : input_.consumed(),

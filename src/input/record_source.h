@@ -31,6 +31,13 @@ class RecordSource {
   void share_decoding(WorkOffer& offers) { offers_ = options_.decodes_in_two ? &offers : nullptr; }
   /// Appends up to `records_max` records that lie in one chunk; valid until the next call, or as long as `owner` is kept. None: the end.
   [[nodiscard]] Result<void> scan(std::vector<Record>& records, std::size_t records_max, bool times_only = false);
+  /// Decodes a record of scan(), with the fields of the partitions.
+  void decode_record(const Record& record, const std::shared_ptr<const void>& keeper, data::EpochBuilder& builder);
+  /// For other files of the same table. Empty: they need none. No result: this file shows no time.
+  [[nodiscard]] std::optional<std::string> detect_time_column();
+  /// Whether recognise() has found no place.
+  [[nodiscard]] bool is_new() const { return is_new_; }
+  [[nodiscard]] const PathInTable* logged() const { return options_.table.logged.get(); }
   /// As EventReader::resume() for this input. A place that is found is taken out of `places`.
   [[nodiscard]] Result<bool> resume(std::vector<InputPlace>& places, Resumption& resumption);
   /// The place among `places` of an input that begins like this one; no result while a live input pauses before that is clear. The place
@@ -64,6 +71,7 @@ class RecordSource {
   static constexpr int pause_ms = 100;  // a live input that is silent for so long is judged by what is there
 
   RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source);
+  void use_row_partitions();
   [[nodiscard]] Result<void> begin();
   [[nodiscard]] Result<void> begin_table();
   [[nodiscard]] Result<void> guess_format();
@@ -77,6 +85,10 @@ class RecordSource {
   [[nodiscard]] Result<void> renew_decoder();
   /// Settles where the times are, before any record is taken. False: a live input was silent for `wait_ms` before its first record.
   [[nodiscard]] Result<bool> look_for_times(int wait_ms);
+  [[nodiscard]] Result<bool> use_time_column(const std::string& column);
+  /// Whether the file has TableOptions::time_column. Without typed columns, only a sample can show that.
+  [[nodiscard]] bool has_shared_time_column(const EventSample* sample) const;
+  [[nodiscard]] bool has_columns() const { return is_table_ || options_.format == &csv_format(); }
   [[nodiscard]] Result<bool> take_sample(int wait_ms);
   /// Whether the input is one JSON object with a list of events in it, and the program does not read that as it is.
   [[nodiscard]] Result<void> look_for_list();
@@ -111,6 +123,9 @@ class RecordSource {
   const FormatDescriptor* format_by_text_ = nullptr;
   const FormatDescriptor* format_by_first_line_ = nullptr;
   const FormatDescriptor* format_of_plain_log_ = nullptr;
+  bool is_table_ = false, is_new_ = false;
+  bool lacks_times_ = false;  // the sample has none where the options or the format's own rule say
+  data::Map row_partitions_;  // empty with a TableDecoder, which adds them itself
   InputVerdict verdict_;
   std::unique_ptr<EventSample> sample_;  // while it is taken
   std::unique_ptr<Decoder> decoder_;

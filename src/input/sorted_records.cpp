@@ -24,22 +24,22 @@ void SortedRecords::sort_entries() {
 }
 
 Result<void> SortedRecords::write_run() {
-  if (!file_) { VARPULIS_TRY(file_, TemporaryFile::create(temporary_directory_)); }
+  if (!spill_->file) { VARPULIS_TRY(spill_->file, TemporaryFile::create(temporary_directory_)); }
   sort_entries();
   Run run;
-  run.next = file_->size();
+  run.next = spill_->file->size();
   std::string block;
   for (const Entry& entry : entries_) {
     const Header header{.time = entry.time, .line = entry.line, .offset = entry.offset, .size = entry.size};
     block.append(reinterpret_cast<const char*>(&header), sizeof header);
     block.append(bodies_, entry.begin, entry.size);
     if (block.size() >= run_buffer_bytes) {
-      VARPULIS_CHECK(file_->append(block));
+      VARPULIS_CHECK(spill_->file->append(block));
       block.clear();
     }
   }
-  VARPULIS_CHECK(file_->append(block));
-  run.end = file_->size();
+  VARPULIS_CHECK(spill_->file->append(block));
+  run.end = spill_->file->size();
   runs_.push_back(std::move(run));
   entries_.clear();
   bodies_.clear();
@@ -59,6 +59,7 @@ Result<void> SortedRecords::finish(bool reverses_ties) {
 /// The runs were written before the end of the input showed its direction.
 Result<void> SortedRecords::sort_again_with_ties_reversed() {
   SortedRecords again(memory_bytes_max_, temporary_directory_);
+  if (spill_.use_count() > 1) again.share_file_of(*this);
   again.reverses_ties_ = true;
   for (;;) {
     VARPULIS_TRY(const Record* const record, next());
@@ -71,8 +72,8 @@ Result<void> SortedRecords::sort_again_with_ties_reversed() {
 
 Result<void> SortedRecords::merge_runs() {
   if (!entries_.empty()) VARPULIS_CHECK(write_run());
-  entries_ = {};
-  bodies_ = {};
+  std::vector<Entry>().swap(entries_);  // an assignment would keep the memory
+  std::string().swap(bodies_);
   for (std::size_t i = 0; i < runs_.size(); ++i) {
     VARPULIS_TRY(const bool has_head, advance(runs_[i]));
     if (has_head) heap_.push_back(i);
@@ -86,10 +87,11 @@ Result<void> SortedRecords::need(Run& run, std::size_t bytes) {
   run.buffer.erase(0, run.used);
   run.used = 0;
   const std::size_t have = run.buffer.size();
+  const std::size_t share = std::clamp(memory_bytes_max_ / runs_.size(), run_buffer_bytes / 32, run_buffer_bytes);
   const auto more =
-      static_cast<std::size_t>(std::min<std::uint64_t>(std::max(run_buffer_bytes, bytes) - have, run.end - run.next));
+      static_cast<std::size_t>(std::min<std::uint64_t>(std::max(share, bytes) - have, run.end - run.next));
   run.buffer.resize(have + more);
-  VARPULIS_TRY(const std::size_t count, file_->read(run.next, run.buffer.data() + have, more));
+  VARPULIS_TRY(const std::size_t count, spill_->file->read(run.next, run.buffer.data() + have, more));
   run.next += count;
   if (have + count < bytes)
     return Error(

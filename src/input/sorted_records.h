@@ -11,12 +11,14 @@ namespace varpulis::codec {
 /// in memory reach the bound; reading merges the runs.
 class SortedRecords {
  public:
-  /// Of each run, this much is in memory while merging.
+  /// Of each run, at most this much is in memory while merging.
   static constexpr std::size_t run_buffer_bytes = 128u << 10;
 
   SortedRecords(std::size_t memory_bytes_max, std::string temporary_directory)
       : memory_bytes_max_(memory_bytes_max), temporary_directory_(std::move(temporary_directory)) {}
 
+  /// Makes both use one temporary file, and so one descriptor. Call it before add().
+  void share_file_of(const SortedRecords& other) { spill_ = other.spill_; }
   /// Copies a record; records come in arrival order.
   [[nodiscard]] Result<void> add(const Record& record);
   /// Call once, behind the last add(). `reverses_ties`: of equal times the record that came last comes first.
@@ -37,6 +39,9 @@ class SortedRecords {
     std::string buffer;
     std::size_t used = 0;  // of the buffer
     Record head;
+  };
+  struct Spill {
+    std::unique_ptr<TemporaryFile> file;  // null until a run is written
   };
   /// Fixed part of a record in a run; the body follows.
   struct Header {
@@ -68,7 +73,7 @@ class SortedRecords {
   std::vector<Entry> entries_;
   std::size_t entries_read_ = 0;
   Record current_;
-  std::unique_ptr<TemporaryFile> file_;
+  std::shared_ptr<Spill> spill_ = std::make_shared<Spill>();
   std::vector<Run> runs_;
   std::vector<std::size_t> heap_;  // of runs that have a head, the first in order on top
   bool top_is_used_ = false;       // the top's head was handed out

@@ -118,7 +118,7 @@ class FileSets(TableProgram):
     def test_leading_zeros_distinguish_partitions(self):
         for second, name in enumerate(("007", "7", "0", "-7")):
             self.parquet(f"ids/T/id={name}/x.parquet", {"ts": times([second]), "v": [0]})
-        self.assertEqual(self.column("id", "ids/T"), ["007", 7, 0, -7])
+        self.assertEqual(self.column("id", "ids/T"), ["007", "7", "0", "-7"])
 
     def test_files_with_different_columns(self):
         orders = ["abc", "cba", "bd", "dab"]
