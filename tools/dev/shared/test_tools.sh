@@ -52,7 +52,7 @@ sigma_engine() {
 dataframe_engine() { from_pypi build/polars polars==2.2.0; }
 
 # Independent readers and writers of Parquet, Arrow, Avro, Protobuf and Excel workbooks.
-format_oracles() { from_pypi build/formats pyarrow==27.0.0 fastavro==1.14.0 protobuf==7.37.1 openpyxl==3.1.5; }
+format_oracles() { from_pypi build/formats pyarrow==27.0.0 fastavro==1.14.0 protobuf==7.37.1 openpyxl==3.1.5 deltalake==1.7.0; }
 
 # The official clients of the Model Context Protocol.
 assistant_clients() {

@@ -1,0 +1,131 @@
+"""Tables with a log: Delta Lake, compared with the reader of `deltalake`, and the output of Spark's streaming queries."""
+import datetime
+import json
+import pathlib
+import random
+
+from arrow_tables import ALL, TableProgram, expected_rows, pa, pq
+from deltalake import DeltaTable, write_deltalake
+from program import assert_names, main
+from pyarrow import fs
+
+SITES = ["A", "b c", "50%/é", "7", None]
+
+
+class Delta(TableProgram):
+    def append(self, ids, sites=("A",), **more):
+        rows = pa.table({"id": ids, "site": pa.array([sites[each % len(sites)] for each in ids], pa.string()), **more})
+        write_deltalake(self.path("T"), rows, mode="append", partition_by=["site"], schema_mode="merge")
+
+    def table(self):
+        return DeltaTable(self.path("T"))
+
+    def log(self, version, suffix="json"):
+        return pathlib.Path(self.path(f"T/_delta_log/{version:020}.{suffix}"))
+
+    def assert_like_oracle(self):
+        # Arrow's threads may outlive the interpreter if they read through a file system written in Python.
+        files = fs.SubTreeFileSystem(self.path("T"), fs.LocalFileSystem())
+        wanted = expected_rows(self.table().to_pyarrow_table(filesystem=files))
+        found = [dict(list(row.items())[2:]) for row in self.outputs(ALL, "T")]
+        self.assertEqual(*(sorted(json.dumps(row, sort_keys=True) for row in rows) for rows in (found, wanted)))
+
+    def test_random_history(self):
+        chance = random.Random(1)
+        self.append(range(10), SITES)
+        steps = ["append", "delete", "optimize", "checkpoint", "widen"] * 2
+        chance.shuffle(steps)
+        for number, step in enumerate(steps, 1):
+            if step == "delete":
+                self.table().delete(f"id % 7 = {chance.randrange(7)}")
+            elif step == "optimize":
+                self.table().optimize.compact()
+            elif step == "checkpoint":
+                self.table().create_checkpoint()
+            else:
+                self.append(range(10 * number, 10 * number + 6), SITES, **({f"c{number}": range(6)} if step == "widen" else {}))
+            self.assert_like_oracle()
+
+    def test_partition_types(self):
+        moment = datetime.datetime.fromisoformat("2026-03-02T09:00:00.500+00:00")
+        keys = {"n": [-3], "flag": [False], "share": [2.0], "d": [moment.date()], "since": [moment]}
+        write_deltalake(self.path("T"), pa.table({"id": [1], **keys}), partition_by=list(keys))
+        self.assert_like_oracle()
+
+    def test_paths_inside_a_table(self):
+        self.append([1, 2, 3])
+        (removed,) = pathlib.Path(self.path("T")).glob("site=A/*")
+        self.table().delete("id = 2")
+        (live,) = set(removed.parent.iterdir()) - {removed}
+        for path in ("T/", "T/site=A", "T/*/*.parquet", "**/*.parquet", "*/site=A", str(live)):
+            self.assertEqual(self.column("id", path), [1, 3], path)
+        self.outputs(ALL, str(removed))
+        assert_names(self.said, "warning", "Delta Lake", "deleted")
+        live.unlink()
+        assert_names(self.refusal("T/*/*.parquet"), live.name, "missing")
+
+    def test_checkpoint_in_parts_and_gaps(self):
+        self.append([0])
+        self.append([1])
+        self.table().create_checkpoint()
+        self.append([2])
+        actions = pq.read_table(self.log(1, "checkpoint.parquet"))
+        self.log(1, "checkpoint.parquet").unlink()
+        pq.write_table(actions[:2], self.log(1, "checkpoint.0000000001.0000000002.parquet"))
+        self.assertCountEqual(self.column("id", "T"), range(3))
+        self.log(1).unlink()
+        assert_names(self.refusal("T"), "version 1 is missing")
+        pq.write_table(actions[2:], self.log(1, "checkpoint.0000000002.0000000002.parquet"))
+        self.assertCountEqual(self.column("id", "T"), range(3))
+
+    def test_unsupported_features(self):
+        self.append([1])
+        for name, action in {
+                "reader version 4": {"protocol": {"minReaderVersion": 4}},
+                "V2 checkpoints": {"protocol": {"minReaderVersion": 3, "readerFeatures": ["v2Checkpoint"]}},
+                "`novel`": {"protocol": {"minReaderVersion": 3, "readerFeatures": ["novel"]}},
+                "column mapping": {"metaData": {"configuration": {"delta.columnMapping.mode": "name"}}},
+                "deletion vectors": {"add": {"path": "x", "deletionVector": {"storageType": "u"}}},
+                "absolute paths": {"add": {"path": pathlib.Path(self.path("x")).as_uri()}},
+                "outside the table": {"add": {"path": "%2E%2E/x"}}}.items():
+            self.log(1).write_text(json.dumps(action))
+            assert_names(self.refusal("T/site=A"), "Delta Lake", name)
+
+    def test_resuming_after_a_rewrite(self):
+        runs = [("T", "--state-dir", "merged"), ("T", "--state-dir", "sorted", "--order", "time", "--tie-order", "reverse")]
+        for ids, site in (([1, 2], "A"), ([3, 4], "B"), ([5, 6], "B")):
+            self.append(ids, [site])
+            if 5 in ids:
+                self.table().delete("site = 'A'")  # removes a whole file, and moves no row
+            for run in runs:
+                self.assertCountEqual(self.column("id", *run), ids)
+        for rewrite in (lambda table: table.delete("id = 3"), lambda table: table.optimize.compact()):
+            rewrite(self.table())
+            for run in runs:
+                assert_names(self.refusal(*run), "rewritten")
+
+
+class OtherLogs(TableProgram):
+    def test_spark_output(self):
+        files = [self.parquet(f"T/site=a b/part-{n}.parquet", {"id": [n]}) for n in range(4)]
+        log = pathlib.Path(self.path("T/_spark_metadata"))
+        log.mkdir()
+        for name, ids, wanted in (("0", [1], [1]), ("9.compact", [1, 2], [1, 2]), ("10", [3], [1, 2, 3])):
+            entries = [json.dumps({"path": f"file:///moved/site=a%20b/part-{n}.parquet", "action": "add"}) for n in ids]
+            (log / name).write_text("\n".join(["v1", *entries]))
+            self.assertEqual(self.column("id", "T"), wanted)
+        files[3].unlink()
+        assert_names(self.refusal("T/site=a b"), "part-3", "missing")
+        (log / "12").write_text("v1")
+        assert_names(self.refusal("T"), "Spark", "11 is missing")
+
+    def test_iceberg_and_hudi(self):
+        for root, name, marker in (("a", "Iceberg", "metadata/v1.metadata.json"), ("b", "Hudi", ".hoodie/hoodie.properties")):
+            for file in (marker, "data/x.parquet"):
+                self.parquet(f"{root}/{file}", {"id": [1]})
+            for path in ("", "/data", "/*/*.parquet", "/data/x.parquet"):
+                assert_names(self.refusal(root + path), f"Apache {name}")
+
+
+if __name__ == "__main__":
+    main()
