@@ -23,6 +23,9 @@ message Other {}
 message Outer { message Order { optional geo.Place place = 1; optional sint32 n = 2 [default = -4];
   optional confluent.type.Decimal price = 3; optional google.protobuf.Duration wait = 4; } }"""
 ORDER = b"\x0a\x06\x0a\x04Oslo\x1a\x06\x0a\x02\x04\xd2\x18\x02\x22\x04\x08\x03\x10\x00"
+NESTED = 'syntax = "proto3"; message Outer { map<string, string> tags = 1; message First { int64 customer = 1; } message Second { int64 amount = 1; } }'
+AMOUNT = b"\x08" + varint(2500)
+NUMERIC = avro_record("R", amount=["null", avro_record("io.debezium.data.VariableScaleDecimal", scale="int", value="bytes")])
 
 
 class WithRegistry(BrokerPipeline):
@@ -57,13 +60,14 @@ class Sources(WithRegistry):
         self.assertEqual(len(self.rows(2)), 2)
         self.registry.failure = 0
         self.assertEqual([row["id"] for row in self.rows(142)], [1, 1] + [2, 1] * 70)
-        self.assertEqual(self.registry.requests.count("/schemas/ids/1"), 1)
+        self.assertEqual(self.registry.requests.count("/schemas/ids/1?subject=in-value"), 1)
 
     def test_bad_messages_become_dead_letters_with_their_bytes(self) -> None:
         good = self.message(SECOND, id=1, note="n")
         bad = {framed(99, b"\xff\n"): "ID 99", good[:-1]: "truncated", good + b"\0": "bytes remain", b"{}": "header", framed(1, b"\2\xff\0"): "UTF-8",
                framed(1, varint(2**40)): "beyond the end", framed(self.registry.add("[7]"), b""): "invalid Avro schema",
-               framed(self.registry.add(PLACE, schemaType="PROTOBUF"), b"\0"): "protobuf", framed(1, bytes(2**20)): "the limit is"}
+               framed(self.registry.add(PLACE, schemaType="PROTOBUF"), b"\0"): "protobuf", framed(1, bytes(2**20)): "the limit is",
+               b"\3" + bytes(20): "AWS Glue", framed(self.registry.add('edition = "2023"; message R {}', schemaType="PROTOBUF"), b"\0"): "editions"}
         self.connect(self.avro, READ.replace("emit()", "emit(id: id)"))
         self.send(good, *bad, good)
         self.assertEqual(self.events(2), [{"id": 1}] * 2)
@@ -118,6 +122,68 @@ class Sources(WithRegistry):
         self.assertEqual(self.events(4), [{"place": {"city": "Oslo"}, "n": -4, "price": 12.34, "wait": 3.0}, {"id": 7}, {"id": 8}, {"id": 9}])
         for letter, cause in zip(self.letters(2), ("does not define", "wire type"), strict=True):
             self.assertIn(cause, letter["cause"])
+
+    def test_one_id_in_three_contexts(self) -> None:
+        order = avro_record("R", amount="long", customer="long")
+        self.registry.add(avro_record("R", customer="long", amount="long"))
+        self.registry.add(order, ":.shop:orders-value", id=1)
+        self.registry.add(avro_record("R", a="long", b="long"), ":.lab:named", id=1)
+        rules = (READ + '\nstream A = U.from(Bus, topic: "orders") .emit() .to(Out)'
+                 '\nstream B = V.from(Bus, topic: "other", schema_subject: ":.lab:named") .emit() .to(Out)')
+        self.connect(self.avro, rules, "--record", "recording")
+        payload = framed(1, avro_bytes(order, {"amount": 2500, "customer": 7}))
+        self.publish([(topic, payload) for topic in ("in", "orders", "other") * 2] + [("orders", payload[:-1])])
+        self.assertCountEqual(self.events(6), [{"customer": 2500, "amount": 7}, {"amount": 2500, "customer": 7}, {"a": 2500, "b": 7}] * 2)
+        self.assertEqual(raw_of(self.letters(1)[0]), payload[:-1])
+        self.assertEqual(self.live.stop(), 0)
+        self.assertCountEqual([json.loads(line) for line in self.run_program("replay", "recording", "-o", "json").stdout.splitlines()], self.rows(6))
+        self.assertEqual(len(self.registry.requests), 3)
+
+    def test_a_soft_deleted_reference_in_the_context_of_its_parent(self) -> None:
+        version = self.registry.add(avro_record("Part", amount="long"), ":.shop:part", deleted=True)
+        parent = self.registry.add(avro_record("R", part="Part"), ":.shop:in-value", references=[{"name": "Part", "subject": "part", "version": version}])
+        self.connect(self.avro, READ)
+        self.send(framed(parent, avro_bytes("long", 2500)))
+        self.assertEqual(self.events(1), [{"part": {"amount": 2500}}])
+
+    def test_failover_and_the_connector_test(self) -> None:
+        broken = Registry(self)
+        broken.failure = 503
+        self.connect(f'schema_registry: "{broken.url}, {self.registry.url}"', READ)
+        self.send(self.message(FIRST, id=1), self.message(FIRST, id=2))
+        self.assertEqual(self.events(2), [{"id": 1}, {"id": 2}])
+        self.assertEqual(len(broken.requests), 1)
+        assert_names(self.run_program("connector", "test", "rules.vpl", "Bus").stdout, "registry", "in-value")
+        self.registry.authorization = "other"
+        assert_names(self.run_program("connector", "test", "rules.vpl", "Bus", code=1).stdout, "status 401", "Hint")
+
+    def test_built_in_imports_newer_options_and_indexes_after_a_map(self) -> None:
+        names = ("calendar_period", "color", "date", "datetime", "dayofweek", "decimal", "expr", "fraction", "interval", "latlng", "money", "month",
+                 "phone_number", "postal_address", "quaternion", "timeofday")
+        source = 'syntax = "proto3"; import "confluent/type/variant.proto"; ' + "".join(f'import "google/type/{name}.proto"; ' for name in names)
+        source += "message R { int64 amount = 1 [debug_redact = true]; google.type.Decimal extra = 2; google.type.DayOfWeek day = 3; }"
+        self.connect(self.registry.parameter, READ)
+        self.send(framed(self.registry.add(source, schemaType="PROTOBUF"), b"\0" + AMOUNT + b"\x18\7"),
+                  framed(self.registry.add(NESTED, schemaType="PROTOBUF"), b"\4\0\2" + AMOUNT))
+        self.assertEqual(self.events(2), [{"amount": 2500, "day": "SUNDAY"}, {"amount": 2500}])
+
+    def test_type_is_an_ordinary_field_after_a_header(self) -> None:
+        self.connect(self.registry.parameter, READ.replace("emit()", "emit(amount: amount)"))
+        self.send({"type": "refund", "amount": 1}, framed(self.registry.add({}, schemaType="JSON"), b'{"type": "refund", "amount": 2500}'))
+        self.assertEqual(self.events(1), [{"amount": 2500}])
+
+    def test_variable_scale_decimals_and_the_schema_bytes(self) -> None:
+        self.connect(self.avro, READ)
+        self.send(self.message(NUMERIC, amount={"scale": 2, "value": (250075).to_bytes(3, "big")}), framed(self.registry.add('"bytes"'), b"anna"))
+        self.assertEqual(self.events(2), [{"amount": 2500.75}, {"value": base64.b64encode(b"anna").decode()}])
+
+    def test_bytes_become_a_string_and_a_renamed_record_is_resolved(self) -> None:
+        renamed = {"type": "record", "name": "New", "aliases": ["Old"], "fields": [
+            {"name": "b", "type": "long", "aliases": ["a"]}, {"name": "c", "type": "long", "default": 3}]}
+        self.path("r.avsc", json.dumps(avro_record("R", customer="string", part=["null", renamed])))
+        self.connect(self.avro + ', schema: "r.avsc"', READ)
+        self.send(self.message(avro_record("R", customer="bytes", part=["null", avro_record("Old", a="long")]), customer=b"anna", part={"a": 1}))
+        self.assertEqual(self.events(1), [{"customer": "anna", "part": {"b": 1, "c": 3}}])
 
     def test_event_time_and_values_that_events_cannot_hold(self) -> None:
         schema = avro_record("R", timestamp={"type": "long", "logicalType": "timestamp-millis"}, at="long", v="double")
@@ -183,6 +249,33 @@ class Sinks(WithRegistry):
         assert_names(conflict["cause"], "`a`", "string", "Hint")
         assert_names(rejected["cause"], "incompatible")
         self.assertEqual(json.loads(rejected["raw"])["new"], 1)
+
+    def test_rows_wait_while_the_registry_is_read_only(self) -> None:
+        self.registry.is_read_only = True
+        self.connect(self.avro, WRITE)
+        self.send({"a": 1})
+        self.wait(lambda: sum(path.endswith("/versions") for path in self.registry.requests) > 1)
+        self.registry.is_read_only = False
+        self.assertEqual(fields_of(self.decoded(1)[0]), {"a": 1})
+
+    def test_a_rejection_is_reported_and_expires(self) -> None:
+        def is_registered() -> bool:
+            self.send({"a": 1})
+            return bool(self.registry.schemas)
+
+        self.registry.is_frozen = True
+        self.connect(self.avro, WRITE)
+        self.send({"a": 1})
+        self.wait(lambda: "incompatible" in self.live.said())
+        self.registry.is_frozen = False
+        self.wait(is_registered)
+        self.assertEqual(fields_of(self.decoded(1)[0]), {"a": 1})
+
+    def test_a_number_is_written_as_a_variable_scale_decimal(self) -> None:
+        self.registry.add(NUMERIC, "out/s-value")
+        self.connect(self.avro, WRITE)
+        self.send({"amount": 2500.75})
+        self.assertEqual(self.received(1)["out/s"], [framed(1, avro_bytes(NUMERIC, {"amount": {"scale": 2, "value": (250075).to_bytes(3, "big")}}))])
 
     def test_the_schema_of_another_producer_is_used_and_not_changed(self) -> None:
         self.registry.add(FIRST, "orders")

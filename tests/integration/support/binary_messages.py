@@ -103,6 +103,7 @@ class Registry:
         self.schemas: list[Row] = []
         self.failure = 0  # the status of every response
         self.is_frozen = False
+        self.is_read_only = False
         self.authorization: str | None = None
         self.requests: list[str] = []
         registry = self
@@ -131,7 +132,8 @@ class Registry:
         threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
         test.addCleanup(server.server_close)
         test.addCleanup(server.shutdown)
-        self.parameter = f'schema_registry: "{"https" if tls else "http"}://127.0.0.1:{server.server_port}"'
+        self.url = f'{"https" if tls else "http"}://127.0.0.1:{server.server_port}'
+        self.parameter = f'schema_registry: "{self.url}"'
 
     def add(self, schema: object, subject: str = "in-value", **members: Any) -> int:
         number = len(self.schemas) + 1
@@ -139,9 +141,18 @@ class Registry:
         return number
 
     def answer(self, path: str, body: Row) -> tuple[int, Row]:
-        _, kind, subject, *rest = map(urllib.parse.unquote, path.split("/"))
+        url = urllib.parse.urlsplit(path)
+        query = dict(urllib.parse.parse_qsl(url.query))
+        _, kind, subject, *rest = map(urllib.parse.unquote, url.path.split("/"))
+        if kind == "schemas":
+            with_id = [each for each in self.schemas if str(each["id"]) == rest[-1]]
+            found = [each for each in with_id if query.get("subject") in (each["subject"], each["subject"].rpartition(":")[2])]
+            found += [each for each in with_id if not each["subject"].startswith(":.")]  # the default context
+            return (200, found[0]) if found else (404, {"error_code": 40403})
+        if rest == ["versions"] and self.is_read_only:
+            return 422, {"error_code": 42205, "message": "read-only"}
         if rest == ["versions"]:
             return (409, {"error_code": 409, "message": "incompatible"}) if self.is_frozen else (200, {"id": self.add(subject=subject, **body)})
-        found = [each for each in self.schemas if (kind == "schemas" or each["subject"] == subject)
+        found = [each for each in self.schemas if each["subject"] == subject and (not each.get("deleted") or query.get("deleted") == "true")
                  and (each["schema"] == body["schema"] if body else rest[-1] in ("latest", str(each["id"])))]
         return (200, found[-1]) if found else (404, {"error_code": 40403})
