@@ -5,7 +5,7 @@ varpulis_extensions(functions function NAMES
   concat ends_with extract format join lower regex_match replace split starts_with substring trim upper
   casefold contains_all contains_any ends_with_any equals_any in_cidr regex_match_any starts_with_any wildcard_match
   all any avg contains count filter first flatten get keys last len map pop push range reverse set sliding_pairs sort sum unique values variance zip
-  coalesce if_null is_array is_bool is_float is_int is_map is_null is_string parse_json to_float to_int to_json to_string try_float try_int type_of
+  base64_decode coalesce if_null is_array is_bool is_float is_int is_map is_null is_string parse_json to_float to_int to_json to_string try_float try_int type_of
   date_trunc day day_of_week duration_between format_time hour minute month parse_time second timestamp year
   event_text event_time event_type now random uuid)
 
