@@ -55,8 +55,12 @@ data::Bitmap rows_within(const codec::ArrowField& field, const codec::ArrowData&
     case 'l': return rows_within<std::int64_t>(array, bound, bound.constant.as_integer());
     case 'i': return rows_within<std::int32_t>(array, bound, bound.constant.as_integer());
     case 'g': return rows_within<double>(array, bound, bound.constant.as_double());
-    default: return rows_within<float>(array, bound, bound.constant.as_double());
+    default: break;
   }
+  // The engine widens a float through its decimal, so it must decide for the float nearest to the constant.
+  codec::FieldBound inclusive = bound;
+  inclusive.accepts_equal = true;
+  return rows_within<float>(array, inclusive, static_cast<float>(bound.constant.as_double()));
 }
 
 /// The set bits. Listing them needs no memory bandwidth, so it also prefetches the times, which are read next.

@@ -83,7 +83,8 @@ std::vector<Option> input_options(std::string_view format_name) {
       {.name = "sheet",
        .kind = ValueKind::text,
        .value_name = "NAME",
-       .summary = "Sheet of an Excel workbook, by name or by number from 1. Default: the first visible sheet"},
+       .summary =
+           "Sheet of an Excel workbook: a name, a number from 1, or * for all. Default: the first visible sheet"},
       {.name = "multiline",
        .summary = "Append log lines without a time, such as stack traces, to the record before them"},
       {.name = "encoding",

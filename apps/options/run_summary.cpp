@@ -38,6 +38,7 @@ std::string summary_text(const RunSummary& summary) {
   line(summary.read.fields_dropped, "fields beyond the limit, dropped");
   line(summary.read.values_too_deep, "values nested deeper than the limit, replaced with null");
   line(summary.read.values_not_finite, "NaN and infinite values, replaced with null");
+  line(summary.read.decimals_rounded, "decimals rounded to the nearest float");
   line(summary.read.times_unread, "events with an invalid timestamp");
   line(summary.read.times_ambiguous, "ambiguous local times (hour repeated by a daylight saving change)");
   line(summary.read.times_nonexistent, "nonexistent local times (hour skipped by a daylight saving change)");
@@ -68,6 +69,7 @@ std::string summary_json(const RunSummary& summary, const engine::Statistics& st
   add_if_nonzero("times_ambiguous", read.times_ambiguous);
   add_if_nonzero("times_nonexistent", read.times_nonexistent);
   add_if_nonzero("values_not_finite", read.values_not_finite);
+  add_if_nonzero("decimals_rounded", read.decimals_rounded);
   if (summary.resumed_after > 0)
     out += fmt::format(R"(, "resumed_after": {}, "passed_over": {})", summary.resumed_after, summary.passed_over);
   if (!summary.dead_letter_file.empty()) {

@@ -57,6 +57,13 @@ class Pushdown(Program):
                 self.assertEqual(found.warnings, expected.warnings)
                 self.assertEqual(found.counters, expected.counters)
 
+    def test_a_32_bit_float_meets_its_threshold(self):
+        values = [0.1, 0.7, 7.4, 21.3, 0.1]
+        table = pa.table({"ts": pa.array(range(5), pa.timestamp("s")), "f": pa.array(values, pa.float32())})
+        for test, wanted in [("f >= 0.7", values[1:4]), ("f > 7.4", [21.3]), ("f == 21.3", [21.3]), ("f > 0.699999999", values[1:4])]:
+            rows = varpulis.run(f"stream S = T .where({test}) .emit(f: f)", table, event_type="T", time="ts").to_list()
+            self.assertEqual([row["f"] for row in rows], wanted, test)
+
     def test_skipped_rows_are_not_converted(self):
         table = pa.table({"ts": pa.array(range(9), pa.timestamp("s")), "x": range(9), "s": ["", "a" * 300_000, *[""] * 7]})
         for source in ("T .where(x > 7) .emit(s: s)", "T where x == 7 -> T where x == 8 as z .within(1m) .emit(s: z.s)"):

@@ -86,6 +86,7 @@ ReadCounts& ReadCounts::operator+=(const ReadCounts& other) {
   times_ambiguous += other.times_ambiguous;
   times_nonexistent += other.times_nonexistent;
   values_not_finite += other.values_not_finite;
+  decimals_rounded += other.decimals_rounded;
   return *this;
 }
 

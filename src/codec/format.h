@@ -57,6 +57,10 @@ struct DecoderContext {
   const RowFilters* filters = nullptr;  // rows that fail them need not be converted
 };
 
+/// How a workbook or an Avro file is converted to text. A checkpoint identifies the file by that text and counts its
+/// rows, so a file that release 0.3 or earlier began to read keeps the conversion of those releases.
+enum class Conversion : std::uint8_t { typed, legacy };
+
 struct FormatDescriptor {
   std::string_view name;
   std::vector<std::string_view> aliases = {};
@@ -76,10 +80,14 @@ struct FormatDescriptor {
   /// Replaces the parser for files of typed columns (table/table_file.h).
   Result<std::shared_ptr<TableFile>> (*open_table)(std::shared_ptr<RandomAccessFile> file) = nullptr;
   /// Replaces the parser for workbooks, whose sheets follow the rules of CSV. `note` receives a message for the user.
-  Result<std::unique_ptr<ByteSource>> (*sheet_as_csv)(std::shared_ptr<RandomAccessFile> file, std::string_view sheet,
+  Result<std::unique_ptr<ByteSource>> (*sheet_as_csv)(const std::shared_ptr<RandomAccessFile>& file,
+                                                      std::string_view sheet, Conversion conversion,
                                                       std::string& note) = nullptr;
+  /// The visible sheets of a workbook.
+  Result<std::vector<std::string>> (*sheet_names)(const std::shared_ptr<RandomAccessFile>& file) = nullptr;
   /// Replaces the parser for sequential files of rows, which are read as JSON Lines.
-  Result<std::unique_ptr<ByteSource>> (*rows_as_json)(std::unique_ptr<ByteSource> file) = nullptr;
+  Result<std::unique_ptr<ByteSource>> (*rows_as_json)(std::unique_ptr<ByteSource> file,
+                                                      Conversion conversion) = nullptr;
   /// Replaces the parser for messages.
   std::unique_ptr<MessageFormat> (*make_message_reader)(const MessageOptions& options) = nullptr;
   /// Replaces the parser for messages that follow the rules of JSON. The result points into `payload` or `buffer`.
@@ -92,6 +100,7 @@ struct FormatDescriptor {
   std::string_view media_type = {};
   /// Writes whole files that have a schema.
   std::unique_ptr<TableWriter> (*make_table_writer)() = nullptr;
+  bool has_timestamp_units = false;  // that writer also accepts timestamps in ms and us
 
   [[nodiscard]] bool supports(FormatUse use) const;
   [[nodiscard]] bool supports(FormatOption option) const;

@@ -183,9 +183,10 @@ std::optional<EventTime> TimeReader::read_number(std::string_view text) {
       if (const auto written = read_written_time(text)) return settled(*written);
     }
   }
-  if (!number->is_integer && input_.last == EventTime::min() && spelling_.unit == TimeUnit::automatic) {
+  if (input_.last == EventTime::min() && spelling_.unit == TimeUnit::automatic) {
     static constexpr double day_min = 36'526, day_max = 73'050;  // of 2000 to 2099
-    if (number->as_real() >= day_min && number->as_real() <= day_max && input_.serial_day.empty()) input_.serial_day = text;
+    const double day = number->is_integer ? static_cast<double>(number->as_integer()) : number->as_real();
+    if (day >= day_min && day <= day_max && input_.serial_day.empty()) input_.serial_day = text;
   }
   return time_of_digits(text, spelling_.unit);
 }

@@ -43,7 +43,8 @@ void append_table_cell(std::string& out, const data::Value& value) {
 void TableSubscription::add(const catalog::ConnectorSettings& subscription) {
   const auto text = [&subscription](std::string_view name) { return std::string(text_of(subscription, name)); };
   if (types_.empty()) {
-    const codec::FormatDescriptor* const format = codec::or_core_formats(subscription.formats).find(text("format"), codec::FormatUse::file);
+    const codec::FormatDescriptor* const format =
+        codec::or_core_formats(subscription.formats).find(text("format"), codec::FormatUse::file);
     detects_ = text("format").empty();
     options_.format = format != nullptr && format->is_table ? format : nullptr;
     options_.formats = &codec::or_core_formats(subscription.formats);
@@ -51,6 +52,7 @@ void TableSubscription::add(const catalog::ConnectorSettings& subscription) {
     options_.times = {
         {.event = {}, .field = text("time_field"), .format = text("time_format"), .zone = text("time_zone")}};
     options_.table.sheet = text("sheet");
+    options_.csv.converts_text_cells = true;  // in JSON, a typed text would lose its number
   }
   if (text("type_field") == "none") options_.decode.ignores_type_members = true;
   if (std::ranges::count(types_, text("event_type")) == 0) types_.push_back(text("event_type"));
@@ -109,6 +111,9 @@ void TableMessages::note_losses() {
     notes_.push_back(fmt::format(
         "in the last table, {} invalid rows were skipped and {} values were truncated to the limits of events",
         counts.bad_records, cut));
+  if (counts.decimals_rounded > 0)
+    notes_.push_back(
+        fmt::format("in the last table, {} decimals were rounded to the nearest float", counts.decimals_rounded));
 }
 
 }  // namespace varpulis::connect

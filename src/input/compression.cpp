@@ -1,10 +1,11 @@
 // Gzip and zstd: a ByteSource that decompresses another one.
+#include "input/compression.h"
+
 #include <zstd.h>
 #include <zstd_errors.h>
 
 #include "base/out_of_memory.h"
 #include "codec/byte_source.h"
-#include "input/compression.h"
 #include "input/gzip_source.h"
 
 namespace varpulis::codec {

@@ -6,6 +6,7 @@
 #include "input/format_guess.h"
 #include "input/glob.h"
 #include "input/live_files.h"
+#include "input/opened_input.h"
 #include "input/partitions.h"
 #include "input/shared_time.h"
 #include "os/file_system.h"
@@ -19,6 +20,31 @@ ReaderOptions file_of_input(const ReaderOptions& input, const std::string& path,
   file.expands_path = false;
   if (logged.table) file.table.logged = std::make_shared<const PathInTable>(logged);
   return file;
+}
+
+/// The sheets that `--sheet '*'` selects. Empty without that option, or if the file is not a workbook.
+Result<std::vector<std::string>> selected_sheets(const ReaderOptions& file) {
+  if (file.table.sheet != "*") return std::vector<std::string>();
+  const RandomAccessPtr bytes = random_access_to_path(file.path);
+  VARPULIS_TRY(const std::string front, bytes->read(0, std::min<std::uint64_t>(bytes->size(), Input::front_bytes_max)));
+  const FormatDescriptor* const format = file.format != nullptr ? file.format : detect_table(*file.formats, front);
+  if (format == nullptr || format->sheet_names == nullptr) return std::vector<std::string>();
+  return format->sheet_names(bytes);
+}
+
+/// Adds the file, or each of its selected sheets, to `all`, and their indexes to `set`.
+Result<void> add_to_set(const ReaderOptions& file, std::vector<ReaderOptions>& all, std::vector<std::size_t>& set) {
+  Result<std::vector<std::string>> sheets = selected_sheets(file);
+  if (!sheets) return std::move(sheets).error().during("reading " + file.path);
+  const bool has_sheets = !sheets->empty();
+  if (!has_sheets) sheets->push_back(file.table.sheet);
+  for (std::string& sheet : *sheets) {
+    set.push_back(all.size());
+    TableOptions& table = all.emplace_back(file).table;
+    table.sheet = std::move(sheet);
+    table.names_sheet = has_sheets;
+  }
+  return {};
 }
 
 void harmonize_files(std::vector<ReaderOptions>& all, const std::vector<std::size_t>& set) {
@@ -56,17 +82,16 @@ Result<std::vector<ReaderOptions>> expand_file_sets(std::span<const ReaderOption
     const os::FileStatus status = os::status(input.path).value;
     if (status.is_regular) {
       VARPULIS_TRY(const PathInTable logged, tables.find_file(input.path));
-      sets.front().push_back(result.size());
-      result.push_back(file_of_input(input, input.path, logged));
+      VARPULIS_CHECK(add_to_set(file_of_input(input, input.path, logged), result, sets.front()));
       continue;
     }
     VARPULIS_TRY(const auto files, live_files_of(input.path, tables));
     sets.emplace_back();
     for (const auto& [path, logged] : files) {
-      sets.back().push_back(result.size());
-      ReaderOptions& file = result.emplace_back(file_of_input(input, path, logged));
+      ReaderOptions file = file_of_input(input, path, logged);
       file.chunk_bytes = std::min(input.chunk_bytes, chunk_bytes_of_many);
       if (status.is_directory) file.table.folder = input.path;
+      VARPULIS_CHECK(add_to_set(file, result, sets.back()));
     }
   }
   for (const std::vector<std::size_t>& set : sets) harmonize_files(result, set);

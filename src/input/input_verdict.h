@@ -24,6 +24,7 @@ struct InputVerdict {
   bool is_log = false;              // by its lines, against what its first line looks like
   bool is_turned = false;           // it was sorted with equal times in reverse order
   bool is_container_log = false;    // `lines` that turned out to be CRI
+  bool is_typed = false;            // it was read with Conversion::typed
   bool is_multiline = false;        // as in DecodeOptions
   std::vector<std::uint64_t>
       record_ends;                  // of multiline input, ascending: offsets at which earlier runs ended a record

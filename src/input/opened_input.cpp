@@ -30,14 +30,15 @@ Result<void> open_table_input(const ReaderOptions& options, RandomAccessPtr file
   const FormatDescriptor& format = *input.format;
   input.is_table = input.text.is_utf8 = true;
   if (format.rows_as_json != nullptr) {
-    input.format = &json_lines_format();
-    VARPULIS_TRY(input.text.source, format.rows_as_json(std::move(input.text.source)));
+    input.converted_from = std::exchange(input.format, &json_lines_format());
+    VARPULIS_TRY(input.text.source, format.rows_as_json(std::move(input.text.source), options.table.conversion));
     return {};
   }
   if (!file) { VARPULIS_TRY(file, random_access_to_copy(*input.text.source, options.table.temporary_directory)); }
   if (format.sheet_as_csv != nullptr) {
-    input.format = &csv_format();
-    VARPULIS_TRY(input.text.source, format.sheet_as_csv(file, options.table.sheet, input.note));
+    input.converted_from = std::exchange(input.format, &csv_format());
+    VARPULIS_TRY(input.text.source,
+                 format.sheet_as_csv(file, options.table.sheet, options.table.conversion, input.note));
     return {};
   }
   VARPULIS_TRY(input.table, format.open_table(file));

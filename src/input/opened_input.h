@@ -10,7 +10,8 @@ struct OpenedInput {
   const FormatDescriptor* format = nullptr;  // of the text; null: neither its name nor its first bytes tell
   bool is_table = false;                     // by the format of the file, which may be another
   std::shared_ptr<TableFile> table = {};
-  std::string note = {};  // for the user
+  const FormatDescriptor* converted_from = nullptr;  // the format of the file, if it is another
+  std::string note = {};                             // for the user
 };
 
 /// Reads `source` or `file` if one is given, else what the options name.

@@ -10,6 +10,7 @@
 #include "formats/shared/table/table_file.h"
 #include "input/glob.h"
 #include "input/logged_table.h"
+#include "os/file_system.h"
 
 namespace varpulis::codec {
 namespace {
@@ -64,6 +65,16 @@ data::Map typed_hive_partitions(std::string_view path, const std::set<std::strin
   return fields;
 }
 
+/// A part of a Delta table is also a Hive folder, and rules may rely on either type of a partition.
+data::Value with_hive_reading(const data::Value& logged, const data::Value* hive) {
+  if (hive == nullptr || hive->is_null() || logged.is_null()) return logged;
+  const data::Value& typed =
+      data::for_calculation(logged.kind() == data::Kind::text && !data::is_typed_text(logged) ? *hive : logged);
+  const data::Value& text = logged.kind() == data::Kind::text ? logged : *hive;
+  if (typed.kind() == data::Kind::text || text.kind() != data::Kind::text) return logged;
+  return data::typed_text(text.as_text(), typed);
+}
+
 }  // namespace
 
 data::Map hive_partitions(std::string_view path) {
@@ -83,12 +94,15 @@ void assign_partitions(std::span<ReaderOptions* const> files) {
     data::Map& fields = file->table.partitions.emplace(typed_hive_partitions(file->path, text_keys));
     const formats::delta::LiveFile* const live = file->table.logged ? file->table.logged->live_file() : nullptr;
     if (live == nullptr) continue;
-    for (const auto& [key, value] : live->partitions.entries()) fields.set(key, value);
+    const bool is_whole_table = !file->table.folder.empty() && os::exists(file->table.folder + "/_delta_log");
+    for (const auto& [key, value] : live->partitions.entries())
+      fields.set(key, is_whole_table ? value : with_hive_reading(value, fields.find(key)));
   }
 }
 
 data::Map constant_fields(const ReaderOptions& file) {
   data::Map fields = file.table.partitions ? *file.table.partitions : typed_hive_partitions(file.path, {});
+  if (file.table.names_sheet) fields.set("_sheet", data::Value::text(file.table.sheet));
   if (!file.table.logged || !file.table.file) return fields;
   std::set<std::string_view> present = {"event_type"};  // which is not a field
   for (const ArrowField& column : file.table.file->columns()) present.insert(column.name);

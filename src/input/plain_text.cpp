@@ -1,11 +1,12 @@
 // Texts as other systems write them: UTF-16, and lines that end with a carriage return alone.
+#include "input/plain_text.h"
+
 #include <algorithm>
 
 #include "codec/byte_source.h"
 #include "codec/utf8.h"
 #include "formats/shared/text/encoding.h"
 #include "input/foreign_file.h"
-#include "input/plain_text.h"
 
 namespace varpulis::codec {
 namespace {

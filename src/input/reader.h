@@ -34,30 +34,32 @@ struct RowFilters;
 struct TableOptions {
   std::shared_ptr<TableFile> file = {};            // the input itself, in place of the path
   std::shared_ptr<const RowFilters> filters = {};  // rows that fail them may be skipped; null: none may
-  std::string sheet = {};                          // a name or a number from 1; empty: the first
+  std::string sheet = {};                          // a name or a number from 1; empty: the first; `*`: all
   std::string temporary_directory = "/tmp";        // for a copy of a pipe or of a compressed file
   std::string folder = {};                         // whose expansion found the path; it names the event type
   bool may_change_projection = false;              // between two reads, so sorting must keep all columns
   std::optional<data::Map> partitions = {};        // typed for the whole input; none: by the path alone
   std::shared_ptr<const PathInTable> logged = {};  // null: the file is not in a table with a log
   std::string time_column = {};                    // of the whole input; it replaces detection if the file has it
+  bool names_sheet = false;                        // in messages and in the field `_sheet`, because others are read too
+  Conversion conversion = Conversion::typed;
 };
 
 struct ReaderOptions {
-  std::string path;                 // "-": standard input. Unused when `text` is given
-  std::optional<std::string> text;  // the input itself
-  const FormatDescriptor* format = nullptr;                 // null: one of `formats`, by extension, else by content
+  std::string path;                                 // "-": standard input. Unused when `text` is given
+  std::optional<std::string> text;                  // the input itself
+  const FormatDescriptor* format = nullptr;         // null: one of `formats`, by extension, else by content
   const FormatRegistry* formats = &core_formats();  // outlives the reader
-  std::string encoding;             // the characters of the input, by a name that iconv(1) knows; empty: found out
+  std::string encoding;  // the characters of the input, by a name that iconv(1) knows; empty: found out
   DecodeOptions decode;
   std::vector<TimeWords> times;
   std::optional<EventTime> now;  // for times without a year in what is no file
-  std::string records;  // see RecordPath; empty: JSON with one list of objects in it is found out
+  std::string records;           // see RecordPath; empty: JSON with one list of objects in it is found out
   CsvOptions csv;
   EqualTimes equal_times = EqualTimes::automatic;  // of readers that sort (ordering.h)
-  BadRecords* bad_records = nullptr;  // outlives the reader; null: bad records are only counted
-  bool strict = false;                // the first record that is bad or misread is an error
-  int idle_wait_ms = -1;              // read() gives up waiting for a pausing input after this time; negative: never
+  BadRecords* bad_records = nullptr;               // outlives the reader; null: bad records are only counted
+  bool strict = false;                             // the first record that is bad or misread is an error
+  int idle_wait_ms = -1;  // read() gives up waiting for a pausing input after this time; negative: never
   std::size_t chunk_bytes = Input::chunk_bytes_default;
   bool decodes_in_two = false;  // a second thread decodes half of a large file, with the same result
   bool expands_path = false;    // a folder or a glob stands for its files, merged by time

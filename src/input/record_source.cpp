@@ -22,12 +22,16 @@ constexpr int record_silence_ms = 1000;  // after so long a multiline record is 
 
 std::string source_name(const ReaderOptions& options) {
   if (options.text) return options.path.empty() ? "<text>" : options.path;
+  if (options.table.names_sheet) return fmt::format("{} (sheet {})", options.path, options.table.sheet);
   return options.path == "-" ? "<stdin>" : options.path;
 }
 
 RecordSource::RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source)
     : options_(options),
-      faults_({.source = source_name(options), .sink = options.bad_records, .strict = options.strict, .time_use = options.decode.time_use}),
+      faults_({.source = source_name(options),
+               .sink = options.bad_records,
+               .strict = options.strict,
+               .time_use = options.decode.time_use}),
       input_(std::move(source), options.decodes_in_two ? 2 * options.chunk_bytes : options.chunk_bytes),
       names_type_by_path_(options.decode.event_type.empty()) {
   options_.text.reset();  // it is in the source, and may be large
@@ -81,6 +85,9 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   const os::FileStatus status = has_path ? os::status(options.path).value : os::FileStatus();
   if (status.is_regular) result->faults_.times.written_before = EventTime{status.modified / ns_per_s * ns_per_s};
   else result->faults_.times.written_before = options.now;
+  if (status.is_regular) result->converted_from_ = input.converted_from;
+  result->verdict_.is_typed = input.converted_from != nullptr;
+  result->options_.csv.is_sheet = input.converted_from != nullptr && input.converted_from->sheet_as_csv != nullptr;
   result->faults_.times.reads_zone_names = result->options_.decode.finds_time;
   if (auto begun = input.is_table ? result->begin_table() : result->begin(); !begun.ok())
     return std::move(begun).error().during("reading " + source_name(options));
@@ -178,7 +185,8 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
   lacks_times_ = may_find && !sample->has_times();
   if (lacks_times_ && !verdict_.found && has_shared_time_column(sample.get()))
     return use_time_column(options_.table.time_column);
-  if (!verdict_.found && sample->has_begun()) verdict_.found = may_find ? find_times(*sample, decode, faults_) : FoundTimes();
+  if (!verdict_.found && sample->has_begun())
+    verdict_.found = may_find ? find_times(*sample, decode, faults_) : FoundTimes();
   if (!verdict_.found || verdict_.found->empty()) {
     // A strict run ends at the first time that cannot be read.
     if (!options_.strict || !sample->has_unread_times()) tell_lack_of_times(*sample, decode, faults_);
@@ -353,124 +361,6 @@ Result<void> RecordSource::fill() {
 void RecordSource::fill_early() {
   if (!second_ || !second_->wants_more_than(input_.bytes().size()) || !input_.ready(0)) return;
   if (Result<void> filled = fill(); !filled) early_error_ = std::move(filled).error();
-}
-
-Result<std::optional<std::size_t>> RecordSource::recognise(const std::vector<InputPlace>& places) {
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    const std::string& front = places[i].front;
-    while (!front.empty()) {
-      const std::size_t common = std::min(front.size(), input_.front().size());
-      if (front.compare(0, common, input_.front(), 0, common) != 0) break;
-      if (common == front.size() || (input_.at_end() && common > 0)) return std::optional(i);
-      if (input_.at_end()) break;
-      if (!input_.ready(options_.idle_wait_ms)) return std::optional<std::size_t>();
-      VARPULIS_CHECK(input_.fill());
-    }
-  }
-  is_new_ = true;
-  return std::optional(places.size());
-}
-
-InputPlace RecordSource::place() const {
-  InputVerdict verdict = verdict_;
-  verdict.times = faults_.times.save();
-  verdict.of_decoder = decoder_->verdict();
-  if (logged() != nullptr && logged()->table->is_delta) {
-    verdict.table_id = logged()->table->snapshot.id;
-    verdict.path_in_table = logged()->path;
-  }
-  return {.front = input_.front(),
-          .events = passed_over_ + faults_.counts.events,
-          .bytes = table_decoder_ != nullptr ? table_decoder_->rows_read() : input_.consumed(),
-          .verdict = to_text(verdict)};
-}
-
-Result<void> RecordSource::follow(std::string_view verdict) {
-  using Rules = InputVerdict::Rules;
-  verdict_ = input_verdict(verdict);
-  has_followed_ = true;
-  DecodeOptions& decode = options_.decode;
-  decode.counts_like_0_1 = verdict_.rules == Rules::of_0_1;
-  decode.has_legacy_rules = verdict_.rules < Rules::joins_lines;
-  if (document_bytes_ > 0) VARPULIS_CHECK(choose_list());
-  if (decode.is_multiline != verdict_.is_multiline) {
-    decode.is_multiline = verdict_.is_multiline;
-    faults_.tell(
-        "multiline-resumed",
-        fmt::format(
-            "{}: the checkpoint was written {} --multiline, and this input continues to be read that way. Use a new "
-            "checkpoint directory to change it",
-            faults_.source(), verdict_.is_multiline ? "with" : "without"));
-  }
-  faults_.times.reads_zone_names &= verdict_.rules >= Rules::finds_times;
-  faults_.times.load(verdict_.times);
-  use_guess();
-  // Options of this run win over what an earlier one has found.
-  if (verdict_.found && (!decode.finds_time || !decode.time_field.empty())) verdict_.found.emplace();
-  if (verdict_.found) verdict_.found->tell_decoders(decode);
-  return renew_decoder();
-}
-
-bool RecordSource::turns_round(StepCounts steps) const {
-  if (options_.equal_times != EqualTimes::automatic) return options_.equal_times == EqualTimes::reverse;
-  if (has_followed_) return verdict_.is_turned;
-  // An `.evt` file is a script, whose lines of one time stand as they are meant; events without a time say nothing of the order.
-  return steps.runs_backwards() && options_.format != &evt_format() && faults_.untimed == 0;
-}
-
-Result<bool> RecordSource::resume(std::vector<InputPlace>& places, Resumption& resumption) {
-  if (!to_pass_over_) {
-    VARPULIS_TRY(const std::optional<std::size_t> found, recognise(places));
-    if (!found) return false;
-    const bool is_known = *found < places.size();
-    to_pass_over_ = is_known ? places[*found].events : 0;
-    if (is_known) VARPULIS_CHECK(follow(places[*found].verdict));
-    if (is_known && is_multiline() && *to_pass_over_ > 0) known_bytes_ = places[*found].bytes;
-    if (is_known) places.erase(places.begin() + static_cast<std::ptrdiff_t>(*found));
-    else resumption.other_inputs.push_back(name());
-  }
-  VARPULIS_TRY(const bool knows_times, look_for_times(options_.idle_wait_ms));
-  if (!knows_times) return false;
-  faults_.set_silent(true);  // the earlier run has told
-  VARPULIS_TRY(const bool is_done, skip_known());
-  if (!is_done) return false;
-  faults_.set_silent(false);
-  resumption.passed_over += passed_over_;
-  return true;
-}
-
-Result<bool> RecordSource::skip_known() {
-  // Where a multiline record ended depended on pauses of the input, so only the bytes tell what was read.
-  const bool is_by_bytes = known_bytes_ > 0;
-  std::vector<Record> records;
-  while (is_by_bytes ? input_.consumed() < known_bytes_ : passed_over_ < *to_pass_over_) {
-    static constexpr std::uint64_t records_per_scan = 1024;
-    records.clear();
-    const std::uint64_t left = is_by_bytes ? records_per_scan : *to_pass_over_ - passed_over_;
-    const std::size_t used = decoder_->scan(
-        chunk(), records, static_cast<std::size_t>(std::min(left, records_per_scan)), table_decoder_ != nullptr);
-    input_.consume(used);
-    if (faults_.stop()) return *faults_.stop();
-    passed_over_ += records.size();
-    if (!records.empty() || (is_by_bytes && used > 0)) continue;
-    if (input_.at_end()) {
-      if (passed_over_ == 0) return true;  // nothing but a header
-      return input_is_shorter(name(), *to_pass_over_, passed_over_);
-    }
-    if (pauses()) continue;
-    if (!input_.ready(options_.idle_wait_ms)) return false;
-    VARPULIS_CHECK(fill());
-  }
-  passed_over_ = *to_pass_over_;
-  return true;
-}
-
-Error input_is_shorter(const std::string& name, std::uint64_t taken, std::uint64_t events) {
-  return Error(
-      ErrorCode::invalid_data,
-      fmt::format("{}: the checkpoint covers {} events, but this input has only {}. Hint: restore the original "
-                  "input, or use a new checkpoint directory",
-                  name, taken, events));
 }
 
 Result<void> RecordSource::scan(std::vector<Record>& records, std::size_t records_max, bool times_only) {

@@ -102,6 +102,10 @@ class RecordSource {
   [[nodiscard]] Chunk chunk() const;
   /// Whether the decoder holds a record that a second of silence would end.
   [[nodiscard]] bool awaits_lines() const;
+  /// As recognise(), by the beginning of one conversion of the input.
+  [[nodiscard]] Result<std::optional<std::size_t>> find_place(Input& text, const std::vector<InputPlace>& places) const;
+  /// Switches to Conversion::legacy if one of the places was stored with it, and returns that place.
+  [[nodiscard]] Result<std::optional<std::size_t>> find_legacy_place(const std::vector<InputPlace>& places);
   /// Skips the events or bytes that an earlier run has read. False: a live input pauses before that is done.
   [[nodiscard]] Result<bool> skip_known();
   /// Whether the decoder waits for more to judge by, and nothing comes for a while: then it is to go by what there is.
@@ -123,24 +127,25 @@ class RecordSource {
   const FormatDescriptor* format_by_text_ = nullptr;
   const FormatDescriptor* format_by_first_line_ = nullptr;
   const FormatDescriptor* format_of_plain_log_ = nullptr;
+  const FormatDescriptor* converted_from_ = nullptr;  // of a regular file that is converted to text
   bool is_table_ = false, is_new_ = false;
   bool lacks_times_ = false;  // the sample has none where the options or the format's own rule say
   data::Map row_partitions_;  // empty with a TableDecoder, which adds them itself
   InputVerdict verdict_;
   std::unique_ptr<EventSample> sample_;  // while it is taken
   std::unique_ptr<Decoder> decoder_;
-  TextDecoder* text_decoder_ = nullptr;             // the same, if it is one
-  TableDecoder* table_decoder_ = nullptr;           // likewise
-  std::unique_ptr<SecondDecoder> second_;           // null: one thread decodes
-  const data::EpochBuilder* builder_ = nullptr;     // for which that works
-  std::optional<std::uint64_t> to_pass_over_;  // known once the input is recognised
+  TextDecoder* text_decoder_ = nullptr;          // the same, if it is one
+  TableDecoder* table_decoder_ = nullptr;        // likewise
+  std::unique_ptr<SecondDecoder> second_;        // null: one thread decodes
+  const data::EpochBuilder* builder_ = nullptr;  // for which that works
+  std::optional<std::uint64_t> to_pass_over_;    // known once the input is recognised
   std::uint64_t passed_over_ = 0;
-  bool has_paused_ = false;   // since the last fill()
-  int silent_ms_ = 0;         // likewise, while the decoder awaits lines
+  bool has_paused_ = false;         // since the last fill()
+  int silent_ms_ = 0;               // likewise, while the decoder awaits lines
   std::size_t document_bytes_ = 0;  // of the only JSON object of the input, if it may hold a list of events
   bool is_unstructured_ = false;    // a log because it is nothing else
   std::uint64_t known_bytes_ = 0;   // that an earlier run has consumed
-  bool knows_times_ = false;  // look_for_times() is done
+  bool knows_times_ = false;        // look_for_times() is done
   bool has_followed_ = false;
   std::optional<Error> early_error_;  // of fill_early(): the records before it come first
   WorkOffer* offers_ = nullptr;       // null: no other thread decodes

@@ -51,6 +51,7 @@ TEST(StatisticsGuide, has_every_member_of_the_json_object) {
   RunSummary summary;
   summary.seconds = 1;
   summary.read.times_ambiguous = summary.read.times_nonexistent = summary.read.values_not_finite = 1;
+  summary.read.decimals_rounded = 1;
   summary.dead_letter_file = "kept.jsonl";
   engine::Statistics statistics;
   statistics.streams.push_back({.name = "S",

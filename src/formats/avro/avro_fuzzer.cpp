@@ -6,7 +6,8 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
   const std::string_view input(reinterpret_cast<const char*>(bytes), size);
   varpulis::schema::testing::check_message(varpulis::avro::language(), input);
-  const auto rows = varpulis::avro::container_as_json(varpulis::codec::memory_source(std::string(input)));
+  const auto rows = varpulis::avro::container_as_json(varpulis::codec::memory_source(std::string(input)),
+                                                      varpulis::codec::Conversion::typed);
   char piece[4096];
   for (int i = 0; rows && i < 64; ++i) {
     const auto count = (*rows)->read(piece, sizeof piece);

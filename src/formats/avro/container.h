@@ -1,6 +1,7 @@
 #pragma once
 // Avro object container files.
 #include "codec/byte_source.h"
+#include "codec/format.h"
 #include "formats/shared/table/table_writer.h"
 
 namespace varpulis::avro {
@@ -9,7 +10,8 @@ inline constexpr std::string_view container_magic = "Obj\x01";
 inline constexpr std::size_t sync_marker_bytes = 16;
 
 /// The rows as JSON Lines. Holds one block in memory. A corrupt block ends the input with an error.
-[[nodiscard]] Result<std::unique_ptr<codec::ByteSource>> container_as_json(std::unique_ptr<codec::ByteSource> file);
+[[nodiscard]] Result<std::unique_ptr<codec::ByteSource>> container_as_json(std::unique_ptr<codec::ByteSource> file,
+                                                                           codec::Conversion conversion);
 /// Writes deflate blocks with a derived schema. Equal rows give equal files.
 [[nodiscard]] std::unique_ptr<codec::TableWriter> make_container_writer();
 

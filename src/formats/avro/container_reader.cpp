@@ -25,7 +25,8 @@ Result<codec::BlockCodec> block_codec_named(std::string_view name) {
 
 class ContainerRows final : public codec::ByteSource {
  public:
-  explicit ContainerRows(std::unique_ptr<codec::ByteSource> file) : file_(std::move(file)) {}
+  ContainerRows(std::unique_ptr<codec::ByteSource> file, codec::Conversion conversion)
+      : file_(std::move(file)), conversion_(conversion) {}
 
   Result<void> read_header() {
     VARPULIS_TRY(const bool has_bytes, fill());
@@ -155,6 +156,7 @@ class ContainerRows final : public codec::ByteSource {
 
   Result<void> append_row() {
     schema::Cursor from(rows_);
+    from.is_legacy = conversion_ == codec::Conversion::legacy;
     const schema::RecordType* const type = schema_->select(from, false);
     if (type == nullptr) return corrupt(from.error);
     cells_.resize(type->names().size());
@@ -171,6 +173,7 @@ class ContainerRows final : public codec::ByteSource {
   }
 
   std::unique_ptr<codec::ByteSource> file_;
+  codec::Conversion conversion_;
   schema::SchemaPtr schema_;
   codec::BlockCodec codec_ = codec::BlockCodec::none;
   std::string marker_, buffer_ = std::string(container_piece_bytes, '\0'), block_, json_;
@@ -181,8 +184,9 @@ class ContainerRows final : public codec::ByteSource {
 
 }  // namespace
 
-Result<std::unique_ptr<codec::ByteSource>> container_as_json(std::unique_ptr<codec::ByteSource> file) {
-  auto rows = std::make_unique<ContainerRows>(std::move(file));
+Result<std::unique_ptr<codec::ByteSource>> container_as_json(std::unique_ptr<codec::ByteSource> file,
+                                                             codec::Conversion conversion) {
+  auto rows = std::make_unique<ContainerRows>(std::move(file), conversion);
   VARPULIS_CHECK(rows->read_header());
   return std::unique_ptr<codec::ByteSource>(std::move(rows));
 }

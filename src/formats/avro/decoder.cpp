@@ -2,6 +2,7 @@
 
 #include "base/base64.h"
 #include "formats/shared/schema/logical_types.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::avro {
 namespace {
@@ -10,6 +11,11 @@ using schema::Cell, schema::Cursor;
 
 [[gnu::always_inline]] inline std::string_view take_sized(Cursor& from) {
   return from.bytes(static_cast<std::uint64_t>(schema::from_zigzag(from.varint())));
+}
+
+double take_float(Cursor& from) {
+  const auto number = from.fixed<float>();
+  return from.is_legacy ? static_cast<double>(number) : codec::widen_float(number);
 }
 
 void set_logical_number(const Type& type, std::int64_t number, Cell& cell) {
@@ -95,7 +101,7 @@ void decode_collection(const Type& type, Cursor& from, Cell& cell, std::size_t d
 }
 
 void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_t depth) {
-  if (type.logical == Logical::decimal) return decode_variable_decimal(from, cell);
+  if (type.logical == Logical::decimal && !from.is_legacy) return decode_variable_decimal(from, cell);
   if (!from.enter(depth) || !from.charge(type.cost)) return;
   data::Map map;
   if (cell.is_wanted) map.reserve(type.children.size());
@@ -131,7 +137,7 @@ void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_
       cell.set(Cell::Kind::boolean, from.fixed<std::uint8_t>());
       if (cell.bits > 1) from.fail("a boolean is neither 0 nor 1");
       return;
-    case Kind::float32: return cell.set_real(from.checked_real(static_cast<double>(from.fixed<float>())));
+    case Kind::float32: return cell.set_real(from.checked_real(take_float(from)));
     case Kind::float64: return cell.set_real(from.checked_real(from.fixed<double>()));
     case Kind::bytes:
     case Kind::fixed: return decode_bytes(*type, from, cell);

@@ -69,7 +69,7 @@ class AvroSchema final : public schema::Schema {
   }
 
   Types types_;
-  Type* root_ = nullptr;  // a record, or a union of records
+  Type* root_ = nullptr;         // a record, or a union of records
   Type* framed_root_ = nullptr;  // only for the schema "bytes", which has no length after a registry header
 };
 

@@ -10,6 +10,7 @@
 #include "formats/csv/csv_spellings.h"
 #include "formats/csv/csv_types.h"
 #include "formats/csv/csv_verdict.h"
+#include "formats/csv/sheet_cells.h"
 #include "formats/shared/time/asked_time.h"
 #include "formats/shared/time/minute_times.h"
 #include "formats/shared/time/time_sample.h"
@@ -27,7 +28,7 @@ class CsvDecoder final : public Decoder {
       : options_(options),
         csv_(std::move(csv)),
         faults_(faults),
-        filters_(filters),
+        filters_(csv_.is_sheet ? nullptr : filters),
         records_(options, faults),
         writer_(options.time_spelling(), faults.times),
         asked_times_(options, faults),
@@ -344,6 +345,7 @@ class CsvDecoder final : public Decoder {
     const bool allows_comma = layout_.delimiter != ',' || csv_.decimal == DecimalMark::comma;
     std::vector<CsvTypeGuess> guesses(columns_.size(), CsvTypeGuess(allows_comma));
     CsvSpellings spellings(columns_.size(), layout_.delimiter, csv_.decimal);
+    SheetSample sheet(csv_.is_sheet ? columns_.size() : 0);
     const std::size_t begin = at;
     std::size_t rows = 0;
     for (; rows < rows_sampled && at - begin < sample_bytes_max; ++rows) {
@@ -351,6 +353,7 @@ class CsvDecoder final : public Decoder {
       std::string_view cause;
       if (!records_.next(chunk, at, place, record)) break;
       if (!records_.split(record, place.line, cause) || !fits_columns()) continue;
+      sheet.hide_numbers(cells());
       for (std::size_t i = 0; i < columns_.size(); ++i) guesses[i].add(cells()[i], place.line);
       spellings.add(cells(), place.line);
     }
@@ -368,6 +371,7 @@ class CsvDecoder final : public Decoder {
     for (std::size_t i = 0; i < columns_.size(); ++i) columns_[i].judge(guesses[i], table);
     spellings.finish(table.shown);
     for (std::size_t i = 0; i < columns_.size(); ++i) columns_[i].follow(spellings.settle(i, columns_[i].is_given, columns_[i].type));
+    sheet.settle(columns_);
     return true;
   }
 
@@ -555,6 +559,8 @@ class CsvDecoder final : public Decoder {
     const CsvCell cell = records_.cell(i);
     if (column.is_watched) [[unlikely]]
       column.look_at(cell, faults_);
+    if (csv_.is_sheet && write_sheet_cell(cell, column, values, row, line)) [[unlikely]]
+      return;
     if (has_no_value_text_ && cell.text == layout_.no_value) values.null(row);
     else if (!writer_.write(cell, column.type, values, row, owner)) [[unlikely]] {
       if (!column.is_given || !takes_amounts(column.type) || !begin_amounts(cell.text, column.type)) return column.report_unfit(cell, line, faults_);
@@ -562,6 +568,18 @@ class CsvDecoder final : public Decoder {
       column.tell_amounts(cell, faults_);
       write_cell(owner, row, values, i, line);
     }
+  }
+
+  /// False: the rules of CSV apply.
+  [[gnu::noinline]] bool write_sheet_cell(const CsvCell& cell, const CsvColumn& column, data::ColumnBuilder& values,
+                                          std::size_t row, std::uint64_t line) {
+    if (cell.is_quoted && csv_.converts_text_cells) return false;
+    const data::Value value = sheet_cell_value(cell, column, options_.time_zone);
+    if (value.is_missing()) return false;
+    if (column.is_given && column.type.type == CsvType::integer && value.kind() == data::Kind::real)
+      column.report_unfit(cell, line, faults_);
+    values.value(row, value);
+    return true;
   }
 
   static bool takes_amounts(const CsvColumnType& type) { return type.type == CsvType::integer || type.type == CsvType::real; }

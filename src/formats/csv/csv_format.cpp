@@ -1,8 +1,9 @@
+#include "formats/csv/csv_format.h"
+
 #include "codec/writer.h"
 #include "data/text.h"
 #include "formats/core_formats.h"
 #include "formats/csv/csv_decoder.h"
-#include "formats/csv/csv_format.h"
 #include "formats/shared/message/message_format.h"
 
 namespace varpulis::codec {

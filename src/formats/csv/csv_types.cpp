@@ -40,7 +40,8 @@ std::optional<Number> number_in(const CsvCell& cell) {
   return plain_cell_number(cell.text);
 }
 
-/// A number in any of the spellings that the mark allows; none where two marks give two numbers.
+}  // namespace
+
 std::optional<Number> cell_number(std::string_view text, DecimalMark mark) {
   if (mark == DecimalMark::comma) return local_cell_number(text, ',');
   const auto plain = plain_cell_number(text);
@@ -50,8 +51,6 @@ std::optional<Number> cell_number(std::string_view text, DecimalMark mark) {
   if (!by_point || !by_comma) return by_point ? by_point : by_comma;
   return by_point->bits == by_comma->bits ? by_point : std::nullopt;
 }
-
-}  // namespace
 
 std::optional<CsvType> csv_type(std::string_view name) {
   for (const auto& [known, type] : type_names) {

@@ -23,6 +23,9 @@ enum class CsvType : std::uint8_t { text, integer, real, boolean, timestamp, ope
 /// texts these are texts.
 [[nodiscard]] bool is_no_value(std::string_view text);
 
+/// A number in any of the spellings that the mark allows; none where two marks give two numbers.
+[[nodiscard]] std::optional<Number> cell_number(std::string_view text, DecimalMark mark);
+
 struct CsvColumnType {
   /// What the cells of a column of amounts (csv_amount.h) have in common.
   struct Amounts {

@@ -1,5 +1,6 @@
 #include "formats/parquet/reader.h"
 
+#include "data/amount.h"
 #include "formats/parquet/assembly.h"
 #include "formats/shared/table/arrow_scalar.h"
 #include "formats/shared/table/arrow_values.h"
@@ -82,7 +83,9 @@ data::Value statistics_bound(const codec::ArrowField& field, PhysicalType type, 
   if (field.format == "vu") return data::Value::text(*bytes);
   const bool is_number = type == PhysicalType::int32 || type == PhysicalType::int64 || type == PhysicalType::float32 ||
                          type == PhysicalType::float64;
-  return is_number && bytes->size() == field.width ? codec::arrow_scalar(field, &bytes->front(), 0) : data::Value();
+  if (!is_number || bytes->size() != field.width) return {};
+  const data::Value bound = codec::arrow_scalar(field, &bytes->front(), 0);
+  return data::for_calculation(bound);  // of a wide integer, the float with which constants are compared
 }
 
 Result<std::string> read_footer(const codec::RandomAccessFile& file) {

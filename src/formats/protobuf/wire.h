@@ -1,6 +1,7 @@
 #pragma once
 // Protobuf's wire format, without a schema.
 #include "formats/shared/schema/cursor.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::protobuf {
 
@@ -44,7 +45,7 @@ inline void append_field(std::string& out, const WireField& field) {
 }
 
 [[nodiscard]] inline double float_of_bits(std::uint64_t bits) {
-  return static_cast<double>(std::bit_cast<float>(static_cast<std::uint32_t>(bits)));
+  return codec::widen_float(std::bit_cast<float>(static_cast<std::uint32_t>(bits)));
 }
 
 }  // namespace varpulis::protobuf

@@ -7,6 +7,7 @@
 #include "base/base64.h"
 #include "formats/shared/compression/block_compression.h"
 #include "formats/shared/schema/logical_types.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::protobuf::sparkplug {
 namespace {
@@ -63,7 +64,7 @@ Value take_array_item(std::uint64_t array_type, schema::Cursor& from) {
     from.bytes(1);
     return Value::text(text);
   }
-  if (type == float32) return Value::real(static_cast<double>(from.fixed<float>()));
+  if (type == float32) return Value::real(codec::widen_float(from.fixed<float>()));
   if (type == float64) return Value::real(from.fixed<double>());
   std::uint64_t bits = 0;
   from.bytes(type == date_time ? sizeof bits : std::size_t{1} << ((type - 1) % 4))

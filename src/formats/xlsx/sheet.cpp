@@ -1,27 +1,15 @@
 #include "formats/xlsx/sheet.h"
 
 #include <algorithm>
+#include <cmath>
 
-#include "codec/number.h"
-#include "codec/writer.h"
 #include "formats/csv/csv_format.h"
-#include "formats/xlsx/workbook.h"
-#include "formats/xlsx/xml_part.h"
+#include "formats/csv/sheet_cells.h"
+#include "formats/xlsx/sheet_survey.h"
 #include "formats/xlsx/zip_archive.h"
 
 namespace varpulis::formats::xlsx {
 namespace {
-
-constexpr std::size_t sheet_rows_max = 1U << 20U, sheet_columns_max = 1U << 14U;  // Excel's own limits
-
-/// Of a reference such as `AB7`, from 1.
-std::size_t column_of(std::string_view reference) {
-  std::size_t column = 0;
-  for (const char c : reference.substr(0, 4)) {
-    if (c >= 'A' && c <= 'Z') column = 26 * column + static_cast<std::size_t>(c - 'A' + 1);
-  }
-  return column;
-}
 
 /// Excel writes 1E-3, which CSV takes for a name.
 std::string with_point(std::string_view number) {
@@ -31,26 +19,23 @@ std::string with_point(std::string_view number) {
   return text;
 }
 
-/// Reads the sheet twice. Rows omit their empty cells and the declared dimension is often wrong, so the first pass
-/// finds the columns that have values. It also finds any damage before the first event.
+/// The second pass over a sheet, which writes its cells.
 class SheetSource final : public codec::ByteSource {
  public:
-  SheetSource(codec::RandomAccessPtr file, Workbook book) : file_(std::move(file)), book_(std::move(book)) {}
-
-  Result<void> open(const std::string& part) {
-    VARPULIS_CHECK(begin_pass(part, &SheetSource::measure_cell));
-    while (!part_->at_end()) VARPULIS_CHECK(part_->parse_piece());
-    written_column_ = first_column_;
-    return begin_pass(part, &SheetSource::write_cell);
-  }
-  [[nodiscard]] std::size_t errors() const { return errors_; }
+  SheetSource(std::unique_ptr<codec::ByteSource> xml, Workbook book, SheetSurvey survey, codec::Conversion conversion)
+      : book_(std::move(book)),
+        survey_(std::move(survey)),
+        conversion_(conversion),
+        cells_(std::move(xml), book_, {.cell = [this](const SheetCell& cell) { add_cell(cell); }}),
+        written_column_(survey_.first_column) {}
 
   Result<std::size_t> read(char* to, std::size_t size) override {
-    while (done_ == text_.size() && !part_->at_end()) {
+    while (done_ == text_.size() && !cells_.at_end()) {
       text_.clear();
       done_ = 0;
-      VARPULIS_CHECK(part_->parse_piece());
-      if (part_->at_end() && last_column_ > 0) move_to_row(written_row_ + 1);
+      VARPULIS_CHECK(cells_.parse_piece());
+      if (cells_.at_end() && survey_.last_column > 0) move_to_row(written_row_ + 1);
+      if (error_) return *error_;
     }
     const std::size_t count = text_.copy(to, size, done_);
     done_ += count;
@@ -59,82 +44,80 @@ class SheetSource final : public codec::ByteSource {
   bool ready(int /*wait_ms*/) override { return true; }
 
  private:
-  Result<void> begin_pass(const std::string& part, Result<void> (SheetSource::*take)(std::string_view)) {
-    VARPULIS_TRY(std::unique_ptr<codec::ByteSource> bytes, open_zip_member(file_, part));
-    row_ = column_ = 0;
-    part_.emplace(std::move(bytes),
-                  XmlPart::Handlers{.start = [this](const XmlTag& tag) { return start(tag); },
-                                    .value = [this, take](std::string_view text) { return (this->*take)(text); }});
-    return {};
+  struct Merged {
+    std::string text;
+    std::size_t last_row = 0, written_row = 0;
+  };
+
+  void add_cell(const SheetCell& cell) {
+    if (cell.column < survey_.first_column || cell.column > survey_.last_column) return;
+    if (cell.type == SheetCell::Type::error || survey_.is_total(cell)) return;
+    if (cell.has_formula && survey_.has_placeholders) return;
+    if (cell.row > written_row_) move_to_row(cell.row);
+    repeat_merged(cell.column - 1);
+    move_to_column(cell.column);
+    const std::size_t begin = text_.size();
+    append_cell(cell);
+    // A merged amount must count once in a sum, whereas a key or a date describes each row.
+    const auto range = survey_.merged.find({cell.row, cell.column});
+    if (range != survey_.merged.end() &&
+        (cell.type != SheetCell::Type::number || cell.days() || cell.column == survey_.first_column))
+      merged_[cell.column] = {.text = text_.substr(begin), .last_row = range->second, .written_row = cell.row};
+    else merged_.erase(cell.column);
   }
 
-  Result<void> start(const XmlTag& tag) {
-    has_formula_ = tag.name == "f" || (has_formula_ && tag.name != "c");
-    if (tag.name != "row" && tag.name != "c") return {};
-    const std::pair before(row_, column_);
-    const std::string_view reference = tag["r"];
-    if (tag.name == "row") {
-      row_ = reference.empty() ? row_ + 1 : index_of(reference);
-      column_ = 0;
-    } else {
-      column_ = reference.empty() ? column_ + 1 : column_of(reference);
-      type_ = tag["t"];
-      style_ = tag["s"].empty() ? 0 : index_of(tag["s"]);
+  /// Writes the merged cells of earlier rows that cover this row, up to a column.
+  void repeat_merged(std::size_t last_column) {
+    constexpr std::size_t piece_bytes_max = 256U << 20U;
+    for (auto each = merged_.lower_bound(written_column_);
+         each != merged_.end() && each->first <= last_column && !error_; ++each) {
+      if (std::exchange(each->second.written_row, written_row_) == written_row_) continue;
+      move_to_column(each->first);
+      text_ += each->second.text;
+      if (text_.size() > piece_bytes_max)
+        error_ = Error(ErrorCode::limit_exceeded,
+                       fmt::format("the merged cells near row {} exceed the limit of {} MB. Hint: unmerge the cells",
+                                   written_row_, piece_bytes_max >> 20U));
     }
-    if (std::pair(row_, column_) > before && row_ <= sheet_rows_max && column_ <= sheet_columns_max) return {};
-    return codec::corrupt_file(
-        fmt::format("the cell or row `{}` is out of order or beyond the limits of a sheet", reference));
   }
 
-  Result<void> measure_cell(std::string_view value) {
-    if (type_ == "e" || (has_formula_ && value.empty() && type_ != "str")) ++errors_;
-    if (value.empty()) return {};
-    if (row_ == 0 || column_ == 0 || (type_ == "s" && index_of(value) >= book_.strings.size()))
-      return codec::corrupt_file(fmt::format("invalid cell in row {}, column {}", row_, column_));
-    first_column_ = std::min(first_column_, column_);
-    last_column_ = std::max(last_column_, column_);
-    return {};
-  }
-
-  Result<void> write_cell(std::string_view value) {
-    if (value.empty() || type_ == "e") return {};
-    if (row_ > written_row_) move_to_row(row_);
-    text_.append(column_ - std::exchange(written_column_, column_), ',');
-    const std::string text = cell_text(value);
-    // Unquoted, a title that begins with # would pass for a commented header.
-    if (text.starts_with('#') && text.find('"') == std::string::npos) text_ += fmt::format(R"("{}")", text);
-    else if (!text.empty()) codec::append_csv_cell(text_, text);
-    return {};
-  }
+  void move_to_column(std::size_t column) { text_.append(column - std::exchange(written_column_, column), ','); }
 
   void move_to_row(std::size_t row) {
-    text_.append(last_column_ - std::exchange(written_column_, first_column_), ',');
+    repeat_merged(survey_.last_column);
+    move_to_column(survey_.last_column);
+    written_column_ = survey_.first_column;
     text_.append(row - std::exchange(written_row_, row), '\n');
+    std::erase_if(merged_, [row](const auto& each) { return each.second.last_row < row; });
   }
 
-  [[nodiscard]] std::string cell_text(std::string_view value) const {
-    if (type_ == "s") return book_.strings[index_of(value)];
-    if (type_ == "b") return value == "0" || value == "false" ? "false" : "true";
-    if (!type_.empty() && type_ != "n") return std::string(value);
-    const CellStyle style = style_ < book_.styles.size() ? book_.styles[style_] : CellStyle::number;
-    const std::optional<codec::Number> days = style == CellStyle::number ? std::nullopt : codec::loose_number(value);
-    if (!days) return with_point(value);
-    return serial_date_text(days->is_integer ? static_cast<double>(days->as_integer()) : days->as_real(), style,
-                            book_.counts_from_1904)
-        .value_or(with_point(value));
+  void append_cell(const SheetCell& cell) {
+    const std::string text = cell_text(cell);
+    // Unquoted, a title that begins with # would pass for a commented header.
+    if (text.starts_with('#') && text.find('"') == std::string::npos) text_ += fmt::format(R"("{}")", text);
+    else if (cell.type == SheetCell::Type::text && conversion_ == codec::Conversion::typed)
+      codec::append_sheet_text(text_, text);
+    else if (!text.empty()) codec::append_csv_cell(text_, text);
   }
 
-  codec::RandomAccessPtr file_;
+  [[nodiscard]] std::string cell_text(const SheetCell& cell) const {
+    constexpr double day_seconds = 86'400;
+    if (cell.type == SheetCell::Type::boolean) return cell.value == "0" || cell.value == "false" ? "false" : "true";
+    if (cell.type != SheetCell::Type::number) return std::string(cell.value);
+    std::optional<double> days = cell.days();
+    if (!days) return with_point(cell.value);
+    if (survey_.drifting_columns.contains(cell.column)) days = std::round(*days * day_seconds) / day_seconds;
+    return serial_date_text(*days, cell.style, book_.counts_from_1904).value_or(with_point(cell.value));
+  }
+
   Workbook book_;
-  std::optional<XmlPart> part_;
-  std::size_t first_column_ = sheet_columns_max, last_column_ = 0, errors_ = 0;
-  // The cell being parsed.
-  std::size_t row_ = 0, column_ = 0, style_ = 0;
-  std::string type_;
-  bool has_formula_ = false;
-  // The output.
-  std::size_t written_row_ = 1, written_column_ = 0, done_ = 0;
+  SheetSurvey survey_;
+  codec::Conversion conversion_;
+  CellReader cells_;
+  std::map<std::size_t, Merged> merged_;  // that cover the current row, by column
+  std::size_t written_row_ = 1, written_column_, done_ = 0;
   std::string text_;
+  std::optional<Error> error_;
 };
 
 Result<std::string> choose_sheet(const std::vector<Workbook::Sheet>& sheets, std::string_view wanted,
@@ -160,18 +143,26 @@ Result<std::string> choose_sheet(const std::vector<Workbook::Sheet>& sheets, std
 
 }  // namespace
 
-Result<std::unique_ptr<codec::ByteSource>> sheet_as_csv(codec::RandomAccessPtr file, std::string_view sheet,
-                                                        std::string& note) {
+Result<std::unique_ptr<codec::ByteSource>> sheet_as_csv(const codec::RandomAccessPtr& file, std::string_view sheet,
+                                                        codec::Conversion conversion, std::string& note) {
   VARPULIS_TRY(Workbook book, read_workbook(file));
   VARPULIS_TRY(const std::string part, choose_sheet(book.sheets, sheet, note));
-  auto source = std::make_unique<SheetSource>(std::move(file), std::move(book));
-  VARPULIS_CHECK(source->open(part));
-  if (source->errors() > 0)
-    note = fmt::format(
-        "cells with an error such as #N/A, or with a formula that was never calculated, are read as null ({} "
-        "found){}{}",
-        source->errors(), note.empty() ? "" : "; ", note);
-  return std::unique_ptr<codec::ByteSource>(std::move(source));
+  VARPULIS_TRY(SheetSurvey survey, SheetSurvey::of(file, book, part, conversion));
+  std::vector<std::string> notes = survey.notes();
+  if (!note.empty()) notes.push_back(note);
+  note = fmt::format("{}", fmt::join(notes, "; "));
+  VARPULIS_TRY(std::unique_ptr<codec::ByteSource> xml, open_zip_member(file, part));
+  return std::unique_ptr<codec::ByteSource>(
+      std::make_unique<SheetSource>(std::move(xml), std::move(book), std::move(survey), conversion));
+}
+
+Result<std::vector<std::string>> visible_sheets(const codec::RandomAccessPtr& file) {
+  VARPULIS_TRY(const Workbook book, read_workbook(file));
+  std::vector<std::string> names;
+  for (const Workbook::Sheet& sheet : book.sheets) {
+    if (!sheet.is_hidden) names.push_back(sheet.name);
+  }
+  return names;
 }
 
 }  // namespace varpulis::formats::xlsx

@@ -15,12 +15,13 @@ bool begins_like_xlsx(std::string_view front) {
 codec::FormatDescriptor xlsx_format() {
   return {
       .name = "xlsx",
-      .summary = "One sheet of an Excel workbook, read by the rules of CSV. `--sheet` selects it.",
+      .summary = "Excel workbooks. `--sheet` selects one sheet, or all.",
       .extensions = {".xlsx", ".xlsm"},
       .detection = {.stage = codec::DetectionStage::bytes, .priority = 1, .matches = &begins_like_xlsx},
       .is_binary = true,
       .is_table = true,
       .sheet_as_csv = &xlsx::sheet_as_csv,
+      .sheet_names = &xlsx::visible_sheets,
   };
 }
 

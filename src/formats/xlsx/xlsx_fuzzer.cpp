@@ -35,7 +35,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
   const std::string input(reinterpret_cast<const char*>(bytes), size);
   std::string note, piece(4096, '\0');
   const auto sheet = varpulis::formats::xlsx::sheet_as_csv(
-      varpulis::codec::random_access_to_memory(input.starts_with("PK") ? input : archive_of_lines(input)), "", note);
+      varpulis::codec::random_access_to_memory(input.starts_with("PK") ? input : archive_of_lines(input)), "",
+      varpulis::codec::Conversion::typed, note);
   for (bool has_more = sheet.ok(); has_more;) {
     const auto count = (*sheet)->read(piece.data(), piece.size());
     has_more = count && *count > 0;

@@ -1,4 +1,6 @@
 #pragma once
+#include <functional>
+
 #include "codec/byte_source.h"
 
 struct XML_ParserStruct;  // NOLINT(readability-identifier-naming): Expat's

@@ -51,6 +51,8 @@ class Delta(TableProgram):
         keys = {"n": [-3], "flag": [False], "share": [2.0], "d": [moment.date()], "since": [moment]}
         write_deltalake(self.path("T"), pa.table({"id": [1], **keys}), partition_by=list(keys))
         self.assert_like_oracle()
+        rules = 'stream S = T .where(flag == false and flag == "false" and share > 1 and n == -3) .emit(id: id)'
+        self.assertEqual(self.column("id", "T/**/*.parquet", rules=rules), [1])
 
     def test_paths_inside_a_table(self):
         self.append([1, 2, 3])

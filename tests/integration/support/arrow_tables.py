@@ -88,7 +88,7 @@ def expected_plain(value):
     if isinstance(value, float):
         return value if math.isfinite(value) else None
     if isinstance(value, int):
-        return value if -2**63 <= value < 2**63 else float(value)
+        return value
     text = str(value)
     return text.removesuffix("000") if hasattr(value, "microsecond") else text
 
@@ -100,6 +100,8 @@ def expected(scalar):
         return None
     if pa.types.is_timestamp(kind) or pa.types.is_duration(kind):
         return ns if abs(ns := scalar.value * NS[kind.unit]) < 2**63 else None
+    if kind == pa.float32():  # pyarrow prints the shortest decimal
+        return expected_plain(float(scalar.cast(pa.string()).as_py()))
     if pa.types.is_struct(kind):
         return {name: expected(member) for name, member in scalar.items()}
     if pa.types.is_map(kind):

@@ -97,6 +97,7 @@ struct Cursor {
   const char* error = nullptr;
   std::size_t cost = 0, cost_max;
   bool exceeds_limit = false;
+  bool is_legacy = false;     // see codec::Conversion
   bool is_irregular = false;  // the record may have a value that events cannot hold, which the JSON decoder counts
 
  private:

@@ -1,12 +1,13 @@
 #include "formats/shared/schema/logical_types.h"
 
-#include <cfloat>
 #include <chrono>
+#include <cmath>
 
 #include <fmt/format.h>
 
 #include "base/base64.h"
-#include "codec/number.h"
+#include "data/amount.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::schema {
 namespace {
@@ -44,26 +45,8 @@ void set_time(Cell& cell, std::int64_t count, std::int64_t unit_ns, std::int64_t
 }
 
 data::Value decimal_value(std::string_view unscaled, std::int64_t scale) {
-  std::string rest(unscaled), digits;
-  const bool is_negative = !rest.empty() && has_sign_bit(rest.front());
-  if (is_negative) negate_bytes(rest);
-  do {
-    unsigned remainder = 0;
-    for (char& byte : rest) {
-      remainder = remainder << 8U | static_cast<unsigned char>(byte);
-      byte = static_cast<char>(remainder / 10);
-      remainder %= 10;
-    }
-    digits += static_cast<char>('0' + remainder);
-    rest.erase(0, rest.find_first_not_of('\0'));
-  } while (!rest.empty());
-  if (is_negative) digits += '-';
-  std::ranges::reverse(digits);
-  if (scale != 0) digits += fmt::format("e{}", -scale);
-  codec::Number number;
-  const char* const end = codec::read_number(digits.c_str(), number);
-  VARPULIS_ASSERT(end != nullptr);
-  return number.is_integer ? data::Value::integer(number.as_integer()) : data::Value::real(number.as_real());
+  const codec::DecimalValue decimal = codec::decimal_of(std::string(unscaled.rbegin(), unscaled.rend()), scale);
+  return data::for_calculation(decimal.value);  // a message may pass through JSON, which has no wide integers
 }
 
 std::optional<std::string> decimal_bytes(const data::Value& number, std::size_t scale, std::size_t precision) {
@@ -102,7 +85,7 @@ std::optional<std::int64_t> integer_in(const data::Value& value, std::int64_t mi
 std::optional<float> float_in(const data::Value& value) {
   if (!value.is_number()) return std::nullopt;
   const double number = value.as_double();
-  if (std::isfinite(number) && std::abs(number) > static_cast<double>(FLT_MAX)) return std::nullopt;
+  if (std::isfinite(number) && std::abs(number) >= 0x1.ffffffp127) return std::nullopt;
   return static_cast<float>(number);
 }
 

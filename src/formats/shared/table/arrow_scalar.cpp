@@ -5,8 +5,8 @@
 #include <chrono>
 #include <cmath>
 
-#include "codec/number.h"
 #include "formats/shared/table/random_access_file.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::codec {
 namespace {
@@ -16,43 +16,6 @@ double half_float(std::uint16_t bits) {
   double value = exponent == 0 ? std::ldexp(fraction, -24) : std::ldexp(fraction + 1024, exponent - 25);
   if (exponent == 0x1f) value = fraction == 0 ? HUGE_VAL : std::nan("");
   return bits >= 0x8000 ? -value : value;
-}
-
-/// The digits of a little-endian two's complement integer.
-std::string wide_integer_digits(std::string_view bytes, bool is_negative) {
-  std::vector<std::uint32_t> limbs(bytes.size() / 4);  // the most significant first
-  std::uint64_t carry = is_negative ? 1 : 0;
-  for (std::size_t i = 0; i < limbs.size(); ++i, carry >>= 32U) {
-    carry += load_element<std::uint32_t>(bytes.data(), i) ^ (is_negative ? ~0U : 0U);
-    limbs[limbs.size() - 1 - i] = static_cast<std::uint32_t>(carry);
-  }
-  std::string digits;
-  do {
-    std::uint64_t rest = 0;
-    for (std::uint32_t& limb : limbs) {
-      rest = rest << 32U | limb;
-      limb = static_cast<std::uint32_t>(rest / 10);
-      rest %= 10;
-    }
-    digits += static_cast<char>('0' + rest);
-  } while (std::ranges::max(limbs) > 0);
-  if (is_negative) digits += '-';
-  return {digits.rbegin(), digits.rend()};
-}
-
-data::Value arrow_decimal(std::string_view bytes, int scale) {
-  constexpr std::int64_t exact_max = std::int64_t{1} << 53;
-  constexpr int exact_scale_max = 22;
-  const std::int64_t low = load_integer(bytes.data(), std::min<std::size_t>(bytes.size(), 8), 0);
-  const bool fits = bytes.find_first_not_of(low < 0 ? '\xff' : '\0', 8) == std::string_view::npos;
-  if (fits && scale == 0) return data::Value::integer(low);
-  if (fits && low > -exact_max && low < exact_max && scale > 0 && scale <= exact_scale_max) {
-    double divisor = 1;
-    for (int i = 0; i < scale; ++i) divisor *= 10;
-    return data::Value::real(static_cast<double>(low) / divisor);  // both are exact, so this rounds once
-  }
-  const std::string digits = wide_integer_digits(bytes, static_cast<unsigned char>(bytes.back()) >= 0x80);
-  return data::Value::real(loose_number(fmt::format("{}.0e{}", digits, -scale))->as_real());
 }
 
 data::Value arrow_date(std::int64_t days) {
@@ -97,13 +60,13 @@ data::Value arrow_scalar(const ArrowField& field, const void* values, std::size_
     case ArrowType::unsigned_integer: {
       std::uint64_t value = 0;
       std::memcpy(&value, bytes, field.width);
-      if (value > INT64_MAX) return data::Value::real(static_cast<double>(value));
-      return data::Value::integer(static_cast<std::int64_t>(value));
+      return unsigned_value(value);
     }
     case ArrowType::real:
       if (field.width == 2) return data::Value::real(half_float(load_element<std::uint16_t>(bytes)));
-      return data::Value::real(field.width == 4 ? double{load_element<float>(bytes)} : load_element<double>(bytes));
-    case ArrowType::decimal: return arrow_decimal({bytes, field.width}, field.scale);
+      return data::Value::real(field.width == 4 ? widen_float(load_element<float>(bytes))
+                                                : load_element<double>(bytes));
+    case ArrowType::decimal: return decimal_of({bytes, field.width}, field.scale).value;
     case ArrowType::interval: return arrow_interval(bytes, field.width);
     default: return arrow_temporal(field, load_integer(bytes, field.width, 0));
   }

@@ -6,6 +6,7 @@
 #include "codec/utf8.h"
 #include "data/text.h"
 #include "formats/shared/table/arrow_scalar.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::codec {
 namespace {
@@ -78,8 +79,10 @@ data::Value ArrowValues::at(const ArrowField& field, const ArrowArray& array, st
   if (field.type >= ArrowType::sparse_union) return indirect(field, array, slot, depth);
   if (field.type == ArrowType::null || (may_have_nulls(array) && !arrow_bit(array.buffers[0], slot)))
     return data::Value::null();
-  if (!field.dictionary.empty())
-    return at(field.dictionary[0], *array.dictionary, arrow_scalar(field, array.buffers[1], slot).bits(), depth);
+  if (!field.dictionary.empty()) {
+    const data::Value code = arrow_scalar(field, array.buffers[1], slot);
+    return at(field.dictionary[0], *array.dictionary, code.is_number() ? code.bits() : SIZE_MAX, depth);
+  }
   if (field.type < ArrowType::list) return scalar(field, array, slot);
   if (depth >= options_.limits.depth_max) {
     ++counts_.values_too_deep;
@@ -97,6 +100,12 @@ data::Value ArrowValues::fail(Error error) {
 data::Value ArrowValues::scalar(const ArrowField& field, const ArrowArray& array, std::size_t slot) {
   if (field.type == ArrowType::boolean) return data::Value::boolean(arrow_bit(array.buffers[1], slot));
   if (field.type >= ArrowType::fixed_bytes) return text(field, arrow_bytes(field, array, slot));
+  if (field.type == ArrowType::decimal) {
+    DecimalValue decimal =
+        decimal_of({static_cast<const char*>(array.buffers[1]) + slot * field.width, field.width}, field.scale);
+    if (decimal.is_rounded) ++counts_.decimals_rounded;
+    return std::move(decimal.value);
+  }
   data::Value value = arrow_scalar(field, array.buffers[1], slot);
   if (value.is_missing()) {
     ++counts_.cells_unfit;

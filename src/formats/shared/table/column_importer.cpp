@@ -4,6 +4,7 @@
 
 #include "codec/utf8.h"
 #include "formats/shared/table/arrow_values.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::codec {
 namespace {
@@ -66,8 +67,12 @@ bool import_numbers(const ArrowField& field, const ArrowSlice& slice, data::Colu
     return import_integers(field, slice, column.nulls, column.words) &&
            (field.format != "L" || std::ranges::max(column.words) <= INT64_MAX);
   column.numbers = data::Numbers::reals;
-  if (field.width == 4) return import_as<float, double>(slice, column.nulls, column.words);
-  return field.width == 8 && import_as<double, double>(slice, column.nulls, column.words);
+  if (field.width != 4) return field.width == 8 && import_as<double, double>(slice, column.nulls, column.words);
+  std::uint64_t* const to = data::extend(column.words, slice.count);
+  for_each_element<float>(
+      slice, [to](std::size_t i, float value) { to[i] = std::bit_cast<std::uint64_t>(widen_float(value)); });
+  column.nulls.for_each([to](std::size_t row) { to[row] = 0; });
+  return true;
 }
 
 bool import_timestamps(const ArrowField& field, const ArrowSlice& slice, data::Column& column) {

@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "data/typed_text.h"
 #include "formats/shared/table/random_access_file.h"
 
 namespace varpulis::codec {
@@ -14,6 +15,7 @@ void pack_cell(std::string& out, const data::Value& value) {
   if (value.kind() == data::Kind::text) {
     append_word(value.as_text().size());
     out += value.as_text();
+    pack_cell(out, data::is_typed_text(value) ? data::for_calculation(value) : data::Value());
   } else if (value.kind() == data::Kind::array) {
     append_word(value.as_array().size());
     for (const data::Value& element : value.as_array()) pack_cell(out, element);
@@ -40,7 +42,11 @@ data::Value unpack_cell(std::string_view& bytes) {
     case data::Kind::real: return data::Value::real(std::bit_cast<double>(word));
     case data::Kind::timestamp: return data::Value::timestamp({static_cast<std::int64_t>(word)});
     case data::Kind::duration: return data::Value::duration(word);
-    case data::Kind::text: return data::Value::text(take(word));
+    case data::Kind::text: {
+      const std::string_view text = take(word);
+      data::Value typed = unpack_cell(bytes);
+      return typed.is_missing() ? data::Value::text(text) : data::typed_text(text, std::move(typed));
+    }
     case data::Kind::array: {
       data::Array elements(word);
       for (data::Value& element : elements) element = unpack_cell(bytes);

@@ -190,8 +190,7 @@ void TableDecoder::decode_record(const Record& record, const std::shared_ptr<con
   data::TypeBuilder* const type = begin_type(name.is_missing() ? options_.event_type : name.as_text(), builder);
   if (type == nullptr) return;
   for (std::size_t column = 0; column < input_.schema.size(); ++column) {
-    data::Value value = unpack_cell(cells);
-    if (!value.is_missing() && input_.field(column) == nullptr) value = input_.constant(column);  // with its type
+    const data::Value value = unpack_cell(cells);
     if (column == envelope_.type_column() || (value.is_missing() && column >= options_.limits.fields_max)) continue;
     if (data::ColumnBuilder* const values = type->field(input_.schema.name(column))) values->value(type->row(), value);
   }

@@ -1,0 +1,90 @@
+#include "formats/shared/types/logical_values.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "codec/number.h"
+#include "data/typed_text.h"
+
+namespace varpulis::codec {
+namespace {
+
+constexpr int exact_power_max = 22;  // of ten, in a double
+
+data::Value wide_integer(std::string_view digits) {
+  return data::typed_text(digits, data::Value::real(nearest_double(digits)));
+}
+
+std::string twos_complement_digits(std::string_view bytes, bool is_negative) {
+  std::vector<std::uint32_t> limbs((bytes.size() + 3) / 4, is_negative ? UINT32_MAX : 0);
+  std::memcpy(limbs.data(), bytes.data(), bytes.size());
+  bool carry = true;
+  for (std::size_t i = 0; is_negative && i < limbs.size(); ++i) {
+    limbs[i] = ~limbs[i] + (carry ? 1U : 0U);
+    carry = carry && limbs[i] == 0;
+  }
+  std::string digits;
+  do {
+    std::uint64_t rest = 0;
+    for (std::size_t i = limbs.size(); i-- > 0; rest %= 10) {
+      rest = rest << 32U | limbs[i];
+      limbs[i] = static_cast<std::uint32_t>(rest / 10);
+    }
+    digits += static_cast<char>('0' + rest);
+  } while (std::ranges::max(limbs) > 0);
+  if (is_negative) digits += '-';
+  return {digits.rbegin(), digits.rend()};
+}
+
+std::string significant_digits(std::string_view number) {
+  std::string digits(number.substr(0, number.find('e')));
+  std::erase(digits, '.');
+  digits.erase(0, digits.find_first_not_of("-0"));
+  digits.erase(digits.find_last_not_of('0') + 1);
+  return digits;
+}
+
+}  // namespace
+
+double widen_float(float number) {
+  const auto exact = static_cast<double>(number);
+  if (exact == 0 || !std::isfinite(exact)) return exact;
+  const auto bits = std::bit_cast<std::uint32_t>(number);
+  const int exponent = static_cast<int>(bits >> 23U & 0xffU) - 127;
+  // Tries ever more decimals, from steps that are wider than those between floats. Up to 12 the products are exact.
+  constexpr int decimals_max = 12;
+  constexpr double rounder = 0x1.8p52;
+  for (int decimals = (23 - exponent) * 3 / 10; exponent <= 23 && decimals <= decimals_max; ++decimals) {
+    const double power = detail::powers_of_ten[decimals], candidate = (exact * power + rounder - rounder) / power;
+    if (static_cast<float>(candidate) == number) return candidate;
+  }
+  const double shortest = nearest_double(fmt::format("{}", number));
+  return static_cast<float>(shortest) == number ? shortest : exact;  // rounding twice misses 7.038531e-26
+}
+
+data::Value unsigned_value(std::uint64_t number) {
+  if (number > INT64_MAX) return wide_integer(std::to_string(number));
+  return data::Value::integer(static_cast<std::int64_t>(number));
+}
+
+DecimalValue decimal_of(std::string_view unscaled, std::int64_t scale) {
+  constexpr std::int64_t round_trip_max = 1'000'000'000'000'000;  // a double holds any 15 digits
+  if (unscaled.empty()) return decimal_of({"\0", 1}, scale);
+  const bool is_negative = static_cast<unsigned char>(unscaled.back()) >= 0x80;
+  std::int64_t low = is_negative ? -1 : 0;
+  std::memcpy(&low, unscaled.data(), std::min(unscaled.size(), sizeof low));
+  const bool fits = (low < 0) == is_negative &&
+                    unscaled.find_first_not_of(is_negative ? '\xff' : '\0', sizeof low) == std::string_view::npos;
+  if (fits && scale == 0) return {data::Value::integer(low)};
+  // Both operands are exact, so the division rounds once.
+  if (fits && low > -round_trip_max && low < round_trip_max && scale > 0 && scale <= exact_power_max)
+    return {data::Value::real(static_cast<double>(low) / detail::powers_of_ten[scale])};
+  const std::string digits = twos_complement_digits(unscaled, is_negative);
+  if (scale == 0) return {wide_integer(digits)};
+  const double nearest = nearest_double(fmt::format("{}e{}", digits, -scale));
+  return {data::Value::real(nearest), significant_digits(fmt::format("{}", nearest)) != significant_digits(digits)};
+}
+
+}  // namespace varpulis::codec
