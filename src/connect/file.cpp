@@ -57,13 +57,15 @@ catalog::ConnectorDescriptor file_connector() {
                    "arrow or avro. For "
                    "`.from`: the message format of each line, or parquet, arrow, avro or xlsx, which are "
                    "also detected. Default: json."),
+           sink_only("timestamp_unit", ParameterKind::text,
+                     "Unit of Parquet and Arrow timestamps: ms, us or ns. Default: ns."),
            source_only("begin", ParameterKind::text,
                        "Initial position of `.from` in the file: start or end. Default: start."),
            setting("sheet", ParameterKind::text,
                    "Sheet of an Excel workbook, for `.from` and `.enrich`. Default: the first visible sheet."),
            setting("key", ParameterKind::text,
                    "Key column for `.enrich`. Default: the column with the same name as the key.")},
-      .plain_texts = {"rotate", "begin", "sheet", "key"},
+      .plain_texts = {"rotate", "begin", "sheet", "key", "timestamp_unit"},
       .summary =
           "Local files: appends events as JSON Lines or CSV, tails a growing file, or provides a lookup table (CSV, "
           "JSON Lines) for "

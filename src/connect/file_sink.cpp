@@ -577,7 +577,8 @@ std::string target_of_file(const catalog::ConnectorSettings& settings) {
 }
 
 Result<void> check_file_sink(const catalog::ConnectorSettings& settings) {
-  if (table_sink_format(settings) != nullptr) return check_table_file_sink(settings);
+  VARPULIS_TRY(const codec::TableFileFormat table, table_file_format(settings));
+  if (table.descriptor != nullptr) return check_table_file_sink(settings);
   VARPULIS_CHECK(RotationRules::of(settings));
   VARPULIS_CHECK(line_writer(settings));
   return {};

@@ -41,8 +41,8 @@ class S3Rows {
   }
 
   /// The records are staged rows, and each object is a file of this format.
-  void use_format(const codec::FormatDescriptor& format, std::function<void(std::string_view)> tell) {
-    format_ = &format;
+  void use_format(codec::TableFileFormat format, std::function<void(std::string_view)> tell) {
+    format_ = format;
     tell_ = std::move(tell);
   }
 
@@ -89,7 +89,7 @@ class S3Rows {
 
  private:
   [[nodiscard]] Result<void> convert(std::string& content, std::string_view name) const {
-    if (format_ == nullptr) return {};
+    if (format_.descriptor == nullptr) return {};
     const std::string staged = std::exchange(content, {});
     const auto lines = [&](const codec::TakeBytes& take) -> Result<void> {
       for (std::string_view rest = staged; !rest.empty(); rest.remove_prefix(rest.find('\n') + 1))
@@ -100,23 +100,23 @@ class S3Rows {
       content += bytes;
       return Result<void>();
     };
-    VARPULIS_TRY(const std::uint64_t non_finite, codec::write_table(lines, *format_, append));
-    if (non_finite > 0 && tell_) tell_(codec::non_finite_note(non_finite, name));
+    VARPULIS_TRY(const codec::TableLosses lost, codec::write_table(lines, format_, append));
+    if (tell_) std::ranges::for_each(lost.notes(name), tell_);
     return {};
   }
 
   [[nodiscard]] std::string key_begin() const { return fmt::format("{}{}/", folder_, run_); }
   [[nodiscard]] std::string key(std::uint64_t first, std::uint64_t last) const {
     return fmt::format("{}{:0{}}-{:0{}}.{}{}", key_begin(), first, digits_of_number, last, digits_of_number,
-                       format_ != nullptr ? format_->name
-                       : is_table_        ? "csv"
-                                          : "jsonl",
+                       format_.descriptor != nullptr ? format_.descriptor->name
+                       : is_table_                   ? "csv"
+                                                     : "jsonl",
                        packing_ == Packing::gzip   ? ".gz"
                        : packing_ == Packing::zstd ? ".zst"
                                                    : "");
   }
   [[nodiscard]] std::string_view media_type() const {
-    if (format_ != nullptr) return "application/octet-stream";
+    if (format_.descriptor != nullptr) return "application/octet-stream";
     return packing_ == Packing::gzip ? "application/gzip" : packing_ == Packing::zstd ? "application/zstd" : is_table_ ? "text/csv; charset=utf-8" : "application/x-ndjson";
   }
   [[nodiscard]] std::string packed(std::string content) const {
@@ -147,7 +147,7 @@ class S3Rows {
   std::unique_ptr<S3Store> store_;
   std::string folder_, run_;
   bool is_table_;
-  const codec::FormatDescriptor* format_ = nullptr;  // null: text
+  codec::TableFileFormat format_;  // without a descriptor: text
   std::function<void(std::string_view)> tell_;
   std::size_t object_bytes_;
   Packing packing_ = Packing::none;
@@ -186,7 +186,8 @@ Result<void> check_s3_sink(const catalog::ConnectorSettings& settings) {
                  fmt::format("`{}` must be one of {}, got \"{}\"", name, fmt::join(words, ", "), word));
   };
   VARPULIS_CHECK(check("format", {"json", "jsonl", "csv", "parquet", "arrow", "avro"}));
-  if (table_sink_format(settings) != nullptr && !text_of(settings, "compression").empty())
+  VARPULIS_TRY(const codec::TableFileFormat table, table_file_format(settings));
+  if (table.descriptor != nullptr && !text_of(settings, "compression").empty())
     return Error(ErrorCode::invalid_argument,
                  fmt::format("`compression` does not apply to format {}. Hint: remove `compression`",
                              text_of(settings, "format")));
@@ -210,11 +211,11 @@ Result<std::unique_ptr<catalog::Sink>> open_s3_sink(const catalog::ConnectorSett
   for (auto& [name, value] : own.parameters) {
     if (name == "format") name = "object_format";
   }
-  const codec::FormatDescriptor* const format = table_sink_format(settings);
-  if (format == nullptr) return make_loaded_sink(s3_sink_client, own, host);
+  VARPULIS_TRY(const codec::TableFileFormat format, table_file_format(settings));
+  if (format.descriptor == nullptr) return make_loaded_sink(s3_sink_client, own, host);
   VARPULIS_CHECK(check_s3_sink(settings));
   return make_loaded_sink(s3_sink_client, own, host, codec::make_staging_writer(),
-                          [&](void* rows) { static_cast<S3Rows*>(rows)->use_format(*format, host.tell); });
+                          [&](void* rows) { static_cast<S3Rows*>(rows)->use_format(format, host.tell); });
 }
 
 }  // namespace varpulis::connect

@@ -80,11 +80,12 @@ Result<std::deque<std::uint64_t>> file_numbers(const std::filesystem::path& dire
 
 class TableFileSink final : public catalog::Sink {
  public:
-  TableFileSink(const std::filesystem::path& path, const codec::FormatDescriptor& format, RollingPolicy policy,
+  TableFileSink(const std::filesystem::path& path, codec::TableFileFormat format, RollingPolicy policy,
                 catalog::SinkHost host)
       : name_(path.string()),
         prefix_(path.stem().string() + "."),
-        extension_(path.has_extension() ? path.extension().string() : std::string(format.extensions.front())),
+        extension_(path.has_extension() ? path.extension().string()
+                                        : std::string(format.descriptor->extensions.front())),
         directory_(path.has_parent_path() ? path.parent_path() : "."),
         staging_(directory_ / fmt::format(".{}{}.staging", path.stem().string(), extension_)),
         format_(format),
@@ -247,10 +248,10 @@ class TableFileSink final : public catalog::Sink {
     VARPULIS_TRY(const os::File file, open_staged(segment, os::Create::never));
     const os::Attempt<os::FileStatus> status = file.status();
     if (status.value.size == 0) return write_result(status.error);
-    Result<std::uint64_t> non_finite = codec::write_table_file(codec::staged_lines(file, segment), format_,
-                                                               (staging_ / "converting").string(), to.string());
-    if (!non_finite) return std::move(non_finite).error().during(fmt::format("converting {}", segment));
-    if (*non_finite > 0) tell(codec::non_finite_note(*non_finite, to.string()));
+    Result<codec::TableLosses> lost = codec::write_table_file(codec::staged_lines(file, segment), format_,
+                                                              (staging_ / "converting").string(), to.string());
+    if (!lost) return std::move(lost).error().during(fmt::format("converting {}", segment));
+    for (const std::string& note : lost->notes(to.string())) tell(note);
     return {};
   }
 
@@ -289,7 +290,7 @@ class TableFileSink final : public catalog::Sink {
 
   std::string name_, prefix_, extension_;
   std::filesystem::path directory_, staging_;
-  const codec::FormatDescriptor& format_;
+  codec::TableFileFormat format_;
   RollingPolicy policy_;
   catalog::SinkHost host_;
   std::unique_ptr<codec::OutputWriter> writer_ = codec::make_staging_writer();
@@ -317,6 +318,11 @@ const codec::FormatDescriptor* table_sink_format(const catalog::ConnectorSetting
   return nullptr;
 }
 
+Result<codec::TableFileFormat> table_file_format(const catalog::ConnectorSettings& settings) {
+  return codec::TableFileFormat::of(table_sink_format(settings), text_of(settings, "timestamp_unit"),
+                                    "`timestamp_unit`");
+}
+
 Result<void> check_table_file_sink(const catalog::ConnectorSettings& settings) {
   VARPULIS_CHECK(RollingPolicy::of(settings));
   return {};
@@ -326,7 +332,7 @@ Result<std::unique_ptr<catalog::Sink>> open_table_file_sink(const catalog::Conne
                                                             const catalog::SinkHost& host) {
   VARPULIS_TRY(const RollingPolicy policy, RollingPolicy::of(settings));
   std::filesystem::path path = path_of_sink(settings);
-  const codec::FormatDescriptor& format = *table_sink_format(settings);
+  VARPULIS_TRY(const codec::TableFileFormat format, table_file_format(settings));
   if (!path.has_filename() || os::status(path.string()).value.is_directory) path /= settings.connector;
   if (path.extension() == ".jsonl") path.replace_extension();  // of the default path
   auto sink = std::make_unique<TableFileSink>(path, format, policy, host);

@@ -5,6 +5,7 @@
 #include "apps/varpulis/input/history_files.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/program_run.h"
+#include "apps/varpulis/run/table_output.h"
 #include "os/terminal.h"
 
 namespace varpulis::app {
@@ -106,6 +107,7 @@ Command run_command() {
                   "timelines. auto selects text on a "
                   "terminal and json in a pipe. A file name writes a table",
        .choices = {"auto", "json", "text", "table", "listing", "timeline", "FILE.parquet", "FILE.arrow", "FILE.avro"}},
+      timestamp_unit_option(),
       {.name = "json", .summary = "Same as --output json"},
       {.name = "order",
        .kind = ValueKind::choice,

@@ -261,6 +261,7 @@ Command simulate_command() {
        .summary = "Output format: a listing with a header and a summary, JSON Lines only, match timelines only, or a "
                   "table file",
        .choices = {"listing", "json", "timeline", "FILE.parquet", "FILE.arrow", "FILE.avro"}},
+      timestamp_unit_option(),
       {.name = "json", .summary = "Same as --output json: print only the outputs, as JSON Lines, on standard output"},
       {.name = "timed",
        .summary = "Replay in real time, with the delays between the events. Default: as fast as possible"},

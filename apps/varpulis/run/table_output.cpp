@@ -39,15 +39,23 @@ const codec::FormatDescriptor* table_output_format(std::string_view output) {
   return nullptr;
 }
 
+Option timestamp_unit_option() {
+  return choice_option("timestamp-unit", "UNIT", {"ms", "us", "ns"},
+                       "Unit of the timestamps in a Parquet or Arrow output; Spark needs ms or us")
+      .or_default("ns");
+}
+
 Result<std::shared_ptr<TableOutput>> TableOutput::open(const Invocation& invocation) {
   const std::string path = invocation.text("output");
-  if (table_output_format(path) == nullptr) return std::shared_ptr<TableOutput>();
+  const std::string unit = invocation.has("timestamp-unit") ? invocation.text("timestamp-unit") : "";
+  VARPULIS_TRY(const auto format, codec::TableFileFormat::of(table_output_format(path), unit, "--timestamp-unit"));
+  if (format.descriptor == nullptr) return std::shared_ptr<TableOutput>();
   VARPULIS_CHECK(check_table_output(invocation, path));
   // Beside the output, because the temporary directory may be in memory.
   const std::string directory = std::filesystem::path(path).parent_path().string();
   os::Attempt<os::File> staging = os::File::temporary(directory.empty() ? "." : directory);
   if (staging.error) return os::file_error("write", path, staging.error);
-  return std::make_shared<TableOutput>(path, std::move(staging.value));
+  return std::make_shared<TableOutput>(path, format, std::move(staging.value));
 }
 
 void TableOutput::add(const data::Rows& rows, std::size_t begin, std::size_t count) {
@@ -71,9 +79,9 @@ Result<void> TableOutput::finish(std::vector<std::string>& losses) {
   VARPULIS_CHECK(check());
   // The id of the staging file distinguishes concurrent runs.
   const std::string temporary = fmt::format("{}.{}.tmp", path_, staging_.status().value.id.number);
-  VARPULIS_TRY(const std::uint64_t non_finite, codec::write_table_file(codec::staged_lines(staging_, path_),
-                                                                       *table_output_format(path_), temporary, path_));
-  if (non_finite > 0) losses.push_back(codec::non_finite_note(non_finite, path_));
+  VARPULIS_TRY(const codec::TableLosses lost,
+               codec::write_table_file(codec::staged_lines(staging_, path_), format_, temporary, path_));
+  for (std::string& note : lost.notes(path_)) losses.push_back(std::move(note));
   return {};
 }
 

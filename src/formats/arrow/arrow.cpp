@@ -23,6 +23,7 @@ codec::FormatDescriptor arrow_format() {
       .open_table = &arrow::open_table,
       .media_type = "application/vnd.apache.arrow.file",
       .make_table_writer = &make_arrow_writer,
+      .has_timestamp_units = true,
   };
 }
 

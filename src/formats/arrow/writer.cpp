@@ -18,7 +18,7 @@ using Tables = flatbuffers::Offset<flatbuffers::Vector<Table>>;
 constexpr std::string_view magic = "ARROW1";
 constexpr std::size_t alignment = 8;
 constexpr std::uint32_t continuation = 0xffffffff;
-constexpr std::int16_t version_5 = 4, double_precision = 2, nanoseconds = 3;
+constexpr std::int16_t version_5 = 4, double_precision = 2;
 constexpr std::uint8_t schema_message = 1, record_batch_message = 3;
 /// The members of the union Type, in the order of ExportedType.
 constexpr std::array<std::uint8_t, 10> type_ids = {1, 6, 2, 3, 5, 5, 10, 18, 12, 13};
@@ -50,7 +50,8 @@ std::string finished(Builder& builder, Table root) {
   return bytes;
 }
 
-Table type_table(Builder& builder, ExportedType type) {
+Table type_table(Builder& builder, const ArrowSchema& field) {
+  const ExportedType type = codec::exported_type(field);
   const auto zone = builder.CreateSharedString("UTC");
   const auto start = builder.StartTable();
   if (type == ExportedType::integer) {
@@ -59,7 +60,7 @@ Table type_table(Builder& builder, ExportedType type) {
   }
   if (type == ExportedType::real) builder.AddElement<std::int16_t>(slot(0), double_precision, 0);
   if (type == ExportedType::timestamp || type == ExportedType::duration)
-    builder.AddElement<std::int16_t>(slot(0), nanoseconds, 0);
+    builder.AddElement<std::int16_t>(slot(0), static_cast<std::int16_t>(codec::exported_unit(field)), 0);
   if (type == ExportedType::timestamp) builder.AddOffset(slot(1), zone);
   return end_table(builder, start);
 }
@@ -79,7 +80,7 @@ Tables child_fields(Builder& builder, const ArrowSchema& parent) {
     const ArrowSchema& field = *parent.children[i];
     const ExportedType type = codec::exported_type(field);
     const auto name = builder.CreateString(field.name);
-    const Table parameters = type_table(builder, type);
+    const Table parameters = type_table(builder, field);
     const Tables children = child_fields(builder, field);
     const Tables metadata = type == ExportedType::json ? json_metadata(builder) : Tables();
     const auto start = builder.StartTable();

@@ -24,6 +24,7 @@ codec::FormatDescriptor parquet_format() {
       .open_table = &parquet::open_table,
       .media_type = "application/vnd.apache.parquet",
       .make_table_writer = &make_parquet_writer,
+      .has_timestamp_units = true,
   };
 }
 

@@ -29,7 +29,7 @@ enum Logical : unsigned {
   logical_json
 };
 constexpr unsigned optional_field = 1, repeated_field = 2, plain_encoding = 0, rle_encoding = 3;
-constexpr unsigned zstd_codec = 6, data_page = 0, nanoseconds = 3, type_defined_order = 1;
+constexpr unsigned zstd_codec = 6, data_page = 0, type_defined_order = 1;
 
 template <typename Number>
 std::string plain(Number number) {
@@ -63,7 +63,11 @@ ThriftStruct schema_element(const ArrowSchema& field) {
     case ExportedType::json: return element.i32(6, converted_json).nested(10, ThriftStruct().tag(logical_json));
     case ExportedType::list: return element.i32(6, converted_list).nested(10, ThriftStruct().tag(logical_list));
     case ExportedType::timestamp: {
-      const ThriftStruct in_utc = ThriftStruct().set_true(1).nested(2, ThriftStruct().tag(nanoseconds));
+      constexpr unsigned converted_millis = 9, converted_micros = 10;  // for readers without logical types
+      const codec::TimestampUnit unit = codec::exported_unit(field);
+      if (unit != codec::TimestampUnit::ns)
+        element.i32(6, unit == codec::TimestampUnit::ms ? converted_millis : converted_micros);
+      const ThriftStruct in_utc = ThriftStruct().set_true(1).nested(2, ThriftStruct().tag(static_cast<unsigned>(unit)));
       return element.nested(10, ThriftStruct().nested(logical_timestamp, in_utc));
     }
     default: return element;

@@ -55,10 +55,12 @@ struct ExportedMemory {
   }
 };
 
-void export_field(const TableField& field, ArrowSchema& to) {
+void export_field(const TableField& field, TimestampUnit unit, ArrowSchema& to) {
   constexpr std::int64_t nullable_flag = 2;
   auto& memory = ExportedMemory<ArrowSchema>::attach(to, field.children.size());
   to.format = exported_layouts[static_cast<std::size_t>(field.type)].format;
+  if (field.type == ExportedType::timestamp && unit != TimestampUnit::ns)
+    to.format = unit == TimestampUnit::ms ? "tsm:UTC" : "tsu:UTC";
   to.name = memory.bytes[0].assign(field.name).c_str();
   to.flags = nullable_flag;
   if (field.type == ExportedType::json) {
@@ -70,7 +72,7 @@ void export_field(const TableField& field, ArrowSchema& to) {
     }
     to.metadata = metadata.data();
   }
-  for (std::size_t i = 0; i < field.children.size(); ++i) export_field(field.children[i], memory.children[i]);
+  for (std::size_t i = 0; i < field.children.size(); ++i) export_field(field.children[i], unit, memory.children[i]);
 }
 
 }  // namespace
@@ -131,7 +133,8 @@ struct ArrowExport::Builder {
   std::vector<Builder> children;
 };
 
-ArrowExport::ArrowExport(TableField schema) : schema_(std::move(schema)), root_(std::make_unique<Builder>(schema_)) {}
+ArrowExport::ArrowExport(TableField schema, TimestampUnit unit)
+    : schema_(std::move(schema)), unit_(unit), root_(std::make_unique<Builder>(schema_)) {}
 ArrowExport::~ArrowExport() = default;
 
 std::size_t ArrowExport::rows() const { return root_->rows; }
@@ -161,6 +164,13 @@ void ArrowExport::append_members(Builder& record, const data::Map& members) {
   }
 }
 
+std::int64_t ArrowExport::in_unit(EventTime time) {
+  if (unit_ == TimestampUnit::ns) return time.ns;
+  const std::int64_t unit_ns = unit_ == TimestampUnit::ms ? ns_per_ms : ns_per_us, rest = time.ns % unit_ns;
+  if (rest != 0) ++truncated_times_;
+  return time.ns / unit_ns - (rest < 0 ? 1 : 0);
+}
+
 void ArrowExport::append(Builder& column, const data::Value& value) {
   const bool is_valid = !value.is_absent();
   const std::size_t characters_before = column.characters.size();
@@ -170,8 +180,9 @@ void ArrowExport::append(Builder& column, const data::Value& value) {
     case ExportedType::null: return;
     case ExportedType::boolean: return append_arrow_bit(column.values, column.rows - 1, value.is_true());
     case ExportedType::real: return append_native(column.values, is_valid ? value.as_double() : 0.0);
-    case ExportedType::integer:
     case ExportedType::timestamp:
+      return append_native<std::int64_t>(column.values, is_valid ? in_unit(value.as_time()) : 0);
+    case ExportedType::integer:
     case ExportedType::duration: return append_native<std::uint64_t>(column.values, is_valid ? value.bits() : 0);
     case ExportedType::record: return is_valid ? append_members(column, value.as_map()) : append_members(column, {});
     case ExportedType::list:
@@ -189,7 +200,7 @@ void ArrowExport::append(Builder& column, const data::Value& value) {
   append_native(column.values, static_cast<std::uint32_t>(column.characters.size()));
 }
 
-void ArrowExport::export_schema(ArrowSchema& to) const { export_field(schema_, to); }
+void ArrowExport::export_schema(ArrowSchema& to) const { export_field(schema_, unit_, to); }
 
 void ArrowExport::export_batch(ArrowArray& to) {
   root_->move_to(to);

@@ -16,7 +16,7 @@ namespace varpulis::codec {
 class ArrowExport {
  public:
   /// `schema` comes from a TableSchema that has seen every record to be added.
-  explicit ArrowExport(TableField schema);
+  explicit ArrowExport(TableField schema, TimestampUnit unit = TimestampUnit::ns);
   ~ArrowExport();
 
   /// Missing fields become null. Errors: the batch exceeds the range of 32-bit offsets.
@@ -26,6 +26,8 @@ class ArrowExport {
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
   /// NaN and infinities that became null in `json` columns.
   [[nodiscard]] std::uint64_t non_finite() const { return losses_.non_finite; }
+  /// Timestamps that were rounded down to the unit.
+  [[nodiscard]] std::uint64_t truncated_times() const { return truncated_times_; }
 
   void export_schema(ArrowSchema& to) const;
   /// Ends the current batch.
@@ -35,8 +37,11 @@ class ArrowExport {
   struct Builder;
   void append(Builder& column, const data::Value& value);
   void append_members(Builder& record, const data::Map& members);
+  [[nodiscard]] std::int64_t in_unit(EventTime time);
 
   TableField schema_;
+  TimestampUnit unit_;
+  std::uint64_t truncated_times_ = 0;
   std::unique_ptr<Builder> root_;
   std::size_t bytes_ = 0;
   data::JsonLosses losses_;

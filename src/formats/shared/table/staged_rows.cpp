@@ -79,17 +79,17 @@ StagedLines staged_lines(const os::File& file, std::string name) {
   };
 }
 
-Result<std::uint64_t> write_table(const StagedLines& lines, const FormatDescriptor& format, const TakeBytes& out) {
+Result<TableLosses> write_table(const StagedLines& lines, TableFileFormat format, const TakeBytes& out) {
   TableSchema inferred;
   VARPULIS_CHECK(for_each_staged(lines, [&](const data::Map& record) {
     inferred.add(record);
     return Result<void>();
   }));
-  ArrowExport batch(std::move(inferred).finish());
+  ArrowExport batch(std::move(inferred).finish(), format.unit);
   ArrowSchema schema{};
   batch.export_schema(schema);
   const auto schema_owner = released_at_exit(schema);
-  const std::unique_ptr<TableWriter> writer = format.make_table_writer();
+  const std::unique_ptr<TableWriter> writer = format.descriptor->make_table_writer();
   std::string bytes;
   const auto write_batch = [&]() -> Result<void> {
     ArrowArray rows{};
@@ -107,27 +107,27 @@ Result<std::uint64_t> write_table(const StagedLines& lines, const FormatDescript
   if (batch.rows() > 0) VARPULIS_CHECK(write_batch());
   VARPULIS_CHECK(writer->finish(bytes));
   VARPULIS_CHECK(out(bytes));
-  return batch.non_finite();
+  return TableLosses{.non_finite = batch.non_finite(), .truncated_times = batch.truncated_times()};
 }
 
-Result<std::uint64_t> write_table_file(const StagedLines& lines, const FormatDescriptor& format,
-                                       const std::string& temporary, const std::string& path) {
+Result<TableLosses> write_table_file(const StagedLines& lines, TableFileFormat format, const std::string& temporary,
+                                     const std::string& path) {
   const auto write_result = [&](std::error_code error) -> Result<void> {
     if (error) return os::file_error("write", path, error);
     return {};
   };
-  const auto write = [&]() -> Result<std::uint64_t> {
+  const auto write = [&]() -> Result<TableLosses> {
     auto file = os::File::open(temporary, {.access = os::Access::write, .create = os::Create::exclusive});
     VARPULIS_CHECK(write_result(file.error));
     if (const auto replaced = os::status(path); !replaced.error)
       VARPULIS_CHECK(write_result(file.value.copy_permissions(replaced.value)));
     const auto append = [&](std::string_view bytes) { return write_result(file.value.write(bytes)); };
-    VARPULIS_TRY(const std::uint64_t non_finite, write_table(lines, format, append));
+    VARPULIS_TRY(const TableLosses losses, write_table(lines, format, append));
     VARPULIS_CHECK(write_result(file.value.sync()));
     VARPULIS_CHECK(write_result(file.value.close()));
     VARPULIS_CHECK(write_result(os::rename_file(temporary, path)));
     VARPULIS_CHECK(write_result(os::sync_parent_directory(path)));
-    return non_finite;
+    return losses;
   };
   const auto remove_temporary = [&]() -> Result<void> {
     const std::error_code error = os::remove_file(temporary);
@@ -135,13 +135,33 @@ Result<std::uint64_t> write_table_file(const StagedLines& lines, const FormatDes
     return {};
   };
   VARPULIS_CHECK(remove_temporary());  // left by a crash
-  Result<std::uint64_t> written = write();
+  Result<TableLosses> written = write();
   if (!written) VARPULIS_CHECK(remove_temporary());
   return written;
 }
 
-std::string non_finite_note(std::uint64_t count, std::string_view file) {
-  return fmt::format("{} NaN or infinite values in the JSON columns of {} were written as null", count, file);
+Result<TableFileFormat> TableFileFormat::of(const FormatDescriptor* descriptor, std::string_view unit,
+                                            std::string_view option) {
+  if (unit.empty()) return TableFileFormat{descriptor};
+  if (descriptor == nullptr || !descriptor->has_timestamp_units)
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("{} applies only to Parquet and Arrow output. Hint: remove it, or write one of these formats",
+                    option));
+  if (unit == "ms") return TableFileFormat{descriptor, TimestampUnit::ms};
+  if (unit == "us") return TableFileFormat{descriptor, TimestampUnit::us};
+  if (unit == "ns") return TableFileFormat{descriptor, TimestampUnit::ns};
+  return Error(ErrorCode::invalid_argument, fmt::format("invalid {} \"{}\". Hint: use ms, us or ns", option, unit));
+}
+
+std::vector<std::string> TableLosses::notes(std::string_view file) const {
+  std::vector<std::string> all;
+  if (non_finite > 0)
+    all.push_back(
+        fmt::format("{} NaN or infinite values in the JSON columns of {} were written as null", non_finite, file));
+  if (truncated_times > 0)
+    all.push_back(fmt::format("{} timestamps in {} were rounded down to the timestamp unit", truncated_times, file));
+  return all;
 }
 
 }  // namespace varpulis::codec

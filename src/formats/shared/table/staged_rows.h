@@ -5,6 +5,7 @@
 
 #include "codec/format.h"
 #include "codec/writer.h"
+#include "formats/shared/table/table_writer.h"
 #include "os/file.h"
 
 namespace varpulis::codec {
@@ -19,13 +20,27 @@ using StagedLines = std::function<Result<void>(const TakeBytes& take)>;
 /// Ignores an unterminated last line. `file` outlives the result, and `name` is for errors.
 [[nodiscard]] StagedLines staged_lines(const os::File& file, std::string name);
 
-/// Writes the lines as one file, with one row group in memory at a time. Returns ArrowExport::non_finite().
-[[nodiscard]] Result<std::uint64_t> write_table(const StagedLines& lines, const FormatDescriptor& format,
-                                                const TakeBytes& out);
+struct TableFileFormat {
+  /// `descriptor` is null if the output is not a table. `unit` is the value of the setting `option`, or empty.
+  [[nodiscard]] static Result<TableFileFormat> of(const FormatDescriptor* descriptor, std::string_view unit,
+                                                  std::string_view option);
+
+  const FormatDescriptor* descriptor = nullptr;
+  TimestampUnit unit = TimestampUnit::ns;
+};
+
+/// What a file could not represent.
+struct TableLosses {
+  /// One message for each kind.
+  [[nodiscard]] std::vector<std::string> notes(std::string_view file) const;
+
+  std::uint64_t non_finite = 0, truncated_times = 0;
+};
+
+/// Writes the lines as one file, with one row group in memory at a time.
+[[nodiscard]] Result<TableLosses> write_table(const StagedLines& lines, TableFileFormat format, const TakeBytes& out);
 /// The same into the file `temporary`, which is then synced and renamed to `path`, or removed after an error.
-[[nodiscard]] Result<std::uint64_t> write_table_file(const StagedLines& lines, const FormatDescriptor& format,
-                                                     const std::string& temporary, const std::string& path);
-/// Reports a result of write_table() other than 0.
-[[nodiscard]] std::string non_finite_note(std::uint64_t count, std::string_view file);
+[[nodiscard]] Result<TableLosses> write_table_file(const StagedLines& lines, TableFileFormat format,
+                                                   const std::string& temporary, const std::string& path);
 
 }  // namespace varpulis::codec

@@ -11,7 +11,7 @@
 
 namespace varpulis::codec {
 
-/// The types of exported columns, all nullable. Times are in ns, timestamps in UTC. `json` is text that holds values
+/// The types of exported columns, all nullable. Durations are in ns, timestamps in UTC. `json` is text that holds values
 /// of several types. A list has one child, and a record at least one.
 enum class ExportedType : std::uint8_t { null, boolean, integer, real, text, json, timestamp, duration, list, record };
 
@@ -28,6 +28,14 @@ inline constexpr std::string_view arrow_json_extension = "arrow.json";
     case '+': return schema.format[1] == 'l' ? ExportedType::list : ExportedType::record;
     default: return ExportedType::null;
   }
+}
+
+/// The values are those of `TimeUnit` in both Parquet and Arrow.
+enum class TimestampUnit : std::uint8_t { ms = 1, us, ns };
+
+/// Of a timestamp or a duration.
+[[nodiscard]] inline TimestampUnit exported_unit(const ArrowSchema& schema) {
+  return schema.format[2] == 'm' ? TimestampUnit::ms : schema.format[2] == 'u' ? TimestampUnit::us : TimestampUnit::ns;
 }
 
 /// Reads an exported array, whose offset is always 0. Each accessor requires its type.
