@@ -101,6 +101,14 @@ class RoundTrip(Program):
             self.assertEqual(filtered(frame).to_list(), expected)
             self.assertEqual(list(filtered(frame).to_pandas()), ["timestamp", *frame])
 
+    def test_a_period_is_its_start_time(self):
+        frame = pd.DataFrame({"n": [1, 2, 3, 4]}, index=pd.period_range("2026-01-30", periods=4, freq="D", name="day"))
+        source = "stream S = T .window(1mo, align: true) .aggregate(total: sum(n)) .emit()"
+        for data, time in [(frame, "day"), (frame.reset_index(), "day"), (frame.rename_axis(None), None)]:
+            before = data.copy()
+            self.assertEqual([row["total"] for row in varpulis.run(source, data, event_type="T", time=time).to_list()], [3, 7])
+            pd.testing.assert_frame_equal(data, before)
+
     def test_duckdb_in_both_directions(self):
         table = filtered(duckdb.sql("select make_timestamp(i) ts, i % 2 = 0 keep, i from range(100000) t(i)"))
         self.assertEqual(duckdb.from_arrow(table).sum("i").fetchall(), [(sum(range(0, 100000, 2)),)])

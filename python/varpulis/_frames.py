@@ -41,10 +41,17 @@ def normalize(data: Any) -> Any:
 
 
 def _from_pandas(frame: Any) -> Any:
+    if _is_instance(frame.index, "pandas", "PeriodIndex"):
+        frame = frame.to_timestamp()
     if frame.index.name is None and _is_instance(frame.index, "pandas", "DatetimeIndex"):
         frame = frame.rename_axis("timestamp")
     if levels := [name for name in frame.index.names if name is not None and name not in frame.columns]:
         frame = frame.reset_index(levels)
+    # Arrow stores a period as an ordinal, which would be read as a time in 1970.
+    if periods := [i for i, kind in enumerate(frame.dtypes) if _is_instance(kind, "pandas", "PeriodDtype")]:
+        frame = frame.copy(deep=False)
+        for i in periods:
+            frame.isetitem(i, frame.iloc[:, i].dt.start_time)
     if not is_installed("pyarrow"):
         if len(frame) > 10_000:
             warn("without pyarrow, a pandas frame is converted row by row. Hint: pip install pyarrow")
