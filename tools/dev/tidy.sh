@@ -16,6 +16,7 @@ commit=$(git rev-parse --verify --quiet "$since^{commit}") || fail "unknown comm
 . tools/dev/shared/test_tools.sh
 require build clients test tidy
 python_checkers
+git diff --quiet "$commit" -- '*_bench.cpp' || require bench
 # Debian does not package the headers that this plugin needs.
 git diff --quiet "$commit" -- clients/onnx || onnx_runtime
 # The extension module belongs to another CMake project.
