@@ -1,5 +1,6 @@
-#include "codec/writer.h"
 #include "connect/csv_table.h"
+
+#include "codec/writer.h"
 #include "formats/csv/csv_format.h"
 
 #include <algorithm>

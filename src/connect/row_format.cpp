@@ -67,7 +67,8 @@ std::string_view payload_of(std::string_view line, std::deque<std::string>& unes
 
 const codec::FormatDescriptor* row_format(const catalog::ConnectorSettings& settings) {
   const std::string_view name = text_of(settings, "format");
-  return name.empty() ? &codec::json_format() : codec::or_core_formats(settings.formats).find(name, codec::FormatUse::sink);
+  return name.empty() ? &codec::json_format()
+                      : codec::or_core_formats(settings.formats).find(name, codec::FormatUse::sink);
 }
 
 std::string_view media_type(const catalog::ConnectorSettings& settings) {
@@ -78,10 +79,11 @@ std::string_view media_type(const catalog::ConnectorSettings& settings) {
 Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::ConnectorSettings& settings) {
   const codec::FormatDescriptor* const format = row_format(settings);
   if (format == nullptr) {
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format(R"(`format` must be {} for a sink, got "{}")",
-                             codec::alternatives_text(codec::or_core_formats(settings.formats).names(codec::FormatUse::sink)),
-                             text_of(settings, "format")));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format(R"(`format` must be {} for a sink, got "{}")",
+                    codec::alternatives_text(codec::or_core_formats(settings.formats).names(codec::FormatUse::sink)),
+                    text_of(settings, "format")));
   }
   if (format->make_writer == nullptr)
     return Error(

@@ -1,5 +1,6 @@
-#include "formats/register.h"
 #include "hosting/program.h"
+
+#include "formats/register.h"
 
 #include <filesystem>
 #include <fstream>

@@ -1,5 +1,6 @@
-#include "formats/register.h"
 #include "live/intake.h"
+
+#include "formats/register.h"
 
 #include <gtest/gtest.h>
 

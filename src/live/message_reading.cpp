@@ -113,14 +113,16 @@ Result<void> use_record_parameters(const catalog::ConnectorSettings& subscriptio
   reading.has_partial_lines = format.make_parser != nullptr && format.make_parser({})->has_partial_lines();
   reading.words.is_multiline = text_of(subscription, "multiline") == "true";
   if (reading.words.is_multiline && !format.supports(codec::FormatOption::multiline))
-    return wrong(subscription,
-                 fmt::format("`multiline` does not apply to the format {}. Set `format` to {}", format.name,
-                             formats_with(codec::or_core_formats(subscription.formats), codec::FormatOption::multiline)));
+    return wrong(
+        subscription,
+        fmt::format("`multiline` does not apply to the format {}. Set `format` to {}", format.name,
+                    formats_with(codec::or_core_formats(subscription.formats), codec::FormatOption::multiline)));
   const std::string records = text_of(subscription, "records");
   if (records.empty()) return {};
   if (!format.supports(codec::FormatOption::records))
-    return wrong(subscription, fmt::format("`records` does not apply to the format {}. Set `format` to {}", format.name,
-                                           formats_with(codec::or_core_formats(subscription.formats), codec::FormatOption::records)));
+    return wrong(subscription,
+                 fmt::format("`records` does not apply to the format {}. Set `format` to {}", format.name,
+                             formats_with(codec::or_core_formats(subscription.formats), codec::FormatOption::records)));
   Result<codec::RecordPath> path = codec::RecordPath::parse(records);
   if (!path) return wrong(subscription, path.error().message());
   reading.words.records = std::move(*path);
@@ -143,7 +145,8 @@ Result<void> use_type_field(const catalog::ConnectorSettings& subscription, Mess
 Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input, std::string_view usual_format) {
   auto reading = std::make_shared<MessageReading>();
   std::string given, format = text_of(subscription, "format");
-  if (catalog::reads_as_table(subscription.type, codec::or_core_formats(subscription.formats).find(format, codec::FormatUse::file)))
+  if (catalog::reads_as_table(subscription.type,
+                              codec::or_core_formats(subscription.formats).find(format, codec::FormatUse::file)))
     return std::shared_ptr<const MessageReading>();
   if (!usual_format.empty() && subscription.find("format") == nullptr) {
     data::append_bytes(given, "format");
@@ -162,12 +165,14 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   if (given.empty() && subscription.find("schema_registry") == nullptr && subscription.find("envelope") == nullptr)
     return std::shared_ptr<const MessageReading>();
   reading->mark = fmt::format("{}", data::fingerprint(given));
-  reading->format =
-      format.empty() ? &codec::json_format() : codec::or_core_formats(subscription.formats).find(format, codec::FormatUse::source);
+  reading->format = format.empty()
+                        ? &codec::json_format()
+                        : codec::or_core_formats(subscription.formats).find(format, codec::FormatUse::source);
   if (reading->format == nullptr)
     return wrong(subscription,
                  fmt::format("unknown message format `{}`. Hint: use {}", format,
-                             codec::alternatives_text(codec::or_core_formats(subscription.formats).names(codec::FormatUse::source))));
+                             codec::alternatives_text(
+                                 codec::or_core_formats(subscription.formats).names(codec::FormatUse::source))));
   const auto schemas = SchemaReading::of(subscription, *reading->format);
   if (!schemas) return wrong(subscription, schemas.error().message());
   reading->schemas = *schemas;

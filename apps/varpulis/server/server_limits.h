@@ -2,8 +2,8 @@
 // How much of the machine a server takes: what its options say, and what follows from the machine where they do not.
 #include <vector>
 
-#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/command_line.h"
+#include "apps/varpulis/cli/command_table.h"
 #include "hosting/memory_budget.h"
 #include "server/connection_shares.h"
 

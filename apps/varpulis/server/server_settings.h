@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/command_line.h"
+#include "apps/varpulis/cli/command_table.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/input/program_watch.h"
 #include "net/address.h"

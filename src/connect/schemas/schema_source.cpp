@@ -35,7 +35,8 @@ TopicSubject subjects_of(const catalog::SourceSupport& support, std::vector<cata
 struct SchemaNeeds {
   Result<void> add(const catalog::ConnectorSettings& subscription, const catalog::SourceHost& host) {
     const std::string_view name = text_of(subscription, "format");
-    const codec::FormatDescriptor* const format = codec::or_core_formats(subscription.formats).find(name, codec::FormatUse::source);
+    const codec::FormatDescriptor* const format =
+        codec::or_core_formats(subscription.formats).find(name, codec::FormatUse::source);
     const bool has_schemas = format != nullptr && format->schemas != nullptr;
     if (name == "sparkplug") sparkplug.push_back(subscription);
     if (subscription.find("schema_registry") != nullptr && (has_schemas || name.empty() || name == "json")) {

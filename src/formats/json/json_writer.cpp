@@ -1,10 +1,11 @@
+#include "formats/json/json_writer.h"
+
 #include <array>
 
 #include "codec/byte_block.h"
 #include "data/number_text.h"
 #include "data/result_marks.h"
 #include "data/text.h"
-#include "formats/json/json_writer.h"
 #include "formats/shared/time/time_writer.h"
 
 namespace varpulis::codec {
@@ -278,11 +279,11 @@ class JsonLinesWriter final : public OutputWriter {
   }
 
   bool is_nested_;
-  data::SchemaPtr schema_;          // that of the batch before: its names are prepared
-  std::vector<Phrase> names_;       // `, "name": `
+  data::SchemaPtr schema_;     // that of the batch before: its names are prepared
+  std::vector<Phrase> names_;  // `, "name": `
   std::size_t names_bytes_ = 0;
-  std::vector<Field> fields_;       // of the batch at hand, where all rows have them in the order of its columns
-  bool has_shapes_ = false;         // they have not
+  std::vector<Field> fields_;  // of the batch at hand, where all rows have them in the order of its columns
+  bool has_shapes_ = false;    // they have not
   std::size_t event_type_column_ = 0, timestamp_column_ = 0;
   std::string type_, type_text_;
   Phrase envelope_;  // up to the time

@@ -1,4 +1,6 @@
 // Outputs for people: the original's listing, the terminal's lines and tables.
+#include "formats/listing/listing_writer.h"
+
 #include <map>
 #include <vector>
 
@@ -6,7 +8,6 @@
 #include "codec/utf8.h"
 #include "data/result_marks.h"
 #include "data/text.h"
-#include "formats/listing/listing_writer.h"
 
 namespace varpulis::codec {
 namespace {

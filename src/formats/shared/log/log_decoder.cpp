@@ -203,7 +203,8 @@ bool LogDecoder::take_apart(std::string_view line) {
 }
 
 std::optional<EventTime> LogDecoder::read_time(std::string_view text) {
-  if (!options_.time_in_line || options_.time_in_line->kind != LogTimeForm::Kind::time_of_day) return time_reader_.read(text);
+  if (!options_.time_in_line || options_.time_in_line->kind != LogTimeForm::Kind::time_of_day)
+    return time_reader_.read(text);
   dated_.assign("1970-01-01 ").append(text);
   std::optional<EventTime> time = time_reader_.read(dated_);
   const EventTime last = faults_.times.last;

@@ -69,7 +69,8 @@ class LogDecoder final : public Decoder {
   /// Puts the current line back and judges by it and what follows how times are written. False: that takes more input.
   bool put_back_and_judge(const Chunk& chunk, std::size_t& used);
   bool judge(const Chunk& chunk, std::size_t used);
-  void write(std::string_view line, const std::shared_ptr<const void>& owner, data::EpochBuilder& builder, EventTime time);
+  void write(std::string_view line, const std::shared_ptr<const void>& owner, data::EpochBuilder& builder,
+             EventTime time);
 
   std::unique_ptr<LogFormat> format_;
   LogFormat::Framing framing_ = format_->framing();

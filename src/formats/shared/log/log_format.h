@@ -53,8 +53,8 @@ class LogRecord {
   const void* header = nullptr;  // ParserState::header at this record, set by the caller
   std::string_view type;         // empty: the record names none
   std::string_view error;        // why LogFormat::read() failed; may be empty
-  std::string_view time;  // where the line tells it; empty: nowhere
-  ReadCounts counts;      // what was cut or replaced in the values of add_json()
+  std::string_view time;         // where the line tells it; empty: nowhere
+  ReadCounts counts;             // what was cut or replaced in the values of add_json()
 
  private:
   std::vector<Field> fields_;

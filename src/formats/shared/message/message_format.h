@@ -35,8 +35,8 @@ class MessageFormat {
 };
 
 struct MessageOptions {
-  std::string columns;  // of csv: the header line; empty: the first line of each message is one
-  char decimal = '.';   // of csv
+  std::string columns;         // of csv: the header line; empty: the first line of each message is one
+  char decimal = '.';          // of csv
   bool ignores_types = false;  // of csv: `event_type` is an ordinary column
   bool is_multiline = false;   // of logs: read() gets one record, whose lines the caller has joined
   bool is_utf8 = false;        // the caller converts messages, whatever encoding they declare

@@ -15,7 +15,9 @@ struct Record final : MessageRecords {
   void event(std::string_view type, std::string_view time, std::string_view fields) override {
     append_parsed_members(lines.emplace_back(fmt::format("{}@{} ", type, time)), fields);
   }
-  void bad(std::string_view cause, std::string_view raw) override { lines.push_back(fmt::format("bad: {}: {}", cause, raw)); }
+  void bad(std::string_view cause, std::string_view raw) override {
+    lines.push_back(fmt::format("bad: {}: {}", cause, raw));
+  }
 };
 
 Lines read(std::string_view format, MessageOptions options, std::string_view payload,
@@ -40,7 +42,8 @@ TEST(MessageFormat, tables_begin_with_names_or_have_them_elsewhere) {
 TEST(MessageFormat, a_cell_is_what_it_looks_like_unless_its_field_is_declared) {
   EXPECT_EQ(read("csv", {.columns = "a,b,c,d,e,f"}, "007,1.50,true,NA,12e4,inf"),
             Lines{R"(@ "a": "007", "b": 1.5, "c": true, "d": "NA", "e": "12e4", "f": "inf")"});
-  const DeclaredFields declared{.event = "E", .fields = {{"a", DeclaredKind::text}, {"b", DeclaredKind::real}, {"c", DeclaredKind::text}}};
+  const DeclaredFields declared{
+      .event = "E", .fields = {{"a", DeclaredKind::text}, {"b", DeclaredKind::real}, {"c", DeclaredKind::text}}};
   EXPECT_EQ(read("csv", {.columns = "a,b,c"}, "7,NA,true", &declared), Lines{R"(@ "a": "7", "b": null, "c": "true")"});
   EXPECT_EQ(read("csv", {.columns = "a;b", .decimal = ','}, "1.234,5;7"), Lines{R"(@ "a": 1234.5, "b": 7)"});
 }

@@ -25,8 +25,10 @@ struct JsonMark {
   [[nodiscard, VARPULIS_BY_VECTORS]] std::uint32_t of_32(const char* at) const {
     const __m256i block = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(at));
     const __m256i next = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(at + 1));
-    const __m256i closes = _mm256_and_si256(_mm256_cmpeq_epi8(block, _mm256_set1_epi8('"')), _mm256_cmpeq_epi8(next, _mm256_set1_epi8(':')));
-    return static_cast<std::uint32_t>(_mm256_movemask_epi8(_mm256_or_si256(closes, _mm256_cmpeq_epi8(block, _mm256_set1_epi8('\n')))));
+    const __m256i closes = _mm256_and_si256(_mm256_cmpeq_epi8(block, _mm256_set1_epi8('"')),
+                                            _mm256_cmpeq_epi8(next, _mm256_set1_epi8(':')));
+    return static_cast<std::uint32_t>(
+        _mm256_movemask_epi8(_mm256_or_si256(closes, _mm256_cmpeq_epi8(block, _mm256_set1_epi8('\n')))));
   }
 #elif defined(__ARM_NEON)
   [[nodiscard]] block::Bytes of_16(const char* at) const {
@@ -78,9 +80,11 @@ template <class Mark>
     if (text.size() - i < line_of_cache) bits &= (std::uint64_t{1} << (text.size() - i)) - 1;
     const int count = std::popcount(bits);
     std::uint32_t* const end = to + count;
-    for (int k = 0; k < at_once; ++k, bits &= bits - 1) to[k] = static_cast<std::uint32_t>(i) + static_cast<std::uint32_t>(std::countr_zero(bits));
+    for (int k = 0; k < at_once; ++k, bits &= bits - 1)
+      to[k] = static_cast<std::uint32_t>(i) + static_cast<std::uint32_t>(std::countr_zero(bits));
     if (count > at_once) [[unlikely]] {
-      for (to += at_once; to < end; bits &= bits - 1) *to++ = static_cast<std::uint32_t>(i) + static_cast<std::uint32_t>(std::countr_zero(bits));
+      for (to += at_once; to < end; bits &= bits - 1)
+        *to++ = static_cast<std::uint32_t>(i) + static_cast<std::uint32_t>(std::countr_zero(bits));
     }
     to = end;
   }
