@@ -3,6 +3,7 @@
 
 #include "catalog/notice.h"
 #include "catalog/numbers_as_text.h"
+#include "data/typed_text.h"
 #include "expr/code_writer.h"
 #include "expr/machine_frame.h"
 #include "expr/node.h"
@@ -91,6 +92,7 @@ void Machine::note_order(const Code& code, const Instruction& instruction, const
       why_->text += ". Hint: convert the string with `float(...)`";
     return;
   }
+  if (data::is_typed_text(left) && data::is_typed_text(right)) return;  // ordered by their values
   if (!is_left_text || !catalog::misorders_numbers(left.as_text(), right.as_text()) ||
       !words_remark(Remark::Kind::numbers_as_text))
     return;

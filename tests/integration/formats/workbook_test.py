@@ -73,6 +73,11 @@ class Workbooks(TableProgram):
         self.assertEqual(self.column("v", "T", rules="stream S = T .window(3) .aggregate(v: sum(kg)) .emit()"), [6.75])
         self.assertEqual(self.column("firmware", "T", "--columns", "firmware:float"), [1.1, 1.1, 1.2])
 
+    def test_text_cells_are_ordered_as_numbers_without_a_warning(self):
+        self.save({"a": [["low", "high"], ["9.50", "10.10"]]})
+        self.assertEqual(self.column("v", "T", rules="stream S = T .where(low < high) .emit(v: sort([high, low]))"), [["9.50", "10.10"]])
+        self.assertNotIn("ordered as text", self.said)
+
     def test_numbers_among_words_equal_both_their_text_and_their_value(self):
         self.save({"a": [["id", "sku"], [1, 17], [2, 18], [3, "none left"]]})
         self.assertEqual(self.column("sku", "T", rules='stream S = T .where(sku == "17" or sku == 18) .emit()'), ["17", "18"])
