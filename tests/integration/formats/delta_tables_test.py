@@ -3,6 +3,7 @@ import datetime
 import json
 import pathlib
 import random
+import subprocess
 
 from arrow_tables import ALL, TableProgram, expected_rows, pa, pq
 from deltalake import DeltaTable, write_deltalake
@@ -92,6 +93,15 @@ class Delta(TableProgram):
                 "outside the table": {"add": {"path": "%2E%2E/x"}}}.items():
             self.log(1).write_text(json.dumps(action))
             assert_names(self.refusal("T/site=A"), "Delta Lake", name)
+
+    def test_a_stored_checkpoint_knows_the_files_of_its_table(self):
+        (example,) = pathlib.Path(__file__).resolve().parents[2].glob("stored/*/delta.tar.gz")
+        subprocess.run(["tar", "-xzf", example, "-C", self.folder.name], check=True)
+        self.table().delete("id = 1")
+        assert_names(self.refusal("T", "--checkpoint-dir", "state"), "rewritten")
+        self.table().restore(0)
+        self.append([3])
+        self.assertEqual(self.column("id", "T", "--checkpoint-dir", "state"), [3])
 
     def test_resuming_after_a_rewrite(self):
         runs = [("T", "--state-dir", "merged"), ("T", "--state-dir", "sorted", "--order", "time", "--tie-order", "reverse")]

@@ -24,6 +24,9 @@ message Outer { message Order { optional geo.Place place = 1; optional sint32 n 
   optional confluent.type.Decimal price = 3; optional google.protobuf.Duration wait = 4; } }"""
 ORDER = b"\x0a\x06\x0a\x04Oslo\x1a\x06\x0a\x02\x04\xd2\x18\x02\x22\x04\x08\x03\x10\x00"
 NESTED = 'syntax = "proto3"; message Outer { map<string, string> tags = 1; message First { int64 customer = 1; } message Second { int64 amount = 1; } }'
+CONTEXTS = READ + """
+stream A = U.from(Bus, topic: "orders") .emit() .to(Out)
+stream M = P.from(Bus, topic: "spBv1.0/#", format: "sparkplug") .emit(c: value.c) .to(Out)"""
 AMOUNT = b"\x08" + varint(2500)
 NUMERIC = avro_record("R", amount=["null", avro_record("io.debezium.data.VariableScaleDecimal", scale="int", value="bytes")])
 
@@ -99,6 +102,14 @@ class Sources(WithRegistry):
         self.connect(self.registry.parameter, READ + '\nstream M = P.from(Bus, topic: "spBv1.0/#", format: "sparkplug") .emit(metric: metric) .to(Out)')
         self.publish([("spBv1.0/g/NDATA/n", b"\x12\2\x10\1")])
         self.assertEqual(self.events(4), [{"id": 1}, {"city": "Oslo"}, {"metric": "m"}, {"metric": "m"}])
+        self.assertEqual(self.registry.requests, [])
+
+    def test_stored_contexts_and_member_types_are_read(self) -> None:
+        (example,) = pathlib.Path(__file__).resolve().parents[2].glob("stored/*/contexts.tar.gz")
+        subprocess.run(["tar", "-xzf", example, "-C", self.folder.name], check=True)
+        self.connect(self.registry.parameter, CONTEXTS)
+        self.publish([("spBv1.0/g/NDATA/n", b"\x12\x11\x0a\1t\x92\1\x0b\x12\x09\x0a\1c\x50" + varint(2**32 - 18))])
+        self.assertCountEqual(self.events(4), [{"id": 1}, {"amount": 1}, {"c": 0}, {"c": -18}])
         self.assertEqual(self.registry.requests, [])
 
     def test_a_local_schema_supplies_aliases_and_defaults(self) -> None:
