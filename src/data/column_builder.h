@@ -11,6 +11,7 @@ namespace varpulis::data {
 struct ColumnExtras {
   bool number_texts = false, codes = false;
   [[nodiscard]] bool any() const { return number_texts || codes; }
+  friend bool operator==(ColumnExtras, ColumnExtras) = default;
   friend ColumnExtras operator|(ColumnExtras a, ColumnExtras b) { return {a.number_texts || b.number_texts, a.codes || b.codes}; }
 };
 

@@ -25,6 +25,7 @@ class Projection {
     std::map<std::string, ColumnExtras, std::less<>> extras;  // of single fields
     [[nodiscard]] bool wants(std::string_view field) const;
     [[nodiscard]] ColumnExtras extras_of(std::string_view field) const;
+    friend bool operator==(const Type&, const Type&) = default;
   };
   /// Everything of every type.
   static Projection all();
@@ -41,6 +42,7 @@ class Projection {
   [[nodiscard]] std::vector<std::string> types() const;
   /// The fields of a type; null when no stream consumes it.
   [[nodiscard]] const Type* find(std::string_view type) const;
+  friend bool operator==(const Projection&, const Projection&) = default;
 
  private:
   bool all_ = false;

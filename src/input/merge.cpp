@@ -1,6 +1,9 @@
 #include "input/merge.h"
 
+#include <queue>
+
 #include "formats/shared/table/table_decoder.h"
+#include "formats/shared/table/table_memory.h"
 #include "input/file_set.h"
 #include "input/record_source.h"
 #include "input/rewrite_check.h"
@@ -12,32 +15,30 @@ constexpr std::size_t merged_records_per_scan = 1024;
 
 class MergingReader final : public EventReader {
  public:
+  explicit MergingReader(TableBudget budget) : budget_(std::move(budget)) {}
+
   void add(std::unique_ptr<RecordSource> source) {
     source->add_to(time_parser_);
     inputs_.push_back({.source = std::move(source), .records = {}});
   }
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
-    if (!has_heads_) {
-      has_heads_ = true;
-      for (std::size_t i = 0; i < inputs_.size(); ++i) VARPULIS_CHECK(add_head(i));
-    }
+    if (!std::exchange(has_heads_, true)) VARPULIS_CHECK(add_first_heads());
+    if (projection_ != builder.projection()) project(builder.projection());
     builder.set_time_parser(time_parser_.current());
-    ++reads_;
+    std::size_t table_bytes = 0;
     const std::size_t before = builder.positions();
-    const auto comes_later = [this](std::size_t a, std::size_t b) { return is_before(b, a); };
-    while (builder.positions() < positions_max && !builder.full()) {
+    while (builder.positions() < positions_max && !builder.full() && table_bytes < table_batch_bytes) {
       if (heap_.empty()) return builder.positions() > before;
-      std::ranges::pop_heap(heap_, comes_later);
-      const std::size_t index = heap_.back();
-      heap_.pop_back();
+      const std::size_t index = heap_.top().second;
+      heap_.pop();
       Input& input = inputs_[index];
       const std::size_t filled = builder.positions();
       if (input.table == nullptr) {
         input.source->decode_record(input.records[input.next++], input.source->owner(), builder);
       } else {
-        if (std::exchange(input.projected_in, reads_) != reads_) input.table->project(builder.projection());
         input.table->decode_until(limit_of(index), builder, positions_max);
+        table_bytes += (builder.positions() - filled) * input.table->row_bytes();
       }
       if (const auto& stop = input.source->faults().stop()) return *stop;
       VARPULIS_CHECK(add_head(index));
@@ -91,10 +92,25 @@ class MergingReader final : public EventReader {
     std::unique_ptr<RecordSource> source;
     std::vector<Record> records;  // in its current chunk
     std::size_t next = 0;
-    EventTime head = {};
-    TableDecoder* table = nullptr;   // if set, it decodes runs of rows, and there are no records
-    std::uint64_t projected_in = 0;  // the read() that last selected its columns
+    TableDecoder* table = nullptr;  // if set, it decodes runs of rows, and there are no records
   };
+  using Head = std::pair<std::int64_t, std::size_t>;  // the time of the next record in ns, and its input
+
+  Result<void> add_first_heads() {
+    for (std::size_t i = 0; i < inputs_.size(); ++i) {
+      Input& input = inputs_[i];
+      VARPULIS_TRY(input.table, input.source->table_decoder());
+      if (input.table != nullptr) input.table->share_budget(budget_);
+      VARPULIS_CHECK(add_head(i));
+    }
+    return {};
+  }
+  void project(const data::Projection& projection) {
+    projection_ = projection;
+    for (const Input& input : inputs_) {
+      if (input.table != nullptr) input.table->project(projection);
+    }
+  }
   static Result<std::optional<EventTime>> next_time(Input& input) {
     if (input.table != nullptr) return input.table->merge_time();
     if (input.next == input.records.size()) {
@@ -107,29 +123,21 @@ class MergingReader final : public EventReader {
   /// The latest time with which an input, just taken off the heap, stays first.
   [[nodiscard]] EventTime limit_of(std::size_t index) const {
     if (heap_.empty()) return EventTime::max();
-    return {inputs_[heap_.front()].head.ns - (heap_.front() < index ? 1 : 0)};
+    return {heap_.top().first - (heap_.top().second < index ? 1 : 0)};
   }
   /// Puts the input's next record on the heap, unless it has ended.
   Result<void> add_head(std::size_t index) {
-    Input& input = inputs_[index];
-    VARPULIS_TRY(input.table, input.source->table_decoder());
-    VARPULIS_TRY(const std::optional<EventTime> head, next_time(input));
-    if (!head) return {};
-    input.head = *head;
-    heap_.push_back(index);
-    std::ranges::push_heap(heap_, [this](std::size_t a, std::size_t b) { return is_before(b, a); });
+    VARPULIS_TRY(const std::optional<EventTime> head, next_time(inputs_[index]));
+    if (head) heap_.emplace(head->ns, index);
     return {};
   }
-  [[nodiscard]] bool is_before(std::size_t a, std::size_t b) const {
-    const EventTime time_a = inputs_[a].head, time_b = inputs_[b].head;
-    return time_a != time_b ? time_a < time_b : a < b;
-  }
 
+  TableBudget budget_;  // outlives the inputs
   std::vector<Input> inputs_;
   InputTimeParser time_parser_;
-  std::vector<std::size_t> heap_;  // inputs that have a next record, the first in order on top
+  std::priority_queue<Head, std::vector<Head>, std::greater<>> heap_;
   bool has_heads_ = false;
-  std::uint64_t reads_ = 0;
+  std::optional<data::Projection> projection_;      // that the tables have
   std::optional<std::vector<InputPlace>> unknown_;  // while resuming: places whose input was not found yet
   std::size_t resumed_ = 0;                         // inputs
 };
@@ -139,7 +147,8 @@ class MergingReader final : public EventReader {
 Result<std::unique_ptr<EventReader>> open_merged_reader(std::span<const ReaderOptions> inputs) {
   VARPULIS_TRY(const std::vector<ReaderOptions> files, expand_file_sets(inputs));
   if (files.size() == 1) return open_reader(files.front());
-  auto reader = std::make_unique<MergingReader>();
+  auto reader = std::make_unique<MergingReader>(TableBudget{
+      .files = files.size(), .temporary_directory = files.empty() ? "" : files.front().table.temporary_directory});
   for (const ReaderOptions& options : files) {
     VARPULIS_TRY(auto source, RecordSource::open(options));
     reader->add(std::move(source));

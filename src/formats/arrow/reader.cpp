@@ -79,6 +79,7 @@ class IpcScan {
     }
     return std::optional<codec::ArrowData>();
   }
+  [[nodiscard]] std::uint64_t held_bytes() const { return batch_bytes_ + dictionary_bytes_; }
 
  private:
   Result<std::optional<codec::ArrowData>> read_batch(const Message& message) {
@@ -92,6 +93,7 @@ class IpcScan {
       if (batch.children.back().length != batch.length)
         return codec::corrupt_file("the columns of a batch have different lengths");
     }
+    batch_bytes_ = reader.held_bytes();
     return std::optional(std::move(batch));
   }
 
@@ -120,6 +122,7 @@ class IpcScan {
   Dictionaries dictionaries_;
   std::map<const codec::ArrowField*, std::uint64_t> dictionary_sizes_;
   std::uint64_t dictionary_bytes_ = 0;  // their sum
+  std::uint64_t batch_bytes_ = 0;
 };
 
 class IpcTable final : public codec::TableFile {
@@ -131,12 +134,17 @@ class IpcTable final : public codec::TableFile {
     std::vector<codec::ArrowField> fields;
     fields.reserve(selected.size());
     for (const std::size_t column : selected) fields.push_back(layout_.columns[column]);
-    return codec::export_arrow_stream(std::move(fields),
-                                      [scan = IpcScan(layout_, selected)]() mutable { return scan.next(); });
+    return codec::export_arrow_stream(std::move(fields), [this, scan = IpcScan(layout_, selected)]() mutable {
+      Result<std::optional<codec::ArrowData>> batch = scan.next();
+      stream_bytes_ = scan.held_bytes();
+      return batch;
+    });
   }
+  [[nodiscard]] std::uint64_t stream_bytes() const override { return stream_bytes_; }
 
  private:
   IpcLayout layout_;
+  std::uint64_t stream_bytes_ = 0;
 };
 
 /// Both return the schema.

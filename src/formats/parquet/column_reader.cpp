@@ -52,6 +52,19 @@ ColumnReader::ColumnReader(const codec::RandomAccessFile& file, const ColumnChun
       width_(value_width(leaf.element)),
       entries_left_(chunk.values) {}
 
+Result<std::size_t> ColumnReader::rows_within(std::size_t bytes_max, std::size_t rows, std::uint64_t rows_left) {
+  const std::uint64_t loaded = definitions_.size() - entry_;
+  const std::uint64_t per_row =
+      std::clamp<std::uint64_t>((loaded + entries_left_) / rows_left, 1, codec::batch_values_max);
+  rows = std::clamp<std::size_t>(bytes_max / (per_row * width_), 1, rows);
+  if (leaf_.element.type != PhysicalType::byte_array || keeps_indexes_ || rows * per_row <= loaded) return rows;
+  if (loaded == 0 && page_) page_ = std::make_shared<PageBuffer>(0);  // frees the finished page before the next comes
+  held_bytes_ = bytes_with({.pages = {nullptr}});
+  VARPULIS_TRY(const std::uint64_t waiting,
+               pages_.read_ahead(std::min(rows * per_row - loaded, entries_left_), bytes_max));
+  return std::clamp<std::size_t>((loaded + waiting) / per_row, 1, rows);
+}
+
 Result<LeafBatch> ColumnReader::read(std::size_t rows) {
   LeafBatch batch{.width = keeps_indexes_ ? sizeof(std::uint32_t) : width_, .pages = {nullptr}};
   batch.values.reserve(rows * std::min(batch.width, sizeof(codec::ArrowView)));
@@ -75,7 +88,7 @@ std::uint64_t ColumnReader::bytes_with(const LeafBatch& batch) const {
   const std::size_t own_page = page_ == nullptr || page_ == batch.pages.back() ? 0 : page_->size();
   // Assembly gives nulls a slot too.
   const std::size_t entries = batch.definitions.size() * (batch.width + 1) + batch.repetitions.size();
-  return entries + batch.page_bytes + own_page + pages_.held_bytes() + dictionary_page_->size() + dictionary_->size() +
+  return entries + batch.page_bytes + own_page + dictionary_page_->size() + dictionary_->size() +
          definitions_.capacity() + repetitions_.capacity() + scratch_.capacity() * sizeof(std::uint32_t);
 }
 

@@ -21,10 +21,13 @@ class ColumnReader {
   ColumnReader(const codec::RandomAccessFile& file, const ColumnChunk& chunk, const SchemaNode& leaf,
                bool keeps_indexes);
 
+  /// How many of the next `rows` rows lie in about `bytes_max` bytes of new pages; at least one. For lists it is an
+  /// estimate from their average length in the `rows_left` rows of the chunk.
+  [[nodiscard]] Result<std::size_t> rows_within(std::size_t bytes_max, std::size_t rows, std::uint64_t rows_left);
   [[nodiscard]] Result<LeafBatch> read(std::size_t rows);
   [[nodiscard]] bool has_more() const { return entry_ < definitions_.size() || entries_left_ > 0; }
   /// The memory of this reader and of its last batch.
-  [[nodiscard]] std::uint64_t held_bytes() const { return held_bytes_; }
+  [[nodiscard]] std::uint64_t held_bytes() const { return held_bytes_ + pages_.held_bytes(); }
 
  private:
   [[nodiscard]] std::uint64_t bytes_with(const LeafBatch& batch) const;

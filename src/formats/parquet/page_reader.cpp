@@ -36,6 +36,10 @@ std::uint64_t first_page_offset(const ColumnChunk& chunk) {
   return chunk.dictionary_offset > 0 ? std::min(chunk.dictionary_offset, chunk.data_offset) : chunk.data_offset;
 }
 
+std::uint64_t entries_of_page(const Page& page) {
+  return page.header.type == PageType::data || page.header.type == PageType::data_v2 ? page.header.values : 0;
+}
+
 }  // namespace
 
 PageReader::PageReader(const codec::RandomAccessFile& file, const ColumnChunk& chunk)
@@ -74,7 +78,26 @@ Result<PageHeader> PageReader::next_header() {
   }
 }
 
+Result<std::uint64_t> PageReader::read_ahead(std::uint64_t entries, std::size_t bytes_max) {
+  while (waiting_entries_ < entries && waiting_bytes_ < bytes_max) {
+    VARPULIS_TRY(Page page, read_page());
+    waiting_entries_ += entries_of_page(page);
+    waiting_bytes_ += sizeof(Page) + page.bytes->size();
+    waiting_.push_back(std::move(page));
+  }
+  return waiting_entries_;
+}
+
 Result<Page> PageReader::next() {
+  if (waiting_.empty()) return read_page();
+  Page page = std::move(waiting_.front());
+  waiting_.pop_front();
+  waiting_entries_ -= entries_of_page(page);
+  waiting_bytes_ -= sizeof(Page) + page.bytes->size();
+  return page;
+}
+
+Result<Page> PageReader::read_page() {
   if (chunk_.is_encrypted)
     return Error(ErrorCode::unsupported, "encrypted Parquet columns are not supported. Hint: decrypt the file first");
   if (chunk_.is_external)

@@ -35,15 +35,21 @@ class GroupReader {
   Result<std::optional<codec::ArrowData>> next() {
     if (rows_left_ == 0) return std::optional<codec::ArrowData>();
     codec::ArrowData batch{.length = std::min(rows_left_, batch_rows_), .buffers = {nullptr}};
+    for (Column& column : columns_) {
+      const Result<std::size_t> rows = fitting_rows(column, batch.length);
+      if (!rows) return in_column(column, rows.error());
+      batch.length = *rows;
+    }
     rows_left_ -= batch.length;
     for (Column& column : columns_) {
       Result<codec::ArrowData> array = read(column, batch.length);
-      if (!array)
-        return Error(array.error().code(), fmt::format("column `{}`: {}", column.field.name, array.error().message()));
+      if (!array) return in_column(column, array.error());
       batch.children.push_back(std::move(*array));
     }
     return std::optional(std::move(batch));
   }
+
+  [[nodiscard]] std::uint64_t held_bytes() const { return held_bytes_; }
 
  private:
   struct Column {
@@ -56,6 +62,23 @@ class GroupReader {
     if (node.children.empty())
       column.leaves.emplace_back(file_, group_.chunks[node.first_leaf], node, !column.field.dictionary.empty());
     for (const SchemaNode& child : node.children) add_leaves(child, column);
+  }
+
+  static Error in_column(const Column& column, const Error& error) {
+    return {error.code(), fmt::format("column `{}`: {}", column.field.name, error.message())};
+  }
+
+  Result<std::size_t> fitting_rows(Column& column, std::size_t rows) {
+    constexpr std::size_t leaf_bytes_min = 2U << 20U;  // two usual pages
+    const std::size_t bytes_max =
+        std::max(codec::table_batch_bytes / columns_.size() / column.leaves.size(), leaf_bytes_min);
+    for (ColumnReader& leaf : column.leaves) {
+      held_bytes_ -= leaf.held_bytes();
+      VARPULIS_TRY(rows, leaf.rows_within(bytes_max, rows, rows_left_));
+      held_bytes_ += leaf.held_bytes();
+      VARPULIS_CHECK(codec::check_table_memory(held_bytes_, file_.size()));
+    }
+    return rows;
   }
 
   Result<codec::ArrowData> read(Column& column, std::size_t rows) {
@@ -144,8 +167,13 @@ class ParquetFile final : public codec::TableFile {
     std::vector<codec::ArrowField> fields;
     fields.reserve(selected.size());
     for (const std::size_t column : selected) fields.push_back(reader->add_column(nodes_[column], columns_[column]));
-    return codec::export_arrow_stream(std::move(fields), [reader] { return reader->next(); });
+    return codec::export_arrow_stream(std::move(fields), [this, reader] {
+      Result<std::optional<codec::ArrowData>> batch = reader->next();
+      stream_bytes_ = reader->held_bytes();
+      return batch;
+    });
   }
+  [[nodiscard]] std::uint64_t stream_bytes() const override { return stream_bytes_; }
 
  private:
   codec::RandomAccessPtr file_;
@@ -153,6 +181,7 @@ class ParquetFile final : public codec::TableFile {
   FileMetadata metadata_;
   std::vector<SchemaNode> nodes_;
   std::vector<codec::ArrowField> columns_;
+  std::uint64_t stream_bytes_ = 0;
 };
 
 }  // namespace

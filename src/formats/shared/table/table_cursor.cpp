@@ -45,6 +45,17 @@ ColumnStatistics TableInput::statistics(std::size_t group, std::size_t column) c
   return {.min = constant(column), .max = constant(column), .may_have_nulls = constant(column).is_null()};
 }
 
+std::size_t TableBlock::bytes() const {
+  std::size_t sum = 0;
+  for (const data::ColumnPtr& column : columns) {
+    if (!column) continue;
+    sum += column->heap_bytes();
+    if (column->owners.empty()) continue;
+    for (const data::TextView& text : column->texts) sum += text.size();
+  }
+  return sum;
+}
+
 TableCursor::TableCursor(const TableInput& input, const DecodeOptions& options, std::vector<std::size_t> selected,
                          std::uint64_t first_row)
     : input_(input), options_(options), selected_(std::move(selected)), row_(first_row) {

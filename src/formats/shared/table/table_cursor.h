@@ -25,6 +25,9 @@ struct TableInput {
 struct TableBlock {
   std::size_t rows = 0;
   std::vector<data::ColumnPtr> columns;  // by TableInput::schema; null if not selected
+
+  /// Counts a shared string once for each row.
+  [[nodiscard]] std::size_t bytes() const;
 };
 
 /// Reads some columns of a table in row order. It holds one batch at a time.

@@ -26,6 +26,7 @@ void TableDecoder::project(const data::Projection& projection) {
     for (const std::string& name : projection.types()) types.push_back(projection.find(name));
   }
   projected_.clear();
+  is_projected_ = false;
   for (std::size_t column = 0; column < input_.schema.size(); ++column) {
     const auto wants = [&](const data::Projection::Type* type) {
       return type != nullptr && type->wants(input_.schema.name(column));
@@ -40,11 +41,17 @@ void TableDecoder::project(const data::Projection& projection) {
                   projected_.size(), options_.limits.fields_max)));
 }
 
+void TableDecoder::share_budget(TableBudget& budget) {
+  budget_ = &budget;
+  if (cursor_) cursor_->set_budget(budget);
+}
+
 void TableDecoder::select(const std::vector<std::size_t>& columns) {
+  is_projected_ = columns == projected_;
   if (cursor_ && cursor_->selected() == columns) return;
   if (!times_.empty()) faults_.times.last = last_time_;
   times_ = {};
-  cursor_.emplace(input_, options_, columns, row_);
+  cursor_.emplace(input_, options_, columns, row_, budget_);
 }
 
 void TableDecoder::fail(const Error& error) {
@@ -68,6 +75,8 @@ bool TableDecoder::load(std::size_t rows_max) {
   if (faults_.stop()) return false;
   block_ = std::move(*block);
   block_row_ = 0;
+  cells_.clear();
+  for (const data::ColumnPtr& column : block_.columns) cells_.push_back(column ? CellSource(*column) : CellSource());
   times_ = envelope_.times_of(block_, row_);
   is_at_end_ = times_.empty();
   return !is_at_end_;
@@ -106,6 +115,15 @@ data::TypeBuilder* TableDecoder::begin_type(std::string_view name, data::EpochBu
   return &builder.type(name);
 }
 
+void TableDecoder::append_column(std::size_t column, std::size_t count, data::ColumnBuilder& values, std::size_t row) {
+  constexpr std::size_t copied_rows_max = 8;
+  if (budget_ != nullptr && count <= copied_rows_max) {
+    for (std::size_t i = 0; i < count; ++i) cells_[column].copy(block_row_ + i, values, row + i);
+  } else {
+    values.append(row, block_.columns[column], block_row_, count);
+  }
+}
+
 void TableDecoder::append(std::size_t count, data::EpochBuilder& builder) {
   while (count > 0) {
     data::TypeBuilder* const type = begin_type(envelope_.type_of(block_, block_row_), builder);
@@ -114,10 +132,10 @@ void TableDecoder::append(std::size_t count, data::EpochBuilder& builder) {
     while (run < count && envelope_.type_of(block_, block_row_ + run) == type->name()) ++run;
     for (std::size_t column = 0; column < block_.columns.size(); ++column) {
       // The names of unread columns serve the hints about misspelled fields.
-      if (column == envelope_.type_column() || (!block_.columns[column] && column >= options_.limits.fields_max))
+      if (column == envelope_.type_column() || (column >= options_.limits.fields_max && !block_.columns[column]))
         continue;
       if (data::ColumnBuilder* const values = type->field(input_.schema.name(column)))
-        values->append(type->row(), block_.columns[column], block_row_, run);
+        append_column(column, run, *values, type->row());
     }
     builder.end_events(*type, times_.first(run));
     faults_.counts.events += run;
@@ -128,7 +146,7 @@ void TableDecoder::append(std::size_t count, data::EpochBuilder& builder) {
 
 void TableDecoder::decode_until(EventTime limit, data::EpochBuilder& builder, std::size_t positions_max) {
   static constexpr std::size_t merged_block_rows = 1024;
-  select(projected_);
+  if (!is_projected_) select(projected_);
   // The first rows of a run are always read, so that diagnostics know their type and fields.
   if (times_.empty() && builder.next_position() > 0) prune();
   const std::size_t room = positions_max - builder.positions();

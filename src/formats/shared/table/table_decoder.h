@@ -1,5 +1,7 @@
 #pragma once
+#include "formats/shared/table/cell_source.h"
 #include "formats/shared/table/row_filters.h"
+#include "formats/shared/table/spilling_cursor.h"
 #include "formats/shared/table/table_envelope.h"
 
 namespace varpulis::codec {
@@ -22,6 +24,10 @@ class TableDecoder final : public Decoder {
 
   /// Selects the columns for decode_until() and scan(). Without it scan() keeps all.
   void project(const data::Projection& projection);
+  /// For merging. `budget` outlives the decoder.
+  void share_budget(TableBudget& budget);
+  /// With a budget, the average size of the rows that were decoded last.
+  [[nodiscard]] std::size_t row_bytes() const { return cursor_ ? cursor_->row_bytes() : 0; }
   /// For merging: decodes rows of one block, up to the first one after `limit`.
   void decode_until(EventTime limit, data::EpochBuilder& builder, std::size_t positions_max);
   /// A lower bound of the time at which the next row is merged, which decode_until() raises. None: the end.
@@ -40,6 +46,7 @@ class TableDecoder final : public Decoder {
   void fail(const Error& error);
   void report_unfit(std::size_t column);
   void append(std::size_t count, data::EpochBuilder& builder);
+  void append_column(std::size_t column, std::size_t count, data::ColumnBuilder& values, std::size_t row);
   /// Null: the row has no type.
   data::TypeBuilder* begin_type(std::string_view name, data::EpochBuilder& builder);
   void advance(std::size_t count);
@@ -50,8 +57,11 @@ class TableDecoder final : public Decoder {
   TableEnvelope envelope_;
   std::map<std::size_t, EventTime> prunable_;
   std::vector<std::size_t> projected_;
-  std::optional<TableCursor> cursor_;
+  bool is_projected_ = false;  // the cursor reads these columns
+  TableBudget* budget_ = nullptr;
+  std::optional<SpillingCursor> cursor_;
   TableBlock block_;
+  std::vector<CellSource> cells_;        // by column of the block
   std::span<const std::int64_t> times_;  // of the remaining rows of the block
   std::size_t block_row_ = 0;
   std::uint64_t row_ = 0, rows_ = 0;           // the next one; all, if that is known

@@ -25,6 +25,8 @@ class TableFile {
   /// The `selected` columns, which ascend. The importer trusts their buffers, but checks UTF-8 and all indexes
   /// into children and dictionaries. The caller releases the stream before it destroys the table.
   [[nodiscard]] virtual Result<ArrowArrayStream> read(std::size_t group, std::span<const std::size_t> selected) = 0;
+  /// The memory of the latest batch and of its stream. 0: releasing the stream frees nothing.
+  [[nodiscard]] virtual std::uint64_t stream_bytes() const { return 0; }
 };
 
 /// Takes over a stream from another producer, for TableOptions::file. Only its first rows are kept for a second
