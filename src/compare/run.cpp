@@ -43,6 +43,7 @@ Result<void> Run::start(std::string_view state) {
   if (parts_.spectator != nullptr || origins_.needs_rows()) options.stage_observer = this;
   if (parts_.spectator != nullptr) options.pattern_observer = parts_.spectator->pattern_observer();
   engine_ = std::make_unique<engine::Engine>(parts_.plan, options, static_cast<engine::OutputSink&>(*this));
+  everything_ = data::Projection::all_for(engine_->projection());
   builder_.emplace(parts_.spectator != nullptr ? everything_ : engine_->projection());
   if (state.empty()) return {};
   VARPULIS_CHECK(engine_->load(state));

@@ -88,7 +88,7 @@ class Run final : engine::OutputSink, runtime::StageObserver {
 
   const Setup& setup_;
   Parts parts_;
-  const data::Projection everything_ = data::Projection::all();
+  data::Projection everything_;
   const std::vector<std::shared_ptr<const Destination>> destinations_;  // by sink
   Origins origins_;
   engine::EpochSize epoch_size_;

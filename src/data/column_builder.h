@@ -10,9 +10,12 @@ namespace varpulis::data {
 /// What a column is to have besides its values, where they allow it.
 struct ColumnExtras {
   bool number_texts = false, codes = false;
-  [[nodiscard]] bool any() const { return number_texts || codes; }
+  bool durations = false;  // the program treats the field as a duration, so a format with two readings gives that one
+  [[nodiscard]] bool any() const { return number_texts || codes || durations; }
   friend bool operator==(ColumnExtras, ColumnExtras) = default;
-  friend ColumnExtras operator|(ColumnExtras a, ColumnExtras b) { return {a.number_texts || b.number_texts, a.codes || b.codes}; }
+  friend ColumnExtras operator|(ColumnExtras a, ColumnExtras b) {
+    return {a.number_texts || b.number_texts, a.codes || b.codes, a.durations || b.durations};
+  }
 };
 
 /// Builds a column row by row, in ascending rows; rows that are passed over are missing. The physical kind follows the data: the first
@@ -35,6 +38,7 @@ class ColumnBuilder {
   }
   /// Floats for rows one after another.
   void reals(std::size_t row, std::span<const double> values);
+  [[nodiscard]] bool wants_durations() const { return extras_.durations; }
   /// Whether written() is of use.
   [[nodiscard]] bool keeps_number_texts() const { return extras_.number_texts; }
   /// How the number that came last is written, if NumberText says so. 16 bytes can be read at `text`.

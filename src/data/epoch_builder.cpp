@@ -42,6 +42,16 @@ Projection Projection::all() {
   return projection;
 }
 
+Projection Projection::all_for(const Projection& program) {
+  Projection projection = all();
+  for (const auto& [name, type] : program.types_) {
+    for (const auto& [field, extras] : type.extras) {
+      if (extras.durations) projection.everything_.extras[field].durations = true;
+    }
+  }
+  return projection;
+}
+
 void Projection::add_type(std::string_view type) { types_[std::string(type)]; }
 
 void Projection::add_field(std::string_view type, std::string_view field) {

@@ -29,6 +29,8 @@ class Projection {
   };
   /// Everything of every type.
   static Projection all();
+  /// The same for an observer of a program. A name that it treats as a duration in one type is one in all types.
+  static Projection all_for(const Projection& program);
 
   /// The type is read, if only its existence.
   void add_type(std::string_view type);

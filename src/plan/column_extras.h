@@ -14,4 +14,7 @@ using FieldsRead = std::map<std::string, catalog::FieldUse, std::less<>>;
 /// streams or functions work on.
 void add_extras(data::Projection& projection, const FieldsRead& read, const std::vector<Stage>& stages);
 
+/// Sets ColumnExtras::durations for these fields, and for the input fields that streams pass on as them.
+void add_durations(data::Projection& projection, sema::DurationFields fields, const std::vector<Stage>& stages);
+
 }  // namespace varpulis::plan

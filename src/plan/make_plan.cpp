@@ -259,6 +259,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   share_bounds(plan->stages);
   plan->components = components(*plan);
   plan->projection = make_projection(plan->stages, options.fast_paths);
+  add_durations(plan->projection, std::move(program.duration_fields), plan->stages);
   plan->globals = std::move(program.globals);
   plan->events = std::move(program.events);
   plan->sources = std::move(program.sources);

@@ -33,6 +33,7 @@ struct Analysis {
   std::map<std::pair<const vpl::FunctionDeclaration*, std::set<std::string, std::less<>>>, expr::UserFunctionPtr> function_variants;
   std::vector<SourceSpan> syntax_errors;             // those that the parser reported
   std::size_t errors = 0;                            // reported by the analysis itself, to see whether a part was right
+  std::set<std::string> input_durations = {};        // DurationFields of the inputs of the stream being bound
 
   Diagnostic& error(std::string_view code, SourceSpan at, std::string message) {
     ++errors;

@@ -58,6 +58,9 @@ class StreamBinding {
     }
     analysis_.stream_shapes[stream_.name.text] = std::move(pipeline_.shape);
     analysis_.stream_claims[stream_.name.text] = std::move(pipeline_.claims);
+    for (const std::string& field : std::exchange(analysis_.input_durations, {})) {
+      for (const BoundInput& input : bound_.inputs) analysis_.bound.duration_fields[input.type].insert(field);
+    }
     if (pipeline_.can_run) analysis_.bound.streams.push_back(std::move(bound_));
   }
 

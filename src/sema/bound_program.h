@@ -85,10 +85,14 @@ struct InputSettings {
   bool trust_clocks = false;
 };
 
+/// The fields that a program treats as durations, by the event type or stream that it reads them from.
+using DurationFields = std::map<std::string, std::set<std::string>>;
+
 struct BoundProgram {
   std::vector<BoundStream> streams;  // in declaration order; acyclic
   catalog::Globals globals;          // with their initial values
   std::vector<DeclaredEvent> events;
+  DurationFields duration_fields;
   std::vector<BoundSource> sources;
   std::vector<BoundSink> sinks;
   std::vector<std::shared_ptr<const catalog::BoundLookup>> lookups;  // of `.enrich`

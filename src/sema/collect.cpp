@@ -169,6 +169,9 @@ class Collection {
   void publish(const EventSymbol& symbol) {
     DeclaredEvent event{.name = symbol.node->name.text, .fields = {}, .time = {}};
     append_fields(*symbol.node, event, 0);
+    for (const auto& [field, type] : symbol.shape.fields) {
+      if (type.kind == StaticKind::duration) analysis_.bound.duration_fields[event.name].insert(field);
+    }
     analysis_.bound.events.push_back(std::move(event));
   }
 

@@ -130,7 +130,7 @@ void warn_unknown_field(Analysis& analysis, const vpl::Name& name, const Shape& 
 /// What it is where a time is wanted, if it is that field; else as it is. `lowered` is the expression.
 [[nodiscard]] Typed as_time(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression, Typed lowered, expr::TimesIn times);
 /// The sides of an operator: where one is a time, a field that supplies the event time on the other side is one too.
-void match_times(const Analysis& analysis, const Scope& scope, const vpl::Binary& node, Typed& left, Typed& right);
+void match_times(Analysis& analysis, const Scope& scope, const vpl::Binary& node, Typed& left, Typed& right);
 /// `object.name` (lower_member.cpp).
 [[nodiscard]] Typed lower_member(Analysis& analysis, Scope& scope, const vpl::Member& member, SourceSpan at);
 

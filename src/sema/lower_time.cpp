@@ -80,6 +80,28 @@ void match_time(const Analysis& analysis, const Scope& scope, vpl::BinaryOperato
   if (!site.field.empty()) side.expression = expr::as_time(std::move(side.expression), std::move(site));
 }
 
+/// Records an input field beside a duration, where an int would be of no use. Declared and computed fields keep their type.
+void note_duration_field(Analysis& analysis, const Scope& scope, vpl::BinaryOperator op,
+                         const vpl::Expression& written) {
+  using Op = vpl::BinaryOperator;
+  const bool needs_duration = op == Op::add || op == Op::subtract || (op >= Op::equal && op <= Op::greater_equal);
+  if (!needs_duration || scope.shape == nullptr || scope.in_function || is_over_rows(scope)) return;
+  if (is_event_timestamp(analysis, scope, written)) return;
+  const auto* const member = std::get_if<vpl::Member>(&written.node);
+  const std::string* const name = bare_name(member != nullptr ? *member->object : written);
+  if (name == nullptr || (scope.locals != nullptr && scope.locals->find(*name) != nullptr)) return;
+  if (member == nullptr) {
+    if (scope.shape->find(*name) == nullptr && !variable_meant(analysis, scope, *name))
+      analysis.input_durations.insert(*name);
+    return;
+  }
+  const std::string& field = member->name.text;
+  const auto alias = scope.aliases.find(*name);
+  if (alias == scope.aliases.end() || alias->second.shape.find(field) != nullptr) return;
+  if (!alias->second.type.empty()) analysis.bound.duration_fields[alias->second.type].insert(field);
+  else if (scope.shape->find(field) == nullptr) analysis.input_durations.insert(field);
+}
+
 }  // namespace
 
 bool is_event_timestamp(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression) {
@@ -123,7 +145,7 @@ Typed as_time_argument(const Analysis& analysis, const Scope& scope, const vpl::
   return lowered;
 }
 
-void match_times(const Analysis& analysis, const Scope& scope, const vpl::Binary& node, Typed& left, Typed& right) {
+void match_times(Analysis& analysis, const Scope& scope, const vpl::Binary& node, Typed& left, Typed& right) {
   if (is_event_timestamp(analysis, scope, *node.left) && is_event_timestamp(analysis, scope, *node.right)) {
     if (node.op != vpl::BinaryOperator::subtract) return;  // as they are written, they compare as they are
     left = as_time(analysis, scope, *node.left, std::move(left), expr::TimesIn::texts);
@@ -131,6 +153,8 @@ void match_times(const Analysis& analysis, const Scope& scope, const vpl::Binary
     return;
   }
   const bool is_left_time = left.type.kind == StaticKind::timestamp, is_left_duration = is_duration(*node.left, left);
+  if (is_left_duration) note_duration_field(analysis, scope, node.op, *node.right);
+  if (is_duration(*node.right, right)) note_duration_field(analysis, scope, node.op, *node.left);
   match_time(analysis, scope, node.op, *node.left, left, right.type.kind == StaticKind::timestamp,
              is_duration(*node.right, right));
   match_time(analysis, scope, node.op, *node.right, right, is_left_time, is_left_duration);

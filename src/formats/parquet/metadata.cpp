@@ -128,6 +128,15 @@ RowGroup parse_row_group(ThriftReader& in) {
   return group;
 }
 
+void parse_key_value(ThriftReader& in, FileMetadata& file) {
+  std::string_view key, value;
+  in.fields([&](std::uint64_t id) {
+    if (id == 1) key = in.text();
+    if (id == 2) value = in.text();
+  });
+  if (key == "ARROW:schema") file.arrow_schema = value;
+}
+
 void parse_data_header(ThriftReader& in, PageHeader& header) {
   in.fields([&](std::uint64_t id) {
     if (id == 1) header.values = in.number();
@@ -155,6 +164,7 @@ FileMetadata parse_file_metadata(ByteCursor& bytes) {
   in.fields([&](std::uint64_t id) {
     if (id == 2) in.elements([&] { file.schema.push_back(parse_schema_element(in)); });
     if (id == 4) in.elements([&] { file.groups.push_back(parse_row_group(in)); });
+    if (id == 5) in.elements([&] { parse_key_value(in, file); });
     if (id == 7)
       in.elements([&] { in.fields([&](std::uint64_t order) { file.has_type_order.push_back(order == 1); }); });
   });

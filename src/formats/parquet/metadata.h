@@ -72,6 +72,7 @@ struct FileMetadata {
   std::vector<SchemaElement> schema;  // depth first
   std::vector<RowGroup> groups;
   std::vector<bool> has_type_order;  // by leaf: min and max follow the order of the type
+  std::string_view arrow_schema;     // the value of the key ARROW:schema
 };
 
 struct PageHeader {

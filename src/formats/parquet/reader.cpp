@@ -2,6 +2,7 @@
 
 #include "data/amount.h"
 #include "formats/parquet/assembly.h"
+#include "formats/parquet/duration_columns.h"
 #include "formats/shared/table/arrow_scalar.h"
 #include "formats/shared/table/arrow_values.h"
 #include "formats/shared/table/table_memory.h"
@@ -143,6 +144,7 @@ class ParquetFile final : public codec::TableFile {
     std::erase_if(metadata_.groups, [](const RowGroup& group) { return group.rows == 0; });
     VARPULIS_TRY(nodes_, schema_columns(metadata_));
     for (const SchemaNode& node : nodes_) columns_.push_back(arrow_field(node));
+    mark_duration_columns(metadata_.arrow_schema, columns_);
     return {};
   }
 

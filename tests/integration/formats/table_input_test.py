@@ -100,6 +100,40 @@ class Pushdown(TableProgram):
             self.assertEqual(self.column("id", "T", "--order", "time", "--tie-order", "keep", rules=rules), [row[1] for row in sorted(passing)], seed)
 
 
+class Durations(TableProgram):
+    def write(self, unit="ms", per_second=1000):
+        took = pa.array([60 * per_second, 120 * per_second, 600 * per_second, None, 900 * per_second], pa.duration(unit))
+        self.parquet("T", {"ts": times([0, 1, 4, 3, 2]), "id": range(5), "took": took}, row_group_size=1)
+
+    def test_units_with_pruning_and_sorting(self):
+        rules = "stream S = T .where(took > 5m) .emit(id: id)"
+        for power, unit in enumerate(("s", "ms", "us", "ns")):
+            self.write(unit, 1000**power)
+            self.assertEqual(self.column("id", "T", rules=rules), [2, 4])
+            self.assertIn("skipping row groups", self.said)
+            self.assertNotIn("as an int", self.said)
+            self.assertEqual(self.column("id", "T", "--order", "time", rules=rules), [4, 2])
+
+    def test_uses_as_a_duration(self):
+        self.write()
+        for rules in ("stream S = T .where(1m + took == 11m) .emit(id: id)", "stream S = T as t .where(t.took == 10m) .emit(id: id)",
+                      "stream U = T .where(id > 0)\nstream S = U .where(took == 10m) .emit(id: id)",
+                      "stream S = T as a -> T where id == a.id + 1 and took == 10m as b .within(1h) .emit(id: b.id)",
+                      "event T:\n    id: int\n    took: duration\n\nstream S = T .where(took / 1m == 10) .emit(id: id)"):
+            self.assertEqual(self.column("id", "T", rules=rules), [2], rules)
+
+    def test_uses_as_an_int(self):
+        self.write()
+        for steps in (".where(took > 300000)", ".where(took * 1ms > 5m)", ".select(id: id, took: took * 1ms) .where(took > 5m)"):
+            self.assertEqual(self.column("id", "T", rules=f"stream S = T {steps} .emit(id: id)"), [2, 4], steps)
+            assert_names(self.said, "milliseconds", "`took: duration`")
+
+    def test_negative_and_huge_values(self):
+        self.parquet("T", {"took": pa.array([-1, 2**62], pa.duration("s"))})
+        self.assertEqual(self.column("took", "T", rules=f"event T:\n    took: duration\n\n{ALL}"), [-10**9, None])
+        assert_names(self.said, "`took`", "out of range")
+
+
 class FileSets(TableProgram):
     def setUp(self):
         super().setUp()

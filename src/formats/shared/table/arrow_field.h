@@ -61,8 +61,9 @@ struct ArrowField {
   bool is_uuid = false;       // the extension type arrow.uuid
   std::vector<int> type_ids;  // of a union, by child
   std::vector<ArrowField> children;
-  std::vector<ArrowField> dictionary;  // the type of the values, if the field itself holds indexes
-  std::int64_t dictionary_id = 0;      // in an IPC file
+  std::vector<ArrowField> dictionary;   // the type of the values, if the field itself holds indexes
+  std::int64_t dictionary_id = 0;       // in an IPC file
+  std::vector<ArrowField> as_duration;  // the other type of an int column that only metadata marks as a duration
 };
 
 inline constexpr std::string_view arrow_extension_key = "ARROW:extension:name", arrow_uuid_extension = "arrow.uuid";

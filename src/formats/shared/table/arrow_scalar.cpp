@@ -72,4 +72,8 @@ data::Value arrow_scalar(const ArrowField& field, const void* values, std::size_
   }
 }
 
+data::Value marked_duration(const ArrowField& field, const data::Value& count) {
+  return count.is_absent() ? count : arrow_temporal(field.as_duration.front(), count.as_integer());
+}
+
 }  // namespace varpulis::codec

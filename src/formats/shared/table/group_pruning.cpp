@@ -4,6 +4,7 @@
 
 #include "data/compare.h"
 #include "data/typed_text.h"
+#include "formats/shared/table/arrow_scalar.h"
 
 namespace varpulis::codec {
 namespace {
@@ -20,7 +21,13 @@ bool excludes_group(const FieldBound& bound, const TableInput& input, std::size_
   if (column == data::Schema::npos) return false;
   const ArrowField* const field = input.field(column);
   if (field != nullptr && field->is_local_timestamp() && options.time_zone != nullptr) return false;
-  const ColumnStatistics range = input.statistics(group, column);
+  ColumnStatistics range = input.statistics(group, column);
+  if (field != nullptr && !field->as_duration.empty()) {
+    // Only the reading that has the kind of the constant can pass. Negative values are ints in both, in different units.
+    if (range.min.is_absent() || range.min.as_integer() < 0) return false;
+    if (bound.constant.kind() == data::Kind::duration)
+      range = {.min = marked_duration(*field, range.min), .max = marked_duration(*field, range.max)};
+  }
   if (range.min.is_absent() || range.max.is_absent()) return false;
   if (field == nullptr && data::is_typed_text(range.min)) return excludes_typed_text(bound, range.min);
   const std::partial_ordering low = data::order(range.min, bound.constant),

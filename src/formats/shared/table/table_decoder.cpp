@@ -3,10 +3,20 @@
 #include <algorithm>
 #include <numeric>
 
+#include "formats/shared/table/arrow_scalar.h"
 #include "formats/shared/table/group_pruning.h"
 #include "formats/shared/table/packed_row.h"
 
 namespace varpulis::codec {
+namespace {
+
+std::string_view duration_unit_name(const ArrowField& field) {
+  if (field.unit_ns == ns_per_s) return "seconds";
+  if (field.unit_ns == ns_per_ms) return "milliseconds";
+  return field.unit_ns == ns_per_us ? "microseconds" : "nanoseconds";
+}
+
+}  // namespace
 
 TableDecoder::TableDecoder(TableInput input, const DecodeOptions& options, Faults& faults, const RowFilters* filters)
     : input_(std::move(input)),
@@ -17,6 +27,10 @@ TableDecoder::TableDecoder(TableInput input, const DecodeOptions& options, Fault
   std::iota(projected_.begin(), projected_.end(), std::size_t{0});
   for (std::size_t group = 0; group < input_.file->group_count(); ++group)
     rows_ += input_.file->group_rows(group).value_or(0);
+  for (std::size_t column = 0; column < input_.file->columns().size(); ++column) {
+    if (!input_.field(column)->as_duration.empty() && !std::ranges::binary_search(envelope_.columns(), column))
+      duration_columns_.push_back(column);
+  }
   if (filters != nullptr) prunable_ = prunable_groups(input_, envelope_, options, *filters);
 }
 
@@ -58,11 +72,39 @@ void TableDecoder::fail(const Error& error) {
   faults_.fail(Error(error.code(), fmt::format("{}: {}", faults_.source(), error.message())));
 }
 
-void TableDecoder::report_unfit(std::size_t column) {
-  faults_.misread(row_ + 1, "out-of-range",
+void TableDecoder::report_unfit(std::size_t column, std::uint64_t line) {
+  faults_.misread(line, "out-of-range",
                   fmt::format("this or a later row has a time in column `{}` that is out of range (timestamps cover "
                               "the years 1678 to 2261) and is read as null. Hint: export the column as a string",
                               input_.schema.name(column)));
+}
+
+void TableDecoder::report_int_durations(const std::string& type, const data::Projection& projection) {
+  const data::Projection::Type* const read = projection.find(type);
+  // A projection without types is not that of a program.
+  if (read == nullptr || !reported_types_.insert(type).second || projection.types().empty()) return;
+  for (const std::size_t column : duration_columns_) {
+    const std::string& name = input_.schema.name(column);
+    if (!read->wants(name) || read->extras_of(name).durations) continue;
+    const std::string_view unit = duration_unit_name(input_.field(column)->as_duration.front());
+    faults_.tell(fmt::format("int-duration {} {} {}", type, name, unit),
+                 fmt::format("{0}: the duration column `{1}` is read as an int in {2}. Hint: to read it as a duration, "
+                             "declare `{1}: duration` in `event {3}`",
+                             faults_.source(), name, unit, type),
+                 Severity::note);
+  }
+}
+
+bool TableDecoder::gives_durations(std::size_t column, const data::ColumnBuilder& values) const {
+  return values.wants_durations() && std::ranges::binary_search(duration_columns_, column);
+}
+
+data::Value TableDecoder::duration_of(std::size_t column, const data::Value& count, std::uint64_t line) {
+  data::Value value = marked_duration(*input_.field(column), count);
+  if (count.is_missing() || !value.is_missing()) return value;
+  ++faults_.counts.cells_unfit;
+  report_unfit(column, line);
+  return data::Value::null();
 }
 
 bool TableDecoder::load(std::size_t rows_max) {
@@ -70,7 +112,7 @@ bool TableDecoder::load(std::size_t rows_max) {
   block_ = {};
   if (is_at_end_ || faults_.stop()) return false;
   Result<TableBlock> block =
-      cursor_->next(rows_max, faults_.counts, [this](std::size_t column) { report_unfit(column); });
+      cursor_->next(rows_max, faults_.counts, [this](std::size_t column) { report_unfit(column, row_ + 1); });
   if (!block) fail(block.error());
   if (faults_.stop()) return false;
   block_ = std::move(*block);
@@ -112,12 +154,17 @@ data::TypeBuilder* TableDecoder::begin_type(std::string_view name, data::EpochBu
   }
   if (envelope_.type_column() && options_.is_event_type_explicit)
     faults_.types.add(options_.event_type, name, "event_type");
-  return &builder.type(name);
+  data::TypeBuilder& type = builder.type(name);
+  if (!duration_columns_.empty()) report_int_durations(type.name(), builder.projection());
+  return &type;
 }
 
 void TableDecoder::append_column(std::size_t column, std::size_t count, data::ColumnBuilder& values, std::size_t row) {
   constexpr std::size_t copied_rows_max = 8;
-  if (budget_ != nullptr && count <= copied_rows_max) {
+  if (gives_durations(column, values)) {
+    for (std::size_t i = 0; i < count; ++i)
+      values.value(row + i, duration_of(column, block_.columns[column]->value(block_row_ + i), row_ + i + 1));
+  } else if (budget_ != nullptr && count <= copied_rows_max) {
     for (std::size_t i = 0; i < count; ++i) cells_[column].copy(block_row_ + i, values, row + i);
   } else {
     values.append(row, block_.columns[column], block_row_, count);
@@ -208,9 +255,12 @@ void TableDecoder::decode_record(const Record& record, const std::shared_ptr<con
   data::TypeBuilder* const type = begin_type(name.is_missing() ? options_.event_type : name.as_text(), builder);
   if (type == nullptr) return;
   for (std::size_t column = 0; column < input_.schema.size(); ++column) {
-    const data::Value value = unpack_cell(cells);
+    data::Value value = unpack_cell(cells);
     if (column == envelope_.type_column() || (value.is_missing() && column >= options_.limits.fields_max)) continue;
-    if (data::ColumnBuilder* const values = type->field(input_.schema.name(column))) values->value(type->row(), value);
+    data::ColumnBuilder* const values = type->field(input_.schema.name(column));
+    if (values == nullptr) continue;
+    if (gives_durations(column, *values)) value = duration_of(column, value, record.line);
+    values->value(type->row(), value);
   }
   builder.end_event(*type, record.time);
   ++faults_.counts.events;

@@ -1,4 +1,6 @@
 #pragma once
+#include <set>
+
 #include "formats/shared/table/cell_source.h"
 #include "formats/shared/table/row_filters.h"
 #include "formats/shared/table/spilling_cursor.h"
@@ -44,7 +46,11 @@ class TableDecoder final : public Decoder {
   bool load(std::size_t rows_max);
   void prune();
   void fail(const Error& error);
-  void report_unfit(std::size_t column);
+  void report_unfit(std::size_t column, std::uint64_t line);
+  /// Reports each of duration_columns_ that the program reads as an int, once.
+  void report_int_durations(const std::string& type, const data::Projection& projection);
+  [[nodiscard]] bool gives_durations(std::size_t column, const data::ColumnBuilder& values) const;
+  [[nodiscard]] data::Value duration_of(std::size_t column, const data::Value& count, std::uint64_t line);
   void append(std::size_t count, data::EpochBuilder& builder);
   void append_column(std::size_t column, std::size_t count, data::ColumnBuilder& values, std::size_t row);
   /// Null: the row has no type.
@@ -56,6 +62,8 @@ class TableDecoder final : public Decoder {
   Faults& faults_;
   TableEnvelope envelope_;
   std::map<std::size_t, EventTime> prunable_;
+  std::vector<std::size_t> duration_columns_;  // with ArrowField::as_duration; ascending
+  std::set<std::string> reported_types_;       // by report_int_durations()
   std::vector<std::size_t> projected_;
   bool is_projected_ = false;  // the cursor reads these columns
   TableBudget* budget_ = nullptr;
