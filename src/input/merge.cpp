@@ -7,6 +7,7 @@
 #include "input/file_set.h"
 #include "input/record_source.h"
 #include "input/rewrite_check.h"
+#include "input/schema_check.h"
 
 namespace varpulis::codec {
 namespace {
@@ -23,7 +24,7 @@ class MergingReader final : public EventReader {
   }
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
-    if (!std::exchange(has_heads_, true)) VARPULIS_CHECK(add_first_heads());
+    if (!std::exchange(has_heads_, true)) VARPULIS_CHECK(add_first_heads(builder.projection()));
     if (projection_ != builder.projection()) project(builder.projection());
     builder.set_time_parser(time_parser_.current());
     std::size_t table_bytes = 0;
@@ -96,11 +97,13 @@ class MergingReader final : public EventReader {
   };
   using Head = std::pair<std::int64_t, std::size_t>;  // the time of the next record in ns, and its input
 
-  Result<void> add_first_heads() {
+  Result<void> add_first_heads(const data::Projection& projection) {
+    SchemaCheck schemas;
     for (std::size_t i = 0; i < inputs_.size(); ++i) {
       Input& input = inputs_[i];
       VARPULIS_TRY(input.table, input.source->table_decoder());
       if (input.table != nullptr) input.table->share_budget(budget_);
+      VARPULIS_CHECK(schemas.add(*input.source, projection));
       VARPULIS_CHECK(add_head(i));
     }
     return {};

@@ -7,6 +7,7 @@
 #include "input/merge.h"
 #include "input/record_source.h"
 #include "input/rewrite_check.h"
+#include "input/schema_check.h"
 #include "input/sorted_records.h"
 #include "os/file_system.h"
 
@@ -169,7 +170,10 @@ class SortedInput {
     if (const auto& stop = source_->faults().stop()) return *stop;
     return {};
   }
-  [[nodiscard]] Result<void> project(const data::Projection& projection) { return source_->project(projection); }
+  [[nodiscard]] Result<void> project(const data::Projection& projection, SchemaCheck& schemas) {
+    VARPULIS_CHECK(schemas.add(*source_, projection));
+    return source_->project(projection);
+  }
   void add_to(InputTimeParser& parser) const { source_->add_to(parser); }
   void share_file_of(const SortedInput& other) { records_.share_file_of(other.records_); }
   void add_to(RewriteCheck& rewrites) const { rewrites.add(*source_); }
@@ -238,7 +242,7 @@ class SortingReader final : public EventReader {
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
     for (; started_ < inputs_.size(); ++started_) {
-      VARPULIS_CHECK(inputs_[started_]->project(builder.projection()));
+      VARPULIS_CHECK(inputs_[started_]->project(builder.projection(), schemas_));
       VARPULIS_CHECK(inputs_[started_]->sort());
       VARPULIS_CHECK(add_head(started_));
     }
@@ -287,6 +291,7 @@ class SortingReader final : public EventReader {
 
   std::vector<std::unique_ptr<SortedInput>> inputs_;
   RecordCopier copier_;
+  SchemaCheck schemas_;
   std::size_t started_ = 0;
   std::priority_queue<Head, std::vector<Head>, std::greater<>> heads_;
   InputTimeParser time_parser_;

@@ -161,6 +161,16 @@ class FileSets(TableProgram):
                 self.parquet(f"parts/T/part-{n}", {name: [f"a long value of {name}"] * rows for name in names})
             self.assert_rows([{name: f"a long value of {name}" for name in names} for names in orders for _ in range(rows)], "parts/T/*")
 
+    def test_different_schemas_are_reported_once(self):
+        self.parquet("mixed/T/a.parquet", {"ts": times([1, 0]), "id": [7, 7], "v": [1, 2], "unread": [1, 2]})
+        for name in "bc":
+            self.parquet(f"mixed/T/{name}.parquet", {"ts": times([2]), "id": ["7"], "v": [0.5], "unread": ["x"], "extra": [1]})
+        for options in ([], ["--order", "time"]):
+            self.assertEqual(self.column("id", "mixed/T", *options, rules="stream S = T .emit(id: id, v: v, e: extra)"), [7, 7, "7", "7"])
+            assert_names(self.said, "column `id`", "int", "a.parquet", "string", "b.parquet")
+            assert_names(self.said, "column `extra`", "b.parquet", "a.parquet")
+            self.assertEqual(self.said.count("one schema"), 2, self.said)
+
     def test_a_later_run_reads_only_new_files(self):
         self.assertEqual(self.column("v", "T", "--state-dir", "state"), [0, 1, 2])
         self.parquet("T/site=0/month=5/x.parquet", {"ts": times([0, 2]), "v": [0, 2]})

@@ -266,6 +266,12 @@ void TableDecoder::decode_record(const Record& record, const std::shared_ptr<con
   ++faults_.counts.events;
 }
 
+std::string_view TableDecoder::event_type() const {
+  const std::optional<std::size_t> column = envelope_.type_column();
+  if (!column) return options_.event_type;
+  return input_.field(*column) == nullptr ? input_.constant(*column).as_text() : std::string_view();
+}
+
 std::optional<double> TableDecoder::progress() const {
   if (is_at_end_) return 1.0;
   if (rows_ == 0) return std::nullopt;

@@ -36,6 +36,9 @@ class TableDecoder final : public Decoder {
   /// Before the first row it keeps no buffers, so that waiting files cost little memory.
   [[nodiscard]] std::optional<EventTime> merge_time();
 
+  [[nodiscard]] const TableInput& input() const { return input_; }
+  /// Of all rows. Empty: each row names its own.
+  [[nodiscard]] std::string_view event_type() const;
   [[nodiscard]] bool has_timestamp_column() const { return envelope_.timestamp_column().has_value(); }
   [[nodiscard]] std::uint64_t rows_read() const { return row_; }
   [[nodiscard]] std::optional<double> progress() const;
