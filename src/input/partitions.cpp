@@ -112,4 +112,17 @@ data::Map constant_fields(const ReaderOptions& file) {
   return fields;
 }
 
+void report_unparsed_partitions(const ReaderOptions& file, Faults& faults) {
+  const formats::delta::LiveFile* const live = file.table.logged ? file.table.logged->live_file() : nullptr;
+  if (live == nullptr) return;
+  const std::string& table = file.table.logged->table->name;
+  for (const std::string& key : live->unparsed_times) {
+    faults.tell(
+        fmt::format("partition-time {} {}", table, key),
+        fmt::format("{}: the value `{}` of partition `{}` is not a time in the years 1678 to 2261 and is read as "
+                    "a string. Hint: compare it with a string, or correct it in the table",
+                    table, excerpt(live->partitions.find(key)->as_text()), key));
+  }
+}
+
 }  // namespace varpulis::codec

@@ -13,5 +13,7 @@ namespace varpulis::codec {
 void assign_partitions(std::span<ReaderOptions* const> files);
 /// The partitions of a file. For an opened file of a Delta Lake table, also null for each column that it lacks.
 [[nodiscard]] data::Map constant_fields(const ReaderOptions& file);
+/// Warns about the date and timestamp partitions of a Delta Lake file that are not valid times.
+void report_unparsed_partitions(const ReaderOptions& file, Faults& faults);
 
 }  // namespace varpulis::codec

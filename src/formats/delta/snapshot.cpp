@@ -11,13 +11,15 @@
 namespace varpulis::formats::delta {
 namespace {
 
+bool is_logged_time(std::string_view type) { return type == "date" || type.starts_with("timestamp"); }
+
 /// Missing: the text is no value of the type.
 data::Value logged_partition_value(std::string_view type, std::string_view text) {
   if (text.empty()) return data::Value::null();
   if (type == "string" || type == "binary") return data::Value::text(text);
   if (type == "boolean")
     return text == "true" || text == "false" ? data::Value::boolean(text == "true") : data::Value();
-  if (type == "date" || type.starts_with("timestamp")) {
+  if (is_logged_time(type)) {
     const std::optional<EventTime> time = parse_time(text);
     if (!time) return data::Value::text(text);  // the year 9999 is a common placeholder
     return type == "date" ? data::typed_text(text, data::Value::timestamp(*time)) : data::Value::timestamp(*time);
@@ -164,6 +166,8 @@ Result<Snapshot> LogReplay::snapshot() const {
       if (value.is_missing())
         return corrupt_log(fmt::format("the partition value `{}` is not of type {}", codec::excerpt(text),
                                        codec::excerpt(type->second)));
+      if (is_logged_time(type->second) && value.kind() == data::Kind::text && !data::is_typed_text(value))
+        file.unparsed_times.emplace_back(type->first);
       file.partitions.set(type->first, std::move(value));
     }
   }

@@ -9,7 +9,8 @@ namespace varpulis::formats::delta {
 
 struct LiveFile {
   data::Map partitions;
-  bool may_be_rewrite = false;  // its commit also removed files, or a checkpoint has replaced that commit
+  bool may_be_rewrite = false;              // its commit also removed files, or a checkpoint has replaced that commit
+  std::vector<std::string> unparsed_times;  // date and timestamp partitions that remain plain strings
 };
 
 /// The latest version of a table.

@@ -55,6 +55,13 @@ class Delta(TableProgram):
         rules = 'stream S = T .where(flag == false and flag == "false" and share > 1 and n == -3) .emit(id: id)'
         self.assertEqual(self.column("id", "T/**/*.parquet", rules=rules), [1])
 
+    def test_a_partition_that_is_not_a_time_is_reported(self):
+        days = ["2026-03-02", "9999-12-30", "9999-12-31"]
+        write_deltalake(self.path("T"), pa.table({"id": [1, 2, 3], "until": pa.array(days).cast(pa.date32())}), partition_by=["until"])
+        self.assertEqual(self.column("until", "T"), days)
+        assert_names(self.said, "`9999-12-30`", "`until`", "string")
+        self.assertEqual(self.said.count("is not a time"), 1)
+
     def test_paths_inside_a_table(self):
         self.append([1, 2, 3])
         (removed,) = pathlib.Path(self.path("T")).glob("site=A/*")
