@@ -17,7 +17,7 @@ const comma_separated = (item) => optional(seq(item, repeat(seq(',', item)), opt
 const words = [
   'stream', 'event', 'type', 'fn', 'let', 'var', 'const', 'connector', 'context', 'pattern', 'config', 'import', 'for', 'if', 'elif', 'else', 'while', 'return', 'break',
   'continue', 'emit', 'extends', 'from', 'as', 'where', 'on', 'asc', 'desc', 'within', 'partition', 'by', 'all', 'not', 'and', 'or', 'xor', 'in', 'is', 'then', 'true', 'false',
-  'null', 'SEQ', 'AND', 'OR', 'NOT', 'merge', 'join', 'left_join', 'right_join', 'full_join', 'sequence', 'timer', 'Stream',
+  'null', 'SEQ', 'AND', 'OR', 'NOT', 'merge', 'join', 'left_join', 'right_join', 'full_join', 'asof_join', 'sequence', 'timer', 'Stream',
 ];
 const word = ($, text) => alias($['_word_' + text], text);
 
@@ -114,7 +114,7 @@ module.exports = grammar({
         optional(field('arguments', $.arguments))),  // not yet, while somebody types
 
     composite_source: ($) =>
-      seq(field('kind', choice(...['merge', 'join', 'left_join', 'right_join', 'full_join'].map((text) => word($, text)))), '(', comma_separated($.source_item), ')'),
+      seq(field('kind', choice(...['merge', 'join', 'left_join', 'right_join', 'full_join', 'asof_join'].map((text) => word($, text)))), '(', comma_separated($.source_item), ')'),
     source_item: ($) =>
       seq(optional(seq(alias($._join_stream, 'stream'), field('alias', $.identifier), '=')), field('type', $.identifier), repeat($.operator),
         optional(seq(word($, 'on'), field('on', $._expression)))),

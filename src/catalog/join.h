@@ -11,8 +11,8 @@
 namespace varpulis::catalog {
 
 /// Which results a join makes although a source has no row for them: none, those of the first source's rows, those of the other sources'
-/// rows, or both.
-enum class JoinKind : std::uint8_t { inner, left, right, full };
+/// rows, or both. `asof` makes exactly one result for each row of the first source.
+enum class JoinKind : std::uint8_t { inner, left, right, full, asof };
 
 struct JoinSource {
   std::string type;                   // rows of this type enter

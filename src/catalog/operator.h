@@ -229,6 +229,9 @@ class OperatorSpec {
   [[nodiscard]] virtual bool holds_rows() const { return false; }
   /// True: at an event rows may come out whose timestamps are before its own.
   [[nodiscard]] virtual bool passes_older_rows() const { return holds_rows() && passes_event(); }
+  /// True, of a stream's first operator: at the end of input, it receives the last rows of all earlier streams before
+  /// the deadlines that these rows held back.
+  [[nodiscard]] virtual bool needs_last_rows_first() const { return false; }
   /// To be told by operators that make several rows of one, or events of their own.
   [[nodiscard]] virtual Lineage lineage() const { return {.several = holds_rows(), .later = holds_rows()}; }
   /// The earliest deadline that a row with this timestamp may bring about.

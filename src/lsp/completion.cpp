@@ -65,7 +65,8 @@ class Completion {
     if (before_ >= 1 && tokens_[before_ - 1].first_on_line) return true;
     if (kind(2) == Kind::right_paren || kind(2) == Kind::colon) return true;
     const bool is_behind_alias = std::ranges::any_of(program_.names().symbols(), [&](const Symbol& each) { return each.kind == SymbolKind::alias && each.name == word(2); });
-    return !is_behind_alias && (calls.empty() || calls.front().name == "merge" || calls.front().name == "join");
+    return !is_behind_alias && (calls.empty() || calls.front().name == "merge" || calls.front().name == "join" ||
+                                calls.front().name == "asof_join");
   }
 
   void add(std::string_view label, ItemKind kind, std::string_view detail, std::string documentation = {}, std::string_view snippet_text = {}) {
@@ -159,7 +160,7 @@ class Completion {
   void add_sources() {
     add_rows();
     next();
-    for (const std::string_view each : {"merge", "join", "sequence", "timer"}) add_word(each);
+    for (const std::string_view each : {"merge", "join", "asof_join", "sequence", "timer"}) add_word(each);
   }
   void add_steps() {
     add_rows();
@@ -189,7 +190,9 @@ class Completion {
     const bool is_connected = is_source || call.name == "to" || call.name == "enrich";
     if (is_connected && call.argument == 0) return add_connectors();
     if (is_connected) add_parameters_of_connection(call, is_source);
-    if (!call.is_operator && (call.name == "merge" || call.name == "join" || call.name == "left_join" || call.name == "right_join" || call.name == "full_join")) return add_rows();
+    if (!call.is_operator && (call.name == "merge" || call.name == "join" || call.name == "left_join" ||
+                              call.name == "right_join" || call.name == "full_join" || call.name == "asof_join"))
+      return add_rows();
     if (!call.is_operator && (call.name == "SEQ" || call.name == "sequence")) return add_steps();
     if (operation != nullptr && call.argument_name.empty()) {
       for (const catalog::Parameter& each : operation->parameters) {

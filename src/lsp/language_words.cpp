@@ -6,7 +6,7 @@
 namespace varpulis::lsp {
 namespace {
 
-constexpr std::array<LanguageWord, 29> words = {{
+constexpr std::array<LanguageWord, 30> words = {{
     {"stream", "Declares a stream: an event source and the operators that process its events.",
      "stream Hot = Reading\n    .where(celsius > 30)\n    .emit(room: room)",
      "stream ${1:Name} = ${2:Event}\n    .where(${3:condition})\n    .emit(${4:field}: ${4:field})"},
@@ -51,6 +51,8 @@ constexpr std::array<LanguageWord, 29> words = {{
     {"merge", "Merges several streams into one.", "stream All = merge(Web, Phone) .emit(user: user)"},
     {"join", "Joins events from several streams that have the same key.",
      "stream S = join(Order, Payment) .on(Order.id == Payment.order) .window(1h) .emit(id: Order.id)"},
+    {"asof_join", "Joins each event with the latest event of a second stream at or before its time.",
+     "stream S = asof_join(Trade, Quote) .on(Trade.key == Quote.key, before: 1h) .emit(price: Quote.price)"},
     {"sequence", "A pattern with named steps.",
      "stream S = sequence(a: Login, b: Logout where user == a.user) .emit(user: a.user)"},
     {"timer", "Generates events at a fixed interval.", "stream Tick = timer(5s) .emit()"},

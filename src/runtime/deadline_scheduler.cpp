@@ -59,6 +59,10 @@ Rows in_new_list(Rows row, std::uint32_t& next_list) {
   return row;
 }
 
+bool needs_last_rows_first(const plan::Stage& stage) {
+  return !stage.operators.empty() && stage.operators.front().spec->needs_last_rows_first();
+}
+
 }  // namespace
 
 bool DeadlineScheduler::Due::before(const Due& other) const {
@@ -256,8 +260,8 @@ void DeadlineScheduler::receive(std::uint32_t rank, Rows rows, bool end_of_input
   StageRunner& runner = runner_of(rank);
   StageTime& time = time_of(rank);
   catalog::EvaluationContext evaluation = state_.evaluation(rank, *epoch_);
-  if (!time.under_watermark() && !end_of_input) {
-    add_produced(rank, runner.process(std::move(rows), call(rank, evaluation, time_before(rank), false)));
+  if (!time.under_watermark() && (!end_of_input || needs_last_rows_first(runner.stage()))) {
+    add_produced(rank, runner.process(std::move(rows), call(rank, evaluation, time_before(rank), end_of_input)));
     return;
   }
   if (!time.under_watermark() && may_batch() && can_batch_last_rows(runner)) {

@@ -17,6 +17,7 @@ catalog::JoinKind kind_of_join(std::string_view keyword) {
   if (keyword == "left_join") return catalog::JoinKind::left;
   if (keyword == "right_join") return catalog::JoinKind::right;
   if (keyword == "full_join") return catalog::JoinKind::full;
+  if (keyword == "asof_join") return catalog::JoinKind::asof;
   return catalog::JoinKind::inner;
 }
 
@@ -28,13 +29,19 @@ class JoinBinding {
 
   std::optional<catalog::BoundOperator> run() {
     const std::size_t errors = analysis_.errors;
-    if (source_.items.size() < 2) {
+    join_.kind = kind_of_join(source_.kind.text);
+    const bool is_asof = join_.kind == catalog::JoinKind::asof;
+    if (is_asof && source_.items.size() != 2) {
+      analysis_
+          .error(code::join_key, source_.kind.at,
+                 fmt::format("`asof_join` requires exactly two sources, found {}", source_.items.size()))
+          .help = "write `asof_join(A, B)`, and join each further source in a separate stream";
+    } else if (source_.items.size() < 2) {
       analysis_.error(
           code::join_key, source_.kind.at,
           fmt::format("`{}` requires at least two sources, found {}", source_.kind.text, source_.items.size()));
     }
     join_.keyword = source_.kind.text;
-    join_.kind = kind_of_join(source_.kind.text);
     for (const vpl::SourceItem& item : source_.items) name_source(item);
     check_names();
     for (std::size_t s = 0; s < source_.items.size(); ++s) bind_item(s);
@@ -42,7 +49,7 @@ class JoinBinding {
     bind_settings();
     if (keys_.empty() && analysis_.errors == errors) default_symbol();
     if (analysis_.errors != errors || descriptor_ == nullptr) return std::nullopt;
-    if (!has_window_ && call_.find("before") == nullptr && call_.find("after") == nullptr) {
+    if (!is_asof && !has_window_ && call_.find("before") == nullptr && call_.find("after") == nullptr) {
       analysis_
           .warning(join_without_window, source_.kind.at,
                    "this join has no `.window`: by default, only events at most one minute apart are joined")

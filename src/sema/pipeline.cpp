@@ -61,7 +61,7 @@ class PipelineBinding {
   }
 
   static bool is_join(std::string_view name) {
-    return name == "join" || name == "left_join" || name == "right_join" || name == "full_join";
+    return name == "join" || name == "left_join" || name == "right_join" || name == "full_join" || name == "asof_join";
   }
 
   /// `Payment .join(Customer) .on(k)` as it is written here: `join(Payment, Customer) .on(k)`.
@@ -85,6 +85,10 @@ class PipelineBinding {
         const std::string left = text(*equality->left), right = text(*equality->right);
         if (!left.empty() && !right.empty()) keys = fmt::format("{} == {}", left, right);
       }
+    }
+    if (kind == "asof_join") {
+      return fmt::format("write `stream {} = asof_join({}, {}) .on({}, before: ...)`, with the maximum age of a match",
+                         pipeline_.stream, first, second, keys);
     }
     return fmt::format("write `stream {} = {}({}, {}) .on({}) .window(...)`, with {}", pipeline_.stream, kind, first, second, keys, remedy::join_window);
   }

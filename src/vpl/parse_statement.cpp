@@ -184,7 +184,7 @@ Statement::Node Parser::misspelt_statement(bool top_level) {
   if (top_level && at(Kind::name) && at(Kind::equals, 1) && at(Kind::name, 2) && at(Kind::left_paren, 3)) {
     const std::string_view source = text(token(2));
     const bool stream = source == "merge" || source == "join" || source == "left_join" || source == "right_join" ||
-                        source == "full_join" || source == "sequence" || source == "timer";
+                        source == "full_join" || source == "asof_join" || source == "sequence" || source == "timer";
     if (stream || source == "SEQ") {
       Diagnostic& diagnostic =
           error(syntax::unknown_statement, word, fmt::format("expected a declaration, found `{}`", text(word)));

@@ -71,7 +71,8 @@ Source Parser::source() {
   const std::size_t first = position_;
   Source source;
   if (at(Kind::name) && at(Kind::left_paren, 1)) {
-    if (at_word("merge") || at_word("join") || at_word("left_join") || at_word("right_join") || at_word("full_join")) {
+    if (at_word("merge") || at_word("join") || at_word("left_join") || at_word("right_join") || at_word("full_join") ||
+        at_word("asof_join")) {
       source.node = composite_source();
     } else if (at_word("sequence")) {
       source.node = sequence_source();
@@ -80,9 +81,10 @@ Source Parser::source() {
       timer.arguments = arguments(false);
       source.node = std::move(timer);
     } else {
-      Diagnostic& unknown =
-          unexpected("an event type, a stream, or merge, join, left_join, right_join, full_join, sequence, timer");
-      const std::vector<std::string> kinds = {"merge", "join", "left_join", "right_join", "full_join", "sequence", "timer"};
+      Diagnostic& unknown = unexpected(
+          "an event type, a stream, or merge, join, left_join, right_join, full_join, asof_join, sequence, timer");
+      const std::vector<std::string> kinds = {"merge",     "join",      "left_join", "right_join",
+                                              "full_join", "asof_join", "sequence",  "timer"};
       if (const auto near = nearest_name(text(token()), kinds)) {
         unknown.help = fmt::format("did you mean `{}`?", *near);
         fix_spelling(unknown, token(), *near, kinds);

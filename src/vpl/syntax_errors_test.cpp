@@ -128,7 +128,7 @@ stream B = T where x > 1 AND y < 2 OR NOT z -> U)",
 1:37 E100 expected `}`, found `:`
 1:58 E100 expected an expression, found `}`)"},
     {R"(stream A = joinn(A, B) .on(A.x == B.x))",
-     R"(1:12 E100 expected an event type, a stream, or merge, join, left_join, right_join, full_join, sequence, timer, found `joinn`)"},
+     R"(1:12 E100 expected an event type, a stream, or merge, join, left_join, right_join, full_join, asof_join, sequence, timer, found `joinn`)"},
     {R"(stream A = join(A as a, B as b) .on(a.x == b.y))",
      R"(1:19 E100 expected `,` or `)`, found `as`
 1:27 E100 expected `,` or `)`, found `as`)"},

@@ -42,6 +42,7 @@ constexpr LanguageForm forms[] = {
     {sources, "left_join", "stream S = left_join(A, B) .on(A.id == B.id) .window(5m) .emit(x: A.x, y: B.y)", ""},
     {sources, "right_join", "stream S = right_join(A, B) .on(A.id == B.id) .window(5m) .emit(x: A.x, y: B.y)", ""},
     {sources, "full_join", "stream S = full_join(A, B) .on(A.id == B.id) .window(5m) .emit(x: A.x, y: B.y)", ""},
+    {sources, "asof_join", "stream S = asof_join(A, B) .on(A.id == B.id, before: 5m) .emit(x: A.x, y: B.y)", ""},
     {sources, "sequence", "stream S = sequence(a: A, b: B where id == a.id) .within(5m) .emit(x: a.x)", ""},
     {sources, "timer", "stream S = timer(5s, initial_delay: 1s) .emit(n: 1)", ""},
 

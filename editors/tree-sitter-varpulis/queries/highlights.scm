@@ -17,7 +17,7 @@
 ["for" "while" (break_statement) (continue_statement)] @keyword.repeat
 "return" @keyword.return
 ["emit" "extends" "as" "where" "on" "asc" "desc" "within" "partition" "by" "all" "SEQ" "@time"] @keyword
-["merge" "join" "left_join" "right_join" "full_join" "sequence" "timer"] @function.builtin
+["merge" "join" "left_join" "right_join" "full_join" "asof_join" "sequence" "timer"] @function.builtin
 ["and" "or" "xor" "not" "in" "is" "AND" "OR" "NOT"] @keyword.operator
 
 ["=" ":=" "==" "!=" "<" "<=" ">" ">=" "+" "-" "*" "/" "%" "**" "|" "^" "&" "~" "<<" ">>" ".." "..=" "->" "=>" "?"] @operator

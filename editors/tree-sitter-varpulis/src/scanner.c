@@ -15,8 +15,8 @@
 #define WORDS(X)                                                                                                                                             \
   X(stream) X(event) X(type) X(fn) X(let) X(var) X(const) X(connector) X(context) X(pattern) X(config) X(import) X(for) X(if) X(elif) X(else) X(while)        \
   X(return) X(break) X(continue) X(emit) X(extends) X(from) X(as) X(where) X(on) X(asc) X(desc) X(within) X(partition) X(by) X(all) X(not) X(and) X(or)       \
-  X(xor) X(in) X(is) X(then) X(true) X(false) X(null) X(SEQ) X(AND) X(OR) X(NOT) X(merge) X(join) X(left_join) X(right_join) X(full_join) X(sequence)         \
-  X(timer) X(Stream)
+  X(xor) X(in) X(is) X(then) X(true) X(false) X(null) X(SEQ) X(AND) X(OR) X(NOT) X(merge) X(join) X(left_join) X(right_join) X(full_join) X(asof_join)        \
+  X(sequence) X(timer) X(Stream)
 
 // `externals` of grammar.js, in the same order.
 enum Symbol {
@@ -355,7 +355,8 @@ static bool is_keyword(Reader *reader, enum Symbol word) {
     case W_all: return type_follows(reader);
     case W_and: case W_or: case W_xor: case W_in: case W_is: return infix_operand(reader, 1);
     case W_true: case W_false: case W_null: return next.kind != FAT_ARROW;
-    case W_SEQ: case W_merge: case W_join: case W_left_join: case W_right_join: case W_full_join: case W_sequence: case W_timer: return next.kind == LEFT_PAREN;
+    case W_SEQ: case W_merge: case W_join: case W_left_join: case W_right_join: case W_full_join: case W_asof_join:
+    case W_sequence: case W_timer: return next.kind == LEFT_PAREN;
     case W_Stream: return next.kind == LESS;
     default: return true;
   }

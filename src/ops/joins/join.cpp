@@ -1,8 +1,9 @@
 // .on(A.x == B.y, ...): what a join compares and how. The analysis makes it the first operator of every stream that joins, with the
-// sources at hand; the state is in join_operator.h.
+// sources at hand; the state is in join_operator.h or asof_operator.h.
 #include "ops/joins/join_operator.h"
 
 #include "data/duration_text.h"
+#include "ops/joins/asof_operator.h"
 #include "ops/joins/join_sharding.h"
 #include "ops/rows/explicit_cap.h"
 #include "ops/rows/saturated_time.h"
@@ -14,12 +15,15 @@ using namespace catalog;
 
 std::string duration(std::uint64_t ns) { return data::described_duration(ns); }
 
-std::string options_text(const JoinOptions& options) {
+std::string options_text(const JoinPlan& plan) {
+  const JoinOptions& options = plan.options;
   std::string text;
   if (options.all_pairs) text += ", pairs: all";
   if (options.at_expiry) text += ", unmatched: at_expiry";
-  if (options.bounds) text += fmt::format(", before: {}, after: {}", duration(options.bounds->before), duration(options.bounds->after));
+  if (options.bounds) text += ", before: " + duration(options.bounds->before);
+  if (options.bounds && !plan.is_asof()) text += ", after: " + duration(options.bounds->after);
   if (options.rows_max) text += fmt::format(", max_per_key: {}", *options.rows_max);
+  if (!plan.is_asof()) text += ", window: " + duration(options.window);
   return text;
 }
 
@@ -43,10 +47,12 @@ class JoinSpec final : public OperatorSpec {
   JoinSpec(JoinPlan plan, RootNumbers roots, std::shared_ptr<const std::string> type)
       : plan_(std::make_shared<const JoinPlan>(std::move(plan))), roots_(roots), type_(std::move(type)) {}
 
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<JoinOperator>(plan_, roots_, type_); }
+  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+    if (plan_->is_asof()) return std::make_unique<AsofOperator>(plan_, roots_, type_);
+    return std::make_unique<JoinOperator>(plan_, roots_, type_);
+  }
   [[nodiscard]] std::string describe() const override {
-    return fmt::format("{}({}{}, window: {})", plan_->keyword, keys_text(*plan_), options_text(plan_->options),
-                       duration(plan_->options.window));
+    return fmt::format("{}({}{})", plan_->keyword, keys_text(*plan_), options_text(*plan_));
   }
   void collect_fields(FieldUse& use) const override {
     const FieldUse own = plan_->fields_read();
@@ -59,15 +65,18 @@ class JoinSpec final : public OperatorSpec {
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     return std::make_shared<JoinSpec>(with(of_output), roots_, type_);
   }
-  [[nodiscard]] bool needs_order() const override { return true; }
-  [[nodiscard]] bool needs_time() const override { return plan_->options.at_expiry; }
-  [[nodiscard]] bool holds_rows() const override { return plan_->options.at_expiry; }
+  [[nodiscard]] bool needs_order() const override { return !plan_->is_asof(); }
+  [[nodiscard]] bool needs_last_rows_first() const override { return plan_->is_asof(); }
+  [[nodiscard]] bool needs_time() const override { return plan_->options.at_expiry || plan_->is_asof(); }
+  [[nodiscard]] bool holds_rows() const override { return plan_->options.at_expiry || plan_->is_asof(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
+    if (plan_->is_asof()) return AsofOperator::deadline_of(time.ns);
     return plan_->options.at_expiry ? EventTime{later_by(time.ns, plan_->options.window)} : EventTime::max();
   }
-  [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings&) const override {
+  [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings& settings) const override {
     JoinPlan plan = *plan_;
     plan.event_time = true;
+    plan.allowed_lateness = settings.allowed_lateness;
     return std::make_shared<JoinSpec>(std::move(plan), roots_, type_);
   }
   [[nodiscard]] bool may_accept_unmerged_inputs() const override {
@@ -145,6 +154,26 @@ void bind_bounds(const BoundCall& call, JoinPlan& plan, Diagnostics& diagnostics
   plan.options.bounds = bounds;
 }
 
+/// Reports the options that an as-of join lacks or does not support.
+bool check_asof_options(const BoundCall& call, Diagnostics& diagnostics) {
+  bool is_valid = true;
+  const auto reject = [&](SourceSpan at, std::string message, std::string_view help) {
+    diagnostics.error("E154", at, std::move(message)).help = help;
+    is_valid = false;
+  };
+  for (const std::string_view name : {"after", "pairs", "unmatched"}) {
+    if (const BoundArgument* const argument = call.find(name)) {
+      reject(argument->at, fmt::format("`{}` does not apply to `asof_join`", name),
+             "omit it to join each event with the latest match at or before its time, or use `left_join`");
+    }
+  }
+  constexpr std::string_view set_before =
+      "set the maximum age of a match with `before`, as in `.on(A.id == B.id, before: 1h)`";
+  if (call.join->window) reject(call.join->window_at, "`.window` does not apply to `asof_join`", set_before);
+  else if (call.find("before") == nullptr) reject(call.at, "`asof_join` requires `before`", set_before);
+  return is_valid;
+}
+
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (call.join == nullptr) {
     diagnostics.error("E154", call.at, ".on specifies a join condition, but this stream is not a join").help =
@@ -152,6 +181,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
     return nullptr;
   }
   JoinPlan plan{.keyword = call.join->keyword, .kind = call.join->kind, .sources = call.join->sources};
+  if (plan.is_asof() && !check_asof_options(call, diagnostics)) return nullptr;
   if (call.join->window) plan.options.window = *call.join->window;
   plan.of_output.everything = true;
   // A filter is needed again only where several sources share a type: other rows have passed it when they come in.
@@ -229,7 +259,7 @@ OperatorDescriptor on_operator() {
           "unmatched event is emitted alone when its window expires or the input ends. With `before` or `after`, the "
           "larger bound is the window "
           "unless `.window` is longer. At `max_per_key` or the memory budget, the oldest events of a busy key are "
-          "evicted and counted.",
+          "evicted and counted. `asof_join` requires `before`, and its only other option is `max_per_key`.",
       .example =
           "stream Pump = join(Pressure, Flow) .on(Pressure.pump == Flow.pump) .window(30s)"
           " .emit(pump: Pressure.pump, bar: Pressure.bar, lpm: Flow.lpm)",

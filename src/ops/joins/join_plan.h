@@ -42,7 +42,9 @@ struct JoinPlan {
   catalog::FieldUse of_output;  // what is read of the results
   bool event_time = false;      // under `.watermark`
   bool fast_paths = true;
+  std::uint64_t allowed_lateness = 0;  // ns
 
+  [[nodiscard]] bool is_asof() const { return kind == catalog::JoinKind::asof; }
   /// Of each key and source only the latest row counts, as long as rows come in order of time.
   [[nodiscard]] bool joins_latest() const { return fast_paths && !options.all_pairs && !options.at_expiry && !options.bounds; }
   /// All pairs of two sources with a key of one field, which a PairLog can find as long as rows come in order of time.
@@ -60,7 +62,7 @@ struct JoinPlan {
   /// Whether rows of the source come out although partners are missing.
   [[nodiscard]] bool preserves(std::size_t source) const {
     using enum catalog::JoinKind;
-    return kind == full || (kind == left && source == 0) || (kind == right && source != 0);
+    return kind == full || ((kind == left || kind == asof) && source == 0) || (kind == right && source != 0);
   }
 };
 

@@ -49,6 +49,10 @@ catalog::StateScope join_state_scope(const JoinPlan& plan) {
                             .keeps_lists = true,
                             .cross_key = catalog::StateScope::CrossKey::expiry,
                             .reads_foreign_rows = true};
+  if (plan.is_asof() && plan.event_time) {  // rows expire by the watermark, which all shards share
+    scope.cross_key = catalog::StateScope::CrossKey::none;
+    scope.reads_foreign_rows = false;
+  }
   for (std::size_t k = 0; k < plan.sources.front().key.size(); ++k)
     scope.join_keys.push_back(fields_of_equality(plan, k));
   return scope;

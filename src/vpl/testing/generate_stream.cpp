@@ -80,7 +80,7 @@ void Generator::source(int size) {
   switch (between(0, 9)) {
     case 0:
     case 1:
-      token(pick({"merge", "join", "left_join", "right_join", "full_join"}));
+      token(pick({"merge", "join", "left_join", "right_join", "full_join", "asof_join"}));
       return list("(", ")", 1, 3, [&] {
         if (one_in(2)) {
           token("stream");

@@ -1,0 +1,71 @@
+#pragma once
+#include <memory>
+
+#include "ops/joins/asof_rows.h"
+#include "ops/joins/join_input.h"
+#include "ops/joins/join_results.h"
+#include "ops/rows/derived_rows.h"
+#include "ops/rows/saturated_time.h"
+
+namespace varpulis::ops {
+
+/// `asof_join`: a left row waits until stream time has passed it, and then joins with the latest right row at or before
+/// its time. The state is sorted by time, so `.watermark` needs no reordering before this operator.
+class AsofOperator final : public catalog::Operator {
+ public:
+  AsofOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
+
+  /// An exclusive deadline at `time` would be due at the end of input, before earlier streams emit their last rows.
+  [[nodiscard]] static EventTime deadline_of(std::int64_t time) { return {later_by(time, 1)}; }
+
+  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context,
+               catalog::Emitter& out) override;
+  [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override;
+  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  [[nodiscard]] EventTime output_time_lower_bound() override;
+  void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
+
+  [[nodiscard]] catalog::StateUsage usage() const override;
+  void save(state::SnapshotWriter& to) const override;
+  Result<void> load(state::SnapshotReader& from) override;
+
+ private:
+  /// The order key and flags of a result.
+  struct Stamp {
+    std::uint32_t position = 0;
+    std::int64_t deadline = 0;
+    std::uint32_t list = 0;
+    std::uint8_t flags = 0;
+  };
+
+  [[nodiscard]] std::span<const JoinArrival> copy_arrivals(const data::Rows& rows, catalog::OperatorContext& context);
+  void take(std::span<const JoinArrival> arrivals, std::size_t i, const data::Rows& rows,
+            catalog::OperatorContext& context);
+  void store(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
+  void report_disorder(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
+  [[nodiscard]] bool exceeds_limit(const JoinArrival& arrival, std::uint64_t rows_of_key,
+                                   const catalog::OperatorContext& context) const;
+  void report_limit(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context) const;
+  void expire(std::int64_t arrival_time);
+
+  [[nodiscard]] bool is_due() const;
+  void join_first(const catalog::Firing& firing, catalog::OperatorContext& context);
+  void add_result(const AsofRows::Row& row, const Stamp& stamp);
+  void emit(const catalog::OperatorContext& context, catalog::Emitter& out);
+
+  std::shared_ptr<const JoinPlan> plan_;
+  RootNumbers roots_;
+  std::shared_ptr<const std::string> type_;
+  data::KeyTable keys_;
+  std::vector<KeptRows> fields_;  // by source
+  AsofRows stored_;
+  JoinInput input_;
+  JoinResults results_;
+  data::Keys result_keys_;
+  std::int64_t time_ = EventTime::min().ns;  // stream time
+  bool is_inferred_ = false;                 // of the last time step
+  bool has_warned_of_order_ = false;
+};
+
+}  // namespace varpulis::ops
