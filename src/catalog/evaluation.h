@@ -40,6 +40,7 @@ struct Remark {
     numbers_as_text,  // two strings are numbers, and their order as text is not that of the numbers
     json_in_text,     // a member was read from a string that holds a JSON object
     doubtful_time,    // a local time occurs twice or not at all
+    missing_member,   // a lambda has no value for an element that lacks a member
   };
   Kind kind = Kind::hidden_error;
   std::string topic;  // warnings are given once for each
@@ -115,6 +116,9 @@ struct EvaluationContext {
   }
 };
 
+class BoundExpression;
+using ExpressionPtr = std::shared_ptr<const BoundExpression>;
+
 /// The fields of its input event that something reads.
 struct FieldUse {
   using Names = std::set<std::string, std::less<>>;
@@ -126,6 +130,8 @@ struct FieldUse {
   bool passes_everything = false;  // whole events go on as they came
   Names passed;                    // these fields do
   Names searched;                  // functions look into their texts
+
+  std::vector<ExpressionPtr> aggregated = {};  // arguments of aggregates, which skip missing values silently
 };
 
 /// Evaluates one expression for one row at a time, where the row meets values that were captured before it (`alias.field` of an earlier
@@ -147,9 +153,6 @@ class RowEvaluation {
     return {};
   }
 };
-
-class BoundExpression;
-using ExpressionPtr = std::shared_ptr<const BoundExpression>;
 
 /// A field, and the constant that it has to equal: a text, an int or a float.
 struct Selector {

@@ -77,6 +77,7 @@ class AsTime final : public Node {
     const Operand value = as_node(value_).operand(to);
     to.append({.opcode = Opcode::as_time, .a = into, .b = value, .c = to.time(site_)});
   }
+  Structure structure() const override { return {.read_as_time = value_}; }
   Effort effort() const override {
     return std::max(site_.times == TimesIn::time_field ? Effort::cheap : Effort::costly, effort_of({&value_}));
   }

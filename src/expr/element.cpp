@@ -99,7 +99,7 @@ Value member(const Value& a, std::string_view entry, bool null_safe, NoValue* wh
   }
   const Value* found = a.as_map().find(entry);
   if (found != nullptr) return *found;
-  if (why != nullptr) *why = {NoValueCause::missing_field, fmt::format("the map has no entry `{}`", entry)};
+  if (why != nullptr) *why = {NoValueCause::missing_field, fmt::format("{} `{}`", no_entry_text, entry)};
   return {};
 }
 

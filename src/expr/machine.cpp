@@ -31,7 +31,7 @@ class Machine::FrameLambda final : public catalog::LambdaCall {
     }
     const AuditedPlace place(machine_.audit_, Audit::Place::lambda, site_.text);
     Value result = machine_.run(frame_, site_.entry);
-    if (result.is_missing()) machine_.hide_missing();
+    if (result.is_missing()) machine_.hide_missing_result();
     return result;
   }
 

@@ -65,6 +65,8 @@ class Machine {
     if (std::any_of(values, values + count, [](const data::Value& value) { return value.is_missing(); }))
       hide_missing();
   }
+  /// The same for the result of a lambda.
+  [[gnu::cold]] void hide_missing_result();
   /// The program handles a missing value itself, so its reason is no hidden error.
   void handle_missing() {
     if (audit_ != nullptr) *why_ = {};

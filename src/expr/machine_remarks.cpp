@@ -7,6 +7,7 @@
 #include "expr/code_writer.h"
 #include "expr/machine_frame.h"
 #include "expr/node.h"
+#include "expr/operand_error.h"
 
 namespace varpulis::expr {
 
@@ -81,6 +82,18 @@ void Machine::hide_missing() {
                              .message = std::move(message),
                              .count = 1,
                              .row = origin_});
+}
+
+void Machine::hide_missing_result() {
+  // Outside an audit, hide_missing() marks the row.
+  if (audit_ != nullptr && why_->text.starts_with(no_entry_text) && words_remark(Remark::Kind::missing_member)) {
+    add_remark(
+        Remark::Kind::missing_member,
+        fmt::format("`{}` has no value for some elements in a lambda: {}. Hint: check the name; if the member is "
+                    "optional, test it with `is not null` or give it a default with `coalesce(member, default)`",
+                    audit_->name, why_->text));
+  }
+  hide_missing();
 }
 
 void Machine::note_order(const Code& code, const Instruction& instruction, const Value& left, const Value& right) {

@@ -107,7 +107,10 @@ class Call final : public Node {
   }
   Structure structure() const override {
     if (!function_.pure) return {};
-    return {.form = Structure::Form::call, .name = std::string(function_.name), .operands = arguments_};
+    return {.form = Structure::Form::call,
+            .name = std::string(function_.name),
+            .operands = arguments_,
+            .sees_null = function_.sees_null};
   }
   Effort effort() const override {
     return std::max(function_.pure ? Effort::costly : Effort::observable, effort_of(arguments_));

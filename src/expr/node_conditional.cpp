@@ -93,7 +93,10 @@ class IsNull final : public Node {
     to.append({.opcode = Opcode::is_null, .detail = std::uint8_t{negated_}, .a = into, .b = operand});
   }
   Structure structure() const override {
-    return {.form = Structure::Form::call, .name = negated_ ? "is not null" : "is null", .operands = {operand_}};
+    return {.form = Structure::Form::call,
+            .name = negated_ ? "is not null" : "is null",
+            .operands = {operand_},
+            .sees_null = true};
   }
   Effort effort() const override { return effort_of({&operand_}); }
   void collect_fields(catalog::FieldUse& use) const override { operand_->collect_fields(use); }

@@ -151,8 +151,12 @@ class Qualified final : public Node {
   ExpressionPtr with_parameters(std::vector<Value>&) const override { return std::make_shared<Qualified>(reference_); }
   Structure structure() const override {
     if (reference_.name == "timestamp" || reference_.alias == "timestamp") return {};
+    std::vector<std::string> fields;
+    if (reference_.alias_is_event)
+      fields = {reference_.name, reference_.alias + "." + reference_.name, reference_.alias + "_" + reference_.name};
     return {.form = Structure::Form::member,
-            .name = fmt::format("{} {} {}", reference_.alias_is_event, reference_.alias.size(), text())};
+            .name = fmt::format("{} {} {}", reference_.alias_is_event, reference_.alias.size(), text()),
+            .event_fields = std::move(fields)};
   }
   Effort effort() const override { return Effort::cheap; }
   void collect_fields(catalog::FieldUse& use) const override { reference_.collect_fields(use); }

@@ -5,6 +5,8 @@
 
 namespace varpulis::expr {
 
+inline constexpr std::string_view no_entry_text = "the map has no entry";
+
 inline constexpr std::string_view access_remedy =
     "use `x[0]` for an array and `x.name` for a map; `varpulis infer FILE` shows the types in the input";
 

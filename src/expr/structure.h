@@ -18,6 +18,9 @@ struct Structure {
   std::string name = {};  // equal forms with equal names, operators and operands have equal values
   BinaryOperator op = BinaryOperator::range;
   std::vector<ExpressionPtr> operands = {};
+  bool sees_null = false;                      // a call that has a value even if an operand has none
+  std::vector<std::string> event_fields = {};  // of `a.b` where `a` is the event: the fields that it may mean
+  ExpressionPtr read_as_time = nullptr;        // of an opaque conversion to a time: its operand
 
   [[nodiscard]] bool is(BinaryOperator other) const { return form == Form::binary && op == other; }
 };

@@ -352,6 +352,7 @@ class ForkSpec final : public OperatorSpec {
         if (!each.spec->passes_event()) break;
       }
     }
+    use.aggregated.clear();  // they may read fields that their branch adds
   }
   [[nodiscard]] bool passes_event() const override {
     return std::ranges::any_of(plan_->branches, [](const ForkPlan::Branch& branch) {

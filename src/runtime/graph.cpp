@@ -15,7 +15,8 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
       batch_scheduler_(state_),
       component_of_(state_.stages.size()),
       tasks_(std::move(tasks)),
-      notices_(*state_.plan, state_.raw_types),
+      field_checker_(plan::field_checks(*state_.plan), state_.raw_types),
+      notices_(*state_.plan, state_.raw_types, field_checker_.checks()),
       clock_jump_(*state_.plan) {
   for (const plan::Component& component : state_.plan->components) {
     for (const std::uint32_t rank : component.stages) component_of_[rank] = static_cast<std::uint32_t>(deadline_schedulers_.size());
@@ -133,6 +134,7 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
 
 void Graph::prepare(EpochTask& task) {
   notices_.look(task.epoch, task.raw, task.together);
+  field_checker_.look(task.epoch, task.raw, task.together);
   clock_jump_.look(task.epoch, task.together);
   const bool is_idle = !workers_ || workers_->in_flight() == 0;
   for (const std::unique_ptr<StageGroup>& group : groups_) group->run(task, is_idle);
@@ -168,6 +170,10 @@ void Graph::deliver(EpochTask& task, EffectSink& sink) {
     }
   }
   all.flush(std::max<std::uint32_t>(task.epoch.positions, 1), sink, warnings_);
+  if (task.epoch.positions == 0) {  // the end of the input
+    field_checker_.finish(all);
+    all.flush(1, sink, warnings_);
+  }
   sink.end_epoch(task.epoch.first_position + task.epoch.positions);
 }
 

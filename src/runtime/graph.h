@@ -9,6 +9,7 @@
 #include "runtime/batch_scheduler.h"
 #include "runtime/clock_jump.h"
 #include "runtime/deadline_scheduler.h"
+#include "runtime/field_checker.h"
 #include "runtime/graph_state.h"
 #include "runtime/notices.h"
 #include "runtime/resharding.h"
@@ -105,6 +106,7 @@ class Graph {
   std::unique_ptr<WorkerThreads> workers_;                      // null: everything runs on the calling thread
   std::unique_ptr<TaskSet> tasks_;
   WarningDeduplicator warnings_;
+  FieldChecker field_checker_;
   Notices notices_;
   ClockJump clock_jump_;
   std::vector<std::uint32_t> unmerged_stages_;             // ranks of stages that take rows by type, where they are in order

@@ -52,6 +52,7 @@ void Graph::save(state::SavedStateWriter& to) const {
   }
   warnings_.save(*state.plan, program);
   state.timers.save(program);
+  field_checker_.save(program);
   to.add({.stream = {}, .part = std::string(program_part), .version = program_version, .key = {}, .fingerprint = {}}, program.bytes());
 
   for (const plan::Stage& stage : state.plan->stages) {
@@ -105,7 +106,8 @@ Result<void> Graph::load_program(const state::SavedState& from) {
     if (goes_on) entry->value = std::move(value);
   }
   VARPULIS_CHECK(warnings_.load(*state_.plan, program));
-  return state_.timers.load(program, clock_);
+  VARPULIS_CHECK(state_.timers.load(program, clock_));
+  return field_checker_.load(program);
 }
 
 Result<void> Graph::load_operator(std::uint32_t rank, std::size_t op, std::span<const ShardBlob> saved, bool same_key) {

@@ -31,7 +31,7 @@ std::size_t first_with(const data::Rows& rows, std::string_view field, bool is_t
 
 }  // namespace
 
-Notices::Notices(const plan::Plan& plan, const RawTypes& types) {
+Notices::Notices(const plan::Plan& plan, const RawTypes& types, const plan::FieldChecks& checks) {
   std::unordered_map<std::string_view, std::uint32_t> ranks;
   for (const plan::Stage& stage : plan.stages) ranks.emplace(stage.name, stage.rank);
   for (const std::string& type : plan.projection.types()) {
@@ -42,6 +42,7 @@ Notices::Notices(const plan::Plan& plan, const RawTypes& types) {
       if (stage == ranks.end()) continue;
       const std::string field = written_name(notice->field);
       const bool is_text = notice->kind == Notice::Kind::text;
+      if (is_text && checks.may_be_text.contains({stage->second, notice->field})) continue;
       awaited_.push_back(
           {.type = types.find(type),
            .stage = stage->second,

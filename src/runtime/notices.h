@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "plan/field_checks.h"
 #include "runtime/effect_buffer.h"
 #include "runtime/raw_rows.h"
 
@@ -11,7 +12,7 @@ namespace varpulis::runtime {
 /// yet, and nothing where there are none.
 class Notices {
  public:
-  Notices(const plan::Plan& plan, const RawTypes& types);
+  Notices(const plan::Plan& plan, const RawTypes& types, const plan::FieldChecks& checks);
   void look(const data::Epoch& epoch, const RawRows& raw, EffectBuffer& effects);
 
  private:

@@ -123,6 +123,8 @@ void reconcile_wording(std::vector<OutputLine>& expected, std::vector<OutputLine
         line.kind() == "warning" && std::ranges::count(expected, line.text, &OutputLine::text) == 0;
     if (is_unexpected) line.text = without_hint(line.text);
   }
+  const auto is_newer = [](const OutputLine& line) { return line.kind() == "warning" && is_newer_warning(line.text); };
+  if (std::ranges::none_of(expected, is_newer)) std::erase_if(actual, is_newer);
   const auto names_topic = [](const OutputLine& line) { return without_topic(line.text) != line.text; };
   if (std::ranges::any_of(expected, names_topic)) return;
   for (OutputLine& line : actual) line.text = without_topic(std::move(line.text));

@@ -61,6 +61,12 @@ std::string in_current_wording(std::string line) {
   return line;
 }
 
+bool is_newer_warning(std::string_view line) {
+  const auto has = [line](std::string_view phrase) { return line.find(phrase) != std::string_view::npos; };
+  return has(" in the sampled events") || has("aggregate skips the values of ") ||
+         has(" for some elements in a lambda");
+}
+
 std::string without_topic(std::string line) {
   constexpr std::string_view kind = "write ";
   const std::size_t connector_end = line.find(' ', kind.size());

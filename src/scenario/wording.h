@@ -11,6 +11,8 @@ namespace varpulis::scenario {
 [[nodiscard]] std::string plan_outline(std::string_view explained);
 /// A counter or runtime warning as an earlier release printed it, in today's words. Names and values are preserved.
 [[nodiscard]] std::string in_current_wording(std::string line);
+/// Whether it is a runtime warning that earlier releases did not give, so that their scenarios cannot expect it.
+[[nodiscard]] bool is_newer_warning(std::string_view line);
 /// A `write` line as release 0.1 printed it, without ` to TOPIC`. Other lines are returned unchanged.
 [[nodiscard]] std::string without_topic(std::string line);
 

@@ -4,6 +4,7 @@
 
 #include "catalog/field_path.h"
 #include "catalog/notice.h"
+#include "data/amount.h"
 #include "data/quantity.h"
 #include "ops/rows/misnamed_field.h"
 
@@ -46,6 +47,17 @@ std::string written(std::string_view path) {
   return text;
 }
 
+void warn_of_skipped_kind(std::string_view argument, data::Kind kind, const data::Rows& rows, std::size_t i,
+                          catalog::Effects& effects) {
+  const std::string hint =
+      kind == data::Kind::boolean
+          ? fmt::format("count the true values with `count_if(...)`, or write `if {} then 1 else 0`", argument)
+          : fmt::format("aggregate one of their elements, or a number such as `len({})`", argument);
+  effects.warn_once(rows, i, fmt::format("aggregate of no numbers: {}", argument),
+                    fmt::format("a numeric aggregate skips the values of `{}` that have the type {}. Hint: {}",
+                                argument, data::name(kind), hint));
+}
+
 }  // namespace
 
 void warn_of_text(std::string_view argument, std::string_view text, const data::Rows& rows, std::size_t i,
@@ -56,17 +68,22 @@ void warn_of_text(std::string_view argument, std::string_view text, const data::
                                 argument, example_of(text), remedy(argument, text)));
 }
 
-void report_texts(std::string_view argument, const data::Column& column, const data::Rows& rows,
-                  catalog::Effects& effects) {
-  if (column.kind != data::ColumnKind::text && column.kind != data::ColumnKind::dynamic) return;
+void report_skipped(std::string_view argument, const data::Column& column, const data::Rows& rows,
+                    catalog::Effects& effects) {
+  const bool is_dynamic = column.kind == data::ColumnKind::dynamic;
+  if (!is_dynamic && column.kind != data::ColumnKind::text && column.kind != data::ColumnKind::boolean) return;
   std::uint64_t texts = 0;
+  std::uint64_t others = 0;
   for (std::size_t i = 0; i < column.rows; ++i) {
-    if (column.is_absent(i) ||
-        (column.kind == data::ColumnKind::dynamic && data::quantity_of(column.values[i]) != Quantity::text))
-      continue;
-    if (texts++ == 0) warn_of_text(argument, column.value(i).as_text(), rows, i, effects);
+    if (column.is_absent(i)) continue;
+    const data::Kind kind = is_dynamic                              ? data::for_calculation(column.values[i]).kind()
+                            : column.kind == data::ColumnKind::text ? data::Kind::text
+                                                                    : data::Kind::boolean;
+    if (kind == data::Kind::text && texts++ == 0) warn_of_text(argument, column.value(i).as_text(), rows, i, effects);
+    const bool is_other = kind == data::Kind::boolean || kind == data::Kind::array || kind == data::Kind::map;
+    if (is_other && others++ == 0) warn_of_skipped_kind(argument, kind, rows, i, effects);
   }
-  if (texts > 0) effects.count(catalog::Counter::type_error, texts);
+  if (texts + others > 0) effects.count(catalog::Counter::type_error, texts + others);
 }
 
 void warn_of_kinds(std::string_view argument, const data::Rows& rows, std::size_t i, catalog::Effects& effects) {
@@ -101,6 +118,7 @@ void report_of_steps(std::string_view path, std::span<const std::uint64_t> items
   }
   const bool has_one_kind = column->kind != data::ColumnKind::text && column->kind != data::ColumnKind::dynamic;
   std::uint64_t texts = 0;
+  std::uint64_t booleans = 0;
   std::array<bool, 2> is_seen{};  // a number, a duration
   for (std::size_t i = 0; i < items.size(); ++i) {
     if ((items[i] & steps) == 0) continue;
@@ -108,6 +126,8 @@ void report_of_steps(std::string_view path, std::span<const std::uint64_t> items
     if (field.size() != path.size()) value = catalog::FieldPath::follow(value, path);
     const Quantity kind = data::quantity_of(value);
     if (kind == Quantity::text && texts++ == 0) warn_of_text(written(path), value.as_text(), rows, i, effects);
+    if (data::for_calculation(value).kind() == data::Kind::boolean && booleans++ == 0)
+      warn_of_skipped_kind(written(path), data::Kind::boolean, rows, i, effects);
     if (kind != Quantity::number && kind != Quantity::duration) continue;
     const unsigned which = kind == Quantity::duration ? 1 : 0;
     if (std::exchange(is_seen[which], true)) continue;
@@ -115,7 +135,7 @@ void report_of_steps(std::string_view path, std::span<const std::uint64_t> items
     effects.warn_of_both(rows, i, "steps of two kinds: " + argument, which, of_both_kinds(argument));
     if (has_one_kind) break;
   }
-  if (texts > 0) effects.count(catalog::Counter::type_error, texts);
+  if (texts + booleans > 0) effects.count(catalog::Counter::type_error, texts + booleans);
 }
 
 }  // namespace varpulis::ops

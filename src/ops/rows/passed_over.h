@@ -10,8 +10,8 @@ namespace varpulis::ops {
 void warn_of_text(std::string_view argument, std::string_view text, const data::Rows& rows, std::size_t i,
                   catalog::Effects& effects);
 
-/// Counts the texts in a dense column of the rows, and warns of the first.
-void report_texts(std::string_view argument, const data::Column& column, const data::Rows& rows,
+/// Counts the texts, booleans, arrays and maps in a dense column of the rows, and warns of the first.
+void report_skipped(std::string_view argument, const data::Column& column, const data::Rows& rows,
                   catalog::Effects& effects);
 
 /// The i-th row is of a list that has both numbers and durations for `argument`.

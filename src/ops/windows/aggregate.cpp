@@ -27,7 +27,7 @@ class Aggregate final : public Operator {
         arguments[k].push_back(argument ? evaluate_optional(*argument, rows, context) : nullptr);
       }
     }
-    report_texts_of(arguments, rows, context);
+    report_skipped_of(arguments, rows, context);
     for (std::size_t k = 0; k < arguments.size(); ++k) {
       if (!arguments[k].empty() && arguments[k][0])
         report_counted_null(plan_->calls[k], *arguments[k][0], rows, context.effects);
@@ -74,13 +74,14 @@ class Aggregate final : public Operator {
   };
 
   /// Once for each argument, however many calls have it.
-  void report_texts_of(const std::vector<std::vector<data::ColumnPtr>>& arguments, const data::Rows& rows, OperatorContext& context) const {
+  void report_skipped_of(const std::vector<std::vector<data::ColumnPtr>>& arguments, const data::Rows& rows,
+                         OperatorContext& context) const {
     std::vector<std::string> reported;
     for (std::size_t k = 0; k < arguments.size(); ++k) {
       if (!accumulators_[k]->takes_numbers() || arguments[k][0]->kind == data::ColumnKind::number) continue;
       std::string text = plan_->calls[k].arguments[0]->text();
       if (std::ranges::find(reported, text) != reported.end()) continue;
-      report_texts(text, *arguments[k][0], rows, context.effects);
+      report_skipped(text, *arguments[k][0], rows, context.effects);
       reported.push_back(std::move(text));
     }
   }

@@ -59,7 +59,10 @@ std::string AggregatePlan::describe() const {
 void AggregatePlan::collect_fields(FieldUse& use) const {
   for (const BoundAggregate& call : calls) {
     for (const ExpressionPtr& argument : call.arguments) {
-      if (argument) argument->collect_fields(use);
+      if (!argument) continue;
+      argument->collect_fields(use);
+      // count(x) is the way to ask whether events have x.
+      if (call.descriptor->name != "count") use.aggregated.push_back(argument);
     }
   }
   if (partition) partition->key->collect_fields(use);

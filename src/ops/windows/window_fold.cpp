@@ -73,7 +73,7 @@ std::vector<data::ColumnPtr> WindowFold::evaluate_arguments(const data::Rows& ro
   columns.reserve(arguments_.size());
   for (const Argument& argument : arguments_) {
     columns.push_back(evaluate_optional(*argument.expression, rows, context));
-    if (argument.wants_numbers) report_texts(argument.text, *columns.back(), rows, context.effects);
+    if (argument.wants_numbers) report_skipped(argument.text, *columns.back(), rows, context.effects);
   }
   for (std::size_t k = 0; k < calls_.size(); ++k) {
     const std::vector<std::size_t>& given = calls_[k].arguments;
