@@ -217,6 +217,13 @@ class Sources(WithRegistry):
         self.assertEqual(self.rows(3), [common | old | {"_op": "insert"}, common | {"id": 2, "_op": "update", "_before": old}, common | old | {"_op": "delete", "_before": old}])
         self.assertEqual([raw_of(letter) for letter in self.letters(1)], [b'{"id": 3}'])
 
+    def test_a_condition_on_a_debezium_decimal_without_a_fixed_scale(self) -> None:
+        schema = avro_record("Envelope", before=["null", NUMERIC], after=["null", "R"], source=avro_record("Source", ts_ms="long"), op="string")
+        self.connect(self.avro + ', envelope: "debezium"', READ.replace("emit()", "where(amount > 100) .emit(amount: amount)"))
+        rows = [{"amount": {"scale": 2, "value": cents.to_bytes(3, "big")}} for cents in (9999, 250075)]
+        self.send(*(self.message(schema, before=None, after=row, source={"ts_ms": 1772442000_000}, op="c") for row in rows))
+        self.assertEqual(self.events(1), [{"amount": 2500.75}])
+
     def test_tls_and_basic_authentication(self) -> None:
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-days", "2", "-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1",
                         "-keyout", self.path("key.pem"), "-out", self.path("ca.pem")], check=True, capture_output=True)

@@ -2,6 +2,7 @@
 import os
 import random
 import uuid
+from decimal import Decimal
 
 from arrow_tables import TableProgram, expected_rows, pa, random_table, random_value
 from program import main
@@ -67,6 +68,11 @@ class Values(TableProgram):
                           {"sparse": 2, "dense": 1, "runs": None, "span": None, "half": -2.0, "id": None}], "T")
         self.parquet("T", table.select(["half", "id"]))
         self.assert_rows([{"half": 1.5, "id": name}, {"half": -2.0, "id": None}], "T")
+
+    def test_adjacent_identifiers_of_20_digits_are_distinct(self):
+        for first in (89450100000000000011, 89000000000000000001):
+            self.parquet("T", {"sim": pa.array([Decimal(first + i) for i in range(3)], pa.decimal128(20, 0))})
+            self.assertEqual(self.column("n", "T", rules="stream S = T .window(3) .aggregate(n: count_distinct(sim)) .emit()"), [3])
 
     def test_dictionaries_that_grow_or_are_replaced(self):
         table = pa.table({"v": pa.chunked_array([pa.array(list(each)).dictionary_encode() for each in ("ab", "abc", "xyz")])})

@@ -59,11 +59,19 @@ class Workbooks(TableProgram):
             self.assertEqual([(row["v"], row["sheet"]) for row in found], [(i, "Odd" if i % 2 else "Even") for i in range(5)])
 
     def test_a_number_cell_is_never_reinterpreted(self):
-        for text in ("1,769", "3,5", "1.234,5", "1.000.000", "n/a"):
+        for text in ("1,769", "1,79", "3,5", "1.234,5", "1.000.000", "n/a"):
             self.save({"a": [["pump", "price", "other"], [1, 1.759, "2,5"], [2, 1.749, "3,25"], [3, text, "1"]]})
             for options in ([], ["--decimal", "comma"], ["--columns", "price:float"], ["--order", "time"]):
                 with self.subTest(text=text, options=options):
                     self.assertEqual(self.column("v", "T", *options, rules="stream S = T .where(pump < 3) .emit(v: price * 1)"), [1.759, 1.749])
+
+    def test_numbers_that_resemble_thousands_beside_a_decimal_comma(self):
+        self.save({"a": [["id", "kg"], *enumerate([1.234, 2.125, "3,5", 4.375])]})
+        self.assertEqual(self.column("kg", "T", rules="stream S = T .where(id == 0) .emit(kg: kg)"), [1.234])
+
+    def test_a_text_cell_keeps_its_spelling_in_a_formatted_string(self):
+        self.save({"a": [["id", "version"], [1, "1.10"], [2, "1.1"]]})
+        self.assertEqual(self.column("version", "T", rules='stream S = T .emit(version: f"{version}")'), ["1.10", "1.1"])
 
     def test_a_text_cell_keeps_its_spelling_and_still_calculates(self):
         self.save({"a": [["firmware", "phone", "id", "kg"], ["1.1", "+15555550101", "7", 1.25], ["1.10", "+4512", "8", "3,5"], ["1.2", "+1", "9", 2]]})
@@ -99,6 +107,12 @@ class Workbooks(TableProgram):
         self.assert_rows([dict(zip(["order", "n", "fee", "line"], row, strict=True))
                           for row in [(70, 1, 5, "A"), (70, 2, None, "B"), (71, 3, 6, "B"), (71, 4, 7, None)]], "T")
         assert_names(self.said, "merged cells", "4 found")
+
+    def test_totals_by_a_merged_key(self):
+        self.save({"a": [["line", "timestamp", "n"], *([line, START, n] for n, line in enumerate("AABB", 1))]},
+                  edit=lambda book: [book["a"].merge_cells(cells) for cells in ("A2:A3", "A4:A5")])
+        rules = "stream S = T .partition_by(line) .window(1d, align: true) .aggregate(total: sum(n)) .emit(line: line, total: total)"
+        self.assertEqual([(row["line"], row["total"]) for row in self.outputs(rules, "T")], [("A", 3), ("B", 7)])
 
     def test_the_totals_row_of_a_table_is_skipped(self):
         table = openpyxl.worksheet.table.Table(displayName="Sales", ref="A1:B6", totalsRowCount=1)
