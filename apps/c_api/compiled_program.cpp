@@ -1,5 +1,6 @@
 #include "apps/c_api/compiled_program.h"
 
+#include "apps/c_api/field_usage.h"
 #include "client/loadable_part.h"
 #include "engine/compile.h"
 #include "library/builtin_catalog.h"
@@ -66,7 +67,8 @@ CompiledProgram compile_program(std::string source, const app::Invocation& optio
   return {.plan = result.plan,
           .outputs = result.plan ? std::make_shared<OutputFields>(output_fields(result)) : nullptr,
           .diagnostics_json = vpl::render_json(result.diagnostics, result.sources),
-          .diagnostics_text = mask_process_secrets(vpl::diagnostic_text(result.diagnostics, result.sources, false))};
+          .diagnostics_text = mask_process_secrets(vpl::diagnostic_text(result.diagnostics, result.sources, false)),
+          .usage_json = result.plan ? field_usage_json(result) : "null"};
 }
 
 }  // namespace varpulis::c_api

@@ -9,7 +9,7 @@ namespace varpulis::c_api {
 struct CompiledProgram {
   std::shared_ptr<const plan::Plan> plan;  // null: there are errors
   std::shared_ptr<const OutputFields> outputs;
-  std::string diagnostics_json, diagnostics_text;
+  std::string diagnostics_json, diagnostics_text, usage_json;
 };
 
 [[nodiscard]] CompiledProgram compile_program(std::string source, const app::Invocation& options);

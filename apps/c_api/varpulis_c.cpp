@@ -129,6 +129,7 @@ varpulis_status varpulis_compile(const char* source, size_t size, const char* co
       *report = buffer_of(varpulis::JsonObject()
                               .set_json("diagnostics", compiled.diagnostics_json)
                               .set("text", compiled.diagnostics_text)
+                              .set_json("usage", compiled.usage_json)
                               .text());
     if (compiled.plan) *program = new varpulis_program{compiled};
     return {};

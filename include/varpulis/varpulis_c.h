@@ -114,7 +114,10 @@ VARPULIS_API void varpulis_buffer_free(varpulis_buffer* buffer);
 
 /// Resolves imports, `${env:NAME}` and `${file:PATH}`. Options: "name=FILE", for diagnostics and imports; "matches",
 /// to record matches. `report` may be null. On success and on VARPULIS_COMPILE_ERROR it receives a JSON object:
-/// `diagnostics` as in `varpulis check --format json`, and their rendering as `text`.
+/// `diagnostics` as in `varpulis check --format json`, their rendering as `text`, and `usage`, null after an error:
+/// - `fields`: by event type, the fields that are read, or null for all. `time_fields`: by type, the field of `@time`.
+/// - `ordered`: each `operation` that is known to order the values of an input `field` (empty: the event time).
+/// - `in_utc`: likewise for calendar operations without a zone. Offsets that are multiples of `period_ns` do not matter.
 VARPULIS_API varpulis_status varpulis_compile(const char* source, size_t size, const char* const* options,
                                               varpulis_program** program, varpulis_buffer* report);
 VARPULIS_API void varpulis_program_free(varpulis_program* program);

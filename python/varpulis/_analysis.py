@@ -57,7 +57,7 @@ class _Report:
         self._workspace, self._arguments, self._options = workspace, arguments, options
         output, self.messages = execute([*arguments, as_json], options)
         self.details: dict[str, Any] = json.loads(output)
-        self.warnings: list[str] = re.findall(r"^warning\S*: (.*)", self.messages, re.MULTILINE)
+        self.warnings: list[str] = workspace.warnings + re.findall(r"^warning\S*: (.*)", self.messages, re.MULTILINE)
         for text in self.warnings:
             warn(text)
 
@@ -154,16 +154,17 @@ def whynot(source: Source, data: Data, rule: str, *, event_type: str | None = No
            **options: object) -> WhyNot:
     """Explains why the stream `rule` did not match. The options, such as `where` and `around`, are the command's."""
     workspace = Workspace()
-    arguments = ["whynot", workspace.program(source), f"--rule={rule}", f"--events={workspace.events(data, event_type)}"]
-    return WhyNot(workspace, arguments, {"event_type": event_type, "time_field": time, **options}, "--json")
+    settings = {"event_type": event_type, "time_field": time, **options}
+    arguments = ["whynot", workspace.program(source), f"--rule={rule}", f"--events={workspace.events(data, settings)}"]
+    return WhyNot(workspace, arguments, settings, "--json")
 
 
 def compare(old: Source, new: Source, data: Data, *, event_type: str | None = None, time: str | None = None,
             format: str | None = None, **options: object) -> Comparison:
     """Compares the alerts of two programs on the same events. `format` is that of the input."""
     workspace = Workspace()
-    arguments = ["compare", workspace.program(old, "old"), workspace.program(new, "new"), workspace.events(data, event_type)]
     settings = {"event_type": event_type, "time_field": time, "input_format": format, "fail_on": "never", **options}
+    arguments = ["compare", workspace.program(old, "old"), workspace.program(new, "new"), workspace.events(data, settings)]
     return Comparison(workspace, arguments, settings, "--format=json")
 
 
@@ -176,9 +177,9 @@ def backtest(source: Source, data: Data, incidents: Events, *, vary: Mapping[str
     `rule` selects the streams whose outputs count as alerts. `format` is that of the input.
     """
     workspace = Workspace()
-    arguments = ["backtest", workspace.program(source), workspace.events(data, event_type),
+    settings = {"event_type": event_type, "time_field": time, "input_format": format, **options}
+    arguments = ["backtest", workspace.program(source), workspace.events(data, settings),
                  f"--incidents={workspace.incidents(incidents)}",
                  *(f"--rule={name}" for name in ([rule] if isinstance(rule, str) else rule)),
                  *(f"--vary={name}={option_text(values)}" for name, values in (vary or {}).items())]
-    settings = {"event_type": event_type, "time_field": time, "input_format": format, **options}
     return Backtest(workspace, arguments, settings, "--format=json")

@@ -16,6 +16,7 @@ from . import _frames
 from ._engine import Program, Source
 from ._errors import Error, InputError
 from ._inputs import Data, Events, by_type, checked_events, option_list
+from ._usage import Usage, prepare
 from ._values import Encoder
 
 
@@ -46,32 +47,44 @@ class Workspace:
     def __init__(self) -> None:
         self._directory = pathlib.Path(tempfile.mkdtemp(prefix="varpulis-"))
         weakref.finalize(self, shutil.rmtree, self._directory, ignore_errors=True)
+        self._usages: list[Usage] = []
+        self.warnings: list[str] = []
 
     def program(self, source: Source, name: str = "program") -> str:
         program = source if isinstance(source, Program) else Program(source)
+        self._usages.append(program._usage)
         if program.path and program.path.is_file() and program.path.read_text(encoding="utf-8") == program.source:
             return os.path.abspath(program.path)
         path = self._directory / f"{name}.vpl"
         path.write_text(program.source, encoding="utf-8")
         return str(path)
 
-    def events(self, data: Data, event_type: str | None) -> str:
-        """Several inputs become a directory, which the command merges by time."""
+    def events(self, data: Data, settings: dict[str, Any]) -> str:
+        """Several inputs become a directory, which the command merges by time.
+
+        Call it after `program`. A time index that all inputs share becomes `time_field` of the command's `settings`.
+        """
         if isinstance(data, str | os.PathLike):
             return os.path.abspath(data)
         root = self._directory / "events"
         root.mkdir()
-        sources = by_type(data, event_type)
+        event_type = settings["event_type"]
+        sources = {name: prepare(events, self._usages, name, settings["time_field"], settings.get("time_zone"))
+                   for name, events in by_type(data, event_type)}
+        self.warnings += dict.fromkeys(text for source in sources.values() for text in source.warnings)
+        times = [source.time for source in sources.values()]
+        if times and all(time == times[0] for time in times):
+            settings["time_field"] = times[0]
         if not isinstance(data, Mapping):
-            return str(_write_events(sources[0][1], event_type, root))
-        for index, (name, events) in enumerate(sources):
-            if isinstance(events, str | os.PathLike | bytes):
+            return str(_write_events(sources[event_type].events, event_type, root))
+        for index, (name, source) in enumerate(sources.items()):
+            if isinstance(source.events, str | os.PathLike | bytes):
                 raise InputError(f"the input of {name} is a file, but here a dict accepts only frames and dicts. "
                                  "Hint: read the file into a frame")
             # A Hive partition adds the column to a table.
             directory = root / f"{index:06}" / f"event_type={urllib.parse.quote(str(name), safe='')}"
             directory.mkdir(parents=True)
-            _write_events(events, name, directory)
+            _write_events(source.events, name, directory)
         return str(root)
 
     def incidents(self, incidents: Events) -> str:

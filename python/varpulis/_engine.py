@@ -15,6 +15,7 @@ from ._errors import CompileError, Diagnostic, EngineStateError, warn
 from ._frames import is_in_memory
 from ._inputs import Data, Events, TimeField, native_inputs, option_list
 from ._results import Alert, Outputs, Result
+from ._usage import Usage
 from ._values import Event, decode, decode_lines, nanoseconds
 
 Source: TypeAlias = "str | os.PathLike[str] | Program"
@@ -50,6 +51,7 @@ class Program:
         if native is None:
             raise CompileError(report["text"].rstrip(), self.diagnostics)
         self._native = native
+        self._usage: Usage = report["usage"]
 
     def engine(self, *, state: bytes | None = None, **options: object) -> "Engine":
         """Creates an engine, optionally from the result of `Engine.save` of this or another version of the program.
@@ -58,7 +60,7 @@ class Program:
         idle_timeout and max_delay.
         """
         saved = None if state is None else bytes(memoryview(state))
-        return Engine(self._native.engine(option_list(options), saved), self.records_matches)
+        return Engine(self._native.engine(option_list(options), saved), self.records_matches, self._usage)
 
 
 class Engine:
@@ -68,8 +70,9 @@ class Engine:
     The lists `warnings`, `notes` and `alerts` grow until you clear them.
     """
 
-    def __init__(self, native: _native.Engine, has_matches: bool) -> None:
-        self._native, self._has_matches = native, has_matches
+    def __init__(self, native: _native.Engine, has_matches: bool, usage: Usage) -> None:
+        self._native, self._has_matches, self._usage = native, has_matches, usage
+        self._column_warnings: set[str] = set()
         self._lock = threading.Lock()
         self._is_finishing = False
         self.warnings: list[str] = []
@@ -133,9 +136,12 @@ class Engine:
     def _feed(self, data: Data, event_type: str | None, time: TimeField, order: Order, options: Mapping[str, object],
               complete: bool = False) -> None:
         receives_signals = threading.current_thread() is threading.main_thread()
-        inputs = native_inputs(data, event_type, time, options)
+        inputs, warnings = native_inputs(data, event_type, time, options, self._usage)
         self._native.feed(inputs, option_list({"order": order, "complete": complete}), receives_signals)
         self._report_messages()
+        unreported = [text for text in dict.fromkeys(warnings) if text not in self._column_warnings]
+        self._column_warnings.update(unreported)
+        self._warn(unreported)
 
     def _report_end(self) -> Any:
         self._report_messages()

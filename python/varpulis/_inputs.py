@@ -9,7 +9,8 @@ from typing import Any, Protocol, TypeAlias
 
 from . import _frames
 from ._errors import InputError
-from ._values import Encoder, nanoseconds
+from ._usage import Usage, prepare
+from ._values import TYPE_KEYS, Encoder, nanoseconds
 
 
 class ArrowStreamable(Protocol):
@@ -20,8 +21,6 @@ Events: TypeAlias = ArrowStreamable | str | os.PathLike[str] | bytes | Iterable[
 Data: TypeAlias = Events | Mapping[str, Events]
 TimeField: TypeAlias = str | Mapping[str, str] | None
 NativeInput: TypeAlias = tuple[object, bytes, list[str]]
-
-TYPE_KEYS = ("_event_type", "event_type", "type")
 
 
 def option_text(value: object) -> str:
@@ -52,11 +51,11 @@ def _without_zero(text: str) -> str:
 def by_type(data: Data, event_type: str | None) -> list[tuple[str | None, Any]]:
     """The inputs of a call, each with the type of the events that specify none."""
     if not isinstance(data, Mapping):
-        return [(event_type, _frames.normalize(data))]
+        return [(event_type, data)]
     if event_type is not None or any(key in data for key in TYPE_KEYS):
         raise InputError(f"the keys of {reprlib.repr(data)} are read as event types, which conflicts with event_type. "
                          "Hint: put a single event in a list, and columns in a data frame")
-    return [(name, _frames.normalize(events)) for name, events in data.items()]
+    return list(data.items())
 
 
 def checked_events(events: object, event_type: str | None) -> Iterator[Mapping[str, Any]]:
@@ -85,14 +84,19 @@ def _typed_lines(events: object, event_type: str | None, time: object, zone: obj
     return bytes(lines)
 
 
-def native_inputs(data: Data, event_type: str | None, time: TimeField, options: Mapping[str, object]) -> list[NativeInput]:
+def native_inputs(data: Data, event_type: str | None, time: TimeField, options: Mapping[str, object],
+                  usage: Usage) -> tuple[list[NativeInput], list[str]]:
+    """Returns the inputs, and the warnings about their columns."""
+    warnings: list[str] = []
     inputs: list[NativeInput] = []
     sources = by_type(data, event_type)
     if isinstance(time, Mapping) and (unknown := time.keys() - dict(sources).keys()):
         raise InputError(f"time has the types {sorted(unknown)}, which have no input. Hint: use the keys of the data")
-    for name, events in sources:
+    for name, source in sources:
         field = time.get(name or "") if isinstance(time, Mapping) else time
-        settings = {"event_type": name, "time_field": field, **options}
+        prepared = prepare(source, [usage], name, options.get("time_field", field), options.get("time_zone"))
+        warnings += prepared.warnings
+        events, settings = prepared.events, {"event_type": name, **options, "time_field": prepared.time}
         label = f"<{name or 'input'}>".encode()
         if isinstance(events, str | os.PathLike):
             inputs.append((None, os.fsencode(_without_zero(os.fsdecode(events))), option_list(settings)))
@@ -102,4 +106,4 @@ def native_inputs(data: Data, event_type: str | None, time: TimeField, options: 
             inputs.append((events.__arrow_c_stream__(), label, option_list(settings)))
         elif lines := _typed_lines(events, name, settings["time_field"], options.get("time_zone")):
             inputs.append((lines, label, option_list(settings | {"format": "typed-json"})))
-    return inputs
+    return inputs, warnings

@@ -13,6 +13,8 @@ from ._errors import InputError, warn
 
 Event = dict[str, Any]
 
+TYPE_KEYS = ("_event_type", "event_type", "type")
+
 _EPOCH = dt.datetime.fromtimestamp(0, dt.timezone.utc)
 _MICROSECOND = dt.timedelta(microseconds=1)
 _TIMESTAMP, _DURATION, _FLOAT = "$vpl.timestamp", "$vpl.duration", "$vpl.float"
