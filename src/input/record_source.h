@@ -1,6 +1,6 @@
 #pragma once
+#include "codec/input_time_parser.h"
 #include "codec/time_order.h"
-#include "formats/shared/time/input_time_parser.h"
 #include "input/input_verdict.h"
 #include "input/reader.h"
 

@@ -152,10 +152,11 @@ struct SourceItem {
 };
 
 struct EventSource { Step step; std::optional<Call> from; };                       // T ..., T.from(C, ...) ...
+/// `merge`, or a join.
 struct CompositeSource {
   Name kind;
   std::vector<SourceItem> items;
-};  // merge, or a join
+};
 struct SequenceSource { Name keyword; std::vector<Step> steps; };                  // sequence(x: A where p, y: B)
 struct TimerSource { Name keyword; std::vector<Argument> arguments; };             // timer(5s, initial_delay: 1s)
 

@@ -18,9 +18,6 @@ struct OwnTime {
   bool is_declared = false;  // `field` is the one that the event's declaration names
 };
 
-/// The fields that hold the time where the user names no other, in the order in which they count.
-inline constexpr std::string_view own_time_fields[] = {"@timestamp", "UtcTime", "TimeCreated", "_timestamp", "timestamp"};
-
 /// Gives each record of one input a time, and reports the records that have none although they should: a field that may hold the time
 /// holds something else, or the field that the reader was told is not there. Such a record has the time of the next best field, else that
 /// of the record before; in an input none of whose times can be read it is of the epoch, like records without any field for it.

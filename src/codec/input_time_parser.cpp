@@ -1,4 +1,4 @@
-#include "formats/shared/time/input_time_parser.h"
+#include "codec/input_time_parser.h"
 
 #include <algorithm>
 #include <map>
@@ -6,7 +6,6 @@
 #include "base/assert.h"
 #include "codec/time_parser_value.h"
 #include "data/text.h"
-#include "formats/shared/time/own_time.h"
 
 namespace varpulis::codec {
 namespace {
