@@ -1,7 +1,9 @@
 """State that released versions stored: each example in tests/stored/ goes on.   usage: stored_test.py PROGRAM"""
+import contextlib
 import json
 import pathlib
 import shutil
+import sqlite3
 import subprocess
 import sys
 import tarfile
@@ -131,7 +133,11 @@ class StoredServers(Program):
                 # What came since the last checkpoint is read again, and is no event again.
                 letters = api.call("GET", f"/api/v1/pipelines/{known['log']}/dlq", **own).json["entries"]
                 self.assertEqual({(letter["kind"], letter["record"]) for letter in letters}, {("unreadable", '{"id":')})
-                self.assertEqual(api.call("GET", "/api/v1/usage", **own).json["events_this_month"], 3)
+                # The two stored events belong to December 2026, and only the new one to the current month.
+                self.assertEqual(api.call("GET", "/api/v1/usage", **own).json["events_this_month"], 1)
+                api.kill()
+                with contextlib.closing(sqlite3.connect(self.path(f"{name}/state/tenancy.db"))) as database:
+                    self.assertEqual(database.execute("SELECT events FROM usage WHERE month = (2026 - 1970) * 12 + 11").fetchall(), [(2,)])
 
     def test_rows_that_a_sink_had_confirmed_are_not_sent_again(self) -> None:
         """Rows 1 to 3 are in the checkpoint of a reload, event 4 is in the journal, and so are the receipts of rows 1 and 2."""

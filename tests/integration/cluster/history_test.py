@@ -257,7 +257,7 @@ class Stored(Kept):
         unpack(example, self.folder.name)
         for row in json.loads(pathlib.Path(self.path("keys.json")).read_text()):
             ask_etcd(self.etcd, "put", row)
-        self.begin(count=1, workers=0)
+        self.begin("--alert-days", "36500", count=1, workers=0)
         self.assertEqual([each["fields"]["machine"] for each in self.alerts()], ["press", "lathe"])
         self.assertEqual([each["target"] for each in self.audit()][-2:], ["earlier", "later"])
         self.assertEqual(self.model(), b"a model")
