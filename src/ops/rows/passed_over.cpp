@@ -52,6 +52,8 @@ void warn_of_skipped_kind(std::string_view argument, data::Kind kind, const data
   const std::string hint =
       kind == data::Kind::boolean
           ? fmt::format("count the true values with `count_if(...)`, or write `if {} then 1 else 0`", argument)
+      : kind == data::Kind::timestamp
+          ? "use `min` or `max`, or aggregate the difference of two times"
           : fmt::format("aggregate one of their elements, or a number such as `len({})`", argument);
   effects.warn_once(rows, i, fmt::format("aggregate of no numbers: {}", argument),
                     fmt::format("a numeric aggregate skips the values of `{}` that have the type {}. Hint: {}",
@@ -68,19 +70,21 @@ void warn_of_text(std::string_view argument, std::string_view text, const data::
                                 argument, example_of(text), remedy(argument, text)));
 }
 
-void report_skipped(std::string_view argument, const data::Column& column, const data::Rows& rows,
+void report_skipped(std::string_view argument, const data::Column& column, bool skips_times, const data::Rows& rows,
                     catalog::Effects& effects) {
   const bool is_dynamic = column.kind == data::ColumnKind::dynamic;
-  if (!is_dynamic && column.kind != data::ColumnKind::text && column.kind != data::ColumnKind::boolean) return;
+  if (column.kind == data::ColumnKind::number || column.kind == data::ColumnKind::duration) return;
+  if (column.kind == data::ColumnKind::timestamp && !skips_times) return;
   std::uint64_t texts = 0;
   std::uint64_t others = 0;
   for (std::size_t i = 0; i < column.rows; ++i) {
     if (column.is_absent(i)) continue;
     const data::Kind kind = is_dynamic                              ? data::for_calculation(column.values[i]).kind()
                             : column.kind == data::ColumnKind::text ? data::Kind::text
-                                                                    : data::Kind::boolean;
+                                                                    : column.value(i).kind();
     if (kind == data::Kind::text && texts++ == 0) warn_of_text(argument, column.value(i).as_text(), rows, i, effects);
-    const bool is_other = kind == data::Kind::boolean || kind == data::Kind::array || kind == data::Kind::map;
+    const bool is_other = kind == data::Kind::boolean || kind == data::Kind::array || kind == data::Kind::map ||
+                          (kind == data::Kind::timestamp && skips_times);
     if (is_other && others++ == 0) warn_of_skipped_kind(argument, kind, rows, i, effects);
   }
   if (texts + others > 0) effects.count(catalog::Counter::type_error, texts + others);

@@ -10,9 +10,14 @@ namespace varpulis::ops {
 void warn_of_text(std::string_view argument, std::string_view text, const data::Rows& rows, std::size_t i,
                   catalog::Effects& effects);
 
-/// Counts the texts, booleans, arrays and maps in a dense column of the rows, and warns of the first.
-void report_skipped(std::string_view argument, const data::Column& column, const data::Rows& rows,
-                  catalog::Effects& effects);
+/// Whether a numeric aggregate also takes timestamps.
+[[nodiscard]] inline bool takes_timestamps(std::string_view aggregate) {
+  return aggregate == "min" || aggregate == "max";
+}
+
+/// Counts the values of a dense column of the rows that a numeric aggregate skips, and warns of the first.
+void report_skipped(std::string_view argument, const data::Column& column, bool skips_times, const data::Rows& rows,
+                    catalog::Effects& effects);
 
 /// The i-th row is of a list that has both numbers and durations for `argument`.
 void warn_of_kinds(std::string_view argument, const data::Rows& rows, std::size_t i, catalog::Effects& effects);

@@ -81,7 +81,13 @@ class Aggregate final : public Operator {
       if (!accumulators_[k]->takes_numbers() || arguments[k][0]->kind == data::ColumnKind::number) continue;
       std::string text = plan_->calls[k].arguments[0]->text();
       if (std::ranges::find(reported, text) != reported.end()) continue;
-      report_skipped(text, *arguments[k][0], rows, context.effects);
+      bool skips_times = false;
+      for (std::size_t other = k; other < arguments.size(); ++other) {
+        const BoundAggregate& call = plan_->calls[other];
+        skips_times |= accumulators_[other]->takes_numbers() && !takes_timestamps(call.descriptor->name) &&
+                       call.arguments[0]->text() == text;
+      }
+      report_skipped(text, *arguments[k][0], skips_times, rows, context.effects);
       reported.push_back(std::move(text));
     }
   }

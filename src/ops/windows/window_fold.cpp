@@ -53,6 +53,8 @@ WindowFold::WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers ro
       if (call.arguments.back() != none && sliding && call.aggregate->wants_evicted()) arguments_[call.arguments.back()].evicted = true;
     }
     if (call.aggregate->takes_numbers()) arguments_[call.arguments[0]].wants_numbers = true;
+    if (call.aggregate->takes_numbers() && !takes_timestamps(bound.descriptor->name))
+      arguments_[call.arguments[0]].skips_times = true;
     call.text = text_of(bound, given);
     calls_.push_back(std::move(call));
   }
@@ -73,7 +75,8 @@ std::vector<data::ColumnPtr> WindowFold::evaluate_arguments(const data::Rows& ro
   columns.reserve(arguments_.size());
   for (const Argument& argument : arguments_) {
     columns.push_back(evaluate_optional(*argument.expression, rows, context));
-    if (argument.wants_numbers) report_skipped(argument.text, *columns.back(), rows, context.effects);
+    if (argument.wants_numbers)
+      report_skipped(argument.text, *columns.back(), argument.skips_times, rows, context.effects);
   }
   for (std::size_t k = 0; k < calls_.size(); ++k) {
     const std::vector<std::size_t>& given = calls_[k].arguments;

@@ -61,6 +61,7 @@ class WindowFold {
     std::string text;
     bool evicted = false;
     bool wants_numbers = false;  // an aggregate of numbers is over it
+    bool skips_times = false;
   };
   struct Call {
     std::unique_ptr<catalog::WindowedAggregate> aggregate;
