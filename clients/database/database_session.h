@@ -120,6 +120,16 @@ varpulis_result reach_database(const varpulis_settings* settings, const varpulis
   return detail::give(cause.empty() ? Outcome{.text = "connected to " + session.peer()} : not_now(cause), take, to);
 }
 
+/// Marks a time or a long decimal, which JSON has as a string, so that it keeps its type (codec/annotation.h).
+[[nodiscard]] inline Json annotated(ColumnKind kind, Json cell) {
+  if (!cell.is_string()) return cell;
+  if (kind == ColumnKind::time) return {{"$varpulis", "time"}, {"value", std::move(cell)}};
+  // Wide integers are documented as plain strings.
+  const auto& digits = cell.get_ref<const std::string&>();
+  if (kind != ColumnKind::real || digits.find('.') == std::string::npos) return cell;
+  return {{"$varpulis", real_cell(digits)}, {"value", digits}};
+}
+
 /// A row as an event of that type, whatever its columns are called. The decoder takes the fields from an object `data`, if there is one: so a column of
 /// that name goes into another.
 [[nodiscard]] inline std::string event_text(const std::string& type, const Json& row) {

@@ -206,7 +206,8 @@ Outcome CursorReader::read(DatabaseSession& session, const Taker& taker) {
   payloads.reserve(rows.cells.size() * types_.size());
   for (const std::vector<Json>& cells : rows.cells) {
     Json row = Json::object();
-    for (std::size_t i = 0; i < cells.size(); ++i) row[rows.columns[i].name] = cells[i];
+    for (std::size_t i = 0; i < cells.size(); ++i)
+      row[rows.columns[i].name] = annotated(rows.columns[i].kind, cells[i]);
     const bool has_time = rows.columns[places.front()].kind == ColumnKind::time;
     // A column `event_type` says what the row is, as in tables that `.to` has filled. No other column does: many tables have a `type`.
     const bool names_type = row.contains("event_type") && row["event_type"].is_string();

@@ -78,7 +78,8 @@ class Lookups {
     const unsigned long* const sizes = mysql_fetch_lengths(rows.get());
     const MYSQL_FIELD* const columns = mysql_fetch_fields(rows.get());
     Json fields = Json::object();
-    for (unsigned i = 0; i < mysql_num_fields(rows.get()); ++i) fields[columns[i].name] = mysql_cell(columns[i], row[i], sizes[i]);
+    for (unsigned i = 0; i < mysql_num_fields(rows.get()); ++i)
+      fields[columns[i].name] = annotated(kind_of_column(columns[i]), mysql_cell(columns[i], row[i], sizes[i]));
     // CALL gives more than rows.
     while (mysql_next_result(connection_.get()) == 0) mysql_free_result(mysql_store_result(connection_.get()));
     return answer.found(as_answer(fields));

@@ -5,7 +5,7 @@
 
 #include <mysql.h>
 
-#include "clients/database/table_cell.h"
+#include "clients/database/database_session.h"
 
 namespace varpulis::clients {
 
@@ -36,6 +36,37 @@ namespace varpulis::clients {
       return text.size() == 10 ? date_cell(text) : time_cell(text);
     default: return text;
   }
+}
+
+[[nodiscard]] inline ColumnKind kind_of_column(const MYSQL_FIELD& column) {
+  constexpr unsigned binary = 63;  // number of the character set
+  switch (column.type) {
+    case MYSQL_TYPE_TINY:
+    case MYSQL_TYPE_SHORT:
+    case MYSQL_TYPE_INT24:
+    case MYSQL_TYPE_LONG:
+    case MYSQL_TYPE_LONGLONG:
+    case MYSQL_TYPE_YEAR: return ColumnKind::integer;
+    case MYSQL_TYPE_FLOAT:
+    case MYSQL_TYPE_DOUBLE:
+    case MYSQL_TYPE_DECIMAL:
+    case MYSQL_TYPE_NEWDECIMAL: return ColumnKind::real;
+    case MYSQL_TYPE_DATE:
+    case MYSQL_TYPE_NEWDATE:
+    case MYSQL_TYPE_DATETIME:
+    case MYSQL_TYPE_TIMESTAMP: return ColumnKind::time;
+    case MYSQL_TYPE_JSON: return ColumnKind::json;
+    case MYSQL_TYPE_BIT:
+    case MYSQL_TYPE_TIME:
+    case MYSQL_TYPE_GEOMETRY: return ColumnKind::other;
+    default: break;
+  }
+  // To MariaDB, JSON is a text that it has checked.
+  MARIADB_CONST_STRING format{};
+  if (mariadb_field_attr(&format, &column, MARIADB_FIELD_ATTR_FORMAT_NAME) == 0 &&
+      std::string_view(format.str, format.length) == "json")
+    return ColumnKind::json;
+  return column.charsetnr == binary ? ColumnKind::other : ColumnKind::text;
 }
 
 }  // namespace varpulis::clients

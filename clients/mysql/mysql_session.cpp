@@ -38,35 +38,6 @@ Ran::How how_failed(unsigned number, std::string_view state) {
   return Ran::How::failed;
 }
 
-ColumnKind kind_of_column(const MYSQL_FIELD& column) {
-  constexpr unsigned binary = 63;  // number of the character set
-  switch (column.type) {
-    case MYSQL_TYPE_TINY:
-    case MYSQL_TYPE_SHORT:
-    case MYSQL_TYPE_INT24:
-    case MYSQL_TYPE_LONG:
-    case MYSQL_TYPE_LONGLONG:
-    case MYSQL_TYPE_YEAR: return ColumnKind::integer;
-    case MYSQL_TYPE_FLOAT:
-    case MYSQL_TYPE_DOUBLE:
-    case MYSQL_TYPE_DECIMAL:
-    case MYSQL_TYPE_NEWDECIMAL: return ColumnKind::real;
-    case MYSQL_TYPE_DATE:
-    case MYSQL_TYPE_NEWDATE:
-    case MYSQL_TYPE_DATETIME:
-    case MYSQL_TYPE_TIMESTAMP: return ColumnKind::time;
-    case MYSQL_TYPE_JSON: return ColumnKind::json;
-    case MYSQL_TYPE_BIT:
-    case MYSQL_TYPE_TIME:
-    case MYSQL_TYPE_GEOMETRY: return ColumnKind::other;
-    default: break;
-  }
-  // To MariaDB, JSON is a text that it has checked.
-  MARIADB_CONST_STRING format{};
-  if (mariadb_field_attr(&format, &column, MARIADB_FIELD_ATTR_FORMAT_NAME) == 0 && std::string_view(format.str, format.length) == "json") return ColumnKind::json;
-  return column.charsetnr == binary ? ColumnKind::other : ColumnKind::text;
-}
-
 Json event_cell(ColumnKind kind, const MYSQL_FIELD& column, const char* data, std::size_t size) {
   if (kind != ColumnKind::json || data == nullptr) return mysql_cell(column, data, size);
   Json value = Json::parse(std::string_view(data, size), nullptr, false);

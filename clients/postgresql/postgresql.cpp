@@ -65,7 +65,11 @@ class Lookups {
     Json fields = Json::object();
     for (int column = 0; column < PQnfields(rows.get()); ++column) {
       const std::string_view cell(PQgetvalue(rows.get(), 0, column), static_cast<std::size_t>(PQgetlength(rows.get(), 0, column)));
-      fields[PQfname(rows.get(), column)] = PQgetisnull(rows.get(), 0, column) != 0 ? Json() : lookup_cell(PQftype(rows.get(), column), cell, PQfmod(rows.get(), column));
+      const Oid type = PQftype(rows.get(), column);
+      fields[PQfname(rows.get(), column)] =
+          PQgetisnull(rows.get(), 0, column) != 0
+              ? Json()
+              : annotated(kind_of_column(type), lookup_cell(type, cell, PQfmod(rows.get(), column)));
     }
     return answer.found(as_answer(fields));
   }

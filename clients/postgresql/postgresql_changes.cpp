@@ -103,7 +103,8 @@ Json ChangeReader::read_row(Bytes& bytes, const Table& table, bool has_key_only,
     if (i >= table.columns.size()) continue;
     const Column& column = table.columns[i];
     if (has_key_only && !column.is_key) continue;
-    if (kind == 't') row[column.name] = event_cell(column.type, text, column.modifier);
+    if (kind == 't')
+      row[column.name] = annotated(kind_of_column(column.type), event_cell(column.type, text, column.modifier));
     else if (kind == 'n') row[column.name] = nullptr;
     else if (old.is_object() && old.contains(column.name)) row[column.name] = old[column.name];
   }

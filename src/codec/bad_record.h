@@ -44,7 +44,7 @@ struct ReadCounts {
   std::uint64_t times_ambiguous = 0;    // local times in the hour that daylight saving repeats
   std::uint64_t times_nonexistent = 0;  // local times in the hour that daylight saving skips
   std::uint64_t values_not_finite = 0;  // bare NaN and infinities in JSON: null
-  std::uint64_t decimals_rounded = 0;   // decimals of a table file that have more digits than a float
+  std::uint64_t decimals_rounded = 0;   // decimals that have more digits than a float
 
   ReadCounts& operator+=(const ReadCounts& other);
   /// With the bad records and times of `other`: what scanning finds out. All else counts when a record is decoded.

@@ -75,6 +75,10 @@ class PrefixedSource final : public ByteSource {
     const std::size_t count = std::min(size, prefix_.size() - done_);
     std::memcpy(to, prefix_.data() + done_, count);
     done_ += count;
+    if (done_ == prefix_.size()) {
+      std::string().swap(prefix_);  // thousands of files may be open
+      done_ = 0;
+    }
     return count;
   }
   bool ready(int wait_ms) override { return done_ < prefix_.size() || rest_->ready(wait_ms); }

@@ -18,6 +18,8 @@ class ByteSource {
   [[nodiscard]] virtual bool ready(int wait_ms) = 0;
   /// How many bytes there are in all, where that is known beforehand.
   [[nodiscard]] virtual std::optional<std::uint64_t> size() const { return std::nullopt; }
+  /// Replaces the first bytes as what a later run recognizes the input by. It may grow with read().
+  [[nodiscard]] virtual const std::string* identity() const { return nullptr; }
 };
 
 [[nodiscard]] Result<std::unique_ptr<ByteSource>> open_file(const std::string& path);

@@ -38,7 +38,8 @@ struct DeclaredFields {
 };
 
 /// The fields that hold the time where the user names no other, in the order in which they count.
-inline constexpr std::string_view own_time_fields[] = {"@timestamp", "UtcTime", "TimeCreated", "_timestamp", "timestamp"};
+inline constexpr std::string_view own_time_fields[] = {"@timestamp", "UtcTime", "TimeCreated", "_timestamp",
+                                                       "timestamp"};
 
 /// Where the time of one event type is, and how it is written, by its declaration.
 struct DeclaredTime {

@@ -11,7 +11,7 @@ bool FormatDescriptor::supports(FormatUse use) const {
   if (use == FormatUse::sink) return make_writer != nullptr;
   if (use == FormatUse::file)
     return make_parser != nullptr || make_decoder != nullptr || open_table != nullptr || sheet_as_csv != nullptr ||
-           rows_as_json != nullptr;
+           open_rows != nullptr;
   return make_parser != nullptr || make_message_reader != nullptr || message_as_json != nullptr;
 }
 

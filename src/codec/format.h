@@ -10,8 +10,9 @@
 #include "base/result.h"
 
 namespace varpulis::schema {
+class RowSource;
 struct Language;
-}
+}  // namespace varpulis::schema
 
 namespace varpulis::codec {
 
@@ -57,7 +58,7 @@ struct DecoderContext {
   const RowFilters* filters = nullptr;  // rows that fail them need not be converted
 };
 
-/// How a workbook or an Avro file is converted to text. A checkpoint identifies the file by that text and counts its
+/// How a workbook is converted to text. A checkpoint identifies the file by that text and counts its
 /// rows, so a file that release 0.3 or earlier began to read keeps the conversion of those releases.
 enum class Conversion : std::uint8_t { typed, legacy };
 
@@ -85,9 +86,8 @@ struct FormatDescriptor {
                                                       std::string& note) = nullptr;
   /// The visible sheets of a workbook.
   Result<std::vector<std::string>> (*sheet_names)(const std::shared_ptr<RandomAccessFile>& file) = nullptr;
-  /// Replaces the parser for sequential files of rows, which are read as JSON Lines.
-  Result<std::unique_ptr<ByteSource>> (*rows_as_json)(std::unique_ptr<ByteSource> file,
-                                                      Conversion conversion) = nullptr;
+  /// Replaces the parser for sequential files of rows.
+  Result<std::unique_ptr<schema::RowSource>> (*open_rows)(std::unique_ptr<ByteSource> file) = nullptr;
   /// Replaces the parser for messages.
   std::unique_ptr<MessageFormat> (*make_message_reader)(const MessageOptions& options) = nullptr;
   /// Replaces the parser for messages that follow the rules of JSON. The result points into `payload` or `buffer`.

@@ -54,7 +54,7 @@ Result<void> Input::fill() {
   }
   VARPULIS_TRY(const std::size_t count, source_->read(chunk_->bytes.get() + end_, chunk_->capacity - end_));
   at_end_ = count == 0;
-  if (front_.size() < front_bytes_max)
+  if (front_.size() < front_bytes_max && source_->identity() == nullptr)
     front_.append(chunk_->bytes.get() + end_, std::min(count, front_bytes_max - front_.size()));
   bytes_read_ += count;
   end_ += count;

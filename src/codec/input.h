@@ -28,7 +28,9 @@ class Input {
   void consume(std::size_t count) { begin_ += count; }
   [[nodiscard]] std::uint64_t consumed() const { return bytes_read_ - (end_ - begin_); }
   /// What the input begins with, as far as it was read: by this it is recognised.
-  [[nodiscard]] const std::string& front() const { return front_; }
+  [[nodiscard]] const std::string& front() const {
+    return source_->identity() != nullptr ? *source_->identity() : front_;
+  }
   /// The share of the input that was consumed, 0 to 1; no result when its size is not known beforehand.
   [[nodiscard]] std::optional<double> progress() const;
   /// No more bytes than bytes() will come.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "codec/annotation.h"
 #include "codec/utf8.h"
 
 namespace varpulis::codec {
@@ -99,6 +100,9 @@ bool JsonScanner::value(data::Value& out, std::size_t depth) {
     case 'n': out = data::Value::null(); return null();
     case '{':
     case '[':
+      if (may_be_annotation()) [[unlikely]] {
+        if (Annotation found; annotation(found)) return out = found.value(), true;
+      }
       if (depth > limits_.depth_max) {
         ++counts_.values_too_deep;
         out = data::Value::null();
@@ -117,6 +121,29 @@ bool JsonScanner::value(data::Value& out, std::size_t depth) {
       return true;
     }
   }
+}
+
+bool JsonScanner::annotation(Annotation& out) {
+  const char* const begin = at;
+  const std::uint64_t texts_cut = counts_.texts_cut;
+  const auto take = [this](char expected) {
+    skip_space();
+    return *at++ == expected;
+  };
+  const auto scalar_member = [&](std::string_view name, data::Value& to) {
+    Text key;
+    if (!take('"') || !text(key) || key.view != name || !take(':')) return false;
+    skip_space();
+    return *at != '{' && *at != '[' && value(to, 1);
+  };
+  if (take('{') && scalar_member(annotation_key, out.mark) && take(',') && scalar_member("value", out.plain) &&
+      take('}')) {
+    if (out.is(Annotation::rounded)) ++counts_.decimals_rounded;
+    return true;
+  }
+  at = begin;
+  counts_.texts_cut = texts_cut;
+  return false;
 }
 
 bool JsonScanner::array(data::Value& out, std::size_t depth) {

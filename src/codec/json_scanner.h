@@ -11,6 +11,8 @@
 
 namespace varpulis::codec {
 
+struct Annotation;
+
 /// The first `"`, backslash or control character at or after `p`. Reads up to 15 bytes beyond it.
 [[nodiscard]] inline const char* find_text_end(const char* p) {
 #if VARPULIS_HAS_BLOCKS
@@ -31,6 +33,8 @@ class JsonScanner {
   JsonScanner(const EventLimits& limits, ReadCounts& counts) : limits_(limits), counts_(counts) {}
 
   const char* at = nullptr;
+  /// value() resolves annotations (annotation.h).
+  bool reads_annotations = false;
   /// Bare `NaN`, `Infinity` and `inf`, in any letter case and with an optional sign, are null instead of an error.
   bool accepts_not_finite = false;
   /// How many of those were read since restart_count(). A value that is read again counts once.
@@ -84,6 +88,10 @@ class JsonScanner {
   [[nodiscard]] bool null() { return word("null") || not_finite(); }
   /// Any value; `depth` is that of a container found here (1 for the value of a field). Containers deeper than the limit become null.
   [[nodiscard]] bool value(data::Value& out, std::size_t depth);
+  /// A quick test for the container at the cursor.
+  [[nodiscard]] bool may_be_annotation() const { return at[2] == '$' && reads_annotations; }
+  /// Counts a rounded decimal. False: the value is not an annotation, and the cursor has not moved.
+  [[nodiscard]] bool annotation(Annotation& out);
   /// Passes over any value, checking it. Constant stack.
   [[nodiscard]] bool skip_value();
 

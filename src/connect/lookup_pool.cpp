@@ -5,6 +5,7 @@
 
 #include "base/hinted_message.h"
 #include "base/mutex.h"
+#include "codec/annotation.h"
 #include "codec/json_answer.h"
 #include "data/text.h"
 
@@ -42,6 +43,9 @@ LookupAnswer answer_of(varpulis_outcome outcome, std::string_view text) {
       if (Result<data::Map> fields = codec::read_answer(text); fields.ok()) {
         answer.outcome = LookupAnswer::Outcome::found;
         answer.fields = std::move(*fields);
+        for (const auto& [name, value] : answer.fields.entries()) {
+          if (value.kind() == data::Kind::map) answer.fields.set(name, codec::resolve_annotation(value));
+        }
       } else {
         answer.cause =
             with_default_hint(fields.error().message(), "make the source return one flat JSON object for each key");

@@ -1,10 +1,9 @@
 #include "connect/table_messages.h"
 
-#include <cmath>
-
 #include "connect/loaded_lookup.h"
 #include "data/text.h"
 #include "formats/core_formats.h"
+#include "formats/shared/schema/document.h"
 #include "formats/shared/table/random_access_file.h"
 #include "input/opened_input.h"
 #include "input/record_source.h"
@@ -14,28 +13,8 @@ namespace {
 
 constexpr std::string_view subscribed_types = "*";  // the type of rows that name none
 
-/// Unlike data::append_json(), it writes timestamps as text, and leaves NaN for the decoder to count.
-void append_table_cell(std::string& out, const data::Value& value) {
-  std::string_view comma;
-  if (value.kind() == data::Kind::map) {
-    out += '{';
-    for (const auto& [name, member] : value.as_map().entries()) {
-      append_json_text(out += std::exchange(comma, ","), name);
-      append_table_cell(out += ':', member);
-    }
-    out += '}';
-  } else if (value.kind() == data::Kind::array) {
-    out += '[';
-    for (const data::Value& element : value.as_array()) append_table_cell(out += std::exchange(comma, ","), element);
-    out += ']';
-  } else if (value.kind() == data::Kind::timestamp) {
-    append_json_text(out, format_time(value.as_time()));
-  } else if (value.kind() == data::Kind::real && !std::isfinite(value.as_real())) {
-    out += "NaN";
-  } else {
-    data::JsonLosses none;
-    data::append_json(out, value, none);
-  }
+void append_table_row(std::string& out, data::Map fields) {
+  schema::append_document(out, data::Value::map(std::move(fields)), schema::JsonStyle::event);
 }
 
 }  // namespace
@@ -52,7 +31,6 @@ void TableSubscription::add(const catalog::ConnectorSettings& subscription) {
     options_.times = {
         {.event = {}, .field = text("time_field"), .format = text("time_format"), .zone = text("time_zone")}};
     options_.table.sheet = text("sheet");
-    options_.csv.converts_text_cells = true;  // in JSON, a typed text would lose its number
   }
   if (text("type_field") == "none") options_.decode.ignores_type_members = true;
   if (std::ranges::count(types_, text("event_type")) == 0) types_.push_back(text("event_type"));
@@ -93,10 +71,10 @@ void TableMessages::append_row(const data::Rows& rows, std::size_t row, std::vec
     data::Map fields = data::row_as_map(*rows.batch, row);
     if (rows.time(row).ns != 0 && fields.find("timestamp") == nullptr)
       fields.set("timestamp", data::Value::text(format_time(rows.time(row))));
-    return append_table_cell(messages.emplace_back(), data::Value::map(std::move(fields)));
+    return append_table_row(messages.emplace_back(), std::move(fields));
   }
   std::string members = rows.time(row).ns == 0 ? "" : fmt::format(R"(,"timestamp":"{}")", format_time(rows.time(row)));
-  append_table_cell(members += R"(,"data":)", data::Value::map(data::row_as_map(*rows.batch, row)));
+  append_table_row(members += R"(,"data":)", data::row_as_map(*rows.batch, row));
   for (const std::string& type :
        *rows.type == subscribed_types ? std::span(subscription_.types_) : std::span(rows.type.get(), 1)) {
     append_json_text(messages.emplace_back(R"({"event_type":)"), type);

@@ -8,9 +8,9 @@
 
 namespace varpulis::data {
 
-/// `typed` is a timestamp, a boolean or a number.
+/// `typed` is a timestamp, a boolean, a number, or the JSON document that `text` holds in Base64.
 [[nodiscard]] inline Value typed_text(std::string_view text, Value typed) {
-  const bool sorts_as_text = typed.kind() == Kind::boolean;  // booleans have no order
+  const bool sorts_as_text = typed.kind() == Kind::boolean || typed.kind() == Kind::text;
   return Value::amount(text, {.number = std::move(typed), .unit = {}, .may_be_code = sorts_as_text, .is_typed = true});
 }
 

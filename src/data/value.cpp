@@ -59,8 +59,8 @@ struct Value::Block::With : Block {
 };
 
 struct Value::AmountBlock : Block {
-  AmountBlock(std::string_view from, Amount meant) : text(from), amount(std::move(meant)) { is_amount = true; }
-  std::string text;
+  AmountBlock(std::size_t size, Amount meant) : Block{.is_amount = true, .text_size = size}, amount(std::move(meant)) {}
+  [[nodiscard]] char* text() { return reinterpret_cast<char*>(this + 1); }
   Amount amount;
 };
 
@@ -72,16 +72,19 @@ void Value::retain() const noexcept { block()->references.fetch_add(1, std::memo
   std::atomic<std::uint32_t>& references = block()->references;
   if (references.load(std::memory_order_acquire) != 1 && references.fetch_sub(1, std::memory_order_acq_rel) != 1)
     return;
+  if (block()->is_amount) static_cast<AmountBlock*>(block())->~AmountBlock();
   if (kind_ == Kind::array) delete static_cast<Block::With<Array>*>(block());
   else if (kind_ == Kind::map) delete static_cast<Block::With<Map>*>(block());
-  else if (block()->is_amount) delete static_cast<AmountBlock*>(block());
   else ::operator delete(block());
 }
 
 Value Value::amount(std::string_view text, Amount amount) {
   Value value;
   value.kind_ = Kind::text;
-  value.block_ = new AmountBlock(text, std::move(amount));
+  auto* const made =
+      new (::operator new(sizeof(AmountBlock) + text.size())) AmountBlock(text.size(), std::move(amount));
+  text.copy(made->text(), text.size());
+  value.block_ = made;
   value.size_ = on_heap;
   return value;
 }
@@ -123,7 +126,7 @@ Value Value::map(Map map) {
 std::string_view Value::as_text() const {
   VARPULIS_DCHECK(kind_ == Kind::text);
   if (size_ != on_heap) return {inline_text(), size_};
-  if (block()->is_amount) return static_cast<const AmountBlock*>(block())->text;
+  if (block()->is_amount) return {static_cast<AmountBlock*>(block())->text(), block()->text_size};
   return {block()->characters(), block()->text_size};
 }
 

@@ -38,7 +38,9 @@ ConstantSet::ConstantSet(const data::Array& elements) : slots_(std::bit_ceil(ele
 
 bool ConstantSet::contains(const Value& value) const {
   if (value.as_amount() != nullptr && data::for_comparison(value).is_number() && contains(data::for_comparison(value))) return true;
-  if (data::is_typed_text(value) && contains(data::for_calculation(value))) return true;
+  if (data::is_typed_text(value) && data::for_calculation(value).kind() != data::Kind::text &&
+      contains(data::for_calculation(value)))
+    return true;
   return find(data::hash(value), [&](const Value& element) { return data::equal(element, value); });
 }
 

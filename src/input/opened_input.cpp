@@ -2,6 +2,7 @@
 
 #include "data/text.h"
 #include "formats/core_formats.h"
+#include "formats/shared/schema/row_source.h"
 #include "formats/shared/table/random_access_file.h"
 #include "input/compression.h"
 #include "input/partitions.h"
@@ -29,9 +30,10 @@ const FormatDescriptor* format_by_name_or_magic(const ReaderOptions& options, st
 Result<void> open_table_input(const ReaderOptions& options, RandomAccessPtr file, OpenedInput& input) {
   const FormatDescriptor& format = *input.format;
   input.is_table = input.text.is_utf8 = true;
-  if (format.rows_as_json != nullptr) {
-    input.converted_from = std::exchange(input.format, &json_lines_format());
-    VARPULIS_TRY(input.text.source, format.rows_as_json(std::move(input.text.source), options.table.conversion));
+  if (format.open_rows != nullptr) {
+    VARPULIS_TRY(auto rows, format.open_rows(std::move(input.text.source)));
+    input.rows = rows.get();
+    input.text.source = std::move(rows);
     return {};
   }
   if (!file) { VARPULIS_TRY(file, random_access_to_copy(*input.text.source, options.table.temporary_directory)); }

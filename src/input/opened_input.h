@@ -10,6 +10,7 @@ struct OpenedInput {
   const FormatDescriptor* format = nullptr;  // of the text; null: neither its name nor its first bytes tell
   bool is_table = false;                     // by the format of the file, which may be another
   std::shared_ptr<TableFile> table = {};
+  schema::RowSource* rows = nullptr;                 // the source of `text`, if it is one
   const FormatDescriptor* converted_from = nullptr;  // the format of the file, if it is another
   std::string note = {};                             // for the user
 };

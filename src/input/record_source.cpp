@@ -3,6 +3,7 @@
 #include "formats/core_formats.h"
 #include "formats/json/text_decoder.h"
 #include "formats/shared/log/log_decoder.h"
+#include "formats/shared/schema/row_source.h"
 #include "formats/shared/table/table_decoder.h"
 #include "input/file_set.h"
 #include "input/format_guess.h"
@@ -80,7 +81,10 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
     result->faults_.tell("not-live", fmt::format("{} is not a current file of the {}, so its rows may be deleted or "
                                                  "duplicated. Hint: pass the folder, or a glob in quotes",
                                                  result->name(), listed->table->name));
+  report_unparsed_partitions(result->options_, result->faults_);
   result->is_table_ = input.is_table;
+  result->rows_ = input.rows;
+  if (input.rows != nullptr) result->begin_rows();
   result->use_row_partitions();
   const os::FileStatus status = has_path ? os::status(options.path).value : os::FileStatus();
   if (status.is_regular) result->faults_.times.written_before = EventTime{status.modified / ns_per_s * ns_per_s};
@@ -102,7 +106,7 @@ void RecordSource::use_row_partitions() {
   for (const auto& [key, value] : fields.entries()) {
     if (key != "event_type") row_partitions_.set(key, value);
   }
-  if (row_partitions_.size() == 0) return;
+  if (row_partitions_.size() == 0 || rows_ != nullptr) return;
   // These shortcuts assume that the record has all fields of its event.
   options_.decodes_in_two = options_.decode.fast_paths = false;
   options_.table.filters = nullptr;
@@ -140,6 +144,7 @@ Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions&
                  TableInput::of(options_.table.file, is_searching ? data::Map() : constant_fields(options_)));
     return std::unique_ptr<Decoder>(std::make_unique<TableDecoder>(std::move(table), options, faults, filters));
   }
+  if (rows_ != nullptr) return schema::make_row_decoder(rows_->row_schema(), options, faults);
   if (format.make_decoder != nullptr)
     return format.make_decoder({.options = options,
                                 .csv = options_.csv,

@@ -57,6 +57,12 @@ class RecordSource {
   [[nodiscard]] std::string name() const { return faults_.source(); }
   void add_to(InputTimeParser& parser) const { parser.add_input(options_.decode, faults_.times); }
   [[nodiscard]] Decoder& decoder() { return *decoder_; }
+  /// Null unless the input has binary rows, all of the type event_type().
+  [[nodiscard]] const schema::RowSource* uniform_rows() const {
+    return options_.decode.ignores_type_members ? rows_ : nullptr;
+  }
+  [[nodiscard]] const std::string& event_type() const { return options_.decode.event_type; }
+  [[nodiscard]] const data::Map& row_partitions() const { return row_partitions_; }
   /// Null unless the input has typed columns. Settles where the times are.
   [[nodiscard]] Result<TableDecoder*> table_decoder();
   /// Lets scan() of a table leave out the columns that are not read.
@@ -74,6 +80,7 @@ class RecordSource {
   void use_row_partitions();
   [[nodiscard]] Result<void> begin();
   [[nodiscard]] Result<void> begin_table();
+  void begin_rows();
   [[nodiscard]] Result<void> guess_format();
   /// Reads what is available of the first lines, waiting up to `wait_ms` for each part.
   [[nodiscard]] Result<std::string_view> read_front(std::size_t lines, int wait_ms);
@@ -128,6 +135,7 @@ class RecordSource {
   const FormatDescriptor* format_by_first_line_ = nullptr;
   const FormatDescriptor* format_of_plain_log_ = nullptr;
   const FormatDescriptor* converted_from_ = nullptr;  // of a regular file that is converted to text
+  schema::RowSource* rows_ = nullptr;                 // the source of input_, if its rows are binary
   bool is_table_ = false, is_new_ = false;
   bool lacks_times_ = false;  // the sample has none where the options or the format's own rule say
   data::Map row_partitions_;  // empty with a TableDecoder, which adds them itself

@@ -3,6 +3,7 @@
 #include "formats/json/event_list.h"
 #include "formats/json/json_list.h"
 #include "formats/shared/log/log_format.h"
+#include "formats/shared/schema/row_source.h"
 #include "input/file_set.h"
 #include "input/format_guess.h"
 #include "input/record_source.h"
@@ -76,14 +77,21 @@ Result<void> RecordSource::look_for_windows_export() {
   return {};
 }
 
+void RecordSource::begin_rows() {
+  // Unlike in JSON, `type` is an ordinary column.
+  if (const schema::SchemaPtr columns = rows_->row_schema(); !columns || !columns->has_field("event_type"))
+    options_.decode.ignores_type_members = true;
+  if (!options_.decode.records) return;
+  std::exchange(rows_, nullptr)->use_json(options_.decode.time_zone);
+  format_by_name_ = &json_lines_format();
+}
+
 Result<void> RecordSource::begin_table() {
   options_.format = format_by_name_;
   options_.csv.delimiter = ',';
   if (std::exchange(names_type_by_path_, false)) options_.decode.event_type = event_type_of_table(options_);
-  VARPULIS_TRY(const std::string_view first_row, read_front(1, -1));
-  // Unlike in JSON, `type` is an ordinary column.
-  if (options_.format == &json_lines_format() && first_row.find("\"event_type\":") == std::string_view::npos)
-    options_.decode.ignores_type_members = true;
+  if (rows_ != nullptr) VARPULIS_CHECK(input_.fill());
+  else VARPULIS_CHECK(read_front(1, -1));
   if (options_.format != &csv_format() && !options_.csv.column_types.empty())
     faults_.tell("columns-unused",
                  fmt::format("{}: --columns has no effect, because the file declares its types", name()));

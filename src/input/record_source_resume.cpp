@@ -111,6 +111,8 @@ Result<bool> RecordSource::resume(std::vector<InputPlace>& places, Resumption& r
   VARPULIS_TRY(const bool is_done, skip_known());
   if (!is_done) return false;
   faults_.set_silent(false);
+  // A merge resumes all of its files before it reads any.
+  if (table_decoder_ != nullptr && passed_over_ > 0) table_decoder_->release_buffers();
   resumption.passed_over += passed_over_;
   return true;
 }

@@ -1,5 +1,6 @@
 #include "input/schema_check.h"
 
+#include "formats/shared/schema/row_source.h"
 #include "formats/shared/table/table_decoder.h"
 
 namespace varpulis::codec {
@@ -61,7 +62,22 @@ void SchemaCheck::Column::add_presence(const std::string& name, bool is_present,
               Severity::note);
 }
 
+void SchemaCheck::add_rows(RecordSource& source, const data::Projection& projection) {
+  const data::Projection::Type* const read = projection.find(source.event_type());
+  const std::vector<std::pair<std::string, data::Kind>> fields = source.uniform_rows()->columns();
+  if (read == nullptr || fields.empty()) return;
+  std::map<std::string, Column>& columns = by_type_[source.event_type()];
+  for (const auto& [name, kind] : fields) {
+    if (read->wants(name)) columns[name].add_kind(name, kind, source.faults());
+  }
+  for (const std::string& name : read->fields) {
+    const bool is_field = std::ranges::any_of(fields, [&name](const auto& field) { return field.first == name; });
+    columns[name].add_presence(name, is_field || source.row_partitions().find(name) != nullptr, source.faults());
+  }
+}
+
 Result<void> SchemaCheck::add(RecordSource& source, const data::Projection& projection) {
+  if (source.uniform_rows() != nullptr) add_rows(source, projection);
   VARPULIS_TRY(const TableDecoder* const table, source.table_decoder());
   if (table == nullptr || table->event_type().empty()) return {};
   const TableInput& input = table->input();

@@ -20,6 +20,8 @@ class SchemaCheck {
     void add_kind(const std::string& name, data::Kind other, Faults& faults);
     void add_presence(const std::string& name, bool is_present, Faults& faults);
   };
+  void add_rows(RecordSource& source, const data::Projection& projection);
+
   std::map<std::string, std::map<std::string, Column>> by_type_;
 };
 

@@ -93,7 +93,7 @@ bool SecondDecoder::is_as_if_first() {
   const ReadCounts& counts = faults_->counts;
   const bool is_plain = counts.bad_records + counts.texts_cut + counts.arrays_cut + counts.fields_dropped +
                             counts.values_too_deep + counts.times_unread + counts.times_ambiguous +
-                            counts.times_nonexistent + counts.values_not_finite ==
+                            counts.times_nonexistent + counts.values_not_finite + counts.decimals_rounded ==
                         0;
   // Type overrides are merged by take(); any other finding needs its line number.
   const auto is_of_types = [](const Finding& finding) { return finding.topic.starts_with("type-"); };

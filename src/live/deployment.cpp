@@ -81,7 +81,7 @@ std::optional<Result<void>> Deployment::Saving::result() {
 void Deployment::make_builder() {
   types_before_ = types_occurred();
   builder_.reset();
-  projection_ = options_.reads_everything ? data::Projection::all() : united(engines_);
+  projection_ = options_.reads_everything ? data::Projection::all_for(united(engines_)) : united(engines_);
   if (options_.reads_whole_objects) remove_member_paths(projection_);
   builder_ = std::make_unique<data::EpochBuilder>(projection_);
   idle_clock_.forget_plans();

@@ -137,6 +137,8 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
       } else if (type->schema_messages) {
         type->schema_messages->append(lines.of(origin, type, time), lines.parsed, message.payload, members_of(message),
                                       is_alone);
+        if (of_topic.size() == 1 && !reads_members_)
+          type->schema_messages->append_alike(lines.text, lines.parsed, batch);
       } else {
         type->reader.set_topic(topic);
         type->reader.append(lines.of(origin, type, time), lines.parsed, message.payload, members_of(message), is_alone);

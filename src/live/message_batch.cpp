@@ -139,6 +139,25 @@ bool MessageBatchView::next(catalog::SourceMessage& message) {
   return true;
 }
 
+[[gnu::flatten]] std::size_t MessageBatchView::next_alike(std::string_view prefix, std::size_t bytes_max,
+                                                          std::span<std::string_view> payloads) {
+  std::uint64_t wanted = 0;  // prefixes are compared as one word
+  if (kind != messages_entry || prefix.size() >= sizeof wanted) return 0;
+  prefix.copy(reinterpret_cast<char*>(&wanted), sizeof wanted);
+  const std::uint64_t mask = (std::uint64_t{1} << (8 * prefix.size())) - 1;
+  std::size_t count = 0;
+  for (std::string_view rest = messages; count < payloads.size() && !rest.empty(); messages = rest, ++count) {
+    const unsigned news = get<std::uint8_t>(rest);
+    if ((news & ~new_members) != 0) break;
+    const std::string_view members = news == 0 ? last.members : get_text(rest);
+    std::string_view payload = payloads[count] = get_text(rest);
+    if (payload.size() < sizeof wanted || payload.size() > bytes_max || (get<std::uint64_t>(payload) & mask) != wanted)
+      break;
+    last.members = members;
+  }
+  return count;
+}
+
 MessageBatch request_batch(const catalog::SourcePlace& place, std::span<const std::string_view> events) {
   MessageBatch batch;
   batch.encode({}, 0, place, {});

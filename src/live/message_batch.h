@@ -73,6 +73,10 @@ struct MessageBatchView {
   [[nodiscard]] static MessageBatchView of(std::uint8_t kind, std::string_view bytes);
   /// Takes the next one off the front.
   [[nodiscard]] bool next(catalog::SourceMessage& message);
+  /// Takes messages with the topic and time of the last one, while their payloads begin with `prefix` and have 8 to
+  /// `bytes_max` bytes. Returns how many of `payloads` it filled.
+  [[nodiscard]] std::size_t next_alike(std::string_view prefix, std::size_t bytes_max,
+                                       std::span<std::string_view> payloads);
 };
 
 /// Whether an entry that comes from outside can be read. Those of the own journal can: it has checked their bytes.

@@ -14,11 +14,11 @@ namespace {
 /// The mark, an offset in groups of 7 bits that cannot be line feeds, and a line feed.
 constexpr std::size_t reference_bytes = 7;
 
-void append_reference(std::string& lines, std::size_t offset) {
+std::uint64_t reference_to(std::size_t offset) {
   // Built in a register: copying bytes that were just stored one by one stalls the processor.
   std::uint64_t line = 0x0a'8080808080'00U | static_cast<unsigned char>(SchemaMessages::mark);
   for (unsigned i = 0; i < 5; ++i) line |= std::uint64_t{offset >> (7 * i) & 0x7fU} << (8 * (i + 1));
-  lines.append(reinterpret_cast<const char*>(&line), reference_bytes);
+  return line;
 }
 
 std::size_t referenced_offset(std::string_view line) {
@@ -137,6 +137,7 @@ SchemaMessages::Known& SchemaMessages::known(std::optional<std::uint32_t> id) {
 
 void SchemaMessages::append(std::string& lines, std::string& parsed, std::string_view payload, std::string_view members,
                             bool is_alone) {
+  appended_ = nullptr;
   // A tombstone follows a delete event and adds nothing to it.
   if (reading_.is_debezium && is_tombstone(payload)) return;
   const std::optional<std::uint32_t> id = reading_.is_framed ? schema::framed_id(payload) : std::nullopt;
@@ -147,6 +148,7 @@ void SchemaMessages::append(std::string& lines, std::string& parsed, std::string
   if (!id || schema::registered_id(*id) == *id) return append_with(entry, lines, parsed, payload, members, is_alone);
   // A dead letter must have the producer's bytes.
   append_with(entry, lines, parsed, schema::with_framed_id(payload, schema::registered_id(*id)), members, is_alone);
+  appended_ = nullptr;
 }
 
 void SchemaMessages::append_with(Known& entry, std::string& lines, std::string& parsed, std::string_view payload,
@@ -165,8 +167,32 @@ void SchemaMessages::append_with(Known& entry, std::string& lines, std::string& 
                       .payload_bytes = static_cast<std::uint32_t>(payload.size())};
   if (reading_.is_debezium || !members.empty()) return append_decoded(lines, header, payload, members);
   if (parsed.empty()) parsed.reserve(2 * lines.capacity());  // which is the size of the batch
-  append_reference(lines, parsed.size());
+  const std::uint64_t line = reference_to(parsed.size());
+  lines.append(reinterpret_cast<const char*>(&line), reference_bytes);
   parsed.append(reinterpret_cast<const char*>(&header), sizeof header).append(payload);
+  appended_ = header.decoder;
+  appended_prefix_ = payload.substr(0, header.prefix_bytes);
+}
+
+void SchemaMessages::append_alike(std::string& lines, std::string& parsed, MessageBatchView& batch) {
+  if (appended_ == nullptr) return;
+  while (const std::size_t count = batch.next_alike(appended_prefix_, options_.limits.payload_bytes_max, alike_)) {
+    const std::span<const std::string_view> payloads(alike_.data(), count);
+    std::size_t offset = parsed.size(), line_at = lines.size(), bytes = 0;
+    for (const std::string_view payload : payloads) bytes += sizeof(Header) + payload.size();
+    parsed.resize(offset + bytes);
+    lines.resize(line_at + count * reference_bytes);
+    for (const std::string_view payload : payloads) {
+      const std::uint64_t line = reference_to(offset);
+      const Header header{appended_, static_cast<std::uint32_t>(appended_prefix_.size()),
+                          static_cast<std::uint32_t>(payload.size())};
+      std::memcpy(&lines[line_at], &line, reference_bytes);
+      std::memcpy(&parsed[offset], &header, sizeof header);
+      std::memcpy(&parsed[offset + sizeof header], &payload.front(), payload.size());
+      offset += sizeof header + payload.size();
+      line_at += reference_bytes;
+    }
+  }
 }
 
 void SchemaMessages::append_unframed(std::string& lines, std::string_view payload, std::string_view members,
@@ -247,8 +273,9 @@ inline SchemaMessages::Header SchemaMessages::header_at(std::string_view line, s
   return header;
 }
 
-std::size_t SchemaMessages::decode(std::string_view lines, const std::shared_ptr<const std::string>& parsed,
-                                   data::EpochBuilder& builder, std::size_t positions_max) {
+[[gnu::flatten]] std::size_t SchemaMessages::decode(std::string_view lines,
+                                                    const std::shared_ptr<const std::string>& parsed,
+                                                    data::EpochBuilder& builder, std::size_t positions_max) {
   const std::shared_ptr<const void> owner = parsed;
   std::string_view rest = lines, payload;
   for (const Decoder* last = nullptr; rest.starts_with(mark) && builder.positions() < positions_max && !builder.full();

@@ -1,9 +1,11 @@
 #pragma once
 // Messages with a schema or an envelope. Their schemas come from the journal (formats/shared/schema/framing.h). A message is copied
 // when its batch is opened, and decoded into columns when it is read.
+#include <array>
 #include <map>
 
 #include "formats/shared/schema/event_decoder.h"
+#include "live/message_batch.h"
 #include "live/message_reading.h"
 
 namespace varpulis::live {
@@ -36,6 +38,8 @@ class SchemaMessages {
   /// As MessageReader::append().
   void append(std::string& lines, std::string& parsed, std::string_view payload, std::string_view members,
               bool is_alone);
+  /// Directly after append(): takes the following messages with the same topic, time and record type, without members.
+  void append_alike(std::string& lines, std::string& parsed, MessageBatchView& batch);
   /// A source has stored this part.
   void note_stored(std::string_view part);
 
@@ -92,6 +96,9 @@ class SchemaMessages {
   std::map<std::string, Known*, std::less<>> by_part_;
   Known* last_ = nullptr;
   std::optional<std::uint32_t> last_id_;
+  Decoder* appended_ = nullptr;  // of the last message, if append_alike() applies
+  std::string_view appended_prefix_;
+  std::array<std::string_view, 64> alike_;
 };
 
 }  // namespace varpulis::live

@@ -215,7 +215,7 @@ Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
       Value typed;
       std::string_view text;
       VARPULIS_CHECK(get_value(typed, depth + 1));
-      if (!typed.is_number() && typed.kind() != data::Kind::timestamp && typed.kind() != data::Kind::boolean)
+      if (typed.is_absent() || typed.kind() > data::Kind::timestamp || typed.as_amount() != nullptr)
         return damaged("the value of a typed string");
       VARPULIS_CHECK(get(text));
       value = data::typed_text(text, std::move(typed));

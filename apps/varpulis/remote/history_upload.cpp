@@ -5,9 +5,10 @@
 #include "apps/options/input_options.h"
 #include "apps/varpulis/input/input_findings.h"
 #include "apps/varpulis/input/progress_line.h"
-#include "apps/varpulis/text/readable_times.h"
 #include "base/digits.h"
 #include "base/json_writer.h"
+#include "codec/annotation.h"
+#include "data/duration_text.h"
 #include "data/fingerprint.h"
 #include "data/members.h"
 #include "data/text.h"
@@ -18,10 +19,25 @@ namespace {
 constexpr std::size_t upload_events_max = 10'000, upload_bytes = std::size_t{2} << 20U;
 constexpr std::chrono::minutes upload_outage_max{2};
 
+data::Value as_uploaded(const data::Value& value) {
+  if (value.kind() == data::Kind::duration) return data::Value::text(data::whole_duration(value.as_duration()));
+  if (const std::optional<codec::Annotation> annotation = codec::Annotation::of(value)) return annotation->as_map();
+  if (value.kind() == data::Kind::array) {
+    data::Array elements;
+    for (const data::Value& each : value.as_array()) elements.push_back(as_uploaded(each));
+    return data::Value::array(std::move(elements));
+  }
+  if (value.kind() != data::Kind::map) return value;
+  data::Map members;
+  members.reserve(value.as_map().size());
+  for (const auto& [name, each] : value.as_map().entries()) members.set(name, as_uploaded(each));
+  return data::Value::map(std::move(members));
+}
+
 void append_api_event(std::string& out, const data::Rows& rows, std::size_t i, data::JsonLosses& losses) {
   data::append_json_text(out.append(R"({"event_type": )"), rows.type_of(i));
   out.append(R"(, "timestamp": ")").append(format_time(rows.time(i))).append(R"(", "fields": )");
-  data::append_json(out, data::Value::map(data::row_as_map(*rows.batch, rows.row(i))), losses);
+  data::append_json(out, as_uploaded(data::Value::map(data::row_as_map(*rows.batch, rows.row(i)))), losses);
   out += '}';
 }
 
@@ -50,8 +66,7 @@ Result<void> HistoryUpload::read() {
     const data::Epoch epoch = builder_.finish();
     const std::size_t begin = events_.size();
     events_.resize(begin + epoch.positions);
-    for (const data::Rows& typed : epoch.types) {
-      const data::Rows rows = with_readable_times(typed, 0, typed.size());
+    for (const data::Rows& rows : epoch.types) {
       for (std::size_t i = 0; i < rows.size(); ++i)
         append_api_event(events_[begin + rows.position(i)], rows, i, losses);
     }

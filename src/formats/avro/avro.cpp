@@ -14,7 +14,7 @@ codec::FormatDescriptor avro_format() {
                     .matches = [](std::string_view front) { return front.starts_with(avro::container_magic); }},
       .is_binary = true,
       .is_table = true,
-      .rows_as_json = &avro::container_as_json,
+      .open_rows = &avro::open_container,
       .schemas = &avro::language(),
       .media_type = "application/avro",
       .make_table_writer = &avro::make_container_writer};

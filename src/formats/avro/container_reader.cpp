@@ -1,7 +1,9 @@
 #include <zlib.h>
 
 #include "codec/bad_record.h"
+#include "codec/input.h"
 #include "formats/avro/container.h"
+#include "formats/avro/decoder.h"
 #include "formats/avro/language.h"
 #include "formats/shared/compression/block_compression.h"
 #include "formats/shared/schema/document.h"
@@ -9,7 +11,7 @@
 namespace varpulis::avro {
 namespace {
 
-constexpr std::size_t container_block_bytes_max = 256U << 20U, container_piece_bytes = 64U << 10U;
+constexpr std::size_t container_block_bytes_max = 256U << 20U, container_piece_bytes = 16U << 10U;
 constexpr std::uint64_t empty_rows_max = 1U << 20U;  // in a block; rows without fields take no bytes
 
 Result<codec::BlockCodec> block_codec_named(std::string_view name) {
@@ -23,10 +25,21 @@ Result<codec::BlockCodec> block_codec_named(std::string_view name) {
                   codec::excerpt(name)));
 }
 
-class ContainerRows final : public codec::ByteSource {
+class ContainerRows final : public schema::RowSource {
  public:
-  ContainerRows(std::unique_ptr<codec::ByteSource> file, codec::Conversion conversion)
-      : file_(std::move(file)), conversion_(conversion) {}
+  explicit ContainerRows(std::unique_ptr<codec::ByteSource> file) : file_(std::move(file)) {}
+
+  [[nodiscard]] schema::SchemaPtr row_schema() const override { return schema_; }
+  [[nodiscard]] const std::string* identity() const override { return &identity_; }
+  [[nodiscard]] std::vector<std::pair<std::string, data::Kind>> columns() const override {
+    std::vector<std::pair<std::string, data::Kind>> all;
+    schema::Cursor no_branch("");
+    const auto* const record = schema_ ? static_cast<const Type*>(schema_->select(no_branch, false)) : nullptr;
+    for (std::size_t i = 0; record != nullptr && i < record->labels.size(); ++i)
+      all.emplace_back(record->labels[i], decoded_kind(*record->children[i]));
+    return all;
+  }
+  void use_json(const TimeZone* zone) override { json_zone_ = zone; }
 
   Result<void> read_header() {
     VARPULIS_TRY(const bool has_bytes, fill());
@@ -51,10 +64,10 @@ class ContainerRows final : public codec::ByteSource {
         if (!has_more) return std::size_t{0};
         VARPULIS_CHECK(read_block());
       }
-      for (json_.clear(); rows_left_ > 0 && json_.size() < container_piece_bytes; --rows_left_)
+      for (piece_.clear(); rows_left_ > 0 && piece_.size() < container_piece_bytes; --rows_left_)
         VARPULIS_CHECK(append_row());
       if (rows_left_ == 0 && !rows_.empty()) return corrupt("bytes remain after the last row of a block");
-      unread_ = json_;
+      unread_ = piece_;
     }
     const std::size_t count = unread_.copy(to, size);
     unread_.remove_prefix(count);
@@ -83,9 +96,11 @@ class ContainerRows final : public codec::ByteSource {
     buffered_ = {buffer_.data(), count};
     return count > 0;
   }
-  /// Grows with the bytes that arrive, not with the declared size.
+  /// A large result grows with the bytes that arrive, not with the declared size.
   Result<std::string> take(std::size_t size) {
+    constexpr std::size_t trusted_bytes_max = 1U << 20U;
     std::string bytes;
+    bytes.reserve(std::min(size, trusted_bytes_max));
     while (bytes.size() < size) {
       VARPULIS_TRY(const bool has_more, fill());
       if (!has_more) return corrupt("it is truncated");
@@ -129,6 +144,7 @@ class ContainerRows final : public codec::ByteSource {
   }
 
   Result<void> read_block() {
+    std::string().swap(block_);
     VARPULIS_TRY(const std::int64_t count, take_number());
     VARPULIS_TRY(block_, take_limited("a block", container_block_bytes_max));
     VARPULIS_TRY(const std::string marker, take(sync_marker_bytes));
@@ -149,6 +165,7 @@ class ContainerRows final : public codec::ByteSource {
     Result<std::string> plain = codec::decompress_block(codec_, packed, container_block_bytes_max);
     if (!plain) return std::move(plain).error();
     block_ = std::move(*plain);
+    block_.shrink_to_fit();  // thousands of files may hold a block each
     if (has_checksum && crc32_z(0, reinterpret_cast<const Bytef*>(block_.data()), block_.size()) != checksum)
       return corrupt("a block has a wrong checksum");
     return {};
@@ -156,39 +173,58 @@ class ContainerRows final : public codec::ByteSource {
 
   Result<void> append_row() {
     schema::Cursor from(rows_);
-    from.is_legacy = conversion_ == codec::Conversion::legacy;
     const schema::RecordType* const type = schema_->select(from, false);
     if (type == nullptr) return corrupt(from.error);
-    cells_.resize(type->names().size());
+    if (const std::size_t fields = type->names().size(); fields != cells_.size())
+      cells_.resize(fields, schema::Cell{.is_wanted = false});
     type->decode(from, cells_);
     if (from.error != nullptr) return invalid_row(from);
     // The size of the row, which limits its expansion, is known only now.
     schema::Cursor row(rows_.substr(0, rows_.size() - from.left()));
     if (!row.charge(from.cost)) return invalid_row(row);
     rows_ = from.rest();
-    schema::append_members(json_ += '{', schema::map_of(type->names(), cells_), schema::JsonStyle::event);
-    json_ += "}\n";
+    if (identity_.size() < codec::Input::front_bytes_max) extend_identity(row.rest());
+    if (json_zone_) {
+      schema::append_row_line(piece_, *schema_, row.rest(), *json_zone_);
+    } else {
+      schema::append_fixed(piece_, static_cast<RowSize>(row.left()));
+      piece_ += row.rest();
+    }
     ++rows_read_;
     return {};
   }
 
+  /// Checkpoints store this text, so it must not change.
+  void extend_identity(std::string_view row) {
+    schema::Cursor from(row);
+    from.target = schema::Target::identity;
+    from.cost_max = SIZE_MAX;
+    const schema::RecordType& type = *schema_->select(from, false);
+    std::vector<schema::Cell> cells(type.names().size());
+    type.decode(from, cells);
+    std::string line = "{";
+    schema::append_members(line, schema::map_of(type.names(), cells), schema::JsonStyle::plain);
+    identity_.reserve(codec::Input::front_bytes_max);
+    identity_.append(line + "}\n", 0, codec::Input::front_bytes_max - identity_.size());
+  }
+
   std::unique_ptr<codec::ByteSource> file_;
-  codec::Conversion conversion_;
+  std::optional<const TimeZone*> json_zone_;  // none: rows stay binary
+  std::string identity_;
   schema::SchemaPtr schema_;
   codec::BlockCodec codec_ = codec::BlockCodec::none;
-  std::string marker_, buffer_ = std::string(container_piece_bytes, '\0'), block_, json_;
-  std::string_view buffered_, rows_, unread_;  // the rest of buffer_, block_ and json_
+  std::string marker_, buffer_ = std::string(container_piece_bytes, '\0'), block_, piece_;
+  std::string_view buffered_, rows_, unread_;  // the rest of buffer_, block_ and piece_
   std::uint64_t rows_left_ = 0, rows_read_ = 0;
   std::vector<schema::Cell> cells_;
 };
 
 }  // namespace
 
-Result<std::unique_ptr<codec::ByteSource>> container_as_json(std::unique_ptr<codec::ByteSource> file,
-                                                             codec::Conversion conversion) {
-  auto rows = std::make_unique<ContainerRows>(std::move(file), conversion);
+Result<std::unique_ptr<schema::RowSource>> open_container(std::unique_ptr<codec::ByteSource> file) {
+  auto rows = std::make_unique<ContainerRows>(std::move(file));
   VARPULIS_CHECK(rows->read_header());
-  return std::unique_ptr<codec::ByteSource>(std::move(rows));
+  return std::unique_ptr<schema::RowSource>(std::move(rows));
 }
 
 }  // namespace varpulis::avro

@@ -1,6 +1,7 @@
 #include "formats/avro/decoder.h"
 
-#include "base/base64.h"
+#include "base/time_zone.h"
+#include "data/typed_text.h"
 #include "formats/shared/schema/logical_types.h"
 #include "formats/shared/types/logical_values.h"
 
@@ -15,25 +16,36 @@ using schema::Cell, schema::Cursor;
 
 double take_float(Cursor& from) {
   const auto number = from.fixed<float>();
-  return from.is_legacy ? static_cast<double>(number) : codec::widen_float(number);
+  return from.target == schema::Target::identity ? static_cast<double>(number) : codec::widen_float(number);
 }
 
-void set_logical_number(const Type& type, std::int64_t number, Cell& cell) {
+[[gnu::always_inline]] inline void set_finite(double number, Cursor& from, Cell& cell) {
+  if (std::isfinite(number) || from.target != schema::Target::columns) [[likely]]
+    return cell.set_real(number);
+  ++from.not_finite;
+  cell.set(Cell::Kind::null, 0);
+}
+
+void set_logical_number(const Type& type, std::int64_t number, const TimeZone* zone, Cell& cell) {
   if (type.logical == Logical::promoted) return cell.set_real(static_cast<double>(number));
   if (type.logical == Logical::time && (number < 0 || number >= ns_per_day / type.unit_ns))
     return cell.set_integer(number);
   schema::set_time(cell, number, type.unit_ns);
   if (type.logical == Logical::timestamp || cell.kind == Cell::Kind::integer) return;
-  const data::Value whole = cell.to_value();
-  std::string_view text = whole.as_text();
+  const EventTime local{static_cast<std::int64_t>(cell.bits)};
+  const std::string whole = cell.kind == Cell::Kind::time ? format_time(local) : std::string(cell.value.as_text());
+  std::string_view text = whole;
   text.remove_suffix(1);  // the zone
   if (type.logical == Logical::date) text = text.substr(0, text.find('T'));
   if (type.logical == Logical::time) text.remove_prefix(text.find('T') + 1);
-  cell.set_value(data::Value::text(text));
+  if (type.logical != Logical::local_timestamp || cell.kind != Cell::Kind::time)
+    return cell.set_value(data::Value::text(text));
+  cell.set_value(data::typed_text(text, data::Value::timestamp(zone == nullptr ? local : zone->to_utc(local))));
 }
 
-data::Value value_of_bytes(const Type& type, std::string_view bytes) {
-  if (type.logical == Logical::decimal) return schema::decimal_value(bytes, static_cast<std::int64_t>(type.scale));
+data::Value value_of_bytes(const Type& type, std::string_view bytes, Cursor& from) {
+  if (type.logical == Logical::decimal)
+    return schema::decimal_value(bytes, static_cast<std::int64_t>(type.scale), from);
   if (type.logical == Logical::duration) {
     Cursor parts(bytes);
     data::Map map;
@@ -41,7 +53,7 @@ data::Value value_of_bytes(const Type& type, std::string_view bytes) {
       map.set(name, data::Value::integer(parts.fixed<std::uint32_t>()));
     return data::Value::map(std::move(map));
   }
-  if (type.logical != Logical::uuid) return data::Value::text(to_base64(bytes));
+  if (type.logical != Logical::uuid) return codec::bytes_as_base64(bytes);
   std::string text;
   for (std::size_t i = 0; i < bytes.size(); ++i)
     text += fmt::format("{}{:02x}", i >= 4 && i <= 10 && i % 2 == 0 ? "-" : "", static_cast<unsigned char>(bytes[i]));
@@ -58,7 +70,7 @@ void decode_bytes(const Type& type, Cursor& from, Cell& cell) {
   if (type.logical == Logical::promoted) return cell.set_text(from.checked_text(bytes));
   if (type.logical == Logical::decimal && bytes.size() > schema::decimal_bytes_max)
     return from.exceed("a decimal is longer than 64 bytes");
-  if (cell.is_wanted) cell.set_value(value_of_bytes(type, bytes));
+  if (cell.is_wanted) cell.set_value(value_of_bytes(type, bytes, from));
 }
 
 void decode_variable_decimal(Cursor& from, Cell& cell) {
@@ -67,7 +79,7 @@ void decode_variable_decimal(Cursor& from, Cell& cell) {
   const std::string_view bytes = take_sized(from);
   if (bytes.size() > schema::decimal_bytes_max || scale < scale_min || scale > scale_max)
     return from.exceed("a decimal is longer than 64 bytes, or its scale is not between -100 and 1000");
-  if (cell.is_wanted) cell.set_value(schema::decimal_value(bytes, scale));
+  if (cell.is_wanted) cell.set_value(schema::decimal_value(bytes, scale, from));
 }
 
 /// The number of items in the next block of an array or map. 0 ends it.
@@ -101,7 +113,8 @@ void decode_collection(const Type& type, Cursor& from, Cell& cell, std::size_t d
 }
 
 void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_t depth) {
-  if (type.logical == Logical::decimal && !from.is_legacy) return decode_variable_decimal(from, cell);
+  if (type.logical == Logical::decimal && from.target != schema::Target::identity)
+    return decode_variable_decimal(from, cell);
   if (!from.enter(depth) || !from.charge(type.cost)) return;
   data::Map map;
   if (cell.is_wanted) map.reserve(type.children.size());
@@ -118,7 +131,7 @@ void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_
   const std::int64_t number = schema::from_zigzag(from.varint());
   if (type.logical == Logical::none || !cell.is_wanted) return cell.set_integer(number);
   if (type.logical == Logical::timestamp) return schema::set_time(cell, number, type.unit_ns);
-  set_logical_number(type, number, cell);
+  set_logical_number(type, number, from.zone, cell);
 }
 
 [[gnu::always_inline]] inline void decode_inline(const Type* type, Cursor& from, Cell& cell, std::size_t depth) {
@@ -137,8 +150,8 @@ void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_
       cell.set(Cell::Kind::boolean, from.fixed<std::uint8_t>());
       if (cell.bits > 1) from.fail("a boolean is neither 0 nor 1");
       return;
-    case Kind::float32: return cell.set_real(from.checked_real(take_float(from)));
-    case Kind::float64: return cell.set_real(from.checked_real(from.fixed<double>()));
+    case Kind::float32: return set_finite(take_float(from), from, cell);
+    case Kind::float64: return set_finite(from.fixed<double>(), from, cell);
     case Kind::bytes:
     case Kind::fixed: return decode_bytes(*type, from, cell);
     case Kind::enumeration: {
@@ -156,10 +169,27 @@ void decode_nested_record(const Type& type, Cursor& from, Cell& cell, std::size_
 
 }  // namespace
 
-const Type* take_branch(const Type& choice, Cursor& from) {
-  const auto index = static_cast<std::uint64_t>(take_long(from));
-  if (index >= choice.children.size()) from.fail("a union index is out of range");
-  return from.error == nullptr ? choice.children[index] : nullptr;
+data::Kind decoded_kind(const Type& type) {
+  if (type.logical == Logical::timestamp || type.logical == Logical::local_timestamp) return data::Kind::timestamp;
+  if (type.logical == Logical::decimal) return data::Kind::real;
+  if (type.logical != Logical::none) return type.logical == Logical::duration ? data::Kind::map : data::Kind::text;
+  switch (type.kind) {
+    case Kind::null:
+    case Kind::constant: return data::Kind::missing;
+    case Kind::boolean: return data::Kind::boolean;
+    case Kind::int32:
+    case Kind::int64: return data::Kind::integer;
+    case Kind::float32:
+    case Kind::float64: return data::Kind::real;
+    case Kind::array: return data::Kind::array;
+    case Kind::map:
+    case Kind::record: return data::Kind::map;
+    case Kind::choice: break;
+    default: return data::Kind::text;
+  }
+  const auto has_value = [](const Type* branch) { return branch->kind != Kind::null; };
+  if (std::ranges::count_if(type.children, has_value) != 1) return data::Kind::missing;
+  return decoded_kind(**std::ranges::find_if(type.children, has_value));
 }
 
 void decode_value(const Type& type, Cursor& from, Cell& cell, std::size_t depth) {

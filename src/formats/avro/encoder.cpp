@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "data/typed_text.h"
 #include "formats/shared/schema/document.h"
 #include "formats/shared/schema/logical_types.h"
 
@@ -65,7 +66,8 @@ bool append_variable_decimal(std::string& out, const data::Value& number) {
   for (std::uint32_t scale = 0; scale <= digits_max; ++scale) {
     const std::optional<std::string> bytes = schema::decimal_bytes(number, scale, digits_max);
     if (!bytes) break;
-    if (schema::decimal_value(*bytes, scale).as_double() != number.as_double()) continue;
+    schema::Cursor from(*bytes);
+    if (schema::double_in(schema::decimal_value(*bytes, scale, from)) != schema::double_in(number)) continue;
     schema::append_zigzag(out, scale);
     append_sized(out, *bytes);
     return true;
@@ -75,6 +77,7 @@ bool append_variable_decimal(std::string& out, const data::Value& number) {
 
 /// Whether the branch holds such a value without a conversion.
 bool is_natural_branch(const Type& type, const data::Value& value) {
+  if (data::is_wide_integer(value)) return type.logical == Logical::decimal;
   switch (value.kind()) {
     case data::Kind::missing:
     case data::Kind::null: return type.kind == Kind::null;
@@ -113,9 +116,11 @@ bool Encoder::write_scalar(const Type& type, const data::Value& value, const Pla
       if (number) schema::append_fixed(out_, *number);
       return number.has_value();
     }
-    case Kind::float64:
-      if (value.is_number()) schema::append_fixed(out_, value.as_double());
-      return value.is_number();
+    case Kind::float64: {
+      const std::optional<double> number = schema::double_in(value);
+      if (number) schema::append_fixed(out_, *number);
+      return number.has_value();
+    }
     case Kind::string:
     case Kind::bytes:
     case Kind::fixed: {

@@ -573,7 +573,6 @@ class CsvDecoder final : public Decoder {
   /// False: the rules of CSV apply.
   [[gnu::noinline]] bool write_sheet_cell(const CsvCell& cell, const CsvColumn& column, data::ColumnBuilder& values,
                                           std::size_t row, std::uint64_t line) {
-    if (cell.is_quoted && csv_.converts_text_cells) return false;
     const data::Value value = sheet_cell_value(cell, column, options_.time_zone);
     if (value.is_missing()) return false;
     if (column.is_given && column.type.type == CsvType::integer && value.kind() == data::Kind::real)

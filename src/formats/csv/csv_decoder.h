@@ -30,7 +30,6 @@ struct CsvOptions {
   bool always_has_header = false;           // a first record that looks like data is the header all the same
   std::uint64_t header_line = 0;            // the line with the names of the columns; 0: to be found
   bool is_sheet = false;                    // the cells have types (sheet_cells.h)
-  bool converts_text_cells = false;         // text cells among the numbers of a sheet become plain numbers
 };
 
 /// Decodes CSV. The type of an event is in the column `event_type`, which is no field, else it is `options.event_type`.

@@ -48,7 +48,7 @@ bool IndexedJsonRecord::read_container(JsonScanner& scanner, std::string_view fi
 
 bool IndexedJsonRecord::read_projected(JsonScanner& scanner, const data::MemberPaths& paths, data::Value& out) {
   // An indexed record is within all limits, so the depth is irrelevant and omitted members change no counter.
-  if (*scanner.at != '{' || !paths.is_partial()) return scanner.value(out, 1);
+  if (*scanner.at != '{' || !paths.is_partial() || scanner.may_be_annotation()) return scanner.value(out, 1);
   was_projected_ = true;
   data::Map map;
   const bool ok = index_.for_each_name(scanner.at, [&](std::string_view name) {

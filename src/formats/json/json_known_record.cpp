@@ -14,7 +14,9 @@ JsonRecordDecoder::JsonRecordDecoder(const DecodeOptions& options, Faults& fault
       faults_(faults),
       scanner_(options.limits, faults.counts),
       time_reader_(options.time_spelling(), faults.times),
-      asked_times_(options, faults) {}
+      asked_times_(options, faults) {
+  scanner_.reads_annotations = true;
+}
 
 JsonRecordDecoder::~JsonRecordDecoder() = default;
 

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
+#include "codec/annotation.h"
 #include "codec/json_special.h"
 #include "codec/record_faults.h"
 #include "codec/same_bytes.h"
+#include "data/typed_text.h"
 #include "formats/json/json_indexed_record.h"
 #include "formats/json/type_member.h"
 #include "formats/shared/text/value_span.h"
@@ -563,6 +565,7 @@ bool JsonRecordDecoder::write(data::ColumnBuilder& column, std::string_view key,
     case 'n': return scanner_.null() && (column.null(row), true);
     case '{':
     case '[': {
+      if (scanner_.may_be_annotation() && write_annotated(column, key)) return true;
       data::Value value;
       if (!(is_indexed_ ? indexed_->read_container(scanner_, key, value) : scanner_.value(value, 1))) return false;
       column.value(row, value);
@@ -576,6 +579,18 @@ bool JsonRecordDecoder::write(data::ColumnBuilder& column, std::string_view key,
       return true;
     }
   }
+}
+
+bool JsonRecordDecoder::write_annotated(data::ColumnBuilder& column, std::string_view key) {
+  Annotation annotation;
+  if (!scanner_.annotation(annotation)) return false;
+  data::Value value = annotation.value();
+  if (annotation.is(Annotation::duration) && column.wants_durations()) value = duration_of_number(value);
+  const bool may_convert = value.kind() == data::Kind::text && !data::is_wide_integer(value);
+  const std::optional<Number> declared = may_convert ? number_of_text(key, value.as_text(), false) : std::nullopt;
+  if (declared) write_number(column, type_->row(), *declared);
+  else column.value(type_->row(), value);
+  return true;
 }
 
 bool JsonRecordDecoder::write_long_or_escaped_text(data::ColumnBuilder& column, std::string_view key, bool converts_integers) {

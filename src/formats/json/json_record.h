@@ -109,6 +109,8 @@ class JsonRecordDecoder {
   bool field(std::string_view key, bool is_predicted, bool converts_integers);
   [[nodiscard]] std::optional<Number> number_of_text(std::string_view key, std::string_view text, bool converts_integers) const;
   bool write(data::ColumnBuilder& column, std::string_view key, bool converts_integers);
+  /// False: the object is not an annotation (codec/annotation.h).
+  [[gnu::noinline]] bool write_annotated(data::ColumnBuilder& column, std::string_view key);
   bool write_long_or_escaped_text(data::ColumnBuilder& column, std::string_view key, bool converts_integers);
   /// Takes the value as the time if it is one, and tells whether it is. Returns the value's end, or null when it is not plain.
   const char* time_candidate(std::string_view key, int rank, bool& is_time);

@@ -53,6 +53,11 @@ class TextDecoder final : public Decoder {
   }
   /// Counts a line that was decoded elsewhere.
   void skip_line() { ++line_number_; }
+  /// The next line follows so many lines and bytes.
+  void move_to(std::uint64_t lines, std::uint64_t bytes) {
+    line_number_ = lines;
+    bytes_consumed_ = bytes;
+  }
 
  private:
   struct Line {

@@ -3,11 +3,13 @@
 
 #include "base/base64.h"
 #include "base/time.h"
+#include "codec/annotation.h"
 #include "codec/utf8.h"
 #include "codec/writer.h"
 #include "data/result_marks.h"
 #include "data/text.h"
 #include "formats/shared/log/log_decoder.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::formats {
 namespace {
@@ -84,7 +86,7 @@ PackedToken take_wide_token(std::string_view& rest, Packed type, std::size_t siz
   const std::size_t unused = 64 - 8 * size;
   if (type == Packed::integer) bits = static_cast<std::uint64_t>(static_cast<std::int64_t>(bits << unused) >> unused);
   if (type == Packed::real && size == 4)
-    bits = std::bit_cast<std::uint64_t>(static_cast<double>(std::bit_cast<float>(static_cast<std::uint32_t>(bits))));
+    bits = std::bit_cast<std::uint64_t>(codec::widen_float(std::bit_cast<float>(static_cast<std::uint32_t>(bits))));
   return take_content(rest, type, bits);
 }
 
@@ -142,11 +144,10 @@ data::Value packed_scalar(const PackedToken& token) {
   if (token.type == Packed::null) return Value::null();
   if (token.type == Packed::boolean) return Value::boolean(token.bits != 0);
   if (token.type == Packed::real) return Value::real(std::bit_cast<double>(token.bits));
-  if (token.type == Packed::natural && token.bits > INT64_MAX) return Value::real(static_cast<double>(token.bits));
-  if (token.type == Packed::natural || token.type == Packed::integer)
-    return Value::integer(static_cast<std::int64_t>(token.bits));
+  if (token.type == Packed::natural) return codec::unsigned_value(token.bits);
+  if (token.type == Packed::integer) return Value::integer(static_cast<std::int64_t>(token.bits));
   if (token.type == Packed::text && codec::is_utf8(token.bytes)) return Value::text(token.bytes);
-  if (const std::optional<EventTime> time = packed_time(token)) return Value::text(format_time(*time));
+  if (const std::optional<EventTime> time = packed_time(token)) return codec::time_as_text(*time);
   std::string base64;
   append_base64(base64, token.bytes);
   if (token.type == Packed::text) return Value::text(base64);
@@ -157,14 +158,15 @@ data::Value packed_scalar(const PackedToken& token) {
 }
 
 /// Takes one value. Keys that are not strings become their JSON text. False: it is invalid or nested too deeply.
-bool append_packed_as_json(std::string& json, std::string_view& rest, std::size_t depth) {
+bool append_packed_as_json(std::string& json, std::string_view& rest, std::size_t depth, bool is_key = false) {
   const PackedToken token = take_packed_token(rest);
   if (!token.is_valid() || depth > packed_depth_max) return false;
   if (!token.is_container()) {
     data::JsonLosses losses;
-    if (token.type == Packed::natural) json += std::to_string(token.bits);
-    else if (token.type == Packed::text && codec::is_utf8(token.bytes)) data::append_json_text(json, token.bytes);
-    else data::append_json(json, packed_scalar(token), losses);
+    if (token.type == Packed::text && codec::is_utf8(token.bytes)) data::append_json_text(json, token.bytes);
+    else if (const data::Value value = packed_scalar(token);
+             is_key || depth == 0 || !codec::append_annotated(json, value))
+      data::append_json(json, value, losses);
     return true;
   }
   const bool is_map = token.type == Packed::map;
@@ -172,7 +174,7 @@ bool append_packed_as_json(std::string& json, std::string_view& rest, std::size_
   for (std::uint64_t i = 0; i < token.children(); ++i) {
     if (i > 0) json += is_map && i % 2 == 1 ? ": " : ", ";
     const std::size_t begin = json.size();
-    if (!append_packed_as_json(json, rest, depth + 1)) return false;
+    if (!append_packed_as_json(json, rest, depth + 1, is_key || (is_map && i % 2 == 0))) return false;
     if (!is_map || i % 2 == 1 || json[begin] == '"') continue;
     // Escaping doubles the text at each level of keys within keys.
     if (json.size() > packed_json_bytes_max && json.find('\\', begin) != std::string::npos) return false;

@@ -2,9 +2,9 @@
 // the wanted arrays, maps and nested messages.
 #include <array>
 
-#include "base/base64.h"
 #include "data/text.h"
 #include "formats/protobuf/well_known.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::protobuf {
 namespace {
@@ -13,15 +13,15 @@ using schema::Cell, schema::Cursor;
 
 constexpr const char* wrong_wire_type = "a field has another wire type than in the schema";
 
-void set_symbol(const Field& field, std::int32_t number, Cursor& from, Cell& cell) {
+[[gnu::noinline]] void set_symbol(const Field& field, std::int32_t number, Cursor& from, Cell& cell) {
   const auto symbol = field.symbols->find(number);
   if (symbol == field.symbols->end()) return cell.set_integer(number);
   from.charge(symbol->second.size());
   cell.set_text(symbol->second);
 }
 
-void set_bytes(std::string_view bytes, Cell& cell) {
-  if (cell.is_wanted) cell.set_value(data::Value::text(to_base64(bytes)));
+[[gnu::noinline]] void set_bytes(std::string_view bytes, Cell& cell) {
+  if (cell.is_wanted) cell.set_value(codec::bytes_as_base64(bytes));
 }
 
 [[gnu::always_inline]] inline void set_scalar(const Field& field, const WireField& wire, Cursor& from, Cell& cell) {
@@ -104,31 +104,33 @@ void clear_other_members(const Message& message, const Field& member, std::span<
     cells[i].kind = Cell::Kind::missing;
 }
 
-/// Consumes the tag of `field` if it is next and has one or two bytes.
+/// Consumes Field::tag if it is next.
 [[gnu::always_inline]] inline bool take_tag_of(const Field& field, Cursor& from) {
-  if (from.left() < 2) return false;
-  const std::uint64_t tag = std::uint64_t{field.number} << 3U | static_cast<unsigned>(field.wire);
-  const unsigned first = static_cast<unsigned char>(from.at[0]), second = static_cast<unsigned char>(from.at[1]);
-  if (first < 0x80) [[likely]] {
-    if (first != tag) return false;
-    from.at += 1;
-  } else {
-    if (second >= 0x80 || ((first & 0x7fU) | second << 7U) != tag) return false;
-    from.at += 2;
-  }
+  std::uint16_t next = 0;
+  if (from.left() < sizeof next) return false;
+  std::memcpy(&next, from.at, sizeof next);
+  if ((next & field.tag_mask) != field.tag) return false;
+  from.at += field.tag_bytes;
   return true;
 }
 
 /// Initializes all cells, and reads scalars for as long as they come in the order of the schema, as they usually do.
-void scan_fields_in_order(const Message& message, Cursor& from, std::span<Cell> cells) {
+[[gnu::flatten, gnu::noinline]] void scan_fields_in_order(const Message& message, Cursor& from, std::span<Cell> cells) {
+  if (message.has_irregular_default) from.is_irregular = true;
   Cell* next = cells.data();
   for (const Field& field : message.fields) {
     Cell& cell = *next++;
-    if (field.is_composite || field.oneof >= 0 || !take_tag_of(field, from)) {
+    if (!take_tag_of(field, from)) {
       cell.set(field.absent.kind, field.absent.bits);
       cell.text = field.absent.text;
     } else if (field.type == FieldType::string) {
       cell.set_text(from.checked_text(from.bytes(from.varint())));
+    } else if (field.type == FieldType::int64) {
+      cell.set(Cell::Kind::integer, from.varint());
+    } else if (field.type == FieldType::int32) {
+      cell.set_integer(static_cast<std::int32_t>(from.varint()));
+    } else if (field.type == FieldType::float64) {
+      cell.set_real(from.checked_real(from.fixed<double>()));
     } else if (field.wire == Wire::varint) {
       set_scalar(field, {.wire = field.wire, .bits = from.varint()}, from, cell);
     } else {
@@ -140,9 +142,7 @@ void scan_fields_in_order(const Message& message, Cursor& from, std::span<Cell> 
 }
 
 /// Leaves in the cell of a composite field the bytes from its first occurrence to its last.
-void scan_fields(const Message& message, Cursor& from, std::span<Cell> cells, bool validates) {
-  if (message.has_irregular_default) from.is_irregular = true;
-  scan_fields_in_order(message, from, cells);
+void scan_other_fields(const Message& message, Cursor& from, std::span<Cell> cells, bool validates) {
   WireField wire;
   for (const char* begin = from.at; take_field(from, wire); begin = from.at) {
     const Field* const field = message.find(wire.number);
@@ -157,6 +157,12 @@ void scan_fields(const Message& message, Cursor& from, std::span<Cell> cells, bo
     Cell scratch{.is_wanted = false};
     if (validates) validate(*field, WireField(wire), from, scratch, 1);
   }
+}
+
+[[gnu::always_inline]] inline void scan_fields(const Message& message, Cursor& from, std::span<Cell> cells,
+                                               bool validates) {
+  scan_fields_in_order(message, from, cells);
+  if (from.left() > 0) scan_other_fields(message, from, cells, validates);
 }
 
 void build_composites(const Message& message, Cursor& from, std::span<Cell> cells);
@@ -174,7 +180,7 @@ void build_message(const Message& message, std::string_view bytes, Cursor& from,
   const std::span<Cell> fields(many.empty() ? few.data() : many.data(), count);
   decode_valid(message, bytes, from, fields);
   if (count > codec::EventLimits().fields_max) from.is_irregular = true;
-  set_message(message, fields, cell);
+  set_message(message, fields, from, cell);
 }
 
 /// Occurrences of a singular message are merged, which is the same as concatenating them.
@@ -189,16 +195,6 @@ void build_singular(const Field& field, Cursor& from, Cell& cell) {
   build_message(*field.message, bytes, from, cell);
 }
 
-/// Keys beyond 2^63 would collide as floats.
-std::string unsigned_key(std::string_view entry) {
-  Cursor from(entry);
-  std::uint64_t key = 0;
-  for (WireField wire; take_field(from, wire);) {
-    if (wire.number == 1) key = wire.bits;
-  }
-  return std::to_string(key);
-}
-
 void build_map(const Field& field, Cursor& from, Cell& cell) {
   data::Map map;
   std::array<Cell, 2> entry;
@@ -206,9 +202,7 @@ void build_map(const Field& field, Cursor& from, Cell& cell) {
     if (wire.number != field.number) continue;
     decode_valid(*field.message, wire.bytes, from, entry);
     if (entry[1].kind == Cell::Kind::missing) entry[1].kind = Cell::Kind::null;
-    const bool is_inexact = entry[0].kind == Cell::Kind::real;
-    schema::set_entry(map, is_inexact ? unsigned_key(wire.bytes) : data::display(entry[0].to_value()),
-                      entry[1].to_value());
+    schema::set_entry(map, data::display(entry[0].to_value()), entry[1].to_value());
   }
   if (map.size() > codec::EventLimits().fields_max) from.is_irregular = true;
   cell.set_value(data::Value::map(std::move(map)));
@@ -249,7 +243,9 @@ void Message::decode(Cursor& from, std::span<Cell> cells) const {
   if (from.error != nullptr || composites.empty()) return;
   Cursor valid(std::string_view{});
   valid.cost_max = SIZE_MAX;  // the first pass has charged everything
+  valid.target = from.target;
   build_composites(*this, valid, cells);
+  from.decimals_rounded += valid.decimals_rounded;
   from.is_irregular = from.is_irregular || valid.is_irregular;
 }
 

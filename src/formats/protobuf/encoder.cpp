@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "data/typed_text.h"
 #include "formats/protobuf/well_known.h"
 #include "formats/shared/schema/document.h"
 #include "formats/shared/schema/logical_types.h"
@@ -13,6 +14,9 @@ std::optional<std::uint64_t> integer_bits(FieldType type, const data::Value& val
   using enum FieldType;
   std::int64_t min = INT64_MIN, max = INT64_MAX;
   if (type == uint64 || type == fixed64) {
+    const std::string_view digits = data::is_wide_integer(value) ? value.as_text() : "";
+    if (std::uint64_t wide = 0; std::from_chars(digits.data(), digits.data() + digits.size(), wide).ec == std::errc())
+      return wide;
     if (value.kind() == data::Kind::real && value.as_real() >= 0x1p63 && value.as_real() < 0x1p64)
       return static_cast<std::uint64_t>(value.as_real());
     min = 0;
@@ -27,8 +31,10 @@ std::optional<std::uint64_t> integer_bits(FieldType type, const data::Value& val
 }
 
 std::optional<std::uint64_t> scalar_bits(const Field& field, const data::Value& value) {
-  if (field.type == FieldType::float64)
-    return value.is_number() ? std::optional(std::bit_cast<std::uint64_t>(value.as_double())) : std::nullopt;
+  if (field.type == FieldType::float64) {
+    const std::optional<double> number = schema::double_in(value);
+    return number ? std::optional(std::bit_cast<std::uint64_t>(*number)) : std::nullopt;
+  }
   if (field.type == FieldType::float32) {
     const std::optional<float> number = schema::float_in(value);
     return number ? std::optional<std::uint64_t>(std::bit_cast<std::uint32_t>(*number)) : std::nullopt;

@@ -35,6 +35,15 @@ void set_default(Field& field, const data::Value& value) {
   else field.absent.set_integer(value.as_integer());
 }
 
+void set_expected_tag(Field& field) {
+  std::string tag;
+  schema::append_varint(tag, std::uint64_t{field.number} << 3U | static_cast<unsigned>(field.wire));
+  if (field.is_composite || field.oneof >= 0 || tag.size() > sizeof field.tag) return;
+  field.tag_bytes = static_cast<std::uint8_t>(tag.size());
+  field.tag_mask = tag.size() == 1 ? 0xff : 0xffff;
+  std::memcpy(&field.tag, tag.c_str(), sizeof field.tag);
+}
+
 }  // namespace
 
 std::string_view type_name(FieldType type) {
@@ -65,6 +74,7 @@ bool Types::load_field(Message& message, const data::Value& json) const {
   if (!message.by_number.emplace(field.number, field.index).second) return false;
   field.is_composite = field.is_repeated || field.message != nullptr;
   if (field.is_composite) message.composites.push_back(field.index);
+  set_expected_tag(field);
   set_default(field, member_of(json, "default"));
   if (field.absent.kind == schema::Cell::Kind::real && !std::isfinite(std::bit_cast<double>(field.absent.bits)))
     message.has_irregular_default = true;

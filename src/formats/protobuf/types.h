@@ -48,6 +48,9 @@ struct Field {
   Wire wire = Wire::varint;
   bool is_repeated = false, is_map = false, is_packed = false, is_required = false;
   bool is_composite = false;  // repeated, or a message
+  // The encoded tag of a scalar outside a oneof, if it has one or two bytes. The defaults match nothing.
+  std::uint8_t tag_bytes = 0;
+  std::uint16_t tag = 1, tag_mask = 0;
   std::int64_t oneof = -1;
   const Message* message = nullptr;
   const Symbols* symbols = nullptr;

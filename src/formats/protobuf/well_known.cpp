@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/base64.h"
+#include "data/typed_text.h"
 #include "formats/shared/schema/logical_types.h"
 
 namespace varpulis::protobuf {
@@ -10,7 +11,7 @@ namespace {
 
 /// The member of google.protobuf.Value for a kind.
 std::size_t json_member_of(const data::Value& value) {
-  switch (value.kind()) {
+  switch (data::is_wide_integer(value) ? data::Kind::real : value.kind()) {
     case data::Kind::missing:
     case data::Kind::null: return 0;
     case data::Kind::text:
@@ -48,7 +49,8 @@ WellKnown well_known_kind(const Message& message) {
   return wraps && message.fields.size() == 1 ? WellKnown::wrapper : WellKnown::none;
 }
 
-void set_message(const Message& message, std::span<const schema::Cell> fields, schema::Cell& cell) {
+void set_message(const Message& message, std::span<const schema::Cell> fields, schema::Cursor& from,
+                 schema::Cell& cell) {
   const auto number = [fields](std::size_t i) { return static_cast<std::int64_t>(fields[i].bits); };
   switch (message.well_known) {
     case WellKnown::none: break;
@@ -56,7 +58,8 @@ void set_message(const Message& message, std::span<const schema::Cell> fields, s
       if (number(1) < 0 || number(1) >= ns_per_s) break;
       return schema::set_time(cell, number(0), ns_per_s, number(1));
     case WellKnown::duration:
-      return cell.set_real(static_cast<double>(number(0)) + static_cast<double>(number(1)) / 1e9);
+      return cell.set(schema::Cell::Kind::seconds, std::bit_cast<std::uint64_t>(static_cast<double>(number(0)) +
+                                                                                static_cast<double>(number(1)) / 1e9));
     case WellKnown::wrapper: return cell.set_value(fields.front().to_value());
     case WellKnown::json_value:
       for (const schema::Cell& member : fields.subspan(1)) {
@@ -67,7 +70,7 @@ void set_message(const Message& message, std::span<const schema::Cell> fields, s
       constexpr std::int64_t scale_min = -100;  // keeps the result finite
       const std::optional<std::string> unscaled = schema::bytes_in(fields.front().to_value());
       if (!unscaled || unscaled->size() > schema::decimal_bytes_max || number(2) < scale_min) break;
-      return cell.set_value(schema::decimal_value(*unscaled, number(2)));
+      return cell.set_value(schema::decimal_value(*unscaled, number(2), from));
     }
   }
   cell.set_value(data::Value::map(schema::map_of(message.labels, fields)));

@@ -1,6 +1,7 @@
 // `sparkplug`: Sparkplug B messages. The source has already resolved their aliases (formats/sparkplug/sparkplug_births.h).
 #include "formats/sparkplug/payload.h"
 
+#include "data/typed_text.h"
 #include "formats/shared/message/message_format.h"
 #include "formats/shared/message/parsed_message.h"
 #include "formats/shared/schema/document.h"
@@ -17,7 +18,7 @@ struct SparkplugEvent {
   }
   void add(std::string_view name, const data::Value& value) {
     using Kind = codec::ParsedField::Kind;
-    if (value.kind() == data::Kind::text) return add_text(name, value.as_text());
+    if (value.kind() == data::Kind::text && !data::is_typed_text(value)) return add_text(name, value.as_text());
     if (value.is_number() && std::isfinite(value.as_double())) {
       const codec::Number number{value.bits(), value.kind() == data::Kind::integer};
       return codec::ParsedField{.kind = Kind::number, .name = name, .number = number}.append_to(fields);

@@ -1,5 +1,6 @@
 // parse_json(text) and to_json(value).
 #include "codec/json_value.h"
+#include "data/amount.h"
 #include "data/text.h"
 #include "functions/vocabulary.h"
 
@@ -7,7 +8,9 @@ namespace varpulis::functions {
 namespace {
 
 Value call_parse_json(Arguments arguments, const CallContext&) {
-  return arguments[0].kind() == Kind::text ? codec::parse_json(arguments[0].as_text()) : Value();
+  if (arguments[0].kind() != Kind::text) return {};
+  const Value& bytes = data::for_calculation(arguments[0]);  // of an Avro or Protobuf field
+  return codec::parse_json((bytes.kind() == Kind::text ? bytes : arguments[0]).as_text());
 }
 
 Value call_to_json(Arguments arguments, const CallContext&) {

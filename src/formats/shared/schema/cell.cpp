@@ -1,5 +1,7 @@
 #include "formats/shared/schema/cell.h"
 
+#include "formats/shared/types/logical_values.h"
+
 namespace varpulis::schema {
 
 data::Value Cell::to_value() const {
@@ -8,9 +10,11 @@ data::Value Cell::to_value() const {
     case Kind::null: return data::Value::null();
     case Kind::boolean: return data::Value::boolean(bits != 0);
     case Kind::integer: return data::Value::integer(static_cast<std::int64_t>(bits));
+    case Kind::seconds:
     case Kind::real: return data::Value::real(std::bit_cast<double>(bits));
     case Kind::text: return data::Value::text(text);
-    case Kind::time: return data::Value::text(format_time({static_cast<std::int64_t>(bits)}));
+    case Kind::wide: return codec::unsigned_value(bits);
+    case Kind::time: return codec::time_as_text({static_cast<std::int64_t>(bits)});
     case Kind::value: break;
   }
   return value;

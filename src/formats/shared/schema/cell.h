@@ -10,16 +10,13 @@
 namespace varpulis::schema {
 
 struct Cell {
-  /// A `time` is RFC 3339 text for programs, as it is in JSON.
-  enum class Kind : std::uint8_t { missing, null, boolean, integer, real, text, time, value };
+  /// A `wide` integer and a `time` become typed texts. `seconds` is a float, unless the program reads a duration.
+  enum class Kind : std::uint8_t { missing, null, boolean, integer, real, text, wide, time, seconds, value };
 
   void set_boolean(bool truth) { set(Kind::boolean, truth ? 1 : 0); }
   void set_integer(std::int64_t number) { set(Kind::integer, static_cast<std::uint64_t>(number)); }
   void set_real(double number) { set(Kind::real, std::bit_cast<std::uint64_t>(number)); }
-  void set_unsigned(std::uint64_t number) {
-    if (number > INT64_MAX) set_real(static_cast<double>(number));
-    else set(Kind::integer, number);
-  }
+  void set_unsigned(std::uint64_t number) { set(number > INT64_MAX ? Kind::wide : Kind::integer, number); }
   /// `view` points into the record or the schema.
   void set_text(std::string_view view) {
     kind = Kind::text;

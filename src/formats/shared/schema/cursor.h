@@ -11,6 +11,10 @@
 #include "codec/limits.h"
 #include "codec/utf8.h"
 
+namespace varpulis {
+class TimeZone;
+}
+
 namespace varpulis::schema {
 
 static_assert(std::endian::native == std::endian::little);
@@ -18,6 +22,13 @@ static_assert(std::endian::native == std::endian::little);
 inline constexpr std::size_t nesting_max = 100;
 /// An upper bound of the JSON of a scalar, with its punctuation.
 inline constexpr std::size_t scalar_cost = 48;
+
+/// What the values of a record are decoded for.
+enum class Target : std::uint8_t {
+  columns,
+  json,      // a rounded decimal is an annotation, so that it is counted once, when the JSON is decoded
+  identity,  // the values of release 0.3, by which checkpoints recognize a file
+};
 
 /// After a failure the cursor is at its end and returns zeros, so callers test `error` only in loops and at the end.
 struct Cursor {
@@ -96,8 +107,11 @@ struct Cursor {
   const char* end;
   const char* error = nullptr;
   std::size_t cost = 0, cost_max;
+  const TimeZone* zone = nullptr;  // of local timestamps; null: UTC
+  std::uint32_t decimals_rounded = 0;
+  std::uint32_t not_finite = 0;  // floats that became null
   bool exceeds_limit = false;
-  bool is_legacy = false;     // see codec::Conversion
+  Target target = Target::columns;
   bool is_irregular = false;  // the record may have a value that events cannot hold, which the JSON decoder counts
 
  private:

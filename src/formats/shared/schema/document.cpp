@@ -6,10 +6,12 @@
 #include <fmt/format.h>
 
 #include "base/json_writer.h"
+#include "codec/annotation.h"
 #include "codec/json_scanner.h"
 #include "codec/padding.h"
 #include "codec/utf8.h"
 #include "data/text.h"
+#include "data/typed_text.h"
 
 namespace varpulis::schema {
 
@@ -56,6 +58,8 @@ void append_members(std::string& json, const data::Map& members, JsonStyle style
 }
 
 void append_document(std::string& json, const data::Value& value, JsonStyle style) {
+  const bool annotates = style == JsonStyle::event || (style == JsonStyle::tagged && data::is_wide_integer(value));
+  if (annotates && codec::append_annotated(json, value)) return;
   if (value.kind() == data::Kind::map) {
     append_members(json += '{', value.as_map(), style);
     json += '}';
@@ -66,7 +70,7 @@ void append_document(std::string& json, const data::Value& value, JsonStyle styl
       append_document(json += std::exchange(separator, ", "), item, style);
     json += ']';
   } else if (value.kind() == data::Kind::real && !std::isfinite(value.as_real())) {
-    json += style == JsonStyle::event ? "NaN" : JsonObject().set("$float", fmt::to_string(value.as_real())).text();
+    json += style != JsonStyle::tagged ? "NaN" : JsonObject().set("$float", fmt::to_string(value.as_real())).text();
   } else if (value.kind() == data::Kind::timestamp && style == JsonStyle::tagged) {
     json += JsonObject().set("$time", format_time(value.as_time())).text();
   } else if (value.kind() == data::Kind::duration && style == JsonStyle::tagged) {
@@ -93,7 +97,7 @@ data::Value untagged(const data::Value& value) {
   }
   data::Map members;
   for (const auto& [name, member] : value.as_map().entries()) members.set(name, untagged(member));
-  return data::Value::map(std::move(members));
+  return codec::resolve_annotation(data::Value::map(std::move(members)));
 }
 
 }  // namespace varpulis::schema

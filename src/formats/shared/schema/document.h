@@ -16,8 +16,9 @@ namespace varpulis::schema {
 [[nodiscard]] std::span<const data::Value> items_at(const data::Value& object, std::string_view name);
 
 enum class JsonStyle : std::uint8_t {
-  event,   // for the JSON decoder, which counts a bare NaN
-  tagged,  // lossless: `{"$time": "..."}`, `{"$ns": 5}` and `{"$float": "nan"}`
+  plain,   // NaN is bare, so that the JSON decoder counts it
+  event,   // the same with annotations (codec/annotation.h)
+  tagged,  // for sinks: `{"$time": "..."}`, `{"$ns": 5}`, `{"$float": "nan"}`, and annotated wide integers
 };
 void append_document(std::string& json, const data::Value& value, JsonStyle style);
 /// Without braces.

@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 
 #include "base/base64.h"
-#include "data/amount.h"
+#include "codec/annotation.h"
+#include "data/text.h"
+#include "data/typed_text.h"
 #include "formats/shared/types/logical_values.h"
 
 namespace varpulis::schema {
@@ -44,15 +46,19 @@ void set_time(Cell& cell, std::int64_t count, std::int64_t unit_ns, std::int64_t
                                                clock.substr(clock.find('T')))));
 }
 
-data::Value decimal_value(std::string_view unscaled, std::int64_t scale) {
-  const codec::DecimalValue decimal = codec::decimal_of(std::string(unscaled.rbegin(), unscaled.rend()), scale);
-  return data::for_calculation(decimal.value);  // a message may pass through JSON, which has no wide integers
+data::Value decimal_value(std::string_view unscaled, std::int64_t scale, Cursor& from) {
+  codec::DecimalValue decimal = codec::decimal_of(std::string(unscaled.rbegin(), unscaled.rend()), scale);
+  if (from.target == Target::identity) return data::for_calculation(decimal.value);
+  if (!decimal.is_rounded) return std::move(decimal.value);
+  ++from.decimals_rounded;
+  if (from.target == Target::columns) return std::move(decimal.value);
+  return codec::Annotation{data::Value::text(codec::Annotation::rounded), decimal.value}.as_map();
 }
 
 std::optional<std::string> decimal_bytes(const data::Value& number, std::size_t scale, std::size_t precision) {
-  if (!number.is_number() || !std::isfinite(number.as_double())) return std::nullopt;
-  std::string digits =
-      number.kind() == data::Kind::integer ? std::to_string(number.as_integer()) : fmt::format("{}", number.as_real());
+  const std::optional<double> nearest = double_in(number);
+  if (!nearest || !std::isfinite(*nearest)) return std::nullopt;
+  std::string digits = number.kind() == data::Kind::real ? fmt::format("{}", *nearest) : data::display(number);
   // Padding the shortest form keeps 0.1 exact at any scale.
   const std::size_t point = digits.find('.'), decimals = point == std::string::npos ? 0 : digits.size() - point - 1;
   if (decimals <= scale && digits.find('e') == std::string::npos) digits.append(scale - decimals, '0');
@@ -62,7 +68,7 @@ std::optional<std::string> decimal_bytes(const data::Value& number, std::size_t 
   if (digits.size() > precision) return std::nullopt;
   std::string bytes(digits.size() / 2 + 2, '\0');
   for (const char digit : digits) multiply_add(bytes, 10, static_cast<unsigned>(digit - '0'));
-  if (number.as_double() < 0) negate_bytes(bytes);
+  if (*nearest < 0) negate_bytes(bytes);
   while (bytes.size() > 1 && bytes[0] == (has_sign_bit(bytes[1]) ? '\xff' : '\0')) bytes.erase(0, 1);
   return bytes;
 }
@@ -82,11 +88,15 @@ std::optional<std::int64_t> integer_in(const data::Value& value, std::int64_t mi
   return number >= min && number <= max ? std::optional(number) : std::nullopt;
 }
 
+std::optional<double> double_in(const data::Value& value) {
+  if (!value.is_number() && !data::is_wide_integer(value)) return std::nullopt;
+  return data::for_calculation(value).as_double();
+}
+
 std::optional<float> float_in(const data::Value& value) {
-  if (!value.is_number()) return std::nullopt;
-  const double number = value.as_double();
-  if (std::isfinite(number) && std::abs(number) >= 0x1.ffffffp127) return std::nullopt;
-  return static_cast<float>(number);
+  const std::optional<double> number = double_in(value);
+  if (!number || (std::isfinite(*number) && std::abs(*number) >= 0x1.ffffffp127)) return std::nullopt;
+  return static_cast<float>(*number);
 }
 
 std::optional<std::string> string_in(const data::Value& value) {

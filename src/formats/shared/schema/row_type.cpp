@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "codec/number.h"
+#include "data/typed_text.h"
 #include "formats/shared/schema/language.h"
 
 namespace varpulis::schema {
@@ -19,7 +20,7 @@ RowType::Kind row_kind_of(const data::Value& value) {
     case data::Kind::integer:
     case data::Kind::duration: return integer;
     case data::Kind::real: return real;
-    case data::Kind::text: return text;
+    case data::Kind::text: return data::is_wide_integer(value) ? real : text;
     case data::Kind::timestamp: return time;
     case data::Kind::array: return list;
     case data::Kind::map:

@@ -68,6 +68,11 @@ void TableDecoder::select(const std::vector<std::size_t>& columns) {
   cursor_.emplace(input_, options_, columns, row_, budget_);
 }
 
+void TableDecoder::release_buffers() {
+  select({});
+  if (times_.empty()) block_ = {};
+}
+
 void TableDecoder::fail(const Error& error) {
   faults_.fail(Error(error.code(), fmt::format("{}: {}", faults_.source(), error.message())));
 }

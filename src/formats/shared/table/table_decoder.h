@@ -30,6 +30,8 @@ class TableDecoder final : public Decoder {
   void share_budget(TableBudget& budget);
   /// With a budget, the average size of the rows that were decoded last.
   [[nodiscard]] std::size_t row_bytes() const { return cursor_ ? cursor_->row_bytes() : 0; }
+  /// Frees the open row group, which is opened again for the next row.
+  void release_buffers();
   /// For merging: decodes rows of one block, up to the first one after `limit`.
   void decode_until(EventTime limit, data::EpochBuilder& builder, std::size_t positions_max);
   /// A lower bound of the time at which the next row is merged, which decode_until() raises. None: the end.

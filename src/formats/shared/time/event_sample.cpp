@@ -52,7 +52,7 @@ void EventSample::add_event(const Record& record, const std::shared_ptr<const vo
 void EventSample::add_envelope(const Record& record, data::Map& fields) {
   ReadCounts counts;
   JsonScanner scanner(options_.limits, counts);
-  scanner.accepts_not_finite = true;
+  scanner.accepts_not_finite = scanner.reads_annotations = true;
   scanner.at = copier_.copy_as_line(record).body.data();
   data::Value object;
   if (!scanner.value(object, 0) || object.kind() != data::Kind::map) return;

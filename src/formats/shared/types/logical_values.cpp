@@ -5,7 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "base/base64.h"
 #include "codec/number.h"
+#include "codec/utf8.h"
 #include "data/typed_text.h"
 
 namespace varpulis::codec {
@@ -46,27 +48,47 @@ std::string significant_digits(std::string_view number) {
   return digits;
 }
 
+[[gnu::noinline]] double widen_through_text(float number) {
+  const auto exact = static_cast<double>(number);
+  if (exact == 0 || !std::isfinite(exact)) return exact;
+  const double shortest = nearest_double(fmt::format("{}", number));
+  return static_cast<float>(shortest) == number ? shortest : exact;  // rounding twice misses 7.038531e-26
+}
+
 }  // namespace
 
 double widen_float(float number) {
-  const auto exact = static_cast<double>(number);
-  if (exact == 0 || !std::isfinite(exact)) return exact;
   const auto bits = std::bit_cast<std::uint32_t>(number);
   const int exponent = static_cast<int>(bits >> 23U & 0xffU) - 127;
-  // Tries ever more decimals, from steps that are wider than those between floats. Up to 12 the products are exact.
-  constexpr int decimals_max = 12;
-  constexpr double rounder = 0x1.8p52;
-  for (int decimals = (23 - exponent) * 3 / 10; exponent <= 23 && decimals <= decimals_max; ++decimals) {
-    const double power = detail::powers_of_ten[decimals], candidate = (exact * power + rounder - rounder) / power;
-    if (static_cast<float>(candidate) == number) return candidate;
-  }
-  const double shortest = nearest_double(fmt::format("{}", number));
-  return static_cast<float>(shortest) == number ? shortest : exact;  // rounding twice misses 7.038531e-26
+  // Steps of this many decimals are wider than those between floats, and the next ones are narrower.
+  const int decimals = (23 - exponent) * 3 / 10;
+  constexpr int decimals_max = 12;  // up to here the products are exact
+  if (exponent > 23 || decimals >= decimals_max) return widen_through_text(number);
+  const auto rounded = [exact = static_cast<double>(number)](double power) {
+    constexpr double rounder = 0x1.8p52;
+    return (exact * power + rounder - rounder) / power;
+  };
+  const auto identifies = [bits](double each) {
+    return std::bit_cast<std::uint32_t>(static_cast<float>(each)) == bits;
+  };
+  // The choice is unpredictable, so it selects an index instead of a branch.
+  const int shortest = decimals + (identifies(rounded(detail::powers_of_ten[decimals])) ? 0 : 1);
+  const double candidate = rounded(detail::powers_of_ten[shortest]);
+  return identifies(candidate) ? candidate : widen_through_text(number);
 }
 
 data::Value unsigned_value(std::uint64_t number) {
   if (number > INT64_MAX) return wide_integer(std::to_string(number));
   return data::Value::integer(static_cast<std::int64_t>(number));
+}
+
+data::Value time_as_text(EventTime time) { return data::typed_text(format_time(time), data::Value::timestamp(time)); }
+
+data::Value bytes_as_base64(std::string_view bytes) {
+  const std::size_t first = bytes.find_first_not_of(" \t\r\n");
+  const bool is_document = first < bytes.size() && (bytes[first] == '{' || bytes[first] == '[') && is_utf8(bytes);
+  const std::string text = to_base64(bytes);
+  return is_document ? data::typed_text(text, data::Value::text(bytes)) : data::Value::text(text);
 }
 
 DecimalValue decimal_of(std::string_view unscaled, std::int64_t scale) {

@@ -1,5 +1,5 @@
 #pragma once
-// The values of numeric types that the language lacks. Formats share these, so that a rule gives the same result on each.
+// The values of types that the language lacks. Formats share these, so that a rule gives the same result on each.
 #include <string_view>
 
 #include "data/value.h"
@@ -12,6 +12,12 @@ namespace varpulis::codec {
 
 /// An int, or else a wide integer (data/typed_text.h).
 [[nodiscard]] data::Value unsigned_value(std::uint64_t number);
+
+/// For formats whose timestamps are documented as strings: a typed text in RFC 3339.
+[[nodiscard]] data::Value time_as_text(EventTime time);
+
+/// For formats whose bytes are documented as Base64. If they resemble a JSON document, parse_json() can read the result.
+[[nodiscard]] data::Value bytes_as_base64(std::string_view bytes);
 
 struct DecimalValue {
   data::Value value;
