@@ -57,6 +57,20 @@ class Source(InDatabase, SourceConformance, SourceBacklog):
         polling = 'cursor: "place", poll_interval: 1h, delay: 0s'
         self.check_backlog(self.database.insert, f'C, table: "orders", {polling}', f'C, table: "payments", {polling}')
 
+    def test_times_and_long_decimals_keep_their_types(self) -> None:
+        local_time = "DATETIME(3)" if self.database.part == "mysql" else "TIMESTAMP(3)"
+        self.database.table("orders", f"id BIGINT, due {local_time}, paid {local_time}, amount DECIMAL(30, 20)")
+        self.database.insert("orders", [{"id": 1, "due": "2026-03-02 09:00:00", "paid": "2026-03-02 09:00:00.5", "amount": "2.50000000000000000001"}])
+        fields = "ms: (paid - due) / 1ms, paid: paid, twice: amount * 2"
+        run = self.begin(self.rules().replace("name: name", fields))
+        self.wait_for(run, 1)
+        self.assertEqual(run.stop(), 0, run.said())
+        rows = self.rows()
+        if not isinstance(self.database, InFile):  # a lookup in SQLite gives the stored value
+            lookup = self.declaration(query='"SELECT due, paid, amount FROM orders WHERE id = $1"')
+            rows += self.simulate(f"{lookup}\nstream S = T .enrich(C, key: id, fields: [due, paid, amount], timeout: 30s) .emit({fields})", [{"id": 1}])[0]
+        self.assertEqual({(row.get("ms"), row["paid"], row.get("twice")) for row in rows}, {(500, "2026-03-02 09:00:00.5", 5)})
+
     def test_a_record_that_is_none_is_kept_aside(self) -> None:
         """Rows are always records, but no event can come from 2099."""
         self.database.table("orders", f"{ORDERS}, timestamp VARCHAR(30)")

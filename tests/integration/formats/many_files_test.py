@@ -21,7 +21,7 @@ class ManyFiles(TableProgram):
         return [json.loads(line) for line in done.stdout.splitlines()]
 
     def test_overlapping_files(self):
-        for kind in ("avro", "csv"):
+        for kind in ("avro", "parquet", "csv"):
             for n in range(FILES):
                 write_rows(self.path(f"{kind}/T/{n}.{kind}"), [{"timestamp": 1772442000 + i, "id": i} for i in range(n, FILES * ROWS, FILES)])
             for options in ([], ["--order", "time"]):
@@ -38,6 +38,13 @@ class ManyFiles(TableProgram):
         found = self.limited("stream S = T .where(id % 997 == 0) .emit(v: v, device: device, code: code)", "T")
         self.assertEqual([(row["v"], row["device"], row["code"]) for row in found],
                          [(i / 2, f"device number {i % FILES}", str(i)) for i in range(0, total, 997)])
+
+    def test_interleaved_avro_files(self):
+        total = FILES * 1500
+        for n in range(FILES):
+            write_rows(self.path(f"T/{n}.avro"), [{"timestamp": 1772442000 + i, "id": i, "text": f"{i:400}"} for i in range(n, total, FILES)])
+        found = self.limited("stream S = T .where(id % 997 == 0) .emit(text: text)", "T")
+        self.assertEqual([int(row["text"]) for row in found], list(range(0, total, 997)))
 
     def test_values_beyond_the_budget(self):
         files = 12

@@ -1,69 +1,13 @@
-"""Comparisons, keys and aggregates on typed columns give the same results in each file format, and in DuckDB."""
-import datetime
+"""Typed values at the limits of their types, and after sorting, sharding and restarts."""
 import json
-import pathlib
-import random
-import sys
 from decimal import Decimal
 
-from arrow_tables import TableProgram, openpyxl, pa, pq, times
+from arrow_tables import TableProgram, pa, pq, times
 from program import assert_names, main
-
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "build/duckdb"))
-
-import duckdb
-import fastavro
-
-START = datetime.datetime.fromisoformat("2026-03-02T09:00:00")
-SIMS = [89014103211118510720 + i for i in range(3)]
-ROWS = 60
-# The Arrow type, the Avro type, the formats beside Parquet and Arrow that preserve it, and a random value.
-KINDS = {
-    "float32": (pa.float32(), "float", ["avro", "xlsx"], lambda chance: chance.randint(-9999, 9999) / 1000),
-    "decimal": (pa.decimal128(12, 3), {"type": "bytes", "logicalType": "decimal", "precision": 12, "scale": 3}, ["avro", "xlsx"],
-                lambda chance: Decimal(chance.randint(-9999, 9999)) / 1000),
-    "uint64": (pa.uint64(), None, [], lambda chance: chance.choice([3, 2**63, 2**64 - 4]) + chance.randint(-3, 3)),
-    "wide": (pa.decimal128(25, 0), None, [], lambda chance: Decimal(chance.choice([-1, 1]) * chance.choice([7, *SIMS]))),
-    "time": (pa.timestamp("ms"), None, ["xlsx"], lambda chance: START + datetime.timedelta(milliseconds=500 * chance.randrange(9))),
-}
+from typed_tables import SIMS
 
 
 class TypedValues(TableProgram):
-    def write_formats(self, rows, arrow_type, avro_type, formats):
-        table = pa.Table.from_pylist(rows, pa.schema({"id": pa.int64(), "a": arrow_type, "b": arrow_type}))
-        self.parquet("T.parquet", table, row_group_size=7)
-        self.arrow("T.arrow", table)
-        if "avro" in formats:
-            fields = [{"name": name, "type": "long" if name == "id" else avro_type} for name in rows[0]]
-            with open(self.path("T.avro"), "wb") as file:
-                fastavro.writer(file, {"type": "record", "name": "T", "fields": fields}, rows)
-        if "xlsx" in formats:
-            book = openpyxl.Workbook()
-            for row in [rows[0], *(each.values() for each in rows)]:
-                book.active.append(list(row))
-            book.save(self.path("T.xlsx"))
-
-    def test_random_tables_agree_with_duckdb(self):
-        for seed, (name, (arrow_type, avro_type, formats, make)) in enumerate([*KINDS.items()] * 2):
-            chance = random.Random(seed)
-            values = [make(chance) for _ in range(8)]
-            self.write_formats([{"id": i, "a": chance.choice(values), "b": chance.choice(values)} for i in range(ROWS)], arrow_type, avro_type, formats)
-            operands = ["b", values[0]] if avro_type else ["b"] if name == "time" else ["b", 5]
-            conditions = [f"a {operator} {other}" for operator in ("<", "<=", "==", "!=", ">=", ">") for other in operands]
-            queries = {f".where({each}) .emit(v: id)": f"SELECT id FROM t WHERE {each} ORDER BY id" for each in conditions} | {
-                ".distinct(a) .emit(v: id)": "SELECT min(id) FROM t GROUP BY a ORDER BY 1",
-                f".window({ROWS}) .aggregate(v: count_distinct(a)) .emit()": "SELECT count(DISTINCT a) FROM t",
-                ".partition_by(a) .window(2) .aggregate(v: last(id)) .emit(v: v)":
-                    "SELECT id FROM t QUALIFY row_number() OVER (PARTITION BY a ORDER BY id) % 2 = 0 ORDER BY id"}
-            with duckdb.connect() as database:
-                database.read_parquet(self.path("T.parquet")).create_view("t")
-                wanted = {rule: [row[0] for row in database.execute(query).fetchall()] for rule, query in queries.items()}
-            rules = "\n".join(f"stream S{i} = T {rule}" for i, rule in enumerate(queries))
-            for extension in ["parquet", "arrow", *formats]:
-                with self.subTest(seed=seed, type=name, format=extension):
-                    found = self.outputs(rules, f"T.{extension}", "--time-field", "none", "--batch-size", chance.choice(["7", "8192"]))
-                    self.assertEqual({rule: [row["v"] for row in found if row["event_type"] == f"S{i}"] for i, rule in enumerate(queries)}, wanted)
-
     def test_statistics_do_not_skip_a_value_at_the_threshold(self):
         self.parquet("T", {"id": range(4), "x": pa.array([0.1, 0.7, 7.4, 21.3], pa.float32()), "n": pa.array([1, 2, 2**64 - 1, 3], pa.uint64())}, row_group_size=1)
         for condition, ids in [("x >= 0.7", [1, 2, 3]), ("x > 7.4", [3]), ("x <= 7.4", [0, 1, 2]), ("x == 21.3", [3]), ("n > 3", [2]),
