@@ -179,6 +179,10 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
                                      : "";
       !column.empty() && (column == options_.table.time_column || !has_shared_time_column(nullptr)))
     return use_time_column(column);
+  // A sample stays in memory until its rows are merged, which is too much for thousands of files.
+  if (rows_ != nullptr && may_find && !verdict_.found && decode.declared_times.empty() &&
+      has_shared_time_column(nullptr))
+    return use_time_column(options_.table.time_column);
   if (!sample_) {
     const auto make = [this](const DecodeOptions& options, Faults& faults) { return make_decoder(options, faults); };
     VARPULIS_TRY(sample_, EventSample::open(decode, faults_, options_.format->is_plain_text, make));
@@ -219,6 +223,14 @@ bool RecordSource::has_shared_time_column(const EventSample* sample) const {
     return column == whole || column == whole.substr(0, whole.find_first_of(".,"));
   };
   if (options_.table.file) return std::ranges::any_of(options_.table.file->columns(), is_its_column, &ArrowField::name);
+  if (rows_ != nullptr && sample == nullptr) {
+    bool has_it = false;
+    for (const auto& [column, kind] : rows_->columns()) {
+      if (std::ranges::count(own_time_fields, column) > 0) return false;
+      has_it = has_it || is_its_column(column);
+    }
+    return has_it;
+  }
   return sample != nullptr && std::ranges::any_of(sample->events(), [&](const SampledEvent& event) {
            return std::ranges::any_of(event.fields.entries(), is_its_column, &data::Map::Entry::first);
          });

@@ -42,7 +42,7 @@ class ManyFiles(TableProgram):
     def test_interleaved_avro_files(self):
         total = FILES * 1500
         for n in range(FILES):
-            write_rows(self.path(f"T/{n}.avro"), [{"timestamp": 1772442000 + i, "id": i, "text": f"{i:400}"} for i in range(n, total, FILES)])
+            write_rows(self.path(f"T/{n}.avro"), [{"ts": 1772442000 + i, "id": i, "text": f"{i:400}"} for i in range(n, total, FILES)])
         found = self.limited("stream S = T .where(id % 997 == 0) .emit(text: text)", "T")
         self.assertEqual([int(row["text"]) for row in found], list(range(0, total, 997)))
 
