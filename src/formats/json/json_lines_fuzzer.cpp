@@ -12,6 +12,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
       R"({"event_type":"Tick","user":{"name":"a\"b","geo":{"x":-1.5e3},"tags":[{"k":null},[]]},"price":139.25,)"
       R"("note":"\u00e9","a":{"b":true},"data":1,"timestamp":1700000000000})"
       "\n",
+      R"({"event_type":"Tick","timestamp":{"$varpulis":"time","value":"2026-03-02"},)"
+      R"("price":{"$varpulis":"rounded","value":1.5},"a":[{"$varpulis":"bytes","value":"WzFd"}],)"
+      R"("user":{"$varpulis":1e19,"value":"10000000000000000001"}})"
+      "\n",
       "@120ms Tick { symbol: \"IBM\", price: 139.25, a: true, note: null }\n"};
   const std::string usual = usual_lines[size % std::size(usual_lines)];
   std::string text;

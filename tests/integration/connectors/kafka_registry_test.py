@@ -6,13 +6,15 @@ import subprocess
 import sys
 import unittest
 from collections.abc import Callable
+from decimal import Decimal
 from typing import Any
 
+import backlog
 from binary_messages import Pipeline, fields_of, framed, raw_of
 from connectors import wait_until
 from kafka_broker import IS_HERE, KafkaBroker, KafkaClient, KafkaReader
 from program import Row, main
-from random_schemas import avro_record, proto_class, proto_json
+from random_schemas import avro_bytes, avro_record, proto_class, proto_json
 
 from server import Server
 
@@ -99,6 +101,29 @@ class BothDirections(Pipeline):
         self.begin(f'connector K = kafka(brokers: "127.0.0.1:{self.broker.port}", schema: "r.avsc")\n'
                    'stream S = R.from(K, topic: "deletions", format: "avro", auto_offset_reset: "earliest") .emit() .to(Out)')
         self.assertEqual([fields_of(row) for row in self.rows(2)], [{"value": None}, {"a": 1, "b": 2, "c": 3, "d": 4}])
+
+    def test_a_typed_backlog_in_four_partitions_with_a_wrong_clock(self) -> None:
+        events, expected = backlog.shop(10_000)
+        events.insert(5000, {"event_type": "Order", "timestamp": events[0]["timestamp"] + 10**11, "id": -1})
+        first_id = 10**20  # as floats, all keys would be equal
+        schema = avro_record("R", timestamp={"type": "long", "logicalType": "timestamp-millis"},
+                             id={"type": "bytes", "logicalType": "decimal", "precision": 25})
+        self.path("r.avsc", json.dumps(schema))
+        rules = f'connector K = kafka(brokers: "127.0.0.1:{self.broker.port}", schema: "r.avsc", format: "avro", auto_offset_reset: "earliest")\n'
+        for name in ("Order", "Payment"):
+            self.kafka.make_topic(name, 4)
+            payloads = [avro_bytes(schema, each | {"id": Decimal(first_id + each["id"])}) for each in events if each["event_type"] == name]
+            for partition in range(4):
+                self.kafka.publish(name, payloads[partition::4], partition=partition)
+            rules += f'stream {name}s = {name}.from(K, topic: "{name}")\n'
+        self.begin(rules + backlog.rules().partition("\n")[2])
+
+        def results() -> list[backlog.Result]:
+            return backlog.results(row | {"id": row["id"] - first_id} for row in self.read("out.jsonl"))
+
+        self.wait(lambda: len(results()) >= len(expected))
+        self.assertEqual(results(), expected)
+        self.assertEqual(["ahead" in letter["cause"] for letter in self.letters(1)], [True])
 
     def test_json(self) -> None:
         from confluent_kafka.schema_registry.avro import AvroDeserializer

@@ -8,9 +8,11 @@ from decimal import Decimal
 
 from api import Api
 from arrow_tables import TableProgram
-from binary_messages import BrokerPipeline, fields_of, varint
+from binary_messages import BrokerPipeline, Pipeline, fields_of, varint
+from connectors import Run
 from program import assert_names, main
 from random_schemas import avro_bytes, avro_record, avro_value
+from stored_test import STORED, unpack
 from typed_tables import SIMS, START, logical
 
 TIME, LOCAL = logical("long", "timestamp-millis"), logical("long", "local-timestamp-millis")
@@ -100,6 +102,13 @@ class Files(TableProgram):
         objects = [{"$varpulis": "time"}, {"$varpulis": "time", "value": "2026-03-02", "more": 1}, {"$date": "time", "value": 1}, {"$varpulis": 1, "value": [1]}]
         self.path("T.jsonl", "".join(json.dumps({"event_type": "T", "x": each}) + "\n" for each in objects))
         self.assertEqual(self.column("x", "T.jsonl"), objects)
+
+
+class Stored(Pipeline):
+    def test_annotations_in_a_journal_are_read(self):
+        unpack(STORED / "9a9b93a3/annotations.tar.gz", self.folder.name)
+        self.live = Run(self, "--state-dir", "state")
+        self.assertEqual([fields_of(row) for row in self.rows(1)], [{"sim": SIMS[0], "n": 7}])
 
 
 class Messages(BrokerPipeline):
