@@ -43,6 +43,11 @@ bool is_worth_copying(std::string_view text, std::string_view record, std::size_
   return row >= rows_min && text.size() * ratio_min <= record.size();
 }
 
+/// An annotated scalar in a column named `data` is a field, not the fields of an envelope.
+bool is_object_of_fields(const char* value) {
+  return *value == '{' && (value[2] != '$' || std::string_view(value + 2, annotation_key.size()) != annotation_key);
+}
+
 }  // namespace
 
 void JsonRecordDecoder::start(const char* begin, data::EpochBuilder* builder) {
@@ -257,7 +262,7 @@ bool JsonRecordDecoder::resolve_form() {
   };
   if (is_text(underscored) || is_text(event_type)) {
     type_is_underscored_ = is_text(underscored);
-    if (data != nullptr && *data == '{') data_value_ = data;
+    if (data != nullptr && is_object_of_fields(data)) data_value_ = data;
     return set_from_text(Form::envelope, type_is_underscored_ ? underscored : event_type);
   }
   Number number;
@@ -364,7 +369,7 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool 
       case Special::channel:
       case Special::version: is_field &= !is_record; break;
       case Special::data:
-        if (is_envelope && *scanner_.at == '{') {
+        if (is_envelope && is_object_of_fields(scanner_.at)) {
           if (speculates_ && has_data_) return Outcome::surprised;
           if (speculates_ || scanner_.at == data_value_) return data_object() ? Outcome::done : Outcome::failed;
         }

@@ -52,6 +52,14 @@ class Files(TableProgram):
         self.assertEqual([fields_of(row) for row in self.outputs("stream S = T .emit(level: parse_json(Body).level, text: Body)", "T.avro")],
                          2 * [{"level": 1, "text": base64.b64encode(body).decode()}])
 
+    def test_a_typed_column_named_data_is_a_field(self):
+        self.avro("T.avro", [("T", i, b"[%d]" % i) for i in range(40)], event_type="string", id="int", data="bytes")
+        found = self.outputs("stream S = T .emit(id: id, first: parse_json(data)[0])", "T.avro")
+        self.assertEqual([fields_of(row) for row in found], [{"id": i, "first": i} for i in range(40)])
+        row = {"event_type": "T", "id": 1, "data": {"$varpulis": "time", "value": "2026-03-02 00:00:00"}}
+        self.path("T.jsonl", "".join(json.dumps(each) + "\n" for each in [row] * 40 + [row | {"_event_type": "T"}]))
+        self.assertEqual([(each.get("id"), each.get("data")) for each in self.outputs("stream S = T .emit()", "T.jsonl")], 41 * [(1, "2026-03-02 00:00:00")])
+
     def test_each_rounded_decimal_is_counted_once(self):
         self.avro("T.avro", [(Decimal(text), x) for text in ("0.1", "1.000000000000000001") for x in BOTH_PATHS], d=FINE, x="string")
         for order in ([], ["--order", "time"]):
