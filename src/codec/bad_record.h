@@ -83,6 +83,9 @@ class Faults {
   };
   explicit Faults(Options options) : options_(std::move(options)) {}
 
+  [[nodiscard]] const Options& options() const { return options_; }
+  void set_sink(BadRecords* sink) { options_.sink = sink; }
+
   void bad(std::uint64_t line, std::uint64_t offset, std::string_view cause, std::string_view raw);
   /// Something of a record that is not read as it is meant; the caller also counts it. The record is taken all the
   /// same, unless there is a reason to stop() afterwards.
@@ -113,6 +116,8 @@ class Faults {
   [[nodiscard]] const std::optional<Error>& stop() const { return stop_; }
   [[nodiscard]] const std::string& source() const { return options_.source; }
   [[nodiscard]] std::vector<Finding> findings() const;
+  /// The findings without those that are derived from the members below.
+  [[nodiscard]] const std::vector<Finding>& reported() const { return findings_; }
 
   ReadCounts counts;
   InputTimes times;

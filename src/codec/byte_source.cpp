@@ -5,7 +5,7 @@
 namespace varpulis::codec {
 namespace {
 
-class FileSource final : public ByteSource {
+class FileSource final : public ByteSource, PositionedReader {
  public:
   /// Reads the standard input if `owned` is not open.
   FileSource(os::File owned, std::string name) : owned_(std::move(owned)), name_(std::move(name)) {
@@ -18,6 +18,15 @@ class FileSource final : public ByteSource {
   }
   bool ready(int wait_ms) override { return size_.has_value() || file().wait_readable(wait_ms); }
   [[nodiscard]] std::optional<std::uint64_t> size() const override { return size_; }
+  /// Standard input may begin in the middle of a file.
+  [[nodiscard]] const PositionedReader* positioned() const override {
+    return size_ && owned_.is_open() ? this : nullptr;
+  }
+  Result<std::size_t> read_at(std::uint64_t offset, char* to, std::size_t size) const override {
+    const auto [count, error] = owned_.read_at(offset, {to, size});
+    if (error) return os::file_error("read", name_, error);
+    return count;
+  }
 
  private:
   [[nodiscard]] const os::File& file() const { return owned_.is_open() ? owned_ : os::standard_input(); }
@@ -83,6 +92,7 @@ class PrefixedSource final : public ByteSource {
   }
   bool ready(int wait_ms) override { return done_ < prefix_.size() || rest_->ready(wait_ms); }
   [[nodiscard]] std::optional<std::uint64_t> size() const override { return rest_->size(); }
+  [[nodiscard]] const PositionedReader* positioned() const override { return rest_->positioned(); }
 
  private:
   std::string prefix_;

@@ -8,6 +8,14 @@
 
 namespace varpulis::codec {
 
+/// Reads at any offset of a stream, from several threads at once.
+class PositionedReader {
+ public:
+  virtual ~PositionedReader() = default;
+  /// Reads 1 to `size` bytes; 0 at the end.
+  [[nodiscard]] virtual Result<std::size_t> read_at(std::uint64_t offset, char* to, std::size_t size) const = 0;
+};
+
 /// A stream of bytes: a file, standard input, memory, or what a decompressor makes of one of them.
 class ByteSource {
  public:
@@ -20,6 +28,8 @@ class ByteSource {
   [[nodiscard]] virtual std::optional<std::uint64_t> size() const { return std::nullopt; }
   /// Replaces the first bytes as what a later run recognizes the input by. It may grow with read().
   [[nodiscard]] virtual const std::string* identity() const { return nullptr; }
+  /// Null: the bytes can only be read in sequence.
+  [[nodiscard]] virtual const PositionedReader* positioned() const { return nullptr; }
 };
 
 [[nodiscard]] Result<std::unique_ptr<ByteSource>> open_file(const std::string& path);

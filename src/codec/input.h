@@ -38,6 +38,9 @@ class Input {
   [[nodiscard]] bool ready(int wait_ms) { return at_end_ || source_->ready(wait_ms); }
   /// Adds bytes behind those not consumed, or finds the end. May move them: take bytes() and owner() anew.
   [[nodiscard]] Result<void> fill();
+  [[nodiscard]] std::optional<std::uint64_t> size() const { return source_->size(); }
+  /// For a caller that reads what follows bytes() itself, and no longer calls fill().
+  [[nodiscard]] ByteSource& source() { return *source_; }
 
  private:
   struct Chunk {

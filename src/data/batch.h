@@ -34,6 +34,22 @@ using SchemaPtr = std::shared_ptr<const Schema>;
 /// The order of a row's fields, as column indices. Fields that are missing in a row may be listed; they are passed over.
 using Shape = std::vector<std::uint32_t>;
 
+/// Results that another thread has computed for a batch (catalog/precomputed.h).
+class Precomputed;
+
+/// A copy of a batch is made in order to change it, so it does not inherit the results.
+struct PrecomputedSlot {
+  PrecomputedSlot() = default;
+  PrecomputedSlot(const PrecomputedSlot& /*other*/) noexcept {}
+  PrecomputedSlot& operator=(const PrecomputedSlot& other) noexcept {
+    if (this != &other) results = nullptr;
+    return *this;
+  }
+  ~PrecomputedSlot() = default;
+
+  std::shared_ptr<const Precomputed> results;
+};
+
 /// Columns of equal length. Immutable once built.
 struct Batch {
   SchemaPtr schema;
@@ -43,6 +59,7 @@ struct Batch {
   // (empty: all rows have shapes[0]) tells each row's order.
   std::vector<Shape> shapes;
   Buffer<std::uint32_t> shape_of_row;
+  PrecomputedSlot precomputed = {};
 
   [[nodiscard]] const Column* find(std::string_view field) const {
     const std::size_t column = schema->find(field);

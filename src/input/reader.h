@@ -27,6 +27,7 @@ struct TimeWords {
   std::string zone;    // `Europe/Copenhagen`
 };
 
+struct ParallelReading;
 struct PathInTable;
 struct RowFilters;
 
@@ -65,6 +66,7 @@ struct ReaderOptions {
   bool expands_path = false;    // a folder or a glob stands for its files, merged by time
   bool keeps_file_open = true;  // false: the path, a regular file, is opened for each read
   TableOptions table = {};
+  std::shared_ptr<const ParallelReading> parallel = {};  // null: the caller's thread decodes everything
 };
 
 /// One input in arrival order. Errors: the input cannot be opened, its format cannot be told.
