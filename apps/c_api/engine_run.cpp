@@ -3,6 +3,7 @@
 #include "apps/options/absent_types.h"
 #include "apps/options/engine_options.h"
 #include "apps/options/program_changes.h"
+#include "apps/options/thread_options.h"
 #include "base/split.h"
 #include "engine/loss_report.h"
 
@@ -24,7 +25,8 @@ EngineRun::EngineRun(CompiledProgram program, const app::Invocation& options)
                   {.epoch_size = app::epoch_size_of(options, program_.plan->stages.size(),
                                                     engine::epoch_events_max(*program_.plan)),
                    .before_epoch = [this](const data::Epoch& epoch) { observe_order(epoch); }}),
-      limits_state_(options.has("max-state-memory")) {
+      limits_state_(options.has("max-state-memory")),
+      threads_(app::threads_of(options)) {
   for (const std::string& note : deployment_.engine().notes()) sink_.warning({}, note);
   if (!program_.plan->sources.empty()) sink_.note("the .from connectors are not opened");
 }
@@ -42,8 +44,12 @@ Result<void> EngineRun::feed(std::span<const varpulis_input> inputs, const app::
   if (!inputs.empty()) {
     // Evictions depend on the memory that rows occupy.
     const bool may_skip = options.has("complete") && deployment_.engine().next_position() == 0 && !limits_state_;
+    // The threads end with the call, so that the host can fork.
+    const bool has_files = std::ranges::all_of(inputs, [](const auto& each) { return !each.stream && !each.data; });
+    const auto parallel =
+        has_files ? app::parallel_reading(threads_, program_.plan->stages.size(), program_.plan) : nullptr;
     VARPULIS_TRY(const auto reader, open_inputs(inputs, *program_.plan, options.text("order") == "time", input_types_,
-                                                may_skip ? &skipped_ : nullptr));
+                                                may_skip ? &skipped_ : nullptr, parallel));
     begins_input_ = true;
     result = read_all(*reader);
     deployment_.drain();

@@ -72,11 +72,13 @@ Result<codec::ReaderOptions> reader_options_of(const varpulis_input& input, bool
 }  // namespace
 
 Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis_input> inputs, const plan::Plan& plan,
-                                                        bool sorts, InputTypes& types, SkippedRows* skipped) {
+                                                        bool sorts, InputTypes& types, SkippedRows* skipped,
+                                                        const std::shared_ptr<const codec::ParallelReading>& parallel) {
   const bool pushes_down = skipped != nullptr && !sorts && inputs.size() == 1 && inputs[0].stream != nullptr;
   std::vector<codec::ReaderOptions> all;
   for (const varpulis_input& input : inputs) {
     VARPULIS_TRY(all.emplace_back(), reader_options_of(input, sorts, sorts || pushes_down));
+    all.back().parallel = parallel;
     live::use_declarations(all.back(), plan);
     if (all.back().table.file) add_input_types(all.back(), types);
   }

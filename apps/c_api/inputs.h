@@ -5,6 +5,7 @@
 #include "apps/c_api/arrow_output.h"
 #include "apps/c_api/pushdown.h"
 #include "codec/reader.h"
+#include "input/parallel_reading.h"
 #include "plan/plan.h"
 #include "varpulis/varpulis_c.h"
 
@@ -12,8 +13,8 @@ namespace varpulis::c_api {
 
 /// Takes over the Arrow streams that it reaches, and adds their columns to `types`. `skipped` allows pushdown, unless
 /// it is null.
-[[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis_input> inputs,
-                                                                      const plan::Plan& plan, bool sorts,
-                                                                      InputTypes& types, SkippedRows* skipped);
+[[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_inputs(
+    std::span<const varpulis_input> inputs, const plan::Plan& plan, bool sorts, InputTypes& types, SkippedRows* skipped,
+    const std::shared_ptr<const codec::ParallelReading>& parallel);
 
 }  // namespace varpulis::c_api

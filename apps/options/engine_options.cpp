@@ -1,6 +1,7 @@
 #include "apps/options/engine_options.h"
 
-#include <thread>
+#include "apps/options/thread_options.h"
+#include "os/processors.h"
 
 namespace varpulis::app {
 
@@ -42,12 +43,12 @@ std::vector<Option> plain_engine_options() {
        .letter = 'w',
        .kind = ValueKind::integer,
        .default_value = "1",
-       .summary = "Number of worker threads, which never affects results. Two or more enable file read-ahead and "
-                  "parallel processing of "
-                  "independent streams and partitioned rows (see `varpulis explain`). If not set, `.concurrent` can "
-                  "request more threads",
+       .summary = "Number of threads that run independent streams and partitioned rows (see `varpulis explain`), which "
+                  "never affects results. If set, it is also the default of --threads; if not, `.concurrent` can "
+                  "request more",
        .minimum = 1,
        .maximum = 1024},
+      threads_option(),
       {.name = "idle-timeout",
        .kind = ValueKind::duration,
        .value_name = "TIME",
@@ -68,7 +69,7 @@ engine::EngineOptions engine_options_of(const Invocation& invocation) {
   options.idle_timeout = invocation.duration_ns("idle-timeout");
   if (invocation.has("max-delay")) options.max_delay = invocation.duration_ns("max-delay");
   options.workers = static_cast<std::size_t>(invocation.integer("workers"));
-  if (!invocation.has("workers")) options.cores = std::thread::hardware_concurrency();
+  if (!invocation.has("workers")) options.cores = os::available_processors();
   options.matches_max = static_cast<std::uint64_t>(invocation.integer("max-matches"));
   if (invocation.has("max-state-memory"))
     options.memory_budget = options.state_max =

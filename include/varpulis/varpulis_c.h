@@ -123,7 +123,7 @@ VARPULIS_API varpulis_status varpulis_compile(const char* source, size_t size, c
 VARPULIS_API void varpulis_program_free(varpulis_program* program);
 
 /// The engine opens no sources or sinks. Options, as in `varpulis run`: batch-size, seed, fuel, max-matches,
-/// max-state-memory, workers, idle-timeout, max-delay.
+/// max-state-memory, workers, threads, idle-timeout, max-delay.
 /// `state` is null, or was saved by this or another version of the program.
 VARPULIS_API varpulis_status varpulis_engine_new(const varpulis_program* program, const char* const* options,
                                                  const char* state, size_t state_size, varpulis_engine** engine);

@@ -21,7 +21,7 @@ from ._values import Event, decode, decode_lines, nanoseconds
 Source: TypeAlias = "str | os.PathLike[str] | Program"
 Order: TypeAlias = Literal["arrival", "time"]
 
-_ENGINE_OPTIONS = ("batch_size", "seed", "fuel", "max_matches", "max_state_memory", "workers", "idle_timeout", "max_delay")
+_ENGINE_OPTIONS = ("batch_size", "seed", "fuel", "max_matches", "max_state_memory", "workers", "threads", "idle_timeout", "max_delay")
 
 
 def read_source(source: Source) -> tuple[str, pathlib.Path | None]:
@@ -56,7 +56,7 @@ class Program:
     def engine(self, *, state: bytes | None = None, **options: object) -> "Engine":
         """Creates an engine, optionally from the result of `Engine.save` of this or another version of the program.
 
-        The options are those of `varpulis run`: seed, workers, batch_size, fuel, max_matches, max_state_memory,
+        The options are those of `varpulis run`: seed, threads, workers, batch_size, fuel, max_matches, max_state_memory,
         idle_timeout and max_delay.
         """
         saved = None if state is None else bytes(memoryview(state))

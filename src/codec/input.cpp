@@ -33,12 +33,6 @@ std::shared_ptr<Input::Chunk> Input::unused_chunk(std::size_t capacity) {
   return chunk;
 }
 
-std::optional<double> Input::progress() const {
-  const std::optional<std::uint64_t> size = source_->size();
-  if (!size || *size == 0) return std::nullopt;
-  return std::min(1.0, static_cast<double>(consumed()) / static_cast<double>(*size));
-}
-
 Result<void> Input::fill() {
   if (at_end_) return {};
   if (end_ == chunk_->capacity) {

@@ -31,8 +31,6 @@ class Input {
   [[nodiscard]] const std::string& front() const {
     return source_->identity() != nullptr ? *source_->identity() : front_;
   }
-  /// The share of the input that was consumed, 0 to 1; no result when its size is not known beforehand.
-  [[nodiscard]] std::optional<double> progress() const;
   /// No more bytes than bytes() will come.
   [[nodiscard]] bool at_end() const { return at_end_; }
   [[nodiscard]] bool ready(int wait_ms) { return at_end_ || source_->ready(wait_ms); }

@@ -13,7 +13,7 @@ namespace varpulis::codec {
 struct InputPlace {
   std::string front;         // what the input begins with
   std::uint64_t events = 0;  // taken from it
-  std::uint64_t bytes = 0;   // in which they are
+  std::uint64_t bytes = 0;   // in which they are; 0: unknown, and they are the first ones in arrival order
   std::string verdict;       // what was judged by the first of them, for the next run; release 0.1 stored none
 };
 

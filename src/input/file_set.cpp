@@ -53,7 +53,7 @@ void harmonize_files(std::vector<ReaderOptions>& all, const std::vector<std::siz
   for (const std::size_t index : set) {
     ReaderOptions& file = *files.emplace_back(&all[index]);
     if (all.size() <= open_files_max) continue;
-    file.keeps_file_open = file.decodes_in_two = false;
+    file.keeps_file_open = false;
     file.chunk_bytes = std::min(file.chunk_bytes, chunk_bytes_of_closed);
   }
   assign_partitions(files);

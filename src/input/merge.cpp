@@ -5,6 +5,7 @@
 #include "formats/shared/table/table_decoder.h"
 #include "formats/shared/table/table_memory.h"
 #include "input/file_set.h"
+#include "input/parallel/part_reader.h"
 #include "input/record_source.h"
 #include "input/rewrite_check.h"
 #include "input/schema_check.h"
@@ -150,12 +151,15 @@ class MergingReader final : public EventReader {
 Result<std::unique_ptr<EventReader>> open_merged_reader(std::span<const ReaderOptions> inputs) {
   VARPULIS_TRY(const std::vector<ReaderOptions> files, expand_file_sets(inputs));
   if (files.size() == 1) return open_reader(files.front());
+  VARPULIS_TRY(RecordSources sources, open_record_sources(files));
+  if (enable_parallel_reading(sources)) {
+    PartSources parts;
+    for (auto& source : sources) parts.push_back(arrival_parts(std::move(source)));
+    return make_part_reader(std::move(parts));
+  }
   auto reader = std::make_unique<MergingReader>(TableBudget{
       .files = files.size(), .temporary_directory = files.empty() ? "" : files.front().table.temporary_directory});
-  for (const ReaderOptions& options : files) {
-    VARPULIS_TRY(auto source, RecordSource::open(options));
-    reader->add(std::move(source));
-  }
+  for (auto& source : sources) reader->add(std::move(source));
   return std::unique_ptr<EventReader>(std::move(reader));
 }
 

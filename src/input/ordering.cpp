@@ -5,16 +5,16 @@
 #include "formats/shared/text/record_copier.h"
 #include "input/file_set.h"
 #include "input/merge.h"
+#include "input/parallel/part_reader.h"
+#include "input/parallel_reading.h"
 #include "input/record_source.h"
 #include "input/rewrite_check.h"
 #include "input/schema_check.h"
-#include "input/sorted_records.h"
+#include "input/sorted_input.h"
 #include "os/file_system.h"
 
 namespace varpulis::codec {
 namespace {
-
-constexpr std::size_t sorted_records_per_scan = 8192;
 
 bool can_be_read_twice(const ReaderOptions& options) {
   if (options.text || options.table.file) return true;
@@ -62,13 +62,6 @@ class SpooledSource final : public ByteSource {
   std::uint64_t done_ = 0;
 };
 
-void widen(TimeSpan* span, std::span<const Record> records) {
-  if (span == nullptr) return;
-  for (const Record& record : records) {
-    *span = {.first = std::min(span->first, record.time), .last = std::max(span->last, record.time)};
-  }
-}
-
 enum class Order : std::uint8_t { sorted, unsorted, unknown };
 
 /// Whether the times never go back. Reads to the end, or to where they do, or to the record where strict reading ends.
@@ -77,6 +70,7 @@ Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource>
   ReaderOptions silent = options;
   silent.bad_records = nullptr;
   VARPULIS_TRY(auto records_source, RecordSource::open(silent, std::move(source)));
+  static_cast<void>(enable_parallel_reading({&records_source, 1}));
   std::vector<Record> records;
   EventTime last = EventTime::min();
   for (;;) {
@@ -109,141 +103,43 @@ Result<bool> are_sorted_tables(std::span<const ReaderOptions> inputs, const Orde
   return true;
 }
 
-/// One input with its records sorted.
-class SortedInput {
- public:
-  SortedInput(std::unique_ptr<RecordSource> source, std::size_t memory_bytes_max, const OrderingOptions& ordering)
-      : source_(std::move(source)),
-        records_(memory_bytes_max, ordering.temporary_directory),
-        span_(ordering.span),
-        not_after_(ordering.not_after) {}
-
-  /// Reads and sorts the input when it is first needed: by then it is clear what an earlier run has judged of it.
-  [[nodiscard]] Result<void> sort() {
-    if (std::exchange(is_sorted_, true)) return {};
-    std::vector<Record> scanned;
-    StepCounts steps;
-    std::optional<EventTime> last;
-    for (;;) {
-      scanned.clear();
-      VARPULIS_CHECK(source_->scan(scanned, sorted_records_per_scan));
-      if (scanned.empty()) break;
-      VARPULIS_CHECK(reject_future(scanned));
-      for (const Record& record : scanned) {
-        steps.add(last.value_or(record.time), record.time);
-        last = record.time;
-        seen_records_ += record.offset < seen_.bytes ? 1U : 0U;
-        VARPULIS_CHECK(records_.add(record));
-      }
-      widen(span_, scanned);
-      events_ += scanned.size();
-    }
-    source_->faults().counts.times_back = 0;  // no longer
-    const bool is_turned = source_->turns_round(steps);
-    source_->set_turned(is_turned);
-    if (is_turned && steps.runs_backwards() && steps.forward + steps.back + 1 < events_) {
-      source_->faults().tell(
-          "backwards",
-          fmt::format(
-              "{}: the input is ordered newest first and is read in reverse, including events with equal timestamps. "
-              "Use --tie-order keep to preserve their input order",
-              source_->name()),
-          Severity::note);
-    }
-    return records_.finish(is_turned);
+/// For each file, whether it can be streamed. Errors are left to sorting, which meets them again.
+std::vector<Order> orders_of(std::span<const ReaderOptions> files, const OrderingOptions& ordering) {
+  os::ThreadPool& pool = *files.front().parallel->pool;
+  const bool is_by_file = files.size() >= pool.threads();
+  std::vector<Order> orders(files.size(), Order::unknown);
+  std::vector<TimeSpan> spans(files.size());
+  const auto check = [&](std::size_t i) {
+    ReaderOptions file = files[i];
+    if (file.strict || file.equal_times == EqualTimes::reverse || is_costly_to_scan(file)) return;
+    if (is_by_file) file.parallel = nullptr;
+    const Result<Order> order = order_of(file, nullptr, {.span = &spans[i], .not_after = ordering.not_after});
+    if (order) orders[i] = *order;
+  };
+  if (is_by_file) pool.for_each(files.size(), check);
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (!is_by_file) check(i);
+    if (TimeSpan* const all = ordering.span; all != nullptr && orders[i] == Order::sorted)
+      *all = {.first = std::min(all->first, spans[i].first), .last = std::max(all->last, spans[i].last)};
   }
-  /// The next record, or null at the end; the same until decode().
-  [[nodiscard]] Result<const Record*> head() {
-    while (!is_at_head_) {
-      VARPULIS_TRY(head_, records_.next());
-      is_at_head_ = true;
-      if (head_ == nullptr || to_pass_over_ == 0 || head_->offset >= seen_.bytes) break;
-      --to_pass_over_;
-      is_at_head_ = false;
-    }
-    return head_;
-  }
-  [[nodiscard]] Result<void> decode(RecordCopier& copier, data::EpochBuilder& builder) {
-    const Record copy = copier.copy(*head_);
-    source_->decode_record(copy, copier.owner(), builder);
-    is_at_head_ = false;
-    if (const auto& stop = source_->faults().stop()) return *stop;
-    return {};
-  }
-  [[nodiscard]] Result<void> project(const data::Projection& projection, SchemaCheck& schemas) {
-    VARPULIS_CHECK(schemas.add(*source_, projection));
-    return source_->project(projection);
-  }
-  void add_to(InputTimeParser& parser) const { source_->add_to(parser); }
-  void share_file_of(const SortedInput& other) { records_.share_file_of(other.records_); }
-  void add_to(RewriteCheck& rewrites) const { rewrites.add(*source_); }
-  [[nodiscard]] const Faults& faults() const { return source_->faults(); }
-  [[nodiscard]] InputPlace place() const {
-    InputPlace place = source_->place();
-    place.events += seen_.events;
-    return place;
-  }
-  Result<void> resume(std::vector<InputPlace>& places, Resumption& resumption) {
-    VARPULIS_TRY(const std::optional<std::size_t> found, source_->recognise(places));
-    if (*found == places.size()) {
-      resumption.other_inputs.push_back(source_->name());
-      return {};
-    }
-    seen_ = places[*found];
-    places.erase(places.begin() + static_cast<std::ptrdiff_t>(*found));
-    if (seen_.events > 0) VARPULIS_CHECK(source_->follow(seen_.verdict));
-    if (seen_.events > 0 && source_->is_multiline()) source_->end_record_at(seen_.bytes);
-    VARPULIS_CHECK(sort());
-    // Lines that arrived late were events of their own in a run that did not sort.
-    if (source_->is_multiline() && source_->place().bytes >= seen_.bytes)
-      seen_.events = std::min(seen_.events, seen_records_);
-    if (seen_.events > events_ && events_ > 0) return input_is_shorter(source_->name(), seen_.events, events_);
-    to_pass_over_ = seen_.events;
-    resumption.passed_over += seen_.events;
-    return {};
-  }
-
- private:
-  Result<void> reject_future(std::vector<Record>& records) {
-    VARPULIS_TRY(const TableDecoder* const table, source_->table_decoder());
-    std::erase_if(records, [&](const Record& record) {
-      if (record.time <= not_after_) return false;
-      source_->faults().bad(
-          record.line, record.offset,
-          fmt::format("timestamp {} is more than a day ahead; check the sender's clock", format_time(record.time)),
-          table == nullptr ? record.body : "");  // a table's row has no text
-      return true;
-    });
-    if (const auto& stop = source_->faults().stop()) return *stop;
-    return {};
-  }
-
-  std::unique_ptr<RecordSource> source_;
-  SortedRecords records_;
-  TimeSpan* span_;
-  EventTime not_after_;
-  const Record* head_ = nullptr;
-  bool is_sorted_ = false, is_at_head_ = false;
-  std::uint64_t events_ = 0;
-  // Of what lies in the bytes that an earlier run has seen, it took the first events in the order of times. Others may have come since.
-  InputPlace seen_;
-  std::uint64_t seen_records_ = 0;  // that begin in those bytes
-  std::uint64_t to_pass_over_ = 0;
-};
+  return orders;
+}
 
 /// The events of all inputs in (time, input, arrival) order.
 class SortingReader final : public EventReader {
  public:
   void add(std::unique_ptr<SortedInput> input) {
-    input->add_to(time_parser_);
+    input->source().add_to(time_parser_);
     if (!inputs_.empty()) input->share_file_of(*inputs_.front());
     inputs_.push_back(std::move(input));
   }
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
     for (; started_ < inputs_.size(); ++started_) {
-      VARPULIS_CHECK(inputs_[started_]->project(builder.projection(), schemas_));
-      VARPULIS_CHECK(inputs_[started_]->sort());
+      RecordSource& source = inputs_[started_]->source();
+      VARPULIS_CHECK(schemas_.add(source, builder.projection()));
+      VARPULIS_CHECK(source.project(builder.projection()));
+      VARPULIS_CHECK(inputs_[started_]->prepare());
       VARPULIS_CHECK(add_head(started_));
     }
     builder.set_time_parser(time_parser_.current());
@@ -259,12 +155,12 @@ class SortingReader final : public EventReader {
   }
   [[nodiscard]] ReadCounts counts() const override {
     ReadCounts total;
-    for (const auto& input : inputs_) total += input->faults().counts;
+    for (const auto& input : inputs_) total += input->source().faults().counts;
     return total;
   }
   [[nodiscard]] std::vector<Finding> findings() const override {
     std::vector<Finding> all;
-    for (const auto& input : inputs_) add_findings(all, input->faults().findings());
+    for (const auto& input : inputs_) add_findings(all, input->source().faults().findings());
     return all;
   }
   [[nodiscard]] std::vector<InputPlace> places() const override {
@@ -276,7 +172,7 @@ class SortingReader final : public EventReader {
     std::vector<InputPlace> unknown = places;
     for (const auto& input : inputs_) VARPULIS_CHECK(input->resume(unknown, resumption));
     RewriteCheck rewrites;
-    for (const auto& input : inputs_) input->add_to(rewrites);
+    for (const auto& input : inputs_) rewrites.add(input->source());
     VARPULIS_CHECK(rewrites.verify(unknown));
     return true;
   }
@@ -296,6 +192,34 @@ class SortingReader final : public EventReader {
   std::priority_queue<Head, std::vector<Head>, std::greater<>> heads_;
   InputTimeParser time_parser_;
 };
+
+/// `files`: the options of the sources, if some of them may be in order.
+std::unique_ptr<EventReader> make_sorting_reader(RecordSources sources, std::span<const ReaderOptions> files,
+                                                 const OrderingOptions& ordering) {
+  const auto sorted = [&](std::size_t i) {
+    return std::make_unique<SortedInput>(std::move(sources[i]), sources.size(), ordering);
+  };
+  if (!enable_parallel_reading(sources)) {
+    auto reader = std::make_unique<SortingReader>();
+    for (std::size_t i = 0; i < sources.size(); ++i) reader->add(sorted(i));
+    return reader;
+  }
+  const std::vector<Order> orders =
+      files.empty() ? std::vector(sources.size(), Order::unknown) : orders_of(files, ordering);
+  PartSources parts;
+  const SortedInput* previous = nullptr;
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    if (orders[i] == Order::sorted) {
+      parts.push_back(arrival_parts(std::move(sources[i])));
+      continue;
+    }
+    std::unique_ptr<SortedInput> input = sorted(i);
+    if (previous != nullptr) input->share_file_of(*previous);
+    previous = input.get();
+    parts.push_back(std::move(input));
+  }
+  return make_part_reader(std::move(parts));
+}
 
 }  // namespace
 
@@ -324,10 +248,9 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
     return make_arrival_reader(std::move(source));
   if (ordering.note && order == Order::unsorted)
     ordering.note(source_name(options) + ": events are not in timestamp order; sorting them");
-  auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max, ordering);
-  auto reader = std::make_unique<SortingReader>();
-  reader->add(std::move(input));
-  return std::unique_ptr<EventReader>(std::move(reader));
+  RecordSources sources;
+  sources.push_back(std::move(source));
+  return make_sorting_reader(std::move(sources), {}, ordering);
 }
 
 Result<std::unique_ptr<EventReader>> open_ordered_reader(std::span<const ReaderOptions> inputs,
@@ -337,13 +260,8 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(std::span<const ReaderO
   if (inputs.size() == 1) return open_ordered_reader(inputs[0], ordering);
   VARPULIS_TRY(const bool needs_no_sorting, are_sorted_tables(inputs, ordering));
   if (needs_no_sorting) return open_merged_reader(inputs);
-  auto reader = std::make_unique<SortingReader>();
-  for (const ReaderOptions& options : inputs) {
-    VARPULIS_TRY(auto source, RecordSource::open(options));
-    auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max / inputs.size(), ordering);
-    reader->add(std::move(input));
-  }
-  return std::unique_ptr<EventReader>(std::move(reader));
+  VARPULIS_TRY(RecordSources sources, open_record_sources(inputs));
+  return make_sorting_reader(std::move(sources), inputs, ordering);
 }
 
 }  // namespace varpulis::codec

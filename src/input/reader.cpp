@@ -1,15 +1,15 @@
 #include "input/reader.h"
 
-#include "codec/work_offer.h"
 #include "input/file_set.h"
 #include "input/merge.h"
+#include "input/parallel/part_reader.h"
 #include "input/record_source.h"
 #include "input/rewrite_check.h"
 
 namespace varpulis::codec {
 namespace {
 
-class ArrivalReader final : public EventReader, public SharingReader {
+class ArrivalReader final : public EventReader {
  public:
   explicit ArrivalReader(std::unique_ptr<RecordSource> source) : source_(std::move(source)) {
     source_->add_to(time_parser_);
@@ -19,7 +19,6 @@ class ArrivalReader final : public EventReader, public SharingReader {
     builder.set_time_parser(time_parser_.current());
     return has_more;
   }
-  void share_decoding(WorkOffer& offers) override { source_->share_decoding(offers); }
   [[nodiscard]] ReadCounts counts() const override { return source_->faults().counts; }
   [[nodiscard]] std::vector<Finding> findings() const override { return source_->faults().findings(); }
   [[nodiscard]] std::vector<InputPlace> places() const override { return {source_->place()}; }
@@ -41,7 +40,10 @@ class ArrivalReader final : public EventReader, public SharingReader {
 }  // namespace
 
 std::unique_ptr<EventReader> make_arrival_reader(std::unique_ptr<RecordSource> source) {
-  return std::make_unique<ArrivalReader>(std::move(source));
+  if (!enable_parallel_reading({&source, 1})) return std::make_unique<ArrivalReader>(std::move(source));
+  PartSources parts;
+  parts.push_back(arrival_parts(std::move(source)));
+  return make_part_reader(std::move(parts));
 }
 
 Result<std::unique_ptr<EventReader>> open_reader(const ReaderOptions& options) {

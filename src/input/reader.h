@@ -62,7 +62,6 @@ struct ReaderOptions {
   bool strict = false;                             // the first record that is bad or misread is an error
   int idle_wait_ms = -1;  // read() gives up waiting for a pausing input after this time; negative: never
   std::size_t chunk_bytes = Input::chunk_bytes_default;
-  bool decodes_in_two = false;  // a second thread decodes half of a large file, with the same result
   bool expands_path = false;    // a folder or a glob stands for its files, merged by time
   bool keeps_file_open = true;  // false: the path, a regular file, is opened for each read
   TableOptions table = {};

@@ -1,7 +1,6 @@
 #include "input/record_source.h"
 
 #include "formats/core_formats.h"
-#include "formats/json/text_decoder.h"
 #include "formats/shared/log/log_decoder.h"
 #include "formats/shared/schema/row_source.h"
 #include "formats/shared/table/table_decoder.h"
@@ -9,8 +8,8 @@
 #include "input/format_guess.h"
 #include "input/logged_table.h"
 #include "input/opened_input.h"
+#include "input/parallel/block_decoder.h"
 #include "input/partitions.h"
-#include "input/second_decoder.h"
 #include "input/sigma_input.h"
 #include "os/file_system.h"
 
@@ -18,6 +17,7 @@ namespace varpulis::codec {
 namespace {
 
 constexpr int record_silence_ms = 1000;  // after so long a multiline record is complete
+constexpr std::uint64_t usual_compression = 8;
 
 }  // namespace
 
@@ -33,7 +33,7 @@ RecordSource::RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSou
                .sink = options.bad_records,
                .strict = options.strict,
                .time_use = options.decode.time_use}),
-      input_(std::move(source), options.decodes_in_two ? 2 * options.chunk_bytes : options.chunk_bytes),
+      input_(std::move(source), options.chunk_bytes),
       names_type_by_path_(options.decode.event_type.empty()) {
   options_.text.reset();  // it is in the source, and may be large
 }
@@ -89,6 +89,8 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   const os::FileStatus status = has_path ? os::status(options.path).value : os::FileStatus();
   if (status.is_regular) result->faults_.times.written_before = EventTime{status.modified / ns_per_s * ns_per_s};
   else result->faults_.times.written_before = options.now;
+  if (status.is_regular) result->estimated_bytes_ = result->input_.size().value_or(usual_compression * status.size);
+  else if (options.text && !options.table.file) result->estimated_bytes_ = options.text->size();
   if (status.is_regular) result->converted_from_ = input.converted_from;
   result->verdict_.is_typed = input.converted_from != nullptr;
   result->options_.csv.is_sheet = input.converted_from != nullptr && input.converted_from->sheet_as_csv != nullptr;
@@ -96,6 +98,12 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   if (auto begun = input.is_table ? result->begin_table() : result->begin(); !begun.ok())
     return std::move(begun).error().during("reading " + source_name(options));
   return result;
+}
+
+Result<RecordSources> open_record_sources(std::span<const ReaderOptions> inputs) {
+  RecordSources sources;
+  for (const ReaderOptions& options : inputs) { VARPULIS_TRY(sources.emplace_back(), RecordSource::open(options)); }
+  return sources;
 }
 
 RecordSource::~RecordSource() = default;
@@ -108,7 +116,7 @@ void RecordSource::use_row_partitions() {
   }
   if (row_partitions_.size() == 0 || rows_ != nullptr) return;
   // These shortcuts assume that the record has all fields of its event.
-  options_.decodes_in_two = options_.decode.fast_paths = false;
+  options_.decode.fast_paths = false;
   options_.table.filters = nullptr;
 }
 
@@ -131,7 +139,10 @@ Result<void> RecordSource::project(const data::Projection& projection) {
 }
 
 std::optional<double> RecordSource::progress() const {
-  return table_decoder_ != nullptr ? table_decoder_->progress() : input_.progress();
+  if (table_decoder_ != nullptr) return table_decoder_->progress();
+  const std::uint64_t size = input_.size().value_or(0);
+  if (size == 0) return std::nullopt;
+  return std::min(1.0, static_cast<double>(consumed()) / static_cast<double>(size));
 }
 
 Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions& options, Faults& faults) const {
@@ -151,7 +162,7 @@ Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions&
                                 .faults = faults,
                                 .front = input_.bytes(),
                                 .filters = &faults == &faults_ ? filters : nullptr});
-  return std::unique_ptr<Decoder>(std::make_unique<LogDecoder>(format.make_parser(options), options, faults));
+  return std::unique_ptr<Decoder>(std::make_unique<LogDecoder>(format, options, faults));
 }
 
 Result<void> RecordSource::renew_decoder() {
@@ -160,8 +171,8 @@ Result<void> RecordSource::renew_decoder() {
   else if (names_type_by_path_)
     options_.decode.event_type = options_.format == &csv_format() ? event_type_of_path(options_.path) : std::string();
   VARPULIS_TRY(decoder_, make_decoder(options_.decode, faults_));
-  text_decoder_ = dynamic_cast<TextDecoder*>(decoder_.get());
   table_decoder_ = options_.table.file ? static_cast<TableDecoder*>(decoder_.get()) : nullptr;
+  if (block_bytes_ > 0) use_pool(block_bytes_);
   if (!verdict_.of_decoder.empty()) decoder_->follow(verdict_.of_decoder);
   return {};
 }
@@ -265,50 +276,25 @@ Result<bool> RecordSource::take_sample(int wait_ms) {
   return true;
 }
 
-bool RecordSource::decode_chunk(data::EpochBuilder& builder, std::size_t positions_max) {
-  Chunk front = chunk();
-  if (offers_ == nullptr || text_decoder_ == nullptr || builder.positions() > 0) {
-    const std::size_t used = decoder_->decode(front, builder, positions_max);
-    input_.consume(used);
-    return front.ends_record && used > 0;
-  }
-  if (builder_ != &builder) {
-    second_ = std::make_unique<SecondDecoder>(options_.decode, builder.projection(), *text_decoder_, faults_, *offers_);
-    builder_ = &builder;
-  }
-  const std::size_t half = second_->begin(front, positions_max);
-  if (half > 0) {
-    front.bytes = front.bytes.substr(0, half);
-    front.is_last = false;
-  }
-  const std::size_t used = decoder_->decode(front, builder, positions_max);
-  second_->end(used, builder.positions());
-  input_.consume(used);
-  return half > 0;
-}
-
-Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t positions_max) {
+Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t positions_max, std::uint64_t bytes_max) {
+  const std::uint64_t bytes_before = input_.consumed();
   const std::size_t before = builder.positions();
   VARPULIS_TRY(const bool knows_times, look_for_times(before > 0 ? 0 : options_.idle_wait_ms));
   if (!knows_times) return true;
   for (;;) {
-    if (second_ && second_->has_events()) {
-      // Each half is an epoch of its own.
-      if (builder.positions() > 0) return true;
-      input_.consume(second_->take(builder));
-      return true;
-    }
-    if (builder.positions() == 0) fill_early();
     builder.set_defaults(row_partitions_.entries());
-    const bool was_part = decode_chunk(builder, positions_max);
+    const Chunk front = chunk();
+    const std::size_t used = decoder_->decode(front, builder, positions_max);
+    input_.consume(used);
     builder.set_defaults({});
     if (faults_.stop()) return *faults_.stop();
     if (builder.positions() >= positions_max || builder.full()) return true;
-    if (was_part) continue;
+    if (front.ends_record && used > 0) continue;
     if (input_.at_end()) {
       if (builder.positions() == before) tell_emptiness();
       return builder.positions() > before;
     }
+    if (input_.consumed() - bytes_before >= bytes_max) return true;
     if (pauses()) continue;
     if (builder.positions() == 0 && awaits_lines() && !input_.ready(pause_ms)) {
       silent_ms_ += pause_ms;
@@ -326,11 +312,11 @@ void RecordSource::tell_emptiness() {
   static constexpr std::string_view topic = "empty";
   const bool has_given = passed_over_ + faults_.counts.events + faults_.counts.bad_records > 0;
   if (has_given || options_.path.empty() || options_.path == "-" || !faults_.wants(topic)) return;
-  faults_.tell(topic,
-               fmt::format("{}: {}", faults_.source(),
-                           input_.consumed() == 0 && table_decoder_ == nullptr ? "the file is empty"
-                                                                               : "the file contains no events"),
-               Severity::note);
+  faults_.tell(
+      topic,
+      fmt::format("{}: {}", faults_.source(),
+                  consumed() == 0 && table_decoder_ == nullptr ? "the file is empty" : "the file contains no events"),
+      Severity::note);
 }
 
 Chunk RecordSource::whole_chunk() const {
@@ -371,17 +357,12 @@ bool RecordSource::pauses() {
 Result<void> RecordSource::fill() {
   has_paused_ = false;
   silent_ms_ = 0;
-  if (early_error_) return *early_error_;
   return input_.fill();
-}
-
-void RecordSource::fill_early() {
-  if (!second_ || !second_->wants_more_than(input_.bytes().size()) || !input_.ready(0)) return;
-  if (Result<void> filled = fill(); !filled) early_error_ = std::move(filled).error();
 }
 
 Result<void> RecordSource::scan(std::vector<Record>& records, std::size_t records_max, bool times_only) {
   VARPULIS_CHECK(look_for_times(-1));
+  if (begin_blocks()) return scan_blocks(records, times_only);
   for (;;) {
     const Chunk front = chunk();
     const std::size_t used = decoder_->scan(front, records, records_max, times_only);

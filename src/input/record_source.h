@@ -6,10 +6,10 @@
 
 namespace varpulis::codec {
 
-class SecondDecoder;
+class BlockDecoder;
+class SplittableDecoder;
 class TableDecoder;
-class TextDecoder;
-class WorkOffer;
+struct PartRequest;
 
 /// One input with its decoder: the part that all readers share.
 class RecordSource {
@@ -26,9 +26,9 @@ class RecordSource {
   RecordSource& operator=(const RecordSource&) = delete;
   ~RecordSource();
 
-  [[nodiscard]] Result<bool> decode(data::EpochBuilder& builder, std::size_t positions_max);
-  /// As SharingReader::share_decoding(), where the options allow it.
-  void share_decoding(WorkOffer& offers) { offers_ = options_.decodes_in_two ? &offers : nullptr; }
+  /// As EventReader::read(). Reads no further chunk once it has consumed `bytes_max`.
+  [[nodiscard]] Result<bool> decode(data::EpochBuilder& builder, std::size_t positions_max,
+                                    std::uint64_t bytes_max = UINT64_MAX);
   /// Appends up to `records_max` records that lie in one chunk; valid until the next call, or as long as `owner` is kept. None: the end.
   [[nodiscard]] Result<void> scan(std::vector<Record>& records, std::size_t records_max, bool times_only = false);
   /// Decodes a record of scan(), with the fields of the partitions.
@@ -72,6 +72,24 @@ class RecordSource {
   [[nodiscard]] const std::shared_ptr<const void>& owner() const { return input_.owner(); }
   /// The share of the input that was read, where its size is known.
   [[nodiscard]] std::optional<double> progress() const;
+
+  // For parallel/.
+  [[nodiscard]] const std::shared_ptr<const ParallelReading>& parallel() const { return options_.parallel; }
+  [[nodiscard]] const DecodeOptions& decode_options() const { return options_.decode; }
+  /// Roughly how much there is to decode. None: the input may pause.
+  [[nodiscard]] std::optional<std::uint64_t> estimated_bytes() const { return estimated_bytes_; }
+  [[nodiscard]] bool has_table() const { return table_decoder_ != nullptr; }
+  /// From now on scan() takes an empty vector and may exceed its limit, and decode_part() replaces decode() of text.
+  void use_pool(std::size_t block_bytes);
+  [[nodiscard]] std::size_t block_bytes() const { return block_bytes_; }
+  /// The decoder, or null.
+  [[nodiscard]] SplittableDecoder* splittable() const;
+  /// As PartSource::decode_part().
+  [[nodiscard]] Result<bool> decode_part(PartRequest request, std::vector<data::Epoch>& epochs);
+  /// The one builder of a decoder that is not splittable.
+  [[nodiscard]] data::EpochBuilder& part_builder(const data::Projection& projection);
+  /// Null until the input is read in blocks.
+  [[nodiscard]] const BlockDecoder* blocks() const { return blocks_.get(); }
 
  private:
   static constexpr int pause_ms = 100;  // a live input that is silent for so long is judged by what is there
@@ -120,10 +138,10 @@ class RecordSource {
   /// A file in which nothing was, as a failed export leaves it.
   void tell_emptiness();
   [[nodiscard]] Result<void> fill();
-  /// Before an epoch begins with so little that it cannot be shared.
-  void fill_early();
-  /// Decodes what is at hand, or the first part of it. True: it was a part.
-  [[nodiscard]] bool decode_chunk(data::EpochBuilder& builder, std::size_t positions_max);
+  /// Hands the input over to blocks_ as soon as that is possible. False: not yet, or never.
+  [[nodiscard]] bool begin_blocks();
+  [[nodiscard]] Result<void> scan_blocks(std::vector<Record>& records, bool times_only);
+  [[nodiscard]] std::uint64_t consumed() const;
 
   ReaderOptions options_;
   Faults faults_;
@@ -142,10 +160,7 @@ class RecordSource {
   InputVerdict verdict_;
   std::unique_ptr<EventSample> sample_;  // while it is taken
   std::unique_ptr<Decoder> decoder_;
-  TextDecoder* text_decoder_ = nullptr;          // the same, if it is one
-  TableDecoder* table_decoder_ = nullptr;        // likewise
-  std::unique_ptr<SecondDecoder> second_;        // null: one thread decodes
-  const data::EpochBuilder* builder_ = nullptr;  // for which that works
+  TableDecoder* table_decoder_ = nullptr;        // the same, if it is one
   std::optional<std::uint64_t> to_pass_over_;    // known once the input is recognised
   std::uint64_t passed_over_ = 0;
   bool has_paused_ = false;         // since the last fill()
@@ -155,9 +170,14 @@ class RecordSource {
   std::uint64_t known_bytes_ = 0;   // that an earlier run has consumed
   bool knows_times_ = false;        // look_for_times() is done
   bool has_followed_ = false;
-  std::optional<Error> early_error_;  // of fill_early(): the records before it come first
-  WorkOffer* offers_ = nullptr;       // null: no other thread decodes
+  std::optional<std::uint64_t> estimated_bytes_;
+  std::size_t block_bytes_ = 0;  // 0: the pool is not used
+  std::unique_ptr<data::EpochBuilder> part_builder_;
+  std::unique_ptr<BlockDecoder> blocks_;  // last, because its tasks use the input and the options
 };
+
+using RecordSources = std::vector<std::unique_ptr<RecordSource>>;
+[[nodiscard]] Result<RecordSources> open_record_sources(std::span<const ReaderOptions> inputs);
 
 /// The error of an input that lacks events which an earlier run has taken from it.
 [[nodiscard]] Error input_is_shorter(const std::string& name, std::uint64_t taken, std::uint64_t events);

@@ -57,7 +57,7 @@ InputPlace RecordSource::place() const {
   }
   return {.front = input_.front(),
           .events = passed_over_ + faults_.counts.events,
-          .bytes = table_decoder_ != nullptr ? table_decoder_->rows_read() : input_.consumed(),
+          .bytes = table_decoder_ != nullptr ? table_decoder_->rows_read() : consumed(),
           .verdict = to_text(verdict)};
 }
 

@@ -34,6 +34,7 @@ bool is_sigma_program(const detect::RuleFile& file) { return file.plan->reads_si
 
 Result<DetectionInput> open_detection_input(const detect::RuleFiles& rules, const std::vector<std::string>& paths,
                                             const Invocation& invocation, codec::BadRecords* bad_records,
+                                            const std::shared_ptr<const codec::ParallelReading>& parallel,
                                             Session& session) {
   std::map<bool, codec::ReaderOptions> views;  // by whether they are for Sigma rules
   const codec::ReaderOptions given = reader_options(invocation, "", detection_format_option);
@@ -54,6 +55,7 @@ Result<DetectionInput> open_detection_input(const detect::RuleFiles& rules, cons
       inputs.push_back(view);
       inputs.back().path = path;
       inputs.back().bad_records = bad_records;
+      inputs.back().parallel = parallel;
     }
   }
   codec::OrderingOptions ordering{.temporary_directory = session.temporary_directory()};

@@ -3,6 +3,7 @@
 #include "apps/varpulis/cli/session.h"
 #include "codec/reader.h"
 #include "detect/rule_files.h"
+#include "input/parallel_reading.h"
 #include "os/temporary_folder.h"
 
 namespace varpulis::app {
@@ -22,6 +23,7 @@ struct DetectionInput {
 [[nodiscard]] Result<DetectionInput> open_detection_input(const detect::RuleFiles& rules,
                                                           const std::vector<std::string>& paths,
                                                           const Invocation& invocation, codec::BadRecords* bad_records,
+                                                          const std::shared_ptr<const codec::ParallelReading>& parallel,
                                                           Session& session);
 
 }  // namespace varpulis::app

@@ -1,6 +1,7 @@
 #include "apps/varpulis/detect/detection_options.h"
 
 #include "apps/options/input_options.h"
+#include "apps/options/thread_options.h"
 #include "apps/varpulis/cli/credentials.h"
 #include "apps/varpulis/input/input_findings.h"
 #include "apps/varpulis/input/program_file.h"
@@ -47,10 +48,12 @@ std::vector<Option> with_detection_options(std::vector<Option> own) {
     options.insert(options.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
   }
   for (Option& option : options) {
-    if (option.name == "workers")
+    if (option.name == "threads")
       option.summary =
-          "Maximum number of threads. Rule files are distributed across threads, which does not affect "
-          "the alerts";
+          "Number of threads that decode large files and evaluate the rules on them, which never affects the alerts. "
+          "Default: all available cores";
+    if (option.name != "workers") continue;
+    option.summary = "Same as --threads, but the rules also run in parallel on small inputs and pipes";
   }
   return options;
 }
@@ -79,13 +82,17 @@ Result<std::unique_ptr<DetectionPass>> DetectionPass::open(const RuleFiles& rule
   Detection::Options options;
   options.engine = engine_options_of(invocation);
   options.shows_origins = invocation.has("provenance");
-  options.threads = static_cast<std::size_t>(invocation.integer("workers"));
+  const auto parallel =
+      parallel_reading(threads_of(invocation), rules.rules(), rules.files.size() == 1 ? rules.files[0].plan : nullptr);
+  options.pool = parallel->pool;
+  options.starts_threads = invocation.has("workers");
   std::size_t most = SIZE_MAX;
   for (const detect::RuleFile& file : rules.files) most = std::min(most, engine::epoch_events_max(*file.plan));
   options.epoch_size = epoch_size_of(invocation, rules.rules(), most);
   std::unique_ptr<DetectionPass> pass(new DetectionPass(rules, options));
   if (keeps_bad_records(invocation)) pass->dead_letters_ = std::make_unique<codec::DeadLetterFile>(invocation.text("dead-letter"));
-  VARPULIS_TRY(pass->input_, open_detection_input(rules, paths, invocation, pass->dead_letters_.get(), session));
+  VARPULIS_TRY(pass->input_,
+               open_detection_input(rules, paths, invocation, pass->dead_letters_.get(), parallel, session));
   pass->is_verbose_ = invocation.has("verbose");
   return pass;
 }

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "apps/options/input_options.h"
+#include "apps/options/thread_options.h"
 #include "apps/varpulis/input/history_files.h"
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/table_output.h"
@@ -107,12 +108,14 @@ Result<void> ProgramRun::open_input_into(live::Instance::Options& options) {
   if (has_sources_) return {};
   if (!plan_->sources.empty())
     session_.error.write("note: reading events from the specified files; the .from connectors are not opened\n");
-  const bool reads_ahead = can_read_ahead(invocation_, event_paths(invocation_)) && !invocation_.has("watch");
-  if (reads_ahead) leave_thread_to_reader(options.engine, options.steps, *plan_);
-  const auto open = [this](codec::BadRecords* to) { return open_files(invocation_, *plan_, to, session_); };
-  VARPULIS_TRY(OpenInput input, open_input(open, dead_letters_ ? &*dead_letters_ : nullptr, reads_ahead));
-  options.reader = std::move(input.reader);
-  sink_->share_writing(std::move(input.offers));
+  std::shared_ptr<const codec::ParallelReading> parallel;
+  // A program that takes over may read other fields than those that were decoded ahead.
+  if (!invocation_.has("watch") && !options.backfill) {
+    parallel = parallel_reading(threads_of(invocation_), plan_->stages.size(), plan_);
+    sink_->use_pool(parallel->pool);
+  }
+  VARPULIS_TRY(options.reader,
+               open_files(invocation_, *plan_, dead_letters_ ? &*dead_letters_ : nullptr, session_, parallel));
   return {};
 }
 

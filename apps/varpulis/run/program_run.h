@@ -6,7 +6,6 @@
 
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/input/program_watch.h"
-#include "apps/varpulis/input/reading_ahead.h"
 #include "apps/varpulis/run/console_outlets.h"
 #include "apps/varpulis/run/live_screen.h"
 #include "apps/varpulis/run/metrics_server.h"

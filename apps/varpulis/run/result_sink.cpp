@@ -42,8 +42,19 @@ ResultSink::ResultSink(const Options& options, const plan::Plan& plan, Session& 
 
 ResultSink::~ResultSink() = default;
 
-void ResultSink::share_writing(std::shared_ptr<codec::WorkOffer> offers) {
-  if (json_) json_->share_writing(std::move(offers));
+void ResultSink::use_pool(std::shared_ptr<os::ThreadPool> pool) {
+  // A terminal shows outputs and the notes of other writers together, so their order matters.
+  if (json_ && !session_.out.is_terminal()) json_->use_pool(std::move(pool));
+}
+
+Output& ResultSink::messages() {
+  if (json_) json_->flush();
+  return session_.error;
+}
+
+void ResultSink::end_epoch(const engine::HandedOut& so_far) {
+  handed_out_ = so_far;
+  if (json_) json_->poll();
 }
 
 void ResultSink::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
@@ -107,22 +118,22 @@ void ResultSink::show(const data::Rows& rows, std::size_t begin, std::size_t cou
 }
 
 void ResultSink::print(std::string_view line) {
-  Output& output = options_.style == OutputStyle::json_lines ? session_.error : session_.out;
+  Output& output = options_.style == OutputStyle::json_lines ? messages() : session_.out;
   output.write(output.shown(line) + "\n");
 }
 
 void ResultSink::log(catalog::LogLevel level, std::string_view stream, std::string_view line) {
-  session_.error.write(fmt::format("[{}] {}: {}\n", catalog::name(level), stream, session_.error.shown(line)));
+  messages().write(fmt::format("[{}] {}: {}\n", catalog::name(level), stream, session_.error.shown(line)));
 }
 
 void ResultSink::alert(std::string_view stream, std::string_view message, std::string_view webhook) {
   if (!webhook.empty()) ++alerts_unsent_;
-  Output& output = options_.style == OutputStyle::json_lines ? session_.error : session_.out;
+  Output& output = options_.style == OutputStyle::json_lines ? messages() : session_.out;
   output.write(fmt::format("ALERT [{}] {}\n", stream, output.shown(message)));
 }
 
 void ResultSink::warning(std::string_view stream, std::string_view message) {
-  session_.error.write(fmt::format("warning: {}: {}\n", stream, session_.error.shown(message)));
+  messages().write(fmt::format("warning: {}: {}\n", stream, session_.error.shown(message)));
 }
 
 void ResultSink::write(std::size_t sink, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t count) {
@@ -135,6 +146,7 @@ void ResultSink::use(const plan::Plan& plan) {
 }
 
 void ResultSink::flush() {
+  if (json_) json_->flush();
   if (!writer_) return;
   buffer_.clear();
   writer_->flush(buffer_);

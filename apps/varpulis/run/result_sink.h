@@ -7,10 +7,10 @@
 
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/text/text_spool.h"
-#include "codec/work_offer.h"
 #include "codec/writer.h"
 #include "engine/engine.h"
 #include "engine/match_origins.h"
+#include "os/thread_pool.h"
 #include "report/match_drawing.h"
 
 namespace varpulis::codec {
@@ -56,14 +56,14 @@ class ResultSink final : public engine::OutputSink {
   void warning(std::string_view stream, std::string_view message) override;
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void match(const catalog::MatchRecord& record) override;
-  void end_epoch(const engine::HandedOut& so_far) override { handed_out_ = so_far; }
+  void end_epoch(const engine::HandedOut& so_far) override;
 
   /// With Options::shows_origins: the rows with their field `_match`, for sinks.
   [[nodiscard]] data::Rows with_origins(const data::Rows& rows, std::size_t begin, std::size_t count) {
     return origins_->of(rows, begin, count);
   }
-  /// Another thread may make part of the text of outputs; null: there is none.
-  void share_writing(std::shared_ptr<codec::WorkOffer> offers);
+  /// The pool may encode JSON outputs, which are then held back until flush().
+  void use_pool(std::shared_ptr<os::ThreadPool> pool);
   /// Another version of the program takes over: its sinks are counted anew.
   void use(const plan::Plan& plan);
   /// Gives standard output the rows that are held back to be laid out together.
@@ -78,6 +78,8 @@ class ResultSink final : public engine::OutputSink {
   [[nodiscard]] std::vector<std::string> losses() const;
 
  private:
+  /// Standard error, once the outputs that precede a message are written.
+  [[nodiscard]] Output& messages();
   void show(const data::Rows& rows, std::size_t begin, std::size_t count);
 
   Options options_;

@@ -52,7 +52,8 @@ bool is_live(const Invocation& invocation) {
 }
 
 Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocation, const plan::Plan& plan,
-                                                       codec::BadRecords* bad_records, const Session& session) {
+                                                       codec::BadRecords* bad_records, const Session& session,
+                                                       const std::shared_ptr<const codec::ParallelReading>& parallel) {
   std::vector<codec::ReaderOptions> inputs;
   for (const std::string& path : event_paths(invocation)) {
     inputs.push_back(reader_options(invocation, path));
@@ -60,11 +61,8 @@ Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocat
     inputs.back().bad_records = bad_records;
     inputs.back().table.may_change_projection = invocation.has("watch");
     if (!observes_all_events(invocation)) inputs.back().table.filters = live::row_filters(plan);
-    if (path != "-") {
-      // A program that takes over while files are read may read other fields of what was decoded ahead.
-      inputs.back().decodes_in_two = invocation.integer("workers") > 1 && !invocation.has("watch");
-      continue;
-    }
+    inputs.back().parallel = parallel;
+    if (path != "-") continue;
     inputs.back().idle_wait_ms = idle_wait_ms;
     if (!wait_for_input(session)) inputs.back().text = "";
   }

@@ -17,10 +17,9 @@ namespace varpulis::app {
 [[nodiscard]] bool is_live(const Invocation& invocation);
 
 /// Files and standard input.
-[[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocation,
-                                                                     const plan::Plan& plan,
-                                                                     codec::BadRecords* bad_records,
-                                                                     const Session& session);
+[[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_files(
+    const Invocation& invocation, const plan::Plan& plan, codec::BadRecords* bad_records, const Session& session,
+    const std::shared_ptr<const codec::ParallelReading>& parallel = nullptr);
 /// How the messages of the connectors of `.from` are read.
 [[nodiscard]] live::Intake::Options intake_options_of(const Invocation& invocation);
 

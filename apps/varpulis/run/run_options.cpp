@@ -128,7 +128,9 @@ replay::Recording::Settings recorded_settings(const Invocation& invocation) {
   replay::Recording::Settings settings;
   for (const std::vector<Option>& options : {input_options(), plain_engine_options()}) {
     for (const Option& option : options) {
-      if (option.name == "dead-letter" || option.name == "batch-size" || option.name == "workers") continue;
+      if (option.name == "dead-letter" || option.name == "batch-size" || option.name == "workers" ||
+          option.name == "threads")
+        continue;
       if (invocation.gave(option.name)) settings.emplace_back(option.name, invocation.text(option.name));
     }
   }

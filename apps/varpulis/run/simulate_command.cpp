@@ -2,9 +2,9 @@
 #include <thread>
 
 #include "apps/options/input_options.h"
+#include "apps/options/thread_options.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/program_file.h"
-#include "apps/varpulis/input/reading_ahead.h"
 #include "apps/varpulis/run/console_outlets.h"
 #include "apps/varpulis/run/run_options.h"
 #include "apps/varpulis/run/table_output.h"
@@ -118,19 +118,16 @@ int simulate(const Invocation& invocation, Session& session) {
   use_declarations(input, *plan);
   std::optional<codec::DeadLetterFile> dead_letters;
   if (keeps_bad_records(invocation)) dead_letters.emplace(invocation.text("dead-letter"));
-  const bool is_ahead = can_read_ahead(invocation, std::span(&input.path, 1)) && !invocation.has("timed");
-  input.decodes_in_two = is_ahead;
-  const auto open = [&](codec::BadRecords* to) {
-    input.bad_records = to;
-    return codec::open_ordered_reader(input, ordering);
-  };
-  Result<OpenInput> events = open_input(open, dead_letters ? &*dead_letters : nullptr, is_ahead);
+  input.bad_records = dead_letters ? &*dead_letters : nullptr;
+  if (!invocation.has("timed") && !invocation.has("trace"))
+    input.parallel = parallel_reading(threads_of(invocation), plan->stages.size(), plan);
+  Result<std::unique_ptr<codec::EventReader>> events = codec::open_ordered_reader(input, ordering);
   if (!events) return fail(session, events.error());
 
   const bool verbose = as_text && invocation.has("verbose"), timed = invocation.has("timed"),
              traced = invocation.has("trace");
   live::Instance::Options options = instance_options_of(invocation, *plan);
-  options.reader = std::move(events->reader);
+  options.reader = std::move(*events);
   ResultSink::Options sink_options{.style = output_style(invocation),
                                    .shows_origins = invocation.has("provenance"),
                                    .drawings_max = drawings_max_of(invocation),
@@ -146,7 +143,7 @@ int simulate(const Invocation& invocation, Session& session) {
     };
   }
   ResultSink sink(sink_options, *plan, session);
-  sink.share_writing(std::move(events->offers));
+  if (input.parallel) sink.use_pool(input.parallel->pool);
   const std::unique_ptr<live::CheckpointFolder> checkpoints = checkpoints_of(invocation, "varpulis-simulate");
   if (checkpoints && as_text) {
     session.out.write(fmt::format("Checkpointing: {} (every {})\n", invocation.text("checkpoint-dir"),
@@ -164,7 +161,6 @@ int simulate(const Invocation& invocation, Session& session) {
       invocation,
       {.command = "simulate", .program = program, .findings = findings, .inputs = {invocation.text("events")}}, *plan,
       sink, options, session);
-  if (is_ahead) leave_thread_to_reader(options.engine, options.steps, *plan);
   RunClock clock(session.interrupted);
   ConsoleOutlets console(sink, session);
   const live::Instance::Surroundings surroundings{.results = pages.sink(),
@@ -185,8 +181,8 @@ int simulate(const Invocation& invocation, Session& session) {
   const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   if (as_text && result) {
     const engine::Statistics statistics = instance.engine().statistics();
-    const std::size_t threads =
-        is_ahead ? static_cast<std::size_t>(invocation.integer("workers")) : instance.engine().threads();
+    const std::size_t threads = std::max(input.parallel ? static_cast<std::size_t>(invocation.integer("workers")) : 1,
+                                         instance.engine().threads());
     session.out.write(
         fmt::format("\nSimulation Complete\n======================\nDuration:         {}\nEvents processed: "
                     "{}\nWorkers used:     {}\nOutput events emitted: {}\n"

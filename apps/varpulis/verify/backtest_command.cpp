@@ -5,6 +5,7 @@
 #include "apps/options/input_options.h"
 #include "apps/options/run_summary.h"
 #include "apps/options/text_table.h"
+#include "apps/options/thread_options.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/credentials.h"
 #include "apps/varpulis/input/input_findings.h"
@@ -147,12 +148,15 @@ Result<backtest::Outcome> outcome_of(backtest::Question question, const Invocati
   std::unique_ptr<codec::DeadLetterFile> dead_letters;
   if (keeps_bad_records(invocation))
     dead_letters = std::make_unique<codec::DeadLetterFile>(invocation.text("dead-letter"));
+  const auto parallel =
+      parallel_reading(threads_of(invocation), question.written->stages.size() * question.grid.size());
   std::vector<codec::ReaderOptions> inputs;
   for (const std::string& path : history_paths(invocation)) {
     inputs.push_back(reader_options(invocation, path, events_format));
     inputs.back().decode.time_use = "a backtest";
     use_declarations(inputs.back(), *question.written);
     inputs.back().bad_records = dead_letters.get();
+    inputs.back().parallel = parallel;
   }
   const auto note = [&](std::string_view text) {
     session.error.write(fmt::format("note: {}\n", text));
@@ -262,6 +266,7 @@ std::vector<Option> backtest_options() {
       {.name = "html", .kind = ValueKind::file, .summary = "Also write an HTML report with charts"},
       credentials_option(),
       equal_times_option(),
+      threads_option(),
   };
   for (Option& each : input_options(events_format)) options.push_back(std::move(each));
   return options;

@@ -31,7 +31,8 @@ std::vector<Option> with_comparison_options(std::vector<Option> own) {
   own.push_back(equal_times_option());
   for (std::vector<Option> more : {input_options(compared_format), plain_engine_options()}) {
     for (Option& each : more) {
-      const bool has_no_use = each.name == "dead-letter" || each.name == "batch-size" || each.name == "workers";
+      const bool has_no_use =
+          each.name == "dead-letter" || each.name == "batch-size" || each.name == "workers" || each.name == "threads";
       if (!has_no_use && std::ranges::find(own, each.name, &Option::name) == own.end()) own.push_back(std::move(each));
     }
   }

@@ -57,6 +57,13 @@ void CsvColumn::watch() {
                (type.amounts && !is_told);
 }
 
+void CsvColumn::append_context(std::string& context) const {
+  context += {static_cast<char>(type.type), static_cast<char>(type.mark)};
+  for (const bool flag : {is_spare, is_watched, is_told, noted.line != 0}) context += flag ? '1' : '0';
+  if (type.amounts)
+    context += fmt::format("{} {} {}", type.amounts->unit, type.amounts->is_real, type.amounts->may_be_code);
+}
+
 void CsvColumn::look_at(const CsvCell& cell, Faults& faults) {
   if (noted.line != 0) {
     const CsvTypeGuess::NotedCell first = std::exchange(noted, {});

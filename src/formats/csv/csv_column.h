@@ -37,6 +37,8 @@ struct CsvColumn {
   void look_at(const CsvCell& cell, Faults& faults);
   void tell_amounts(const CsvCell& cell, Faults& faults);
   void report_unfit(const CsvCell& cell, std::uint64_t line, Faults& faults) const;
+  /// Appends what later cells can still change, for SplittableDecoder::context().
+  void append_context(std::string& context) const;
   [[nodiscard]] std::string ambiguity(const std::string& text) const;
 };
 

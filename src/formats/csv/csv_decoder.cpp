@@ -1,6 +1,7 @@
 #include "formats/csv/csv_decoder.h"
 
 #include "base/assert.h"
+#include "codec/splittable_decoder.h"
 #include "formats/csv/csv_column.h"
 #include "formats/csv/csv_column_names.h"
 #include "formats/csv/csv_header.h"
@@ -22,7 +23,7 @@ constexpr std::size_t rows_sampled = 1000;
 constexpr std::size_t sample_bytes_max = 16u << 20;  // the sample ends here even if it has fewer rows
 constexpr std::ptrdiff_t deferred_columns_min = 4;   // with fewer, testing a row costs more than converting it
 
-class CsvDecoder final : public Decoder {
+class CsvDecoder final : public SplittableDecoder {
  public:
   CsvDecoder(const DecodeOptions& options, CsvOptions csv, Faults& faults, const RowFilters* filters)
       : options_(options),
@@ -91,6 +92,29 @@ class CsvDecoder final : public Decoder {
   void follow(std::string_view verdict) override {
     restored_ = csv_verdict(verdict);
     if (restored_ && has_types_) use_types_of(*restored_);
+  }
+
+  [[nodiscard]] std::optional<std::string> context() const override {
+    if (!has_types_ || place_.discards || place_.is_new_table) return std::nullopt;
+    std::string text = records_.context();
+    for (const CsvColumn& column : columns_) column.append_context(text);
+    return text;
+  }
+  [[nodiscard]] std::unique_ptr<SplittableDecoder> fork(Faults& faults) const override {
+    auto copy = std::make_unique<CsvDecoder>(options_, csv_, faults, filters_);
+    copy->records_.copy_context(records_);
+    copy->layout_ = layout_;
+    copy->columns_ = columns_;
+    copy->time_columns_ = time_columns_;
+    copy->type_column_ = type_column_;
+    copy->asked_time_column_ = asked_time_column_;
+    copy->has_no_value_text_ = has_no_value_text_;
+    copy->has_types_ = true;
+    return copy;
+  }
+  [[nodiscard]] std::uint64_t lines() const override { return place_.next_line - 1; }
+  void move_to(std::uint64_t lines, std::uint64_t bytes) override {
+    place_ = {.next_line = lines + 1, .next_offset = bytes};
   }
 
  private:

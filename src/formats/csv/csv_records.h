@@ -45,6 +45,14 @@ class CsvRecords {
   /// While records are only looked at, to judge by them, nothing is said of bad ones.
   void set_sampling(bool is_sampling) { is_sampling_ = is_sampling; }
 
+  /// For SplittableDecoder, once the layout and the header are known.
+  [[nodiscard]] std::string context() const { return characters_.context(); }
+  void copy_context(const CsvRecords& other) {
+    set_layout(other.layout_);
+    header_ = other.header_;
+    characters_.copy_context(other.characters_);
+  }
+
   /// The record at `used`, behind what is none. False: there is no whole one in the chunk.
   [[nodiscard]] bool next(const Chunk& chunk, std::size_t& used, CsvPlace& place, CsvSpan& record);
   /// Takes the next record from the index if it is valid and has `cells` cells. False: use next() and split().

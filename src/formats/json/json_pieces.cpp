@@ -5,67 +5,63 @@
 namespace varpulis::codec {
 namespace {
 
-constexpr std::size_t rows_of_piece = 128;
-/// A part is given out when it has so many bytes.
-constexpr std::size_t part_bytes = std::size_t{512} << 10U;
-/// Fewer rows are written before another thread has begun.
-constexpr std::size_t shared_rows_min = 4 * rows_of_piece;
-/// What the other thread makes waits until all before it is given out; these bound it.
-constexpr std::size_t shared_rows_max = 128 * rows_of_piece, back_text_bytes_max = std::size_t{2} << 20U;
+/// The text of so many rows stays in the cache. Fewer are not worth another thread.
+constexpr std::size_t rows_per_step = 128;
+constexpr std::size_t piece_bytes = std::size_t{512} << 10U;
 
 }  // namespace
 
-std::size_t JsonPieces::Range::pieces() const { return (count + rows_of_piece - 1) / rows_of_piece; }
-
-void JsonPieces::Range::write(std::size_t piece, OutputWriter& writer, std::string& out) const {
-  const std::size_t done = piece * rows_of_piece;
-  writer.write(rows, begin + done, std::min(rows_of_piece, count - done), out);
+void JsonPieces::write(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  if (count < rows_per_step || row_bytes_ == 0 || !pool_ || !pool_->has_started())
+    return write_directly(rows, begin, count);
+  for (const std::size_t end = begin + count; begin < end;) {
+    const std::size_t taken = std::min(end - begin, piece_bytes / row_bytes_ + 1);
+    submit(rows, begin, taken);
+    begin += taken;
+    give_out_pieces(2 * pool_->threads());
+  }
 }
 
-void JsonPieces::write(const data::Rows& rows, std::size_t begin, std::size_t count) {
-  if (count <= rows_of_piece) {
-    front_->write(rows, begin, count, text_);
-  } else if (!offers_ || count < shared_rows_min) {
-    pieces_taken_ = 0;
-    write_from_front({.rows = rows, .begin = begin, .count = count});
-  } else {
-    for (std::size_t done = 0; done < count; done += shared_rows_max) {
-      write_shared({.rows = rows, .begin = begin + done, .count = std::min(shared_rows_max, count - done)});
+void JsonPieces::write_directly(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  for (const std::size_t end = begin + count; begin < end;) {
+    const std::size_t taken = std::min(end - begin, rows_per_step);
+    std::string& text = pieces_.empty() ? text_ : pieces_.back().following;
+    const std::size_t before = text.size();
+    writer_->write(rows, begin, taken, text);
+    if (taken == rows_per_step) row_bytes_ = (text.size() - before) / taken;
+    begin += taken;
+    if (!pieces_.empty()) {
+      if (text.size() >= piece_bytes) flush();
+    } else if (begin == end || text_.size() >= piece_bytes) {
+      give_out_(text_);
+      text_.clear();
     }
   }
-  give_out_text();
 }
 
-void JsonPieces::write_shared(const Range& range) {
-  pieces_taken_ = 0;
-  const std::function<void()> work = [&] { write_from_back(range); };
-  offers_->offer(work);
-  write_from_front(range);
-  if (!offers_->withdraw()) return;
-  for (std::size_t end = back_text_.size(); !back_begins_.empty(); back_begins_.pop_back()) {
-    text_.append(back_text_, back_begins_.back(), end - back_begins_.back());
-    end = back_begins_.back();
+void JsonPieces::submit(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  Piece& piece = pieces_.emplace_back();
+  piece.rows = count;
+  const auto encode = [&piece, rows, begin, expected_bytes = count * row_bytes_] {
+    const std::unique_ptr<OutputWriter> writer = make_json_lines_writer();
+    piece.text.reserve(expected_bytes + expected_bytes / 8);
+    for (std::size_t done = 0; done < piece.rows; done += rows_per_step)
+      writer->write(rows, begin + done, std::min(rows_per_step, piece.rows - done), piece.text);
+    piece.non_finite = writer->non_finite();
+  };
+  // Before further input is decoded, because the rows keep theirs in memory.
+  piece.task = pool_->submit(encode, os::ThreadPool::Priority::urgent);
+}
+
+void JsonPieces::give_out_pieces(std::size_t pending_max) {
+  for (; !pieces_.empty() && (pieces_.size() > pending_max || pieces_.front().task.is_done()); pieces_.pop_front()) {
+    Piece& piece = pieces_.front();
+    piece.task.wait();
+    give_out_(piece.text);
+    give_out_(piece.following);
+    row_bytes_ = piece.text.size() / piece.rows;
+    non_finite_of_pieces_ += piece.non_finite;
   }
-}
-
-void JsonPieces::write_from_front(const Range& range) {
-  for (std::size_t piece = 0; pieces_taken_++ < range.pieces(); ++piece) {
-    if (text_.size() >= part_bytes) give_out_text();
-    range.write(piece, *front_, text_);
-  }
-}
-
-void JsonPieces::write_from_back(const Range& range) {
-  back_text_.clear();
-  while (back_text_.size() < back_text_bytes_max && pieces_taken_++ < range.pieces()) {
-    back_begins_.push_back(back_text_.size());
-    range.write(range.pieces() - back_begins_.size(), *back_, back_text_);
-  }
-}
-
-void JsonPieces::give_out_text() {
-  give_out_(text_);
-  text_.clear();
 }
 
 }  // namespace varpulis::codec

@@ -4,11 +4,8 @@
 #include <gtest/gtest.h>
 
 #include <cmath>
-#include <thread>
 
-#include "codec/testing/offers_by_chance.h"
 #include "data/epoch_builder.h"
-#include "input/thread_pair.h"
 
 namespace varpulis::codec {
 namespace {
@@ -29,14 +26,14 @@ data::Rows rows_with_text(const std::string& text) {
   return builder.finish().types[0];
 }
 
-void expect_pieces(const std::string& text, const std::shared_ptr<WorkOffer>& offers) {
+void expect_pieces(const std::string& text, const std::shared_ptr<os::ThreadPool>& pool) {
   const data::Rows rows = rows_with_text(text);
   std::string found;
   JsonPieces pieces([&found](std::string_view part) {
     EXPECT_TRUE(part.empty() || part.ends_with('\n'));
     found += part;
   });
-  pieces.share_writing(offers);
+  pieces.use_pool(pool);
   std::uint64_t nulls = 0;
   for (const std::size_t count : {0U, 1U, 128U, 129U, 511U, 512U, 513U, 3000U, 16'385U, 19'993U}) {
     std::string expected;
@@ -48,7 +45,12 @@ void expect_pieces(const std::string& text, const std::shared_ptr<WorkOffer>& of
       nulls += i % 10 == 0 ? 1 : 0;
     }
     found.clear();
-    pieces.write(rows, 7, count);
+    // The few rows in the middle must not overtake those before them.
+    const std::size_t half = count / 2, few = std::min<std::size_t>(half, 3);
+    pieces.write(rows, 7, half);
+    pieces.write(rows, 7 + half, few);
+    pieces.write(rows, 7 + half + few, count - half - few);
+    if (pool) pieces.flush();
     EXPECT_TRUE(found == expected) << count << " rows";
     EXPECT_EQ(pieces.non_finite(), nulls);
   }
@@ -56,24 +58,12 @@ void expect_pieces(const std::string& text, const std::shared_ptr<WorkOffer>& of
 
 TEST(JsonPieces, gives_out_all_rows_in_their_order) { expect_pieces("a", nullptr); }
 
-TEST(JsonPieces, gives_out_the_same_whenever_another_thread_begins) {
-  for (const std::size_t bytes : {1U, 300U}) {  // with the longer text the other thread stops half way
-    const auto offers = std::make_shared<testing::OffersByChance>(bytes);
-    expect_pieces(std::string(bytes, 'a'), offers);
-    EXPECT_GT(offers->taken(), 0U);
+TEST(JsonPieces, gives_out_the_same_with_a_pool) {
+  for (const std::size_t threads : {2U, 16U}) {
+    const auto pool = std::make_shared<os::ThreadPool>(threads);
+    pool->submit([] {}).wait();
+    for (const std::size_t bytes : {1U, 300U}) expect_pieces(std::string(bytes, 'a'), pool);
   }
-}
-
-TEST(JsonPieces, gives_out_the_same_beside_a_thread) {
-  const auto pair = std::make_shared<ThreadPair>();
-  std::atomic<bool> is_over = false;
-  std::thread other([&] {
-    while (pair->reading.wait_or_work([&] { return is_over.load(); })) {}
-  });
-  expect_pieces("a", {pair, &pair->reading});
-  is_over = true;
-  pair->wake();
-  other.join();
 }
 
 }  // namespace

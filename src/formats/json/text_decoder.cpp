@@ -28,6 +28,19 @@ bool is_event_stream_line(std::string_view line) {
   return false;
 }
 
+std::optional<std::string> TextDecoder::context() const {
+  if (discards_line_) return std::nullopt;
+  return fmt::format("{} {} {}", characters_.context(), is_event_stream_, batch_time_.value_or(EventTime::min()).ns);
+}
+
+std::unique_ptr<SplittableDecoder> TextDecoder::fork(Faults& faults) const {
+  auto copy = std::make_unique<TextDecoder>(options_, faults);
+  copy->characters_.copy_context(characters_);
+  copy->is_event_stream_ = is_event_stream_;
+  copy->batch_time_ = batch_time_;
+  return copy;
+}
+
 bool TextDecoder::take_stream_data(Line& line) {
   const std::string_view text(line.begin, static_cast<std::size_t>(line.end - line.begin));
   if (options_.counts_like_0_1 || (!is_event_stream_ && !is_event_stream_line(text))) return true;

@@ -1,5 +1,5 @@
 #pragma once
-#include "codec/decoder.h"
+#include "codec/splittable_decoder.h"
 #include "formats/evt/evt_record.h"
 #include "formats/json/json_record.h"
 #include "formats/json/json_time.h"
@@ -15,7 +15,7 @@ namespace varpulis::codec {
 /// `//` are passed over. `BATCH n` sets the time of the events that follow to n milliseconds after the epoch, `@off` in front of an event
 /// that of this event (`off` is a number with the unit ms, s, m, h or d). Without either an event's own time counts, else the epoch.
 /// Of an event stream the data are read, and its other lines passed over.
-class TextDecoder final : public Decoder {
+class TextDecoder final : public SplittableDecoder {
  public:
   /// `options` and `faults` outlive the decoder.
   TextDecoder(const DecodeOptions& options, Faults& faults)
@@ -34,27 +34,12 @@ class TextDecoder final : public Decoder {
   void decode_record(const Record& record, const std::shared_ptr<const void>& owner,
                      data::EpochBuilder& builder) override;
 
-  /// Whether the lines to come mean what they would mean at the front of an input like this one.
-  [[nodiscard]] bool reads_alike() const {
-    return !batch_time_ && !is_event_stream_ && !discards_line_ && !characters_.converts() && !faults_.is_halted() && options_.time_field.empty() &&
-           options_.declared_times.empty() && !options_.counts_like_0_1;
-  }
-  /// The next lines are those `ahead` of where another decoder of the input is.
-  void go_on_from(const TextDecoder& other, std::size_t ahead) {
-    line_number_ = begins_at_line_ = other.line_number_ + 1;
-    bytes_consumed_ = other.bytes_consumed_ + ahead;
-    if (other.characters_.is_utf8()) characters_.set_utf8();
-  }
-  /// The next lines are behind those that another decoder has read since go_on_from().
-  void pass_over(const TextDecoder& other, std::size_t bytes) {
-    line_number_ += other.line_number_ - other.begins_at_line_;
-    bytes_consumed_ += bytes;
-    if (other.characters_.is_utf8()) characters_.set_utf8();
-  }
+  [[nodiscard]] std::optional<std::string> context() const override;
+  [[nodiscard]] std::unique_ptr<SplittableDecoder> fork(Faults& faults) const override;
+  [[nodiscard]] std::uint64_t lines() const override { return line_number_; }
   /// Counts a line that was decoded elsewhere.
   void skip_line() { ++line_number_; }
-  /// The next line follows so many lines and bytes.
-  void move_to(std::uint64_t lines, std::uint64_t bytes) {
+  void move_to(std::uint64_t lines, std::uint64_t bytes) override {
     line_number_ = lines;
     bytes_consumed_ = bytes;
   }
@@ -97,7 +82,6 @@ class TextDecoder final : public Decoder {
   JsonTimeFinder json_time_;
   TimeKeeper time_keeper_;
   std::uint64_t line_number_ = 0;  // of the current line
-  std::uint64_t begins_at_line_ = 0;
   std::uint64_t line_offset_ = 0;
   std::uint64_t bytes_consumed_ = 0;
   bool discards_line_ = false;  // the rest of an overlong line is to come

@@ -5,37 +5,18 @@
 #include <malloc.h>
 #include <sys/mman.h>
 
+#include "os/linux/control_groups.h"
 #include "os/posix/native.h"
 
 namespace varpulis::os {
-namespace {
-
-/// A container may see its own group as the topmost one, under whatever name /proc gives.
-std::uint64_t least_upwards(const std::string& top, std::string group, std::string_view file) {
-  std::uint64_t least = UINT64_MAX;
-  for (;; group.erase(group.rfind('/'))) {
-    // Where there is no limit, version 2 says `max`.
-    if (std::uint64_t bytes = 0; std::ifstream(fmt::format("{}{}/{}", top, group, file)) >> bytes)
-      least = std::min(least, bytes);
-    if (group.find('/') == std::string::npos) return least;
-  }
-}
-
-}  // namespace
 
 std::uint64_t memory_limit(const std::string& root) {
   std::uint64_t least = physical_memory();
-  const std::string top = root + "/sys/fs/cgroup";
-  std::ifstream groups(root + "/proc/self/cgroup");
-  // number:controllers:group
-  for (std::string line; std::getline(groups, line);) {
-    const std::size_t first = line.find(':'), second = line.find(':', first + 1);
-    if (second == std::string::npos) continue;
-    const std::string controllers = line.substr(first + 1, second - first - 1), group = line.substr(second + 1);
-    if (controllers.empty())
-      least = std::min({least, least_upwards(top, group, "memory.max"), least_upwards(top, group, "memory.high")});
-    else if (controllers == "memory")
-      least = std::min(least, least_upwards(top + "/memory", group, "memory.limit_in_bytes"));
+  for (const std::string& group : control_groups(root, "memory")) {
+    for (const char* const file : {"/memory.max", "/memory.high", "/memory.limit_in_bytes"}) {
+      // Where there is no limit, version 2 says `max`.
+      if (std::uint64_t bytes = 0; std::ifstream(group + file) >> bytes) least = std::min(least, bytes);
+    }
   }
   return least;
 }

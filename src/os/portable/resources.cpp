@@ -1,8 +1,11 @@
 #include "os/resources.h"
 
+#include <thread>
+
 #include "base/time.h"
 #include "os/memory.h"
 #include "os/posix/native.h"
+#include "os/processors.h"
 
 namespace varpulis::os {
 
@@ -20,6 +23,10 @@ std::int64_t time_since_boot() {
   timespec time{};
   ::clock_gettime(CLOCK_MONOTONIC, &time);
   return time.tv_sec * ns_per_s + time.tv_nsec;
+}
+
+std::size_t available_processors(const std::string& /*root*/) {
+  return std::max(std::thread::hardware_concurrency(), 1U);
 }
 
 std::uint64_t memory_limit(const std::string& /*root*/) { return physical_memory(); }

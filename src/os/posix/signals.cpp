@@ -87,9 +87,9 @@ std::thread start_thread_without_signals(std::function<void()> work) {
   // A blocked fault would end the process without the crash handler.
   for (const int fault : {SIGSEGV, SIGBUS, SIGFPE, SIGILL}) sigdelset(&all, fault);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  std::thread thread(std::move(work));
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return thread;
+  const auto restore = [](const sigset_t* mask) { ::pthread_sigmask(SIG_SETMASK, mask, nullptr); };
+  const std::unique_ptr<sigset_t, decltype(restore)> restored(&before);  // also if the thread cannot start
+  return std::thread(std::move(work));
 }
 
 }  // namespace varpulis::os

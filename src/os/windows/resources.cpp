@@ -3,6 +3,7 @@
 #include <pthread.h>
 
 #include "os/memory.h"
+#include "os/processors.h"
 #include "os/thread.h"
 #include "os/windows/native.h"
 
@@ -56,6 +57,11 @@ void keep_freed_memory(int /*block_bytes_max*/) {}
 void release_freed_memory() { ::_heapmin(); }
 void prefer_huge_pages(void* /*memory*/, std::size_t /*bytes*/) {}
 std::size_t find_last(std::string_view text, char byte) { return text.rfind(byte); }
+
+// In MinGW this counts the processors of the affinity mask.
+std::size_t available_processors(const std::string& /*root*/) {
+  return std::max(std::thread::hardware_concurrency(), 1U);
+}
 
 bool pin_thread(std::thread& thread, std::span<const std::int64_t> cores) {
   DWORD_PTR wanted = 0, allowed = 0, present = 0;

@@ -34,6 +34,33 @@ bool append_nested_text(const LogRecord& record, std::string_view path, std::str
 
 }  // namespace
 
+bool LogDecoder::is_splittable() const {
+  return descriptor_ != nullptr && framing_ == LogFormat::Framing::lines && !partial_lines_ && !options_.is_multiline;
+}
+
+std::optional<std::string> LogDecoder::context() const {
+  if (discards_line_) return std::nullopt;
+  // The address identifies the header, because move_to() keeps it alive in a fork.
+  const ParserState& state = next_frame_place_.state;
+  return fmt::format("{} {} {} {}", characters_.context(), state.word, state.header.get(), state.text);
+}
+
+std::unique_ptr<SplittableDecoder> LogDecoder::fork(Faults& faults) const {
+  auto copy = std::make_unique<LogDecoder>(*descriptor_, options_, faults);
+  copy->characters_.copy_context(characters_);
+  copy->frame_place_ = copy->next_frame_place_ = next_frame_place_;
+  copy->headers_ = headers_;
+  copy->next_offset_ = next_offset_;
+  return copy;
+}
+
+void LogDecoder::move_to(std::uint64_t lines, std::uint64_t bytes) {
+  const std::shared_ptr<const void>& header = next_frame_place_.state.header;
+  if (header != headers_.rbegin()->second) headers_[next_offset_] = header;
+  line_ = lines;
+  next_offset_ = bytes;
+}
+
 bool LogDecoder::next_line(const Chunk& chunk, std::size_t& used, std::string_view& line) {
   for (;;) {
     const std::string_view rest = chunk.bytes.substr(used);

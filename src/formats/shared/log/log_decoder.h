@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 
+#include "codec/splittable_decoder.h"
 #include "formats/cri/partial_lines.h"
 #include "formats/shared/log/log_format.h"
 #include "formats/shared/text/character_set.h"
@@ -13,7 +14,7 @@ namespace varpulis::codec {
 /// the format is a bad record; empty ones are passed over.
 /// With DecodeOptions::is_multiline, a line with a time and the following lines without one are one record. It is consumed only when its
 /// end is known, so the consumed bytes always end between two records.
-class LogDecoder final : public Decoder {
+class LogDecoder final : public SplittableDecoder {
  public:
   /// `options` and `faults` outlive the decoder.
   LogDecoder(std::unique_ptr<LogFormat> format, const DecodeOptions& options, Faults& faults)
@@ -26,6 +27,11 @@ class LogDecoder final : public Decoder {
         time_reader_(options.time_spelling(), faults.times) {
     if (format_->has_partial_lines()) partial_lines_.emplace(options.limits.line_bytes_max, faults);
   }
+  /// Only a decoder that can make further parsers is splittable.
+  LogDecoder(const FormatDescriptor& format, const DecodeOptions& options, Faults& faults)
+      : LogDecoder(format.make_parser(options), options, faults) {
+    descriptor_ = &format;
+  }
 
   [[nodiscard]] std::size_t decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override;
   [[nodiscard]] std::size_t scan(const Chunk& chunk, std::vector<Record>& records, std::size_t records_max,
@@ -34,6 +40,12 @@ class LogDecoder final : public Decoder {
   [[nodiscard]] bool awaits_lines() const override { return open_.has_value(); }
   void decode_record(const Record& record, const std::shared_ptr<const void>& owner,
                      data::EpochBuilder& builder) override;
+
+  [[nodiscard]] bool is_splittable() const override;
+  [[nodiscard]] std::optional<std::string> context() const override;
+  [[nodiscard]] std::unique_ptr<SplittableDecoder> fork(Faults& faults) const override;
+  [[nodiscard]] std::uint64_t lines() const override { return line_; }
+  void move_to(std::uint64_t lines, std::uint64_t bytes) override;
 
  private:
   /// The next line that is not blank, without line end. False: none is left in the chunk.
@@ -72,6 +84,7 @@ class LogDecoder final : public Decoder {
   void write(std::string_view line, const std::shared_ptr<const void>& owner, data::EpochBuilder& builder,
              EventTime time);
 
+  const FormatDescriptor* descriptor_ = nullptr;
   std::unique_ptr<LogFormat> format_;
   LogFormat::Framing framing_ = format_->framing();
   FramePlace frame_place_, next_frame_place_;

@@ -23,6 +23,12 @@ class CharacterSet {
   /// Whether any record was converted.
   [[nodiscard]] bool converts() const { return converts_; }
   [[nodiscard]] const std::shared_ptr<const void>& owner() const { return copier_.owner(); }
+  /// For SplittableDecoder.
+  [[nodiscard]] std::string context() const { return {is_utf8_ ? 'u' : '-', converts_ ? 'c' : '-'}; }
+  void copy_context(const CharacterSet& other) {
+    is_utf8_ = other.is_utf8_;
+    converts_ = other.converts_;
+  }
 
  private:
   /// Makes converted_ of a text that is not UTF-8. False: it is no Windows-1252 either.

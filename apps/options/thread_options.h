@@ -1,0 +1,18 @@
+#pragma once
+// The threads that read files.
+#include "apps/options/invocation.h"
+#include "input/parallel_reading.h"
+#include "plan/plan.h"
+
+namespace varpulis::app {
+
+[[nodiscard]] Option threads_option();
+/// --threads, else --workers, else all available processors.
+[[nodiscard]] std::size_t threads_of(const Invocation& invocation);
+
+/// With a new pool, for programs of so many streams together. If there is just one, `plan` lets the pool evaluate its
+/// first expressions.
+[[nodiscard]] std::shared_ptr<const codec::ParallelReading> parallel_reading(
+    std::size_t threads, std::size_t streams, std::shared_ptr<const plan::Plan> plan = nullptr);
+
+}  // namespace varpulis::app
