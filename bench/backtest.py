@@ -79,7 +79,8 @@ def main() -> None:
                 continue
             (folder / "rules.vpl").write_text(f"{CONSTANTS}stream Alert = {rule}\n")
             files = ["rules.vpl", "events.csv", "--event-type", "Reading"]
-            commands = [program, "run", *files], [program, "backtest", *files, "--incidents", "incidents.csv", *(f"--vary={each}" for each in varied)]
+            commands = ([program, "run", *files, "--workers", "1"],
+                        [program, "backtest", *files, "--threads", "1", "--incidents", "incidents.csv", *(f"--vary={each}" for each in varied)])
             turns = [[processor_seconds(command, folder) for command in commands] for _ in range(3)]
             single, sweep = (min(each) for each in zip(*turns, strict=True))
             print(f"| {kind} | {single:.3f} s | {sweep:.2f} s | {sweep / single:.1f} |", flush=True)

@@ -41,7 +41,7 @@ def cpu_seconds(program: str, source: str, directory: pathlib.Path) -> float:
     rules.write_text(source + "\n")
     events.write_text("")
     before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    for arguments in (["check", str(rules)], ["run", str(rules), "--dead-letter", "none", str(events)]):
+    for arguments in (["check", str(rules)], ["run", str(rules), "--workers", "1", "--dead-letter", "none", str(events)]):
         subprocess.run([program, *arguments], capture_output=True, check=True)
     return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 

@@ -26,7 +26,7 @@ class Workloads:
 
     def vpl(self, stream: str, frame: Any = None) -> Callable[[], Any]:
         data = self.polars if frame is None else frame
-        return lambda: varpulis.run(f"stream S = {stream}", data, event_type="R", time="ts")["S"].to_polars()
+        return lambda: varpulis.run(f"stream S = {stream}", data, event_type="R", time="ts", workers=1)["S"].to_polars()
 
     def sql(self, query: str) -> Callable[[], Any]:
         return lambda: self.database.sql(query).to_arrow_table()

@@ -220,7 +220,7 @@ class Bench:
         for _ in range(self.repeat):
             if has_loop:
                 loop = min(loop, processor_time([self.loop, path, *LOOP_ARGUMENTS[name]], output))
-            ours = min(ours, processor_time([self.program, "run", "-e", rule, path], output))
+            ours = min(ours, processor_time([self.program, "run", "-e", rule, path, "--workers", "1"], output))
             md5 = min(md5, processor_time(["md5sum", path], os.path.join(self.folder, "sum")))
         with open(output, "rb") as file:
             outputs = sum(1 for _ in file)
@@ -258,9 +258,9 @@ class Bench:
             outputs = [os.path.join(self.folder, f"output.{workers}") for workers in (1, 2)]
             ratios = []
             for _ in range(self.repeat):
-                one = [self.elapsed([self.program, "run", "-e", rule, path], outputs[0])]
+                one = [self.elapsed([self.program, "run", "-e", rule, path, "--workers", "1"], outputs[0])]
                 two = self.elapsed([self.program, "run", "-e", rule, path, "--workers", "2"], outputs[1])
-                one.append(self.elapsed([self.program, "run", "-e", rule, path], outputs[0]))
+                one.append(self.elapsed([self.program, "run", "-e", rule, path, "--workers", "1"], outputs[0]))
                 ratios.append(sum(one) / 2 / two)
             if subprocess.run(["cmp", "-s", *outputs], check=False).returncode != 0:
                 raise SystemExit(f"W14 {name}: two workers give other bytes")

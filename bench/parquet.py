@@ -21,8 +21,15 @@ QUERIES = {
     "keyed window": (".partition_by(machine) .window(1m, align: true) .aggregate(machine: last(machine), v: sum(celsius)) .emit(machine: machine, v: v)",
                      "select date_trunc('minute', timestamp), machine, sum(celsius) v from readings group by all"),
 }
-ROWS = """select make_timestamp(1772442000000000 + i * 10000) as timestamp, 'machine-' || hash(i) % 100 as machine,
-          hash(i, 1) % 10000 / 100 as celsius, i as id, 'order ' || hash(i, 2) as note from range({}) t(i)"""
+ROWS = """select make_timestamp(1772442000000000 + i * 10000) as timestamp, 'machine-' || hash(n) % 100 as machine,
+          hash(n, 1) % 10000 / 100 as celsius, i as id, 'order ' || hash(n, 2) as note
+          from (select i, i + ({seed} - 1)::bigint * {rows} as n from range({rows}) t(i))"""
+
+
+def write_readings(path: str | pathlib.Path, rows: int, compression: str = "snappy", seed: int = 1) -> None:
+    with import_module("duckdb").connect(config={"autoinstall_known_extensions": False}) as database:
+        database.execute("set enable_progress_bar = false")
+        import_module("pyarrow.parquet").write_table(database.sql(ROWS.format(rows=rows, seed=seed)).to_arrow_table(), path, compression=compression)
 
 
 def run_varpulis(program: str, operators: str, table: str, output: pathlib.Path) -> tuple[float, int]:
@@ -47,7 +54,7 @@ def measure(program: str, rows: int, compression: str, folder: pathlib.Path) -> 
     table, ours, theirs = str(folder / "Reading.parquet"), folder / "varpulis.jsonl", folder / "duckdb.jsonl"
     database = import_module("duckdb").connect(config={"threads": 1, "autoinstall_known_extensions": False})
     database.execute("set enable_progress_bar = false")
-    import_module("pyarrow.parquet").write_table(database.sql(ROWS.format(rows)).to_arrow_table(), table, compression=compression)
+    write_readings(table, rows, compression)
     database.execute(f"create view readings as from '{table}'")
     for name, (operators, query) in QUERIES.items():
         runs, peer = [], []

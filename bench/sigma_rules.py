@@ -60,8 +60,8 @@ def process_event(chance: random.Random, number: int) -> dict[str, str | int]:
             "ParentProcessId": chance.randrange(65536), "ParentImage": parent, "ParentCommandLine": parent}
 
 
-def write_events(path: pathlib.Path, count: int) -> pathlib.Path:
-    chance = random.Random(1)
+def write_events(path: pathlib.Path, count: int, seed: int = 1) -> pathlib.Path:
+    chance = random.Random(seed)
     with path.open("w") as file:
         file.writelines(json.dumps(process_event(chance, number)) + "\n" for number in range(count))
     return path

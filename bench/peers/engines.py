@@ -125,7 +125,7 @@ class Program:
 
     def __init__(self, engine: Engine, file: pathlib.Path, events: pathlib.Path, results: pathlib.Path, count: int) -> None:
         self.engine, self.results, self.count = engine, results, count
-        self.command = [engine.end_to_end[0], "run", str(file), str(events)]
+        self.command = [engine.end_to_end[0], "run", str(file), str(events), "--workers", "1"]
         self.turn()
         self.hash, self.sum = "", 0.0
         with results.open("rb") as lines:

@@ -1,26 +1,34 @@
 """A filter, a keyed window and a projection over wide records, compared with DuckDB and Polars."""
 import dataclasses
 import functools
+import multiprocessing
 import os
 import pathlib
-import time
+from concurrent.futures import ProcessPoolExecutor
 from importlib import import_module
 from typing import Any
 
 from realistic.harness import (
     LINES,
     Figure,
+    Race,
     Settings,
+    Threads,
+    Timing,
     Workload,
+    beside_defaults,
     column_types,
     generate,
     generator,
+    mean_and_worst,
     preamble,
     quoted,
-    race,
     speedup,
+    timed,
 )
+from realistic.threads import serial_share, two_threads
 
+MEAN_GOAL, WORST_GOAL = 1.5, 1  # with default settings
 Schema = dict[str, Any]  # the SQL type of each field, or the schema of an object
 
 
@@ -89,8 +97,24 @@ def sql(shape: Shape, question: str, source: pathlib.Path, schema: Schema) -> st
     return f"SELECT {', '.join(shape.projection)} FROM {table} {where}"
 
 
-def run_polars(shape: Shape, question: str, source: pathlib.Path, schema: Schema, output: pathlib.Path) -> float:
-    os.environ["POLARS_MAX_THREADS"] = "1"
+def load_polars(threads: Threads) -> None:
+    os.environ.pop("POLARS_MAX_THREADS", None)
+    if threads:
+        os.environ["POLARS_MAX_THREADS"] = str(threads)
+    import_module("polars").scan_ndjson(b'{"warm": 1}').collect(engine="streaming")
+
+
+@functools.cache
+def polars_process(threads: Threads) -> ProcessPoolExecutor:
+    """Polars fixes its thread count once per process."""
+    return ProcessPoolExecutor(1, multiprocessing.get_context("spawn"), load_polars, (threads,))
+
+
+def run_polars(shape: Shape, question: str, source: pathlib.Path, schema: Schema, threads: Threads, output: pathlib.Path) -> Timing:
+    return polars_process(threads).submit(timed, functools.partial(query_polars, shape, question, source, schema, output)).result()
+
+
+def query_polars(shape: Shape, question: str, source: pathlib.Path, schema: Schema, output: pathlib.Path) -> None:
     polars = import_module("polars")
 
     def dtype(kind: str | Schema) -> Any:
@@ -103,7 +127,6 @@ def run_polars(shape: Shape, question: str, source: pathlib.Path, schema: Schema
         return functools.reduce(lambda parent, name: parent.struct.field(name), rest, polars.col(first))
 
     scan = polars.scan_csv if source.suffix == ".csv" else polars.scan_ndjson
-    begin = time.process_time()
     rows = scan(source, schema=dtype(schema).to_schema())
     if question == "window":
         start = field("time").str.to_datetime("%Y-%m-%dT%H:%M:%S%.3fZ").dt.truncate("1m").dt.epoch("ns")
@@ -112,18 +135,32 @@ def run_polars(shape: Shape, question: str, source: pathlib.Path, schema: Schema
         rows = rows.filter(field(shape.condition[0]) == shape.condition[1]) if question == "filter" else rows
         rows = rows.select([field(path) for path in shape.projection])
     rows.sink_ndjson(output)
-    return time.process_time() - begin
+
+
+def input_file(shape: Shape, settings: Settings) -> pathlib.Path:
+    return generate(settings, shape.file, generator(shape.file.partition(".")[0]), settings.scaled(shape.rows), shape.options)
 
 
 def measure(name: str, question: str, settings: Settings) -> list[Figure]:
     shape = SHAPES[name]
     records = generator(shape.file.partition(".")[0])
-    source = generate(settings, shape.file, records, settings.scaled(shape.rows), shape.options)
+    source = input_file(shape, settings)
     schema = column_types(records, preamble(settings.seed, 1)) | {"time": "TIMESTAMP"} if source.suffix == ".csv" else json_schema(shape, question)
-    arguments = ["--event-type", "Record", "--time-field", "time", "-e", vpl(shape, question), str(source)]
-    seconds = race(settings, arguments, sql(shape, question, source, schema), functools.partial(run_polars, shape, question, source, schema))
-    return [speedup(f"{name}/{question}", source, seconds, shape.goal)]
+    arguments = ["run", "--json", "--event-type", "Record", "--time-field", "time", "-e", vpl(shape, question), str(source)]
+    race = Race(settings, arguments, sql(shape, question, source, schema), functools.partial(run_polars, shape, question, source, schema))
+    label, defaults = f"{name}/{question}", race.run(None)
+    figures = [beside_defaults(speedup(label, source, race.cpu_seconds(), shape.goal), defaults)]
+    if name in ("json", "csv"):
+        figures.append(two_threads(label, race, defaults))
+        if question != "project":
+            figures.append(serial_share(label, race))
+    return figures
 
 
-WORKLOADS: dict[str, Workload] = {f"{name}/{question}": functools.partial(measure, name, question)
+def summary(figures: list[Figure]) -> list[Figure]:
+    defaults = mean_and_worst([each.with_defaults for each in figures if each.with_defaults], MEAN_GOAL, WORST_GOAL)
+    return [dataclasses.replace(one, with_defaults=other) for one, other in zip(mean_and_worst(figures), defaults, strict=True)]
+
+
+WORKLOADS: dict[str, Workload] = {f"{name}/{question}": Workload(functools.partial(measure, name, question), functools.partial(input_file, SHAPES[name]))
                                   for name in SHAPES for question in ("filter", "window", "project")}

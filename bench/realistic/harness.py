@@ -10,12 +10,20 @@ import subprocess
 import time
 from collections.abc import Callable
 from importlib import import_module
-from typing import Any
+from typing import Any, NamedTuple
 
 HERE = pathlib.Path(__file__).resolve().parent
 OURS, BASELINE = "Varpulis", "baseline"
 LINES = "FORMAT csv, HEADER false, QUOTE '', ESCAPE ''"  # writes a single column verbatim
-Contender = Callable[[pathlib.Path], float]  # writes its answer to the path, and returns CPU seconds
+Threads = int | None  # None: the default of the engine
+
+
+class Timing(NamedTuple):
+    cpu: float
+    elapsed: float
+
+
+Contender = Callable[[Threads, pathlib.Path], Timing]  # writes its answer to the path
 
 
 class Failure(Exception):
@@ -39,17 +47,21 @@ class Settings:
 class Figure:
     name: str
     measured: str
-    ratio: float
+    ratio: float | None  # None: not measured
     goal: float | None
     is_cost: bool = False  # lower is better
     of_baseline: float | None = None  # our CPU time, memory or bytes divided by the baseline's
+    with_defaults: "Figure | None" = None  # the same workload by elapsed time, without thread limits
+    section: str | None = None  # of the page, unless it is that of the group
 
 
-Workload = Callable[[Settings], list[Figure]]
+class Workload(NamedTuple):
+    measure: Callable[[Settings], list[Figure]]
+    prepare: Callable[[Settings], object]  # caches the inputs
 
 
-def connect() -> Any:
-    database = import_module("duckdb").connect(config={"threads": 1, "autoinstall_known_extensions": False})
+def connect(threads: Threads = 1) -> Any:
+    database = import_module("duckdb").connect(config={"autoinstall_known_extensions": False, **({"threads": threads} if threads else {})})
     return database.execute("SET enable_progress_bar = false")
 
 
@@ -65,16 +77,30 @@ def preamble(seed: int, rows: int) -> str:
     return f"SET VARIABLE seed = {seed}::BIGINT; CREATE VIEW numbers AS FROM range({rows}) t(i);\n{generator('macros')}"
 
 
-def generate(settings: Settings, name: str, query: str, rows: int, options: str = LINES) -> pathlib.Path:
-    """The file with the result of the query, cached under a hash of everything that determines it."""
-    setup = preamble(settings.seed, rows)
-    path = settings.cache / f"{hashlib.sha256((setup + query + options).encode()).hexdigest()[:12]}-{name}"
+def cached(settings: Settings, name: str, recipe: str, write: Callable[[pathlib.Path], object]) -> pathlib.Path:
+    """An input file, cached under a hash of `recipe`, which holds everything that determines it."""
+    path = settings.cache / f"{hashlib.sha256(recipe.encode()).hexdigest()[:12]}-{name}"
     if not path.exists():
         partial = path.with_suffix(".partial")
-        with connect() as database:
-            database.execute(setup).execute(f"COPY ({query}) TO {quoted(partial)} ({options})")
+        write(partial)
         partial.rename(path)
+    # Otherwise the first contender would wait for the disk.
+    with path.open("rb") as file:
+        os.fsync(file)
+        while file.read(1 << 20):
+            pass
     return path
+
+
+def generate(settings: Settings, name: str, query: str, rows: int, options: str = LINES) -> pathlib.Path:
+    """The file with the result of the query."""
+    setup = preamble(settings.seed, rows)
+
+    def write(path: pathlib.Path) -> None:
+        with connect() as database:
+            database.execute(setup).execute(f"COPY ({query}) TO {quoted(path)} ({options})")
+
+    return cached(settings, name, setup + query + options, write)
 
 
 def column_types(query: str, setup: str = "") -> dict[str, str]:
@@ -82,23 +108,34 @@ def column_types(query: str, setup: str = "") -> dict[str, str]:
         return {row[0]: row[1] for row in database.execute(f"{setup} DESCRIBE ({query})").fetchall()}
 
 
-def run_program(program: str, arguments: list[str], output: pathlib.Path) -> float:
-    command = [program, "run", "--json", "--workers", "1", "--dead-letter", "none", *arguments]
+def command_line(program: str, arguments: list[str], threads: Threads) -> list[str]:
+    # A baseline may lack --threads, but --workers 1 is one thread in all releases.
+    limit = [] if threads is None else ["--workers" if threads == 1 else "--threads", str(threads)]
+    return [program, *arguments, "--dead-letter", "none", *limit]
+
+
+def run_program(program: str, arguments: list[str], threads: Threads, output: pathlib.Path) -> Timing:
     log = output.with_suffix(".log")
     with output.open("wb") as results, log.open("wb") as messages:
-        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=results, stderr=messages)
+        begin = time.perf_counter()
+        process = subprocess.Popen(command_line(program, arguments, threads), stdin=subprocess.DEVNULL, stdout=results, stderr=messages)
         _, status, usage = os.wait4(process.pid, 0)
+        elapsed = time.perf_counter() - begin
         process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0:
         raise Failure(f"{program} exited with {process.returncode}: {log.read_text()}")
-    return usage.ru_utime + usage.ru_stime
+    return Timing(usage.ru_utime + usage.ru_stime, elapsed)
 
 
-def run_duckdb(query: str, output: pathlib.Path) -> float:
-    with connect() as database:
-        begin = time.process_time()
-        database.execute(f"COPY ({query}) TO {quoted(output)} (FORMAT json)")
-        return time.process_time() - begin
+def timed(work: Callable[[], object]) -> Timing:
+    cpu, begin = time.process_time(), time.perf_counter()
+    work()
+    return Timing(time.process_time() - cpu, time.perf_counter() - begin)
+
+
+def run_duckdb(query: str, threads: Threads, output: pathlib.Path) -> Timing:
+    with connect(threads) as database:
+        return timed(lambda: database.execute(f"COPY ({query}) TO {quoted(output)} (FORMAT json)"))
 
 
 def check_answers(types: dict[str, str], ours: pathlib.Path, others: list[pathlib.Path]) -> None:
@@ -107,7 +144,7 @@ def check_answers(types: dict[str, str], ours: pathlib.Path, others: list[pathli
     exact = ", ".join(f'"{name}"' for name, kind in types.items() if kind != "DOUBLE")
     columns = {name: kind if kind == "DOUBLE" else "VARCHAR" for name, kind in types.items()}
     equal = " AND ".join(["a.digest = b.digest", *(f"abs(a.{name} - b.{name}) <= 1e-9 * abs(b.{name})" for name in floats)])
-    with connect() as database:
+    with connect(None) as database:
         def load(table: str, path: pathlib.Path) -> None:
             database.execute(f"CREATE OR REPLACE TABLE {table} AS SELECT hash({exact}) AS digest, {', '.join(floats)} "
                              f"FROM read_json({quoted(path)}, format = 'newline_delimited', columns = {columns}) ORDER BY ALL")
@@ -122,33 +159,62 @@ def check_answers(types: dict[str, str], ours: pathlib.Path, others: list[pathli
                 raise Failure("the answer is empty. Hint: increase --scale")
 
 
-def race(settings: Settings, arguments: list[str], query: str, polars: Contender | None = None) -> dict[str, float]:
-    """The median CPU seconds of each contender, after checking their answers."""
-    peers: dict[str, Contender] = {"DuckDB": functools.partial(run_duckdb, query)}
-    if polars:
-        peers["Polars"] = polars
-    contenders: dict[str, Contender] = {name: functools.partial(run_program, program, arguments) for name, program in settings.programs.items()}
-    contenders.update(peers)
-    seconds: dict[str, list[float]] = {name: [] for name in contenders}
-    for _ in range(settings.repeat):
-        for name, contender in contenders.items():
-            (settings.scratch / name).unlink(missing_ok=True)
-            seconds[name].append(contender(settings.scratch / name))
-    check_answers(column_types(query), settings.scratch / OURS, [settings.scratch / name for name in peers])
-    filecmp.clear_cache()
-    if BASELINE in contenders and not filecmp.cmp(settings.scratch / OURS, settings.scratch / BASELINE, shallow=False):
-        raise Failure("the output is not byte-identical to that of the baseline")
-    return {name: statistics.median(runs) for name, runs in seconds.items()}
+class Race:
+    """One workload for several engines. Every output of Varpulis must be byte-identical to `answer`, its output on one thread."""
+
+    def __init__(self, settings: Settings, arguments: list[str], query: str | None = None, polars: Contender | None = None,
+                 compared: str = "*") -> None:
+        """Runs all engines on one thread, and checks the `compared` columns of their answers."""
+        self.settings, self.arguments, self.answer = settings, arguments, settings.scratch / "answer"
+        self.contenders: dict[str, Contender] = {name: functools.partial(run_program, program, arguments) for name, program in settings.programs.items()}
+        if query:
+            self.contenders["DuckDB"] = functools.partial(run_duckdb, query)
+        if polars:
+            self.contenders["Polars"] = polars
+        self.answer.unlink(missing_ok=True)
+        self.one_thread = self.run(1)
+        if query:
+            peers = [settings.scratch / name for name in self.contenders if name not in settings.programs]
+            check_answers(column_types(f"SELECT {compared} FROM ({query})"), self.answer, peers)
+
+    def run(self, threads: Threads, *only: str) -> dict[str, Timing]:
+        """The medians of alternating runs."""
+        timings: dict[str, list[Timing]] = {name: [] for name in only or self.contenders}
+        for name in list(timings) * self.settings.repeat:
+            output = self.settings.scratch / name
+            output.unlink(missing_ok=True)
+            timings[name].append(self.contenders[name](threads, output))
+            filecmp.clear_cache()
+            if not self.answer.exists():
+                output.rename(self.answer)
+            elif name in self.settings.programs and not filecmp.cmp(self.answer, output, shallow=False):
+                raise Failure(f"the output of {name} (threads: {threads or 'default'}) is not byte-identical to our first output on one thread")
+        return {name: Timing(*map(statistics.median, zip(*runs, strict=True))) for name, runs in timings.items()}
+
+    def cpu_seconds(self) -> dict[str, float]:
+        return {name: timing.cpu for name, timing in self.one_thread.items()}
 
 
 def of_baseline(values: dict[str, float]) -> float | None:
     return values[OURS] / values[BASELINE] if BASELINE in values else None
 
 
-def speedup(name: str, source: pathlib.Path, seconds: dict[str, float], goal: float | None) -> Figure:
+def speedup(name: str, source: pathlib.Path | None, seconds: dict[str, float], goal: float | None) -> Figure:
     fastest = min(value for engine, value in seconds.items() if engine not in (OURS, BASELINE))
     times = ", ".join(f"{engine} {value * 1000:,.0f} ms" for engine, value in seconds.items() if engine != BASELINE)
-    return Figure(name, f"{source.stat().st_size / 1e6:,.0f} MB: {times}", fastest / seconds[OURS], goal, of_baseline=of_baseline(seconds))
+    size = f"{source.stat().st_size / 1e6:,.0f} MB: " if source else ""
+    return Figure(name, size + times, fastest / seconds[OURS], goal, of_baseline=of_baseline(seconds))
+
+
+def beside_defaults(figure: Figure, defaults: dict[str, Timing]) -> Figure:
+    return dataclasses.replace(figure, with_defaults=speedup(figure.name, None, {name: timing.elapsed for name, timing in defaults.items()}, None))
+
+
+def mean_and_worst(figures: list[Figure], mean_goal: float | None = None, worst_goal: float | None = None) -> list[Figure]:
+    ratios = {each.name: each.ratio for each in figures if each.ratio is not None}
+    worst = min(ratios, key=lambda name: ratios[name])
+    return [Figure("geometric mean", f"all {len(ratios)} queries", statistics.geometric_mean(ratios.values()), mean_goal),
+            Figure("worst", worst, ratios[worst], worst_goal)]
 
 
 def cost(name: str, template: str, pairs: dict[str, tuple[float, float]], goal: float) -> Figure:

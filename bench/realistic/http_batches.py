@@ -6,7 +6,15 @@ import tempfile
 
 from live_server import FEW, event, fields, request, server
 
-from realistic.harness import Failure, Figure, Settings, Workload, cost, run_program
+from realistic.harness import (
+    Failure,
+    Figure,
+    Settings,
+    Workload,
+    cached,
+    cost,
+    run_program,
+)
 
 BATCH, REQUESTS = 10_000, 200
 
@@ -23,16 +31,29 @@ def post(program: str, numbers: range, requests: int, folder: pathlib.Path) -> t
     return seconds, [(row["fields"]["machine"], row["fields"]["celsius"]) for response in responses for row in json.loads(response)["output_events"]]
 
 
+def batch_numbers(settings: Settings) -> range:
+    return range(settings.seed * BATCH, (settings.seed + 1) * BATCH)
+
+
+def input_file(settings: Settings) -> pathlib.Path:
+    batch = "".join(json.dumps({"event_type": "Reading", **fields(number)}) + "\n" for number in batch_numbers(settings))
+    requests = settings.scaled(REQUESTS)
+
+    def write(path: pathlib.Path) -> None:
+        with path.open("w") as file:
+            file.writelines([batch] * requests)
+
+    return cached(settings, "readings.jsonl", f"{requests} {batch}", write)
+
+
 def measure(settings: Settings) -> list[Figure]:
-    numbers, requests = range(settings.seed * BATCH, (settings.seed + 1) * BATCH), settings.scaled(REQUESTS)
-    events, output = settings.scratch / "readings.jsonl", settings.scratch / "hot"
-    with events.open("w") as file:
-        file.writelines(["".join(json.dumps({"event_type": "Reading", **fields(number)}) + "\n" for number in numbers)] * requests)
+    numbers, requests = batch_numbers(settings), settings.scaled(REQUESTS)
+    events, output = input_file(settings), settings.scratch / "hot"
     posted: dict[str, list[float]] = {name: [] for name in settings.programs}
     read: dict[str, list[float]] = {name: [] for name in settings.programs}
     for _ in range(settings.repeat):
         for name, program in settings.programs.items():
-            read[name].append(run_program(program, ["-e", FEW, str(events)], output))
+            read[name].append(run_program(program, ["run", "--json", "-e", FEW, str(events)], 1, output).cpu)
             seconds, results = post(program, numbers, requests, settings.scratch)
             posted[name].append(seconds)
             if not results or results != [(row["machine"], row["celsius"]) for row in map(json.loads, output.read_text().splitlines())]:
@@ -42,4 +63,4 @@ def measure(settings: Settings) -> list[Figure]:
     return [cost("events-batch", "{:.0f} ns per event over HTTP, {:.0f} ns from a file", pairs, 2)]
 
 
-WORKLOADS: dict[str, Workload] = {"events-batch": measure}
+WORKLOADS: dict[str, Workload] = {"events-batch": Workload(measure, input_file)}

@@ -19,15 +19,16 @@ from live_server import processor_seconds
 from realistic.harness import (
     Failure,
     Figure,
+    Race,
     Settings,
     Workload,
     cost,
     generate,
     quoted,
-    race,
 )
 
 KEYS, SCALING_EVENTS = 2_000_000, 3_000_000
+SCALING_KEYS = 1_000_000, 50_000
 PATIENCE = 300  # seconds
 # Each program reports the keys that have had steps 1, 2 and 3.
 PROGRAMS = {
@@ -134,9 +135,17 @@ def life_cycle(program: str, source: str, events: pathlib.Path, changed: list[in
     return {"restore": (restoring, reading), "memory": max(memory, key=lambda pair: pair[0] / pair[1]), "increment": (increment, full)}
 
 
+def first_steps(settings: Settings) -> pathlib.Path:
+    return generate(settings, "keys.jsonl", f"SELECT printf('{EVENT}', i, 1) FROM numbers ORDER BY bits(i, 1)", settings.scaled(KEYS))
+
+
+def random_keys(settings: Settings, keys: int) -> pathlib.Path:
+    return generate(settings, "scaling.jsonl", f"SELECT printf('{EVENT}', below(i, 1, {keys}), below(i, 2, 1000)) FROM numbers", settings.scaled(SCALING_EVENTS))
+
+
 def checkpoints(kind: str, settings: Settings) -> list[Figure]:
     keys = settings.scaled(KEYS)
-    events = generate(settings, "keys.jsonl", f"SELECT printf('{EVENT}', i, 1) FROM numbers ORDER BY bits(i, 1)", keys)
+    events = first_steps(settings)
     changed = random.Random(settings.seed).sample(range(keys), math.ceil(keys / 100))
     results = {name: life_cycle(program, PROGRAMS[kind], events, changed, pathlib.Path(tempfile.mkdtemp(dir=settings.scratch)))
                for name, program in settings.programs.items()}
@@ -145,15 +154,16 @@ def checkpoints(kind: str, settings: Settings) -> list[Figure]:
 
 
 def scaling(settings: Settings) -> list[Figure]:
-    count, many, few = settings.scaled(SCALING_EVENTS), settings.scaled(1_000_000), settings.scaled(50_000)
+    count, many, few = map(settings.scaled, (SCALING_EVENTS, *SCALING_KEYS))
     program = "stream S = E .partition_by(k) .window(1d) .aggregate(total: sum(step)) .where(total % 100 == 0) .emit(k: k, total: total)"
     seconds = {}
     for keys in (many, few):
-        events = generate(settings, "scaling.jsonl", f"SELECT printf('{EVENT}', below(i, 1, {keys}), below(i, 2, 1000)) FROM numbers", count)
+        events = random_keys(settings, keys)
         query = f"SELECT k, sum(step) AS total FROM read_json({quoted(events)}, columns = {{k: 'VARCHAR', step: 'DOUBLE'}}) GROUP BY k HAVING total % 100 = 0"
-        seconds[keys] = race(settings, ["-e", program, str(events)], query)
+        seconds[keys] = Race(settings, ["run", "--json", "-e", program, str(events)], query).cpu_seconds()
     pairs = {name: (seconds[many][name] * 1e9 / count, seconds[few][name] * 1e9 / count) for name in settings.programs}
     return [cost("keys", f"{{:.0f}} ns per event with {many:,} keys, {{:.0f}} ns with {few:,}", pairs, 2)]
 
 
-WORKLOADS: dict[str, Workload] = {**{f"{kind}s": functools.partial(checkpoints, kind) for kind in PROGRAMS}, "keys": scaling}
+WORKLOADS = {**{f"{kind}s": Workload(functools.partial(checkpoints, kind), first_steps) for kind in PROGRAMS},
+             "keys": Workload(scaling, lambda settings: [random_keys(settings, settings.scaled(keys)) for keys in SCALING_KEYS])}

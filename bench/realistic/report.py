@@ -1,17 +1,32 @@
 """Formats the figures as a Markdown page."""
+from realistic.detection import RULES
 from realistic.harness import Figure
 
-METHOD = """Times are CPU time (user and system), as medians of alternating runs. Every engine reads a file on one thread and writes JSON Lines, and the answers must agree.
+METHOD = """Unless stated otherwise, times are CPU time (user and system) on one thread. They are medians of `--repeat` alternating runs.
+Every engine reads a file and writes JSON Lines. The answers on one thread must agree, and our output must be byte-identical for all thread counts.
 The time of Varpulis covers the whole process. DuckDB and Polars are given the schema, and only their query is timed. All inputs are [generated](../realistic/README.md)."""
 SECTIONS = {
     "files": """## Wide records
 
 The ratio is the time of the faster peer divided by ours: below 1, Varpulis is slower. `json` and `gzip` are nested audit records with varying key order, and `csv` has
-40 columns with quotes and accents. The `untuned` shapes, trace spans and fully quoted help desk tickets, were not used to optimize the decoders.""",
+40 columns with quotes and accents. The `untuned` shapes, trace spans and fully quoted help desk tickets, were not used to optimize the decoders.
+With default settings, each engine chooses its own number of threads.""",
+    "parquet": """## Parquet
+
+The ratio is DuckDB's time divided by ours. The file holds readings of 100 machines, written by pyarrow with Snappy compression.""",
+    "threads": f"""## Two threads
+
+The ratio is the elapsed time on one thread divided by that on two. On a host with two cores, the runs with default settings supply the latter.
+`detect` runs {RULES} generated Sigma rules over process creation events, and its time includes loading them.""",
+    "serial": """## Serial share
+
+The ratio is the share of CPU time that the main thread spends outside the thread pool, from `perf` samples of one run on two threads, including kernel time.
+**The figures for 8 and 32 cores are projections, not measurements.** They are speedups over one thread by Amdahl's law, 1 / (share + (1 - share) / cores).
+They are upper bounds, which ignore memory bandwidth, contention, and tasks of the pool that depend on each other.""",
     "nexmark": """## Nexmark
 
 The ratio is DuckDB's time divided by ours: below 1, Varpulis is slower. The generator is our own, so the figures are not comparable with published Nexmark results.""",
-    "state": """## Large state
+    "state": """## Checkpoints and keys
 
 Lower ratios are better. Each key has one open window or sequence, and the checkpoint rows come from a single run that reads a pipe. `memory` is the worse of a final and
 a periodic checkpoint, sampled at intervals of at least 5 ms, and includes the child process that writes it. `increment` follows a change to a random 1% of the keys.""",
@@ -21,22 +36,33 @@ A lower ratio is better. A server with a state directory filters small events in
 }
 
 
-def row(figure: Figure, has_baseline: bool) -> str:
+def cells_of(figure: Figure, has_baseline: bool) -> list[str]:
     goal = ""
-    if figure.goal is not None:
+    if figure.goal is not None and figure.ratio is not None:
         is_met = figure.ratio <= figure.goal if figure.is_cost else figure.ratio >= figure.goal
         goal = f"{'at most' if figure.is_cost else 'at least'} {figure.goal:g}: {'met' if is_met else '**missed**'}"
-    cells = [figure.name, figure.measured, f"{figure.ratio:.3g}", goal]
+    cells = [figure.measured, "" if figure.ratio is None else f"{figure.ratio:.3g}", goal]
     if has_baseline:
         cells.append("" if figure.of_baseline is None else f"{figure.of_baseline:.3g}")
-    return f"| {' | '.join(cells)} |"
+    return cells + (cells_of(figure.with_defaults, has_baseline) if figure.with_defaults else [])
 
 
-def page(conditions: str, figures: dict[str, list[Figure]], failures: list[str], has_baseline: bool) -> str:
-    parts = ["# Wide records, Nexmark and large state", conditions, METHOD]
-    heads = ["Workload", "Measured", "Ratio", "Goal"] + ["Cost relative to the baseline"] * has_baseline
-    for group, rows in figures.items():
-        parts += [SECTIONS[group], "\n".join([f"| {' | '.join(heads)} |", "|---" * len(heads) + "|", *(row(each, has_baseline) for each in rows)])]
+def row(figure: Figure, has_baseline: bool) -> str:
+    return f"| {figure.name} | {' | '.join(cells_of(figure, has_baseline))} |"
+
+
+def table(rows: list[Figure], has_baseline: bool) -> str:
+    heads = ["Workload"]
+    for measured in ["One thread, CPU time", "Default settings, elapsed time"] if rows[0].with_defaults else ["Measured"]:
+        heads += [measured, "Ratio", "Goal"] + ["Cost relative to the baseline"] * has_baseline
+    return "\n".join([f"| {' | '.join(heads)} |", "|---" * len(heads) + "|", *(row(each, has_baseline) for each in rows)])
+
+
+def page(title: str, conditions: str, figures: dict[str, list[Figure]], failures: list[str], has_baseline: bool) -> str:
+    parts = [f"# {title}", conditions, METHOD]
+    for section, introduction in SECTIONS.items():
+        if rows := [each for group, found in figures.items() for each in found if (each.section or group) == section]:
+            parts += [introduction, table(rows, has_baseline)]
     if failures:
         parts += ["## Failed workloads", "\n".join(f"* {failure}" for failure in failures)]
     return "\n\n".join(parts) + "\n"

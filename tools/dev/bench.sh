@@ -5,7 +5,8 @@ real_data() {
   . tools/dev/shared/test_tools.sh
   sql_engine
   dataframe_engine
-  build release varpulis
+  format_oracles
+  [[ " $* " = *" --prepare "* ]] || build release varpulis
   "$python" bench/real_data.py --program "$(program release)" "$@"
 }
 
