@@ -40,10 +40,11 @@ TEST(CsvRowFilter, changes_only_rejected_rows_and_no_counter) {
     text += fmt::format("{},{},{},{}.5,t{},\"u,\"\n", is_hit ? "\"hit\"" : "miss", level,
                         i > 1000 && chance.one_in(5) ? chance.of(odd) : "3", i, i);
   }
-  const auto read = [&text](bool is_complete) {
-    RowFilters filters{.is_complete = is_complete};
-    filters.alternatives_by_type["T"].push_back(
-        {{"key", data::Value::text("hit"), false, true, false}, {"level", data::Value::integer(5), false, true, true}});
+  const auto read = [&text](bool converts_late) {
+    RowFilters filters;
+    filters.first_filters[converts_late ? "T" : "Other"].alternatives.push_back(
+        {{.bound = {"key", data::Value::text("hit"), false, true, false}},
+         {.bound = {"level", data::Value::integer(5), false, true, true}}});
     ReaderOptions options = testing::text_options(text);
     options.format = &csv_format();
     options.decode.event_type = "T";

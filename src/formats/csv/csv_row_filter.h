@@ -29,6 +29,7 @@ class CsvRowFilter {
     const FieldBound* bound;
   };
 
+  const FirstFilter* filter_ = nullptr;
   std::span<const CsvColumn> columns_;
   std::vector<std::vector<Test>> alternatives_;
   std::ptrdiff_t credit_ = 0;

@@ -46,13 +46,14 @@ class JsonIndex {
   }
   /// Equivalent to JsonMembers::find().
   [[nodiscard]] const char* find(const char* object, std::string_view path) const;
+  /// The same for a name that is not a path.
+  [[nodiscard]] const char* find_member(const char* object, std::string_view wanted) const;
 
  private:
   [[nodiscard]] static const char* skip_space(const char* at) {
     while (static_cast<unsigned char>(*at) <= ' ') ++at;
     return at;
   }
-  [[nodiscard]] const char* find_member(const char* object, std::string_view wanted) const;
 
   const char* text_ = nullptr;
   std::vector<std::uint64_t> marks_;      // one bit per byte: braces, and the opening quotes of names

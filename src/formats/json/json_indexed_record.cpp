@@ -38,6 +38,13 @@ void IndexedJsonRecord::set_type(const data::EpochBuilder* builder, const data::
     current_->everything = read->everything;
     current_->fields = read->fields;
     current_->unread.clear();
+    current_->unread_special.clear();
+    current_->filter.reset();
+    // Projection::all() has one entry for all types, and serves readers of whole events.
+    if (filters_ != nullptr && read != builder->projection().find({})) {
+      const auto found = filters_->first_filters.find(type->name());
+      if (found != filters_->first_filters.end()) current_->filter = std::make_unique<JsonRowFilter>(found->second);
+    }
   }
   if (!read->everything) paths_ = data::MemberPaths(current_->fields);
 }
@@ -50,16 +57,23 @@ bool IndexedJsonRecord::read_projected(JsonScanner& scanner, const data::MemberP
   // An indexed record is within all limits, so the depth is irrelevant and omitted members change no counter.
   if (*scanner.at != '{' || !paths.is_partial() || scanner.may_be_annotation()) return scanner.value(out, 1);
   was_projected_ = true;
-  data::Map map;
+  data::Map map;  // without the latest member
+  std::string_view latest_name;
+  data::Value latest;
   const bool ok = index_.for_each_name(scanner.at, [&](std::string_view name) {
     const data::MemberPaths inner = paths.below(name);
     if (inner.empty()) return true;
     scanner.at = JsonIndex::value_after(name);
-    data::Value value;
-    if (!read_projected(scanner, inner, value)) return false;
-    map.set(name, std::move(value));
-    return true;
+    if (latest_name.data() != nullptr) map.set(latest_name, std::exchange(latest, {}));
+    latest_name = name;
+    return read_projected(scanner, inner, latest);
   });
+  if (latest_name.data() != nullptr && map.size() == 0) {
+    if (!maps_) maps_ = std::make_unique<SharedMaps>();
+    out = maps_->map_of(latest_name, std::move(latest));
+    return ok;
+  }
+  if (latest_name.data() != nullptr) map.set(latest_name, std::move(latest));
   out = data::Value::map(std::move(map));
   return ok;
 }

@@ -20,6 +20,20 @@ JsonRecordDecoder::JsonRecordDecoder(const DecodeOptions& options, Faults& fault
 
 JsonRecordDecoder::~JsonRecordDecoder() = default;
 
+void JsonRecordDecoder::use_filters(const RowFilters* filters) {
+  filters_ = filters;
+  indexed_.reset();
+}
+
+void JsonRecordDecoder::forget_history() {
+  layouts_.reset();
+  indexed_.reset();
+  known_ = nullptr;
+  expected_form_ = Form::unknown;
+  records_before_learning_ = records_before_first_layout;
+  failures_to_learn_ = 0;
+}
+
 void JsonRecordDecoder::forget_types() {
   if (layouts_) layouts_->forget_types();
   if (indexed_) indexed_->forget_type();
@@ -134,7 +148,7 @@ void JsonRecordDecoder::learn(std::string_view line) {
   LineValues values;
   if (known.layout.learn(line, has_data_, values) && find_uses(known, values)) return layouts_->add(std::move(known));
   // Nested records never have a layout. The pause varies, so that it cannot hide a periodic record that has one.
-  records_before_learning_ = static_cast<std::uint8_t>(++failures_to_learn_ / 4);
+  records_before_learning_ = static_cast<std::uint8_t>(++failures_to_learn_);
 }
 
 /// Does what member() would do, where that does not depend on more of a line than its names.

@@ -81,7 +81,7 @@ bool JsonRecordDecoder::read(const char* begin, const char* end, const std::shar
 inline bool JsonRecordDecoder::build_index(std::string_view record) {
   static constexpr std::size_t bytes_min = 128;  // the scanner is as fast on shorter records
   if (record.size() < bytes_min || !options_.fast_paths) return false;
-  if (!indexed_) indexed_ = std::make_unique<IndexedJsonRecord>();
+  if (!indexed_) indexed_ = std::make_unique<IndexedJsonRecord>(filters_);
   return indexed_->start(record, options_.limits);
 }
 
@@ -98,6 +98,7 @@ inline bool JsonRecordDecoder::read_record(const char* begin, data::EpochBuilder
       [[fallthrough]];
     case Outcome::failed: abandon(); return false;
   }
+  if (is_indexed_ && !write_pending(true)) return abandon(), false;
   expected_form_ = form_;
   if (!asked_times_.empty()) [[unlikely]]
     find_asked_time(begin);
@@ -128,6 +129,7 @@ void JsonRecordDecoder::find_asked_time(const char* begin) {
 }
 
 void JsonRecordDecoder::abandon() {
+  if (is_indexed_) write_pending(false);  // the builder sees the same names as without a filter
   if (type_ != nullptr) type_->abandon_row();
 }
 
@@ -507,14 +509,52 @@ bool JsonRecordDecoder::is_field_beside_data(std::string_view key) {
 }
 
 bool JsonRecordDecoder::field_beside_data(std::string_view key) {
+  if (is_indexed_) return indexed_field(key, false);
   data::ColumnBuilder* const column = type_->field(key);
   return column == nullptr ? skip_value() : write(*column, key, false);
 }
 
-inline bool JsonRecordDecoder::skip_unread_field(std::string_view key) {
-  if (!is_indexed_) return scanner_.skip_value();
-  if (classify(key) == Special::none && key != options_.time_field) indexed_->unread().add(key);
+bool JsonRecordDecoder::indexed_field(std::string_view key, bool converts_integers) {
+  if (indexed_->unread_special().contains(key)) return true;
+  if (indexed_->filter() == nullptr) return write_indexed({key, scanner_.at, converts_integers}, nullptr);
+  indexed_->pending().push_back({key, scanner_.at, converts_integers});
   return true;
+}
+
+bool JsonRecordDecoder::write_indexed(const PendingJsonField& pending, data::Value* placeholder) {
+  const std::string_view key = pending.name;
+  data::ColumnBuilder* const column = type_ == nullptr ? nullptr : type_->field(key);
+  if (column == nullptr) {
+    const bool is_special = classify(key) != Special::none || key == options_.time_field;
+    (is_special ? indexed_->unread_special() : indexed_->unread()).add(key);
+    return true;
+  }
+  has_written_ = true;
+  indexed_->count_read();
+  scanner_.at = pending.value;
+  if (placeholder == nullptr) return write(*column, key, pending.converts_integers);
+  if (placeholder->is_missing() && !indexed_->read_container(scanner_, key, *placeholder)) return false;
+  column->value(type_->row(), *placeholder);
+  return true;
+}
+
+bool JsonRecordDecoder::write_pending(bool may_reject) {
+  std::vector<PendingJsonField>& fields = indexed_->pending();
+  if (fields.empty()) return true;
+  JsonRowFilter& filter = *indexed_->filter();
+  // An indexed record is valid and within all limits, so only building an annotation can change a counter.
+  const bool is_rejected = may_reject && filter.rejects(indexed_->index(), fields, declared_ != nullptr) &&
+                           std::string_view(begin_, end_).find(annotation_key) == std::string_view::npos;
+  if (is_rejected) indexed_->count_rejected();
+  const char* const at = scanner_.at;
+  const bool ok = std::ranges::all_of(fields, [&](const PendingJsonField& pending) {
+    data::Value* const placeholder = is_rejected ? filter.placeholder(pending) : nullptr;
+    if (is_rejected && placeholder == nullptr && filter.may_omit(pending.name)) return true;
+    return write_indexed(pending, placeholder);
+  });
+  scanner_.at = at;
+  fields.clear();
+  return ok;
 }
 
 bool JsonRecordDecoder::field(std::string_view key, bool is_predicted, bool converts_integers) {
@@ -522,11 +562,11 @@ bool JsonRecordDecoder::field(std::string_view key, bool is_predicted, bool conv
     ++faults_.counts.fields_dropped;
     return scanner_.skip_value();
   }
-  if (type_ == nullptr) return skip_unread_field(key);
+  if (is_indexed_) return indexed_field(key, converts_integers);
+  if (type_ == nullptr) return scanner_.skip_value();
   data::ColumnBuilder* const column = is_predicted ? type_->predicted_field() : type_->field(key);
-  if (column == nullptr) return skip_unread_field(key);
+  if (column == nullptr) return scanner_.skip_value();
   has_written_ = true;
-  if (is_indexed_) indexed_->count_read();
   return write(*column, key, converts_integers);
 }
 

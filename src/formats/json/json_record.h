@@ -14,6 +14,8 @@ namespace varpulis::codec {
 class IndexedJsonRecord;
 class JsonLayouts;
 struct KnownJsonLayout;
+struct PendingJsonField;
+struct RowFilters;
 struct ValueSpan;
 struct LineValues;
 
@@ -40,6 +42,11 @@ class JsonRecordDecoder {
   ~JsonRecordDecoder();
   JsonRecordDecoder(const JsonRecordDecoder&) = delete;
   JsonRecordDecoder& operator=(const JsonRecordDecoder&) = delete;
+
+  /// Rows that `filters` reject may lack fields (json_row_filter.h). They may be null, and outlive the decoder.
+  void use_filters(const RowFilters* filters);
+  /// Drops what earlier records taught it, so that it calls a builder exactly as a new decoder would.
+  void forget_history();
 
   /// Reads the object in [begin, end), which a control character ends, into a row of `builder`, or only checks it when that is null. The
   /// row is not ended: the caller knows the time rules of its file. False: not an event, see error(); no row is left over.
@@ -90,7 +97,10 @@ class JsonRecordDecoder {
   Outcome for_each_member(Visit visit);
   [[nodiscard]] bool is_known_unread(std::string_view key) const;
   bool skip_value() { return is_indexed_ || scanner_.skip_value(); }
-  bool skip_unread_field(std::string_view key);
+  bool indexed_field(std::string_view key, bool converts_integers);
+  /// Writes `placeholder` instead if there is one, after building it from this field if it is missing.
+  bool write_indexed(const PendingJsonField& pending, data::Value* placeholder);
+  bool write_pending(bool may_reject);
   Outcome read_in_one_pass();
   bool read_in_two_passes();
   bool resolve_form();
@@ -141,14 +151,17 @@ class JsonRecordDecoder {
   void write_run_values(data::ColumnBuilder& column, std::uint32_t member, std::size_t first_row,
                         std::pair<std::size_t, std::size_t> lines);
 
+  static constexpr std::uint8_t records_before_first_layout = 8;  // a shorter input ends before a layout pays
+
   const DecodeOptions& options_;
+  const RowFilters* filters_ = nullptr;
   Faults& faults_;
   JsonScanner scanner_;
   TimeReader time_reader_;
   AskedTimes asked_times_;
   JsonMembers members_of_text_;
   Form expected_form_ = Form::unknown;         // of the record before
-  std::uint8_t records_before_learning_ = 8;   // a shorter input ends before a layout pays
+  std::uint8_t records_before_learning_ = records_before_first_layout;
   std::uint16_t failures_to_learn_ = 0;
   const DeclaredFields* declared_ = nullptr;   // of the last type; null: it has no fields that texts depend on
 

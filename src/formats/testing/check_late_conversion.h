@@ -37,8 +37,8 @@ inline ReaderOptions filtered_csv_options(const std::string& records, bool has_g
 /// `records` follow a header of six columns and a few regular rows.
 inline FilteredCsv read_filtered_csv(const std::string& records, bool has_given_types, bool converts_late) {
   RowFilters filters;
-  filters.alternatives_by_type["T"].push_back(
-      {{"key", data::Value::text("hit"), false, true, false}, {"level", data::Value::integer(5), false, true, true}});
+  filters.first_filters["T"].alternatives.push_back({{.bound = {"key", data::Value::text("hit"), false, true, false}},
+                                                     {.bound = {"level", data::Value::integer(5), false, true, true}}});
   BadRecordLog log;
   ReaderOptions options = filtered_csv_options(records, has_given_types);
   options.bad_records = &log;

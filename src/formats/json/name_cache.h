@@ -3,29 +3,36 @@
 #include <array>
 #include <cstdint>
 #include <cstring>
+#include <set>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace varpulis::codec {
 
-/// A bounded cache of the member names that a program does not read. It may forget a name, but never reports one that
+/// A bounded cache of member names. It may forget a name, but never reports one that
 /// was not added. Names contain no zero byte, and `name_bytes_max` bytes must be readable from their start.
-class UnreadNames {
+class NameCache {
  public:
   static constexpr std::size_t name_bytes_max = 32;
 
   [[nodiscard, gnu::always_inline]] bool contains(std::string_view name) const {
+    if (name.size() > name_bytes_max) [[unlikely]]
+      return long_names_.contains(name);
     if (count_ == 0) return false;
     // Constant zeros halve the work for most names.
     if (name.size() <= name_bytes_max / 2) return holds({word_of(name, 0), word_of(name, 1), 0, 0});
-    return name.size() <= name_bytes_max && holds(key_of(name));
+    return holds(key_of(name));
   }
   void add(std::string_view name) {
-    if (name.empty() || name.size() > name_bytes_max) return;
-    if (count_ * 4 >= slots_.size()) {
-      slots_.assign(std::clamp(slots_.size() * 2, slots_min, slots_max), Key{});
-      count_ = 0;
+    if (name.empty() || name.size() > long_name_bytes_max) return;
+    if ((count_ + long_names_.size()) * 4 >= slots_max) clear();
+    if (name.size() > name_bytes_max) {
+      long_names_.emplace(name);
+      return;
     }
+    if (count_ * 4 >= slots_.size()) grow();
     const Key key = key_of(name);
     slots_[slot_of(key)] = key;
     ++count_;
@@ -33,11 +40,18 @@ class UnreadNames {
   void clear() {
     if (count_ > 0) std::ranges::fill(slots_, Key{});
     count_ = 0;
+    long_names_.clear();
   }
 
  private:
   using Key = std::array<std::uint64_t, 4>;  // the name, padded with zeros
-  static constexpr std::size_t slots_min = 64, slots_max = 4096;
+  static constexpr std::size_t slots_min = 64, slots_max = 4096, long_name_bytes_max = 256;
+
+  void grow() {
+    for (const Key& key : std::exchange(slots_, std::vector<Key>(std::max(slots_.size() * 2, slots_min)))) {
+      if (key[0] != 0) slots_[slot_of(key)] = key;
+    }
+  }
 
   static std::uint64_t word_of(std::string_view name, std::size_t word) {
     static constexpr std::array<std::int64_t, 8> ones_then_zeros = {-1, -1, -1, -1, 0, 0, 0, 0};
@@ -63,7 +77,8 @@ class UnreadNames {
   }
 
   std::vector<Key> slots_;
-  std::size_t count_ = 0;
+  std::size_t count_ = 0;  // in slots_
+  std::set<std::string, std::less<>> long_names_;
 };
 
 }  // namespace varpulis::codec
