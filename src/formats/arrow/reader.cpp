@@ -134,17 +134,13 @@ class IpcTable final : public codec::TableFile {
     std::vector<codec::ArrowField> fields;
     fields.reserve(selected.size());
     for (const std::size_t column : selected) fields.push_back(layout_.columns[column]);
-    return codec::export_arrow_stream(std::move(fields), [this, scan = IpcScan(layout_, selected)]() mutable {
-      Result<std::optional<codec::ArrowData>> batch = scan.next();
-      stream_bytes_ = scan.held_bytes();
-      return batch;
-    });
+    const auto scan = std::make_shared<IpcScan>(layout_, selected);
+    return codec::export_arrow_stream(
+        std::move(fields), [scan] { return scan->next(); }, [scan] { return scan->held_bytes(); });
   }
-  [[nodiscard]] std::uint64_t stream_bytes() const override { return stream_bytes_; }
 
  private:
   IpcLayout layout_;
-  std::uint64_t stream_bytes_ = 0;
 };
 
 /// Both return the schema.

@@ -25,6 +25,7 @@ class ColumnReader {
   /// estimate from their average length in the `rows_left` rows of the chunk.
   [[nodiscard]] Result<std::size_t> rows_within(std::size_t bytes_max, std::size_t rows, std::uint64_t rows_left);
   [[nodiscard]] Result<LeafBatch> read(std::size_t rows);
+  [[nodiscard]] PageReader& pages() { return pages_; }
   [[nodiscard]] bool has_more() const { return entry_ < definitions_.size() || entries_left_ > 0; }
   /// The memory of this reader and of its last batch.
   [[nodiscard]] std::uint64_t held_bytes() const { return held_bytes_ + pages_.held_bytes(); }

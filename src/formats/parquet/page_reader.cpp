@@ -32,6 +32,16 @@ Result<void> decompress_page(Compression compression, std::string_view block, st
                                                    compression == Compression::lzo ? "LZO" : std::to_string(number)));
 }
 
+Result<Page> expand_page(const PageHeader& header, Compression compression, std::string_view block) {
+  const std::uint64_t levels = header.repetition_bytes + header.definition_bytes;
+  if (levels > block.size() || levels > header.bytes) return malformed_page();
+  Page page{header, std::make_shared<PageBuffer>(header.bytes)};
+  block.copy(page.bytes->data(), levels);
+  VARPULIS_CHECK(decompress_page(header.is_compressed ? compression : Compression::none, block.substr(levels),
+                                 {page.bytes->data() + levels, header.bytes - levels}));
+  return page;
+}
+
 std::uint64_t first_page_offset(const ColumnChunk& chunk) {
   return chunk.dictionary_offset > 0 ? std::min(chunk.dictionary_offset, chunk.data_offset) : chunk.data_offset;
 }
@@ -47,6 +57,10 @@ PageReader::PageReader(const codec::RandomAccessFile& file, const ColumnChunk& c
       chunk_(chunk),
       offset_(first_page_offset(chunk)),
       end_(std::min(offset_ + chunk.bytes, file.size())) {}
+
+void PageReader::use_pool(os::ThreadPool& pool, std::uint64_t bytes_max) {
+  if (chunk_.compression != Compression::none) prefetch_ = std::make_unique<Prefetch>(Prefetch{pool, bytes_max});
+}
 
 Result<std::string_view> PageReader::peek(std::uint64_t size) {
   constexpr std::uint64_t window_bytes_min = 128U << 10U, next_header_bytes = 1024;
@@ -103,7 +117,52 @@ Result<Page> PageReader::read_page() {
   if (chunk_.is_external)
     return Error(ErrorCode::unsupported,
                  "Parquet summary files are not supported. Hint: pass the folder with the data files");
-  VARPULIS_TRY(const PageHeader header, next_header());
+  if (prefetch_) prefetch();
+  if (prefetch_ && !prefetch_->pages.empty()) {
+    Prefetched& first = prefetch_->pages.front();
+    first.task.wait();
+    Result<Page> page = std::move(*first.page);
+    window_bytes_ = first.window_bytes;
+    prefetch_->bytes_left += first.bytes;
+    prefetch_->pages.pop_front();
+    prefetch();
+    return page;
+  }
+  const Result<PageHeader> header = prefetch_ && prefetch_->header ? *prefetch_->header : next_header();
+  if (prefetch_) prefetch_->header.reset();
+  if (!header) return header.error();
+  VARPULIS_TRY(const std::string_view block, next_block(*header));
+  window_bytes_ = window_.capacity();
+  return expand_page(*header, chunk_.compression, block);
+}
+
+void PageReader::prefetch() {
+  constexpr std::uint64_t task_bytes_min = 32U << 10U;  // a smaller page costs less than a task
+  Prefetch& ahead = *prefetch_;
+  while (!ahead.has_failed && offset_ < end_) {
+    if (!ahead.header) ahead.header.emplace(next_header());
+    if (!ahead.header->ok()) return;
+    const PageHeader header = **ahead.header;
+    const std::uint64_t bytes = header.bytes + header.compressed_bytes;
+    if (header.bytes < task_bytes_min || bytes > ahead.bytes_left) return;
+    ahead.header.reset();
+    ahead.bytes_left -= bytes;
+    const Result<std::string_view> block = next_block(header);
+    Prefetched& added = ahead.pages.emplace_back();
+    added.bytes = bytes;
+    added.window_bytes = window_.capacity();
+    if (!block) {
+      added.page.emplace(block.error());
+      ahead.has_failed = true;
+      return;
+    }
+    added.task = ahead.pool.submit([&added, header, compression = chunk_.compression, stored = std::string(*block)] {
+      added.page.emplace(expand_page(header, compression, stored));
+    });
+  }
+}
+
+Result<std::string_view> PageReader::next_block(const PageHeader& header) {
   VARPULIS_CHECK(codec::check_block_size(header.compressed_bytes, header.bytes));
   if (header.values > codec::batch_values_max) return codec::too_many_values();
   VARPULIS_TRY(std::string_view block, peek(header.compressed_bytes));
@@ -111,13 +170,7 @@ Result<Page> PageReader::read_page() {
   if (header.checksum && *header.checksum != crc32_z(0, reinterpret_cast<const Bytef*>(block.data()), block.size()))
     return codec::corrupt_file(fmt::format("the page at offset {} has a wrong checksum", offset_));
   offset_ += block.size();
-  const std::uint64_t levels = header.repetition_bytes + header.definition_bytes;
-  if (levels > block.size() || levels > header.bytes) return malformed_page();
-  Page page{header, std::make_shared<PageBuffer>(header.bytes)};
-  block.copy(page.bytes->data(), levels);
-  VARPULIS_CHECK(decompress_page(header.is_compressed ? chunk_.compression : Compression::none, block.substr(levels),
-                                 {page.bytes->data() + levels, header.bytes - levels}));
-  return page;
+  return block;
 }
 
 }  // namespace varpulis::formats::parquet

@@ -33,6 +33,18 @@ class GroupReader {
     return field;
   }
 
+  /// Divides the memory among the leaves by their size in the file, so that all are about as many rows ahead.
+  void prefetch_pages(codec::PagePrefetch pages) {
+    std::uint64_t total = 1;
+    for (Column& column : columns_) {
+      for (ColumnReader& leaf : column.leaves) total += leaf.pages().stored_bytes();
+    }
+    for (Column& column : columns_) {
+      for (ColumnReader& leaf : column.leaves)
+        leaf.pages().use_pool(*pages.pool, pages.bytes_max * leaf.pages().stored_bytes() / total);
+    }
+  }
+
   Result<std::optional<codec::ArrowData>> next() {
     if (rows_left_ == 0) return std::optional<codec::ArrowData>();
     codec::ArrowData batch{.length = std::min(rows_left_, batch_rows_), .buffers = {nullptr}};
@@ -165,17 +177,19 @@ class ParquetFile final : public codec::TableFile {
   }
 
   Result<ArrowArrayStream> read(std::size_t group, std::span<const std::size_t> selected) override {
+    return read_prefetching(group, selected, {});
+  }
+  Result<ArrowArrayStream> read_prefetching(std::size_t group, std::span<const std::size_t> selected,
+                                            codec::PagePrefetch pages) override {
     const auto reader = std::make_shared<GroupReader>(*file_, metadata_.groups[group]);
     std::vector<codec::ArrowField> fields;
     fields.reserve(selected.size());
     for (const std::size_t column : selected) fields.push_back(reader->add_column(nodes_[column], columns_[column]));
-    return codec::export_arrow_stream(std::move(fields), [this, reader] {
-      Result<std::optional<codec::ArrowData>> batch = reader->next();
-      stream_bytes_ = reader->held_bytes();
-      return batch;
-    });
+    if (pages.pool != nullptr) reader->prefetch_pages(pages);
+    return codec::export_arrow_stream(
+        std::move(fields), [reader] { return reader->next(); }, [reader] { return reader->held_bytes(); });
   }
-  [[nodiscard]] std::uint64_t stream_bytes() const override { return stream_bytes_; }
+  [[nodiscard]] bool is_concurrent() const override { return true; }
 
  private:
   codec::RandomAccessPtr file_;
@@ -183,7 +197,6 @@ class ParquetFile final : public codec::TableFile {
   FileMetadata metadata_;
   std::vector<SchemaNode> nodes_;
   std::vector<codec::ArrowField> columns_;
-  std::uint64_t stream_bytes_ = 0;
 };
 
 }  // namespace

@@ -57,6 +57,7 @@ ArrowArray export_arrow_data(ArrowData array) {
 struct BatchProducer {
   ArrowField schema;
   NextArrowBatch next;
+  std::function<std::uint64_t()> held_bytes;
   std::string error = {};
 
   static BatchProducer& of(ArrowArrayStream* stream) { return *static_cast<BatchProducer*>(stream->private_data); }
@@ -82,9 +83,10 @@ struct BatchProducer {
 
 }  // namespace
 
-ArrowArrayStream export_arrow_stream(std::vector<ArrowField> columns, NextArrowBatch next) {
+ArrowArrayStream export_arrow_stream(std::vector<ArrowField> columns, NextArrowBatch next,
+                                     std::function<std::uint64_t()> held_bytes) {
   return {&BatchProducer::get_schema, &BatchProducer::get_next, &BatchProducer::get_last_error, &BatchProducer::release,
-          new BatchProducer{ArrowField::of("", "+s", std::move(columns)), std::move(next)}};
+          new BatchProducer{ArrowField::of("", "+s", std::move(columns)), std::move(next), std::move(held_bytes)}};
 }
 
 ArrowData shared_array(const ArrowArray& array, const ArrowBatchPtr& owner) {
@@ -123,6 +125,12 @@ Result<ArrowBatchPtr> ArrowStream::next() {
   if (const int code = stream_.get_next(&stream_, &array); code != 0) return last_error(code);
   if (array.release == nullptr) return ArrowBatchPtr();
   return adopt_array(array);
+}
+
+std::uint64_t ArrowStream::held_bytes() const {
+  if (stream_.release != &BatchProducer::release) return 0;
+  const auto& producer = *static_cast<const BatchProducer*>(stream_.private_data);
+  return producer.held_bytes ? producer.held_bytes() : 0;
 }
 
 Error ArrowStream::last_error(int code) {

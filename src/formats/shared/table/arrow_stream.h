@@ -31,7 +31,8 @@ struct ArrowData {
 /// The next batch, a struct array. None: the end.
 using NextArrowBatch = std::function<Result<std::optional<ArrowData>>()>;
 /// The caller releases the result.
-[[nodiscard]] ArrowArrayStream export_arrow_stream(std::vector<ArrowField> columns, NextArrowBatch next);
+[[nodiscard]] ArrowArrayStream export_arrow_stream(std::vector<ArrowField> columns, NextArrowBatch next,
+                                                   std::function<std::uint64_t()> held_bytes = {});
 
 /// Releases the array with its last owner.
 using ArrowBatchPtr = std::shared_ptr<const ArrowArray>;
@@ -50,6 +51,8 @@ class ArrowStream {
   [[nodiscard]] Result<std::vector<ArrowField>> columns();
   /// Null: the end.
   [[nodiscard]] Result<ArrowBatchPtr> next();
+  /// The memory of the stream and its latest batch, as given to export_arrow_stream(). 0: releasing it frees nothing.
+  [[nodiscard]] std::uint64_t held_bytes() const;
 
  private:
   [[nodiscard]] Error last_error(int code);

@@ -9,10 +9,11 @@
 namespace varpulis::codec {
 
 SpillingCursor::SpillingCursor(const TableInput& input, const DecodeOptions& options, std::vector<std::size_t> selected,
-                               std::uint64_t first_row, TableBudget* budget)
+                               std::uint64_t first_row, TableBudget* budget, const TablePrefetch& prefetch)
     : input_(input),
       options_(options),
-      cursor_(std::make_unique<TableCursor>(input, options, std::move(selected), first_row)),
+      prefetch_(prefetch),
+      cursor_(std::make_unique<TableCursor>(input, options, std::move(selected), first_row, &prefetch)),
       budget_(budget) {}
 
 void SpillingCursor::charge(std::uint64_t bytes) {
@@ -38,7 +39,7 @@ Result<TableBlock> SpillingCursor::next(std::size_t rows_max, ReadCounts& counts
   spill_.group = cursor_->group();
   VARPULIS_TRY(TableBlock block, cursor_->next(rows_max, counts, on_unfit));
   if (budget_ == nullptr || block.rows == 0) return block;
-  const std::uint64_t of_stream = input_.file->stream_bytes(), of_block = block.bytes();
+  const std::uint64_t of_stream = cursor_->stream_bytes(), of_block = block.bytes();
   if (can_spill_ && budget_->open_bytes > TableBudget::open_bytes_max && of_stream > 0 &&
       of_stream + of_block > piece_bytes()) {
     const std::uint64_t next_row = cursor_->row();
@@ -46,7 +47,7 @@ Result<TableBlock> SpillingCursor::next(std::size_t rows_max, ReadCounts& counts
     // Without disk space the memory may still suffice. A fault of the table is found again at its row.
     can_spill_ = false;
     spill_ = {};
-    cursor_ = std::make_unique<TableCursor>(input_, options_, selected(), next_row);
+    cursor_ = std::make_unique<TableCursor>(input_, options_, selected(), next_row, &prefetch_);
   }
   charge(of_stream + of_block);
   row_bytes_ = of_block / block.rows;

@@ -4,7 +4,9 @@
 
 namespace varpulis::codec {
 
-/// The memory that the tables of one merge share. Not thread-safe.
+class TableDecoder;
+
+/// The memory that the tables of one merge share. Only the thread that merges uses it.
 struct TableBudget {
   static constexpr std::uint64_t open_bytes_max = 256U << 20U;  // for row groups that are read in place
   static constexpr std::size_t pieces_bytes_max = 64U << 20U;   // for the current pieces of spilled ones
@@ -13,6 +15,8 @@ struct TableBudget {
   std::string temporary_directory;
   std::uint64_t open_bytes = 0;
   std::weak_ptr<TemporaryFile> spill_file = {};  // owned by the cursors that have rows in it
+  std::uint64_t prefetched_bytes = 0;            // apart from open_bytes, because spilling must not depend on threads
+  std::multimap<EventTime, TableDecoder*> waiting = {};  // the tables that have not begun, by their first time
 };
 
 /// A TableCursor within a budget. An open row group needs its dictionaries and pages however few rows are read, and
@@ -22,7 +26,7 @@ class SpillingCursor {
  public:
   /// As for TableCursor. `budget` outlives it; null: no limit.
   SpillingCursor(const TableInput& input, const DecodeOptions& options, std::vector<std::size_t> selected,
-                 std::uint64_t first_row, TableBudget* budget);
+                 std::uint64_t first_row, TableBudget* budget, const TablePrefetch& prefetch);
   SpillingCursor(const SpillingCursor&) = delete;
   SpillingCursor& operator=(const SpillingCursor&) = delete;
   ~SpillingCursor() { charge(0); }
@@ -31,6 +35,7 @@ class SpillingCursor {
   [[nodiscard]] std::uint64_t row() const { return cursor_->row() - spill_.rows; }
   [[nodiscard]] std::size_t group() const { return spill_.rows > 0 ? spill_.group : cursor_->group(); }
   void skip_group();
+  void prefetch() { cursor_->prefetch(); }
   /// For a cursor that began without one.
   void set_budget(TableBudget& budget) { budget_ = &budget; }
   /// A spilled piece may exceed `rows_max`.
@@ -61,6 +66,7 @@ class SpillingCursor {
 
   const TableInput& input_;
   const DecodeOptions& options_;
+  const TablePrefetch& prefetch_;
   std::unique_ptr<TableCursor> cursor_;
   TableBudget* budget_;
   std::uint64_t charged_ = 0;

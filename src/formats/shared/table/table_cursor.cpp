@@ -48,26 +48,31 @@ ColumnStatistics TableInput::statistics(std::size_t group, std::size_t column) c
 std::size_t TableBlock::bytes() const {
   std::size_t sum = 0;
   for (const data::ColumnPtr& column : columns) {
-    if (!column) continue;
-    sum += column->heap_bytes();
-    if (column->owners.empty()) continue;
-    for (const data::TextView& text : column->texts) sum += text.size();
+    if (column) sum += table_column_bytes(*column);
   }
   return sum;
 }
 
 TableCursor::TableCursor(const TableInput& input, const DecodeOptions& options, std::vector<std::size_t> selected,
-                         std::uint64_t first_row)
-    : input_(input), options_(options), selected_(std::move(selected)), row_(first_row) {
+                         std::uint64_t first_row, const TablePrefetch* prefetch)
+    : input_(input),
+      options_(options),
+      selected_(std::move(selected)),
+      row_(first_row),
+      batches_(*input.file, options,
+               std::vector<std::size_t>(selected_.begin(),
+                                        std::ranges::lower_bound(selected_, input.file->columns().size())),
+               prefetch) {
   leave_finished_groups();
 }
 
 void TableCursor::leave_group(std::uint64_t end) {
   ++group_;
   group_begin_ = batch_end_ = end;
-  batch_.reset();
+  batch_ = {};
   importers_.clear();
-  stream_.reset();
+  is_open_ = false;
+  batches_.drop_before(group_);
 }
 
 void TableCursor::leave_finished_groups() {
@@ -84,9 +89,8 @@ void TableCursor::skip_group() {
 }
 
 Result<void> TableCursor::open_group() {
-  const auto constants = std::ranges::lower_bound(selected_, input_.file->columns().size());
-  VARPULIS_TRY(const ArrowArrayStream stream, input_.file->read(group_, {selected_.begin(), constants}));
-  VARPULIS_TRY(std::vector<ArrowField> fields, stream_.emplace(stream).columns());
+  VARPULIS_TRY(std::vector<ArrowField> fields, batches_.open(group_));
+  is_open_ = true;
   for (ArrowField& field : fields) {
     has_nested_ = has_nested_ || !field.children.empty();
     importers_.emplace_back(std::move(field), options_);
@@ -97,11 +101,12 @@ Result<void> TableCursor::open_group() {
 Result<bool> TableCursor::find_batch() {
   while (row_ >= batch_end_) {
     if (group_ == input_.file->group_count()) return false;
-    if (!stream_) VARPULIS_CHECK(open_group());
-    batch_.reset();
-    VARPULIS_TRY(batch_, stream_->next());
+    if (!is_open_) VARPULIS_CHECK(open_group());
+    batch_ = {};
+    VARPULIS_TRY(batch_, batches_.next());
+    stream_bytes_ = batch_.stream_bytes;
     batch_begin_ = batch_end_;
-    if (batch_) batch_end_ += static_cast<std::uint64_t>(batch_->length);
+    if (batch_.arrays) batch_end_ += static_cast<std::uint64_t>(batch_.arrays->length);
     else leave_group(batch_end_);
   }
   return true;
@@ -116,11 +121,18 @@ Result<TableBlock> TableCursor::next(std::size_t rows_max, ReadCounts& counts,
   block.rows =
       std::min<std::uint64_t>({rows_max, batch_end_ - row_, has_nested_ ? nested_batch_rows : flat_block_rows});
   block.columns.resize(input_.schema.size());
-  const std::size_t begin = row_ - batch_begin_ + static_cast<std::size_t>(batch_->offset);
+  // The counts, errors and column kinds of a whole batch do not apply to a part of it.
+  if (block.rows < batch_end_ - batch_begin_) batch_.imported.clear();
+  const std::size_t begin = row_ - batch_begin_ + static_cast<std::size_t>(batch_.arrays->offset);
   for (std::size_t i = 0; i < importers_.size(); ++i) {
     const std::uint64_t unfit = counts.cells_unfit;
-    VARPULIS_TRY(block.columns[selected_[i]],
-                 importers_[i].convert({*batch_->children[i], begin, block.rows, batch_}, counts));
+    if (i < batch_.imported.size()) {
+      block.columns[selected_[i]] = std::move(batch_.imported[i].column);
+      counts += batch_.imported[i].counts;
+    } else {
+      VARPULIS_TRY(block.columns[selected_[i]],
+                   importers_[i].convert({*batch_.arrays->children[i], begin, block.rows, batch_.arrays}, counts));
+    }
     if (counts.cells_unfit > unfit && on_unfit) on_unfit(selected_[i]);
   }
   for (const std::size_t column : std::span(selected_).subspan(importers_.size()))

@@ -1,6 +1,5 @@
 #pragma once
-#include "formats/shared/table/column_importer.h"
-#include "formats/shared/table/table_file.h"
+#include "formats/shared/table/batch_queue.h"
 
 namespace varpulis::codec {
 
@@ -30,12 +29,12 @@ struct TableBlock {
   [[nodiscard]] std::size_t bytes() const;
 };
 
-/// Reads some columns of a table in row order. It holds one batch at a time.
+/// Reads some columns of a table in row order. Without prefetching it holds one batch at a time.
 class TableCursor {
  public:
-  /// `input` and `options` outlive it. `selected` ascends.
+  /// `input`, `options` and `prefetch` outlive it. `selected` ascends.
   TableCursor(const TableInput& input, const DecodeOptions& options, std::vector<std::size_t> selected,
-              std::uint64_t first_row);
+              std::uint64_t first_row, const TablePrefetch* prefetch = nullptr);
 
   [[nodiscard]] const std::vector<std::size_t>& selected() const { return selected_; }
   /// The number of the next row, from 0.
@@ -44,6 +43,10 @@ class TableCursor {
   [[nodiscard]] std::size_t group() const { return group_; }
   /// Skips the rest of the group, whose size must be known.
   void skip_group();
+  /// Starts decoding before the first call of next().
+  void prefetch() { batches_.prefetch(); }
+  /// ArrowStream::held_bytes() as of the latest block.
+  [[nodiscard]] std::uint64_t stream_bytes() const { return stream_bytes_; }
   /// At least one row, or none at the end. `on_unfit` receives each column that has values out of range.
   [[nodiscard]] Result<TableBlock> next(std::size_t rows_max, ReadCounts& counts,
                                         const std::function<void(std::size_t)>& on_unfit);
@@ -60,10 +63,12 @@ class TableCursor {
   std::vector<std::size_t> selected_;
   std::uint64_t row_, group_begin_ = 0, batch_begin_ = 0, batch_end_ = 0;
   std::size_t group_ = 0;
-  std::optional<ArrowStream> stream_;
+  BatchQueue batches_;
+  bool is_open_ = false;
+  std::uint64_t stream_bytes_ = 0;
   std::vector<ColumnImporter> importers_;  // of the selected columns of the file
   bool has_nested_ = false;
-  ArrowBatchPtr batch_;
+  TableBatch batch_;
 };
 
 }  // namespace varpulis::codec

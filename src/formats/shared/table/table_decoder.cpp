@@ -6,6 +6,7 @@
 #include "formats/shared/table/arrow_scalar.h"
 #include "formats/shared/table/group_pruning.h"
 #include "formats/shared/table/packed_row.h"
+#include "os/thread_pool.h"
 
 namespace varpulis::codec {
 namespace {
@@ -34,6 +35,25 @@ TableDecoder::TableDecoder(TableInput input, const DecodeOptions& options, Fault
   if (filters != nullptr) prunable_ = prunable_groups(input_, envelope_, options, *filters);
 }
 
+TableDecoder::~TableDecoder() {
+  if (waiting_) budget_->waiting.erase(*waiting_);
+}
+
+void TableDecoder::use_pool(os::ThreadPool& pool) {
+  if (input_.file->is_concurrent()) prefetch_.pool = &pool;
+}
+
+void TableDecoder::prefetch_waiting() {
+  budget_->waiting.erase(*waiting_);
+  waiting_.reset();
+  auto next = budget_->waiting.begin();
+  for (std::size_t i = 0; i < prefetch_.pool->threads() && next != budget_->waiting.end(); ++i, ++next) {
+    TableDecoder& table = *next->second;
+    table.select(table.projected_);
+    table.cursor_->prefetch();
+  }
+}
+
 void TableDecoder::project(const data::Projection& projection) {
   std::vector<const data::Projection::Type*> types = {projection.find(options_.event_type)};
   if (envelope_.type_column()) {
@@ -57,6 +77,7 @@ void TableDecoder::project(const data::Projection& projection) {
 
 void TableDecoder::share_budget(TableBudget& budget) {
   budget_ = &budget;
+  prefetch_.used_bytes = &budget.prefetched_bytes;
   if (cursor_) cursor_->set_budget(budget);
 }
 
@@ -65,7 +86,7 @@ void TableDecoder::select(const std::vector<std::size_t>& columns) {
   if (cursor_ && cursor_->selected() == columns) return;
   if (!times_.empty()) faults_.times.last = last_time_;
   times_ = {};
-  cursor_.emplace(input_, options_, columns, row_, budget_);
+  cursor_.emplace(input_, options_, columns, row_, budget_, prefetch_);
 }
 
 void TableDecoder::release_buffers() {
@@ -197,7 +218,10 @@ void TableDecoder::append(std::size_t count, data::EpochBuilder& builder) {
 }
 
 void TableDecoder::decode_until(EventTime limit, data::EpochBuilder& builder, std::size_t positions_max) {
-  static constexpr std::size_t merged_block_rows = 1024;
+  // The pool imports whole batches.
+  const std::size_t merged_block_rows = prefetch_.pool != nullptr ? 8192 : 1024;
+  prefetch_.pruned = &prunable_;
+  if (waiting_) prefetch_waiting();
   if (!is_projected_) select(projected_);
   // The first rows of a run are always read, so that diagnostics know their type and fields.
   if (times_.empty() && builder.next_position() > 0) prune();
@@ -220,16 +244,20 @@ std::size_t TableDecoder::decode(const Chunk& /*chunk*/, data::EpochBuilder& bui
 
 std::optional<EventTime> TableDecoder::merge_time() {
   if (is_at_end_) return std::nullopt;
+  if (waiting_) return (*waiting_)->first;
   if (cursor_) return std::max(pruned_until_, times_.empty() ? last_time_ : EventTime{times_.front()});
   Faults scratch({});
   scratch.times = faults_.times;
   std::vector<Record> first;
   static_cast<void>(TableDecoder(input_, options_, scratch, nullptr).scan({}, first, 1, true));
-  return first.empty() ? EventTime::min() : first[0].time;  // decode_until() finds the end or the error again
+  if (first.empty()) return EventTime::min();  // decode_until() finds the end or the error again
+  if (budget_ != nullptr && prefetch_.pool != nullptr) waiting_ = budget_->waiting.emplace(first[0].time, this);
+  return first[0].time;
 }
 
 std::size_t TableDecoder::scan(const Chunk& /*chunk*/, std::vector<Record>& records, std::size_t records_max,
                                bool times_only) {
+  prefetch_.pruned = nullptr;
   select(times_only ? envelope_.columns() : projected_);
   if (records.size() >= records_max || !load(records_max - records.size())) {
     bodies_ = std::vector<std::string>();

@@ -17,6 +17,13 @@ class TableDecoder final : public Decoder {
 
   /// `options` and `faults` outlive it. `filters` may be null.
   TableDecoder(TableInput input, const DecodeOptions& options, Faults& faults, const RowFilters* filters);
+  TableDecoder(const TableDecoder&) = delete;
+  TableDecoder& operator=(const TableDecoder&) = delete;
+  ~TableDecoder() override;
+
+  /// Decodes ahead on `pool`, which outlives the decoder, if TableFile::is_concurrent(). Tasks stay pending between
+  /// calls, so a task of the pool may use the decoder only if no earlier task or thread has read from it.
+  void use_pool(os::ThreadPool& pool);
 
   std::size_t decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override;
   /// Bodies are valid until the next call, and empty with `times_only`.
@@ -50,6 +57,8 @@ class TableDecoder final : public Decoder {
   /// Makes times_ nonempty. False: the end, or an error.
   bool load(std::size_t rows_max);
   void prune();
+  /// Starts the tables that follow this one in a merge.
+  void prefetch_waiting();
   void fail(const Error& error);
   void report_unfit(std::size_t column, std::uint64_t line);
   /// Reports each of duration_columns_ that the program reads as an int, once.
@@ -72,6 +81,9 @@ class TableDecoder final : public Decoder {
   std::vector<std::size_t> projected_;
   bool is_projected_ = false;  // the cursor reads these columns
   TableBudget* budget_ = nullptr;
+  std::optional<std::multimap<EventTime, TableDecoder*>::iterator> waiting_;  // in the budget
+  std::uint64_t prefetched_bytes_ = 0;                                        // without a budget
+  TablePrefetch prefetch_{.used_bytes = &prefetched_bytes_, .pruned = &prunable_};
   std::optional<SpillingCursor> cursor_;
   TableBlock block_;
   std::vector<CellSource> cells_;        // by column of the block

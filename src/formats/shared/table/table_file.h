@@ -4,7 +4,17 @@
 #include "data/value.h"
 #include "formats/shared/table/arrow_stream.h"
 
+namespace varpulis::os {
+class ThreadPool;
+}
+
 namespace varpulis::codec {
+
+/// Lets a stream decompress pages before it needs them.
+struct PagePrefetch {
+  os::ThreadPool* pool = nullptr;  // outlives the stream
+  std::uint64_t bytes_max = 0;
+};
 
 /// Bounds of the values of one column in one row group, apart from null and NaN. A missing bound is unknown.
 struct ColumnStatistics {
@@ -25,8 +35,14 @@ class TableFile {
   /// The `selected` columns, which ascend. The importer trusts their buffers, but checks UTF-8 and all indexes
   /// into children and dictionaries. The caller releases the stream before it destroys the table.
   [[nodiscard]] virtual Result<ArrowArrayStream> read(std::size_t group, std::span<const std::size_t> selected) = 0;
-  /// The memory of the latest batch and of its stream. 0: releasing the stream frees nothing.
-  [[nodiscard]] virtual std::uint64_t stream_bytes() const { return 0; }
+  /// Like read(), with the same batches, errors and ArrowStream::held_bytes().
+  [[nodiscard]] virtual Result<ArrowArrayStream> read_prefetching(std::size_t group,
+                                                                  std::span<const std::size_t> selected,
+                                                                  PagePrefetch /*pages*/) {
+    return read(group, selected);
+  }
+  /// Whether its streams can run on any threads at the same time, and their batches are small enough to queue.
+  [[nodiscard]] virtual bool is_concurrent() const { return false; }
 };
 
 /// Takes over a stream from another producer, for TableOptions::file. Only its first rows are kept for a second
