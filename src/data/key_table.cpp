@@ -210,11 +210,18 @@ Buffer<std::uint32_t> KeyTable::find_or_add(std::span<const ColumnPtr> columns, 
   if (width_ == 1 && first.is_coded()) {
     Buffer<std::uint32_t> of_different;
     of_different.resize(first.different->rows, none);
-    for (std::size_t row = 0; row < ids.size(); ++row) {
-      std::uint32_t& id = of_different[first.codes[row]];
-      if (id == none) id = find_or_add(columns, row, hash[row]).id;
+    const std::uint32_t* const codes = first.codes.data();
+    const std::size_t rows = ids.size();
+    std::size_t row = 0;
+    for (std::size_t unknown = of_different.size(); row < rows && unknown > 0; ++row) {
+      std::uint32_t& id = of_different[codes[row]];
+      if (id == none) {
+        id = find_or_add(columns, row, hash[row]).id;
+        --unknown;
+      }
       ids[row] = id;
     }
+    for (; row < rows; ++row) ids[row] = of_different[codes[row]];
   } else if (regular && first.kind == ColumnKind::text) {
     const TextView* const texts = first.texts.data();
     find_or_add_rows(columns, hash, ids, [texts](std::size_t row, const Value* key) {

@@ -41,6 +41,28 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     for (std::size_t i = 0; i < rows.count; ++i) arrive(rows, i, changes);
   }
 
+  void allow_fast_paths() override { joins_in_runs_ = early_ == 0; }
+
+  /// Follows for_each_position(), but passes over the positions at which no window opens or closes in one loop.
+  void advance(catalog::TimeSteps steps, const WindowRows& rows, const WindowEpoch& epoch,
+               WindowChanges& changes) override {
+    if (!joins_in_runs_) return TimedWindows<ClosingWindows<Kind>>::advance(steps, rows, epoch, changes);
+    constexpr std::uint32_t never = 0xffffffff;
+    prepare(rows);
+    std::uint32_t overdue = (epoch.positions > 0 || epoch.end_of_input) && is_due(epoch.end_of_input) ? 0 : never;
+    for (std::size_t i = 0; !steps.empty() || i < rows.count || overdue != never;) {
+      const std::uint32_t position = std::min(
+          {overdue, steps.empty() ? never : steps.front().position, i < rows.count ? rows.position[i] : never});
+      const std::uint64_t opened = opened_;
+      for (; !steps.empty() && steps.front().position == position; steps = steps.subspan(1)) set_time(steps.front());
+      while (is_due(epoch.end_of_input)) fire_due(position, changes);
+      for (; i < rows.count && rows.position[i] == position; ++i) arrive(rows, i, changes);
+      overdue = position + 1 < epoch.positions && is_due(epoch.end_of_input) ? position + 1 : never;
+      // Where most rows open a window, there are no runs to find.
+      if (opened == opened_ && !queue_.empty() && time_ < queue_.front().time) i = join_run(steps, rows, i, changes);
+    }
+  }
+
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override {
     if (!correct_front()) return std::nullopt;
     const DeadlineQueue::Entry& front = queue_.front();
@@ -211,6 +233,50 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     if (early_ > 0) wait_for_early(rows, i, slot);
   }
 
+  void set_time(const catalog::TimeStep& step) {
+    time_ = step.time.ns;
+    inferred_ = step.inferred;
+  }
+
+  /// Takes rows and steps while the rows only join open windows and time stays before all deadlines. Returns the next row.
+  std::size_t join_run(catalog::TimeSteps& steps, const WindowRows& rows, std::size_t begin, WindowChanges& changes) {
+    const std::int64_t deadline = queue_.front().time;
+    const std::size_t count = rows.count;
+    const std::uint32_t* const slots = rows.slot;
+    const catalog::TimeStep* step = steps.data();
+    const catalog::TimeStep* const steps_end = step + steps.size();
+    const auto moves_to = [&](std::uint32_t position) {
+      for (; step != steps_end && step->position <= position; ++step) {
+        if (step->time.ns >= deadline) return false;
+      }
+      return true;
+    };
+    std::size_t i = begin;
+    for (; i < count && moves_to(rows.position[i]); ++i) {
+      if (slots != nullptr && i + fetch_ahead < count) __builtin_prefetch(&windows_[slots[i + fetch_ahead]]);
+      OpenWindow& window = windows_[slots == nullptr ? 0 : slots[i]];
+      const std::int64_t time = rows.time[i];
+      if (window.serial == 0 || kind_.past(window, time) || closed_.any_after(time)) break;
+      window.last = std::max(window.last, time);
+      kind_.extend(window, time);
+    }
+    if (step != steps.data()) set_time(step[-1]);
+    steps = {step, steps_end};
+    add_steps(slots, begin, i, changes);
+    return i;
+  }
+
+  static void add_steps(const std::uint32_t* slots, std::size_t begin, std::size_t end, WindowChanges& changes) {
+    constexpr std::size_t bulk_rows_min = 16;
+    if (end - begin < bulk_rows_min) {
+      for (std::size_t i = begin; i < end; ++i) changes.step(slots == nullptr ? 0 : slots[i], catalog::WindowStep::add);
+      return;
+    }
+    std::vector<catalog::WindowStep>& steps = changes.script.steps;
+    auto added = steps.insert(steps.end(), end - begin, catalog::WindowStep{.what = catalog::WindowStep::add});
+    for (std::size_t i = begin; slots != nullptr && i < end; ++i, ++added) added->slot = slots[i];
+  }
+
   void fire_due(std::uint32_t position, WindowChanges& changes) {
     const DeadlineQueue::Entry due = queue_.front();
     queue_.pop();
@@ -332,6 +398,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   Kind kind_;
   std::uint64_t early_;
   bool keeps_starts_;
+  bool joins_in_runs_ = false;
   std::vector<Start> starts_;              // by slot, if keeps_starts_
   data::LargeVector<OpenWindow> windows_;  // by slot
   DeadlineQueue queue_;              // ends of sessions may have moved on since

@@ -13,7 +13,8 @@ namespace varpulis::ops {
 template <typename Windows>
 class TimedWindows : public WindowPolicy {
  public:
-  void advance(catalog::TimeSteps steps, const WindowRows& rows, const WindowEpoch& epoch, WindowChanges& changes) final {
+  void advance(catalog::TimeSteps steps, const WindowRows& rows, const WindowEpoch& epoch,
+               WindowChanges& changes) override {
     Windows& windows = static_cast<Windows&>(*this);
     windows.prepare(rows);
     const auto is_due = [&] { return windows.is_due(epoch.end_of_input); };
