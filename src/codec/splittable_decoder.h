@@ -13,6 +13,8 @@ class SplittableDecoder : public Decoder {
   [[nodiscard]] virtual std::optional<std::string> context() const = 0;
   /// A decoder with the same context() that reports to `faults`.
   [[nodiscard]] virtual std::unique_ptr<SplittableDecoder> fork(Faults& faults) const = 0;
+  /// Forgets shortcuts learned from earlier records, if they affect which unread names a builder sees.
+  virtual void begin_block() {}
   /// The lines consumed so far.
   [[nodiscard]] virtual std::uint64_t lines() const = 0;
   /// The next record follows so many lines and bytes.

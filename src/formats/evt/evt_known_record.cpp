@@ -22,6 +22,11 @@ EvtRecordDecoder::EvtRecordDecoder(const DecodeOptions& options, Faults& faults)
 
 EvtRecordDecoder::~EvtRecordDecoder() = default;
 
+void EvtRecordDecoder::forget_history() {
+  layouts_ = nullptr;
+  records_seen_ = 0;
+}
+
 void EvtRecordDecoder::forget_types() {
   if (layouts_) layouts_->forget_types();
 }

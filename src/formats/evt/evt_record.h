@@ -27,6 +27,7 @@ class EvtRecordDecoder {
 
   /// Keeps in mind how the line is laid out that read() has just read, from its offset to behind its line feed.
   void learn(std::string_view line);
+  void forget_history();
   [[nodiscard]] bool has_learnt() const { return layouts_ != nullptr; }
   /// Where the line at the front of `text` is laid out like one before: its end, behind the line feed. Null: it is for read(). `takes_utf8`: so is any
   /// line beyond ASCII, unless the input is known to be UTF-8.

@@ -10,7 +10,7 @@ namespace varpulis::codec {
 namespace {
 
 Result<std::unique_ptr<Decoder>> make_text_decoder(const DecoderContext& input) {
-  return std::unique_ptr<Decoder>(std::make_unique<TextDecoder>(input.options, input.faults));
+  return std::unique_ptr<Decoder>(std::make_unique<TextDecoder>(input.options, input.faults, input.filters));
 }
 
 Result<std::unique_ptr<Decoder>> make_json_decoder(const DecoderContext& input) {

@@ -34,11 +34,16 @@ std::optional<std::string> TextDecoder::context() const {
 }
 
 std::unique_ptr<SplittableDecoder> TextDecoder::fork(Faults& faults) const {
-  auto copy = std::make_unique<TextDecoder>(options_, faults);
+  auto copy = std::make_unique<TextDecoder>(options_, faults, filters_);
   copy->characters_.copy_context(characters_);
   copy->is_event_stream_ = is_event_stream_;
   copy->batch_time_ = batch_time_;
   return copy;
+}
+
+void TextDecoder::begin_block() {
+  json_.forget_history();
+  evt_.forget_history();
 }
 
 bool TextDecoder::take_stream_data(Line& line) {

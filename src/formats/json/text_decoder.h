@@ -17,15 +17,18 @@ namespace varpulis::codec {
 /// Of an event stream the data are read, and its other lines passed over.
 class TextDecoder final : public SplittableDecoder {
  public:
-  /// `options` and `faults` outlive the decoder.
-  TextDecoder(const DecodeOptions& options, Faults& faults)
+  /// All outlive the decoder; `filters` may be null.
+  TextDecoder(const DecodeOptions& options, Faults& faults, const RowFilters* filters = nullptr)
       : options_(options),
         faults_(faults),
+        filters_(filters),
         characters_(options, faults),
         json_(options, faults),
         evt_(options, faults),
         json_time_(options.time_spelling(), faults.times),
-        time_keeper_(options, faults) {}
+        time_keeper_(options, faults) {
+    json_.use_filters(filters);
+  }
 
   [[nodiscard]] std::size_t decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override;
   [[nodiscard]] std::size_t scan(const Chunk& chunk, std::vector<Record>& records, std::size_t records_max,
@@ -36,6 +39,7 @@ class TextDecoder final : public SplittableDecoder {
 
   [[nodiscard]] std::optional<std::string> context() const override;
   [[nodiscard]] std::unique_ptr<SplittableDecoder> fork(Faults& faults) const override;
+  void begin_block() override;
   [[nodiscard]] std::uint64_t lines() const override { return line_number_; }
   /// Counts a line that was decoded elsewhere.
   void skip_line() { ++line_number_; }
@@ -76,6 +80,7 @@ class TextDecoder final : public SplittableDecoder {
 
   const DecodeOptions& options_;
   Faults& faults_;
+  const RowFilters* filters_;
   CharacterSet characters_;
   JsonRecordDecoder json_;
   EvtRecordDecoder evt_;

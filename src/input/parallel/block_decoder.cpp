@@ -38,12 +38,13 @@ BlockDecoder::BlockDecoder(Input& input, SplittableDecoder& decoder, Faults& fau
       reader_(input.source(), rest_.offset + rest_.bytes.size(), block_bytes) {}
 
 Result<bool> BlockDecoder::decode(const PartRequest& request, std::vector<data::Epoch>& epochs) {
-  const auto work = [request](Decoder& decoder, InputBlock& block) {
+  const auto work = [request](SplittableDecoder& decoder, InputBlock& block) {
     // A builder for each block, so that no epoch depends on which decoder took the earlier ones. Decoders tell
     // epochs apart by their positions.
     data::EpochBuilder builder(*request.projection);
     builder.resume(block.offset, EventTime::min());
     builder.set_defaults(request.defaults);
+    decoder.begin_block();
     Output output;
     for (bool is_full = true; is_full;) {
       block.consume(decoder.decode(chunk_of_block(block), builder, PartRequest::epoch_events_max));

@@ -32,7 +32,7 @@ class BlockDecoder {
     std::vector<Record> records;
   };
   /// Consumes the whole records of a block.
-  using Work = std::function<Output(Decoder&, InputBlock&)>;
+  using Work = std::function<Output(SplittableDecoder&, InputBlock&)>;
   struct Ahead {
     std::shared_ptr<BlockReader::Request> request;
     std::unique_ptr<DecoderFork> fork = nullptr;

@@ -46,10 +46,11 @@ std::vector<data::Epoch> decode_batches(RecordSource& source, std::span<const Re
     return all;
   }
   std::vector<std::vector<data::Epoch>> epochs(batches.size());
-  const auto decode = [&](std::size_t i, Decoder& decoder, const Faults& own) {
+  const auto decode = [&](std::size_t i, SplittableDecoder& decoder, const Faults& own) {
     data::EpochBuilder builder(*request.projection);
     builder.resume(batches[i].first_offset(), EventTime::min());  // decoders tell epochs apart by their positions
     epochs[i].clear();
+    decoder.begin_block();
     batches[i].decode(decoder, own, builder, request, epochs[i]);
   };
   std::vector<std::unique_ptr<DecoderFork>> forks(batches.size());
