@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/field_hint.h"
+#include "catalog/precomputed.h"
 
 namespace varpulis::catalog {
 namespace {
@@ -62,7 +63,9 @@ data::ColumnPtr evaluate(const BoundExpression& expression, const data::Rows& ro
   auto* const outer = std::exchange(context.exhausted, &exhausted);
   std::vector<Suspect> suspects;
   auto* const outer_suspects = std::exchange(context.suspects, &suspects);
-  data::ColumnPtr column = expression.evaluate(rows, context);
+  const data::Precomputed::Entry* const stored = data::Precomputed::find(expression, rows);
+  if (stored != nullptr) suspects = stored->suspects;
+  data::ColumnPtr column = stored != nullptr ? stored->column : expression.evaluate(rows, context);
   context.exhausted = outer;
   context.suspects = outer_suspects;
   if (!suspects.empty()) report_suspects(expression, suspects, rows, context, effects);

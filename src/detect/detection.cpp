@@ -1,25 +1,41 @@
 #include "detect/detection.h"
 
-#include <atomic>
 #include <queue>
-#include <thread>
 
 #include "detect/raised_severities.h"
 #include "engine/loss_report.h"
 #include "engine/match_origins.h"
 #include "runtime/prefilter.h"
+#include "runtime/shared_resources.h"
 
 namespace varpulis::detect {
+namespace {
+
+/// Null: there is only one thread.
+ParallelFor parallel_for_of(const Detection::Options& options) {
+  if (!options.pool || options.pool->threads() < 2) return nullptr;
+  return [pool = options.pool, starts = options.starts_threads](std::size_t count,
+                                                                const std::function<void(std::size_t)>& work) {
+    if (count > 1 && (starts || pool->has_started())) pool->for_each(count, work);
+    else sequential_for(count, work);
+  };
+}
+
+}  // namespace
 
 /// What came out of a rule file's engine in this epoch. Used by one thread at a time.
-class Detection::RuleRun final : public engine::OutputSink, public runtime::PrefilterProvider {
+class Detection::RuleRun final : public engine::OutputSink, public runtime::SharedResources {
  public:
   RuleRun(const RuleFile& file, const Options& options, std::shared_ptr<runtime::Prefilter> shared)
-      : file_(file), prefilter_(std::move(shared)), unsent_(file.plan->sinks.size(), 0) {
+      : file_(file),
+        prefilter_(std::move(shared)),
+        parallel_for_(parallel_for_of(options)),
+        unsent_(file.plan->sinks.size(), 0) {
     if (options.shows_origins) origins_.emplace(*file.plan);
   }
 
   [[nodiscard]] std::shared_ptr<runtime::Prefilter> prefilter() const override { return prefilter_; }
+  [[nodiscard]] ParallelFor parallel_for() const override { return parallel_for_; }
   void rows_origin(std::string_view stream) override { stream_ = stream; }
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
     if (origins_)
@@ -97,6 +113,7 @@ class Detection::RuleRun final : public engine::OutputSink, public runtime::Pref
   };
   const RuleFile& file_;
   std::shared_ptr<runtime::Prefilter> prefilter_;
+  ParallelFor parallel_for_;
   std::optional<engine::MatchOrigins> origins_;
   std::vector<Outputs> outputs_;
   std::size_t next_ = 0;  // in outputs_
@@ -150,23 +167,16 @@ Detection::Detection(const std::vector<RuleFile>& files, const Options& options)
   std::vector<const plan::Plan*> plans;
   plans.reserve(files_.size());
   for (const RuleFile& file : files_) plans.push_back(file.plan.get());
-  const std::shared_ptr<runtime::Prefilter> prefilter = runtime::Prefilter::make(plans);
+  const std::shared_ptr<runtime::Prefilter> prefilter =
+      runtime::Prefilter::make(plans, options.pool ? options.pool->threads() : 1);
   live::Deployment::Engines engines;
   for (const RuleFile& file : files_) {
     runs_.push_back(std::make_unique<RuleRun>(file, options, prefilter));
     engines.push_back(std::make_unique<engine::Engine>(file.plan, engine_options, *runs_.back()));
   }
-  const auto executor = [threads = std::min(options.threads, files_.size())](std::size_t count, const std::function<void(std::size_t)>& work) {
-    std::atomic<std::size_t> next = 0;
-    const auto take = [&] {
-      for (std::size_t i = next++; i < count; i = next++) work(i);
-    };
-    std::vector<std::jthread> others;
-    for (std::size_t i = 1; i < threads; ++i) others.emplace_back(take);
-    take();
-  };
-  deployment_ = std::make_unique<live::Deployment>(std::move(engines), live::Surroundings{.outlets = merge_.get()},
-                                                   live::Deployment::Options{.epoch_size = options.epoch_size, .executor = executor});
+  deployment_ = std::make_unique<live::Deployment>(
+      std::move(engines), live::Surroundings{.outlets = merge_.get()},
+      live::Deployment::Options{.epoch_size = options.epoch_size, .executor = parallel_for_of(options)});
 }
 
 Detection::~Detection() = default;

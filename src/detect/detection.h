@@ -6,6 +6,7 @@
 #include "detect/alert.h"
 #include "detect/rule_files.h"
 #include "live/deployment.h"
+#include "os/thread_pool.h"
 
 namespace varpulis::detect {
 
@@ -13,9 +14,10 @@ class Detection {
  public:
   using AlertUse = std::function<void(const Alert& alert, std::size_t file)>;
   struct Options {
-    engine::EngineOptions engine;    // of each rule file; one thread each
+    engine::EngineOptions engine;    // of each rule file; `workers` is ignored
     bool shows_origins = false;      // alerts that stem from a match say so; the programs must be compiled to record matches
-    std::size_t threads = 1;         // among which the rule files are divided; alerts do not depend on it
+    std::shared_ptr<os::ThreadPool> pool = nullptr;  // null: one thread; alerts do not depend on it
+    bool starts_threads = false;  // false: the pool is used only after other work has started its threads
     engine::EpochSize epoch_size = engine::EpochSize::for_streams(1);  // of all rule files together
   };
   struct Callbacks {

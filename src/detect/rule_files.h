@@ -46,6 +46,7 @@ struct LoadSettings {
   std::vector<std::string> pipelines = {};  // paths, for Sigma rules
   /// Receives the Sigma rules before they are compiled. Untranslated ones are not an error. May be null.
   std::function<void(const SigmaRules&)> translated = nullptr;
+  std::shared_ptr<os::ThreadPool> pool = nullptr;  // translates Sigma files if there are many; may be null
 };
 /// Compiles the rule files of all paths. Errors: a path is missing, there are no rules, or, unless `skips_invalid`, a
 /// file is invalid. `catalog` outlives the result.

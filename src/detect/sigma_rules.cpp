@@ -42,7 +42,8 @@ Result<std::vector<std::string>> yaml_files_at(const std::vector<std::string>& p
   return found;
 }
 
-Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths, const std::vector<std::string>& pipelines) {
+Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths, const std::vector<std::string>& pipelines,
+                                    os::ThreadPool* pool) {
   SigmaRules result;
   std::vector<sigma::SourceFile> sources;
   VARPULIS_TRY(const std::vector<std::string> files, yaml_files_at(paths));
@@ -58,6 +59,9 @@ Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths, const
                              fmt::join(paths, ", ")));
   sigma::Options options;
   options.event_type = codec::sigma_event_type;
+  constexpr std::size_t parallel_files_min = 128;
+  if (pool != nullptr && sources.size() >= parallel_files_min)
+    options.parallel_for = std::bind_front(&os::ThreadPool::for_each, pool);
   for (const std::string& pipeline : pipelines) {
     VARPULIS_TRY(std::string text, live::read_program(pipeline));
     options.pipelines.push_back({pipeline, std::move(text)});

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "os/thread_pool.h"
 #include "sigma/translate.h"
 
 namespace varpulis::detect {
@@ -32,8 +33,9 @@ struct SigmaRules : sigma::Translation {
 [[nodiscard]] Result<std::vector<std::string>> yaml_files_at(const std::vector<std::string>& paths);
 
 /// Translates those files together, so that correlations and filters can refer to any rule. Fails if a file cannot be
-/// read, if a pipeline is invalid, or if there are pipelines but no Sigma files.
+/// read, if a pipeline is invalid, or if there are pipelines but no Sigma files. `pool` is used only for many files.
 [[nodiscard]] Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths,
-                                                  const std::vector<std::string>& pipelines);
+                                                  const std::vector<std::string>& pipelines,
+                                                  os::ThreadPool* pool = nullptr);
 
 }  // namespace varpulis::detect

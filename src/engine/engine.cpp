@@ -7,7 +7,7 @@
 #include "engine/linked_tasks.h"
 #include "plan/shown_operator.h"
 #include "runtime/graph.h"
-#include "runtime/prefilter.h"
+#include "runtime/shared_resources.h"
 
 namespace varpulis::engine {
 namespace {
@@ -68,8 +68,11 @@ struct Engine::Implementation final : runtime::EffectSink {
       with.cores = options.cores;
       with.use_contexts = options.use_contexts;
     }
-    if (const auto* const provider = dynamic_cast<const runtime::PrefilterProvider*>(&sink))
-      with.prefilter = provider->prefilter();
+    if (const auto* const shared = dynamic_cast<const runtime::SharedResources*>(&sink)) {
+      with.prefilter = shared->prefilter();
+      const bool shares_state = !of->lookups.empty() || options.answers != nullptr || options.late_observer != nullptr;
+      if (!observed && !tasks && !shares_state) with.parallel_for = shared->parallel_for();
+    }
     return std::make_unique<runtime::Graph>(std::move(of), with, std::move(tasks));
   }
 

@@ -3,8 +3,12 @@
 
 #include <random>
 
+#include "catalog/precomputed.h"
+#include "engine/precompute.h"
 #include "engine/testing/program_run.h"
+#include "os/thread_pool.h"
 #include "plan/prefilter_plan.h"
+#include "runtime/shared_resources.h"
 
 namespace varpulis::engine {
 namespace {
@@ -13,11 +17,11 @@ class RandomStringRules {
  public:
   explicit RandomStringRules(std::mt19937& random) : random_(random) {}
 
-  std::string program() {
+  std::string program(int rules = 60) {
     std::string text =
         "const PARTS = [\"ab\", \"1\"]\nvar part = \"b\"\nfn odd(v: int) -> bool:\n    return v / 0 > 1\n\n"
         "stream Some = T .where(n > 0)\n";
-    for (int i = 0; i < 60; ++i) {
+    for (int i = 0; i < rules; ++i) {
       text += fmt::format("stream R{} = ", i);
       text += expand(pick({"T .where(C)", "T .where(C)", "T .where(C) .where(C)", "T where (C)", "Some .where(C)",
                            "Some where (C)", "T .where(C) .where(prev(n) == 1)", "Some .where(C) .where(C)",
@@ -128,6 +132,80 @@ TEST(Prefilter, changes_no_output_counter_or_warning) {
     ASSERT_EQ(actual.counts, expected.counts);
     ASSERT_EQ(actual.told, expected.told);
     ASSERT_EQ(actual.in_order, expected.in_order);
+  }
+}
+
+data::Epoch random_string_epoch(RandomStringRules& random, std::int64_t events, bool is_regular) {
+  const data::Projection projection = data::Projection::all();
+  data::EpochBuilder builder(projection);
+  for (std::int64_t i = 0; i < events; ++i) {
+    data::TypeBuilder& type = builder.type("T");
+    put_event_field(type, "x", random.value(is_regular));
+    put_event_field(type, "y", random.value(false));
+    put_event_field(type, "n", data::Value::integer(i % 3));
+    builder.end_event(type, {i * ns_per_s});
+  }
+  return builder.finish();
+}
+
+class PooledRecord final : public testing::Record, public runtime::SharedResources {
+ public:
+  PooledRecord(const plan::Plan& plan, os::ThreadPool& pool) : plan_(&plan), pool_(&pool) {}
+  [[nodiscard]] std::shared_ptr<runtime::Prefilter> prefilter() const override {
+    return runtime::Prefilter::make({&plan_, 1}, pool_->threads());
+  }
+  [[nodiscard]] ParallelFor parallel_for() const override { return std::bind_front(&os::ThreadPool::for_each, pool_); }
+
+ private:
+  const plan::Plan* plan_;
+  os::ThreadPool* pool_;
+};
+
+TEST(ParallelRules, change_no_output_counter_or_warning) {
+  os::ThreadPool pool(3);
+  for (std::uint32_t seed = 0; seed < 16; ++seed) {
+    std::mt19937 generator(seed);
+    RandomStringRules random(generator);
+    // Many rules are prefiltered in slices; few are precomputed.
+    const std::string program =
+        random.program(seed < 4 ? 60 : 6) +
+        "stream E = T .where(n > 0) .emit(a: y.k, b: 6 / (n - 1), c: x, d: now())\n"
+        "stream W = T .partition_by(lower(x)) .window(3) .aggregate(s: sum(6 / n)) .emit(s: s)\n";
+    SCOPED_TRACE(fmt::format("seed {}\n{}", seed, program));
+    const auto plan = string_rule_plan(program);
+    ASSERT_NE(plan, nullptr);
+    data::Epoch epoch = random_string_epoch(random, seed < 4 ? 800 : 100, seed % 2 == 0);
+    const auto outcome = [&](testing::Record&& record) {
+      Engine engine(plan, {}, record);
+      engine.feed(epoch);
+      engine.finish();
+      return testing::outcome_of(engine, record);
+    };
+    const testing::Outcome expected = outcome(testing::Record());
+    if (const auto precompute = make_precompute(plan)) precompute(epoch);
+    const testing::Outcome actual = outcome(PooledRecord(*plan, pool));
+    ASSERT_EQ(actual.counts, expected.counts);
+    ASSERT_EQ(actual.told, expected.told);
+    ASSERT_EQ(actual.in_order, expected.in_order);
+  }
+}
+
+TEST(ParallelRules, precompute_only_what_depends_on_the_row_alone) {
+  const auto plan_of = [](std::string_view condition) {
+    return string_rule_plan(
+        fmt::format("const LOW = 1\nvar high = 2\nstream R = T .where({}) .emit(n: n)\n", condition));
+  };
+  for (const char* condition : {"n == high", "random() < 0.5", "timestamp == x", "any([n], e => e == high)"})
+    EXPECT_FALSE(make_precompute(plan_of(condition))) << condition;
+  std::mt19937 generator(1);
+  RandomStringRules random(generator);
+  data::Epoch epoch = random_string_epoch(random, 9, true);
+  const std::array plans = {plan_of("n == LOW"), plan_of("y.k == lower(x)"), plan_of("any([n], e => e == 1)")};
+  for (const auto& each : plans) make_precompute(each)(epoch);
+  for (const auto& each : plans) {
+    const catalog::ExpressionPtr condition = each->stages.front().operators.front().spec->condition();
+    EXPECT_NE(data::Precomputed::find(*condition, epoch.types.front()), nullptr);
+    EXPECT_EQ(data::Precomputed::find(*condition, epoch.types.front().slice(1, 8)), nullptr);
   }
 }
 

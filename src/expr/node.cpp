@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "expr/code_writer.h"
+#include "expr/row_pure.h"
 
 namespace varpulis::expr {
 
@@ -87,6 +88,23 @@ Structure structure_of(const ExpressionPtr& expression) {
   // Plans also contain wrappers from other libraries.
   const auto* const node = dynamic_cast<const Node*>(expression.get());
   return node == nullptr ? Structure() : node->structure();
+}
+
+bool is_row_pure(const catalog::BoundExpression& expression, const catalog::Globals& globals) {
+  const auto* const node = dynamic_cast<const Node*>(&expression);
+  if (node == nullptr || node->effort() == Effort::observable) return false;
+  // The bytecode lists everything that the expression reads, including the bodies of lambdas.
+  const Code code = compile_expression(*node);
+  const auto varies = [&](const FieldReference& name) {
+    if (!name.global) return name.is_time();
+    return *name.global >= globals.entries.size() || globals.entries[*name.global].is_mutable;
+  };
+  const auto may_be_time = [](const QualifiedReference& path) {
+    return path.name == "timestamp" || path.alias == "timestamp";
+  };
+  return code.times.empty() && code.user_calls.empty() && std::ranges::none_of(code.fields, varies) &&
+         std::ranges::none_of(code.qualified, may_be_time) &&
+         std::ranges::all_of(code.calls, [](const CallSite& site) { return site.function->pure; });
 }
 
 void write_operand(std::string& out, const ExpressionPtr& expression, int precedence) {

@@ -132,6 +132,32 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
   }
 }
 
+void Graph::run_stages(EpochTask& task) {
+  constexpr std::size_t parallel_visits_min = 4096;  // events times stages; fewer cost less than waking a thread
+  if (state_.options.parallel_for && shards_most_ == 1 && task.stage_observer == nullptr &&
+      task.epoch.positions * state_.stages.size() >= parallel_visits_min)
+    return run_stages_in_parallel(task);
+  for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
+    const std::uint32_t shards = shards_[component_of_[rank]];
+    if (shards > 1 && task.divided[component_of_[rank]].exchanged.contains(rank)) {
+      for (std::uint32_t shard = 0; shard < shards; ++shard)
+        run_stage({.rank = rank, .shard = shard, .publishes = true}, task);
+    }
+    for (std::uint32_t shard = 0; shard < shards; ++shard) run_stage({.rank = rank, .shard = shard}, task);
+  }
+}
+
+void Graph::run_stages_in_parallel(EpochTask& task) {
+  const std::vector<plan::Stage>& stages = state_.plan->stages;
+  // Stages are sorted by depth, so long ranges of them read only from earlier ranges.
+  for (std::size_t begin = 0; begin < stages.size();) {
+    std::size_t end = begin + 1;
+    while (end < stages.size() && (stages[end].upstream.empty() || stages[end].upstream.back() < begin)) ++end;
+    state_.options.parallel_for(end - begin, [&](std::size_t i) { run_stage({.rank = stages[begin + i].rank}, task); });
+    begin = end;
+  }
+}
+
 void Graph::prepare(EpochTask& task) {
   notices_.look(task.epoch, task.raw, task.together);
   field_checker_.look(task.epoch, task.raw, task.together);
@@ -196,14 +222,7 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
       ticks_ -= epoch.ticks;
       return;
     }
-    for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
-      const std::uint32_t shards = shards_[component_of_[rank]];
-      if (shards > 1 && task.divided[component_of_[rank]].exchanged.contains(rank)) {
-        for (std::uint32_t shard = 0; shard < shards; ++shard)
-          run_stage({.rank = rank, .shard = shard, .publishes = true}, task);
-      }
-      for (std::uint32_t shard = 0; shard < shards; ++shard) run_stage({.rank = rank, .shard = shard}, task);
-    }
+    run_stages(task);
     deliver(task, sink);
     used_ = std::move(task.shards);
     for (ShardWork& each : used_) each.clear();

@@ -84,6 +84,9 @@ class Graph {
   [[nodiscard]] const plan::Division& division_of(std::uint32_t rank) const;
   void save_operator(std::uint32_t rank, std::size_t op, state::BlobName name, state::SavedStateWriter& to) const;
   void run_stage(ShardOfStage stage, EpochTask& task);
+  /// Runs all stages before it returns.
+  void run_stages(EpochTask& task);
+  void run_stages_in_parallel(EpochTask& task);
   void prepare(EpochTask& task);
   void deliver(EpochTask& task, EffectSink& sink);
   /// The state, after the stages that were run together with others got to know theirs: callers look at stages only

@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/parallel_for.h"
 #include "catalog/evaluation.h"
 #include "plan/plan.h"
 #include "runtime/effect_buffer.h"
@@ -29,6 +30,7 @@ struct GraphOptions {
   catalog::LateObserver* late_observer = nullptr;
   bool step_everything = false;  // step every component deadline by deadline: slow, the same results; for tests
   std::shared_ptr<Prefilter> prefilter = nullptr;  // shared with other graphs; null: the graph makes its own if needed
+  ParallelFor parallel_for = nullptr;              // runs independent stages if the graph has no threads or shards
 };
 
 /// Everything that the stages keep between epochs, and what they share while one runs.

@@ -4,6 +4,7 @@
 
 #include "catalog/evaluate.h"
 #include "runtime/prefilter_batch.h"
+#include "runtime/prefilter_slices.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -29,21 +30,56 @@ class PrefilteredWhere final : public catalog::Operator {
   std::unique_ptr<catalog::Operator> where_;  // stateless
 };
 
+/// The conditions that see all input events of a type.
+std::vector<catalog::ExpressionPtr> conditions_on_raw_rows(const plan::Plan& plan) {
+  std::vector<catalog::ExpressionPtr> conditions;
+  for (const plan::Stage& stage : plan.stages) {
+    if (!stage.upstream.empty()) continue;
+    for (const plan::Input& input : stage.inputs) {
+      const bool has_operator = !stage.operators.empty();
+      if (input.filter) conditions.push_back(input.filter);
+      else if (auto first = has_operator ? stage.operators.front().spec->condition() : nullptr)
+        conditions.push_back(std::move(first));
+    }
+  }
+  return conditions;
+}
+
+struct PrefilterResults {
+  explicit PrefilterResults(const plan::PrefilterGroup& group) : on_demand(group) {}
+  PrefilterBatch on_demand;
+  std::unique_ptr<PrefilterSlices> sliced;  // for the conditions on raw rows; null: the batch is not divided
+};
+
 }  // namespace
 
 struct Prefilter::Index {
   struct Place {
     std::size_t group, condition;
+    bool is_on_raw_rows = false;
   };
   std::vector<plan::PrefilterGroup> groups;
   std::unordered_map<const catalog::BoundExpression*, Place> places;
+  std::vector<std::vector<std::size_t>> on_raw_rows;  // by group: indexes of conditions
+  std::size_t threads = 1;
+
+  [[nodiscard]] std::shared_ptr<PrefilterResults> make_results(std::size_t group, const data::Rows& rows,
+                                                               const data::Epoch& epoch) const {
+    auto results = std::make_shared<PrefilterResults>(groups[group]);
+    const std::size_t slices = PrefilterSlices::count_for(*rows.batch, threads);
+    const auto is_source = [&](const data::Rows& raw) { return raw.batch == rows.batch && raw.selection.is_all(); };
+    if (slices > 1 && std::ranges::any_of(epoch.types, is_source))
+      results->sliced = std::make_unique<PrefilterSlices>(groups[group], on_raw_rows[group], slices);
+    return results;
+  }
 };
 
 /// The results for recent batches. It does not keep their events alive.
 class Prefilter::Cache {
  public:
-  [[nodiscard]] std::shared_ptr<PrefilterBatch> results(const plan::PrefilterGroup& group, const data::Rows& rows,
-                                                        std::uint64_t epoch) {
+  [[nodiscard]] std::shared_ptr<PrefilterResults> results(const Index& index, std::size_t group, const data::Rows& rows,
+                                                          const data::Epoch& current) {
+    const std::uint64_t epoch = current.first_position;
     const MutexLock lock(mutex_);
     for (const Entry& entry : entries_) {
       if (entry.epoch == epoch && entry.is_of(rows) && entry.type == *rows.type) return entry.results;
@@ -52,7 +88,7 @@ class Prefilter::Cache {
       return entry.batch.expired() || (entry.is_of(rows) && entry.epoch != epoch);
     });
     if (entries_.size() == cached_batches_max) entries_.erase(entries_.begin());
-    entries_.push_back({rows.batch, epoch, *rows.type, std::make_shared<PrefilterBatch>(group)});
+    entries_.push_back({rows.batch, epoch, *rows.type, index.make_results(group, rows, current)});
     return entries_.back().results;
   }
 
@@ -61,7 +97,7 @@ class Prefilter::Cache {
     std::weak_ptr<const data::Batch> batch;
     std::uint64_t epoch;  // its first position: the next epoch may reuse the batch object (data/recycled.h)
     std::string type;     // decides what `T.field` means
-    std::shared_ptr<PrefilterBatch> results;
+    std::shared_ptr<PrefilterResults> results;
 
     [[nodiscard]] bool is_of(const data::Rows& rows) const {
       return !batch.owner_before(rows.batch) && !rows.batch.owner_before(batch);
@@ -71,7 +107,7 @@ class Prefilter::Cache {
   std::vector<Entry> entries_ VARPULIS_GUARDED_BY(mutex_);
 };
 
-std::shared_ptr<Prefilter> Prefilter::make(std::span<const plan::Plan* const> plans) {
+std::shared_ptr<Prefilter> Prefilter::make(std::span<const plan::Plan* const> plans, std::size_t threads) {
   auto index = std::make_shared<Index>();
   index->groups = plan::prefilter_groups(plans);
   if (index->groups.empty()) return nullptr;
@@ -79,6 +115,15 @@ std::shared_ptr<Prefilter> Prefilter::make(std::span<const plan::Plan* const> pl
     const std::vector<plan::PrefilteredCondition>& conditions = index->groups[group].conditions;
     for (std::size_t i = 0; i < conditions.size(); ++i)
       index->places.emplace(conditions[i].condition.get(), Index::Place{group, i});
+  }
+  index->threads = threads;
+  index->on_raw_rows.resize(index->groups.size());
+  for (const plan::Plan* const each : plans) {
+    for (const catalog::ExpressionPtr& condition : conditions_on_raw_rows(*each)) {
+      const auto found = index->places.find(condition.get());
+      if (found == index->places.end() || std::exchange(found->second.is_on_raw_rows, true)) continue;
+      index->on_raw_rows[found->second.group].push_back(found->second.condition);
+    }
   }
   return std::make_shared<Prefilter>(std::move(index));
 }
@@ -95,8 +140,9 @@ data::Rows Prefilter::candidates(const catalog::BoundExpression& condition, cons
   if (rows.size() * batch_rows_per_row_max < rows.batch->rows) return rows;
   const Index::Place place = found->second;
   const plan::PrefilterGroup& group = index_->groups[place.group];
-  const auto results = caches_[place.group].results(group, rows, context.epoch->first_position);
-  return results->candidates(group.conditions[place.condition], rows, context);
+  const auto results = caches_[place.group].results(*index_, place.group, rows, *context.epoch);
+  if (results->sliced && place.is_on_raw_rows) return results->sliced->candidates(place.condition, rows, context);
+  return results->on_demand.candidates(group.conditions[place.condition], rows, context);
 }
 
 data::Bitmap Prefilter::evaluate(const catalog::BoundExpression& condition, const data::Rows& rows,

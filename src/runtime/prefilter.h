@@ -10,8 +10,9 @@ namespace varpulis::runtime {
 /// (docs/adr/0053). The condition itself still decides the remaining rows. Thread-safe.
 class Prefilter {
  public:
-  /// Null: the plans have too few string conditions.
-  [[nodiscard]] static std::shared_ptr<Prefilter> make(std::span<const plan::Plan* const> plans);
+  /// Null: the plans have too few string conditions. `threads` evaluate conditions on the same epoch at once.
+  [[nodiscard]] static std::shared_ptr<Prefilter> make(std::span<const plan::Plan* const> plans,
+                                                       std::size_t threads = 1);
 
   struct Index;
   explicit Prefilter(std::shared_ptr<const Index> index);
@@ -33,13 +34,6 @@ class Prefilter {
   class Cache;
   std::shared_ptr<const Index> index_;
   std::vector<Cache> caches_;  // by group
-};
-
-/// Implemented by the engine::OutputSink of engines that receive the same epochs and share one prefilter.
-class PrefilterProvider {
- public:
-  virtual ~PrefilterProvider() = default;
-  [[nodiscard]] virtual std::shared_ptr<Prefilter> prefilter() const = 0;
 };
 
 }  // namespace varpulis::runtime

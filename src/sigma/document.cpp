@@ -124,14 +124,16 @@ std::string SourceName::text() const {
   return single_line(joined);
 }
 
-std::vector<Document> read_documents(std::span<const SourceFile> files) {
+std::vector<Document> read_documents(std::span<const SourceFile> files, const ParallelFor& parallel_for) {
+  std::vector<std::vector<Document>> by_file(files.size());
+  parallel_for(files.size(), [&](std::size_t i) {
+    auto read = documents_of(files[i]);
+    if (read) by_file[i] = std::move(*read);
+    else by_file[i].push_back({.file = files[i].name, .fault = std::move(read).error()});
+  });
   std::vector<Document> documents;
   documents.reserve(files.size());
-  for (const SourceFile& file : files) {
-    auto read = documents_of(file);
-    if (read) std::ranges::move(*read, std::back_inserter(documents));
-    else documents.push_back({.file = file.name, .fault = std::move(read).error()});
-  }
+  for (std::vector<Document>& read : by_file) std::ranges::move(read, std::back_inserter(documents));
   DocumentIndex index;
   for (Document& document : documents) {
     if (document.kind == Document::Kind::filter) continue;

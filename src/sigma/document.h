@@ -34,6 +34,6 @@ struct Document {
 };
 
 /// Reads all documents and resolves their references, which point into the result. An unreadable file is one document with a fault.
-[[nodiscard]] std::vector<Document> read_documents(std::span<const SourceFile> files);
+[[nodiscard]] std::vector<Document> read_documents(std::span<const SourceFile> files, const ParallelFor& parallel_for);
 
 }  // namespace varpulis::sigma

@@ -17,6 +17,8 @@ constexpr std::string_view rule_stream_prefix = "Sigma";
 constexpr std::size_t stream_name_bytes_max = 80;
 // Leaves room for what callers add to the concatenated programs.
 constexpr std::size_t translation_bytes_max = vpl::program_bytes_max - (1U << 20U);
+// The limit above is checked after this many documents, in their order.
+constexpr std::size_t documents_at_once_max = 128;
 
 class StreamNames {
  public:
@@ -88,12 +90,7 @@ std::string emit_text(const Metadata& metadata, const std::vector<ShownField>& s
   return operator_text("emit", members);
 }
 
-Result<Rule> translate_document(const Document& document, ProgramText program, std::size_t& total_bytes) {
-  const auto too_large = [] {
-    return refusal("all rules together exceed {} MiB of VPL", std::to_string(translation_bytes_max >> 20U),
-                   "load fewer rules at once");
-  };
-  if (total_bytes > translation_bytes_max) return too_large();
+Result<Rule> translate_document(const Document& document, ProgramText program) {
   Rule& rule = program.rule;
   if (!rule.metadata.author.empty()) program.authors.push_back(rule.metadata.author);
   auto stream = document.kind == Document::Kind::rule ? detection_stream(document, {}, program)
@@ -103,9 +100,39 @@ Result<Rule> translate_document(const Document& document, ProgramText program, s
   rule.vpl = fmt::format("{}\nconfig input {{ sigma_events: true }}\n\n{}stream {} = {}{}", heading_text(document),
                          rule.vpl, rule.stream, stream->definition, emit_text(rule.metadata, stream->shown));
   VARPULIS_CHECK(Budget().charge(rule.vpl.size()));
-  total_bytes += rule.vpl.size();
-  if (total_bytes > translation_bytes_max) return too_large();
   return std::move(rule);
+}
+
+/// One result for each document.
+std::vector<Result<Rule>> translate_documents(const std::vector<const Document*>& documents, const Pipeline& pipeline,
+                                              const Options& options) {
+  const Error too_large = refusal("all rules together exceed {} MiB of VPL",
+                                  std::to_string(translation_bytes_max >> 20U), "load fewer rules at once");
+  StreamNames names(options.event_type);
+  Strings streams;
+  std::vector<Result<Rule>> rules;
+  for (const Document* document : documents) {
+    streams.push_back(names.take(document->metadata.title));
+    rules.emplace_back(document->fault.value_or(too_large));
+  }
+  std::size_t total_bytes = 0;
+  for (std::size_t begin = 0; begin < rules.size() && total_bytes <= translation_bytes_max;
+       begin += documents_at_once_max) {
+    const std::size_t count = std::min(documents_at_once_max, rules.size() - begin);
+    options.parallel_for(count, [&](std::size_t i) {
+      const Document& document = *documents[begin + i];
+      if (document.fault) return;
+      ProgramText program{.pipeline = pipeline,
+                          .options = options,
+                          .rule = {.file = document.file, .metadata = document.metadata, .stream = streams[begin + i]}};
+      rules[begin + i] = translate_document(document, std::move(program));
+    });
+    for (std::size_t i = begin; i < begin + count; ++i) {
+      if (rules[i]) total_bytes += rules[i]->vpl.size();
+      if (total_bytes > translation_bytes_max && !documents[i]->fault) rules[i] = too_large;
+    }
+  }
+  return rules;
 }
 
 }  // namespace
@@ -116,20 +143,18 @@ bool is_rule_stream(std::string_view name) {
 
 Result<Translation> translate(std::span<const SourceFile> files, const Options& options) {
   VARPULIS_TRY(const Pipeline pipeline, Pipeline::read(options.pipelines));
-  std::vector<Document> documents = read_documents(files);
-  StreamNames names(options.event_type);
+  const std::vector<Document> documents = read_documents(files, options.parallel_for);
+  std::vector<const Document*> reported;  // a valid filter is only a part of its rules
+  for (const Document& document : documents)
+    if (document.kind != Document::Kind::filter || document.fault) reported.push_back(&document);
+  std::vector<Result<Rule>> rules = translate_documents(reported, pipeline, options);
   Translation translation;
   std::vector<std::pair<const Document*, Rule>> translated;
   std::map<const Document*, bool> is_generated;  // for the rules that a correlation uses
-  std::size_t total_bytes = 0;
-  for (const Document& document : documents) {
-    if (document.kind == Document::Kind::filter && !document.fault) continue;
+  for (std::size_t i = 0; i < reported.size(); ++i) {
+    const Document& document = *reported[i];
     const Metadata& metadata = document.metadata;
-    ProgramText program{.pipeline = pipeline,
-                        .options = options,
-                        .rule = {.file = document.file, .metadata = metadata, .stream = names.take(metadata.title)}};
-    Result<Rule> rule =
-        document.fault ? *document.fault : translate_document(document, std::move(program), total_bytes);
+    Result<Rule>& rule = rules[i];
     if (!rule) {
       translation.rejections.push_back(
           {.file = document.file, .id = metadata.id, .title = metadata.title, .reason = rule.error().message()});

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/parallel_for.h"
 #include "base/result.h"
 
 namespace varpulis::sigma {
@@ -18,8 +19,9 @@ struct SourceFile {
 };
 
 struct Options {
-  std::vector<SourceFile> pipelines;      // pySigma processing pipelines
-  std::string event_type = "SigmaEvent";  // the type that every rule reads
+  std::vector<SourceFile> pipelines;          // pySigma processing pipelines
+  std::string event_type = "SigmaEvent";      // the type that every rule reads
+  ParallelFor parallel_for = sequential_for;  // the result does not depend on it
 };
 
 struct Metadata {

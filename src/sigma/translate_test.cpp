@@ -37,6 +37,20 @@ void expect_part(const std::string& text, std::string_view part) {
 
 using Cases = std::initializer_list<std::pair<const char*, const char*>>;
 
+TEST(SigmaParallelTranslation, keeps_the_order_and_the_names) {
+  const std::vector<SourceFile> files(
+      300, {.name = "r.yml", .text = "{title: A, logsource: {product: linux}, detection: {s: {x: 1}, condition: s}}"});
+  Options options;
+  options.parallel_for = [](std::size_t count, const std::function<void(std::size_t)>& work) {
+    while (count > 0) work(--count);
+  };
+  const auto translation = translate(files, options);
+  ASSERT_TRUE(translation);
+  ASSERT_EQ(translation->rules.size(), files.size());
+  for (std::size_t i = 1; i < files.size(); ++i)
+    EXPECT_EQ(translation->rules[i].stream, fmt::format("SigmaA_v{}", i + 1));
+}
+
 TEST(Sigma, translates_values_and_modifiers) {
   for (const auto& [search, expected] : Cases{
            {R"(a|endswith: '\Cmd.exe')", R"(ends_with_any(casefold(a), [r"\cmd.exe"]))"},

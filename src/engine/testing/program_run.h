@@ -15,7 +15,7 @@
 namespace varpulis::engine::testing {
 
 /// Outputs as text, by stream.
-class Record final : public OutputSink {
+class Record : public OutputSink {
  public:
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
     for (std::size_t i = begin; i < begin + count; ++i) {
@@ -39,6 +39,18 @@ struct Outcome {
   std::map<std::string, std::string> counts;  // by stream: rows in and out of it and of each operator, and its counters
 };
 
+inline Outcome outcome_of(const Engine& engine, const Record& record) {
+  Outcome outcome{.told = record.told, .in_order = record.in_order, .counts = {}};
+  for (const StreamStatistics& stream : engine.statistics().streams) {
+    std::string& text = outcome.counts[stream.name];
+    text =
+        fmt::format("{} {} {} [{}]", stream.rows_in, stream.rows_out, stream.outputs, fmt::join(stream.counters, " "));
+    for (const OperatorStatistics& each : stream.operators)
+      text += fmt::format(" {}-{} ({}, {})", each.rows_in, each.rows_out, each.state.rows, each.state.most_rows);
+  }
+  return outcome;
+}
+
 /// `add_event(builder, i)` adds the i-th event; after each `restart_every` epochs another engine goes on.
 template <typename AddEvent>
 Outcome run(const std::string& program, std::size_t events, AddEvent add_event, std::uint32_t epoch_size, const EngineOptions& options,
@@ -60,13 +72,7 @@ Outcome run(const std::string& program, std::size_t events, AddEvent add_event, 
   }
   if (builder.positions() > 0) engine->feed(builder.finish());
   engine->finish();
-  Outcome outcome{.told = std::move(record.told), .in_order = std::move(record.in_order), .counts = {}};
-  for (const StreamStatistics& stream : engine->statistics().streams) {
-    std::string& text = outcome.counts[stream.name];
-    text = fmt::format("{} {} {} [{}]", stream.rows_in, stream.rows_out, stream.outputs, fmt::join(stream.counters, " "));
-    for (const OperatorStatistics& each : stream.operators) text += fmt::format(" {}-{} ({}, {})", each.rows_in, each.rows_out, each.state.rows, each.state.most_rows);
-  }
-  return outcome;
+  return outcome_of(*engine, record);
 }
 
 }  // namespace varpulis::engine::testing
