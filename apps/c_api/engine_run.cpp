@@ -26,7 +26,7 @@ EngineRun::EngineRun(CompiledProgram program, const app::Invocation& options)
                                                     engine::epoch_events_max(*program_.plan)),
                    .before_epoch = [this](const data::Epoch& epoch) { observe_order(epoch); }}),
       limits_state_(options.has("max-state-memory")),
-      threads_(app::threads_of(options)) {
+      options_(options) {
   for (const std::string& note : deployment_.engine().notes()) sink_.warning({}, note);
   if (!program_.plan->sources.empty()) sink_.note("the .from connectors are not opened");
 }
@@ -46,8 +46,7 @@ Result<void> EngineRun::feed(std::span<const varpulis_input> inputs, const app::
     const bool may_skip = options.has("complete") && deployment_.engine().next_position() == 0 && !limits_state_;
     // The threads end with the call, so that the host can fork.
     const bool has_files = std::ranges::all_of(inputs, [](const auto& each) { return !each.stream && !each.data; });
-    const auto parallel =
-        has_files ? app::parallel_reading(threads_, program_.plan->stages.size(), program_.plan) : nullptr;
+    const auto parallel = has_files ? app::parallel_reading(options_, program_.plan) : nullptr;
     VARPULIS_TRY(const auto reader, open_inputs(inputs, *program_.plan, options.text("order") == "time", input_types_,
                                                 may_skip ? &skipped_ : nullptr, parallel));
     begins_input_ = true;

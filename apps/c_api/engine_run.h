@@ -40,7 +40,7 @@ class EngineRun {
   live::LateEvents late_events_;
   live::Deployment deployment_;
   bool limits_state_;
-  std::size_t threads_;
+  app::Invocation options_;
   SkippedRows skipped_;
   InputTypes input_types_;
   codec::ReadCounts read_counts_;

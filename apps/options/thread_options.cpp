@@ -31,4 +31,11 @@ std::shared_ptr<const codec::ParallelReading> parallel_reading(std::size_t threa
   return parallel;
 }
 
+std::shared_ptr<const codec::ParallelReading> parallel_reading(const Invocation& invocation,
+                                                               const std::shared_ptr<const plan::Plan>& plan) {
+  // Workers evaluate the expressions on their own shares of the rows.
+  return parallel_reading(threads_of(invocation), plan->stages.size(),
+                          invocation.integer("workers") > 1 ? nullptr : plan);
+}
+
 }  // namespace varpulis::app

@@ -14,5 +14,8 @@ namespace varpulis::app {
 /// first expressions.
 [[nodiscard]] std::shared_ptr<const codec::ParallelReading> parallel_reading(
     std::size_t threads, std::size_t streams, std::shared_ptr<const plan::Plan> plan = nullptr);
+/// For one program, by the options of its engine.
+[[nodiscard]] std::shared_ptr<const codec::ParallelReading> parallel_reading(
+    const Invocation& invocation, const std::shared_ptr<const plan::Plan>& plan);
 
 }  // namespace varpulis::app

@@ -68,6 +68,7 @@ Result<RuleFiles> rules_of(const Invocation& invocation, Session& session) {
     session.error.write(fmt::format("{}: {} in {}\n", settings.skips_invalid ? "warning: skipped" : "Error",
                                     counted(compilation.diagnostics.count(Severity::error), "error"), path));
   };
+  settings.pool = std::make_shared<os::ThreadPool>(threads_of(invocation));
   settings.pipelines = invocation.all("pipeline");
   settings.translated = [&](const detect::SigmaRules& sigma) {
     report_untranslated(sigma, invocation.has("verbose"), session);

@@ -111,7 +111,7 @@ Result<void> ProgramRun::open_input_into(live::Instance::Options& options) {
   std::shared_ptr<const codec::ParallelReading> parallel;
   // A program that takes over may read other fields than those that were decoded ahead.
   if (!invocation_.has("watch") && !options.backfill) {
-    parallel = parallel_reading(threads_of(invocation_), plan_->stages.size(), plan_);
+    parallel = parallel_reading(invocation_, plan_);
     sink_->use_pool(parallel->pool);
   }
   VARPULIS_TRY(options.reader,

@@ -119,8 +119,7 @@ int simulate(const Invocation& invocation, Session& session) {
   std::optional<codec::DeadLetterFile> dead_letters;
   if (keeps_bad_records(invocation)) dead_letters.emplace(invocation.text("dead-letter"));
   input.bad_records = dead_letters ? &*dead_letters : nullptr;
-  if (!invocation.has("timed") && !invocation.has("trace"))
-    input.parallel = parallel_reading(threads_of(invocation), plan->stages.size(), plan);
+  if (!invocation.has("timed") && !invocation.has("trace")) input.parallel = parallel_reading(invocation, plan);
   Result<std::unique_ptr<codec::EventReader>> events = codec::open_ordered_reader(input, ordering);
   if (!events) return fail(session, events.error());
 
