@@ -9,6 +9,7 @@
 #include "hosting/replicated_checkpoints.h"
 #include "live/backfill.h"
 #include "live/identity.h"
+#include "live/kept_events.h"
 #include "live/recorded_checkpoints.h"
 #include "os/file_system.h"
 #include "os/signals.h"
@@ -183,7 +184,11 @@ live::Instance::Options Program::instance_options() {
       .epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
       .answers_at_once = true,
       .is_live = true,
-      .reads_whole_objects = true,  // for samples and stored alerts
+      .needs_whole_objects =
+          [this](const plan::Plan& running) {
+            // Rows of a task may be sampled on another member.
+            return tasks_ || !samples_.empty() || live::may_keep_events(running) || live::may_show_events(running);
+          },
       .checkpoint_interval = surroundings_.checkpoint_interval,
       .writer = write_aside,
       .before_epoch =

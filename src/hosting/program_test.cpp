@@ -74,6 +74,22 @@ TEST(Program, answers_with_what_came_of_the_events) {
   EXPECT_EQ(program->outputs(), 1U);
 }
 
+TEST(Program, samples_whole_objects_of_which_it_reads_one_member) {
+  SteadyClock clock;
+  const std::unique_ptr<Host> host = Host::open(extensions(), clock, {}).value();
+  const auto program = host->start("owner", "a", "nested", 1, plan_of("stream S = T .emit(v: u.a)")).value();
+  const std::string event = fmt::format(R"({{"event_type": "T", "u": {{"a": 7, "unread": "{:300}"}}}})", "");
+  const auto send_and_sample = [&] {
+    for (int i = 0; i < 2; ++i) EXPECT_NE(outcome(*program, {event}).find(R"("v": 7)"), std::string::npos);
+    const auto sample = std::make_shared<std::promise<Sample>>();
+    std::future<Sample> future = sample->get_future();
+    program->between_steps([&program, sample] { sample->set_value(program->sample("T").value()); });
+    return future.get().rows;
+  };
+  EXPECT_TRUE(send_and_sample().empty());
+  EXPECT_NE(send_and_sample().at(0).find("unread"), std::string::npos);
+}
+
 TEST(Program, answers_at_once_what_it_takes_in_pieces) {
   SteadyClock clock;
   const TestFolder folder;

@@ -18,6 +18,7 @@ class StreamSamples final : public runtime::StageObserver {
   [[nodiscard]] Result<Sample> ask(const std::string& name, std::int64_t now);
   /// Forgets those that were not asked for again. False: none is left.
   [[nodiscard]] bool is_wanted(std::int64_t now);
+  [[nodiscard]] bool empty() const { return wanted_.empty(); }
 
   void look_at(const data::Epoch& epoch);
   void stage_entered(std::string_view /*stream*/, const data::Rows& /*rows*/) override {}

@@ -30,6 +30,8 @@ class Backfill final : public codec::ForwardingReader {
 
   /// The history is incomplete. Any thread.
   [[nodiscard]] bool is_active() const { return phase_ == Phase::files || phase_ == Phase::upload; }
+  /// Whether the state has or awaits a history. Its events are recognized by their whole objects.
+  [[nodiscard]] bool has_history() const { return phase_ != Phase::none; }
   /// Whether the last read() returned history.
   [[nodiscard]] bool is_history() const { return is_history_; }
   [[nodiscard]] bool sends_alerts() const { return sends_alerts_; }

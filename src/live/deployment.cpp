@@ -25,14 +25,15 @@ data::Projection united(const Deployment::Engines& engines) {
   return all;
 }
 
-void remove_member_paths(data::Projection& projection) {
+/// The fields that have member paths. Adding them to the projection removes those paths.
+data::Projection partly_read_fields(const data::Projection& projection) {
   data::Projection whole;
   for (const std::string& type : projection.types()) {
     for (const std::string& name : projection.find(type)->fields) {
       if (data::is_member_path(name)) whole.add_field(type, data::field_of_member_path(name));
     }
   }
-  projection.add(whole);
+  return whole;
 }
 
 /// Empty for none.
@@ -82,11 +83,23 @@ void Deployment::make_builder() {
   types_before_ = types_occurred();
   builder_.reset();
   projection_ = options_.reads_everything ? data::Projection::all_for(united(engines_)) : united(engines_);
-  if (options_.reads_whole_objects) remove_member_paths(projection_);
+  const data::Projection partly_read = partly_read_fields(projection_);
+  has_member_paths_ = !partly_read.types().empty();
+  if (reads_whole_objects_) projection_.add(partly_read);
   builder_ = std::make_unique<data::EpochBuilder>(projection_);
   idle_clock_.forget_plans();
   for (const std::unique_ptr<engine::Engine>& engine : engines_)
     idle_clock_.watch(engine->plan(), engine->idle_timeout());
+}
+
+void Deployment::update_nested_projection() {
+  if (!has_member_paths_ || !options_.needs_whole_objects || builder_->positions() > 0) return;
+  const bool is_needed = options_.needs_whole_objects(engine().plan());
+  if (std::exchange(reads_whole_objects_, is_needed) == is_needed) return;
+  const std::uint64_t next_position = builder_->next_position();
+  const EventTime clock = builder_->clock();
+  make_builder();
+  builder_->resume(next_position, clock);
 }
 
 void Deployment::go_on_from(std::uint64_t next_position, EventTime clock) {
@@ -239,6 +252,7 @@ Result<Deployment::Step> Deployment::step(codec::EventReader& reader) {
     if (handed != Step::went_on) return handed;
     if (outlets->full_until()) return Step::held_up;
   }
+  update_nested_projection();
   const Result<bool> more = reader.read(*builder_, std::min(options_.epoch_size.next(), positions_max_));
   if (more && !*more) return Step::input_ended;
   if (more && options_.is_live && builder_->positions() == 0) VARPULIS_CHECK(tick_if_due(reader));

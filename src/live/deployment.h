@@ -43,7 +43,8 @@ class Deployment {
     bool is_paced = false;           // each event when its time has come, counted from the first one's
     bool is_live = false;            // while the input pauses, timers and deadlines that wait follow the clock
     bool reads_everything = false;   // also fields that no engine reads: an observer shows the events
-    bool reads_whole_objects = false;  // no projection of nested members: an observer shows the fields that are read
+    /// Asked before each read, with the plan of the first engine. True suspends the projection of nested members.
+    std::function<bool(const plan::Plan& plan)> needs_whole_objects = nullptr;
     std::int64_t checkpoint_interval = 60 * ns_per_s;
     bool saves_aside = false;        // a copy of the process writes checkpoints while this one goes on; for an engine without threads
     Writer writer = nullptr;         // likewise, on another thread, with the state as it is now
@@ -156,6 +157,7 @@ class Deployment {
 
  private:
   void make_builder();
+  void update_nested_projection();
   void go_on_from(std::uint64_t next_position, EventTime clock);
   template <typename Work>
   void for_each_engine(const Work& work);
@@ -199,6 +201,8 @@ class Deployment {
   Surroundings surroundings_;
   Options options_;
   data::Projection projection_;  // what all engines read together
+  bool has_member_paths_ = false;  // in the projection of the engines
+  bool reads_whole_objects_ = false;
   std::unique_ptr<data::EpochBuilder> builder_;
   data::Epoch epoch_;  // the last one
   std::vector<std::string> types_before_;  // that occurred before the builder was made

@@ -6,6 +6,7 @@ namespace varpulis::live {
 Result<bool> Deployment::follow(codec::EventReader& reader, std::uint64_t position) {
   const std::uint64_t left = position - engine().next_position();
   has_begun_ = true;
+  update_nested_projection();
   VARPULIS_CHECK(reader.read(*builder_, std::min<std::uint64_t>({options_.epoch_size.next(), positions_max_, left})));
   if (builder_->positions() == 0) return false;
   feed();

@@ -4,6 +4,7 @@
 #include "live/backfill.h"
 #include "live/input_declarations.h"
 #include "live/instance_exit.h"
+#include "live/kept_events.h"
 #include "live/source_monitor.h"
 
 namespace varpulis::live {
@@ -21,9 +22,12 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   std::unique_ptr<Instance> made(new Instance(std::move(plan), std::move(surroundings), std::move(options)));
   const Surroundings& around = made->surroundings_;
   Options& how = made->options_;
-  // A backfill compares whole objects to recognize events. A checkpoint or a recording may contain a backfill.
-  if (how.backfill || around.checkpoints != nullptr || (how.intake && how.intake->is_replay))
-    how.steps.reads_whole_objects = true;
+  how.steps.needs_whole_objects = [own = made.get(),
+                                   driver = how.steps.needs_whole_objects](const plan::Plan& running) {
+    // A journal or a recording may turn out to contain a history in the middle of a read.
+    if (own->backfill().has_history() || (own->intake_ && !own->intake_->has_started())) return true;
+    return (own->surroundings_.checkpoints != nullptr && may_keep_events(running)) || (driver && driver(running));
+  };
   if (!how.backfill) how.backfill = std::make_shared<Backfill>();
   how.steps.filter = std::bind_front(&Backfill::filter, how.backfill.get());
   made->input_.forward_to(how.backfill.get());

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "data/member_paths.h"
 #include "data/text.h"
 #include "engine/compile.h"
 #include "formats/register.h"
@@ -209,6 +210,26 @@ TEST_F(Lives, give_a_numbered_sink_each_row_once_although_answers_change) {
   start(by_answers);
   settle();
   expect_each_row_once();
+}
+
+TEST_F(Lives, project_the_nested_members_of_each_version_across_reload_and_restart) {
+  const auto reading = [](char member) { return fmt::format("stream S = T .emit(v: u.{}) .to(O)", member); };
+  const auto is_projected = [this] {
+    settle();
+    give({fmt::format(R"({{"event_type": "T", "u": {{"a": 1, "b": 2, "c": 3, "d": "{:300}"}}}})", "")});
+    settle();
+    return !data::MemberPaths(instance->deployment().builder().projection().find("T")->fields).empty();
+  };
+  start(reading('a'));
+  EXPECT_TRUE(is_projected());
+  ASSERT_TRUE(instance->reload(compiled(reading('b')), nullptr));
+  EXPECT_TRUE(is_projected());
+  ASSERT_TRUE(instance->save());
+  start(reading('c'));
+  EXPECT_TRUE(is_projected());
+  EXPECT_THAT(sides.table, ElementsAre("{v: 1}", "{v: 2}", "{v: 3}"));
+  ASSERT_TRUE(instance->reload(compiled(reading('c') + "\nstream P = T as t -> U .emit(v: t.v)"), nullptr));
+  EXPECT_FALSE(is_projected());
 }
 
 TEST_F(Lives, go_on_in_a_standby_or_in_themselves_behind_a_handover_at_any_epoch) {
