@@ -1,5 +1,7 @@
 #include "live/meter.h"
 
+#include <algorithm>
+
 #include "plan/time_marks.h"
 
 namespace varpulis::live {
@@ -15,8 +17,13 @@ void add_to(std::map<std::string, std::uint64_t, std::less<>>& counts, std::stri
 
 void Meter::look_at(const data::Epoch& epoch, const data::Projection& read) {
   std::vector<std::uint64_t> counts(epoch.types.size());
-  for (const std::uint32_t type : epoch.type_of_position) {
-    if (type != data::Epoch::no_type) ++counts[type];
+  if (counts.size() == 1) {
+    counts.front() =
+        epoch.positions - static_cast<std::uint64_t>(std::ranges::count(epoch.type_of_position, data::Epoch::no_type));
+  } else {
+    for (const std::uint32_t type : epoch.type_of_position) {
+      if (type != data::Epoch::no_type) ++counts[type];
+    }
   }
   for (std::size_t i = 0; i < counts.size(); ++i) {
     if (counts[i] == 0) continue;

@@ -9,6 +9,7 @@
 #include "codec/utf8.h"
 #include "formats/shared/text/known_layouts.h"
 #include "server/event_layout.h"
+#include "server/event_run.h"
 
 namespace varpulis::server {
 namespace {
@@ -68,7 +69,7 @@ class ListWriter {
  public:
   explicit ListWriter(std::size_t body_bytes) : body_bytes_(body_bytes) {}
 
-  void add(const EventParts& parts) {
+  [[gnu::always_inline]] void add(const EventParts& parts) {
     if (parts.fields.empty()) return list.events.push_back(parts.whole);
     if (!parts.id.empty() && parts.id != "null") list.ids.push_back({.event = list.events.size(), .id = parts.id});
     if (!list.rewritten) {
@@ -130,7 +131,12 @@ class BatchReader {
 
   /// False: it is no JSON.
   [[nodiscard]] bool read(EventList& list) {
-    if (!cursor_.list([this] { return read_element(); })) return false;
+    const bool is_list = cursor_.list([this] {
+      const bool is_json = read_element();
+      previous_end_ = cursor_.at();
+      return is_json;
+    });
+    if (!is_list) return false;
     list = std::move(writer_.list);
     return true;
   }
@@ -155,8 +161,16 @@ class BatchReader {
       learn(parts.whole);
     }
     if (const std::string_view flaw = flaw_of(parts); !flaw.empty()) reject(flaw);
-    else writer_.add(parts);
+    else add_with_run(parts);
     return true;
+  }
+  void add_with_run(EventParts& parts) {
+    writer_.add(parts);
+    if (!fast_paths_) return;
+    cursor_.go_to(run_.read(previous_end_, parts, [this](const EventParts& next) {
+      ++number_;
+      writer_.add(next);
+    }));
   }
   void learn(std::string_view object) {
     if (!fast_paths_ || number_ < learnt_from || !layouts_.wants_more()) return;
@@ -173,6 +187,8 @@ class BatchReader {
   EventParts parts_;  // reused, because clearing it for each event is measurable
   ListWriter writer_;
   codec::KnownLayouts<EventLayout> layouts_;
+  EventRun run_;
+  const char* previous_end_ = nullptr;  // of the last element
   std::size_t number_ = 0;
 };
 

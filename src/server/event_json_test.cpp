@@ -115,5 +115,37 @@ TEST(EventJson, reads_events_that_are_laid_out_alike_as_any_others) {
   EXPECT_GT(accepted, 500U);
 }
 
+std::string with_ids(std::string body, bool fast_paths) {
+  const Result<EventList> list = events_of_body(body, fast_paths);
+  std::string text = text_of(list);
+  for (std::size_t i = 0; list && i < list->ids.size(); ++i)
+    text += fmt::format(" {}={}", list->ids[i].event, list->ids[i].id);
+  return text;
+}
+
+TEST(EventJson, reads_a_run_with_any_changed_byte_as_the_general_path_does) {
+  for (const std::string_view shape :
+       {R"({"event_type":"T","fields":{"a" :-?.5,"u":{"b":[true,"?",""]}},"timestamp":?,"id":"?"})",
+        R"({"id": ?, "timestamp": "?", "a name of more than thirty-two bytes": null, "fields": {}, "event_type": "T"})",
+        R"({"event_type": "T", "v": 0.1234567890123456?, "w": 123456789012345678901234567890?})"}) {
+    std::string body = R"({"events": [)";
+    for (int i = 0; i < 12; ++i) {
+      for (const char c : shape) body += c == '?' ? std::to_string(i) : std::string(1, c);
+      body += ", ";
+    }
+    body += "5]}";
+    ASSERT_NE(many(body).find("|event 13: "), std::string::npos);
+    // Covers the sample of the run and the events after it.
+    for (std::size_t at = 8 * shape.size(); at < body.size(); ++at) {
+      ASSERT_EQ(many(body.substr(0, at)), many(body.substr(0, at), false));
+      for (const char c : "\"\\01.e-,:}] \t\n") {
+        std::string changed = body;
+        changed[at] = c;
+        ASSERT_EQ(with_ids(changed, true), with_ids(changed, false)) << changed;
+      }
+    }
+  }
+}
+
 }  // namespace
 }  // namespace varpulis::server
