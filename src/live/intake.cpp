@@ -6,6 +6,7 @@
 
 #include "base/time.h"
 #include "data/text.h"
+#include "formats/json/scanned_lines.h"
 #include "input/record_source.h"
 #include "live/history_part.h"
 #include "live/intake_merge.h"
@@ -345,6 +346,7 @@ std::uint64_t Intake::take(std::span<const std::string_view> events, const Reque
   // In pieces, since all programs share the journal: a large one would hold up what others wait for.
   // Stored idempotency keys number the pieces, so their boundaries must not change between releases.
   std::uint64_t last = 0;
+  codec::ScanCursor cursor{.scanned = keys.scanned};
   do {
     std::size_t count = 0;
     for (std::size_t bytes = 0; count < events.size(); ++count) {
@@ -360,7 +362,10 @@ std::uint64_t Intake::take(std::span<const std::string_view> events, const Reque
     } else {
       place.text = writer.next(piece.size());
     }
-    last = origins_.back()->port->add(request_batch(place, piece), count, events.size());
+    MessageBatch batch = request_batch(place, piece);
+    if (keys.scanned) batch.scanned = std::make_shared<codec::ScanCursor>(cursor);
+    cursor.line += count;
+    last = origins_.back()->port->add(std::move(batch), count, events.size());
   } while (!events.empty());
   came_.notify_one();
   return last;
@@ -528,7 +533,9 @@ std::size_t Intake::read_lines(Type& type, const Lines& lines, std::string_view 
   }
   static constexpr char behind_line[] = {'\n', MessageReader::bad_mark};
   if (type.reading) text = text.substr(0, std::min(text.find(std::string_view(behind_line, 2)), text.size() - 1) + 1);
-  return type.decoder.decode({.bytes = text, .is_last = true, .owner = &lines.owner}, builder, positions_max);
+  const codec::Chunk chunk{.bytes = text, .is_last = true, .owner = &lines.owner};
+  if (lines.scanned) return type.decoder.decode_scanned(chunk, *lines.scanned, builder, positions_max);
+  return type.decoder.decode(chunk, builder, positions_max);
 }
 
 codec::ReadCounts Intake::counts() const {

@@ -302,6 +302,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::shared_ptr<const std::string> parsed = nullptr;   // records that the text of the batch refers to; null: none
     std::shared_ptr<const HistoryPart> history = nullptr;  // null: live events
     std::shared_ptr<SplitMeter> meter = nullptr;           // set on the last lines of a batch that is not queued
+    std::shared_ptr<codec::ScanCursor> scanned = nullptr;
   };
   /// The lines of one batch, in one text. Neighbours of one origin, type and time are read together.
   struct BatchLines {
@@ -361,7 +362,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] Result<void> record_tick(EventTime clock);
   void add_lines(Type& type, std::string lines, EventTime time, EventTime arrival);
   static void render_first_batch(std::deque<Lines>& lines);
-  Repeats open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number, bool is_reopened = false);
+  Repeats open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number, bool is_reopened = false,
+                     const std::shared_ptr<codec::ScanCursor>& scanned = nullptr);
   [[nodiscard]] Origin* origin_named(std::string_view connector) const;
   [[nodiscard]] std::shared_ptr<const OpenRecords> copy_of_open_records() const;
   [[nodiscard]] OpenRecords::Close closing_into(BatchLines& lines);

@@ -124,7 +124,8 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     const std::size_t lines_before = lines_.size();
     const std::size_t bytes = kept.batch.bytes.size();
     kept_bytes_ -= bytes;
-    const Repeats repeats = open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number);
+    const Repeats repeats =
+        open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number, false, kept.batch.scanned);
     if (kept.batch.is_silence) is_silence_queued_ = false;
     if (!kept.batch.has_origin()) continue;
     if (kept.batch.meter) kept.batch.meter->arriving_bytes -= bytes;

@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "codec/padding.h"
 #include "data/text.h"
+#include "formats/json/scanned_lines.h"
 #include "formats/json/type_member.h"
 #include "formats/shared/schema/framing.h"
 #include "live/history_part.h"
@@ -57,7 +58,8 @@ Intake::Origin* Intake::origin_named(std::string_view connector) const {
 }
 
 /// `is_reopened`: a checkpoint was taken at this entry, and has the lines that went into the merge.
-Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number, bool is_reopened) {
+Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number, bool is_reopened,
+                                   const std::shared_ptr<codec::ScanCursor>& scanned) {
   const auto whole = std::make_shared<MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
   MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
   if (number == 0 && !before_first_ && !batch.messages.empty()) before_first_ = places();
@@ -94,7 +96,8 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   const std::shared_ptr<const OpenRecords> open_before = copy_of_open_records();
   BatchLines lines;
   const bool is_new_request = origin != nullptr && origin->type == nullptr && verdict.repeated.empty() && !is_repeat(0);
-  if (is_new_request && convert_to_lines(kind, whole->bytes)) {
+  const bool is_line_per_event = is_new_request && convert_to_lines(kind, whole->bytes);
+  if (is_line_per_event) {
     // Only the messages of connectors are searched again, for the origin of a record.
     lines.of(origin, types_[origin->types.front()].get(), batch.arrival).swap(whole->bytes);
     batch.messages = {};
@@ -148,6 +151,7 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   const std::vector<BatchLines::Piece>& pieces = lines.pieces;
   const std::size_t size = lines.text.size();
   const std::shared_ptr<const std::string> kept = padded(std::move(lines.text));
+  if (scanned && is_line_per_event) scanned->text = kept->data();
   const auto parsed = lines.parsed.empty() ? nullptr : std::make_shared<const std::string>(std::move(lines.parsed));
   std::optional<std::deque<Lines>> admitted;  // none: they bypass the merge and the preview
   if (origin != nullptr && !is_reopened && ((origin->type != nullptr && is_merging()) || origin->guard.needs_preview()))
@@ -169,7 +173,8 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
                       .is_guarded = batch.is_guarded,
                       .holds_clock = holds_clock,
                       .open_before = open_before,
-                      .parsed = parsed});
+                      .parsed = parsed,
+                      .scanned = scanned});
   }
   if (admitted) admit(*origin, origin->type == nullptr ? std::string_view() : batch.part, std::move(*admitted));
   return repeats;

@@ -1,8 +1,13 @@
 #pragma once
 // What a client gives with its events, so that they count once when it has to send them again.
 #include <cstdint>
+#include <memory>
 #include <string_view>
 #include <vector>
+
+namespace varpulis::codec {
+struct ScannedLines;
+}
 
 namespace varpulis::live {
 
@@ -25,6 +30,8 @@ struct RequestKeys {
 
   std::string_view request = {};     // of the request as a whole; empty: it has none
   std::vector<EventId> events = {};  // ascending
+  /// Not a key, but it refers to the places of the events too. Null, for example after forwarding: they are scanned again.
+  std::shared_ptr<const codec::ScannedLines> scanned = nullptr;
 
   [[nodiscard]] bool empty() const { return request.empty() && events.empty(); }
 };

@@ -138,6 +138,7 @@ class BatchReader {
     });
     if (!is_list) return false;
     list = std::move(writer_.list);
+    list.scanned = run_.take_scanned();
     return true;
   }
 
@@ -167,7 +168,7 @@ class BatchReader {
   void add_with_run(EventParts& parts) {
     writer_.add(parts);
     if (!fast_paths_) return;
-    cursor_.go_to(run_.read(previous_end_, parts, [this](const EventParts& next) {
+    cursor_.go_to(run_.read(previous_end_, parts, writer_.list.events.size(), [this](const EventParts& next) {
       ++number_;
       writer_.add(next);
     }));

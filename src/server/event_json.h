@@ -16,6 +16,7 @@ struct EventList {
   std::vector<std::string> errors;              // of those that are none: `event 3: ...`
   std::vector<live::RequestKeys::EventId> ids;  // of those that have `id` beside `fields`; in the body
   std::unique_ptr<char[]> rewritten;
+  std::shared_ptr<const codec::ScannedLines> scanned;  // of `events`, for the decoder; may be null
 };
 
 /// The event of a request, `{"event_type": "T", "fields": {...}}` or with its fields beside the type. The body is

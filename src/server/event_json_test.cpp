@@ -1,4 +1,8 @@
 #include "server/event_json.h"
+#include "codec/padding.h"
+#include "formats/json/scanned_lines.h"
+#include "formats/json/text_decoder.h"
+#include "formats/testing/read_all.h"
 
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
@@ -145,6 +149,69 @@ TEST(EventJson, reads_a_run_with_any_changed_byte_as_the_general_path_does) {
       }
     }
   }
+}
+
+/// The events and bad records of a list. Without `scanned` the decoder uses no shortcut at all.
+std::vector<std::string> decoded_list(const EventList& list, std::shared_ptr<const codec::ScannedLines> scanned) {
+  std::string text;
+  for (const std::string_view event : list.events) {
+    std::ranges::replace_copy(event, std::back_inserter(text), '\n', ' ');
+    text += '\n';
+  }
+  const std::size_t size = text.size();
+  codec::pad(text);
+  codec::testing::BadRecordLog bad;
+  codec::DecodeOptions options;
+  options.is_utf8 = true;
+  options.fast_paths = scanned != nullptr;
+  codec::Faults faults({.source = "request", .sink = &bad});
+  codec::TextDecoder decoder(options, faults);
+  const data::Projection projection = data::Projection::all();
+  data::EpochBuilder builder(projection);
+  const std::shared_ptr<const void> owner;
+  codec::ScanCursor cursor{.scanned = std::move(scanned), .text = text.data()};
+  for (codec::Chunk chunk{.bytes = {text.data(), size}, .is_last = true, .owner = &owner}; !chunk.bytes.empty();) {
+    chunk.bytes.remove_prefix(decoder.decode_scanned(chunk, cursor, builder, 150));
+    codec::testing::append_events(builder.finish(), bad.lines);
+  }
+  return bad.lines;
+}
+
+std::string batch_of_shapes(Chance& chance) {
+  std::string body = R"({"events": [)", shape;
+  for (int i = 0; i < 400; ++i) {
+    if (i == 0 || chance.one_in(150)) {
+      shape =
+          chance.of({R"({"event_type": "T", "fields": {"n": #, "s": "$", "b": ?}})",
+                     R"({"id":"$","fields":{"s":"$","n":#},"timestamp":#,"event_type":"U"})",
+                     R"({"timestamp": #, "fields": {"x": #}, "timestamp": #, "fields": {"s": "$"}, "event_type": "T"})",
+                     R"({"event_type": "$", "n": #, "event_type": "T"})", R"({"s": "$", "event_type": "T", "n": #})",
+                     R"({"event_type": "T", "data": {"event_type": "$", "n": #}})",
+                     R"({"event_type": "T", "other": #, "fields": {"n": #}})",
+                     R"({"event_type": "T", "fields": {"a": [#], "m": {"s": "$"}}})"});
+    }
+    for (const char c : shape) {
+      const bool is_odd = chance.one_in(200);
+      if (c == '#') body += is_odd ? chance.of({"1e3", "12345678901234567", "null"}) : chance.of({"0", "-12", "3.125"});
+      else if (c == '$') body += is_odd ? "a\\n" : chance.of({"", "a", "é", "a text that is not inline"});
+      else if (c == '?') body += chance.of({"true", "false", "null"});
+      else body += c;
+    }
+    body += chance.one_in(200) ? ", {}, " : ",\n";
+  }
+  return body + "5]}";
+}
+
+TEST(EventJson, the_decoder_gets_the_same_events_from_the_scan_of_a_batch) {
+  std::size_t scanned_values = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    Chance chance(seed);
+    std::string body = batch_of_shapes(chance);
+    const EventList list = events_of_body(body).value();
+    ASSERT_EQ(decoded_list(list, list.scanned), decoded_list(list, nullptr)) << seed;
+    if (list.scanned) scanned_values += list.scanned->values.size();
+  }
+  EXPECT_GT(scanned_values, 40'000U);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "codec/byte_block.h"
+#include "formats/json/plain_scalars.h"
 
 namespace varpulis::server {
 namespace {
@@ -28,40 +29,11 @@ void pass_unescaped_text(const char*& at) {
     }
   }
 }
-
-/// Counts within two blocks.
-std::uint32_t leading_digits(const char* at) {
-  const auto in_block = [](const char* from) {
-    return block::first(~block::places(block::is_between(block::load(from), '0', '9')));
-  };
-  const std::uint32_t count = in_block(at);
-  return count < block::size ? count : count + in_block(at + block::size);
-}
 #else
 // Without vectors there are no runs.
 bool has_step_bytes(const char* /*at*/, const char* /*bytes*/, const char* /*ignored*/) { return false; }
 void pass_unescaped_text(const char*& /*at*/) {}
-std::uint32_t leading_digits(const char* /*at*/) { return 0; }
 #endif
-
-bool pass_decimal(const char*& at) {
-  if (*at == '-') [[unlikely]]
-    ++at;
-  const std::uint32_t whole = leading_digits(at);
-  if (whole == 0 || (*at == '0' && whole > 1)) return false;
-  at += whole;
-  if (*at != '.') return true;
-  const std::uint32_t places = leading_digits(++at);
-  at += places;
-  return places > 0;
-}
-
-bool pass_keyword(const char*& at) {
-  const bool is_false = std::memcmp(at, "false", 5) == 0;
-  if (!is_false && std::memcmp(at, "true", 4) != 0 && std::memcmp(at, "null", 4) != 0) return false;
-  at += is_false ? 5 : 4;
-  return true;
-}
 
 bool is_between_scalars(char c) { return std::string_view("{}[],: \t\r").find(c) != std::string_view::npos; }
 
@@ -85,13 +57,16 @@ bool EventRun::expect(const char* previous_end, const EventParts& sample) {
       add_steps({done, begin + 1}, Kind::text);
       done = at - 1;
     } else {
-      const bool is_word = pass_keyword(at);
-      if ((!is_word && !pass_decimal(at)) || !is_between_scalars(*at)) return false;
+      const bool is_word = *at >= 'a';
+      codec::ValueSpan::Shape shape{};
+      if (!(is_word ? codec::pass_word(at) : codec::pass_plain_number(at, shape)) || !is_between_scalars(*at))
+        return false;
       add_steps({done, begin}, is_word ? Kind::word : Kind::number);
       done = at;
     }
   }
   add_steps({done, end}, Kind::none);
+  assign_slots(sample);
   gap_ = sample.whole.data() - previous_end;
   parts_.clear();
   for (const auto member : {&EventParts::time, &EventParts::fields, &EventParts::id}) {
@@ -112,6 +87,22 @@ void EventRun::add_steps(std::string_view bytes, Kind kind) {
   steps_.back().kind = kind;
 }
 
+/// An event with `fields` is rewritten with its time first and its id last, followed by some of its other members.
+void EventRun::assign_slots(const EventParts& sample) {
+  width_ = 0;
+  for (Step& step : steps_) step.slot = UINT32_MAX;
+  const auto assign = [this](std::string_view part) {
+    for (Step& step : steps_) {
+      const char* const value = step.found + step.size;
+      if (step.kind != Kind::none && !part.empty() && value >= &part.front() && value <= &part.back())
+        step.slot = width_++;
+    }
+  };
+  if (sample.fields.empty()) assign(sample.whole);
+  else if (!sample.has_others) std::ranges::for_each(std::array{sample.time, sample.fields, sample.id}, assign);
+  for (Step& step : steps_) step.slot = std::min(step.slot, width_);
+}
+
 EventRun::Place EventRun::place_of(const char* at) const {
   const Step& step = *std::prev(std::ranges::upper_bound(steps_, at, {}, &Step::found));
   return {.step = &step, .offset = at - step.found};
@@ -120,21 +111,35 @@ EventRun::Place EventRun::place_of(const char* at) const {
 [[gnu::flatten]] bool EventRun::next(EventParts& parts) {
   const char* const begin = parts.whole.data() + parts.whole.size();
   const char* at = begin;
+  data::Buffer<codec::ScannedValue>& values = scanned_.values;
+  values.reserve(values.size() + width_ + 1);
+  codec::ScannedValue* const slots = values.end();
   for (Step& step : steps_) {
     if (!has_step_bytes(at, step.bytes.data(), step.ignored.data())) return false;
     step.found = at;
-    at += step.size;
+    const char* const value = at += step.size;
+    codec::ValueSpan::Shape shape{};
     if (step.kind == Kind::text) pass_unescaped_text(at);
-    else if (step.kind == Kind::number ? !pass_decimal(at) : step.kind == Kind::word && !pass_keyword(at)) return false;
+    else if (step.kind == Kind::none) continue;
+    else if (!(step.kind == Kind::number ? codec::pass_plain_number(at, shape) : codec::pass_word(at))) return false;
+    slots[step.slot] = {.size = static_cast<std::uint32_t>(at - value), .shape = shape};
   }
+  values.resize(values.size() + width_);
   parts.whole = {begin + gap_, at};
   for (const Part& part : parts_)
     parts.*part.member = {part.begin.step->found + part.begin.offset, part.end.step->found + part.end.offset};
   return true;
 }
 
-/// Short runs do not repay expect(), so they are tried less and less often.
-void EventRun::note_end(std::size_t length) {
+std::shared_ptr<const codec::ScannedLines> EventRun::take_scanned() {
+  return scanned_.runs.empty() ? nullptr : std::make_shared<const codec::ScannedLines>(std::move(scanned_));
+}
+
+void EventRun::note_end(std::size_t first, std::size_t length) {
+  if (const std::size_t values = length * width_; values > 0)
+    scanned_.runs.push_back(
+        {.first_line = first, .lines = length, .width = width_, .first_value = scanned_.values.size() - values});
+  // Short runs do not repay expect(), so they are tried less and less often.
   constexpr std::size_t length_min = 32, pause_max = 4096;
   last_pause_ = length >= length_min ? 0 : std::min(2 * last_pause_ + 4, pause_max);
   pause_ = last_pause_;

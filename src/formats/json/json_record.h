@@ -16,6 +16,7 @@ class JsonLayouts;
 struct KnownJsonLayout;
 struct PendingJsonField;
 struct RowFilters;
+struct ScannedRun;
 struct ValueSpan;
 struct LineValues;
 
@@ -63,7 +64,8 @@ class JsonRecordDecoder {
   void read_recognised(const std::shared_ptr<const void>* owner, data::EpochBuilder& builder);
   /// Reads up to `lines_max` lines of that layout which follow it in `text`, and ends their events, whose times `keeper`
   /// keeps. Returns how many they are. To be called when the event of that line is ended.
-  [[nodiscard]] std::size_t read_run(std::string_view text, std::size_t lines_max, TimeKeeper& keeper);
+  [[nodiscard]] std::size_t read_run(std::string_view text, std::size_t lines_max, TimeKeeper& keeper,
+                                     ScannedRun scanned);
   /// Behind the line feed of that line, or of the last one of its run.
   [[nodiscard]] const char* recognised_end() const { return end_; }
   /// To be called before records are written to another builder, or to the same one after it was used by others.

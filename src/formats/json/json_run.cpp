@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "codec/byte_block.h"
+#include "formats/json/plain_scalars.h"
 #include "formats/shared/text/line_marks.h"
 
 namespace varpulis::codec {
@@ -40,29 +41,6 @@ struct StepPlaces {
       return true;
     }
   }
-}
-
-[[gnu::always_inline]] inline bool pass_plain_number(const char*& at, ValueSpan::Shape& shape) {
-  at += *at == '-' ? 1 : 0;
-  const block::Places others = ~block::places(block::is_between(block::load(at), '0', '9'));
-  const std::uint32_t whole = block::first(others);
-  if (whole == 0 || (*at == '0' && whole > 1)) return false;
-  if (at[whole] != '.') {
-    shape = ValueSpan::Shape::integer;
-    at += whole;
-    return true;
-  }
-  const std::uint32_t size = block::first(block::but_first(others));
-  shape = ValueSpan::Shape::decimal;
-  at += size;
-  return size > whole + 1;
-}
-
-[[gnu::always_inline]] inline bool pass_word(const char*& at) {
-  const bool is_false = std::memcmp(at, "false", 5) == 0;
-  const bool is_word = is_false || std::memcmp(at, "true", 4) == 0 || std::memcmp(at, "null", 4) == 0;
-  at += is_false ? 5 : 4;
-  return is_word;
 }
 
 /// Takes the step in each line, and returns the number of the first line in which it fails.
@@ -161,6 +139,39 @@ std::size_t JsonRun::take_apart(std::string_view text, std::size_t wanted) {
   }
   length_ += lines;
   has_ended_ = lines < found || (found == 0 && text.size() > text_bytes_max);
+  return lines;
+}
+
+bool JsonRun::fits(const ScannedRun& scanned) const {
+  const auto has_value = [](const Step& step) { return step.kind != Kind::none; };
+  return scanned.lines > 0 && std::cmp_equal(scanned.width, std::ranges::count_if(steps_, has_value));
+}
+
+std::size_t JsonRun::take_scanned(std::string_view text, std::size_t wanted, const ScannedRun& scanned) {
+  wanted = std::min({wanted, scanned.lines, lines_max});
+  text_ = text.data();
+  const ScannedValue* value = scanned.values;
+  std::size_t lines = 0;
+  for (std::size_t at = 0; lines < wanted; ++lines) {
+    std::uint32_t* place = &places_[lines];
+    std::size_t shape = lines;
+    *place = static_cast<std::uint32_t>(at);
+    for (const Step& step : steps_) {
+      at += step.size;
+      if (step.kind != Kind::none) {
+        shapes_[shape] = value->shape;
+        at += value++->size;
+      }
+      place += places_of_step;
+      shape += lines_max;
+      *place = static_cast<std::uint32_t>(at);
+    }
+    if (at > text.size()) break;
+    VARPULIS_ASSERT(text[at - 1] == '\n');
+    places_[lines + 1] = static_cast<std::uint32_t>(at);
+  }
+  length_ += lines;
+  has_ended_ = false;
   return lines;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "formats/json/json_layout.h"
+#include "formats/json/scanned_lines.h"
 
 namespace varpulis::codec {
 
@@ -46,6 +47,10 @@ class JsonRun {
   /// Finds the values of up to `wanted` lines at the front of `text`, and returns how many they are. Padding follows
   /// the text, as in a chunk.
   [[nodiscard]] std::size_t take_apart(std::string_view text, std::size_t wanted);
+  /// Whether take_scanned() can replace that, for lines that continue the one given to expect().
+  [[nodiscard]] bool fits(const ScannedRun& scanned) const;
+  /// Computes where the values are from their sizes, without reading the text.
+  [[nodiscard]] std::size_t take_scanned(std::string_view text, std::size_t wanted, const ScannedRun& scanned);
   /// Whether the line behind them is of another sort.
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   /// To be called when a run has ended, for whatever reason.

@@ -79,7 +79,8 @@ bool take_if_any(std::optional<EventTime> found, EventTime& time) {
 
 }  // namespace
 
-std::size_t JsonRecordDecoder::read_run(std::string_view text, std::size_t lines_max, TimeKeeper& keeper) {
+std::size_t JsonRecordDecoder::read_run(std::string_view text, std::size_t lines_max, TimeKeeper& keeper,
+                                        ScannedRun scanned) {
   // For less a run costs more than it saves.
   static constexpr std::size_t text_bytes_min = 256;
   JsonRun& run = known_->run;
@@ -92,12 +93,15 @@ std::size_t JsonRecordDecoder::read_run(std::string_view text, std::size_t lines
   const EventLimits& limits = options_.limits;
   const std::size_t bytes_max = std::min({limits.payload_bytes_max, limits.line_bytes_max, limits.text_bytes_max});
   std::array<EventTime, JsonRun::lines_max> times;
+  const bool is_scanned = run.fits(scanned);
   std::size_t done = 0;
   while (done < lines_max && !builder_->full()) {
-    const std::size_t found = run.take_apart(text.substr(0, bytes_max), lines_max - done);
+    const std::size_t found = is_scanned ? run.take_scanned(text.substr(0, bytes_max), lines_max - done, scanned)
+                                         : run.take_apart(text.substr(0, bytes_max), lines_max - done);
     const std::size_t lines = find_run_times({times.data(), found}, keeper);
     if (lines > 0) write_run({times.data(), lines});
     done += lines;
+    if (is_scanned) scanned.skip(lines);
     text.remove_prefix(run.bytes(lines));
     const bool has_ended = run.has_ended() || lines < found;
     if (has_ended) run.note_end();

@@ -4,6 +4,7 @@
 #include "codec/utf8.h"
 #include "data/text.h"
 #include "formats/evt/evt_text.h"
+#include "formats/json/scanned_lines.h"
 #include "formats/shared/time/time_sample.h"
 
 namespace varpulis::codec {
@@ -290,7 +291,10 @@ void TextDecoder::decode_alike(const Chunk& chunk, std::size_t& used, data::Epoc
     builder.end_event(is_json ? *json_.type() : *evt_.type(), time);
     ++faults_.counts.events;
     if (!is_json) continue;
-    const std::size_t lines = json_.read_run(text.substr(size), positions_max - builder.positions(), time_keeper_);
+    const ScannedRun scanned =
+        scanned_ == nullptr ? ScannedRun() : scanned_->from(line_number_ - lines_before_scanned_);
+    const std::size_t lines =
+        json_.read_run(text.substr(size), positions_max - builder.positions(), time_keeper_, scanned);
     const auto bytes = static_cast<std::size_t>(json_.recognised_end() - end);
     line_number_ += lines;
     faults_.counts.events += lines;
@@ -340,6 +344,18 @@ std::size_t TextDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder,
     if (event == Event::evt) evt_.learn(whole_line);
     else if (!line_time_) json_.learn(whole_line);
   }
+  return used;
+}
+
+std::size_t TextDecoder::decode_scanned(const Chunk& chunk, ScanCursor& cursor, data::EpochBuilder& builder,
+                                        std::size_t positions_max) {
+  if (chunk.bytes.data() != cursor.text) return decode(chunk, builder, positions_max);
+  scanned_ = cursor.scanned.get();
+  lines_before_scanned_ = line_number_ - cursor.line;
+  const std::size_t used = decode(chunk, builder, positions_max);
+  scanned_ = nullptr;
+  cursor.line = line_number_ - lines_before_scanned_;
+  cursor.text += used;
   return used;
 }
 

@@ -7,6 +7,9 @@
 
 namespace varpulis::codec {
 
+struct ScanCursor;
+struct ScannedLines;
+
 /// Whether a line is of an event stream as web servers send it (Server-Sent Events): `data: {...}`, `event: message`, `id: 7`, a comment
 /// `: ok`. A header of CSV may begin like one; it has delimiters.
 [[nodiscard]] bool is_event_stream_line(std::string_view line);
@@ -31,6 +34,9 @@ class TextDecoder final : public SplittableDecoder {
   }
 
   [[nodiscard]] std::size_t decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override;
+  /// The same result without a second scan, if the chunk begins at the cursor. Advances the cursor.
+  [[nodiscard]] std::size_t decode_scanned(const Chunk& chunk, ScanCursor& cursor, data::EpochBuilder& builder,
+                                           std::size_t positions_max);
   [[nodiscard]] std::size_t scan(const Chunk& chunk, std::vector<Record>& records, std::size_t records_max,
                                  bool times_only) override;
   [[nodiscard]] bool holds_back() const override { return faults_.is_halted() && !faults_.stop(); }
@@ -87,6 +93,8 @@ class TextDecoder final : public SplittableDecoder {
   JsonTimeFinder json_time_;
   TimeKeeper time_keeper_;
   std::uint64_t line_number_ = 0;  // of the current line
+  const ScannedLines* scanned_ = nullptr;  // during decode_scanned()
+  std::uint64_t lines_before_scanned_ = 0;
   std::uint64_t line_offset_ = 0;
   std::uint64_t bytes_consumed_ = 0;
   bool discards_line_ = false;  // the rest of an overlong line is to come

@@ -112,8 +112,9 @@ void take_events(Services& services, const CallPtr& call) {
   const std::int64_t begun = services.clock.now();
   Result<EventList> list = events_of_body(body);
   if (!list) return call->refuse(list.error());
-  const Result<live::RequestKeys> keys = keys_of(*call, *list);
+  Result<live::RequestKeys> keys = keys_of(*call, *list);
   if (!keys) return call->refuse(keys.error());
+  keys->scanned = std::move(list->scanned);
   std::optional<std::string> headers = services.quotas.take(*call, list->events.size());
   if (!headers) return;
   auto finish = [call, running, &clock = services.clock, begun, taken = list->events.size(),
