@@ -8,6 +8,8 @@
 namespace varpulis::live {
 namespace {
 
+constexpr std::size_t alternatives_max = 4;  // testing more costs as much as building the row
+
 /// What one input of a stage does with a row before it can reject it.
 class LeadingConditions {
  public:
@@ -89,7 +91,6 @@ void add_observed_fields(const plan::Plan& plan, std::map<std::string, codec::Fi
 }  // namespace
 
 std::map<std::string, codec::FirstFilter> first_filters(const plan::Plan& plan) {
-  static constexpr std::size_t alternatives_max = 4;  // testing more costs as much as building the row
   if (plan.reads_sigma_events) return {};
   std::map<std::string, codec::FirstFilter> filters;
   for (const plan::Stage& stage : plan.stages) {

@@ -45,13 +45,13 @@ std::vector<catalog::ExpressionPtr> conditions_on_raw_rows(const plan::Plan& pla
   return conditions;
 }
 
+}  // namespace
+
 struct PrefilterResults {
   explicit PrefilterResults(const plan::PrefilterGroup& group) : on_demand(group) {}
   PrefilterBatch on_demand;
   std::unique_ptr<PrefilterSlices> sliced;  // for the conditions on raw rows; null: the batch is not divided
 };
-
-}  // namespace
 
 struct Prefilter::Index {
   struct Place {
