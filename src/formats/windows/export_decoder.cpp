@@ -57,10 +57,10 @@ class ExportParser final : public codec::LogFormat {
 };
 
 /// A LogDecoder that parses each event only up to its time while the order of a file is checked.
-class ExportDecoder final : public codec::Decoder {
+class ExportDecoder final : public codec::SplittableDecoder {
  public:
-  ExportDecoder(std::unique_ptr<ExportParser> parser, const codec::DecoderContext& context)
-      : parser_(*parser), records_(std::move(parser), context.options, context.faults) {}
+  ExportDecoder(const codec::DecodeOptions& options, codec::Faults& faults)
+      : ExportDecoder(std::make_unique<ExportParser>(options, &faults), options, faults) {}
 
   std::size_t decode(const codec::Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override {
     return records_.decode(chunk, builder, positions_max);
@@ -78,7 +78,20 @@ class ExportDecoder final : public codec::Decoder {
   }
   [[nodiscard]] bool holds_back() const override { return records_.holds_back(); }
 
+  [[nodiscard]] std::optional<std::string> context() const override { return records_.context(); }
+  [[nodiscard]] std::unique_ptr<SplittableDecoder> fork(codec::Faults& faults) const override {
+    auto copy = std::make_unique<ExportDecoder>(options_, faults);
+    copy->records_.copy_context(records_);
+    return copy;
+  }
+  [[nodiscard]] std::uint64_t lines() const override { return records_.lines(); }
+  void move_to(std::uint64_t lines, std::uint64_t bytes) override { records_.move_to(lines, bytes); }
+
  private:
+  ExportDecoder(std::unique_ptr<ExportParser> parser, const codec::DecodeOptions& options, codec::Faults& faults)
+      : options_(options), parser_(*parser), records_(std::move(parser), options, faults) {}
+
+  const codec::DecodeOptions& options_;
   ExportParser& parser_;
   codec::LogDecoder records_;
 };
@@ -90,8 +103,7 @@ std::unique_ptr<codec::LogFormat> make_export_parser(const codec::DecodeOptions&
 }
 
 Result<std::unique_ptr<codec::Decoder>> make_export_decoder(const codec::DecoderContext& context) {
-  auto parser = std::make_unique<ExportParser>(context.options, &context.faults);
-  return std::unique_ptr<codec::Decoder>(std::make_unique<ExportDecoder>(std::move(parser), context));
+  return std::unique_ptr<codec::Decoder>(std::make_unique<ExportDecoder>(context.options, context.faults));
 }
 
 }  // namespace varpulis::formats::windows

@@ -44,6 +44,14 @@ std::string sample_w3c(Chance& chance, EventTime time) {
   return fmt::format("2026-10-25 {} /a/page/{} 200", format_time(time).substr(11, 8), chance.below(99));
 }
 
+std::string sample_windows(Chance& chance, EventTime time) {
+  if (chance.one_in(3))
+    return fmt::format("<Event>\n<System><EventID>1</EventID>\n<TimeCreated SystemTime='{}'/></System></Event>",
+                       format_time(time));
+  return fmt::format(R"({{"EventID": 1, "TimeCreated": "{}", "Image": "{}.exe"}})", format_time(time),
+                     chance.below(99));
+}
+
 std::string sample_cri(Chance& chance, EventTime time) {
   return fmt::format("{} stdout F message {}", format_time(time), chance.below(99));
 }
@@ -66,6 +74,7 @@ const std::vector<SampleFormat>& sample_formats() {
        "#Fields: date time cs-uri-stem sc-status\n",
        &sample_w3c,
        {"short", "#Fields: date time other sc-bytes", "#Fields: date time cs-uri-stem sc-status"}},
+      {"windows", "", &sample_windows, {"stray text", R"({"EventID": )", "<Event><System>", "{\"Image\": \"\xe9\"}"}},
       {"cri", "", &sample_cri, {"not of a container"}}};
   return all;
 }
@@ -197,7 +206,7 @@ TEST(PartReader, gives_the_same_with_any_number_of_threads) {
                      .positions_max = chance.one_in(3) ? 1 + chance.below(20) : 8192};
     for (std::size_t i = 0, files = chance.one_in(4) ? 3 : 1; i < files; ++i) {
       ReaderOptions& input =
-          trial.inputs.emplace_back(sample_input(sample_formats()[(seed + i) % 7 % 5], chance, false));
+          trial.inputs.emplace_back(sample_input(sample_formats()[(seed + i) % 8 % 6], chance, false));
       input.strict = files == 1 && chance.one_in(8);
       if (chance.one_in(4)) input.times = {{.zone = "Europe/Berlin"}};
       if (chance.one_in(2)) continue;  // text is read in sequence, as by a decompressor
@@ -247,7 +256,7 @@ class BreakingSource final : public ByteSource {
 };
 
 TEST(PartReader, uses_the_work_of_forks_up_to_a_read_error) {
-  for (const SampleFormat& format : std::span(sample_formats()).first(4)) {
+  for (const SampleFormat& format : std::span(sample_formats()).first(5)) {
     Chance chance(1);
     ReaderOptions input = sample_input(format, chance, true);
     const std::string records = input.text.value_or("").substr(std::strlen(format.header)) + "\n";

@@ -47,17 +47,26 @@ std::optional<std::string> LogDecoder::context() const {
 
 std::unique_ptr<SplittableDecoder> LogDecoder::fork(Faults& faults) const {
   auto copy = std::make_unique<LogDecoder>(*descriptor_, options_, faults);
-  copy->characters_.copy_context(characters_);
-  copy->frame_place_ = copy->next_frame_place_ = next_frame_place_;
-  copy->headers_ = headers_;
-  copy->next_offset_ = next_offset_;
+  copy->copy_context(*this);
   return copy;
+}
+
+void LogDecoder::copy_context(const LogDecoder& original) {
+  characters_.copy_context(original.characters_);
+  frame_place_ = next_frame_place_ = original.next_frame_place_;
+  headers_ = original.headers_;
+  next_offset_ = original.next_offset_;
+}
+
+std::uint64_t LogDecoder::lines() const {
+  return framing_ == LogFormat::Framing::lines ? line_ : next_frame_place_.line - 1;
 }
 
 void LogDecoder::move_to(std::uint64_t lines, std::uint64_t bytes) {
   const std::shared_ptr<const void>& header = next_frame_place_.state.header;
   if (header != headers_.rbegin()->second) headers_[next_offset_] = header;
   line_ = lines;
+  next_frame_place_.line = lines + 1;
   next_offset_ = bytes;
 }
 

@@ -44,7 +44,9 @@ class LogDecoder final : public SplittableDecoder {
   [[nodiscard]] bool is_splittable() const override;
   [[nodiscard]] std::optional<std::string> context() const override;
   [[nodiscard]] std::unique_ptr<SplittableDecoder> fork(Faults& faults) const override;
-  [[nodiscard]] std::uint64_t lines() const override { return line_; }
+  /// Makes a new decoder a fork of `original`.
+  void copy_context(const LogDecoder& original);
+  [[nodiscard]] std::uint64_t lines() const override;
   void move_to(std::uint64_t lines, std::uint64_t bytes) override;
 
  private:
