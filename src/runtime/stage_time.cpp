@@ -233,6 +233,11 @@ bool StageTime::has_pause(const data::Epoch& epoch, const RawRows::List& own, co
 void StageTime::observe_own(const data::Epoch& epoch, const RawRows::List& own, std::uint32_t begin, std::uint32_t end,
                             std::vector<catalog::TimeStep>& steps) {
   const bool is_whole = begin == 0 && end == epoch.positions && begin < end && epoch.outliers.empty();
+  if (is_whole && seen_ && own.size() == 1 && own.front()->selection.is_all()) {
+    // A pause needs a position without a row of ours.
+    const bool may_pause = own.front()->size() < end && between(last_clock_, {epoch.clock[end - 1]}) >= idle_timeout_;
+    if (!may_pause) return observe_dense(epoch, *own.front()->keys, own.front()->size(), steps);
+  }
   if (is_whole && !own.empty() && seen_ && between(last_clock_, {epoch.clock[end - 1]}) < idle_timeout_) {
     if (const auto order = order_by_position(own)) return observe_without_pause(epoch, own, *order, steps);
   }
@@ -294,6 +299,28 @@ void StageTime::observe_without_pause(const data::Epoch& epoch, const RawRows::L
   }
   idle_base_ = time_;
   last_clock_ = std::max(time_, EventTime{epoch.clock[own[order.back().chunk]->position(order.back().index)]});
+}
+
+void StageTime::observe_dense(const data::Epoch& epoch, const data::Keys& keys, std::size_t rows,
+                              std::vector<catalog::TimeStep>& steps) {
+  const std::size_t before = steps.size();
+  steps.resize(before + rows);
+  catalog::TimeStep* next = steps.data() + before;
+  const std::uint32_t* const positions = keys.position.data();
+  const std::int64_t* const times = keys.time.data();
+  std::int64_t latest = time_.ns;
+  for (std::size_t i = 0; i < rows; ++i) {
+    // Whether a row repeats the time before it cannot be predicted.
+    const std::int64_t time = times[i];
+    next->position = positions[i];
+    next->time.ns = time;
+    next += time > latest ? 1 : 0;
+    latest = std::max(latest, time);
+  }
+  steps.resize(static_cast<std::size_t>(next - steps.data()));
+  time_inferred_ = time_inferred_ && latest == time_.ns;
+  idle_base_ = time_ = {latest};
+  last_clock_ = std::max(time_, EventTime{epoch.clock[positions[rows - 1]]});
 }
 
 void StageTime::observe_tick(std::string_view type, EventTime time, EventTime clock) { arrive(meaning(type), time, clock); }

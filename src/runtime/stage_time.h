@@ -93,6 +93,9 @@ class StageTime {
   /// Rows of a whole epoch, in order.
   void observe_without_pause(const data::Epoch& epoch, const RawRows::List& own, std::span<const data::RowReference> order,
                              std::vector<catalog::TimeStep>& steps);
+  /// The same for all rows of one batch.
+  void observe_dense(const data::Epoch& epoch, const data::Keys& keys, std::size_t rows,
+                     std::vector<catalog::TimeStep>& steps);
   [[nodiscard]] bool has_pause(const data::Epoch& epoch, const RawRows::List& own, const IdleGaps& pauses) const;
   void arrive_outlier(const Meaning& meaning, EventTime clock);
   void idle(EventTime clock);

@@ -273,8 +273,13 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       return;
     }
     std::vector<catalog::WindowStep>& steps = changes.script.steps;
-    auto added = steps.insert(steps.end(), end - begin, catalog::WindowStep{.what = catalog::WindowStep::add});
-    for (std::size_t i = begin; slots != nullptr && i < end; ++i, ++added) added->slot = slots[i];
+    // Written in place: copying a temporary with narrow fields stalls store forwarding.
+    steps.resize(steps.size() + end - begin);
+    catalog::WindowStep* added = &steps[steps.size() - (end - begin)];
+    for (std::size_t i = begin; i < end; ++i, ++added) {
+      added->slot = slots == nullptr ? 0 : slots[i];
+      added->what = catalog::WindowStep::add;
+    }
   }
 
   void fire_due(std::uint32_t position, WindowChanges& changes) {
