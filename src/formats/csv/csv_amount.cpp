@@ -89,9 +89,21 @@ std::size_t number_end(std::string_view text, std::size_t at) {
   }
 }
 
+/// `12` or `12.5`, which most sampled cells are.
+bool is_bare_decimal(std::string_view text) {
+  const auto is_digits = [](std::string_view part) { return !part.empty() && std::ranges::all_of(part, is_digit); };
+  const std::size_t point = text.find('.');
+  return is_digits(text.substr(0, point)) && (point == std::string_view::npos || is_digits(text.substr(point + 1)));
+}
+
 }  // namespace
 
 std::optional<AmountCell> amount_cell(std::string_view text) {
+  if (text.size() <= cell_bytes_max && is_bare_decimal(text)) {
+    AmountCell plain{.number = std::string(text), .unit = {}};
+    plain.is_plain = true;
+    return plain;
+  }
   const std::size_t digit = text.find_first_of("0123456789");
   if (digit == std::string_view::npos || text.size() > cell_bytes_max) return std::nullopt;
   const std::size_t end = number_end(text, digit);
