@@ -43,6 +43,9 @@ TEST_F(MachineMemory, the_groups_limit_the_processors_too) {
   write("/proc/self/cgroup", "0::/pods/one\n");
   write("/sys/fs/cgroup/pods/one/cpu.max", "max 100000\n");
   EXPECT_EQ(available_processors(root_), all);
+  write("/sys/fs/cgroup/pods/one/memory.max", "200000000\n");
+  EXPECT_EQ(available_processors(root_), 1U);
+  write("/sys/fs/cgroup/pods/one/memory.max", "max\n");
   write("/sys/fs/cgroup/pods/cpu.max", "150000 100000\n");
   EXPECT_EQ(available_processors(root_), std::min<std::size_t>(all, 2));
   write("/sys/fs/cgroup/pods/cpu.max", "20000 100000\n");

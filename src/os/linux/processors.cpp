@@ -5,8 +5,10 @@
 #include <thread>
 
 #include <sched.h>
+#include <sys/resource.h>
 
 #include "os/linux/control_groups.h"
+#include "os/memory.h"
 
 namespace varpulis::os {
 
@@ -24,7 +26,12 @@ std::size_t available_processors(const std::string& root) {
     }
     if (quota > 0 && period > 0) count = std::min(count, (quota - 1) / period + 1);
   }
-  return static_cast<std::size_t>(std::max<std::int64_t>(count, 1));
+  // A thread holds buffers, and the allocator reserves much more address space for it. Most must remain for state.
+  constexpr std::uint64_t memory_per_thread = 128U << 20U, addresses_per_thread = 512U << 20U;
+  std::uint64_t usable = std::min(static_cast<std::uint64_t>(count), memory_limit(root) / memory_per_thread);
+  if (rlimit addresses{}; ::getrlimit(RLIMIT_AS, &addresses) == 0)
+    usable = std::min<std::uint64_t>(usable, addresses.rlim_cur / addresses_per_thread);
+  return std::max<std::size_t>(usable, 1);
 }
 
 }  // namespace varpulis::os
