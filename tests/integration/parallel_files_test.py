@@ -98,6 +98,27 @@ class ParallelFiles(Program):
     def test_detect(self) -> None:
         self.check("detect", "-r", "rules.vpl", "-f", "json", "orders.jsonl")
 
+    def test_detect_with_many_rules(self) -> None:
+        words = [f"{number:02x}ab" for number in range(40)]
+        os.mkdir(self.path("many"))
+        for number, word in enumerate(words):
+            self.path(f"many/{number:02}.vpl", f'stream R{number} = Order .where(contains(remark, "{word}")) .emit(number: number, word: "{word}")')
+        output, _ = self.compare("detect", "-r", "many", "-f", "json", "orders.jsonl")
+        self.assertEqual([(row["number"], row["word"]) for row in map(json.loads, output.splitlines())],
+                         [(order["number"], word) for order in ORDERS for word in words if word in order["remark"] and not is_bad(order)])
+
+    def test_a_window_follows_a_nested_filter(self) -> None:
+        orders = [order | {"shop": {"city": f"c{order['total'] % 20}", "till": order["number"] % 3}} for order in ORDERS]
+        rules = ('stream S = Order .where(shop.city == "c7") .partition_by(shop.till) .window(10m, align: true)'
+                 " .aggregate(total: sum(total), remark: last(remark)) .emit(total: total, remark: remark)")
+        windows: dict[tuple[int, int], list[Row]] = {}
+        for order in orders:
+            if order["shop"]["city"] == "c7" and not is_bad(order):
+                windows.setdefault((order["number"] // 600, order["shop"]["till"]), []).append(order)
+        output, _ = self.compare("run", "-e", rules, self.path("nested.jsonl", json_lines(orders)))
+        self.assertCountEqual([(row["total"], row["remark"]) for row in map(json.loads, output.splitlines())],
+                              [(sum(order["total"] for order in each), each[-1]["remark"]) for each in windows.values()])
+
     def test_backtest(self) -> None:
         self.path("incidents.csv", "start,end\n2026-03-02T00:10:00Z,2026-03-02T00:20:00Z\n2026-03-02T01:30:00Z,2026-03-02T01:40:00Z\n")
         output, _ = self.compare("backtest", "rules.vpl", "orders.jsonl", "--incidents", "incidents.csv", "--vary", "limit=800,950", "--format", "json")
