@@ -22,7 +22,8 @@ void Input::terminate() {
 std::shared_ptr<Input::Chunk> Input::unused_chunk(std::size_t capacity) {
   static constexpr std::size_t chunks_kept_max = 8;
   for (const auto& chunk : chunks_) {
-    if (chunk.use_count() == 1 && chunk->capacity >= capacity) {
+    // Not a larger one: where chunks end must not depend on when another thread releases them.
+    if (chunk.use_count() == 1 && chunk->capacity == capacity) {
       std::atomic_thread_fence(std::memory_order_acquire);  // the last reader may have been another thread
       return chunk;
     }
