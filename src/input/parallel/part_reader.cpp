@@ -134,6 +134,9 @@ class PartReader final : public EventReader {
 
   /// Fills runs_ and tails_.
   Result<void> select(std::size_t positions_max) {
+    // After each epoch the driver asks all inputs for their findings.
+    constexpr std::size_t events_per_input = 8;
+    const std::size_t events_min = std::max(parallel_->epoch_events_min, events_per_input * inputs_.size());
     for (std::size_t events = 0; events < positions_max;) {
       // As late as possible, because loading reports the bad records before the next event.
       if (const std::optional<std::size_t> index = std::exchange(headless_, std::nullopt))
@@ -147,7 +150,7 @@ class PartReader final : public EventReader {
       cursor.advance(run.count);
       events += run.count;
       if (cursor.tail().epoch) continue;
-      const bool needs_no_join = runs_.size() == 1 && events >= parallel_->epoch_events_min;
+      const bool needs_no_join = runs_.size() == 1 && events >= events_min;
       if (needs_no_join || std::ranges::any_of(tails_[run.tail].epoch->types, has_too_many_fields)) break;
     }
     return {};
