@@ -20,7 +20,7 @@ class Precomputed {
 
   void add(Entry entry) {
     const catalog::BoundExpression* const key = entry.expression.get();
-    entries_.try_emplace(key, std::move(entry));
+    entries_.insert({key, std::move(entry)});
   }
 
   /// Null unless the expression was evaluated for exactly these rows.

@@ -197,7 +197,7 @@ TEST(ParallelRules, precompute_only_what_depends_on_the_row_alone) {
   };
   for (const char* condition : {"n == high", "random() < 0.5", "timestamp == x", "any([n], e => e == high)"})
     EXPECT_FALSE(make_precompute(plan_of(condition))) << condition;
-  std::mt19937 generator(1);
+  std::mt19937 generator(1);  // NOLINT(bugprone-random-generator-seed): the test is repeatable
   RandomStringRules random(generator);
   data::Epoch epoch = random_string_epoch(random, 9, true);
   const std::array plans = {plan_of("n == LOW"), plan_of("y.k == lower(x)"), plan_of("any([n], e => e == 1)")};

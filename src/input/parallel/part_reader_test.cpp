@@ -222,7 +222,7 @@ TEST(PartReader, gives_the_same_with_any_number_of_threads) {
     for (std::size_t i = 0; i < first.places.size(); ++i) EXPECT_EQ(first.places[i].events, plain.places[i].events);
     EXPECT_TRUE(trial.inputs.size() > 1 || first.bad_records == plain.bad_records);
     trial.resumed = first.places;
-    if (chance.one_in(2) && !(trial.sorts && trial.inputs.size() > 1)) expect_same_with_any_threads(trial);
+    if (chance.one_in(2) && (!trial.sorts || trial.inputs.size() == 1)) expect_same_with_any_threads(trial);
   }
 }
 
@@ -262,7 +262,7 @@ TEST(PartReader, uses_the_work_of_forks_up_to_a_read_error) {
     const std::string records = input.text.value_or("").substr(std::strlen(format.header)) + "\n";
     input.parallel = tiny_blocks(3, 4000);
     auto source =
-        RecordSource::open(input, std::make_unique<BreakingSource>(format.header + records + records + records))
+        RecordSource::open(input, std::make_unique<BreakingSource>(fmt::format("{0}{1}{1}{1}", format.header, records)))
             .value();
     const RecordSource& watched = *source;
     const auto reader = make_arrival_reader(std::move(source));

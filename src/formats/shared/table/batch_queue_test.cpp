@@ -17,7 +17,7 @@ constexpr std::size_t pooled_groups[] = {700, 1, 30, 600, 9, 18000, 513, 40, 300
 
 /// `odd` is 1 in every second row group. Corruption hits the last page of group 5.
 std::string pooled_parquet(bool is_corrupt) {
-  std::mt19937_64 random(7);
+  std::mt19937_64 random(7);  // NOLINT(bugprone-random-generator-seed): the test is repeatable
   std::int64_t time = 0;
   const auto row = [&](std::size_t group) {
     data::Map record;
