@@ -43,9 +43,12 @@ bool enable_parallel_reading(std::span<const std::unique_ptr<RecordSource>> sour
     bytes += *own;
   }
   if (sources.empty() || bytes < sources.front()->parallel()->input_bytes_min) return false;
+  // Parts of tiny files take more time and memory than merging their records.
+  const bool are_tiny = bytes / sources.size() < sources.front()->parallel()->input_bytes_min / whole_blocks_max;
   // A table decodes ahead by itself, and multiline input resumes by bytes, which a part does not know for each event.
-  const bool has_parts =
-      std::ranges::none_of(sources, [](const auto& source) { return source->has_table() || source->is_multiline(); });
+  const bool has_parts = !are_tiny && std::ranges::none_of(sources, [](const auto& source) {
+    return source->has_table() || source->is_multiline();
+  });
   const std::size_t divisor = std::min((sources.size() - 1) / whole_blocks_max + 1, divisor_max);
   for (const auto& source : sources) {
     if (has_parts || source->has_table()) source->use_pool((source->parallel()->block_bytes - 1) / divisor + 1);
