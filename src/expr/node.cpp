@@ -84,14 +84,20 @@ std::vector<std::size_t> Node::jump_unless_true(CodeWriter& to) const {
   return {to.append({.opcode = Opcode::jump_unless_true, .a = condition})};
 }
 
+namespace {
+
+/// Plans also contain wrappers from other libraries.
+const Node* node_or_null(const catalog::BoundExpression* expression) { return dynamic_cast<const Node*>(expression); }
+
+}  // namespace
+
 Structure structure_of(const ExpressionPtr& expression) {
-  // Plans also contain wrappers from other libraries.
-  const auto* const node = dynamic_cast<const Node*>(expression.get());
+  const Node* const node = node_or_null(expression.get());
   return node == nullptr ? Structure() : node->structure();
 }
 
 bool is_row_pure(const catalog::BoundExpression& expression, const catalog::Globals& globals) {
-  const auto* const node = dynamic_cast<const Node*>(&expression);
+  const Node* const node = node_or_null(&expression);
   if (node == nullptr || node->effort() == Effort::observable) return false;
   // The bytecode lists everything that the expression reads, including the bodies of lambdas.
   const Code code = compile_expression(*node);

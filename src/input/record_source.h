@@ -160,8 +160,8 @@ class RecordSource {
   InputVerdict verdict_;
   std::unique_ptr<EventSample> sample_;  // while it is taken
   std::unique_ptr<Decoder> decoder_;
-  TableDecoder* table_decoder_ = nullptr;        // the same, if it is one
-  std::optional<std::uint64_t> to_pass_over_;    // known once the input is recognised
+  TableDecoder* table_decoder_ = nullptr;      // the same, if it is one
+  std::optional<std::uint64_t> to_pass_over_;  // known once the input is recognised
   std::uint64_t passed_over_ = 0;
   bool has_paused_ = false;         // since the last fill()
   int silent_ms_ = 0;               // likewise, while the decoder awaits lines

@@ -55,6 +55,7 @@ struct MessageBatch {
   bool is_silence = false;                      // see silence_connector; it has no origin
   bool is_wait_list = false;                    // see wait_list.h; it has no origin
   std::shared_ptr<SplitMeter> meter = nullptr;  // of a connector's batch with messages
+
   std::shared_ptr<codec::ScanCursor> scanned = nullptr;  // of a request; not journaled
 
   [[nodiscard]] bool has_origin() const { return !is_silence && !is_wait_list; }

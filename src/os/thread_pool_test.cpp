@@ -37,8 +37,8 @@ TEST(ThreadPool, cancels_an_abandoned_task_and_rethrows_a_failure) {
   ThreadPool pool(1);
   bool has_run = false;
   ThreadPool::Task task = pool.submit([&] { has_run = true; });
-  task = pool.submit([] { throw std::bad_alloc(); });
-  EXPECT_THROW(task.wait(), std::bad_alloc);
+  task = pool.submit([] { std::string().reserve(std::string::npos); });
+  EXPECT_THROW(task.wait(), std::length_error);
   EXPECT_FALSE(has_run);
 }
 
