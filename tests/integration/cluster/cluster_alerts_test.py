@@ -61,7 +61,8 @@ class Delivery(Program):
         log = self.worker.stop()
         self.link.start()
         self.assertEqual(self.stored_after_restart(), (48, 2, 0))
-        self.assertIn("52 alerts or resolutions have not reached the alert store", log)
+        # The first alert counts too if the link stopped before its acknowledgment arrived.
+        self.assertRegex(log, r"\b5[23] alerts or resolutions have not reached the alert store")
 
     def test_a_graceful_stop_keeps_the_alerts_of_a_local_pipeline(self) -> None:
         self.check_graceful_stop(survives=False)
