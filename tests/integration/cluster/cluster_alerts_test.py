@@ -28,7 +28,7 @@ class Workers(Program):
 class Delivery(Program):
     """A worker whose link to the coordinator is slow or cut accepts events itself."""
 
-    def start(self, survives: bool, rate: int = 0) -> None:
+    def start(self, survives: bool, rate: int = 0, raises_first: bool = True) -> None:
         self.cluster = Cluster(self, workers=0, survives=survives, timeout=60)
         self.link = Relay(self.cluster.port, rate=rate)
         self.addCleanup(self.link.close)
@@ -38,8 +38,10 @@ class Delivery(Program):
         self.cluster.deploy('stream Hot = Reading .where(celsius > 90) .alert(key: machine, severity: "critical", message: "{text}")\n'
                             'stream Cooled = Reading .where(celsius < 80) .alert(name: "Hot", key: machine, resolve: true)')
         self.direct, self.triage = Triage(self, self.worker), Triage(self, self.cluster)
-        self.read(["first"])
-        wait_until(self.triage.alerts, "the first alert")
+        self.markers = 2 if raises_first else 1
+        if raises_first:
+            self.read(["first"])
+            wait_until(self.triage.alerts, "the first alert")
 
     def read(self, machines: list[str], celsius: int = 95, text: str = "") -> None:
         self.direct.send("Reading", *({"machine": machine, "celsius": celsius, "text": text} for machine in machines))
@@ -51,18 +53,18 @@ class Delivery(Program):
         self.read(["last"])
         wait_until(lambda: self.triage.alerts(key="last"), "an alert that follows all others")
         (rule,) = self.triage.call("GET", "alert-rules")["rules"]
-        return rule["open"] - 2, rule["resolved"], self.triage.call("GET", "alerts?limit=1")["kept"]["missed"]
+        return rule["open"] - self.markers, rule["resolved"], self.triage.call("GET", "alerts?limit=1")["kept"]["missed"]
 
     def check_graceful_stop(self, survives: bool) -> None:
-        self.start(survives)
+        # An earlier alert would count as pending if the link stopped before its acknowledgment arrived.
+        self.start(survives, raises_first=False)
         self.link.stop()
         self.read([f"m{number}" for number in range(50)])
         self.read(["m1", "m2"], celsius=20)
         log = self.worker.stop()
         self.link.start()
         self.assertEqual(self.stored_after_restart(), (48, 2, 0))
-        # The first alert counts too if the link stopped before its acknowledgment arrived.
-        self.assertRegex(log, r"\b5[23] alerts or resolutions have not reached the alert store")
+        self.assertIn("52 alerts or resolutions have not reached the alert store", log)
 
     def test_a_graceful_stop_keeps_the_alerts_of_a_local_pipeline(self) -> None:
         self.check_graceful_stop(survives=False)
