@@ -1,6 +1,7 @@
 #include "data/key_table.h"
 
 #include "data/compare.h"
+#include "data/resident_bytes.h"
 
 namespace varpulis::data {
 namespace {
@@ -310,6 +311,10 @@ void KeyTable::erase(std::span<const std::uint32_t> ids) {
     }
     if (holds(ids[i])) erase(ids[i]);
   }
+}
+
+std::uint64_t KeyTable::resident_bytes() const {
+  return array_bytes(slots_) + array_bytes(hash_of_) + array_bytes(values_) + array_bytes(free_) + owned_bytes(values_);
 }
 
 void KeyTable::clear() { *this = KeyTable(width_); }

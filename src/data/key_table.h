@@ -60,6 +60,8 @@ class KeyTable {
   [[nodiscard]] std::size_t width() const { return width_; }
   /// Of the keys held, approximate: the same for the same keys, however they came. Long texts are not counted.
   [[nodiscard]] std::uint64_t bytes() const { return used_ * (2 * sizeof(std::uint64_t) + width_ * sizeof(Value)); }
+  /// See resident_bytes.h.
+  [[nodiscard]] std::uint64_t resident_bytes() const;
 
  private:
   static std::uint32_t id_of(std::uint64_t slot) { return static_cast<std::uint32_t>(slot) - 1; }
