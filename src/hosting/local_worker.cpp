@@ -391,11 +391,7 @@ void LocalWorker::dispatch(Calls::Pending pending) {
 void LocalWorker::answer(const SnapshotCall& request, Done<Snapshot> done) {
   const Result<Run> run = unpaused(request.program);
   if (!run) return done(run.error());
-  run->program->between_steps([own = run->program.get(), done = std::move(done)] {
-    Result<std::string> bytes = own->snapshot();
-    if (!bytes) return done(bytes.error());
-    done(Snapshot{.bytes = std::move(*bytes), .events = own->events()});
-  });
+  run->program->between_steps([own = run->program.get(), done = std::move(done)] { own->snapshot(done); });
 }
 
 void LocalWorker::answer(RestoreCall request, Done<std::uint64_t> done) {

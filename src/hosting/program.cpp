@@ -7,6 +7,7 @@
 #include "hosting/in_doubt.h"
 #include "hosting/program_sink.h"
 #include "hosting/replicated_checkpoints.h"
+#include "hosting/state_snapshots.h"
 #include "live/backfill.h"
 #include "live/identity.h"
 #include "live/kept_events.h"
@@ -43,6 +44,8 @@ std::shared_ptr<letters::LetterJournal> letters_in(const std::string& directory,
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
   account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
+  snapshots_ =
+      std::make_unique<StateSnapshots>(surroundings_.memory, *account_, [this](std::string_view text) { warn(text); });
   use(std::move(plan));
   const MutexLock lock(mutex_);
   is_replaced_ = surroundings_.opening == Opening::as_standby;
@@ -60,6 +63,7 @@ Program::~Program() { end(); }
 
 void Program::end() {
   surroundings_.executor.remove(*this);
+  snapshots_->cancel();
   saver_.reset();
   if (state_ != State::stopped)
     stop(Error(ErrorCode::unavailable,
@@ -72,6 +76,7 @@ void Program::end() {
     is_closing_ = false;
   }
   // Listeners to its results keep this object alive, while its successor needs the memory and the files.
+  finish_state_reads();
   abandon_reload();
   static_cast<void>(release_changes());
   drop_state();
@@ -115,8 +120,8 @@ Result<void> Program::open() {
   live::Instance::Options options = instance_options();
   if (past) past->set(*options.intake);
   const auto report = [this](Severity severity, std::string_view text) {
-    tell(text);
-    if (severity == Severity::warning && surroundings_.warned) surroundings_.warned(who_.id, text);
+    if (severity == Severity::warning) warn(text);
+    else tell(text);
   };
   const live::Instance::Surroundings around{.results = *sink_,
                                             .catalog = &surroundings_.catalog,
@@ -177,8 +182,9 @@ live::Instance::Options Program::instance_options() {
   // Tables grow by doubling, and other state needs memory too: eviction has to start well before the limit stops the pipeline.
   options.engine.memory_budget = surroundings_.memory.limits().program / 4;
   const auto write_aside = [this](std::function<Result<void>()> work) {
-    return saver_->begin(
-        [this, work = std::move(work), bytes = account_->bytes()] { return write_checkpoint(work, bytes); });
+    return saver_->begin([this, work = std::move(work), bytes = account_->bytes(), claimed = saving_bytes()] {
+      return write_checkpoint(work, bytes, claimed);
+    });
   };
   options.steps = {
       .epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
@@ -191,6 +197,7 @@ live::Instance::Options Program::instance_options() {
           },
       .checkpoint_interval = surroundings_.checkpoint_interval,
       .writer = write_aside,
+      .take_snapshot = [this] { return take_snapshot(saving_bytes()); },
       .before_epoch =
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
@@ -284,7 +291,8 @@ Program::Next Program::run() {
   const MemoryWatch::Step watched(surroundings_.memory_watch, who_.folder);
   do_asked();
   if (reload_) return {};
-  if (std::exchange(has_claim_for_request_, false)) account_->release();
+  finish_state_reads();
+  if (request_claim_ > 0) account_->release(std::exchange(request_claim_, 0));
   {
     const MutexLock lock(mutex_);
     if (is_closing_) return {};
@@ -300,6 +308,7 @@ Program::Next Program::step_or_stop() {
     if (next) return *next;
     fail(next.error());
   }
+  snapshots_->cancel();
   if (account_->verdict()) account_->release();
   else drop_state();
   return {};
@@ -315,9 +324,12 @@ void Program::fail(const Error& cause) {
 Result<void> Program::resume() {
   if (!may_load()) return account_->verdict();
   VARPULIS_TRY(is_resumed_, instance_->resume());
-  // Another version may keep less than the checkpoint has.
-  if (surroundings_.opening == Opening::sources_first) scale_.weigh(instance_->engine(), sizes());
   account_->release();
+  if (surroundings_.opening == Opening::sources_first) {
+    // Another version may keep less than the checkpoint has.
+    scale_.reset();
+    weigh_state(sizes());
+  }
   estimate_state();
   for (const std::string& checkpoint : instance_->deployment().resumed().damaged)
     tell(fmt::format("skipped corrupt checkpoint {}", checkpoint));
@@ -404,10 +416,11 @@ void Program::close(std::function<void(Result<void>)> done) {
       const MutexLock lock(mutex_);
       is_closing_ = true;
     }
+    snapshots_->cancel();
     // Many programs close together, and each waits for the disk.
     static_cast<void>(saver_->begin([this, done] {
       const RunningHere running(crash_note_);
-      const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes());
+      const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes(), UINT64_MAX);
       stop(closed ? Error(ErrorCode::unavailable,
                           fmt::format("{} was stopped. Hint: check its status with `varpulis pipelines`", who_.name))
                   : closed.error());
@@ -495,6 +508,11 @@ void Program::give(Results results) {
       is_replayed ? std::make_shared<const Results>(Results{
                         .kind = Results::Kind::skipped, .text = {}, .count = shared->count, .program = shared->program})
                   : shared);
+}
+
+void Program::warn(std::string_view text) {
+  tell(text);
+  if (surroundings_.warned) surroundings_.warned(who_.id, text);
 }
 
 void Program::tell(std::string_view text) { give({.kind = Results::Kind::note, .text = std::string(text)}); }

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <deque>
 #include <functional>
+#include <list>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -34,6 +35,8 @@
 #include "live/stop_notes.h"
 
 namespace varpulis::hosting {
+
+class StateSnapshots;
 
 /// In the folder of a program: its checkpoints; how much memory their state needs, of which their size says little.
 inline constexpr std::string_view checkpoints_name = "state", state_size_name = "/state-bytes";
@@ -73,7 +76,7 @@ struct Surroundings {
   MemoryWatch* memory_watch = nullptr;  // null: the process has no limit
   Limits limits = {};
   std::function<void(const std::string& id, const Error& cause)> stopped = nullptr;  // a program has, by itself; on its thread
-  /// For the log of the process; on the thread of the program.
+  /// For the log of the process; on any thread.
   std::function<void(const std::string& id, std::string_view warning)> warned = nullptr;
   /// Asked before each step of a program with connectors, with the events that they have brought since the last time. Null: nothing is limited.
   std::function<Allowance(std::uint64_t events)> allow = nullptr;
@@ -136,7 +139,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// its state cannot be saved.
   void reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks = {});
   /// For `work` of between_steps(), as are the next ones. The state as bytes, for restore(), here or elsewhere.
-  [[nodiscard]] Result<std::string> snapshot();
+  void snapshot(const std::function<void(Result<Snapshot>)>& done);
   /// The state becomes that one. Streams that it does not know begin anew.
   [[nodiscard]] Result<void> restore(std::string_view snapshot);
   [[nodiscard]] Numbers numbers();
@@ -211,6 +214,11 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
     Reloaded done;
     std::shared_ptr<TaskGroup> tasks;
   };
+  using StateRead = std::function<void(const Result<void>&)>;
+  struct PendingRead {
+    std::future<Result<void>> result;
+    StateRead done;
+  };
   struct Request {
     std::uint64_t last = 0;  // number of its last event
     Taken answer;
@@ -228,7 +236,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] bool may_save();
   void refuse_stuck_requests();
   [[nodiscard]] bool may_load();
-  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes);
+  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes,
+                                              std::uint64_t claimed_bytes);
   [[nodiscard]] bool wait_to_save_last();
   [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
   [[nodiscard]] std::uint64_t saving_bytes() const;
@@ -238,6 +247,12 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] StateScale::Sizes sizes(std::uint64_t estimate = 0) const;
   [[nodiscard]] Result<void> check_limits();
   void drop_state();
+  // program_snapshots.cpp
+  [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take_snapshot(std::uint64_t claimed_bytes);
+  void read_state(const state::SavedStateWriter::Write& write, StateRead done);
+  void finish_state_reads();
+  /// Releases `claimed_bytes` when it is done.
+  void weigh_state(const StateScale::Sizes& now, std::uint64_t claimed_bytes = 0);
   // program_stall.cpp
   [[nodiscard]] const live::InputWatch* leader_watch() const;
   [[nodiscard]] bool holds_clock() const;
@@ -282,6 +297,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void use(std::shared_ptr<const plan::Plan> plan);
   void give(Results results);
   void tell(std::string_view text);
+  /// Also writes to the log of the process.
+  void warn(std::string_view text);
   void note_time(std::int64_t used, std::uint64_t positions);
   [[nodiscard]] Next throttle();
 
@@ -308,6 +325,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::shared_ptr<journal::ProgramJournal> journal_;  // null: nothing is kept
   std::unique_ptr<Sink> sink_;
   std::unique_ptr<Saver> saver_;
+  std::unique_ptr<StateSnapshots> snapshots_;
+  std::list<PendingRead> state_reads_;
   std::optional<MemoryBudget::Account> account_;  // none: it has ended
   std::unique_ptr<live::Instance> instance_;      // null: likewise
   std::optional<live::CrashNote> crash_note_;
@@ -316,7 +335,9 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::vector<std::function<void()>> changes_;  // of when_changeable(), that wait
   engine::Statistics last_statistics_;          // before its state was dropped
   StateScale scale_{surroundings_.clock, surroundings_.memory.noticed_bytes(), surroundings_.memory.used()};
-  bool has_claim_for_request_ = false;
+  std::uint64_t request_claim_ = 0;               // bytes
+  bool has_read_failed_ = false;                  // the next read_state() takes no snapshot
+  bool is_weighed_ = false;                       // since the last estimate
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
   bool is_moving_ = false;

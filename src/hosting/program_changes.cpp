@@ -76,7 +76,10 @@ bool Program::finish_reload() {
   live::Instance::Changes changes = instance_->commit();
   use(instance_->plan());
   // This version may keep less.
-  if (scale_.bytes() > surroundings_.memory.noticed_bytes()) scale_.weigh(instance_->engine(), sizes());
+  if (scale_.bytes() > surroundings_.memory.noticed_bytes() || !state_reads_.empty()) {
+    scale_.reset();
+    weigh_state(sizes());
+  }
   end_change(true);
   if (const Result<void> goes_on = instance_->check(); goes_on) done(std::move(changes));
   else done(goes_on.error());
@@ -131,25 +134,12 @@ Result<void> Program::check_changeable() {
   return {};
 }
 
-Result<std::string> Program::snapshot() {
-  if (!is_resumed_)
-    return Error(ErrorCode::unavailable,
-                 fmt::format("pipeline {} is still starting. Hint: retry in a few seconds", who_.name));
-  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
-  std::string bytes = instance_->engine().save();
-  // The caller makes base64, JSON and an answer of it.
-  account_->release();
-  VARPULIS_CHECK(instance_->engine().check());
-  VARPULIS_CHECK(claim_for_request(6 * bytes.size()));
-  return bytes;
-}
-
 Result<void> Program::restore(std::string_view snapshot) {
   VARPULIS_CHECK(check_changeable());
   VARPULIS_CHECK(claim_for_request(6 * snapshot.size()));
   Result<void> restored = instance_->restore(snapshot);
   if (restored) {
-    scale_.set(snapshot.size());
+    scale_.reset(snapshot.size());
     estimate_state();
   }
   end_change(false);

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "hosting/program.h"
+#include "hosting/state_snapshots.h"
 #include "live/backfill.h"
 #include "os/text_file.h"
 
@@ -33,7 +34,7 @@ std::optional<Error> Program::lack_of_room() const {
   return std::nullopt;
 }
 
-/// Streaming needs only indexes. The rest of the claim keeps a state from growing beyond what may_load() accepts.
+/// For the pages that a snapshot copies. The claim also keeps a state from growing beyond what may_load() accepts.
 std::uint64_t Program::saving_bytes() const {
   const std::uint64_t bytes = account_->bytes();
   if (tasks_) return task_saving_factor * bytes;
@@ -51,9 +52,10 @@ bool Program::may_save() {
 }
 
 /// On a thread of the savers.
-Result<void> Program::write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes) {
+Result<void> Program::write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes,
+                                       std::uint64_t claimed_bytes) {
   Result<void> written = write();
-  account_->release();
+  account_->release(claimed_bytes);
   if (!written || who_.folder.empty()) return written;
   const std::uint64_t file_bytes = checkpoints_->newest_state_bytes();
   scale_.set(file_bytes);
@@ -107,8 +109,9 @@ bool Program::may_load() {
 
 /// Until the work of between_steps() is done.
 Result<void> Program::claim_for_request(std::uint64_t bytes) {
-  has_claim_for_request_ = true;
-  return account_->claim_if_free(bytes);
+  VARPULIS_CHECK(account_->claim_if_free(bytes));
+  request_claim_ += bytes;
+  return {};
 }
 
 StateScale::Sizes Program::sizes(std::uint64_t estimate) const {
@@ -128,10 +131,9 @@ void Program::estimate_state(bool is_at_rest) {
   for (const engine::StreamStatistics& stream : engine.statistics().streams) add(stream.name, stream.state.bytes);
   const StateScale::Sizes now = sizes(bytes);
   if (const std::uint64_t needed = (tasks_ ? task_saving_factor : 1) * scale_.bytes();
-      (scale_.is_due(engine, now) || is_at_rest) && account_->claim_if_free(needed)) {
-    scale_.weigh(engine, now);
-    account_->release(needed);
-  }
+      (scale_.is_due(engine, now) || is_at_rest) && !snapshots_->is_active() && account_->claim_if_free(needed))
+    weigh_state(now, needed);
+  is_weighed_ = false;
   if (scale_.bytes() > bytes) {
     // Where several streams keep something, the estimate does not say which of them has what it misses.
     if (most < bytes) largest.clear();
@@ -164,7 +166,8 @@ void Program::answer_budget() {
 }
 
 Result<void> Program::check_limits() {
-  if (surroundings_.clock.now() - looked_at_ >= look_interval || account_->is_outdated()) estimate_state();
+  if (surroundings_.clock.now() - looked_at_ >= look_interval || account_->is_outdated() || is_weighed_)
+    estimate_state();
   return account_->verdict();
 }
 

@@ -1,7 +1,5 @@
 #include "hosting/state_scale.h"
 
-#include "state/saved_state.h"
-
 namespace varpulis::hosting {
 
 bool StateScale::is_due(const engine::Engine& engine, const Sizes& now) {
@@ -14,7 +12,7 @@ bool StateScale::is_due(const engine::Engine& engine, const Sizes& now) {
   // The process also goes up and down with requests and checkpoints: that may cost a twentieth of the time.
   const std::int64_t since = clock_.now() - ended_;
   if (since < 20 * took_) return false;
-  const bool may_have_shrunk = bytes() > least_bytes_ && since > ns_per_minute;
+  const bool may_have_shrunk = bytes() > std::max(least_bytes_, now.estimate) && since > ns_per_minute;
   return may_have_shrunk || now.process > lowest_ + growth;
 }
 
@@ -22,17 +20,19 @@ bool StateScale::has_read_much(std::uint64_t input) const {
   return input - std::min(input, then_.input) > std::max(least_bytes_, bytes() / 8);
 }
 
-void StateScale::weigh(const engine::Engine& engine, const Sizes& now) {
-  const std::int64_t begun = clock_.now();
-  std::uint64_t bytes = 0;
-  state::SavedStateWriter to([&bytes](std::string_view more) { bytes += more.size(); });
-  engine.save(to);
-  bytes_ = bytes;
+std::uint64_t StateScale::begin(const engine::Engine& engine, const Sizes& now) {
   then_ = now;
   lowest_ = now.process;
   position_ = engine.next_position();
+  begun_ = clock_.now();
+  return ++weighings_;
+}
+
+void StateScale::end(std::uint64_t weighing, std::uint64_t bytes) {
+  if (weighing != weighings_) return;
+  bytes_ = bytes;
   ended_ = clock_.now();
-  took_ = ended_ - begun;
+  took_ = ended_ - begun_;
 }
 
 }  // namespace varpulis::hosting

@@ -48,7 +48,7 @@ class IncrementalCheckpoints : public ::testing::Test {
     const CheckpointFolder::Stored stored = store.latest_stored().value().value();
     std::string copy;
     for (std::string block; !(block = stored.blocks().value()).empty();) copy += block;
-    EXPECT_TRUE(copy == found.engine);
+    EXPECT_TRUE(copy == found.engine_bytes());
     EXPECT_EQ(stored.inputs.at(0).events, found.inputs.at(0).events);
     return std::string(state::SavedState::open(copy)->find("S", "it")->bytes);
   }
@@ -61,6 +61,14 @@ class IncrementalCheckpoints : public ::testing::Test {
   std::uint64_t saves = 0;
   std::vector<std::string> damaged;
 };
+
+TEST_F(IncrementalCheckpoints, large_ones_are_read_without_a_copy_in_memory) {
+  for (const bool is_full : {true, false}) {
+    EXPECT_EQ(save(), is_full);
+    EXPECT_TRUE(store.latest(damaged).value()->engine.empty());
+  }
+  EXPECT_EQ(files(), 2);
+}
 
 TEST_F(IncrementalCheckpoints, every_tenth_is_full_and_a_corrupt_base_has_a_fallback) {
   std::string tenth;

@@ -8,6 +8,40 @@
 #include "os/text_file.h"
 
 namespace varpulis::live {
+namespace {
+
+constexpr std::uint64_t mapped_checkpoint_bytes_min = 1U << 20U;
+/// Merging must leave space for the journal of other pipelines.
+constexpr std::uint64_t merge_spare_bytes = 256U << 20U;
+
+std::optional<os::File> merge_into_temporary_file(const CheckpointFile& checkpoint) {
+  const std::string directory = std::filesystem::path(checkpoint.path).parent_path().string();
+  const Result<state::BlockSource> blocks = checkpoint.merged();
+  std::error_code unknown;
+  const std::uint64_t free_bytes = std::filesystem::space(directory, unknown).available;
+  if (!blocks || unknown || free_bytes < checkpoint.increment->state_bytes + merge_spare_bytes) return std::nullopt;
+  os::File merged = os::File::temporary(directory).value;
+  const auto append = [&](std::string_view block) {
+    const std::error_code error = merged.write(block);
+    return error ? os::file_error("write", directory, error) : Result<void>();
+  };
+  if (!state::for_each_block(*blocks, append)) return std::nullopt;
+  return merged;
+}
+
+std::optional<os::File> open_large_full_checkpoint(const std::string& path) {
+  if (!os::status(path).value.is_regular) return std::nullopt;
+  const Result<CheckpointFile> checkpoint = CheckpointFile::open(path);
+  if (!checkpoint) return std::nullopt;
+  if (checkpoint->increment) return merge_into_temporary_file(*checkpoint);
+  if (checkpoint->bytes.size < mapped_checkpoint_bytes_min) return std::nullopt;
+  // Through a mapping, an unreadable sector would crash the process.
+  if (!state::for_each_block(checkpoint->bytes.blocks(), [](std::string_view) { return Result<void>(); }))
+    return std::nullopt;
+  return os::File::open(path).value;
+}
+
+}  // namespace
 
 state::StoredBytes bytes_of_file(std::shared_ptr<const os::File> file, std::uint64_t size, std::string path) {
   auto read = [from = std::move(file), name = std::move(path)](std::uint64_t offset,
@@ -40,6 +74,19 @@ Result<state::BlockSource> CheckpointFile::merged() const {
   return Error(ErrorCode::invalid_data, fmt::format("the incremental checkpoint needs {}, which is missing. Hint: copy "
                                                     "the whole directory, or restore it from a backup",
                                                     name));
+}
+
+std::shared_ptr<const MappedCheckpoint> MappedCheckpoint::open(const std::string& path) {
+  std::optional<os::File> full = open_large_full_checkpoint(path);
+  if (!full) return nullptr;
+  const Result<os::MappedFile> mapped = os::MappedFile::of(std::move(*full), path);
+  if (!mapped) return nullptr;
+  std::shared_ptr<const MappedCheckpoint> opened;
+  mapped->scan([&] {
+    if (Result<state::SavedState> saved = state::SavedState::open(mapped->bytes()))
+      opened = std::make_shared<MappedCheckpoint>(MappedCheckpoint{.file = *mapped, .parts = std::move(*saved)});
+  });
+  return opened;
 }
 
 Result<std::string> read_full_checkpoint(const std::string& path) {

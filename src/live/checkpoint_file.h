@@ -2,7 +2,9 @@
 #include <memory>
 
 #include "os/file.h"
+#include "os/mapped_file.h"
 #include "state/increment.h"
+#include "state/saved_state.h"
 
 namespace varpulis::live {
 
@@ -22,6 +24,16 @@ struct CheckpointFile {
   [[nodiscard]] static Result<CheckpointFile> open(const std::string& path);
   /// Of an increment: the equivalent full checkpoint. Errors: `invalid_data`, also for a missing or corrupt base.
   [[nodiscard]] Result<state::BlockSource> merged() const;
+};
+
+/// A large full checkpoint that was verified, and that needs no copy in memory. Read it within MappedFile::scan().
+struct MappedCheckpoint {
+  os::MappedFile file;
+  state::SavedState parts;
+
+  /// An increment is merged into a temporary file beside it. Null: use read_full_checkpoint(), which also reports any
+  /// error. That is so for a small, old or corrupt checkpoint, and for an increment on a full or read-only disk.
+  [[nodiscard]] static std::shared_ptr<const MappedCheckpoint> open(const std::string& path);
 };
 
 /// The full checkpoint that this file contains or describes. Errors: as CheckpointFile::merged().

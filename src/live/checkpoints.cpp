@@ -61,6 +61,8 @@ void remove_drafts_before(const std::string& folder, std::uint64_t first_kept) {
 
 }  // namespace
 
+std::string_view Checkpoint::engine_bytes() const { return mapped ? mapped->file.bytes() : engine; }
+
 bool is_offsets_part(const state::BlobName& name) {
   return name.stream.empty() && (name.part == inputs_part || name.part == outputs_part);
 }
@@ -187,7 +189,7 @@ void CheckpointFolder::stage(Checkpoint& checkpoint, const SaveState& save_state
 Result<void> CheckpointFolder::save(const Checkpoint& checkpoint) {
   std::shared_ptr<CheckpointDraft> draft = checkpoint.draft;
   if (!draft) {
-    VARPULIS_TRY(const state::SavedState engine, state::SavedState::open(checkpoint.engine));
+    VARPULIS_TRY(const state::SavedState engine, state::SavedState::open(checkpoint.engine_bytes()));
     draft = std::make_shared<CheckpointDraft>(*this, requires_full);
     // What latest() returns still contains its old offsets.
     for (const state::Blob& blob : engine.blobs()) {
@@ -226,6 +228,8 @@ Result<void> CheckpointFolder::remove_unneeded() const {
 Result<std::optional<Checkpoint>> CheckpointFolder::latest(std::vector<std::string>& damaged) {
   VARPULIS_TRY(const std::vector<std::uint64_t> existing, numbers());
   for (std::size_t i = existing.size(); i-- > 0;) {
+    Checkpoint large{.inputs = {}, .engine = {}, .outputs = {}, .mapped = MappedCheckpoint::open(path(existing[i]))};
+    if (large.mapped && read_saved_places(large.mapped->parts, large)) return std::optional(std::move(large));
     Result<std::string> read = read_full_checkpoint(path(existing[i]));
     if (!read && read.error().code() == ErrorCode::invalid_data) {
       damaged.push_back(path(existing[i]));

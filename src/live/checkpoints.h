@@ -19,6 +19,7 @@ namespace varpulis::live {
 inline constexpr std::string_view dead_letters_name = "/dead-letters.jsonl";
 
 class CheckpointDraft;
+struct MappedCheckpoint;
 
 struct Checkpoint {
   std::vector<codec::InputPlace> inputs;
@@ -26,6 +27,10 @@ struct Checkpoint {
   std::vector<OutputPlace> outputs;  // where those ended that can be taken back
   bool has_ended = false;            // the input had, and what that closed stands before these places
   std::shared_ptr<CheckpointDraft> draft = nullptr;  // in place of `engine`; can be saved once
+  std::shared_ptr<const MappedCheckpoint> mapped = nullptr;  // in place of `engine`, in a large one that was read
+
+  /// Of `engine` or `mapped`.
+  [[nodiscard]] std::string_view engine_bytes() const;
 };
 
 /// Whether this part of a checkpoint file holds the input or output offsets.

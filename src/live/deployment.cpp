@@ -3,9 +3,8 @@
 #include <algorithm>
 
 #include "base/assert.h"
-#include "data/fingerprint.h"
 #include "data/member_paths.h"
-#include "live/backfill.h"
+#include "live/pending_checkpoint.h"
 #include "live/route_records.h"
 
 namespace varpulis::live {
@@ -36,13 +35,6 @@ data::Projection partly_read_fields(const data::Projection& projection) {
   return whole;
 }
 
-/// Empty for none.
-std::string fingerprint_of(const std::vector<OutputPlace>& unsent) {
-  std::string bytes;
-  for (const OutputPlace& each : unsent) data::append_bytes(bytes, each.text);
-  return unsent.empty() ? bytes : data::fingerprint(bytes);
-}
-
 EventTime first_time(const data::Epoch& epoch) {
   // Epochs of paced runs hold one event; its type may have no rows when no stream reads it, then the clock tells the time.
   for (const data::Rows& rows : epoch.types) {
@@ -69,15 +61,7 @@ Deployment::Deployment(Engines engines, const Surroundings& surroundings, Option
 Deployment::Deployment(std::unique_ptr<engine::Engine> engine, const Surroundings& surroundings, Options options)
     : Deployment(one(std::move(engine)), surroundings, std::move(options)) {}
 
-Deployment::~Deployment() {
-  if (saving_ && saving_->written.valid()) saving_->written.wait();
-}
-
-std::optional<Result<void>> Deployment::Saving::result() {
-  if (copy) return copy->result();
-  if (written.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return std::nullopt;
-  return written.get();
-}
+Deployment::~Deployment() = default;
 
 void Deployment::make_builder() {
   types_before_ = types_occurred();
@@ -193,7 +177,7 @@ Result<void> Deployment::restore(std::unique_ptr<engine::Engine> engine, std::st
   VARPULIS_ASSERT(engines_.size() == 1 && builder_->positions() == 0);
   drain();
   // It is of the state that ends here. If it fails, so does the next one.
-  if (saving_) static_cast<void>(saving_->wait());
+  if (saving_) static_cast<void>(saving_->supersede());
   saving_.reset();
   VARPULIS_TRY([[maybe_unused]] const std::vector<plan::StreamChange> changes, engine->load(snapshot));
   engines_.front() = std::move(engine);
@@ -201,47 +185,6 @@ Result<void> Deployment::restore(std::unique_ptr<engine::Engine> engine, std::st
   go_on_from(this->engine().next_position(), this->engine().clock());
   saved_at_ = UINT64_MAX;  // the newest checkpoint is of another state
   renew_fallback();
-  return {};
-}
-
-Result<bool> Deployment::resume(codec::EventReader& reader) {
-  if (surroundings_.checkpoints == nullptr) return true;
-  if (!found_) {
-    VARPULIS_TRY(found_, surroundings_.checkpoints->latest(resumed_.damaged));
-    if (!resumed_.damaged.empty()) renew_fallback();
-    if (found_) {
-      if (Result<void> loaded = load(found_->engine); !loaded) return std::move(loaded).error().during("restoring the checkpoint");
-      std::string().swap(found_->engine);  // an assignment would keep its memory
-      resumed_.after = engine().events();
-      saved_at_ = engine().next_position();
-    } else {
-      found_.emplace();
-    }
-  }
-  if (!found_->inputs.empty()) {
-    VARPULIS_TRY(const bool is_done, reader.resume(found_->inputs, resumed_.inputs));
-    if (!is_done) return false;
-  }
-  if (surroundings_.outlets != nullptr) VARPULIS_CHECK(resume_outputs(reader));
-  return true;
-}
-
-Result<void> Deployment::resume_outputs(const codec::EventReader& reader) {
-  begin_ = reader.places();
-  const auto is_output = [](const OutputPlace& place) { return place.sink != silences_place; };
-  is_open_ = std::ranges::any_of(found_->outputs, is_output) && !found_->has_ended;
-  // What events set off that do not come again stays. Pipes that begin alike are not the same for that.
-  constexpr std::size_t telling_bytes = 1024;
-  const bool is_clear = !options_.is_live || resumed_.inputs.comes_again ||
-                        std::ranges::all_of(found_->inputs, [](const codec::InputPlace& place) {
-                          return place.front.size() >= telling_bytes || place.front == Backfill::place_name;
-                        });
-  const bool all_come_again = is_clear && begin_.size() - resumed_.inputs.other_inputs.size() == found_->inputs.size();
-  if (is_open_ && all_come_again) VARPULIS_CHECK(surroundings_.outlets->go_back(found_->outputs));
-  VARPULIS_TRY(const std::vector<OutputPlace> now, surroundings_.outlets->places());
-  outputs_can_go_back_ = !now.empty();
-  surroundings_.outlets->take_up(found_->outputs);
-  saved_unsent_ = fingerprint_of(surroundings_.outlets->unsent());
   return {};
 }
 
@@ -323,9 +266,9 @@ std::optional<std::int64_t> Deployment::wakes_at() const {
   constexpr std::int64_t saving_interval = 10 * ns_per_ms, asking_interval = 100 * ns_per_ms;
   const std::int64_t now = surroundings_.clock->now();
   std::int64_t next = INT64_MAX;
-  const bool may_have_changed = engine().next_position() != saved_at_ || !saved_unsent_.empty();
+  const bool may_have_changed = engine().next_position() != saved_at_ || !saved_unsent_.empty() || has_lost_snapshot_;
   if (surroundings_.checkpoints != nullptr && may_have_changed) next = next_checkpoint_;
-  if (saving_) next = saving_->copy ? std::min(next, now + saving_interval) : INT64_MAX;
+  if (saving_) next = saving_->needs_polling() ? std::min(next, now + saving_interval) : INT64_MAX;
   if (const Outlets* const outlets = surroundings_.outlets) {
     next = std::min(next, outlets->looks_at().value_or(INT64_MAX));
     // Time stands still for a program that is held up.
@@ -346,192 +289,6 @@ bool Deployment::wait_for(const data::Epoch& epoch) {
     start_ = surroundings_.clock->now();
   }
   return surroundings_.clock->wait_until(start_ + (time.ns - first_time_->ns));
-}
-
-std::vector<codec::InputPlace> Deployment::taken_places(const codec::EventReader& reader) const {
-  std::vector<codec::InputPlace> places = reader.places();
-  if (not_fed_ > 0) places.front().events -= not_fed_;  // only one input is ever paced
-  return places;
-}
-
-Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
-  if (surroundings_.outlets == nullptr) return {};
-  // Unsent rows first: a sink that has none then stays at its place, and the others say where theirs begin.
-  const std::vector<OutputPlace> unsent = surroundings_.outlets->unsent();
-  VARPULIS_CHECK(surroundings_.outlets->check_dead_letters());
-  if (with_places) {
-    VARPULIS_TRY(std::vector<OutputPlace> places, surroundings_.outlets->places());
-    for (OutputPlace& place : places) {
-      if (std::ranges::find(unsent, place.sink, &OutputPlace::sink) == unsent.end())
-        checkpoint.outputs.push_back(std::move(place));
-    }
-  }
-  checkpoint.outputs.insert(checkpoint.outputs.end(), unsent.begin(), unsent.end());
-  std::ranges::move(surroundings_.outlets->context(), std::back_inserter(checkpoint.outputs));
-  saved_unsent_ = fingerprint_of(unsent);
-  return {};
-}
-
-std::uint64_t Deployment::backlog_bytes(const codec::EventReader& reader) const {
-  if (full_checkpoints_due_ > 0 || reader.needs_checkpoint()) return CheckpointStore::requires_full;
-  return journaled_bytes() - journaled_at_full_;
-}
-
-Result<void> Deployment::stage(Checkpoint& checkpoint, std::uint64_t backlog) {
-  surroundings_.checkpoints->stage(checkpoint, [this](state::SavedStateWriter& to) { engine().save(to); }, backlog);
-  return engine().check();
-}
-
-Result<void> Deployment::begin_outputs(codec::EventReader& reader) {
-  if (std::exchange(has_begun_, true) || !outputs_can_go_back_) return {};
-  if (saving_) VARPULIS_CHECK(take_saved(reader, saving_->wait()));
-  Checkpoint checkpoint{.inputs = reader.described(begin_), .engine = {}};
-  VARPULIS_CHECK(stage(checkpoint, backlog_bytes(reader)));
-  VARPULIS_CHECK(add_outputs(checkpoint, true));
-  is_open_ = true;
-  return surroundings_.checkpoints->save(checkpoint);
-}
-
-Result<void> Deployment::take_saved(codec::EventReader& reader, const Result<void>& result) {
-  const Saving saved = std::move(*saving_);
-  saving_.reset();
-  if (result) return note_saved(reader, saved.what);
-  if (!saved.copy || result.error().code() != ErrorCode::unavailable) return result.error();
-  // There is no room for a copy: this process does it, at once.
-  options_.saves_aside = false;
-  next_checkpoint_ = surroundings_.clock->now();
-  return {};
-}
-
-/// Since the newest checkpoint. While a sink takes nothing for days, the same one is not written again and again.
-bool Deployment::has_changed() {
-  if (engine().next_position() != saved_at_) return true;
-  return !saved_unsent_.empty() && saved_unsent_ != fingerprint_of(surroundings_.outlets->unsent());
-}
-
-Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
-  if (surroundings_.checkpoints == nullptr) return true;
-  if (saving_) {
-    const std::optional<Result<void>> result = saving_->result();
-    if (!result) return true;
-    VARPULIS_CHECK(take_saved(reader, *result));
-  }
-  if (surroundings_.clock->now() < next_checkpoint_ && !reader.needs_checkpoint()) return true;
-  if (has_changed() || (!is_newest_full_ && reader.needs_checkpoint())) {
-    drain();
-    if (surroundings_.outlets != nullptr) {
-      VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
-      if (!is_read) return false;
-    }
-    if (options_.may_save && !options_.may_save()) {
-      next_checkpoint_ = surroundings_.clock->now() + 200 * ns_per_ms;
-      return true;
-    }
-    VARPULIS_CHECK(write_checkpoint(reader, false));
-  }
-  next_checkpoint_ = surroundings_.clock->now() + options_.checkpoint_interval;
-  return true;
-}
-
-Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits) {
-  const auto checkpoint = std::make_shared<Checkpoint>(Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}});
-  VARPULIS_CHECK(add_outputs(*checkpoint, true));
-  const Saved what{.position = engine().next_position(),
-                   .begun = surroundings_.clock->now(),
-                   .inputs = checkpoint->inputs,
-                   .outputs = checkpoint->outputs,
-                   .journaled_bytes = journaled_bytes()};
-  const std::uint64_t backlog = backlog_bytes(reader);  // takes locks, which a forked process must not do
-  const auto save = [&]() -> Result<void> {
-    VARPULIS_CHECK(stage(*checkpoint, backlog));
-    return surroundings_.checkpoints->save(*checkpoint);
-  };
-  const bool wants_copy = options_.saves_aside && !waits && engine().threads() == 1;
-  auto copy = wants_copy ? os::SnapshotProcess::begin(save) : Error(ErrorCode::unavailable, "not wanted");
-  if (copy) {
-    saving_.emplace(Saving{.copy = std::move(*copy), .written = {}, .what = what});
-  } else if (options_.writer && !waits) {
-    VARPULIS_CHECK(stage(*checkpoint, backlog));
-    std::future<Result<void>> written = options_.writer([store = surroundings_.checkpoints, checkpoint] { return store->save(*checkpoint); });
-    saving_.emplace(Saving{.copy = {}, .written = std::move(written), .what = what});
-  } else {
-    VARPULIS_CHECK(save());
-    VARPULIS_CHECK(note_saved(reader, what));
-  }
-  return {};
-}
-
-Result<bool> Deployment::save(codec::EventReader& reader) {
-  if (surroundings_.checkpoints == nullptr) return true;
-  if (saving_) VARPULIS_CHECK(take_saved(reader, saving_->wait()));
-  drain();
-  if (surroundings_.outlets != nullptr) {
-    VARPULIS_TRY(const bool is_secured, surroundings_.outlets->secure(engine().next_position()));
-    if (!is_secured) return false;
-    // Another version of the program may write to other places.
-    VARPULIS_TRY(const std::vector<OutputPlace> places, surroundings_.outlets->places());
-    outputs_can_go_back_ = !places.empty();
-    is_open_ = is_open_ || outputs_can_go_back_;
-  }
-  VARPULIS_CHECK(write_checkpoint(reader, true));
-  next_checkpoint_ = surroundings_.clock->now() + options_.checkpoint_interval;
-  return true;
-}
-
-Result<void> Deployment::note_saved(codec::EventReader& reader, const Saved& saved) {
-  if (options_.after_checkpoint) options_.after_checkpoint(surroundings_.clock->now() - saved.begun);
-  saved_at_ = saved.position;
-  unsaved_since_ = engine().next_position() == saved_at_ ? std::nullopt : std::optional(saved.begun);
-  // The newest checkpoint may turn out to be damaged; then the one before it counts.
-  // Increments share their base, so they fall back to the checkpoint before that.
-  is_newest_full_ = surroundings_.checkpoints->is_newest_full();
-  if (is_newest_full_) journaled_at_full_ = saved.journaled_bytes;
-  if (is_newest_full_ && !saved_inputs_.empty()) VARPULIS_CHECK(reader.forget_before(saved_inputs_));
-  saved_inputs_ = saved.inputs;
-  if (full_checkpoints_due_ > 0) --full_checkpoints_due_;
-  return surroundings_.outlets == nullptr ? Result<void>() : surroundings_.outlets->commit(saved.outputs);
-}
-
-Result<void> Deployment::end(const codec::EventReader& reader, bool ends_input) {
-  const auto holds_events = [this] { return options_.holds_events && options_.holds_events(); };
-  while (ends_input && holds_events()) {
-    VARPULIS_CHECK(options_.release_held(*builder_, options_.epoch_size.next()));
-    feed();
-  }
-  // Their sources have been acknowledged, so the checkpoint must have them even if nothing was processed.
-  if (holds_events()) has_begun_ = is_open_ = true;
-  drain();
-  if (saving_) {
-    // If it has failed, the last checkpoint counts for it, and tells why it fails, too.
-    if (saving_->wait()) saved_at_ = saving_->what.position;
-    saving_.reset();
-  }
-  const bool lacks_outputs =
-      !saved_unsent_.empty() || (surroundings_.outlets != nullptr && !surroundings_.outlets->unsent().empty());
-  if (surroundings_.checkpoints != nullptr && (engine().next_position() != saved_at_ || is_open_ || lacks_outputs)) {
-    Checkpoint last{
-        .inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}, .has_ended = ends_input};
-    VARPULIS_CHECK(stage(last, backlog_bytes(reader)));
-    last_ = std::move(last);
-  }
-  if (!ends_input) return {};
-  // The same end was reached before, and what it closed was written then.
-  if (found_ && found_->has_ended && !has_begun_ && surroundings_.outlets != nullptr) surroundings_.outlets->repeat(found_->outputs);
-  finish();
-  return {};
-}
-
-Result<bool> Deployment::close(bool keeps_places) {
-  if (!last_) return true;
-  if (surroundings_.outlets != nullptr) {
-    VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
-    if (!is_read) return false;
-  }
-  // Behind a program that was stopped in good order there is nothing to take back, and its files may be moved away.
-  VARPULIS_CHECK(add_outputs(*last_, last_->has_ended || keeps_places));
-  VARPULIS_CHECK(surroundings_.checkpoints->save(*last_));
-  last_.reset();
-  return true;
 }
 
 }  // namespace varpulis::live

@@ -15,9 +15,11 @@
 #include "live/handover.h"
 #include "live/idle_clock.h"
 #include "live/outlets.h"
-#include "os/snapshot_process.h"
 
 namespace varpulis::live {
+
+class EngineSnapshot;
+class PendingCheckpoint;
 
 /// What a deployment needs of the world. All of it outlives the deployment; null where there is no use for it.
 struct Surroundings {
@@ -34,7 +36,6 @@ class Deployment {
   using Executor = std::function<void(std::size_t count, const std::function<void(std::size_t)>& work)>;
 
   /// Does work that waits for the disk, while the caller goes on. When that is done it has step() called: wakes_at() does not cover it.
-  /// The error `cancelled` postpones the checkpoint.
   using Writer = std::function<std::future<Result<void>>(std::function<Result<void>()> work)>;
 
   struct Options {
@@ -48,6 +49,9 @@ class Deployment {
     std::int64_t checkpoint_interval = 60 * ns_per_s;
     bool saves_aside = false;        // a copy of the process writes checkpoints while this one goes on; for an engine without threads
     Writer writer = nullptr;         // likewise, on another thread, with the state as it is now
+    /// With it, `writer` also serializes the state. A null result leaves that to the driver's thread.
+    std::function<std::shared_ptr<EngineSnapshot>()> take_snapshot = nullptr;
+    bool has_replica = false;  // which may lack the checkpoint that resume() finds
     std::function<void(const data::Epoch& epoch)> before_epoch = nullptr;  // sees each epoch before it is fed
     std::function<void(std::int64_t ns)> after_checkpoint = nullptr;       // how long it took
     std::function<bool()> may_save = nullptr;  // asked when a checkpoint is due; false: there is no room for it now, and it is put off
@@ -169,8 +173,10 @@ class Deployment {
   [[nodiscard]] std::optional<EventTime> next_tick() const;
   [[nodiscard]] bool wait_for(const data::Epoch& epoch);
   [[nodiscard]] std::vector<codec::InputPlace> taken_places(const codec::EventReader& reader) const;
+  [[nodiscard]] Result<void> load_found();
   [[nodiscard]] Result<void> resume_outputs(const codec::EventReader& reader);
   [[nodiscard]] Result<Step> hand_out(codec::EventReader& reader, bool at_once);
+  // deployment_checkpoints.cpp
   [[nodiscard]] bool has_changed();
   [[nodiscard]] Result<bool> save_if_due(codec::EventReader& reader);
   /// Of all that was fed, whose outputs are secured. `waits`: until it is there.
@@ -228,16 +234,10 @@ class Deployment {
   bool is_newest_full_ = true;
   int full_checkpoints_due_ = 0;
   std::uint64_t journaled_at_full_ = 0;  // journaled_bytes() at the newest full checkpoint
-  /// A checkpoint that is being written aside.
-  struct Saving {
-    std::optional<os::SnapshotProcess> copy;
-    std::future<Result<void>> written;  // without a copy
-    Saved what;
-    /// None: it goes on.
-    [[nodiscard]] std::optional<Result<void>> result();
-    [[nodiscard]] Result<void> wait() { return copy ? copy->wait() : written.get(); }
-  };
-  std::optional<Saving> saving_;
+  std::unique_ptr<PendingCheckpoint> saving_;
+  Saved being_saved_;
+  bool has_lost_snapshot_ = false;  // the next checkpoint is serialized in this process
+  bool is_found_newest_ = false;    // `found_` is the newest checkpoint, and has the engine's state
   std::string
       saved_unsent_;  // fingerprint of the outputs in the newest checkpoint that had not arrived; empty: all had
   bool is_finished_ = false;

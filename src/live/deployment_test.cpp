@@ -5,6 +5,7 @@
 #include "engine/compile.h"
 #include "engine/testing/every_extension.h"
 #include "input/reader.h"
+#include "live/engine_snapshot.h"
 #include "live/testing/clock.h"
 #include "live/testing/written.h"
 
@@ -93,6 +94,49 @@ TEST(Deployment, goes_on_when_the_input_has_grown_and_leaves_what_the_end_had_cl
   world.outputs.kill();
   ASSERT_TRUE(world.run(plan, events(5), 1000));
   EXPECT_EQ(world.outputs.file, "All {n: 4}\nAll {n: 5}\n");
+}
+
+TEST(Deployment, continues_during_a_checkpoint_and_repeats_one_whose_snapshot_fails) {
+  World world;
+  std::unique_ptr<Deployment> deployment;
+  std::packaged_task<Result<void>()> writing;
+  Result<void> memory;
+  std::string expected;
+  bool can_fork = false;
+  Deployment::Options options;
+  options.writer = [&](std::function<Result<void>()> work) {
+    expected = deployment->engine().save();
+    writing = std::packaged_task<Result<void>()>(std::move(work));
+    return writing.get_future();
+  };
+  options.take_snapshot = [&] {
+    const auto taken = EngineSnapshot::take(
+        deployment->engine(),
+        {.check_memory = [&](std::uint64_t) { return memory; }, .on_end = [](const Result<void>&) {}});
+    can_fork = taken.ok();
+    EXPECT_TRUE(can_fork || taken.error().code() == ErrorCode::unsupported);
+    return taken ? *taken : nullptr;
+  };
+  deployment = world.deploy(plan_of(program), options);
+  const auto reader = codec::open_reader({.path = {}, .text = events(40), .format = &codec::evt_format()}).value();
+  ASSERT_TRUE(*deployment->resume(*reader));
+  const auto saves_after_some_steps = [&] {
+    for (int i = 0; i < 3; ++i) {
+      world.clock.pass(2);
+      EXPECT_EQ(deployment->step(*reader).value(), Step::went_on);
+    }
+    EXPECT_NE(deployment->engine().save(), expected);
+    const std::size_t before = world.checkpoints.all.size();
+    writing();
+    if (world.checkpoints.all.size() == before) return false;
+    EXPECT_EQ(world.checkpoints.all.back().engine, expected);
+    return true;
+  };
+  EXPECT_TRUE(saves_after_some_steps());
+  memory = Error(ErrorCode::unavailable, "no memory");
+  EXPECT_EQ(saves_after_some_steps(), !can_fork);
+  EXPECT_TRUE(saves_after_some_steps());
+  EXPECT_EQ(saves_after_some_steps(), !can_fork);
 }
 
 TEST(Deployment, says_so_where_it_cannot_save_yet) {

@@ -47,6 +47,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
     own->tell_news();
     return released;
   };
+  how.steps.has_replica = around.generation > 0;
   // A forked process has neither the threads nor the connections of the tasks.
   if (how.partitions || how.engine.task_linker != nullptr) how.steps.saves_aside = false;
   if (around.routes != nullptr) {

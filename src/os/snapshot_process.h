@@ -3,22 +3,36 @@
 
 namespace varpulis::os {
 
-/// Runs work in a copy-on-write copy of this process. The copy has no other threads and no open files, so the work
-/// must not wait for a thread. It is killed when this object or this process ends.
+/// Runs work in a copy-on-write copy of this process. The copy has no other threads and no open files, so the work may
+/// allocate memory, but must not take a lock. It is killed when this object or the thread that began it ends.
 class SnapshotProcess {
  public:
+  using Write = std::function<void(std::string_view bytes)>;
+  /// receive() gets what it writes, and returns its result.
+  using Work = std::function<Result<std::string>(const Write& write)>;
+  struct Receiver {
+    Write write;
+    /// Called many times a second, with an upper bound of the memory copied so far. An error kills the copy.
+    std::function<Result<void>(std::uint64_t copied_bytes)> check;
+    int silence_seconds_max = 30;
+  };
+
   /// After any error, such as `unsupported` on a system without such copies, do the work in this process.
-  [[nodiscard]] static Result<SnapshotProcess> begin(const std::function<Result<void>()>& work);
+  [[nodiscard]] static Result<SnapshotProcess> begin(const Work& work);
+  /// Waits for the end of the copy, on any thread. `unavailable`: it was killed, or was silent for too long.
+  [[nodiscard]] Result<std::string> receive(const Receiver& receiver);
+
+  // For work without output or result.
   /// None: still running. `unavailable`: the copy was killed, for example because memory ran out.
   [[nodiscard]] std::optional<Result<void>> result();
-  [[nodiscard]] Result<void> wait() { return outcome(process_.wait()); }
+  [[nodiscard]] Result<void> wait();
 
  private:
-  SnapshotProcess(ProcessId child, File errors) : process_(child), errors_(std::move(errors)) {}
-  [[nodiscard]] Result<void> outcome(ExitStatus ended) const;
+  SnapshotProcess() = default;
 
   Process process_;
-  File errors_;
+  File output_, result_;  // the result or the error message follows the end of the output
+  std::function<std::uint64_t()> copied_bytes_;
 };
 
 }  // namespace varpulis::os

@@ -29,6 +29,30 @@ Error damaged(std::string_view why) {
   return {ErrorCode::invalid_data, fmt::format("the saved state is corrupt: {}. Hint: restore it from a backup", why)};
 }
 
+Result<void> read_directory(std::string_view bytes,
+                            const std::function<Result<void>(BlobName, std::uint64_t size)>& add) {
+  SnapshotReader from(bytes);
+  std::uint64_t count = 0;
+  VARPULIS_CHECK(from.get(count));
+  for (std::uint64_t i = 0; i < count; ++i) {
+    BlobName name;
+    std::uint64_t version = 0, first_class = 0, end_class = 0, size = 0;
+    VARPULIS_CHECK(from.get(name.stream));
+    VARPULIS_CHECK(from.get(name.part));
+    VARPULIS_CHECK(from.get(version));
+    VARPULIS_CHECK(from.get(first_class));
+    VARPULIS_CHECK(from.get(end_class));
+    VARPULIS_CHECK(from.get(name.key));
+    VARPULIS_CHECK(from.get(name.fingerprint));
+    VARPULIS_CHECK(from.get(size));
+    name.version = static_cast<std::uint32_t>(version);
+    name.first_class = static_cast<std::uint32_t>(first_class);
+    name.end_class = static_cast<std::uint32_t>(end_class);
+    VARPULIS_CHECK(add(std::move(name), size));
+  }
+  return {};
+}
+
 }  // namespace
 
 struct SavedStateWriter::Hash {
@@ -78,8 +102,26 @@ void SavedStateWriter::add(const SavedState& from) {
   for (const Blob& blob : from.blobs()) add(blob.name, blob.bytes);
 }
 
-void SavedStateWriter::finish() {
-  const std::uint64_t directory = offset_;
+Result<void> SavedStateWriter::add_copy(const std::function<Result<std::string>(const Write& write)>& copy) {
+  std::uint64_t end = offset_;
+  std::size_t header_left = SavedState::magic.size();
+  const auto write_blobs = [&](std::string_view bytes) {
+    const std::size_t skipped = std::min(header_left, bytes.size());
+    header_left -= skipped;
+    write(bytes.substr(skipped));
+  };
+  const auto add_entry = [&](BlobName name, std::uint64_t size) {
+    end += size;
+    entries_.push_back({.name = std::move(name), .size = size});
+    return Result<void>();
+  };
+  VARPULIS_TRY(const std::string copied, copy(write_blobs));
+  VARPULIS_CHECK(read_directory(copied, add_entry));
+  if (end != offset_) return damaged(fmt::format("its copy has {} bytes instead of {}", offset_, end));
+  return {};
+}
+
+std::string SavedStateWriter::directory() const {
   SnapshotWriter to;
   to.put(std::uint64_t{entries_.size()});
   for (const Entry& entry : entries_) {
@@ -92,8 +134,13 @@ void SavedStateWriter::finish() {
     to.put(entry.name.fingerprint);
     to.put(entry.size);
   }
-  write(to.bytes());
-  write(number_bytes(directory));
+  return to.take();
+}
+
+void SavedStateWriter::finish() {
+  const std::uint64_t directory_offset = offset_;
+  write(directory());
+  write(number_bytes(directory_offset));
   write(number_bytes(XXH3_64bits_digest(&hash_->state)));
   write(end_mark);
 }
@@ -112,29 +159,16 @@ Result<SavedState> SavedState::open(std::string_view bytes) {
   if (directory < magic.size() || directory > trailer) return damaged("invalid index offset");
 
   SavedState state;
-  SnapshotReader from(bytes.substr(directory, trailer - directory));
-  std::uint64_t count = 0, offset = magic.size();
-  VARPULIS_CHECK(from.get(count));
-  for (std::uint64_t i = 0; i < count; ++i) {
-    BlobName name;
-    std::uint64_t version = 0, first_class = 0, end_class = 0, size = 0;
-    VARPULIS_CHECK(from.get(name.stream));
-    VARPULIS_CHECK(from.get(name.part));
-    VARPULIS_CHECK(from.get(version));
-    VARPULIS_CHECK(from.get(first_class));
-    VARPULIS_CHECK(from.get(end_class));
-    VARPULIS_CHECK(from.get(name.key));
-    VARPULIS_CHECK(from.get(name.fingerprint));
-    VARPULIS_CHECK(from.get(size));
+  std::uint64_t offset = magic.size();
+  const auto add = [&](BlobName name, std::uint64_t size) -> Result<void> {
     if (size > directory - offset)
       return damaged(fmt::format("{} of {} extends past the end of the data", name.part, name.stream));
-    name.version = static_cast<std::uint32_t>(version);
-    name.first_class = static_cast<std::uint32_t>(first_class);
-    name.end_class = static_cast<std::uint32_t>(end_class);
     state.by_stream_[name.stream].push_back(static_cast<std::uint32_t>(state.blobs_.size()));
     state.blobs_.push_back({.name = std::move(name), .bytes = bytes.substr(offset, size)});
     offset += size;
-  }
+    return {};
+  };
+  VARPULIS_CHECK(read_directory(bytes.substr(directory, trailer - directory), add));
   return state;
 }
 

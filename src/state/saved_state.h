@@ -50,6 +50,10 @@ class SavedStateWriter {
   void add_shards(std::vector<BlobName> names, const std::function<void(std::uint32_t, SnapshotWriter&)>& save);
   /// All blobs of another saved state.
   void add(const SavedState& from);
+  /// Continues the work of another, unfinished writer. `copy` writes all that it wrote, and returns its directory().
+  [[nodiscard]] Result<void> add_copy(const std::function<Result<std::string>(const Write& write)>& copy);
+  /// The names and sizes of the blobs so far.
+  [[nodiscard]] std::string directory() const;
   /// Writes the directory. Nothing may be added afterwards.
   void finish();
 

@@ -102,7 +102,7 @@ Result<void> ComparedEvents::open_recording(const std::string& path) {
                              "again with `varpulis run --record DIR`",
                              path));
   if (start && recording_->first_position() > 0) {
-    setup_.state = std::move(start->engine);
+    setup_.state = std::string(start->engine_bytes());
     start_ = std::move(start->inputs);
   }
   setup_.has_ended = [](const codec::EventReader& of) { return static_cast<const live::Intake&>(of).has_seen_end(); };

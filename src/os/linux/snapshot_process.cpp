@@ -3,9 +3,11 @@
 #include <csignal>
 #include <new>
 
+#include <fcntl.h>
 #include <sys/prctl.h>
 
 #include "os/posix/native.h"
+#include "os/resources.h"
 #include "os/signals.h"
 
 namespace varpulis::os {
@@ -13,62 +15,129 @@ namespace {
 
 constexpr std::size_t message_bytes_max = 4000;  // fits into a pipe without a reader
 
-constexpr int snapshot_errors_descriptor = STDERR_FILENO + 1;
+constexpr int snapshot_pipe_bytes = 1 << 20, snapshot_checks_per_second = 20;
+constexpr int snapshot_result_descriptor = STDERR_FILENO + 1, snapshot_output_descriptor = STDERR_FILENO + 2;
 
 /// Only the snapshot fails, and an exception must not unwind into the copy of the parent's stack.
 [[noreturn]] void exit_snapshot_out_of_memory() {
   constexpr std::string_view message =
       "the snapshot process ran out of memory. Hint: raise the memory limit (`ulimit -v`), or reduce the program's "
       "state";
-  std::ignore = ::write(snapshot_errors_descriptor, message.data(), message.size());
+  std::ignore = ::write(snapshot_result_descriptor, message.data(), message.size());
   ::_exit(1);
 }
 
-[[noreturn]] void run_in_snapshot(const std::function<Result<void>()>& work, pid_t parent, const File& errors) {
+/// Locks and connections belong to the parent alone, even if it ends first.
+void keep_only_snapshot_pipes(const File& output, const File& result) {
+  // Moving one pipe must not overwrite the other.
+  int from = descriptor(output);
+  if (from == snapshot_result_descriptor) from = ::fcntl(from, F_DUPFD, snapshot_output_descriptor);
+  if (::dup2(descriptor(result), snapshot_result_descriptor) < 0 || ::dup2(from, snapshot_output_descriptor) < 0)
+    ::_exit(1);
+  close_descriptors_above(snapshot_output_descriptor);
+}
+
+[[noreturn]] void run_in_snapshot(const SnapshotProcess::Work& work, pid_t parent) noexcept {
   // A signal to the whole process group, such as Ctrl-C, must not disturb the work.
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) std::signal(signal, SIG_IGN);
   set_crash_handler(nullptr);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(1);
-  // Locks and connections belong to the parent alone, even if it ends first.
-  const File kept = adopt(::dup2(descriptor(errors), snapshot_errors_descriptor)).value;
-  close_descriptors_above(snapshot_errors_descriptor);
   std::set_new_handler(&exit_snapshot_out_of_memory);
-  const Result<void> done = work();
-  if (!done) std::ignore = kept.write(std::string_view(done.error().message()).substr(0, message_bytes_max));
-  ::_exit(done ? 0 : 1);
+  ::prctl(PR_SET_NAME, "varpulis-save");
+  // If memory runs out, the kernel should kill the copy and not its parent.
+  std::ignore = File::open("/proc/self/oom_score_adj", {Access::write}).value.write("1000");
+  File output = adopt(snapshot_output_descriptor).value;
+  const Result<std::string> done = work([&output](std::string_view bytes) {
+    if (output.write(bytes)) ::_exit(1);
+  });
+  output.close();
+  const File result = adopt(snapshot_result_descriptor).value;
+  const std::error_code unsent = result.write(done ? *done : done.error().message().substr(0, message_bytes_max));
+  ::_exit(done && !unsent ? 0 : 1);
+}
+
+/// Each copied page costs the parent one fault, and is copied once.
+std::function<std::uint64_t()> count_copied_bytes() {
+  const auto faulted_bytes = [] {
+    rusage usage{};
+    ::getrusage(RUSAGE_SELF, &usage);
+    return static_cast<std::uint64_t>(usage.ru_minflt * ::sysconf(_SC_PAGESIZE));
+  };
+  return [faulted_bytes, before = faulted_bytes(), shared = private_memory_bytes().value_or(UINT64_MAX)] {
+    return std::min(faulted_bytes() - before, shared);
+  };
+}
+
+Result<void> snapshot_outcome(ExitStatus ended, const std::string& message) {
+  if (ended.is_success()) return {};
+  if (ended.termination != 0)
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format(
+            "the snapshot process was terminated by signal {}. Hint: check the kernel log for an out-of-memory kill",
+            ended.termination));
+  if (!message.empty()) return Error(ErrorCode::io, message);
+  return Error(ErrorCode::unavailable,
+               "the snapshot process failed without an error message. Hint: check the kernel log and the free memory");
 }
 
 }  // namespace
 
-Result<SnapshotProcess> SnapshotProcess::begin(const std::function<Result<void>()>& work) {
-  VARPULIS_TRY(Pipe errors, make_pipe());
+Result<SnapshotProcess> SnapshotProcess::begin(const Work& work) {
+  VARPULIS_TRY(Pipe output, make_pipe());
+  VARPULIS_TRY(Pipe result, make_pipe());
+  ::fcntl(descriptor(output.writer), F_SETPIPE_SZ, snapshot_pipe_bytes);  // a smaller pipe is only slower
+  SnapshotProcess made;
+  made.copied_bytes_ = count_copied_bytes();
   const pid_t parent = ::getpid(), child = ::fork();
   if (child < 0)
     return Error(ErrorCode::unavailable, "cannot start the snapshot process: " + last_error().message() +
                                              ". Hint: free memory, or raise the process limit (`ulimit -u`)");
-  if (child == 0) run_in_snapshot(work, parent, errors.writer);
-  return SnapshotProcess(child, std::move(errors.reader));
+  if (child == 0) {
+    keep_only_snapshot_pipes(output.writer, result.writer);
+    run_in_snapshot(work, parent);
+  }
+  made.process_ = Process(child);
+  made.output_ = std::move(output.reader);
+  made.result_ = std::move(result.reader);
+  return made;
+}
+
+Result<std::string> SnapshotProcess::receive(const Receiver& receiver) {
+  Process process = std::move(process_);  // an early return kills it
+  std::string buffer(snapshot_pipe_bytes, '\0'), result;
+  const auto read_all = [&](const File& pipe, const Write& write) -> Result<void> {
+    // Counting the waits excludes any time for which this process was suspended too.
+    for (int waits = 0; waits < receiver.silence_seconds_max * snapshot_checks_per_second; ++waits) {
+      VARPULIS_CHECK(receiver.check(copied_bytes_()));
+      if (!pipe.wait_readable(1000 / snapshot_checks_per_second)) continue;
+      const auto [size, error] = pipe.read(buffer);
+      if (error) return file_error("read", "the pipe of the snapshot process", error);
+      if (size == 0) return {};
+      write({buffer.data(), size});
+      waits = 0;
+    }
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("the snapshot process sent nothing for {} s and was killed. Hint: check whether the host is "
+                    "overloaded or swapping",
+                    receiver.silence_seconds_max));
+  };
+  VARPULIS_CHECK(read_all(output_, receiver.write));
+  VARPULIS_CHECK(read_all(result_, [&result](std::string_view more) { result += more; }));
+  VARPULIS_CHECK(snapshot_outcome(process.wait(), result));
+  return result;
 }
 
 std::optional<Result<void>> SnapshotProcess::result() {
   const std::optional<ExitStatus> ended = process_.try_wait();
-  return ended ? std::optional(outcome(*ended)) : std::nullopt;
+  return ended ? std::optional(snapshot_outcome(*ended, result_.read_to_end().value)) : std::nullopt;
 }
 
-Result<void> SnapshotProcess::outcome(ExitStatus ended) const {
-  if (ended.is_success()) return {};
-  char message[message_bytes_max];
-  if (const std::size_t size = errors_.read(message).value) return Error(ErrorCode::io, std::string(message, size));
-  if (ended.termination == 0)
-    return Error(
-        ErrorCode::unavailable,
-        "the snapshot process failed without an error message. Hint: check the kernel log and the free memory");
-  return Error(
-      ErrorCode::unavailable,
-      fmt::format(
-          "the snapshot process was terminated by signal {}. Hint: check the kernel log for an out-of-memory kill",
-          ended.termination));
+Result<void> SnapshotProcess::wait() {
+  const ExitStatus ended = process_.wait();
+  return snapshot_outcome(ended, result_.read_to_end().value);
 }
 
 }  // namespace varpulis::os

@@ -18,9 +18,10 @@ TEST(SnapshotProcess, sees_what_was_there_when_it_began) {
   const TestFolder folder;
   std::string text = "before";
   const std::string path = folder / "seen", go = folder / "go";
-  Result<SnapshotProcess> work = SnapshotProcess::begin([&]() -> Result<void> {
+  Result<SnapshotProcess> work = SnapshotProcess::begin([&](const SnapshotProcess::Write&) -> Result<std::string> {
     while (!std::filesystem::exists(go)) std::this_thread::yield();
-    return write_file(path, text);
+    VARPULIS_CHECK(write_file(path, text));
+    return std::string();
   });
   ASSERT_TRUE(work.ok());
   text = "after";
@@ -31,8 +32,8 @@ TEST(SnapshotProcess, sees_what_was_there_when_it_began) {
 }
 
 TEST(SnapshotProcess, gives_its_error) {
-  Result<SnapshotProcess> work =
-      SnapshotProcess::begin([]() -> Result<void> { return Error(ErrorCode::io, "no room"); });
+  Result<SnapshotProcess> work = SnapshotProcess::begin(
+      [](const SnapshotProcess::Write&) -> Result<std::string> { return Error(ErrorCode::io, "no room"); });
   ASSERT_TRUE(work.ok());
   const Result<void> result = work->wait();
   ASSERT_FALSE(result.ok());
@@ -40,13 +41,53 @@ TEST(SnapshotProcess, gives_its_error) {
 }
 
 TEST(SnapshotProcess, tells_how_it_was_ended) {
-  Result<SnapshotProcess> work = SnapshotProcess::begin([]() -> Result<void> {
+  Result<SnapshotProcess> work = SnapshotProcess::begin([](const SnapshotProcess::Write&) -> Result<std::string> {
     std::raise(SIGKILL);
-    return {};
+    return std::string();
   });
   ASSERT_TRUE(work.ok());
   EXPECT_EQ(work->wait().error().message(),
             "the snapshot process was terminated by signal 9. Hint: check the kernel log for an out-of-memory kill");
+}
+
+TEST(SnapshotProcess, sends_more_output_and_result_than_a_pipe_holds) {
+  const std::string output(3'000'000, 'o'), result(200'000, 'r');
+  Result<SnapshotProcess> work = SnapshotProcess::begin([&](const SnapshotProcess::Write& write) {
+    write(output);
+    return Result<std::string>(result);
+  });
+  ASSERT_TRUE(work.ok());
+  std::string received;
+  const Result<std::string> returned = work->receive({.write = [&](std::string_view more) { received += more; },
+                                                      .check = [](std::uint64_t) { return Result<void>(); }});
+  EXPECT_TRUE(returned.value() == result);
+  EXPECT_TRUE(received == output);
+}
+
+Result<std::string> hang_in_snapshot(const SnapshotProcess::Write& /*write*/) {
+  for (;;) ::pause();
+}
+
+TEST(SnapshotProcess, is_killed_if_it_hangs) {
+  const SnapshotProcess::Receiver receiver{
+      .write = nullptr, .check = [](std::uint64_t) { return Result<void>(); }, .silence_seconds_max = 1};
+  EXPECT_TRUE(SnapshotProcess::begin(hang_in_snapshot)
+                  ->receive(receiver)
+                  .error()
+                  .message()
+                  .starts_with("the snapshot process sent nothing for 1 s"));
+}
+
+TEST(SnapshotProcess, reports_the_memory_that_was_copied) {
+  std::string memory(16'000'000, 'a');
+  Result<SnapshotProcess> work = SnapshotProcess::begin(hang_in_snapshot);
+  ASSERT_TRUE(work.ok());
+  std::ranges::fill(memory, 'b');
+  const auto check = [&memory](std::uint64_t copied_bytes) -> Result<void> {
+    EXPECT_GE(copied_bytes, memory.size() * 9 / 10);
+    return Error(ErrorCode::limit_exceeded, "too much");
+  };
+  EXPECT_EQ(work->receive({.write = nullptr, .check = check}).error().message(), "too much");
 }
 
 TEST(TextFile, what_ended_processes_have_left_is_removed) {

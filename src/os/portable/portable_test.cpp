@@ -71,7 +71,7 @@ TEST(Portable, reserving_space_keeps_the_content_and_never_shrinks) {
 }
 
 TEST(Portable, has_no_snapshot_processes) {
-  EXPECT_EQ(SnapshotProcess::begin([] { return Result<void>(); }).error().code(), ErrorCode::unsupported);
+  EXPECT_EQ(SnapshotProcess::begin(nullptr).error().code(), ErrorCode::unsupported);
 }
 
 }  // namespace

@@ -8,11 +8,9 @@ Error no_snapshot_process() { return {ErrorCode::unsupported, "this system has n
 }  // namespace
 
 // POSIX allows only async-signal-safe calls in the copy of a process that has threads.
-Result<SnapshotProcess> SnapshotProcess::begin(const std::function<Result<void>()>& /*work*/) {
-  return no_snapshot_process();
-}
-
-std::optional<Result<void>> SnapshotProcess::result() { return outcome({}); }
-Result<void> SnapshotProcess::outcome(ExitStatus /*ended*/) const { return no_snapshot_process(); }
+Result<SnapshotProcess> SnapshotProcess::begin(const Work& /*work*/) { return no_snapshot_process(); }
+Result<std::string> SnapshotProcess::receive(const Receiver& /*receiver*/) { return no_snapshot_process(); }
+std::optional<Result<void>> SnapshotProcess::result() { return wait(); }
+Result<void> SnapshotProcess::wait() { return no_snapshot_process(); }
 
 }  // namespace varpulis::os

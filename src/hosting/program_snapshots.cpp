@@ -1,0 +1,79 @@
+// Reading the whole state of a pipeline, for a request or to measure it. A large state is read in the background.
+#include "hosting/program.h"
+#include "hosting/state_snapshots.h"
+
+namespace varpulis::hosting {
+namespace {
+
+/// A state is copied that often as it grows, and again for base64, JSON and the response.
+constexpr std::uint64_t state_copy_factor = 3, state_response_factor = 6;
+
+}  // namespace
+
+std::shared_ptr<live::EngineSnapshot> Program::take_snapshot(std::uint64_t claimed_bytes) {
+  // A forked process has neither the threads nor the connections of the tasks.
+  if (tasks_ || !saver_) return nullptr;
+  return snapshots_->take(instance_->engine(), claimed_bytes);
+}
+
+/// `done` is called between two steps, or when the program ends.
+void Program::read_state(const state::SavedStateWriter::Write& write, StateRead done) {
+  const std::shared_ptr<live::EngineSnapshot> snapshot =
+      std::exchange(has_read_failed_, false) ? nullptr : take_snapshot(0);
+  if (!snapshot) {
+    state::SavedStateWriter to(write);
+    instance_->engine().save(to);
+    to.finish();
+    return done(instance_->engine().check());
+  }
+  const auto read = [snapshot, write] {
+    state::SavedStateWriter to(write);
+    Result<void> saved = snapshot->save(to);
+    to.finish();
+    return saved;
+  };
+  state_reads_.push_back({.result = saver_->begin(read), .done = std::move(done)});
+}
+
+void Program::finish_state_reads() {
+  for (; !state_reads_.empty(); state_reads_.pop_front()) {
+    PendingRead& read = state_reads_.front();
+    if (state_ == State::stopped) {
+      read.done(check_running());
+      continue;
+    }
+    if (read.result.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return;
+    const Result<void> result = read.result.get();
+    has_read_failed_ = !result;
+    read.done(result);
+  }
+}
+
+void Program::snapshot(const std::function<void(Result<Snapshot>)>& done) {
+  if (!is_resumed_)
+    return done(Error(ErrorCode::unavailable,
+                      fmt::format("pipeline {} is still starting. Hint: retry in a few seconds", who_.name)));
+  const std::uint64_t claimed = state_copy_factor * account_->bytes();
+  if (const Result<void> granted = account_->claim_if_free(claimed); !granted) return done(granted.error());
+  const auto copy = std::make_shared<Snapshot>(Snapshot{.bytes = {}, .events = events()});
+  const auto respond = [this, claimed, copy, done](const Result<void>& read) {
+    account_->release(claimed);
+    const Result<void> granted = read ? claim_for_request(state_response_factor * copy->bytes.size()) : read;
+    if (granted) done(std::move(*copy));
+    else done(granted.error());
+  };
+  read_state([copy](std::string_view more) { copy->bytes += more; }, respond);
+}
+
+void Program::weigh_state(const StateScale::Sizes& now, std::uint64_t claimed_bytes) {
+  const auto bytes = std::make_shared<std::uint64_t>(0);
+  const auto note = [this, bytes, claimed_bytes,
+                     weighing = scale_.begin(instance_->engine(), now)](const Result<void>& read) {
+    if (read) scale_.end(weighing, *bytes);
+    account_->release(claimed_bytes);
+    is_weighed_ = true;
+  };
+  read_state([bytes](std::string_view more) { *bytes += more.size(); }, note);
+}
+
+}  // namespace varpulis::hosting
