@@ -1,6 +1,7 @@
 """Message brokers for tests."""
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -35,6 +36,12 @@ class Mosquitto(Server):
                 return
             time.sleep(0.02)
         raise TimeoutError("mosquitto does not save")
+
+    def is_acknowledged(self) -> bool:
+        """Whether the broker has a PUBACK for each delivery with QoS 1. It repeats the others after a reconnect."""
+        log = pathlib.Path(self.home.name, "log").read_text()
+        sent = re.findall(r"Sending PUBLISH to (\S+) \(d\d, q1, r\d, m(\d+),", log)
+        return set(sent) <= set(re.findall(r"Received PUBACK from (\S+) \(Mid: (\d+),", log))
 
     def crash(self) -> None:
         self.process.kill()

@@ -57,6 +57,7 @@ class Broker(Program):
         self.publish("order", 1, 0)
         self.publish("order", 2, 0)
         wait_until(lambda: 2 in self.written("seen"), "the orders")
+        wait_until(self.broker.is_acknowledged, "the acknowledgments")
         return run
 
     def assert_only_the_second_is_unpaid(self):
