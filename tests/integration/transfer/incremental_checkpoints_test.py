@@ -1,6 +1,7 @@
 """Incremental checkpoints: size, crashes, moves, backups and failover.   usage: incremental_checkpoints_test.py PROGRAM"""
 import collections
 import contextlib
+import functools
 import hashlib
 import json
 import pathlib
@@ -41,6 +42,7 @@ def corrupt_newest_base(folder: str) -> None:
         file.write(b"corrupt")
 
 
+@functools.cache
 def payload(key: int) -> str:
     return hashlib.shake_128(str(key).encode()).hexdigest(1000)
 

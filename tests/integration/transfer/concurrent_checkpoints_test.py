@@ -1,0 +1,289 @@
+"""Processing continues during the checkpoint of a large state, and no failure during one loses data.   usage: concurrent_checkpoints_test.py PROGRAM"""
+import concurrent.futures
+import itertools
+import json
+import pathlib
+import signal
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from clusters import Cluster, Member
+from connectors import wait_until
+from counted_load import KEY, call
+from incremental_checkpoints_test import OFTEN, SEQUENCES, checkpoints_in, payload
+from program import SLOWDOWN, Program, assert_names, main
+from small_machine import SmallDisk
+from snapshot_process import SnapshotProcess, snapshot_processes, suspend_next
+
+# At 2 KB each. A server forks for a state of at least 4 MB and 1/64 of its resident memory, which sanitizers multiply.
+KEYS = 4000 if SLOWDOWN == 1 else 12_000
+HALF_OF_STATE = KEYS * len(payload(0)) // 2
+
+
+class Sequences:
+    """A pipeline with one open sequence per key. A lost event gives no match, and a duplicate gives two."""
+
+    def __init__(self, server: Member, name: str = "rules", more_source: str = "") -> None:
+        self.server, self.name, self.opened = server, name, 0
+        self.opening = threading.Lock()
+        server.deploy(SEQUENCES + more_source, name)
+        self.open(KEYS)
+
+    def batch(self, kind: str, keys: range) -> dict[str, Any]:
+        return {"events": [{"event_type": kind, "fields": {"k": k, "v": payload(k) if kind == "Open" else ""}} for k in keys]}
+
+    def send(self, server: Member, kind: str, keys: range) -> list[dict[str, Any]]:
+        rows = []
+        for at in range(0, len(keys), 500):
+            answer = server.post("events-batch", self.batch(kind, keys[at:at + 500]), self.name)
+            server.test.assertEqual(answer.status, 200, answer)
+            rows += [row.get("fields", row) for row in answer.json["output_events"]]
+        return rows
+
+    def open(self, count: int = 5) -> None:
+        with self.opening:
+            self.send(self.server, "Open", range(self.opened, self.opened + count))
+            self.opened += count
+
+    def keep_opening(self, ends: threading.Event) -> None:
+        """Repeats an unanswered request with its idempotency key."""
+        url = f"{self.server.url}/api/v1/pipelines/{self.name}/events-batch"
+        while not ends.wait(0.005 * SLOWDOWN):
+            wait_until(lambda: bool(call(url, self.batch("Open", range(self.opened, self.opened + 1)), idempotency_key=str(self.opened))), "an answer")
+            self.opened += 1
+
+    def close_all(self, server: Member) -> int:
+        """The number of matches, which must be those of the first keys, once each."""
+        rows = self.send(server, "Close", range(self.opened))
+        server.test.assertEqual([(k, row["k"]) for k, row in enumerate(rows) if (row["k"], row["v"]) != (k, payload(k))][:5], [])
+        return len(rows)
+
+    def check(self) -> None:
+        self.server.test.assertEqual(self.close_all(self.server), self.opened)
+
+
+class Concurrent(Program):
+    def setUp(self) -> None:
+        super().setUp()
+        self.pool = concurrent.futures.ThreadPoolExecutor(4)
+        self.addCleanup(self.pool.shutdown)
+
+    def serve(self, *options: str, name: str = "state") -> Member:
+        return Member(self, name, "server", *options, key=KEY)
+
+    def hold(self, server: Member, trigger: Callable[[], Any]) -> SnapshotProcess:
+        """Repeats `trigger` until a snapshot process is caught. Its last call, `self.triggered`, may still run."""
+        caught: list[SnapshotProcess] = []
+
+        def attempt() -> bool:
+            self.triggered, end = self.pool.submit(trigger), time.monotonic() + 0.3
+            if child := suspend_next(self, server.process.pid, HALF_OF_STATE, lambda: not self.triggered.done() or time.monotonic() < end):
+                caught.append(child)
+            else:
+                self.triggered.result()
+            return bool(caught)
+
+        wait_until(attempt, "a snapshot process")
+        return caught[0]
+
+    def check_answers_beside(self, child: SnapshotProcess, rules: Sequences) -> None:
+        rules.open()
+        rules.send(rules.server, "Open", range(-1, 0))
+        self.assertEqual([row["k"] for row in rules.send(rules.server, "Close", range(-1, 0))], [-1])
+        self.assertEqual(rules.server.pipelines()[rules.name], "running")
+        self.assertEqual(child.state(), "T", "the requests waited until the snapshot process was killed")
+
+    def hold_checkpoint(self, server: Member, rules: Sequences) -> SnapshotProcess:
+        """Afterwards, some acknowledged events are newer than the snapshot."""
+        while True:
+            child = self.hold(server, rules.open)
+            self.triggered.result()
+            self.check_answers_beside(child, rules)
+            # A server also forks to measure a state. Only then can a checkpoint start beside the child.
+            time.sleep(0.15)  # longer than the interval
+            for _ in range(2):  # a checkpoint starts between two requests
+                rules.open(1)
+            if len(snapshot_processes(server.process.pid)) == 1:
+                return child
+            child.send(signal.SIGCONT)
+            child.wait_until_reaped()
+
+    def checkpoint_after(self, action: Callable[[], object], folder: str = "state") -> None:
+        before = set(checkpoints_in(self.path(folder)))
+        action()
+        wait_until(lambda: bool(set(checkpoints_in(self.path(folder))) - before), "a checkpoint")
+
+    def check_backup(self, server: Member, rules: Sequences) -> None:
+        folders = (f"backup-{number}" for number in itertools.count())
+
+        def back_up() -> tuple[str, int]:
+            rules.open()
+            folder, opened = next(folders), rules.opened
+            rules.server.command("backup", folder)
+            return folder, opened
+
+        wait_until(lambda: not snapshot_processes(server.process.pid), "earlier checkpoints")
+        child = self.hold(server, back_up)
+        self.check_answers_beside(child, rules)
+        child.send(signal.SIGCONT)
+        folder, opened = self.triggered.result()
+        restored = self.serve(name="restored")
+        restored.command("restore", folder)
+        self.assertGreaterEqual(rules.close_all(restored), opened)
+        rules.check()
+
+
+class OnServer(Concurrent):
+    def setUp(self) -> None:
+        super().setUp()
+        self.server = self.serve(*OFTEN)
+        self.rules = Sequences(self.server)
+        self.child = self.hold_checkpoint(self.server, self.rules)
+
+    def check_recovery(self) -> None:
+        self.server.restart()
+        self.rules.check()
+        self.assertNotIn("corrupt", self.server.said())
+
+    def meanwhile(self, action: Callable[[], Any]) -> Any:
+        """The action may either abandon the checkpoint or wait for it."""
+        running = self.pool.submit(action)
+        concurrent.futures.wait([running], 0.3 * SLOWDOWN)
+        self.child.send(signal.SIGCONT)
+        return running.result()
+
+    def test_events_during_a_checkpoint_are_recovered_once(self) -> None:
+        self.checkpoint_after(lambda: self.child.send(signal.SIGCONT))
+        self.child.wait_until_reaped()
+        self.check_recovery()
+        self.assertNotIn("snapshot process", self.server.said())
+
+    def check_retry_after(self, failure: Callable[[], object]) -> None:
+        self.checkpoint_after(failure)
+        self.child.wait_until_reaped()
+        wait_until(lambda: "snapshot process" in self.server.said(), "the warning")
+        assert_names(self.server.said(), "WARN", "snapshot process")
+        self.checkpoint_after(self.rules.open)
+        self.check_recovery()
+
+    def test_a_killed_snapshot_process_is_retried(self) -> None:
+        self.check_retry_after(lambda: self.child.send(signal.SIGKILL))
+
+    def test_a_silent_snapshot_process_is_killed(self) -> None:
+        self.check_retry_after(self.child.wait_until_reaped)
+
+    def test_undeploy(self) -> None:
+        self.assertEqual(self.meanwhile(lambda: self.server.call("DELETE", "/api/v1/pipelines/rules")).status, 200)
+        self.child.wait_until_reaped()
+        wait_until(lambda: not list(pathlib.Path(self.path("state/programs")).iterdir()), "the removal of the state")
+        self.server.restart()
+        self.assertEqual(self.server.pipelines(), {})
+
+    def test_reload(self) -> None:
+        answer = self.meanwhile(lambda: self.server.post("reload", {"source": SEQUENCES + "stream More = T .emit(v: v)\n"}))
+        self.assertEqual(answer.status, 200, answer)
+        self.child.wait_until_reaped()
+        self.rules.open()
+        self.check_recovery()
+        self.assertEqual([row["v"] for row in self.server.inject("rules", "T", v=1)], [1])
+
+    def test_graceful_stop(self) -> None:
+        self.meanwhile(self.server.stop)
+        self.child.wait_until_dead()
+        self.check_recovery()
+
+
+class Backup(Concurrent):
+    def test_a_server_answers_during_a_backup(self) -> None:
+        server = self.serve("--checkpoint-interval", "1h")
+        self.check_backup(server, Sequences(server))
+
+
+class Kills(Concurrent):
+    def wait_for_more(self, pipelines: list[Sequences]) -> None:
+        wanted = {each: each.opened + 5 for each in pipelines}
+        wait_until(lambda: all(each.opened >= count for each, count in wanted.items()), "answers from all pipelines")
+
+    def kill_under_load(self, rounds: int) -> None:
+        server, ends = self.serve(*OFTEN), threading.Event()
+        pipelines = [Sequences(server, name, f'connector Log = file(path: "{name}.jsonl")\nstream Seen = Open .emit(k: k) .to(Log)\n') for name in ("one", "two")]
+        senders = [self.pool.submit(each.keep_opening, ends) for each in pipelines]
+        try:
+            for number in range(rounds):
+                child = self.hold(server, lambda: None)
+                self.wait_for_more(pipelines)
+                self.assertEqual(child.state(), "T")
+                children = snapshot_processes(server.process.pid)
+                if number % 2:  # the kill hits the writing or the commit of a snapshot that is older than the output
+                    child.send(signal.SIGCONT)
+                    time.sleep(0.004 * number * SLOWDOWN)
+                server.kill()
+                for orphan in children:
+                    orphan.wait_until_dead()
+                server.start()
+                self.wait_for_more(pipelines)
+        finally:
+            ends.set()
+            concurrent.futures.wait(senders)
+        for sender, each in zip(senders, pipelines, strict=True):
+            sender.result()
+            each.check()
+        self.assertNotIn("corrupt", server.stop())
+        for each in pipelines:
+            (output,) = pathlib.Path(self.folder.name).rglob(f"{each.name}.jsonl")
+            self.assertEqual([json.loads(line)["k"] for line in output.read_text().splitlines()], list(range(each.opened)))
+
+    def test_kills_lose_and_duplicate_nothing(self) -> None:
+        self.kill_under_load(3)
+
+    def test_many_kills(self) -> None:
+        self.kill_under_load(30)
+
+
+class FullDisk(Concurrent):
+    def test_it_is_reported_and_the_previous_checkpoint_stays_usable(self) -> None:
+        disk = SmallDisk(self, 400)
+        server = self.serve("--state-dir", disk.state, *OFTEN)
+        rules, folder = Sequences(server), str(disk.folder)
+        self.checkpoint_after(rules.open, folder)
+        child = self.hold_checkpoint(server, rules)
+        previous = checkpoints_in(folder)
+        disk.fill()
+        wait_until(lambda: server.call("GET", "/ready").json.get("cause") == {"code": "disk_full"}, "the probe to fail")
+        disk.fill()  # the journal may have released a segment
+        child.send(signal.SIGCONT)
+        wait_until(lambda: "No space left on device" in server.said(), "the checkpoint to fail")
+        child.wait_until_reaped()
+        assert_names(server.said(), "WARN", "is full")
+        server.kill()
+        self.assertIn(previous[-1], checkpoints_in(folder))
+        disk.make_room()
+        server.start()
+        self.checkpoint_after(rules.open, folder)
+        rules.check()
+        self.assertNotIn("corrupt", server.said())
+
+
+class OnCluster(Concurrent):
+    def test_a_worker_answers_and_its_checkpoints_survive_it(self) -> None:
+        cluster = Cluster(self, worker_options=OFTEN, timeout=3 * SLOWDOWN)
+        rules = Sequences(cluster)
+        worker = cluster.owner()
+        completed = self.hold_checkpoint(worker, rules)
+        self.checkpoint_after(lambda: completed.send(signal.SIGCONT), "store")
+        interrupted = self.hold_checkpoint(worker, rules)
+        worker.kill()
+        interrupted.wait_until_dead()
+        self.assertNotIn("corrupt", cluster.wait_until_running(away_from=worker).said())
+        rules.check()
+
+    def test_a_worker_answers_during_a_backup(self) -> None:
+        cluster = Cluster(self, workers=1, worker_options=("--checkpoint-interval", "1h"), timeout=20 * SLOWDOWN)
+        rules = Sequences(cluster)
+        self.check_backup(cluster.owner(), rules)
+
+
+if __name__ == "__main__":
+    main()
