@@ -17,13 +17,15 @@ from realistic import (
     http_batches,
     large_state,
     report,
+    served_state,
+    state_size,
     tables,
 )
 from realistic.harness import BASELINE, OURS, Failure, Figure, Settings
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 GROUPS = {"files": files.WORKLOADS, "parquet": tables.WORKLOADS, "detect": detection.WORKLOADS, "nexmark": auctions.WORKLOADS,
-          "state": large_state.WORKLOADS, "http": http_batches.WORKLOADS}
+          "state": large_state.WORKLOADS | served_state.WORKLOADS | state_size.WORKLOADS, "http": http_batches.WORKLOADS}
 SUMMARIES = {"files": files.summary, "nexmark": auctions.summary}
 PAGES = {"real-data.md": ("Wide records, threads and Nexmark", [group for group in GROUPS if group != "state"]), "large-state.md": ("Large state", ["state"])}
 
@@ -34,13 +36,19 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--baseline", help="another build, whose output must be identical")
     parser.add_argument("--only", help="comma-separated groups or workloads, such as nexmark,csv,json/filter")
     parser.add_argument("--seed", type=int, default=1, help="seed of the generators")
-    parser.add_argument("--scale", type=float, default=1, help="factor for the size of all inputs")
+    size = parser.add_mutually_exclusive_group()
+    size.add_argument("--scale", type=float, default=1, help="factor for the size of all inputs")
+    size.add_argument("--keys", type=int, help=f"sets the scale by the keys of the largest state, which are {large_state.KEYS:,} at scale 1")
     parser.add_argument("--repeat", type=int, help="runs per engine; the default is 3, or 1 from scale 5 on")
     parser.add_argument("--cache", type=pathlib.Path, default=ROOT / "build/real-data", help="directory for generated inputs")
     parser.add_argument("--out", type=pathlib.Path, help="a page to write with all figures")
     parser.add_argument("--save", action="store_true", help="write the pages in bench/results that the run covers, as a standard run does")
     parser.add_argument("--prepare", action="store_true", help="only generate the inputs")
     options = parser.parse_args()
+    if options.keys is not None:
+        if options.keys <= 0:
+            parser.error(f"--keys must be positive, got {options.keys}")
+        options.scale = options.keys / large_state.KEYS
     if options.repeat is None:
         options.repeat = 3 if options.scale < 5 else 1
     if options.scale <= 0 or options.repeat <= 0:

@@ -217,8 +217,8 @@ def mean_and_worst(figures: list[Figure], mean_goal: float | None = None, worst_
             Figure("worst", worst, ratios[worst], worst_goal)]
 
 
-def cost(name: str, template: str, pairs: dict[str, tuple[float, float]], goal: float) -> Figure:
+def cost(name: str, template: str, pairs: dict[str, tuple[float, float]], goal: float, section: str | None = None) -> Figure:
     """`pairs` has a measurement and its reference value for each program."""
     value, reference = pairs[OURS]
-    return Figure(name, template.format(value, reference), value / reference, goal, is_cost=True,
+    return Figure(name, template.format(value, reference), value / reference, goal, is_cost=True, section=section,
                   of_baseline=of_baseline({program: pair[0] for program, pair in pairs.items()}))

@@ -1,5 +1,6 @@
 """Checkpoints of many keys, and the cost of an event as the number of keys grows."""
 import contextlib
+import dataclasses
 import fcntl
 import functools
 import json
@@ -34,6 +35,11 @@ PATIENCE = 300  # seconds
 PROGRAMS = {
     "window": "stream S = E .partition_by(k) .window(1d) .aggregate(n: count(), total: sum(step)) .where(total == 6) .emit(k: k, n: n)",
     "sequence": "stream S = E where step == 1 as a -> E where step == 2 as b -> E where step == 3 as c .partition_by(k) .within(1d) .emit(k: a.k)",
+}
+SCALING_PROGRAMS = {
+    "window": "stream S = E .partition_by(k) .window(1d) .aggregate(total: sum(step)) .where(total % 100 == 0) .emit(k: k, total: total)",
+    "sequence": "stream S = E where step < 500 as a -> E where step >= 500 as b .partition_by(k) .within(1d) .where(a.step + b.step == 999) .emit(k: a.k)",
+    "comparison": "stream S = E as a -> E where step > a.step as b .partition_by(k) .within(1d) .where(a.step + b.step == 999) .emit(k: a.k)",
 }
 EVENT = '{"event_type":"E","timestamp":1772409600,"k":"key-%d","step":%d}'
 MEASURES = {"restore": ("{:.2f} s to restore, {:.2f} s to read the events", 0.5),
@@ -153,17 +159,19 @@ def checkpoints(kind: str, settings: Settings) -> list[Figure]:
             for measure, (template, goal) in MEASURES.items()]
 
 
-def scaling(settings: Settings) -> list[Figure]:
+def scaling(kind: str, settings: Settings) -> list[Figure]:
     count, many, few = map(settings.scaled, (SCALING_EVENTS, *SCALING_KEYS))
-    program = "stream S = E .partition_by(k) .window(1d) .aggregate(total: sum(step)) .where(total % 100 == 0) .emit(k: k, total: total)"
+    if kind == "comparison":  # its runs are several times as long
+        settings = dataclasses.replace(settings, repeat=1)
     seconds = {}
     for keys in (many, few):
         events = random_keys(settings, keys)
         query = f"SELECT k, sum(step) AS total FROM read_json({quoted(events)}, columns = {{k: 'VARCHAR', step: 'DOUBLE'}}) GROUP BY k HAVING total % 100 = 0"
-        seconds[keys] = Race(settings, ["run", "--json", "-e", program, str(events)], query).cpu_seconds()
+        seconds[keys] = Race(settings, ["run", "--json", "-e", SCALING_PROGRAMS[kind], str(events)], query if kind == "window" else None).cpu_seconds()
     pairs = {name: (seconds[many][name] * 1e9 / count, seconds[few][name] * 1e9 / count) for name in settings.programs}
-    return [cost("keys", f"{{:.0f}} ns per event with {many:,} keys, {{:.0f}} ns with {few:,}", pairs, 2)]
+    return [cost(f"keys/{kind}", f"{{:.0f}} ns per event with {many:,} keys, {{:.0f}} ns with {few:,}", pairs, 2)]
 
 
 WORKLOADS = {**{f"{kind}s": Workload(functools.partial(checkpoints, kind), first_steps) for kind in PROGRAMS},
-             "keys": Workload(scaling, lambda settings: [random_keys(settings, settings.scaled(keys)) for keys in SCALING_KEYS])}
+             **{f"keys/{kind}": Workload(functools.partial(scaling, kind), lambda settings: [random_keys(settings, settings.scaled(keys)) for keys in SCALING_KEYS])
+                for kind in SCALING_PROGRAMS}}

@@ -29,7 +29,20 @@ The ratio is DuckDB's time divided by ours: below 1, Varpulis is slower. The gen
     "state": """## Checkpoints and keys
 
 Lower ratios are better. Each key has one open window or sequence, and the checkpoint rows come from a single run that reads a pipe. `memory` is the worse of a final and
-a periodic checkpoint, sampled at intervals of at least 5 ms, and includes the child process that writes it. `increment` follows a change to a random 1% of the keys.""",
+a periodic checkpoint, sampled at intervals of at least 5 ms, and includes the child process that writes it. `increment` follows a change to a random 1% of the keys.
+`keys/comparison` is measured once.""",
+    "server": """## Pauses and recovery of a server
+
+Times are elapsed times, and lower ratios are better. `pause` is the slowest of the single-event requests during three checkpoints. `recovery` lasts from the restart after
+SIGKILL to the first match. The large state is measured once. In the ratio, a pause counts as at least 50 ms, and a recovery as at least 500 ms.""",
+    "bytes": """## Memory per key
+
+The ratio is bytes per key. Each key has 16 characters and one partial match. `bytes` is the peak resident memory of `run`, above that of a stateless program.
+`server` is the growth of the server's peak during loading and checkpoints. It includes request buffers and the recording, but not the snapshot process.""",
+    "sizing": """## Sizing from a sample
+
+The prediction is ten times the `peak_state_bytes` that `--stats=json` reports for a tenth of the keys. The measurement is the peak resident memory of `run`
+before its input ends, above that of a stateless program. The ratio is the relative error.""",
     "http": """## HTTP batches
 
 A lower ratio is better. A server with a state directory filters small events in batches of 10,000. Its time covers all threads, including network and journal I/O.""",

@@ -1,18 +1,24 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; `large-state`: only the large state; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
 real_data() {
   require build test
   . tools/dev/shared/test_tools.sh
   sql_engine
   dataframe_engine
   format_oracles
-  [[ " $* " = *" --prepare "* ]] || build release varpulis
+  [[ " $* " = *" --prepare "* || " $* " = *" --program"[\ =]* ]] || build release varpulis
   "$python" bench/real_data.py --program "$(program release)" "$@"
 }
 
 if [ "${1:-}" = real-data ]; then
   shift
   real_data "$@"
+  exit
+fi
+
+if [ "${1:-}" = large-state ]; then
+  shift
+  real_data --only state "$@"
   exit
 fi
 
