@@ -60,7 +60,7 @@ void ForecastOperator::take_row(std::uint32_t event) {
   const std::uint32_t run = forecaster_.furthest(sequence);
   if (run == forecast::Forecaster::none) return;
   const pattern::Runs& runs = matchers().front().runs();
-  const forecast::Forecast forecast = forecaster_.forecast(run, runs.run(run).start, runs.progress(run, 0).blocked);
+  const forecast::Forecast forecast = forecaster_.forecast(run, runs.start_of(run), runs.blocked(run, 0));
   if (!forecast.is_told) return;
   told_.add(forecast, event);
   show(run, event);

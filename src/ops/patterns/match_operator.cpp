@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <limits>
-#include <tuple>
+#include <utility>
 
 #include "catalog/late_observer.h"
 #include "catalog/pattern_forms.h"
@@ -108,6 +108,7 @@ void MatchOperator::take_quiet_rows(catalog::TimeSteps steps, const Rows& rows, 
   results_.set_cause(matching.elements(), {.index = 0, .list = list_});
   for (std::uint32_t event = 0; event < events.size(); ++event) {
     for (; step != steps_end && first_position + step->position <= positions[event]; ++step) now = std::max(now, step->time.ns);
+    if (event % prefetch_group == 0) prefetch(event);
     if (events[event] == 0 && !sees_every_event) continue;
     first = std::min(first, events_.times[event]);
     results_.set_row(event, ++list);
@@ -168,7 +169,18 @@ void MatchOperator::take_rows(catalog::TimeSteps steps, const Rows& rows, Operat
                     expire, take);
 }
 
+void MatchOperator::prefetch(std::uint32_t event) {
+  if (!enumerators_.empty()) return;
+  const std::uint32_t group_end = std::min(event + prefetch_group, static_cast<std::uint32_t>(events_.size()));
+  for (std::size_t m = 0; m < matchings_.size(); ++m) {
+    if (!matchers_[m].runs().needs_prefetch()) continue;
+    events_.partitions = plan_->description->partition ? partitions_[m].data() : nullptr;
+    matchers_[m].runs().prefetch(event, group_end, events_);
+  }
+}
+
 void MatchOperator::take_row(std::uint32_t event) {
+  if (event % prefetch_group == 0) prefetch(event);
   bool counted = false;
   for (LeadingNot& silence : silences_) items_[event] = silence.take(event, events_);
   if (watch_) watch_->at(event);
@@ -274,26 +286,31 @@ void MatchOperator::finish(OperatorContext& context, catalog::Emitter& out) {
   const Rows no_rows;
   begin(no_rows, context);
   struct Open {
-    std::int64_t start;
-    std::uint64_t position;
-    std::size_t matcher;
-    std::uint32_t run;
+    std::uint32_t matcher, run;
   };
+  std::size_t count = 0;
+  for (const pattern::Matcher& matcher : matchers_) count += matcher.runs().size();
   std::vector<Open> open;
-  for (std::size_t m = 0; m < matchers_.size(); ++m) {
-    for (const std::uint32_t run : matchers_[m].open_runs()) {
-      const pattern::Run& opened = matchers_[m].runs().run(run);
-      open.push_back({.start = opened.start, .position = opened.position, .matcher = m, .run = run});
-    }
+  open.reserve(count);
+  for (std::uint32_t m = 0; m < matchers_.size(); ++m) {
+    const pattern::Runs& runs = matchers_[m].runs();
+    for (std::uint32_t run = runs.oldest(); run != pattern::none; run = runs.run(run).newer)
+      open.push_back({.matcher = m, .run = run});
   }
+  const auto start_of = [this](const Open& each) {
+    const pattern::Runs& runs = matchers_[each.matcher].runs();
+    return std::pair(runs.start_of(each.run), runs.position_of(each.run));
+  };
   // Alternatives of one event in written order.
-  std::ranges::stable_sort(
-      open, [](const Open& a, const Open& b) { return std::tie(a.start, a.position) < std::tie(b.start, b.position); });
+  if (!std::ranges::is_sorted(open, {}, start_of)) std::ranges::stable_sort(open, {}, start_of);
   std::uint64_t left_open = 0;
   if (watch_) watch_->at_end();
   for (const Open& each : open) {
     pattern::Matcher& matcher = matchers_[each.matcher];
-    results_.set_cause(&matcher, {.list = ++list_, .due = each.start, .first = static_cast<std::int64_t>(each.position)});
+    ++list_;
+    if (!matcher.runs().run(each.run).live) continue;  // an earlier match has dropped it
+    const auto [start, position] = start_of(each);
+    results_.set_cause(&matcher, {.list = list_, .due = start, .first = static_cast<std::int64_t>(position)});
     if (!matcher.finish(each.run, events_, *matches_)) ++left_open;
   }
   if (left_open > 0) context.effects.count(catalog::Counter::left_open, left_open);

@@ -56,6 +56,7 @@ class MatchOperator : public catalog::Operator, public KeyTimed {
   void show(std::uint32_t run, std::uint32_t event);
 
  private:
+  static constexpr std::uint32_t prefetch_group = 32;  // events
   /// An expiry and whose it is.
   struct Due {
     std::size_t matching = 0;
@@ -74,6 +75,8 @@ class MatchOperator : public catalog::Operator, public KeyTimed {
   template <typename PartitionOf>
   void expire_key(PartitionOf partition_of, EventTime time, MatchCause cause);
   void evict(std::uint32_t event);
+  /// Prefetches the runs for the group of events that starts here. Changes Events::partitions.
+  void prefetch(std::uint32_t event);
   /// Lets an observer of this stream see what becomes of its runs.
   void begin_watch(const data::Rows& rows, catalog::OperatorContext& context);
   /// Of that, what stream time has reached.

@@ -15,14 +15,14 @@ std::uint32_t Runs::make_backlog(std::uint32_t step, std::uint32_t list) {
     free_backlogs_.pop_back();
   }
   backlogs_[id] = {.step = step, .list = list, .live = true};
-  if (list != none) tables_[step].lists[list].backlog = id;
+  if (list != none) tables_[step].lists.edit(list).backlog = id;
   return id;
 }
 
 void Runs::read_later(std::uint32_t run, std::uint32_t step) {
-  const std::uint32_t list = links_[run * links_each_ + step].list;
+  const std::uint32_t list = list_of(run, step);
   if (list == none) return;
-  List& own = tables_[step].lists[list];
+  const List& own = tables_[step].lists[list];
   if (!own.is_long && own.backlog == none) return;
   const std::uint32_t id = own.backlog != none ? own.backlog : make_backlog(step, list);
   stop_waiting(run, step);
@@ -30,8 +30,8 @@ void Runs::read_later(std::uint32_t run, std::uint32_t step) {
   const std::uint64_t from = backlog.events.end();
   if (backlog.begins.empty() || backlog.begins.back().from != from) backlog.begins.push_back({.from = from, .shares = 0});
   ++backlog.begins.back().shares;
-  runs_[run].backlog = id;
-  runs_[run].unread = from;
+  sharing_.edit(run).backlog = id;
+  sharing_.edit(run).unread = from;
 }
 
 void Runs::add_to_backlog(std::uint32_t step, std::uint32_t event, std::uint32_t partition, Events& events) {
@@ -39,11 +39,11 @@ void Runs::add_to_backlog(std::uint32_t step, std::uint32_t event, std::uint32_t
   const std::uint32_t id = list == none ? none : tables_[step].lists[list].backlog;
   if (id == none) return;
   const std::uint32_t element = new_element();
-  elements_[element] = {.row = events.keep_to_compare(event),
-                        .step = step,
-                        .time = events.times[event],
-                        .root = events.roots[event],
-                        .position = events.positions[event]};
+  store(element, {.row = events.keep_to_compare(event),
+                  .step = step,
+                  .time = events.times[event],
+                  .root = events.roots[event],
+                  .position = events.positions[event]});
   if (elements_[element].row != none) recent_.push_back(element);
   add(backlogs_[id], {.element = element, .number = program_.steps[step].condition.limit ? number_of(step, event, events) : 0});
   backlogs_[id].event = event_;
@@ -55,7 +55,7 @@ void Runs::add(Backlog& to, const Backlog::Noted& event) {
 }
 
 void Runs::take_noted(std::uint32_t run, std::uint32_t from_backlog, Events& events) {
-  const Element taken = elements_[from_backlog];
+  const Element taken = this->element(from_backlog);
   if (taken.row != none) events.add_reference(taken.row);
   for (const std::uint32_t slot : program_.steps[taken.step].slots) captured(run)[slot] = events.slot_of_kept(slot, taken.row);
   const std::uint32_t element = restore_element(run, taken, events);
@@ -80,7 +80,7 @@ void Runs::end_reading(std::uint32_t id, std::uint64_t from, Events& events) {
   backlog = {};
   free_backlogs_.push_back(id);
   if (list == none) return;
-  tables_[step].lists[list].backlog = none;
+  tables_[step].lists.edit(list).backlog = none;
   forget_unused(step, list);
 }
 

@@ -94,11 +94,19 @@ void Matcher::collect(std::uint32_t event, Events& events) {
     return;  // they are in the order of opening
   }
   if (runs_.size() == 0) return;
-  ++visit_;
+  if (++visit_ == 0) {
+    visited_ = {};
+    visit_ = 1;
+  }
   bool sorted = true;
+  std::size_t marked = 0;
   const auto add_one = [&](std::uint32_t run) {
-    if (std::exchange(runs_.run(run).visited, visit_) == visit_) return;
-    sorted = sorted && (candidates_.empty() || runs_.run(candidates_.back()).serial < runs_.run(run).serial);
+    // While serials ascend, there can be no duplicate.
+    if (!sorted || (!candidates_.empty() && runs_.run(candidates_.back()).serial >= runs_.run(run).serial)) {
+      for (; marked < candidates_.size(); ++marked) visited_.edit(candidates_[marked]) = visit_;
+      if (visited_[run] == visit_) return;
+      sorted = false;
+    }
     candidates_.push_back(run);
   };
   const auto add = [&](std::uint32_t first, std::uint32_t item) {
@@ -115,7 +123,8 @@ void Matcher::collect(std::uint32_t event, Events& events) {
       if (shared != none && shared != repetition_taking(step, event, partition, events)) add(runs_.repetition(shared).first, step);
     }
   }
-  if (!sorted) std::ranges::sort(candidates_, {}, [this](std::uint32_t run) { return runs_.run(run).serial; });
+  if (!sorted)
+    std::ranges::sort(candidates_, {}, [this](std::uint32_t run) -> std::uint64_t { return runs_.run(run).serial; });
 }
 
 /// What takes the event for all runs in a step, or none.
@@ -281,7 +290,7 @@ void Matcher::join_shared(std::uint32_t event, Events& events) {
     const std::uint32_t shared = runs_.repetition_for(each.step, event, runs_.run(each.run).partition, events);
     if (shared != none && has_taken_sibling(shared, event, events)) stop_sharing(shared, events);
     runs_.join(each.run, each.step, event, events);
-    held_.hold(2 * runs_.run(each.run).repetition + 1, events.times[event]);
+    held_.hold(2 * runs_.repetition_of(each.run) + 1, events.times[event]);
   }
   joining_.clear();
 }
@@ -298,7 +307,7 @@ Matcher::Outcome Matcher::advance(std::uint32_t run, std::uint32_t event, Events
     if (sliding_ == Sliding::whole) place == none ? runs_.show_left_out(run) : runs_.let_go_of_left_out(run, events);
     if (place == none) {
       if (had_backlog) update_waiting(run);
-      const std::uint32_t shared = runs_.run(run).repetition;
+      const std::uint32_t shared = runs_.repetition_of(run);
       const bool is_taken = shared != none && shared == repetition_taking(runs_.repetition(shared).step, event, runs_.run(run).partition, events);
       if (!is_taken) pass_over(run, event, events, matches);
       return {};
@@ -361,7 +370,7 @@ bool Matcher::after_taking(std::uint32_t run, std::uint32_t place, std::int64_t 
     ends = false;
     do {
       runs_.leave_out_first(run);
-    } while (skips_to_step() && runs_.run(run).position < skip_from_ && runs_.events_of(run) > 1);
+    } while (skips_to_step() && runs_.position_of(run) < skip_from_ && runs_.events_of(run) > 1);
     if (observer_ != nullptr) observer_->begins_later(run);
     runs_.let_go_of_left_out(run, events);
   }
@@ -404,16 +413,16 @@ Result<void> Matcher::load_of_one_run_v1(state::SnapshotReader& from, std::span<
 
 /// Loaded runs wait for what they can take next, and for their deadlines.
 void Matcher::go_on() {
-  for (const std::uint32_t run : runs_.in_order()) {
+  for (std::uint32_t run = runs_.oldest(); run != none; run = runs_.run(run).newer) {
     if (runs_.run(run).is_past) {
       runs_.wait(run, runs_.all_runs());
       continue;
     }
     enter_expiry(run);
     update_waiting(run);
-    const Run& loaded = runs_.run(run);
-    if (ends_runs_ && loaded.repetition != none && ends_if_passed_over(run)) {
-      runs_.set_ending_repetition(loaded.partition, runs_.repetition(loaded.repetition).step, loaded.repetition);
+    const std::uint32_t shared = runs_.repetition_of(run);
+    if (ends_runs_ && shared != none && ends_if_passed_over(run)) {
+      runs_.set_ending_repetition(runs_.run(run).partition, runs_.repetition(shared).step, shared);
     }
   }
 }

@@ -38,6 +38,7 @@ class Matcher final : public Matching, public MatchElements {
   /// Nothing expires before this.
   [[nodiscard]] std::int64_t earliest_expiry() {
     while (!expiries_.empty() && !(is_open(expiries_.front()) && is_due_then(expiries_.front()))) expiries_.pop();
+    if (is_chronological_next()) return chronological_deadline();
     return expiries_.empty() ? INT64_MAX : expiries_.front().time;
   }
   void expire(Events& events, Matches& matches) override;
@@ -57,7 +58,7 @@ class Matcher final : public Matching, public MatchElements {
   /// Ends one of them; it comes out if it waited for its end: then true, and if a match before it has dropped it.
   bool finish(std::uint32_t run, Events& events, Matches& matches);
   [[nodiscard]] std::optional<std::uint64_t> oldest() override {
-    return runs_.oldest() == none ? std::nullopt : std::optional(runs_.run(runs_.oldest()).position);
+    return runs_.oldest() == none ? std::nullopt : std::optional(runs_.position_of(runs_.oldest()));
   }
   [[nodiscard]] std::uint64_t needed_bytes() const override { return runs_.needed_bytes(); }
   bool evict(Events& events) override;
@@ -80,7 +81,12 @@ class Matcher final : public Matching, public MatchElements {
   [[nodiscard]] const data::Value& key_of(const Match& match) const override {
     return runs_.partitions().key(runs_.run(match.run).partition)[0];
   }
-  [[nodiscard]] Usage usage() const override { return {.keys = runs_.partitions().size(), .rows = runs_.size(), .bytes = runs_.bytes(), .most_rows = runs_.most()}; }
+  [[nodiscard]] Usage usage() const override {
+    return {.keys = runs_.partitions().size(),
+            .rows = runs_.size(),
+            .bytes = runs_.bytes() + visited_.bytes() + expiries_.size() * sizeof(data::DeadlineQueue::Entry),
+            .most_rows = runs_.most()};
+  }
 
   // ---- What a run waits for, for explanations ----
   /// Whether the run has taken an event that stems from the same one.
@@ -122,7 +128,9 @@ class Matcher final : public Matching, public MatchElements {
   /// Whether an event of this time comes when the run's time is over. Such a run is still open while something before the pattern holds rows
   /// that may belong to it. A run whose first events leave is not over while one of them is in time.
   [[nodiscard]] bool is_over(std::uint32_t run, std::int64_t time) const {
-    if (!program_.within || runs_.run(run).first == none || !is_longer_than(runs_.run(run).start, time, *program_.within)) return false;
+    if (!program_.within || runs_.run(run).first == none ||
+        !is_longer_than(runs_.start_of(run), time, *program_.within))
+      return false;
     return sliding_ != Sliding::whole || is_longer_than(start_for(run, time), time, *program_.within);
   }
   void catch_up(std::uint32_t run, Events& events);
@@ -219,6 +227,16 @@ class Matcher final : public Matching, public MatchElements {
   void note_first(std::uint32_t run);
   void drop_same_first(std::uint32_t partition, Events& events);
   void enter_expiry(std::uint32_t run);
+  [[nodiscard]] std::int64_t chronological_deadline() const {
+    return deadline_of(runs_.start_of(runs_.first_chronological()), *program_.within);
+  }
+  /// Whether Runs::first_chronological() expires before the front of the queue.
+  [[nodiscard]] bool is_chronological_next() const {
+    const std::uint32_t run = runs_.first_chronological();
+    if (run == none) return false;
+    return expiries_.empty() || data::DeadlineQueue::Entry{.time = chronological_deadline(),
+                                                           .serial = runs_.run(run).serial} < expiries_.front();
+  }
   void expire_run(std::uint32_t run, std::int64_t deadline, Events& events, Matches& matches);
   [[nodiscard]] std::uint32_t first_to_expire(std::uint32_t partition) const;
   [[nodiscard]] std::int64_t deadline_of_run(std::uint32_t run) const;
@@ -259,7 +277,7 @@ class Matcher final : public Matching, public MatchElements {
   std::vector<std::uint32_t> sequence_of_step_, place_of_step_;
   std::vector<std::uint32_t> part_of_sequence_;  // of a succession
   std::uint64_t barred_ = 0;  // items that keep an event from opening a run: steps that take none
-  data::DeadlineQueue expiries_;
+  data::DeadlineQueue expiries_;  // of runs that slide or opened out of order
   ExpiredRuns expired_{program_.partitioned};
   state::ExpiredKeys expired_keys_;  // of correlated negations
   std::vector<std::uint32_t> missed_deadlines_;
@@ -269,6 +287,7 @@ class Matcher final : public Matching, public MatchElements {
   // Scratch memory.
   std::vector<std::uint32_t> candidates_;
   std::uint32_t visit_ = 0;
+  LazyArray<std::uint32_t> visited_;  // by run: the last visit_ that marked it as a candidate
   /// A run that takes the event for the first time for a step that it will share.
   struct Joining {
     std::uint32_t run = none;

@@ -19,7 +19,7 @@ void Matcher::negate(std::uint32_t run, std::uint32_t negation, std::uint32_t ev
       continue;
     }
     if (is_passed(run, s)) continue;
-    Progress& at = runs_.progress(run, s);
+    const Progress& at = runs_.progress(run, s);
     ends = std::ranges::find(order.absent, negation) != order.absent.end();
     for (std::size_t g = 0; g < order.gaps.size() && !ends; ++g) {
       const Gap& gap = order.gaps[g];
@@ -29,7 +29,7 @@ void Matcher::negate(std::uint32_t run, std::uint32_t negation, std::uint32_t ev
       if (at.current == gap.after && at.taken >= current->max) {
         ends = true;
       } else {
-        at.blocked |= std::uint64_t{1} << g;
+        runs_.set_blocked(run, s, runs_.blocked(run, s) | std::uint64_t{1} << g);
       }
     }
   }

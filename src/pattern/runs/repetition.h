@@ -30,7 +30,7 @@ struct Repetition {
   TruncatableDeque<std::uint32_t> elements;
   std::vector<data::Value> captured;                 // by slot of the step, from the last event
   std::vector<std::unique_ptr<SuffixValue>> values;  // by value over the step; null: read from the events
-  std::uint32_t first = none, last = none;           // runs in the step
+  std::uint32_t first = none;                        // of the runs in the step
   std::int64_t latest_start = INT64_MIN;             // of the runs that have been in it
   TruncatableDeque<Begin> begins;
   TruncatableDeque<Waiting> waiting;

@@ -30,7 +30,7 @@ std::uint32_t Runs::make_repetition(std::uint32_t step, std::uint32_t list) {
   made.live = true;
   made.captured.resize(program_.steps[step].slots.size());
   for (const std::uint32_t value : values_of(step)) made.values.push_back(make_suffix_value(program_.values[value], 0));
-  if (list != none) tables_[step].lists[list].repetition = id;
+  if (list != none) tables_[step].lists.edit(list).repetition = id;
   return id;
 }
 
@@ -41,7 +41,7 @@ void Runs::free_repetition(std::uint32_t id) {
   gone = {};
   free_repetitions_.push_back(id);
   if (list == none) return;
-  tables_[step].lists[list].repetition = none;
+  tables_[step].lists.edit(list).repetition = none;
   forget_unused(step, list);
 }
 
@@ -60,11 +60,11 @@ void Runs::take_shared(std::uint32_t id, std::uint32_t event, Events& events, st
   if (shared.event == event_) return;
   shared.event = event_;
   const std::uint32_t element = new_element();
-  elements_[element] = {.row = events.keep(shared.step, event),
-                        .step = shared.step,
-                        .time = events.times[event],
-                        .root = events.roots[event],
-                        .position = events.positions[event]};
+  store(element, {.row = events.keep(shared.step, event),
+                  .step = shared.step,
+                  .time = events.times[event],
+                  .root = events.roots[event],
+                  .position = events.positions[event]});
   if (elements_[element].row != none) recent_.push_back(element);
   const std::vector<std::uint32_t>& slots = program_.steps[shared.step].slots;
   for (std::size_t s = 0; s < slots.size(); ++s) shared.captured[s] = events.slot(slots[s], event);
@@ -73,7 +73,7 @@ void Runs::take_shared(std::uint32_t id, std::uint32_t event, Events& events, st
   const Step& step = program_.steps[shared.step];
   for (; !shared.waiting.empty() && shared.waiting.front().from + step.min <= shared.elements.end(); shared.waiting.pop_front()) {
     const auto [from, run, serial] = shared.waiting.front();
-    if (!runs_[run].live || runs_[run].serial != serial || runs_[run].repetition != id) continue;
+    if (!runs_[run].live || runs_[run].serial != serial || sharing_[run].repetition != id) continue;
     progress(run, 0).taken = step.min;
     enough.push_back(run);
   }
@@ -81,15 +81,16 @@ void Runs::take_shared(std::uint32_t id, std::uint32_t event, Events& events, st
 
 void Runs::join(std::uint32_t run, std::uint32_t step, std::uint32_t event, Events& events) {
   leave(run, events);
-  if (runs_[run].first == none) begin_run(run, event, events);
+  const bool is_first = runs_[run].first == none;
+  if (is_first) begin_run(run, event, events);
   wait(run, step);
-  const std::uint32_t list = links_[run * links_each_ + step].list;
+  const std::uint32_t list = list_of(run, step);
   VARPULIS_ASSERT(list != none);  // the event has the key
   std::uint32_t id = tables_[step].lists[list].repetition;
   if (id == none) id = make_repetition(step, list);
-  unlink(run, step, tables_[step].lists[list].first, tables_[step].lists[list].last);
+  unlink(run, step, tables_[step].first.edit(list));
   Repetition& shared = repetitions_[id];
-  link(run, step, shared.first, shared.last);
+  link(run, step, shared.first);
   if (shared.event != event_) {
     std::vector<std::uint32_t> nobody;
     take_shared(id, event, events, nobody);
@@ -98,10 +99,11 @@ void Runs::join(std::uint32_t run, std::uint32_t step, std::uint32_t event, Even
   if (shared.begins.empty() || shared.begins.back().from != from) shared.begins.push_back({.from = from, .shares = 0});
   ++shared.begins.back().shares;
   shared.partition = runs_[run].partition;
-  shared.latest_start = std::max(shared.latest_start, runs_[run].start);
   if (program_.steps[step].min > 1) shared.waiting.push_back({.from = from, .run = run, .serial = runs_[run].serial});
   put(run, make_share({.repetition = id, .from = from, .to = Share::open, .results = {}}, step));
-  runs_[run].repetition = id;
+  if (is_first) set_start(run, events.times[event], events.positions[event]);
+  shared.latest_start = std::max(shared.latest_start, start_of(run));
+  sharing_.edit(run).repetition = id;
   if (links_each_ > ending()) stop_waiting(run, ending());
 }
 
@@ -116,21 +118,20 @@ std::uint32_t Runs::make_share(Share share, std::uint32_t step) {
     shares_[id] = std::move(share);
   }
   const std::uint32_t element = new_element();
-  elements_[element] = {.step = step, .share = id};
+  store(element, {.step = step, .share = id});
   return element;
 }
 
 void Runs::leave(std::uint32_t run, Events& events) {
-  if (runs_[run].repetition == none) return;
-  Repetition& shared = repetitions_[runs_[run].repetition];
+  if (sharing_[run].repetition == none) return;
+  Repetition& shared = repetitions_[sharing_[run].repetition];
   refresh(run);
   Share& share = shares_[elements_[runs_[run].last].share];
   share.to = shared.elements.end();
   runs_[run].taken += static_cast<std::uint32_t>(share.to - share.from);
   note_results(share, events);
-  unlink(run, shared.step, shared.first, shared.last);
-  links_[run * links_each_ + shared.step] = {};
-  runs_[run].repetition = none;
+  unlink(run, shared.step, shared.first);
+  sharing_.edit(run).repetition = none;
 }
 
 /// The values over a share that ends with the last event of its repetition.
@@ -192,29 +193,28 @@ std::vector<std::uint32_t> Runs::stop_sharing(std::uint32_t id, Events& events) 
     const std::uint32_t whole = runs_[run].last;
     const std::uint32_t share = elements_[whole].share;
     const std::uint32_t list = repetitions_[id].list;
-    unlink(run, step, repetitions_[id].first, repetitions_[id].last);
-    link(run, step, tables_[step].lists[list].first, tables_[step].lists[list].last);
-    runs_[run].repetition = none;
+    unlink(run, step, repetitions_[id].first);
+    link(run, step, tables_[step].first.edit(list));
+    sharing_.edit(run).repetition = none;
     runs_[run].last = elements_[whole].previous;
     if (runs_[run].first == whole) runs_[run].first = none;
     const std::uint64_t end = repetitions_[id].elements.end();
     for (std::uint64_t at = shares_[share].from; at < end; ++at) {
-      const Element copy = elements_[repetitions_[id].elements[at]];
+      const Element copy = this->element(repetitions_[id].elements[at]);
       if (copy.row != none) events.add_reference(copy.row);
       const std::uint32_t element = restore_element(run, copy, events);
       if (copy.row != none) recent_.push_back(element);
     }
     progress(run, 0).taken = static_cast<std::uint32_t>(end - shares_[share].from);
-    elements_[whole] = {};
-    free_elements_.push_back(whole);
+    free_element(whole, events);
     drop_share(share, events);
   }
   return apart;
 }
 
 void Runs::refresh(std::uint32_t run) {
-  if (runs_[run].repetition == none) return;
-  const Repetition& shared = repetitions_[runs_[run].repetition];
+  if (sharing_[run].repetition == none) return;
+  const Repetition& shared = repetitions_[sharing_[run].repetition];
   const std::vector<std::uint32_t>& slots = program_.steps[shared.step].slots;
   for (std::size_t s = 0; s < slots.size(); ++s) captured(run)[slots[s]] = shared.captured[s];
 }
@@ -223,7 +223,7 @@ void Runs::refresh(std::uint32_t run) {
 
 std::uint32_t Runs::events_of(std::uint32_t run) const {
   const Run& own = runs_[run];
-  if (own.repetition == none) return own.taken;
+  if (repetition_of(run) == none) return own.taken;
   const Share& share = shares_[elements_[own.last].share];
   return own.taken + static_cast<std::uint32_t>(end_of(share) - share.from);
 }

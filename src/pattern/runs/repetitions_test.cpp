@@ -272,5 +272,57 @@ TEST(SharedRepetitions, keep_an_event_once) {
   EXPECT_EQ(matcher.runs().elements(), 0U);
 }
 
+Program two_correlated_steps() {
+  Program program;
+  program.steps.resize(2);
+  program.slots = 1;
+  program.steps[0].slots = {0};
+  program.steps[1].condition.keys = {{.slot = 0, .column = 0}};
+  program.sequences = {{.steps = {0, 1}, .gaps = {}, .absent = {}}};
+  program.root.sequence = 0;
+  program.within = 100'000;
+  return program;
+}
+
+TEST(CompactRuns, expire_by_deadline_then_by_arrival) {
+  const Program program = two_correlated_steps();
+  std::vector<Event> from;
+  std::vector<std::pair<std::int64_t, std::uint64_t>> expected, expired;
+  for (std::int64_t i = 0; i < 300; ++i) {
+    const std::int64_t time = i / 2 + i * i % 7;
+    if (i % 3 != 0) expected.emplace_back(time + 100'000, from.size());
+    from.push_back({.items = 1, .time = time, .id = i, .v = {}});
+    if (i % 3 == 2) from.push_back({.items = 2, .time = time, .id = i - 2, .v = {}});
+  }
+  TestEvents events(program, from);
+  Matcher matcher(program);
+  Record record(matcher);
+  for (std::uint32_t event = 0; event < from.size(); ++event) {
+    matcher.runs().prefetch(event, static_cast<std::uint32_t>(from.size()), events);
+    matcher.take(event, 0, events, record);
+  }
+  while (const auto due = matcher.next_expiry()) {
+    expired.emplace_back(due->deadline, due->position);
+    matcher.expire(events, record);
+  }
+  std::ranges::sort(expected);
+  EXPECT_EQ(expired, expected);
+  EXPECT_EQ(record.told.size(), 100U);
+  EXPECT_FALSE(events.keeps_any());
+}
+
+TEST(CompactRuns, are_small_and_keep_their_eviction_weight) {
+  const Program program = two_correlated_steps();
+  std::vector<Event> from(30'000, {.items = 1, .v = {}});
+  for (std::uint32_t event = 0; event < from.size(); ++event) from[event].id = event;
+  TestEvents events(program, from);
+  Matcher matcher(program);
+  Record record(matcher);
+  for (std::uint32_t event = 0; event < from.size(); ++event) matcher.take(event, 0, events, record);
+  EXPECT_GT(matcher.usage().bytes, from.size() * 120);
+  EXPECT_LT(matcher.usage().bytes, from.size() * 180);
+  EXPECT_EQ(matcher.needed_bytes(), from.size() * 252);  // as in earlier releases
+}
+
 }  // namespace
 }  // namespace varpulis::pattern

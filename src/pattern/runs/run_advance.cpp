@@ -23,11 +23,12 @@ bool Matcher::each_reachable(std::uint32_t run, std::uint32_t sequence, Use use)
     std::uint32_t end = next;  // behind the last step that can be reached
     while (end < count && step(end).min == 0) ++end;
     if (end < count) ++end;
+    const std::uint64_t blocked = runs_.blocked(run, sequence);
     const auto is_blocked = [&](std::uint32_t place) {
-      if (at.blocked == 0) return false;
+      if (blocked == 0) return false;
       for (std::size_t g = 0; g < order.gaps.size(); ++g) {
         const std::uint32_t after = order.gaps[g].after;
-        if ((at.blocked >> g & 1U) != 0 && after >= (begun ? at.current : 0) && after < place) return true;
+        if ((blocked >> g & 1U) != 0 && after >= (begun ? at.current : 0) && after < place) return true;
       }
       return false;
     };
@@ -87,7 +88,7 @@ bool Matcher::registers_of(std::uint32_t run, std::uint32_t step, std::vector<Va
 bool Matcher::is_in_time(std::uint32_t run, std::uint32_t step, std::int64_t time) const {
   const Run& taken = runs_.run(run);
   if (taken.first == none) return true;
-  if (program_.in_order && time < taken.start) return false;
+  if (program_.in_order && time < runs_.start_of(run)) return false;
   if (is_over(run, time)) return false;
   const std::optional<std::int64_t>& within = program_.steps[step].within;
   if (!within) return true;
@@ -123,8 +124,8 @@ void Matcher::catch_up(std::uint32_t run, Events& events) {
     return is_clear ? event.number > limit : events.holds_for_kept(step, runs_.element(event.element).row, runs_.captured(run));
   };
   runs_.read_backlog(run, events, [&](const Backlog::Noted& event) {
-    const Element& element = runs_.element(event.element);
-    if (!is_in_time(run, step, element.time)) return !ascends || element.time < runs_.run(run).start;
+    const Element element = runs_.element(event.element);
+    if (!is_in_time(run, step, element.time)) return !ascends || element.time < runs_.start_of(run);
     const bool is_sibling = program_.siblings != Siblings::absent && runs_.holds_root(run, element.root, element.position);
     if (!is_sibling && (!own.condition.residual || exceeds_limit(event))) {
       runs_.take_noted(run, event.element, events);
@@ -139,7 +140,7 @@ std::uint32_t Matcher::offer(std::uint32_t run, std::uint32_t sequence, std::uin
   each_reachable(run, sequence, [&](std::uint32_t place) {
     const std::uint32_t step = program_.sequences[sequence].steps[place];
     // What all runs in a step take, none takes for itself.
-    if (runs_.run(run).repetition != none && place == runs_.progress(run, sequence).current) return false;
+    if (runs_.repetition_of(run) != none && place == runs_.progress(run, sequence).current) return false;
     if (!fits(run, step, event, events)) return false;
     if (runs_.shares(step) && place != runs_.progress(run, sequence).current) {
       runs_.leave(run, events);
@@ -156,7 +157,7 @@ std::uint32_t Matcher::offer(std::uint32_t run, std::uint32_t sequence, std::uin
     at.taken = at.current == place ? at.taken + 1 : 1;
     at.current = place;
     // Gaps before this step do not matter any more; of those behind it the left side has taken another event.
-    at.blocked = 0;
+    runs_.set_blocked(run, sequence, 0);
     taken_by = place;
     return true;
   });
@@ -184,8 +185,9 @@ bool Matcher::is_complete(std::uint32_t run, std::uint32_t sequence) const {
   for (std::size_t place = at.current + 1; place < order.steps.size(); ++place) {
     if (program_.steps[order.steps[place]].min > 0) return false;
   }
-  for (std::size_t g = 0; at.blocked != 0 && g < order.gaps.size(); ++g) {
-    if ((at.blocked >> g & 1U) != 0 && order.gaps[g].after >= at.current) return false;
+  const std::uint64_t blocked = runs_.blocked(run, sequence);
+  for (std::size_t g = 0; blocked != 0 && g < order.gaps.size(); ++g) {
+    if ((blocked >> g & 1U) != 0 && order.gaps[g].after >= at.current) return false;
   }
   return true;
 }
@@ -215,12 +217,13 @@ void Matcher::reachable(std::uint32_t run, std::vector<Reach>& into) {
       open |= std::uint64_t{1} << order[place];
       return false;
     });
-    const std::uint64_t blocked = std::exchange(runs_.progress(run, s).blocked, 0);
+    const std::uint64_t blocked = runs_.blocked(run, s);
+    runs_.set_blocked(run, s, 0);
     each_reachable(run, s, [&](std::uint32_t place) {
       into.push_back({.step = order[place], .before = step_before(run, order[place]), .barred = (open >> order[place] & 1U) == 0});
       return false;
     });
-    runs_.progress(run, s).blocked = blocked;
+    runs_.set_blocked(run, s, blocked);
   }
 }
 
@@ -254,7 +257,7 @@ void Matcher::update_waiting(std::uint32_t run) {
       }
     }
     if (ends_runs_) {
-      if (runs_.run(run).repetition == none && ends_if_passed_over(run)) {
+      if (runs_.repetition_of(run) == none && ends_if_passed_over(run)) {
         runs_.wait(run, runs_.ending());
       } else {
         runs_.stop_waiting(run, runs_.ending());

@@ -42,14 +42,15 @@ std::uint64_t Matcher::position_to_skip_to(std::uint32_t run) {
 void Matcher::drop_begun_before(std::uint32_t partition, std::uint32_t matched, Events& events) {
   for (std::uint32_t run = runs_.first_of_partition(partition); run != none;) {
     const std::uint32_t next = runs_.next(run, runs_.all_runs());
-    if (run != matched && runs_.run(run).position < skip_from_) end(run, RunObserver::End::superseded, events);
+    if (run != matched && runs_.position_of(run) < skip_from_) end(run, RunObserver::End::superseded, events);
     run = next;
   }
 }
 
 void Matcher::note_first(std::uint32_t run) {
   const Run& own = runs_.run(run);
-  matched_firsts_.push_back({.position = own.position, .root = runs_.element(runs_.first_of(run)).root, .serial = own.serial});
+  matched_firsts_.push_back(
+      {.position = runs_.position_of(run), .root = runs_.element(runs_.first_of(run)).root, .serial = own.serial});
 }
 
 /// `.skip(to_next)`: the other runs that began with the first event of a match.
@@ -61,7 +62,7 @@ void Matcher::drop_same_first(std::uint32_t partition, Events& events) {
     bool ends = false, matched = false;
     for (const MatchedFirst& first : matched_firsts_) {
       matched = matched || first.serial == other.serial;
-      ends = ends || (first.position == other.position && first.root == root);
+      ends = ends || (first.position == runs_.position_of(run) && first.root == root);
     }
     if (ends && !matched) end(run, RunObserver::End::superseded, events);
     run = next;
@@ -112,24 +113,28 @@ void Matcher::pass_over(std::uint32_t run, std::uint32_t event, Events& events, 
 // ---- Time ----
 
 void Matcher::enter_expiry(std::uint32_t run) {
-  if (!program_.within) return;
+  if (!program_.within || (sliding_ == Sliding::no && runs_.mark_chronological(run))) return;
   const Run& opened = runs_.run(run);
-  expiries_.push({.time = deadline_of(opened.start, *program_.within),
+  expiries_.push({.time = deadline_of(runs_.start_of(run), *program_.within),
                   .serial = opened.serial,
-                  .first = static_cast<std::int64_t>(opened.position),
+                  .first = static_cast<std::int64_t>(runs_.position_of(run)),
                   .slot = run});
 }
 
 std::optional<Matcher::Expiry> Matcher::next_expiry() {
   const std::int64_t deadline = earliest_expiry();
-  if (expiries_.empty()) return std::nullopt;
-  const Run& run = runs_.run(expiries_.front().slot);
-  const std::uint64_t position = sliding_ == Sliding::apart ? runs_.run(runs_.first_of_partition(run.partition)).position : run.position;
-  return Expiry{.deadline = deadline, .position = position, .partition = run.partition};
+  if (expiries_.empty() && runs_.first_chronological() == none) return std::nullopt;
+  const std::uint32_t run = is_chronological_next() ? runs_.first_chronological() : expiries_.front().slot;
+  const std::uint32_t partition = runs_.run(run).partition;
+  const std::uint64_t position =
+      runs_.position_of(sliding_ == Sliding::apart ? runs_.first_of_partition(partition) : run);
+  return Expiry{.deadline = deadline, .position = position, .partition = partition};
 }
 
 void Matcher::expire(Events& events, Matches& matches) {
   event_ = none;
+  if (is_chronological_next())
+    return expire_run(runs_.first_chronological(), chronological_deadline(), events, matches);
   const data::DeadlineQueue::Entry front = expiries_.front();
   expiries_.pop();
   if (sliding_ == Sliding::apart) return expire_apart(front.slot, front.time, events, matches);
@@ -143,14 +148,14 @@ std::uint32_t Matcher::first_to_expire(std::uint32_t partition) const {
 }
 
 std::int64_t Matcher::deadline_of_run(std::uint32_t run) const {
-  return deadline_of(sliding_ == Sliding::whole ? runs_.next_start(run) : runs_.run(run).start, *program_.within);
+  return deadline_of(sliding_ == Sliding::whole ? runs_.next_start(run) : runs_.start_of(run), *program_.within);
 }
 
 std::optional<Matcher::Expiry> Matcher::next_expiry_of(std::uint32_t partition) {
   const std::uint32_t run = program_.within ? first_to_expire(partition) : none;
   if (run == none) return std::nullopt;
   return Expiry{.deadline = deadline_of_run(run),
-                .position = runs_.run(runs_.first_of_partition(partition)).position,
+                .position = runs_.position_of(runs_.first_of_partition(partition)),
                 .partition = partition};
 }
 
@@ -214,7 +219,9 @@ std::int64_t Matcher::held_by(std::uint32_t slot) const {
   if (slot % 2 == 0) {
     if (slot / 2 >= runs_.id_end()) return INT64_MAX;
     const Run& run = runs_.run(slot / 2);
-    return run.live && run.repetition == none && is_complete(slot / 2) ? runs_.element(runs_.last_of(slot / 2)).time : INT64_MAX;
+    return run.live && runs_.repetition_of(slot / 2) == none && is_complete(slot / 2)
+               ? runs_.element(runs_.last_of(slot / 2)).time
+               : INT64_MAX;
   }
   if (slot / 2 >= runs_.repetition_end()) return INT64_MAX;
   const Repetition& shared = runs_.repetition(slot / 2);

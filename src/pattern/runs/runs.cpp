@@ -34,21 +34,20 @@ Runs::Runs(const Program& program) : program_(program), items_(program.items()),
 // ---- Runs ----
 
 std::uint32_t Runs::open(std::uint32_t partition) {
-  std::uint32_t id = 0;
-  if (free_.empty()) {
+  std::uint32_t id = free_run_;
+  if (id == none) {
     id = static_cast<std::uint32_t>(runs_.size());
-    runs_.emplace_back();
-    captured_.resize(captured_.size() + program_.slots);
-    progress_.resize(progress_.size() + program_.sequences.size());
-    last_of_step_.resize(last_of_step_.size() + program_.steps.size(), none);
-    values_.resize(values_.size() + program_.values.size());
-    links_.resize(links_.size() + links_each_);
-    if (program_.shows_partition) partition_values_.emplace_back();
+    const std::size_t count = runs_.size() + 1;
+    data::resize(runs_, count);
+    data::resize(captured_, count * program_.slots);
+    data::resize(progress_, count * program_.sequences.size());
+    data::resize(last_of_step_, count * program_.steps.size());
+    std::ranges::fill(std::span(last_of_step_).last(program_.steps.size()), none);
+    data::resize(values_, count * program_.values.size());
   } else {
-    id = free_.back();
-    free_.pop_back();
+    free_run_ = runs_[id].newer;
   }
-  runs_[id] = {.serial = serial_++, .partition = partition, .live = true, .older = newest_};
+  runs_[id] = {.serial = serial_++ & Run::serial_max, .live = true, .partition = partition, .older = newest_};
   (newest_ != none ? runs_[newest_].newer : oldest_) = id;
   newest_ = id;
   most_ = std::max<std::uint64_t>(most_, ++live_);
@@ -59,8 +58,9 @@ void Runs::close(std::uint32_t id, Events& events) {
   Run& run = runs_[id];
   VARPULIS_ASSERT(run.live);
   for (std::uint32_t item = 0; item < links_each_; ++item) stop_waiting(id, item);
-  if (run.backlog != none) end_reading(std::exchange(run.backlog, none), run.unread, events);
-  run.repetition = none;
+  if (has_backlog(id)) end_reading(sharing_[id].backlog, sharing_[id].unread, events);
+  sharing_.reset(id);
+  spellings_.reset(id);
   for (std::uint32_t element = run.last; element != none;) {
     const std::uint32_t previous = elements_[element].previous;
     if (elements_[element].share != none) drop_share(elements_[element].share, events);
@@ -68,15 +68,32 @@ void Runs::close(std::uint32_t id, Events& events) {
     element = previous;
   }
   for (Value& value : captured(id)) value = Value();
-  for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) progress(id, s) = {};
+  for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) {
+    progress(id, s) = {};
+    set_blocked(id, s, 0);
+  }
   std::fill_n(last_of_step_.begin() + static_cast<std::ptrdiff_t>(id * program_.steps.size()), program_.steps.size(), none);
   for (std::size_t v = 0; v < program_.values.size(); ++v) value(id, v).reset();
-  emptied_.emplace_back(run.partition);
+  if (first_of_partition(run.partition) == none) emptied_.emplace_back(run.partition);
   run.live = false;
   (run.older != none ? runs_[run.older].newer : oldest_) = run.newer;
   (run.newer != none ? runs_[run.newer].older : newest_) = run.older;
   --live_;
-  free_.emplace_back(id);
+  if (id == first_chronological_) {
+    // Amortized O(1): this only moves toward newer runs.
+    std::uint32_t newer = run.newer;
+    while (newer != none && !runs_[newer].is_chronological) newer = runs_[newer].newer;
+    first_chronological_ = newer;
+  }
+  run.newer = std::exchange(free_run_, id);
+}
+
+bool Runs::mark_chronological(std::uint32_t id) {
+  if (first_chronological_ == none) first_chronological_ = id;
+  else if (start_of(id) < chronological_until_) return false;
+  chronological_until_ = start_of(id);
+  runs_[id].is_chronological = true;
+  return true;
 }
 
 std::vector<std::uint32_t> Runs::in_order() const {
@@ -87,25 +104,35 @@ std::vector<std::uint32_t> Runs::in_order() const {
 }
 
 std::uint32_t Runs::new_element() {
-  if (free_elements_.empty()) {
-    elements_.emplace_back();
+  ++live_elements_;
+  if (free_element_ == none) {
+    data::resize(elements_, elements_.size() + 1);
     return static_cast<std::uint32_t>(elements_.size() - 1);
   }
-  const std::uint32_t id = free_elements_.back();
-  free_elements_.pop_back();
+  const std::uint32_t id = free_element_;
+  free_element_ = elements_[id].previous;
   return id;
 }
 
 void Runs::free_element(std::uint32_t element, Events& events) {
   if (elements_[element].row != none) events.release(elements_[element].row);
-  elements_[element] = {};
-  free_elements_.push_back(element);
+  elements_[element] = StoredElement{.previous = std::exchange(free_element_, element)};
+  --live_elements_;
 }
 
 void Runs::begin_run(std::uint32_t id, std::uint32_t event, const Events& events) {
-  runs_[id].start = events.times[event];
-  runs_[id].position = events.positions[event];
-  if (program_.shows_partition) partition_values_[id] = events.partition_column->value(event);
+  if (program_.shows_partition) set_partition_value(id, events.partition_column->value(event));
+}
+
+/// Stores the spelling only if it can differ from the partition's key, as 1.0 does from 1.
+void Runs::set_partition_value(std::uint32_t id, const Value& spelling) {
+  const auto is_canonical = [](const Value& each) {
+    return each.kind() == data::Kind::integer || each.is_absent() ||
+           (each.kind() == data::Kind::text && each.as_amount() == nullptr);
+  };
+  spellings_.reset(id);
+  const Value& key = partition_value(id);
+  if (key.kind() != spelling.kind() || !is_canonical(key) || !is_canonical(spelling)) spellings_.edit(id) = spelling;
 }
 
 void Runs::take(std::uint32_t id, std::uint32_t step, std::uint32_t event, Events& events) {
@@ -133,7 +160,7 @@ void Runs::put(std::uint32_t id, std::uint32_t element) {
 std::uint32_t Runs::restore_element(std::uint32_t id, const Element& taken, Events& events) {
   if (taken.step == sliding_step_) return add_to_first_step(id, taken, events);
   const std::uint32_t element = new_element();
-  elements_[element] = taken;
+  store(element, taken);
   put(id, element);
   ++runs_[id].taken;
   for (const std::uint32_t v : values_of(taken.step)) {
@@ -170,12 +197,12 @@ bool Runs::holds_root(std::uint32_t run, std::uint64_t root, std::uint64_t from)
   for (std::uint32_t element = runs_[run].last; element != none; element = elements_[element].previous) {
     if (elements_[element].share == none) {
       if (elements_[element].position < from) return false;
-      if (elements_[element].root == root) return true;
+      if (this->element(element).root == root) return true;
       continue;
     }
     const Share& share = shares_[elements_[element].share];
     for (std::uint64_t at = end_of(share); at-- > share.from;) {
-      const Element& shared = elements_[event_at(share, at)];
+      const Element shared = this->element(event_at(share, at));
       if (shared.position < from) return false;
       if (shared.root == root) return true;
     }
@@ -186,30 +213,26 @@ bool Runs::holds_root(std::uint32_t run, std::uint64_t root, std::uint64_t from)
 // ---- Waiting ----
 
 void Runs::wait(std::uint32_t id, std::uint32_t item) {
-  Link& link = links_[id * links_each_ + item];
-  if (link.list != none) return;
   Table& table = tables_[item];
-  if (table.width == 0) {
-    link.list = runs_[id].partition;
-  } else {
+  if (table.links[id].previous != none) return;
+  std::uint32_t list = runs_[id].partition;
+  if (table.width > 0) {
     key_.clear();
     if (program_.partitioned) key_.push_back(partitions_.key(runs_[id].partition)[0]);
     for (const Equality& each : program_.condition(item).keys) {
       key_.push_back(captured(id)[each.slot]);
       if (key_.back().is_missing()) return;  // nothing equals it
     }
-    link.list = table.keys.find_or_add(key_).id;
+    list = table.keys.find_or_add(key_).id;
+    table.key_of_run.edit(id) = list;
   }
-  if (table.lists.size() <= link.list) table.lists.resize(link.list + 1);
-  List& list = table.lists[link.list];
-  this->link(id, item, list.first, list.last);
-  if (list.by_limit == none) return;
-  places_.resize(links_.size());
-  places_[id * links_each_ + item] = orders_[list.by_limit].add(id);
+  link(id, item, table.first.edit(list));
+  if (const std::uint32_t order = table.lists[list].by_limit; order != none)
+    table.places.edit(id) = orders_[order].add(id);
 }
 
 void Runs::order_by_limit(std::uint32_t item, std::uint32_t list) {
-  List& own = tables_[item].lists[list];
+  List& own = tables_[item].lists.edit(list);
   if (free_orders_.empty()) {
     own.by_limit = static_cast<std::uint32_t>(orders_.size());
     orders_.emplace_back();
@@ -217,8 +240,8 @@ void Runs::order_by_limit(std::uint32_t item, std::uint32_t list) {
     own.by_limit = free_orders_.back();
     free_orders_.pop_back();
   }
-  places_.resize(links_.size());
-  for (std::uint32_t run = own.first; run != none; run = next(run, item)) places_[run * links_each_ + item] = orders_[own.by_limit].add(run);
+  for (std::uint32_t run = tables_[item].first[list]; run != none; run = next(run, item))
+    tables_[item].places.edit(run) = orders_[own.by_limit].add(run);
 }
 
 /// Rounded to a double neither side of a comparison comes to lie on the wrong side of the other one. What is no number is compared in full.
@@ -244,48 +267,50 @@ double Runs::limit_of(std::uint32_t item, std::uint32_t run, Events& events) con
 }
 
 /// Adds the run at the end of a list.
-void Runs::link(std::uint32_t id, std::uint32_t item, std::uint32_t& first, std::uint32_t& last) {
-  Link& own = links_[id * links_each_ + item];
-  own.previous = last;
-  own.next = none;
-  (last != none ? links_[last * links_each_ + item].next : first) = id;
-  last = id;
+void Runs::link(std::uint32_t id, std::uint32_t item, std::uint32_t& first) {
+  LazyArray<Link>& links = tables_[item].links;
+  std::uint32_t last = id;
+  if (first == none) {
+    first = id;
+  } else {
+    last = std::exchange(links.edit(first).previous, id);
+    links.edit(last).next = id;
+  }
+  links.edit(id) = {.next = none, .previous = last};
 }
 
-void Runs::unlink(std::uint32_t id, std::uint32_t item, std::uint32_t& first, std::uint32_t& last) {
-  const Link& own = links_[id * links_each_ + item];
-  (own.previous != none ? links_[own.previous * links_each_ + item].next : first) = own.next;
-  (own.next != none ? links_[own.next * links_each_ + item].previous : last) = own.previous;
+void Runs::unlink(std::uint32_t id, std::uint32_t item, std::uint32_t& first) {
+  LazyArray<Link>& links = tables_[item].links;
+  const Link own = std::exchange(links.edit(id), {});
+  (id == first ? first : links.edit(own.previous).next) = own.next;
+  if (first != none) links.edit(own.next != none ? own.next : first).previous = own.previous;
 }
 
 void Runs::stop_waiting(std::uint32_t id, std::uint32_t item) {
-  Link& own = links_[id * links_each_ + item];
-  if (own.list == none) return;
-  const std::uint32_t shared = runs_[id].repetition;
-  if (shared != none && repetitions_[shared].step == item) {
-    unlink(id, item, repetitions_[shared].first, repetitions_[shared].last);
-  } else {
-    List& list = tables_[item].lists[own.list];
-    unlink(id, item, list.first, list.last);
-    if (list.by_limit != none) {
-      orders_[list.by_limit].remove(places_[id * links_each_ + item]);
-      if (list.first == none) free_orders_.push_back(std::exchange(list.by_limit, none));
-    }
-    forget_unused(item, own.list);
+  const std::uint32_t list = list_of(id, item);
+  if (list == none) return;
+  const std::uint32_t shared = repetition_of(id);
+  if (shared != none && repetitions_[shared].step == item) return unlink(id, item, repetitions_[shared].first);
+  Table& table = tables_[item];
+  unlink(id, item, table.first.edit(list));
+  if (const std::uint32_t order = table.lists[list].by_limit; order != none) {
+    orders_[order].remove(table.places[id]);
+    if (table.first[list] == none) free_orders_.push_back(std::exchange(table.lists.edit(list).by_limit, none));
   }
-  own = {};
+  forget_unused(item, list);
 }
 
 /// Lets go of a key for which nothing waits.
 void Runs::forget_unused(std::uint32_t item, std::uint32_t list) {
   const List& own = tables_[item].lists[list];
-  if (tables_[item].width > 0 && own.first == none && own.repetition == none && own.backlog == none) tables_[item].keys.erase(list);
+  if (tables_[item].width > 0 && tables_[item].first[list] == none && own.repetition == none && own.backlog == none)
+    tables_[item].keys.erase(list);
 }
 
 /// The list of those that wait for an item with the event's key, or none.
 std::uint32_t Runs::list_for(std::uint32_t item, std::uint32_t event, std::uint32_t partition, const Events& events) const {
   const Table& table = tables_[item];
-  if (table.width == 0) return partition < table.lists.size() ? partition : none;
+  if (table.width == 0) return partition;
   const Events::Lookup& lookup = events.lookups[item];
   const std::uint32_t list = table.keys.find(lookup.columns, event, lookup.hashes[event]);
   return list == data::KeyTable::none ? none : list;
@@ -293,7 +318,7 @@ std::uint32_t Runs::list_for(std::uint32_t item, std::uint32_t event, std::uint3
 
 std::uint32_t Runs::first_waiting(std::uint32_t item, std::uint32_t event, std::uint32_t partition, const Events& events) const {
   const std::uint32_t list = list_for(item, event, partition, events);
-  return list == none ? none : tables_[item].lists[list].first;
+  return list == none ? none : tables_[item].first[list];
 }
 
 void Runs::list_ending() {
@@ -319,29 +344,9 @@ void Runs::set_ending_repetition(std::uint32_t partition, std::uint32_t step, st
 }
 
 void Runs::forget_empty_partitions() {
-  for (const std::uint32_t partition : emptied_) {
-    if (partitions_.holds(partition) && first_of_partition(partition) == none) partitions_.erase(partition);
-  }
+  std::erase_if(emptied_, [this](std::uint32_t partition) { return first_of_partition(partition) != none; });
+  partitions_.erase(emptied_);
   emptied_.clear();
-}
-
-std::uint64_t Runs::bytes_of_run(const Program& program) {
-  return sizeof(Run) + program.slots * sizeof(Value) + program.sequences.size() * sizeof(Progress) +
-         program.steps.size() * sizeof(std::uint32_t) + (program.items() + 1) * sizeof(Link) + program.values.size() * sizeof(SequenceState);
-}
-
-std::uint64_t Runs::bytes() const {
-  std::uint64_t bytes = live_ * bytes_of_run(program_) + elements() * sizeof(Element) + partitions_.bytes();
-  for (const Table& table : tables_) bytes += table.keys.bytes();
-  for (const RunsByLimit& order : orders_) bytes += order.bytes();
-  bytes += (shares_.size() - free_shares_.size()) * sizeof(Share);
-  for (const Backlog& each : backlogs_) bytes += sizeof(Backlog) + each.events.bytes() + each.begins.bytes();
-  for (const Repetition& each : repetitions_) {
-    if (!each.live) continue;
-    bytes += sizeof(Repetition) + each.elements.bytes() + each.begins.bytes() + each.waiting.bytes();
-    for (const std::unique_ptr<SuffixValue>& value : each.values) bytes += value ? value->bytes() : 0;
-  }
-  return bytes;
 }
 
 }  // namespace varpulis::pattern

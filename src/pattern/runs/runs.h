@@ -7,6 +7,7 @@
 #include "data/key_table.h"
 #include "pattern/events.h"
 #include "pattern/runs/backlog.h"
+#include "pattern/runs/lazy_array.h"
 #include "pattern/runs/repetition.h"
 #include "pattern/runs/runs_by_limit.h"
 #include "pattern/runs/sequence_state.h"
@@ -19,7 +20,7 @@ struct Element {
   std::uint32_t row = none;       // its kept copy
   std::uint32_t previous = none;  // of the run
   std::uint32_t step = 0;
-  std::uint32_t share = none;     // of several; then only this, `previous` and `step` mean something
+  std::uint32_t share = none;  // of several; then `time` and `position` are set only in a run's first element
   std::int64_t time = 0;
   std::uint64_t root = 0;
   std::uint64_t position = 0;     // in the whole input
@@ -29,25 +30,28 @@ struct Element {
 struct Progress {
   std::uint32_t current = none;  // step, counted in the sequence; none: nothing taken
   std::uint32_t taken = 0;       // by the current step; while it shares a Repetition: 1, and its minimum when it has that
-  std::uint64_t blocked = 0;     // gaps, by number in the sequence, in which a negated event was seen
 };
 
-/// A partial match.
+/// A partial match. What only some patterns need is in the lazy arrays of Runs.
 struct Run {
-  std::uint64_t serial = 0;     // order of opening; no other run of the program has it
-  std::int64_t start = 0;       // time of the first event
-  std::uint64_t position = 0;   // of the event that opened it, in the whole input
+  static constexpr std::uint64_t serial_max = (std::uint64_t{1} << 61U) - 1;
+
+  std::uint64_t serial : 61 = 0;  // order of opening; no other run of the program has it
+  bool live : 1 = false;
+  bool is_past : 1 = false;           // its first event is too old: it takes nothing any more, and is there to be shown
+  bool is_chronological : 1 = false;  // see Runs::mark_chronological()
   std::uint32_t partition = 0;
   std::uint32_t last = none;    // element
   std::uint32_t first = none;   // element
   std::uint32_t taken = 0;      // events, but for those of a share that grows
-  std::uint32_t repetition = none;  // that it shares now; then `last` stands for its part of it
+  std::uint32_t older = none, newer = none;  // runs, in the order of opening
+};
+
+/// How a run takes the events of a repeated step together with other runs.
+struct RunSharing {
+  std::uint32_t repetition = none;  // that it shares now; then Run::last stands for its part of it
   std::uint32_t backlog = none;     // that it has yet to read, from `unread` on
   std::uint64_t unread = 0;
-  bool live = false;
-  bool is_past = false;         // its first event is too old: it takes nothing any more, and is there to be shown
-  std::uint32_t visited = 0;    // scratch
-  std::uint32_t older = none, newer = none;  // runs, in the order of opening
 };
 
 /// The runs of one program: what each holds, and lists of those that wait for an item of one key.
@@ -72,6 +76,24 @@ class Runs {
   [[nodiscard]] std::uint32_t oldest() const { return oldest_; }
   /// All of them, oldest first.
   [[nodiscard]] std::vector<std::uint32_t> in_order() const;
+  /// The time of the first event, which the run must have taken.
+  [[nodiscard]] std::int64_t start_of(std::uint32_t run) const { return elements_[runs_[run].first].time; }
+  /// The position of that event in the whole input.
+  [[nodiscard]] std::uint64_t position_of(std::uint32_t run) const { return elements_[runs_[run].first].position; }
+  /// Marks a run, unless it starts before one marked earlier. Marked runs expire in the order of opening, so they need
+  /// no deadline queue. Call it in that order, and only for runs whose start never changes.
+  [[nodiscard]] bool mark_chronological(std::uint32_t run);
+  /// The oldest marked run, or none.
+  [[nodiscard]] std::uint32_t first_chronological() const { return first_chronological_; }
+  /// The repetition that the run shares now, or none.
+  [[nodiscard]] std::uint32_t repetition_of(std::uint32_t run) const { return sharing_[run].repetition; }
+  /// The gaps, by number in the sequence, in which a negated event was seen.
+  [[nodiscard]] std::uint64_t blocked(std::uint32_t run, std::uint32_t sequence) const {
+    return blocked_[run * program_.sequences.size() + sequence];
+  }
+  void set_blocked(std::uint32_t run, std::uint32_t sequence, std::uint64_t gaps) {
+    blocked_.set(run * program_.sequences.size() + sequence, gaps);
+  }
 
   [[nodiscard]] std::span<data::Value> captured(std::uint32_t run) { return {captured_.data() + run * program_.slots, program_.slots}; }
   [[nodiscard]] std::span<const data::Value> captured(std::uint32_t run) const {
@@ -94,7 +116,10 @@ class Runs {
   /// How many it has taken.
   [[nodiscard]] std::uint32_t events_of(std::uint32_t run) const;
   /// The partition's key as the first event spells it (Program::shows_partition).
-  [[nodiscard]] const data::Value& partition_value(std::uint32_t run) const { return partition_values_[run]; }
+  [[nodiscard]] const data::Value& partition_value(std::uint32_t run) const {
+    const bool is_key = spellings_[run].is_missing() && partitions_.holds(runs_[run].partition);
+    return is_key ? partitions_.key(runs_[run].partition)[0] : spellings_[run];
+  }
   /// A value over a step that has taken something; nothing where it has to be computed from the elements.
   [[nodiscard]] std::optional<data::Value> result(std::uint32_t run, std::size_t value) const;
   /// The element of a step by its place, or none: `first`, and `a[i]`. O(-i) from the end where the events are not shared.
@@ -112,21 +137,24 @@ class Runs {
   void add_to_backlog(std::uint32_t step, std::uint32_t event, std::uint32_t partition, Events& events);
   /// The run, which is in a step and waits for more of its events, reads them later if many runs wait for them.
   void read_later(std::uint32_t run, std::uint32_t step);
-  [[nodiscard]] bool has_backlog(std::uint32_t run) const { return runs_[run].backlog != none; }
+  [[nodiscard]] bool has_backlog(std::uint32_t run) const { return sharing_[run].backlog != none; }
   /// Whether events that come for the step are noted for it.
   [[nodiscard]] bool reads_later(std::uint32_t run, std::uint32_t step) const {
-    return has_backlog(run) && backlogs_[runs_[run].backlog].step == step && backlogs_[runs_[run].backlog].list != none;
+    return has_backlog(run) && backlogs_[sharing_[run].backlog].step == step &&
+           backlogs_[sharing_[run].backlog].list != none;
   }
   /// Whether what it has to read is in order of time.
-  [[nodiscard]] bool has_ordered_backlog(std::uint32_t run) const { return has_backlog(run) && backlogs_[runs_[run].backlog].ascends; }
+  [[nodiscard]] bool has_ordered_backlog(std::uint32_t run) const {
+    return has_backlog(run) && backlogs_[sharing_[run].backlog].ascends;
+  }
   /// Calls use(noted) for what was noted for the run before the event at hand, until it says false. Then the run has no backlog.
   template <typename Use>
   void read_backlog(std::uint32_t run, Events& events, Use use) {
-    const std::uint32_t id = std::exchange(runs_[run].backlog, none);
+    const std::uint32_t id = std::exchange(sharing_.edit(run).backlog, none);
     const TruncatableDeque<Backlog::Noted>& noted_events = backlogs_[id].events;
     const std::uint64_t end = noted_events.end() - (backlogs_[id].event == event_ && !noted_events.empty() ? 1 : 0);
-    for (std::uint64_t at = runs_[run].unread; at < end && use(noted_events[at]); ++at) {}
-    end_reading(id, runs_[run].unread, events);
+    for (std::uint64_t at = sharing_[run].unread; at < end && use(noted_events[at]); ++at) {}
+    end_reading(id, sharing_[run].unread, events);
   }
   /// The run takes an event that was noted for it.
   void take_noted(std::uint32_t run, std::uint32_t element, Events& events);
@@ -181,7 +209,16 @@ class Runs {
 
   /// After an epoch: kept events are called by their new numbers.
   void settle(const Events& events);
-  [[nodiscard]] const Element& element(std::uint32_t id) const { return elements_[id]; }
+  [[nodiscard]] Element element(std::uint32_t id) const {
+    const StoredElement& own = elements_[id];
+    return {.row = own.row,
+            .previous = own.previous,
+            .step = own.step,
+            .share = own.share,
+            .time = own.time,
+            .root = own.position - root_offsets_[id],
+            .position = own.position};
+  }
   /// The elements of a run, or of one step of it, in order.
   void elements_of(std::uint32_t run, std::vector<std::uint32_t>& into) const;
   void elements_of(std::uint32_t run, std::uint32_t step, std::vector<std::uint32_t>& into) const;
@@ -198,10 +235,11 @@ class Runs {
   [[nodiscard]] std::uint32_t first_waiting(std::uint32_t item, std::uint32_t event, std::uint32_t partition, const Events& events) const;
   [[nodiscard]] std::uint32_t first_of_partition(std::uint32_t partition) const { return first_of_lists(all_runs(), partition); }
   [[nodiscard]] std::uint32_t last_of_partition(std::uint32_t partition) const {
-    const std::vector<List>& lists = tables_[all_runs()].lists;
-    return partition < lists.size() ? lists[partition].last : none;
+    return tables_[all_runs()].links[first_of_partition(partition)].previous;
   }
-  [[nodiscard]] std::uint32_t next(std::uint32_t run, std::uint32_t item) const { return links_[run * links_each_ + item].next; }
+  [[nodiscard]] std::uint32_t next(std::uint32_t run, std::uint32_t item) const {
+    return tables_[item].links[run].next;
+  }
   /// The number that events of an item have to exceed for this run; RunsByLimit::always if it has to be asked for each.
   [[nodiscard]] double limit_of(std::uint32_t item, std::uint32_t run, Events& events) const;
   /// From now on, many runs that wait for an event beyond a limit of their own are kept by that limit: before the first run.
@@ -215,15 +253,15 @@ class Runs {
     if (list.by_limit != none) {
       orders_[list.by_limit].each_up_to(
           number_of(item, event, events), [&](std::uint32_t run) { return limit_of(item, run, events); },
-          [&](std::uint32_t run, std::uint32_t place) { places_[run * links_each_ + item] = place; }, use);
+          [&](std::uint32_t run, std::uint32_t place) { tables_[item].places.edit(run) = place; }, use);
       return;
     }
     std::size_t count = 0;
-    for (std::uint32_t run = list.first; run != none; run = next(run, item)) {
+    for (std::uint32_t run = tables_[item].first[number]; run != none; run = next(run, item)) {
       use(run);
       ++count;
     }
-    if (count >= many_ && (backlog_steps_ >> item & 1U) != 0) tables_[item].lists[number].is_long = true;
+    if (count >= many_ && (backlog_steps_ >> item & 1U) != 0) tables_[item].lists.edit(number).is_long = true;
     if (keeps_by_limit_ && count >= by_limit_from && (program_.condition(item).limit || is_limited_by_time(item))) order_by_limit(item, number);
   }
 
@@ -244,11 +282,18 @@ class Runs {
   void forget_empty_partitions();
   void may_be_empty(std::span<const std::uint32_t> partitions) { emptied_.insert(emptied_.end(), partitions.begin(), partitions.end()); }
 
-  [[nodiscard]] std::uint64_t elements() const { return elements_.size() - free_elements_.size(); }
+  [[nodiscard]] std::uint64_t elements() const { return live_elements_; }
+
+  // ---- Memory (runs_memory.cpp) ----
+  /// Whether there are too many runs for the processor's cache.
+  [[nodiscard]] bool needs_prefetch() const { return live_ > cached_runs_max; }
+  /// Starts fetching the runs that the events in [begin, end) will visit.
+  void prefetch(std::uint32_t begin, std::uint32_t end, const Events& events);
+  /// Resident memory, without the copies of events. O(1).
   [[nodiscard]] std::uint64_t bytes() const;
   /// About the memory that the runs need, copies of events included; it does not depend on how it was allocated.
   [[nodiscard]] std::uint64_t needed_bytes() const { return live_ * bytes_of_run(program_) + elements() * bytes_of_element; }
-  static constexpr std::uint64_t bytes_of_element = sizeof(Element) + 64;  // with a copy of the event
+  static constexpr std::uint64_t bytes_of_element = 104;  // with a copy of the event
   /// A run of a program without its elements.
   [[nodiscard]] static std::uint64_t bytes_of_run(const Program& program);
 
@@ -272,12 +317,19 @@ class Runs {
   [[nodiscard]] std::vector<ListId> lists_by_age() const;
 
   class Loader;
-  struct Link {
-    std::uint32_t next = none, previous = none;
-    std::uint32_t list = none;  // none: does not wait
+  static constexpr std::uint32_t cached_runs_max = 32'768;
+  /// An Element without its root, which usually equals its position.
+  struct StoredElement {
+    std::uint32_t row = none, previous = none, step = 0, share = none;
+    std::int64_t time = 0;
+    std::uint64_t position = 0;
   };
+  struct Link {
+    std::uint32_t next = none;
+    std::uint32_t previous = none;  // of the first run: the last one; none: does not wait
+  };
+  /// What only long lists and those of repeated steps have.
   struct List {
-    std::uint32_t first = none, last = none;
     std::uint32_t repetition = none;  // of those that are in the step
     std::uint32_t by_limit = none;    // of orders_: where there are many with limits
     std::uint32_t backlog = none;     // of those that are in the step and read its events later
@@ -287,8 +339,34 @@ class Runs {
   struct Table {
     std::size_t width = 0;             // 0: one list for each partition
     data::KeyTable keys{1};
-    std::vector<List> lists;           // by key or partition
+    LazyArray<std::uint32_t> first{none};  // run, by key or partition
+    LazyArray<List> lists;                 // likewise
+    LazyArray<Link> links;                 // by run
+    LazyArray<std::uint32_t> key_of_run;   // unless the width is 0
+    LazyArray<std::uint32_t> places;       // by run: in its RunsByLimit
   };
+  void reserve(std::size_t runs);
+  void store(std::uint32_t id, const Element& from) {
+    elements_[id] = {.row = from.row,
+                     .previous = from.previous,
+                     .step = from.step,
+                     .share = from.share,
+                     .time = from.time,
+                     .position = from.position};
+    root_offsets_.set(id, from.position - from.root);
+  }
+  /// For a run whose first element is a share.
+  void set_start(std::uint32_t run, std::int64_t time, std::uint64_t position) {
+    elements_[runs_[run].first].time = time;
+    elements_[runs_[run].first].position = position;
+  }
+  void set_partition_value(std::uint32_t run, const data::Value& spelling);
+  /// The list in which a run waits for an item, or none.
+  [[nodiscard]] std::uint32_t list_of(std::uint32_t run, std::uint32_t item) const {
+    const Table& table = tables_[item];
+    if (table.links[run].previous == none) return none;
+    return table.width == 0 ? runs_[run].partition : table.key_of_run[run];
+  }
   [[nodiscard]] std::uint32_t new_element();
   void free_element(std::uint32_t element, Events& events);
   /// Of the program's values, those over a step.
@@ -303,11 +381,10 @@ class Runs {
   std::uint32_t restore_element(std::uint32_t run, const Element& element, Events& events);
   [[nodiscard]] std::uint32_t list_for(std::uint32_t item, std::uint32_t event, std::uint32_t partition, const Events& events) const;
   [[nodiscard]] std::uint32_t first_of_lists(std::uint32_t item, std::uint32_t partition) const {
-    const std::vector<List>& lists = tables_[item].lists;
-    return partition < lists.size() ? lists[partition].first : none;
+    return tables_[item].first[partition];
   }
-  void link(std::uint32_t run, std::uint32_t item, std::uint32_t& first, std::uint32_t& last);
-  void unlink(std::uint32_t run, std::uint32_t item, std::uint32_t& first, std::uint32_t& last);
+  void link(std::uint32_t run, std::uint32_t item, std::uint32_t& first);
+  void unlink(std::uint32_t run, std::uint32_t item, std::uint32_t& first);
   void forget_unused(std::uint32_t item, std::uint32_t list);
 
   // ---- Runs by limit ----
@@ -354,20 +431,26 @@ class Runs {
   const Program& program_;
   std::uint32_t items_;
   std::size_t links_each_;
-  std::vector<Run> runs_;
-  std::vector<std::uint32_t> free_;
+  data::LargeVector<Run> runs_;
+  std::uint32_t free_run_ = none;  // a list through Run::newer
+  std::uint32_t first_chronological_ = none;
+  std::int64_t chronological_until_ = 0;  // the start of the run that was marked last
   std::uint32_t live_ = 0;
   std::uint64_t most_ = 0;
   std::uint32_t oldest_ = none, newest_ = none;
   std::uint64_t serial_ = 0;
-  std::vector<data::Value> captured_;
-  std::vector<Progress> progress_;
-  std::vector<std::uint32_t> last_of_step_;
-  std::vector<SequenceState> values_;
-  std::vector<data::Value> partition_values_;
-  std::vector<Element> elements_;
+  data::LargeVector<data::Value> captured_;
+  data::LargeVector<Progress> progress_;
+  data::LargeVector<std::uint32_t> last_of_step_;
+  data::LargeVector<SequenceState> values_;
+  LazyArray<RunSharing> sharing_;     // by run
+  LazyArray<std::uint64_t> blocked_;  // as progress_
+  LazyArray<data::Value> spellings_;  // by run; missing: the key of its partition
+  data::LargeVector<StoredElement> elements_;
+  LazyArray<std::uint64_t> root_offsets_;  // by element: position minus root, modulo 2^64
   std::vector<std::uint32_t> recent_;  // elements made since the last settle()
-  std::vector<std::uint32_t> free_elements_;
+  std::uint32_t free_element_ = none;  // a list through StoredElement::previous
+  std::uint32_t live_elements_ = 0;
   std::uint64_t shared_steps_ = 0;
   std::uint64_t event_ = 0;            // counted for Repetition::event
   std::uint32_t sliding_step_ = none;
@@ -382,16 +465,15 @@ class Runs {
   std::vector<std::uint32_t> free_shares_;
   std::vector<std::vector<std::uint32_t>> values_of_step_;
   std::vector<std::uint32_t> place_of_value_;  // among those of its step
-  std::vector<Link> links_;
   std::vector<Table> tables_;
   bool keeps_by_limit_ = false;
   std::uint64_t limited_by_time_ = 0;  // steps
   std::vector<RunsByLimit> orders_;
   std::vector<std::uint32_t> free_orders_;
-  std::vector<std::uint32_t> places_;  // in an order, as links_; empty: there was none
   data::KeyTable partitions_{1};
   std::vector<std::uint32_t> emptied_;
   std::vector<data::Value> key_;  // scratch
+  std::vector<std::uint32_t> prefetched_;  // scratch
 };
 
 }  // namespace varpulis::pattern

@@ -21,7 +21,7 @@ std::vector<Runs::ListId> Runs::lists_by_age() const {
     for (std::uint32_t element = runs_[id].last; element != none; element = elements_[element].previous) {
       if (elements_[element].share != none) add_list(shares_[elements_[element].share].repetition, false);
     }
-    if (runs_[id].backlog != none) add_list(runs_[id].backlog, true);
+    if (sharing_[id].backlog != none) add_list(sharing_[id].backlog, true);
   }
   for (std::uint32_t id = 0; id < repetitions_.size(); ++id) add_list(id, false);
   for (std::uint32_t id = 0; id < backlogs_.size(); ++id) add_list(id, true);
@@ -64,12 +64,12 @@ void Runs::save(state::SnapshotWriter& to, const RowNumbers& rows) const {
       const Backlog& each = backlogs_[list.id];
       writer.begin_list(each.step, each.events.size());
       for (std::uint64_t at = each.events.begin(); at < each.events.end(); ++at)
-        writer.put(event_of(elements_[each.events[at].element]));
+        writer.put(event_of(this->element(each.events[at].element)));
     } else {
       const Repetition& each = repetitions_[list.id];
       writer.begin_list(each.step, each.elements.size());
       for (std::uint64_t at = each.elements.begin(); at < each.elements.end(); ++at)
-        writer.put(event_of(elements_[each.elements[at]]));
+        writer.put(event_of(this->element(each.elements[at])));
     }
   }
   writer.begin_runs(live_);
@@ -77,26 +77,30 @@ void Runs::save(state::SnapshotWriter& to, const RowNumbers& rows) const {
   for (std::uint32_t id = oldest_; id != none; id = runs_[id].newer) {
     const Run& run = runs_[id];
     saved.serial = run.serial;
-    saved.position = run.position;
+    saved.position = position_of(id);
     saved.is_past = run.is_past;
     if (program_.partitioned) saved.key = partitions_.key(run.partition)[0];
     if (program_.shows_partition) saved.spelling = partition_value(id);
     saved.values.clear();
     for (const std::uint32_t slot : writer.slots()) saved.values.push_back(captured(id)[slot]);
-    if (run.repetition != none) {
-      const Repetition& shared = repetitions_[run.repetition];
+    if (sharing_[id].repetition != none) {
+      const Repetition& shared = repetitions_[sharing_[id].repetition];
       const auto own = std::ranges::search(writer.slots(), program_.steps[shared.step].slots);
       std::ranges::copy(shared.captured, saved.values.begin() + (own.begin() - writer.slots().begin()));
     }
     saved.blocked.clear();
-    for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) saved.blocked.push_back(progress(id, s).blocked);
+    for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) saved.blocked.push_back(blocked(id, s));
     saved.taken.clear();
-    if (run.backlog != none) {
-      const Backlog& later = backlogs_[run.backlog];
-      saved.taken.push_back({.kind = TakenKind::unread, .step = later.step, .list = list_of_backlog[run.backlog], .from = run.unread - later.events.begin(), .spelling = {}});
+    if (sharing_[id].backlog != none) {
+      const Backlog& later = backlogs_[sharing_[id].backlog];
+      saved.taken.push_back({.kind = TakenKind::unread,
+                             .step = later.step,
+                             .list = list_of_backlog[sharing_[id].backlog],
+                             .from = sharing_[id].unread - later.events.begin(),
+                             .spelling = {}});
     }
     for (std::uint32_t element = run.last; element != none; element = elements_[element].previous) {
-      const Element& taken = elements_[element];
+      const Element taken = this->element(element);
       if (taken.share == none) {
         saved.taken.push_back(event_of(taken));
         if (taken.position == unknown_place && taken.row == none) saved.taken.back() = {.kind = TakenKind::counted, .step = taken.step, .to = 1, .spelling = {}};
@@ -110,7 +114,7 @@ void Runs::save(state::SnapshotWriter& to, const RowNumbers& rows) const {
         continue;
       }
       for (std::uint64_t at = end_of(share); at-- > share.from;) {
-        saved.taken.push_back(event_of(elements_[event_at(share, at)]));
+        saved.taken.push_back(event_of(this->element(event_at(share, at))));
         if (program_.shows_partition && repetition.spellings[at].kind() != saved.spelling.kind()) saved.taken.back().spelling = repetition.spellings[at];
       }
     }
@@ -131,18 +135,17 @@ class Runs::Loader {
   }
 
   [[nodiscard]] Result<void> load() {
-    VARPULIS_CHECK(from_.begin());
     lists_.resize(from_.lists().size());
     SavedRun saved;
     for (std::uint64_t r = 0; r < from_.size(); ++r) {
       VARPULIS_CHECK(from_.next(saved));
       const std::uint32_t id = runs_.open(program_.partitioned ? runs_.partitions_.find_or_add(std::span<const Value>(&saved.key, 1)).id : 0);
-      runs_.runs_[id].serial = saved.serial;
+      runs_.runs_[id].serial = saved.serial & Run::serial_max;
       runs_.runs_[id].is_past = saved.is_past;
-      if (program_.shows_partition) runs_.partition_values_[id] = saved.spelling;
+      if (program_.shows_partition) runs_.set_partition_value(id, saved.spelling);
       std::ranges::copy(saved.captured, runs_.captured(id).begin());
       for (std::size_t place = 0; place < saved.taken.size(); ++place) VARPULIS_CHECK(take(id, saved, place));
-      for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) runs_.progress(id, s).blocked = saved.blocked[s];
+      for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) runs_.set_blocked(id, s, saved.blocked[s]);
     }
     for (std::size_t list = 0; list < lists_.size(); ++list) fill(lists_[list], from_.lists()[list]);
     runs_.serial_ = from_.next_serial();
@@ -180,7 +183,6 @@ class Runs::Loader {
         return {};
       case TakenKind::listed: {
         const bool is_last = place + 1 == saved.taken.size();
-        if (is_first) begin(run, from_.lists()[taken.list].events[taken.from]);
         if (share(run, taken, is_last)) return {};
         for (std::uint64_t at = taken.from; at < taken.to; ++at) {
           const TakenEvents& event = from_.lists()[taken.list].events[at];
@@ -196,23 +198,18 @@ class Runs::Loader {
     return impossible_runs();
   }
 
-  void begin(std::uint32_t run, const TakenEvents& first) {
-    runs_.runs_[run].start = first.time;
-    runs_.runs_[run].position = first.position;
-  }
-
   /// Of an event without a place only its presence matters.
   void take_one(std::uint32_t run, const TakenEvents& taken, std::uint32_t row) {
-    if (runs_.runs_[run].first == none) begin(run, taken);
-    const bool is_placed = taken.position != unknown_place;
+    const bool is_placed = taken.position != unknown_place || runs_.runs_[run].first == none;
     runs_.restore_element(run,
                           {.row = row,
                            .step = taken.step,
-                           .time = is_placed ? taken.time : runs_.runs_[run].start,
+                           .time = is_placed ? taken.time : runs_.start_of(run),
                            .root = taken.root,
                            .position = taken.position},
                           events_);
-    if (taken.step == runs_.sliding_step_ && program_.shows_partition) runs_.add_spelling(run, taken.spelling.is_missing() ? runs_.partition_values_[run] : taken.spelling);
+    if (taken.step == runs_.sliding_step_ && program_.shows_partition)
+      runs_.add_spelling(run, taken.spelling.is_missing() ? runs_.partition_value(run) : taken.spelling);
     come_to(run, taken.step, 1);
   }
 
@@ -233,9 +230,13 @@ class Runs::Loader {
     if (grows && !join(run, taken.step, list)) return false;
     if (list.repetition == none) list.repetition = runs_.make_repetition(taken.step, none);
     runs_.put(run, runs_.make_share({.repetition = list.repetition, .from = taken.from, .to = grows ? Share::open : taken.to, .results = {}}, taken.step));
+    const TakenEvents& first = from_.lists()[taken.list].events[taken.from];
+    if (runs_.runs_[run].first == runs_.runs_[run].last) runs_.set_start(run, first.time, first.position);
     const auto size = static_cast<std::uint32_t>(taken.to - taken.from);
     if (grows) {
-      runs_.runs_[run].repetition = list.repetition;
+      Repetition& shared = runs_.repetitions_[list.repetition];
+      shared.latest_start = std::max(shared.latest_start, runs_.start_of(run));
+      runs_.sharing_.edit(run).repetition = list.repetition;
     } else {
       runs_.runs_[run].taken += size;
       list.ended.emplace_back(taken.to, runs_.elements_[runs_.runs_[run].last].share);
@@ -248,9 +249,9 @@ class Runs::Loader {
   /// The run goes on in the repetition, if that is for events of its key.
   [[nodiscard]] bool join(std::uint32_t run, std::uint32_t step, List& list) {
     runs_.wait(run, step);
-    const std::uint32_t key = runs_.links_[run * runs_.links_each_ + step].list;
+    const std::uint32_t key = runs_.list_of(run, step);
     if (key == none) return false;
-    std::uint32_t& of_key = runs_.tables_[step].lists[key].repetition;
+    std::uint32_t& of_key = runs_.tables_[step].lists.edit(key).repetition;
     if (of_key == none && list.repetition == none) list.repetition = runs_.make_repetition(step, key);
     if (of_key == none && runs_.repetitions_[list.repetition].list == none) {
       runs_.repetitions_[list.repetition].list = key;
@@ -261,11 +262,9 @@ class Runs::Loader {
       return false;
     }
     Repetition& shared = runs_.repetitions_[of_key];
-    Runs::List& waiting = runs_.tables_[step].lists[key];
-    runs_.unlink(run, step, waiting.first, waiting.last);
-    runs_.link(run, step, shared.first, shared.last);
+    runs_.unlink(run, step, runs_.tables_[step].first.edit(key));
+    runs_.link(run, step, shared.first);
     shared.partition = runs_.runs_[run].partition;
-    shared.latest_start = std::max(shared.latest_start, runs_.runs_[run].start);
     const std::vector<std::uint32_t>& slots = program_.steps[step].slots;
     for (std::size_t s = 0; s < slots.size(); ++s) shared.captured[s] = runs_.captured(run)[slots[s]];
     return true;
@@ -278,15 +277,15 @@ class Runs::Loader {
     const bool goes_on = (runs_.backlog_steps_ >> taken.step & 1U) != 0 && note_for_key(run, taken.step, list);
     std::uint32_t& backlog = goes_on ? list.backlog : list.old_events;
     if (backlog == none) backlog = runs_.make_backlog(taken.step, none);
-    runs_.runs_[run].backlog = backlog;
-    runs_.runs_[run].unread = taken.from;
+    runs_.sharing_.edit(run).backlog = backlog;
+    runs_.sharing_.edit(run).unread = taken.from;
     (goes_on ? list.unread : list.unread_of_old).push_back(taken.from);
   }
 
   /// Whether what comes from now on with the run's key is noted in the list's backlog.
   [[nodiscard]] bool note_for_key(std::uint32_t run, std::uint32_t step, List& list) {
     runs_.wait(run, step);
-    const std::uint32_t key = runs_.links_[run * runs_.links_each_ + step].list;
+    const std::uint32_t key = runs_.list_of(run, step);
     if (key == none) return false;
     const std::uint32_t of_key = runs_.tables_[step].lists[key].backlog;
     if (of_key == none && list.backlog == none) list.backlog = runs_.make_backlog(step, key);
@@ -326,7 +325,8 @@ class Runs::Loader {
   [[nodiscard]] std::uint32_t new_element(const TakenEvents& event) {
     const std::uint32_t row = from_.keep(event);
     const std::uint32_t element = runs_.new_element();
-    runs_.elements_[element] = {.row = row, .step = event.step, .time = event.time, .root = event.root, .position = event.position};
+    runs_.store(element,
+                {.row = row, .step = event.step, .time = event.time, .root = event.root, .position = event.position});
     return element;
   }
 
@@ -340,6 +340,9 @@ class Runs::Loader {
 
 Result<void> Runs::load(state::SnapshotReader& from, SavedEvents& saved, Events& events) {
   RunsReader reader(from, program_, saved);
+  VARPULIS_CHECK(reader.begin());
+  if (reader.next_serial() > Run::serial_max) return impossible_runs();
+  reserve(from.capped(reader.size()));
   return Loader(*this, reader, events).load();
 }
 

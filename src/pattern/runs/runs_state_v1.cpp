@@ -9,6 +9,12 @@ using data::Value;
 
 namespace {
 
+struct RunHeaderV1 {
+  std::uint64_t serial = 0, position = 0, unread = 0;
+  std::int64_t start = 0;
+  std::uint32_t backlog = none;
+};
+
 /// Elements as a snapshot holds them: a copy's number in place of its row.
 class ElementReader {
  public:
@@ -72,8 +78,9 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
     for (const std::uint32_t value : values_of(step)) made.values.push_back(make_suffix_value(program_.values[value], begin));
     for (std::uint64_t e = 0; e < size; ++e) {
       const std::uint32_t element = new_element();
-      elements_[element] = {.step = step};
-      VARPULIS_CHECK(elements.get(elements_[element]));
+      Element taken{.step = step};
+      VARPULIS_CHECK(elements.get(taken));
+      store(element, taken);
       add_event(made, element, events);
     }
   }
@@ -89,15 +96,16 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
     made.events.start_at(begin);
     for (std::uint64_t e = 0; e < size; ++e) {
       Backlog::Noted event{.element = new_element()};
-      elements_[event.element] = {.step = step};
-      VARPULIS_CHECK(elements.get(elements_[event.element]));
+      Element taken{.step = step};
+      VARPULIS_CHECK(elements.get(taken));
+      store(event.element, taken);
       VARPULIS_CHECK(from.get(event.number));
       add(made, event);
     }
   }
   VARPULIS_CHECK(from.get(count));
   for (std::uint64_t r = 0; r < count; ++r) {
-    Run loaded;
+    RunHeaderV1 loaded;
     Value key;
     VARPULIS_CHECK(from.get(loaded.serial));
     VARPULIS_CHECK(from.get(loaded.start));
@@ -106,19 +114,19 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
     VARPULIS_CHECK(from.get(loaded.unread));
     VARPULIS_CHECK(from.get(key));
     const std::uint32_t id = open(program_.partitioned ? partitions_.find_or_add(std::span<const Value>(&key, 1)).id : 0);
-    runs_[id].serial = loaded.serial;
-    runs_[id].start = loaded.start;
-    runs_[id].position = loaded.position;
-    runs_[id].backlog = loaded.backlog;
+    runs_[id].serial = loaded.serial & Run::serial_max;
+    sharing_.edit(id).backlog = loaded.backlog;
     runs_[id].is_past = loaded.unread == past;
-    runs_[id].unread = loaded.unread == past ? 0 : loaded.unread;
-    if (program_.shows_partition) VARPULIS_CHECK(from.get(partition_values_[id]));
+    sharing_.edit(id).unread = loaded.unread == past ? 0 : loaded.unread;
+    if (program_.shows_partition) VARPULIS_CHECK(from.get(spellings_.edit(id)));
     for (Value& value : captured(id)) VARPULIS_CHECK(from.get(value));
     for (std::uint32_t s = 0; s < program_.sequences.size(); ++s) {
       Progress& at = progress(id, s);
       VARPULIS_CHECK(get_number(from, at.current));
       VARPULIS_CHECK(get_number(from, at.taken));
-      VARPULIS_CHECK(from.get(at.blocked));
+      std::uint64_t gaps = 0;
+      VARPULIS_CHECK(from.get(gaps));
+      set_blocked(id, s, gaps);
       if (at.current != none && at.current >= program_.sequences[s].steps.size()) return impossible_runs();
     }
     std::uint64_t chain = 0;
@@ -137,7 +145,7 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
         VARPULIS_CHECK(elements.get(element));
         restore_element(id, element, events);
         if (element.step == sliding_step_ && program_.shows_partition) {
-          add_spelling(id, (step & has_spelling) != 0 ? std::move(spelling) : partition_values_[id]);
+          add_spelling(id, (step & has_spelling) != 0 ? std::move(spelling) : partition_value(id));
         }
         continue;
       }
@@ -157,9 +165,10 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
       }
       const std::uint32_t repetition = share.repetition;
       put(id, make_share(std::move(share), element.step));
-      if (is_open) runs_[id].repetition = repetition;
+      if (is_open) sharing_.edit(id).repetition = repetition;
     }
     if (runs_[id].first == none) return impossible_runs();
+    if (elements_[runs_[id].first].share != none) set_start(id, loaded.start, loaded.position);
   }
   serial_ = next_serial;
   most_ = most;
@@ -172,17 +181,19 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
 bool Runs::attach_backlogs_v1() {
   std::vector<std::vector<std::uint64_t>> begins(backlogs_.size());
   for (const std::uint32_t run : in_order()) {
-    const std::uint32_t id = std::exchange(runs_[run].backlog, none);
+    const std::uint32_t id = std::exchange(sharing_.edit(run).backlog, none);
     if (id == none) continue;
-    if (id >= backlogs_.size() || runs_[run].unread < backlogs_[id].events.begin() || runs_[run].unread > backlogs_[id].events.end()) return false;
+    if (id >= backlogs_.size() || sharing_[run].unread < backlogs_[id].events.begin() ||
+        sharing_[run].unread > backlogs_[id].events.end())
+      return false;
     Backlog& backlog = backlogs_[id];
     wait(run, backlog.step);
-    backlog.list = links_[run * links_each_ + backlog.step].list;
+    backlog.list = list_of(run, backlog.step);
     if (backlog.list == none) return false;
-    tables_[backlog.step].lists[backlog.list].backlog = id;
+    tables_[backlog.step].lists.edit(backlog.list).backlog = id;
     stop_waiting(run, backlog.step);
-    runs_[run].backlog = id;
-    begins[id].push_back(runs_[run].unread);
+    sharing_.edit(run).backlog = id;
+    begins[id].push_back(sharing_[run].unread);
   }
   for (std::uint32_t id = 0; id < backlogs_.size(); ++id) {
     std::ranges::sort(begins[id]);
@@ -199,18 +210,17 @@ bool Runs::attach_backlogs_v1() {
 void Runs::attach_repetitions_v1() {
   const std::vector<std::uint32_t> runs = in_order();
   for (const std::uint32_t run : runs) {
-    const std::uint32_t id = runs_[run].repetition;
+    const std::uint32_t id = sharing_[run].repetition;
     if (id == none) continue;
     Repetition& shared = repetitions_[id];
-    runs_[run].repetition = none;
+    sharing_.edit(run).repetition = none;
     wait(run, shared.step);
-    runs_[run].repetition = id;
+    sharing_.edit(run).repetition = id;
     shared.partition = runs_[run].partition;
-    shared.list = links_[run * links_each_ + shared.step].list;
-    List& list = tables_[shared.step].lists[shared.list];
-    list.repetition = id;
-    unlink(run, shared.step, list.first, list.last);
-    link(run, shared.step, shared.first, shared.last);
+    shared.list = list_of(run, shared.step);
+    tables_[shared.step].lists.edit(shared.list).repetition = id;
+    unlink(run, shared.step, tables_[shared.step].first.edit(shared.list));
+    link(run, shared.step, shared.first);
   }
 }
 
@@ -222,7 +232,7 @@ Result<void> Runs::load_of_one_run_v1(state::SnapshotReader& from, std::span<con
   VARPULIS_CHECK(from.get(open_runs));
   std::size_t next_row = 0;
   for (std::uint64_t i = 0; i < open_runs; ++i) {
-    Run loaded;
+    RunHeaderV1 loaded;
     std::uint64_t step = 0;
     Value key;
     VARPULIS_CHECK(from.get(loaded.serial));
@@ -232,7 +242,7 @@ Result<void> Runs::load_of_one_run_v1(state::SnapshotReader& from, std::span<con
     VARPULIS_CHECK(from.get(key));
     if (step >= program_.steps.size()) return impossible_runs();
     const std::uint32_t id = open(program_.partitioned ? partitions_.find_or_add(std::span<const Value>(&key, 1)).id : 0);
-    if (program_.shows_partition) VARPULIS_CHECK(from.get(partition_values_[id]));
+    if (program_.shows_partition) VARPULIS_CHECK(from.get(spellings_.edit(id)));
     for (Value& value : captured(id)) VARPULIS_CHECK(from.get(value));
     Value unused;
     if (program_.slots == 0) VARPULIS_CHECK(from.get(unused));
@@ -252,13 +262,11 @@ Result<void> Runs::load_of_one_run_v1(state::SnapshotReader& from, std::span<con
           events.add_reference(element.row);
         }
         restore_element(id, element, events);
-        if (s == sliding_step_ && program_.shows_partition) add_spelling(id, partition_values_[id]);
+        if (s == sliding_step_ && program_.shows_partition) add_spelling(id, partition_value(id));
       }
       progress(id, 0) = {.current = s, .taken = static_cast<std::uint32_t>(taken)};
     }
-    runs_[id].serial = loaded.serial;
-    runs_[id].start = loaded.start;
-    runs_[id].position = loaded.position;
+    runs_[id].serial = loaded.serial & Run::serial_max;
   }
   serial_ = next_serial;
   most_ = most;

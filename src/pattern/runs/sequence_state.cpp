@@ -4,6 +4,7 @@
 #include <unordered_map>
 
 #include "data/compare.h"
+#include "data/resident_bytes.h"
 
 namespace varpulis::pattern {
 
@@ -21,6 +22,12 @@ class SequenceState::Distinct {
     values_.emplace(hash, value);
   }
   [[nodiscard]] std::size_t size() const { return values_.size(); }
+  /// Assumes that all values are about as large as one of them.
+  [[nodiscard]] std::uint64_t bytes() const {
+    if (values_.empty()) return 0;
+    const std::uint64_t node = data::allocation_bytes(sizeof(void*) + sizeof(std::uint64_t) + sizeof(Value));
+    return values_.bucket_count() * sizeof(void*) + size() * (node + data::owned_bytes(values_.begin()->second));
+  }
 
  private:
   std::unordered_multimap<std::uint64_t, Value> values_;
@@ -32,6 +39,11 @@ SequenceState& SequenceState::operator=(SequenceState&&) noexcept = default;
 SequenceState::~SequenceState() = default;
 
 bool is_summed(const Value& value) { return value.is_number() && !std::isnan(value.as_double()); }
+
+std::uint64_t SequenceState::heap_bytes() const {
+  return (sum_ ? data::allocation_bytes(sizeof(sums::Sum)) : 0) +
+         (distinct_ ? data::allocation_bytes(sizeof(Distinct)) + distinct_->bytes() : 0);
+}
 
 void SequenceState::reset() { *this = SequenceState(); }
 

@@ -37,6 +37,7 @@ class SequenceState {
   [[nodiscard]] data::Value result(const SequenceValue& of) const;
   /// Of `first` and `element` counted from the front: the element, or none.
   [[nodiscard]] std::uint32_t element() const { return element_; }
+  [[nodiscard]] std::uint64_t heap_bytes() const;
 
  private:
   class Distinct;

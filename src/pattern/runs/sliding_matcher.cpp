@@ -43,14 +43,16 @@ bool Matcher::is_over_at(const data::DeadlineQueue::Entry& expiry) {
 }
 
 std::int64_t Matcher::start_for(std::uint32_t run, std::int64_t time) const {
-  return sliding_ == Sliding::whole && program_.within ? runs_.start_at(run, time, *program_.within) : runs_.run(run).start;
+  return sliding_ == Sliding::whole && program_.within ? runs_.start_at(run, time, *program_.within)
+                                                       : runs_.start_of(run);
 }
 
 // ---- Runs beside the one that matches ----
 
 std::uint32_t Matcher::first_in_time(std::uint32_t partition) const {
   std::uint32_t run = runs_.first_of_partition(partition);
-  while (run != none && (runs_.run(run).is_past || (program_.within && is_longer_than(runs_.run(run).start, time_, *program_.within)))) {
+  while (run != none && (runs_.run(run).is_past ||
+                         (program_.within && is_longer_than(runs_.start_of(run), time_, *program_.within)))) {
     run = runs_.next(run, runs_.all_runs());
   }
   return run;

@@ -18,10 +18,11 @@ std::uint32_t Runs::add_to_first_step(std::uint32_t run, const Element& taken, E
     repetitions_[id].begins.push_back({.from = 0, .shares = 1});
     whole = make_share({.repetition = id, .from = 0, .to = Share::open, .results = {}}, sliding_step_);
     put(run, whole);
+    if (runs_[run].first == whole) set_start(run, taken.time, taken.position);
   }
   Repetition& own = repetitions_[shares_[elements_[whole].share].repetition];
   const std::uint32_t element = new_element();
-  elements_[element] = taken;
+  store(element, taken);
   add_event(own, element, events);
   ++runs_[run].taken;
   return element;
@@ -33,7 +34,8 @@ void Runs::add_spelling(std::uint32_t run, data::Value key) {
 
 std::int64_t Runs::next_start(std::uint32_t run) const {
   const Share* const own = share_of(run, sliding_step_);
-  return own == nullptr ? runs_[run].start : elements_[event_at(*own, std::max(repetitions_[own->repetition].in_time, own->from))].time;
+  return own == nullptr ? start_of(run)
+                        : elements_[event_at(*own, std::max(repetitions_[own->repetition].in_time, own->from))].time;
 }
 
 bool Runs::pass(std::uint32_t run, std::int64_t deadline, std::int64_t within) {
@@ -49,7 +51,7 @@ bool Runs::pass(std::uint32_t run, std::int64_t deadline, std::int64_t within) {
 
 std::int64_t Runs::start_at(std::uint32_t run, std::int64_t time, std::int64_t within) const {
   const Share* const own = share_of(run, sliding_step_);
-  if (own == nullptr) return runs_[run].start;
+  if (own == nullptr) return start_of(run);
   std::uint64_t at = std::max(repetitions_[own->repetition].in_time, own->from);
   while (at + 1 < end_of(*own) && is_longer_than(elements_[event_at(*own, at)].time, time, within)) ++at;
   return elements_[event_at(*own, at)].time;
@@ -57,7 +59,7 @@ std::int64_t Runs::start_at(std::uint32_t run, std::int64_t time, std::int64_t w
 
 bool Runs::leave_out_older(std::uint32_t run, std::int64_t time, std::int64_t within) {
   const Share* const own = share_of(run, sliding_step_);
-  if (own == nullptr) return !is_longer_than(runs_[run].start, time, within);
+  if (own == nullptr) return !is_longer_than(start_of(run), time, within);
   const Repetition& all = repetitions_[own->repetition];
   std::uint64_t at = std::max(all.in_time, own->from);
   while (at < all.elements.end() && is_longer_than(elements_[all.elements[at]].time, time, within)) ++at;
@@ -75,9 +77,8 @@ void Runs::begin_at(std::uint32_t id, std::uint64_t place) {
   run.taken -= fewer;
   if (progress(id, 0).current == 0) progress(id, 0).taken -= fewer;
   const Repetition& all = repetitions_[own.repetition];
-  run.start = elements_[all.elements[place]].time;
-  run.position = elements_[all.elements[place]].position;
-  if (program_.shows_partition) partition_values_[id] = all.spellings[place];
+  set_start(id, elements_[all.elements[place]].time, elements_[all.elements[place]].position);
+  if (program_.shows_partition) set_partition_value(id, all.spellings[place]);
 }
 
 void Runs::show_left_out(std::uint32_t run) {
