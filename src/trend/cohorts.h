@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "data/resident_bytes.h"
 #include "state/snapshot.h"
 
 namespace varpulis::trend {
@@ -64,6 +65,7 @@ class Cohorts {
     for (std::uint64_t k = 0; k < count; ++k) VARPULIS_CHECK(from.get(times_.emplace_back()));
     return {};
   }
+  [[nodiscard]] std::uint64_t bytes() const { return data::array_bytes(times_); }
 
  private:
   std::uint32_t base_ = 0;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "data/resident_bytes.h"
 #include "state/snapshot.h"
 #include "trend/total.h"
 
@@ -53,7 +54,7 @@ class Lane {
     }
     return false;
   }
-  [[nodiscard]] std::uint64_t bytes() const { return cells_.size() * sizeof(Cell); }
+  [[nodiscard]] std::uint64_t bytes() const { return data::array_bytes(cells_); }
 
   void save(const Layout& layout, state::SnapshotWriter& to) const;
   [[nodiscard]] Result<void> load(const Layout& layout, state::SnapshotReader& from);

@@ -130,9 +130,9 @@ void OrderedTotals::rebuild(const Layout& layout, std::uint32_t base) {
 }
 
 std::uint64_t OrderedTotals::bytes() const {
-  std::uint64_t bytes = nodes_.size() * sizeof(Node) + newest_keys_.size() * (sizeof(double) + sizeof(std::uint64_t));
-  for (const Node& node : nodes_) bytes += node.own.bytes() + node.all.bytes();
-  return bytes;
+  return data::array_bytes(nodes_) + data::array_bytes(newest_keys_) + data::array_bytes(newest_counts_) +
+         data::sampled_bytes(nodes_.size(),
+                             [this](std::size_t i) { return nodes_[i].own.bytes() + nodes_[i].all.bytes(); });
 }
 
 // Every node as it stands: sums that are rounded depend on the order in which they were made.

@@ -83,9 +83,9 @@ void Partials::clear() {
 }
 
 std::uint64_t Partials::bytes() const {
-  std::uint64_t bytes = captured_.size() * sizeof(Value) + totals_.size() * sizeof(Lane) + index_.size() * 32;
-  for (const Lane& each : totals_) bytes += each.bytes();
-  return bytes;
+  return data::array_bytes(captured_) + data::owned_bytes(captured_) + data::array_bytes(totals_) + index_.size() * 32 +
+         index_.bucket_count() * sizeof(void*) +
+         data::sampled_bytes(totals_.size(), [this](std::size_t i) { return totals_[i].bytes(); });
 }
 
 void Partials::save(const Layout& layout, state::SnapshotWriter& to) const {

@@ -352,19 +352,23 @@ bool ScannedTrends::is_over(std::uint32_t partition, std::int64_t now) {
 }
 
 Trends::Usage ScannedTrends::usage() const {
-  Usage usage;
-  for (const Partition& each : partitions_) {
-    for (const Partials& waiting : each.waiting) {
-      usage.totals += waiting.size();
-      usage.bytes += waiting.bytes();
-    }
-    for (const OrderedTotals& ordered : each.ordered) {
-      usage.totals += ordered.size();
-      usage.bytes += ordered.bytes();
-    }
-    usage.bytes += each.completed.bytes();
-  }
-  return usage;
+  const auto totals_of = [this](std::size_t i) {
+    std::uint64_t totals = 0;
+    for (const Partials& waiting : partitions_[i].waiting) totals += waiting.size();
+    for (const OrderedTotals& ordered : partitions_[i].ordered) totals += ordered.size();
+    return totals;
+  };
+  const auto bytes_of = [this](std::size_t i) {
+    const Partition& each = partitions_[i];
+    std::uint64_t bytes = sizeof(Partition) + each.cohorts.bytes() + each.completed.bytes() +
+                          data::array_bytes(each.waiting) + data::array_bytes(each.ordered) +
+                          data::array_bytes(each.deferred);
+    for (const Partials& waiting : each.waiting) bytes += waiting.bytes();
+    for (const OrderedTotals& ordered : each.ordered) bytes += ordered.bytes();
+    return bytes;
+  };
+  return {.totals = data::sampled_bytes(partitions_.size(), totals_of),
+          .bytes = data::sampled_bytes(partitions_.size(), bytes_of)};
 }
 
 void ScannedTrends::save(std::uint32_t number, state::SnapshotWriter& to) const {

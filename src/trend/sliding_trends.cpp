@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/resident_bytes.h"
 #include "trend/lane.h"
 #include "trend/product.h"
 
@@ -233,12 +234,20 @@ bool SlidingTrends::is_over(std::uint32_t number, std::int64_t now) {
 }
 
 Trends::Usage SlidingTrends::usage() const {
-  Usage usage;
-  for (const Partition& each : partitions_) {
-    usage.totals += each.events.size();
-    usage.bytes += each.events.size() * sizeof(Event) + each.values.size() * sizeof(double) + (each.front.size() + each.back.size()) * sizeof(Cell);
-  }
-  return usage;
+  // Even an empty std::deque owns a block and a table of blocks.
+  const auto deque_bytes = [](std::uint64_t content) {
+    constexpr std::uint64_t block_bytes = 512, table_bytes = 64;
+    return (content / block_bytes + 1) * data::allocation_bytes(block_bytes) + data::allocation_bytes(table_bytes);
+  };
+  const auto totals_of = [this](std::size_t i) { return partitions_[i].events.size(); };
+  const auto bytes_of = [&](std::size_t i) {
+    const Partition& each = partitions_[i];
+    return sizeof(Partition) + deque_bytes(each.events.size() * sizeof(Event)) +
+           deque_bytes(each.values.size() * sizeof(double)) + data::array_bytes(each.front) +
+           data::array_bytes(each.back) + data::array_bytes(each.last.back);
+  };
+  return {.totals = data::sampled_bytes(partitions_.size(), totals_of),
+          .bytes = data::sampled_bytes(partitions_.size(), bytes_of)};
 }
 
 void SlidingTrends::save(std::uint32_t number, state::SnapshotWriter& to) const {

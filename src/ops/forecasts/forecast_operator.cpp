@@ -84,7 +84,7 @@ void ForecastOperator::ended(std::uint32_t run, End why, std::uint32_t) {
 catalog::StateUsage ForecastOperator::usage() const {
   catalog::StateUsage usage = MatchOperator::usage();
   usage.keys = std::max<std::uint64_t>(usage.keys, sequences_.size());
-  usage.bytes += forecaster_.bytes() + sequences_.bytes();
+  usage.bytes += forecaster_.bytes() + sequences_.resident_bytes();
   return usage;
 }
 

@@ -84,7 +84,10 @@ class EpisodeOperator final : public Operator {
   }
 
   StateUsage usage() const override {
-    return {.keys = keys_.size(), .rows = keys_.size(), .bytes = rows_.bytes() + episodes_.size() * sizeof(Episode) + keys_.bytes()};
+    return {.keys = keys_.size(),
+            .rows = keys_.size(),
+            .bytes = rows_.bytes() + episodes_.size() * sizeof(Episode) + keys_.resident_bytes() +
+                     deadlines_.size() * sizeof(data::DeadlineQueue::Entry)};
   }
 
   void save(state::SnapshotWriter& to) const override {

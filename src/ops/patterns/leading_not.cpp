@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "catalog/pattern_forms.h"
+#include "data/resident_bytes.h"
 #include "ops/rows/saturated_time.h"
 
 namespace varpulis::ops {
@@ -173,6 +174,14 @@ void LeadingNot::end_epoch(const MatchEvents& events) {
 }
 
 // ---- State ----
+
+catalog::StateUsage LeadingNot::usage() const {
+  const std::uint64_t sampled =
+      data::sampled_bytes(heard_.size(), [this](std::size_t id) { return data::array_bytes(heard_[id].stretches); });
+  const std::uint64_t bytes = std::max<std::uint64_t>(sampled, stretches_ * sizeof(Stretch)) + keys_.resident_bytes() +
+                              data::array_bytes(heard_) + ends_.size() * sizeof(data::DeadlineQueue::Entry);
+  return {.keys = keys_.size(), .rows = stretches_, .bytes = bytes};
+}
 
 void LeadingNot::add_rows(pattern::RowNumbers& to) const {
   for (const Heard& heard : heard_) {

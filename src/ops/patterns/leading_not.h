@@ -24,7 +24,7 @@ class LeadingNot {
   /// Behind MatchEvents::end().
   void end_epoch(const MatchEvents& events);
 
-  [[nodiscard]] catalog::StateUsage usage() const { return {.keys = keys_.size(), .rows = stretches_, .bytes = keys_.bytes() + stretches_ * sizeof(Stretch)}; }
+  [[nodiscard]] catalog::StateUsage usage() const;
   /// The kept copies of events.
   void add_rows(pattern::RowNumbers& to) const;
   void save(state::SnapshotWriter& to, const pattern::RowNumbers& rows) const;

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "data/amount.h"
+#include "data/resident_bytes.h"
 #include "data/text.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/passed_over.h"
@@ -393,7 +394,10 @@ void TrendOperator::forget(std::uint32_t partition) {
 
 catalog::StateUsage TrendOperator::usage() const {
   const trend::Trends::Usage own = trends_->usage();
-  return {.keys = keys_.size(), .rows = own.totals, .bytes = own.bytes + keys_.bytes() + kinds_.bytes()};
+  return {.keys = keys_.size(),
+          .rows = own.totals,
+          .bytes = own.bytes + keys_.resident_bytes() + kinds_.bytes() + windows_.bytes() +
+                   data::array_bytes(spelled_) + data::owned_bytes(spelled_)};
 }
 
 void TrendOperator::save(state::SnapshotWriter& to) const {

@@ -7,6 +7,7 @@
 
 #include "catalog/operator.h"
 #include "data/held_times.h"
+#include "data/resident_bytes.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/windows/local_grid.h"
 
@@ -112,6 +113,10 @@ class TrendWindows {
   [[nodiscard]] std::int64_t output_time_lower_bound() {
     return held_.smallest(static_cast<std::uint32_t>(open_.size()),
                           [&](std::uint32_t partition) { return open_[partition].is_open ? open_[partition].last : EventTime::max().ns; });
+  }
+  [[nodiscard]] std::uint64_t bytes() const {
+    constexpr std::size_t tree_node_bytes = 4 * sizeof(void*);
+    return data::array_bytes(open_) + due_.size() * data::allocation_bytes(tree_node_bytes + sizeof(Due));
   }
 
  private:

@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "data/resident_bytes.h"
 #include "data/value.h"
 #include "pattern/program.h"
 
@@ -54,6 +55,10 @@ class CandidateLog {
   [[nodiscard]] double greatest(std::size_t block, std::size_t width, std::size_t number) const { return greatest_[block * width + number]; }
   /// Whether every candidate has all of these numbers: none is NaN.
   [[nodiscard]] bool has_all_numbers() const { return lacking_ == 0; }
+  [[nodiscard]] std::uint64_t heap_bytes() const {
+    return data::array_bytes(entries_) + data::array_bytes(values_) + data::owned_bytes(values_) +
+           data::array_bytes(numbers_) + data::array_bytes(greatest_);
+  }
 
   /// Tells where the candidate's values go: behind those of the others.
   [[nodiscard]] std::vector<data::Value>& push(const Candidate& candidate, std::span<const double> numbers) {

@@ -414,7 +414,17 @@ const Value& Enumerator::partition_of(const Match& match) const {
 }
 
 Matching::Usage Enumerator::usage() const {
-  return {.keys = keys_.size(), .rows = candidates_, .bytes = candidates_ * sizeof(Candidate), .most_rows = most_};
+  const std::uint64_t in_logs = data::sampled_bytes(logs_.size() / places_.size(), [this](std::size_t key) {
+    std::uint64_t own = 0;
+    for (std::size_t place = 0; place < places_.size(); ++place)
+      own += logs_[key * places_.size() + place].heap_bytes();
+    return own;
+  });
+  // The sample may miss a key that has most of the candidates.
+  const std::uint64_t bytes = std::max<std::uint64_t>(in_logs, candidates_ * sizeof(Candidate)) +
+                              keys_.resident_bytes() + data::array_bytes(logs_) + data::array_bytes(counts_) +
+                              opened_.size() * sizeof(Opener) + expiries_.size() * sizeof(data::DeadlineQueue::Entry);
+  return {.keys = keys_.size(), .rows = candidates_, .bytes = bytes, .most_rows = most_};
 }
 
 }  // namespace varpulis::pattern
