@@ -5,6 +5,7 @@ import warnings
 
 import pyarrow as pa
 import varpulis
+from counters import without_sizes
 from program import Program, main
 
 ENDINGS = [".emit()", ".emit(x: x, s: s, v: v, c: c, b: b)", ".where(b) .emit(n: n)", ".emit(id: uuid())", ".limit(3) .emit(x: x)"]
@@ -55,7 +56,7 @@ class Pushdown(Program):
                 found, expected = (varpulis.run(source, data, event_type="T", time="ts") for data in (table, table.to_reader()))
                 self.assertEqual(found.to_json(), expected.to_json())
                 self.assertEqual(found.warnings, expected.warnings)
-                self.assertEqual(found.counters, expected.counters)
+                self.assertEqual(without_sizes(found.counters), without_sizes(expected.counters))
 
     def test_a_32_bit_float_meets_its_threshold(self):
         values = [0.1, 0.7, 7.4, 21.3, 0.1]

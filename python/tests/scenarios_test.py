@@ -10,6 +10,7 @@ import subprocess
 import warnings
 
 import varpulis
+from counters import without_sizes
 from program import Program, main
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -51,7 +52,7 @@ class Scenarios(Program):
         counters = json.loads(done.stderr.split("\n")[-2])
         del counters["seconds"]
         counters["losses"] = [line for line in counters["losses"] if "written as null" not in line]  # to_json() warns of these
-        self.assertEqual(result.counters, counters)
+        self.assertEqual(without_sizes(result.counters), without_sizes(counters))
         for message in re.findall(r"(?m)^(?:warning|note)\S*: (.*)", done.stderr):
             self.assertIn(message, "\n".join(result.warnings + result.notes))
         for line in [*printed.getvalue().splitlines(), *(alert.message for alert in result.alerts)]:

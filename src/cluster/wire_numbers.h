@@ -18,7 +18,7 @@ auto members(Wire /*wire*/, A<engine::TaskStatistics> auto& of) {
 }
 auto members(Wire /*wire*/, A<engine::StreamStatistics> auto& of) {
   return std::tie(of.name, of.rows_in, of.rows_out, of.outputs, of.counters, of.named, of.operators, of.state, of.time,
-                  of.held_back_by, of.forecasts);
+                  of.held_back_by, of.forecasts, of.peak_state_bytes);
 }
 auto members(Wire /*wire*/, A<engine::OperatorStatistics> auto& of) {
   return std::tie(of.text, of.rows_in, of.rows_out, of.state);

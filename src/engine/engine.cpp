@@ -218,6 +218,7 @@ Statistics Engine::statistics() const {
       stream.state += usage[op];
       stream.state.keys = keys;
     }
+    stream.peak_state_bytes = implementation_->graph->peaks().update(stage.rank, stream.state.bytes);
     if (const forecast::Calibration* calibration = graph.calibration(stage.rank)) stream.forecasts = *calibration;
     statistics.outputs += counts.outputs;
   }

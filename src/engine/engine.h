@@ -94,6 +94,11 @@ struct StreamStatistics {
   std::string held_back_by;                 // the name, of several that it reads under `.watermark`, or the stream before it that holds rows,
                                             // because of which its time is not further
   std::optional<forecast::Calibration> forecasts;  // what they were worth; none: it makes none
+  /// The largest sample of `state.bytes` since the engine was created or reloaded.
+  std::uint64_t peak_state_bytes = 0;
+
+  /// A worker of an earlier release reports no peak.
+  [[nodiscard]] std::uint64_t peak_bytes() const { return std::max(peak_state_bytes, state.bytes); }
 };
 
 /// The load of one task of a partitioned program, since the engine was created.

@@ -48,6 +48,7 @@ void append_stream(std::string& out, const StreamStatistics& stream) {
     taps.close();
   }
   append_state(out, stream.state);
+  out += fmt::format(R"(, "peak_state_bytes": {})", stream.peak_bytes());
   if (stream.time) append_member(out, "stream_time", format_time(*stream.time));
   if (!stream.held_back_by.empty()) append_member(out, "held_back_by", stream.held_back_by);
   if (stream.forecasts) out += R"(, "forecasts": )" + forecasts_json(*stream.forecasts);

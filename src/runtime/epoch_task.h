@@ -78,6 +78,8 @@ struct EpochTask {
   std::vector<std::pair<std::uint32_t, std::uint64_t>> ticks_passed_over;  // by rank of the timer's stage
   std::vector<DividedInput> divided;   // by component; empty where rows are not divided
   std::vector<ShardWork> shards;       // components that are not divided run in the first one
+  /// The size of the state before the epoch, by shard and then rank. Empty: the epoch is not sampled.
+  std::vector<std::uint64_t> state_bytes;
 
   [[nodiscard]] std::size_t stage_count() const { return shards.front().effects.size(); }
   /// Before the stages run: some have nothing left to do.

@@ -31,6 +31,8 @@ void EqualStreamsGroup::complete(EpochTask& task) {
   if (!task.is_done(others_.front())) return;
   std::vector<EffectBuffer>& effects = task.shards.front().effects;
   for (std::size_t i = 0; i < others_.size(); ++i) effects[others_[i]] = effects[first_].copy_for(others_[i], types_[i]);
+  if (task.state_bytes.empty()) return;
+  for (const std::uint32_t rank : others_) task.state_bytes[rank] = task.state_bytes[first_];
 }
 
 void EqualStreamsGroup::sync() {

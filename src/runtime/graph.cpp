@@ -17,7 +17,8 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
       tasks_(std::move(tasks)),
       field_checker_(plan::field_checks(*state_.plan), state_.raw_types),
       notices_(*state_.plan, state_.raw_types, field_checker_.checks()),
-      clock_jump_(*state_.plan) {
+      clock_jump_(*state_.plan),
+      peaks_(*state_.plan, options.state_max) {
   for (const plan::Component& component : state_.plan->components) {
     for (const std::uint32_t rank : component.stages) component_of_[rank] = static_cast<std::uint32_t>(deadline_schedulers_.size());
     const bool steps = component.stepped || options.step_everything;
@@ -119,15 +120,38 @@ std::vector<catalog::StateUsage> Graph::usage(std::uint32_t rank) const {
   return usage;
 }
 
+void Graph::sample_stage(ShardOfStage stage, EpochTask& task) const {
+  const StageRunner& runner = state_.stage(stage.shard, stage.rank);
+  std::uint64_t bytes = 0;
+  for (std::size_t op = 0; op < runner.operator_count(); ++op) bytes += runner.operator_at(op).usage().bytes;
+  task.state_bytes[stage.shard * state_.stages.size() + stage.rank] = bytes;
+}
+
+void Graph::sample_stages(EpochTask& task) const {
+  task.state_bytes.resize(shards_most_ * state_.stages.size());
+  // Not synced(), which would copy the state of each group to its stages. Groups fill in their own entries.
+  for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
+    for (std::uint32_t shard = 0; shard < shards_[component_of_[rank]]; ++shard)
+      sample_stage({.rank = rank, .shard = shard}, task);
+  }
+}
+
 void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
   const std::uint32_t component = component_of_[stage.rank];
   if (task.is_done(stage.rank)) return;
   const DividedInput* const divided = shards_[component] > 1 ? &task.divided[component] : nullptr;
+  // Worker threads sample their own stages, so that a sample does not drain the epochs in flight.
+  const bool samples = !task.state_bytes.empty() && task.owned != nullptr;
   if (stage.publishes) {
     batch_scheduler_.publish_input(stage.rank, stage.shard, task.divided[component], task);
   } else if (deadline_schedulers_[component].empty()) {
+    if (samples) sample_stage(stage, task);
     batch_scheduler_.run_stage(stage.rank, stage.shard, divided, task);
   } else if (state_.plan->components[component].stages.front() == stage.rank) {
+    if (samples) {
+      for (const std::uint32_t rank : state_.plan->components[component].stages)
+        sample_stage({.rank = rank, .shard = stage.shard}, task);
+    }
     deadline_schedulers_[component][stage.shard].run(task, divided);
   }
 }
@@ -185,6 +209,7 @@ void Graph::prepare(EpochTask& task) {
 
 void Graph::deliver(EpochTask& task, EffectSink& sink) {
   for (const std::unique_ptr<StageGroup>& group : groups_) group->complete(task);
+  if (!task.state_bytes.empty()) peaks_.record(task.state_bytes, sink);
   EffectBuffer all = std::move(task.together);
   for (std::uint32_t number = 0; number < task.shards.size(); ++number) {
     ShardWork& shard = task.shards[number];
@@ -213,8 +238,10 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
   clock_ = EventTime{epoch.clock.back()};
   if (time_parser_ != epoch.time_parser) time_parser_ = epoch.time_parser;
   ends_with_tick_ = epoch.type_of_position.back() == data::Epoch::no_type;
+  const bool samples = peaks_.schedule(epoch);
   if (!workers_) {
     EpochTask task(epoch, state_.raw_types, state_.stages.size(), shards_most_, needs_arrival_times_, stage_observer, std::move(used_));
+    if (samples) sample_stages(task);
     prepare(task);
     if (tasks_ && !tasks_->run(task)) {
       // The epoch has no outputs, so it must not count as processed.
@@ -230,6 +257,7 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
   }
   while (std::unique_ptr<EpochTask> done = workers_->take_done(workers_->in_flight() == WorkerThreads::epochs_in_flight_max)) deliver(*done, sink);
   auto task = std::make_unique<EpochTask>(std::make_unique<const data::Epoch>(epoch), state_.raw_types, state_.stages.size(), shards_most_, needs_arrival_times_);
+  if (samples) task->state_bytes.resize(shards_most_ * state_.stages.size());
   prepare(*task);
   workers_->submit(std::move(task));
 }
@@ -248,6 +276,7 @@ void Graph::finish(EffectSink& sink, StageObserver* stage_observer) {
   last.clock.push_back(clock_.ns);
   last.time_parser = time_parser_;
   EpochTask task(last, state_.raw_types, state_.stages.size(), shards_most_, false, stage_observer);
+  sample_stages(task);
   for (const std::unique_ptr<StageGroup>& group : groups_) group->finish(task);
   if (tasks_ && !tasks_->run(task)) return;
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {

@@ -14,6 +14,7 @@
 #include "runtime/notices.h"
 #include "runtime/resharding.h"
 #include "runtime/stage_group.h"
+#include "runtime/state_peaks.h"
 #include "runtime/tasks/task_set.h"
 #include "runtime/warning_deduplicator.h"
 #include "runtime/worker_threads.h"
@@ -38,6 +39,7 @@ class Graph {
   /// What a stage counted, and what its operators keep now, in all shards together.
   [[nodiscard]] StageRunner::Counts counts(std::uint32_t rank) const;
   [[nodiscard]] std::vector<catalog::StateUsage> usage(std::uint32_t rank) const;
+  [[nodiscard]] StatePeaks& peaks() { return peaks_; }
   /// What the forecasts of a stage were worth; null where it makes none.
   [[nodiscard]] const forecast::Calibration* calibration(std::uint32_t rank) const { return state_.stages[rank].calibration(); }
   /// Its stream time matters to the stage itself.
@@ -83,6 +85,10 @@ class Graph {
   [[nodiscard]] bool runs_in_tasks(std::uint32_t rank, std::size_t op) const;
   [[nodiscard]] const plan::Division& division_of(std::uint32_t rank) const;
   void save_operator(std::uint32_t rank, std::size_t op, state::BlobName name, state::SavedStateWriter& to) const;
+  /// Fills in EpochTask::state_bytes for one stage, on the thread that runs it.
+  void sample_stage(ShardOfStage stage, EpochTask& task) const;
+  /// The same for all stages, while no epoch is in flight.
+  void sample_stages(EpochTask& task) const;
   void run_stage(ShardOfStage stage, EpochTask& task);
   /// Runs all stages before it returns.
   void run_stages(EpochTask& task);
@@ -112,6 +118,7 @@ class Graph {
   FieldChecker field_checker_;
   Notices notices_;
   ClockJump clock_jump_;
+  StatePeaks peaks_;
   std::vector<std::uint32_t> unmerged_stages_;             // ranks of stages that take rows by type, where they are in order
   bool needs_arrival_times_ = false;                  // some stage is under `.watermark`, or deadlines are run one by one
   std::vector<ShardWork> used_;                       // of the last epoch, cleared: its memory is used again

@@ -313,7 +313,8 @@ const std::vector<NamedShape>& named_shapes() {
        "are listed newest first."},
       {"StreamNumbers",
        "{name: text, rows_in: int, rows_out: int, outputs: int, counters: any, taps?: any, state_keys: int, "
-       "state_rows: int, state_bytes: int, state_most_rows?: int, stream_time?: time, held_back_by?: text, "
+       "state_rows: int, state_bytes: int, state_most_rows?: int, peak_state_bytes?: int, "
+       "stream_time?: time, held_back_by?: text, "
        "forecasts?: any, operators: [{operator: text, rows_in: int, rows_out: int, state_keys: int, state_rows: int, "
        "state_bytes: int, state_most_rows?: int}]}",
        "The row counts and state size of a stream. `counters` and `taps` map names to numbers."},

@@ -156,6 +156,12 @@ const Metric program_table[] = {
        for (const engine::StreamStatistics& stream : run.engine.streams)
          samples.add({{"stream", stream.name}}, stream.state.bytes);
      }},
+    {Group::patterns, "varpulis_peak_state_bytes", MetricKind::gauge, "stream",
+     "Peak memory used by the stream's state since the pipeline was started or updated.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const engine::StreamStatistics& stream : run.engine.streams)
+         samples.add({{"stream", stream.name}}, stream.peak_bytes());
+     }},
 
     {Group::errors, "varpulis_dlq_events_total", MetricKind::counter, "",
      "Input records that could not be parsed as events.",

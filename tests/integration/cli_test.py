@@ -129,7 +129,7 @@ class Cli(unittest.TestCase):
         shown = self.run_program("run", "-e", self.STATEFUL, "--stats", stdin=lines_of(self.SEEN)).stderr.splitlines()
         self.assertTrue(any(re.search(r"^5 events · 5 outputs · \d+\.\d s · 0 dropped$", line) for line in shown), shown)
         rows = [line.split() for line in shown[-3:]]
-        self.assertEqual(rows[0], ["stream", "rows", "in", "rows", "out", "outputs", "keys", "state"])
+        self.assertEqual(rows[0], ["stream", "rows", "in", "rows", "out", "outputs", "keys", "state", "peak", "state"])
         self.assertEqual(rows[1][:5], ["Seen", "5", "3", "3", "3"])
         self.assertEqual(rows[2], ["Twice", "3", "2", "2"])
 

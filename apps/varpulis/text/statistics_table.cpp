@@ -32,6 +32,10 @@ const std::vector<Column>& columns() {
        [](const Stream& stream) {
          return stream.state.bytes == 0 ? std::string() : report::bytes_text(stream.state.bytes);
        }},
+      {"peak state", true,
+       [](const Stream& stream) {
+         return stream.peak_state_bytes == 0 ? std::string() : report::bytes_text(stream.peak_state_bytes);
+       }},
       {"stream time", false,
        [](const Stream& stream) { return stream.time ? format_time(*stream.time) : std::string(); }},
       {"time blocked by", false, [](const Stream& stream) { return stream.held_back_by; }},

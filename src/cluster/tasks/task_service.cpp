@@ -156,7 +156,6 @@ Result<TaskReplies> TaskService::execute(Session& session, const RunTaskCall& ca
     session.snapshot_bytes = response.snapshot.emplace(session.task->snapshot()).size();
   if (response.snapshot || scheduler_.now() >= session.next_measurement || session.account.is_outdated()) {
     session.next_measurement = scheduler_.now() + task_measuring_interval;
-    // The engine's estimate omits long strings.
     session.account.note(std::max(session.task->state_bytes(), session.snapshot_bytes), {});
   }
   VARPULIS_CHECK(session.account.verdict());

@@ -51,6 +51,7 @@ void add_by_name(std::vector<Record>& total, const std::vector<Record>& task, st
 void add_task_stream(engine::StreamStatistics& total, const engine::StreamStatistics& task) {
   using Stream = engine::StreamStatistics;
   using Operator = engine::OperatorStatistics;
+  total.peak_state_bytes = total.peak_bytes() + task.peak_bytes();
   add_members(total, task, &Stream::rows_in, &Stream::rows_out, &Stream::outputs, &Stream::state);
   total.counters.resize(std::max(total.counters.size(), task.counters.size()));
   for (std::size_t i = 0; i < task.counters.size(); ++i) total.counters[i] += task.counters[i];
