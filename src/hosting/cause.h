@@ -23,7 +23,7 @@ inline constexpr auto cause_codes = std::to_array<std::string_view>(
      "starting", "metrics_unavailable", "critical_alerts", "open_alerts", "source_silent", "source_idle", "bad_records",
      "rows_dropped", "rows_rejected", "dead_letters", "quota_limited", "quota_exhausted", "disk_low", "out_of_order",
      "source_unread", "source_stalled", "merge_overflow", "backfill_ahead", "state_evicted", "alerts_evicted",
-     "clock_ahead"});
+     "clock_ahead", "memory_near_limit"});
 
 /// One of `cause_codes`. Any other literal does not compile.
 struct CauseCode {
@@ -44,6 +44,9 @@ struct Cause {
   // Parameters; empty or 0 where the code has none.
   std::string worker = {}, connector = {};
   std::uint64_t limit_bytes = 0;
+  // Only in health issues, so nodes do not exchange them.
+  std::uint64_t used_bytes = 0;
+  std::int64_t growth_bytes_per_minute = 0;
 
   /// Nothing is wrong.
   [[nodiscard]] bool empty() const { return message.empty(); }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/engine.h"
+
 namespace varpulis::hosting {
 namespace {
 
@@ -49,6 +51,33 @@ void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
                         fmt::format("but the limit is {} MB (--max-program-memory)", megabytes(limits.program)));
   budget_.check_tenant(tenant_);
   if (bytes >= limits.server / always_free) budget_.check_process();
+}
+
+std::optional<MemoryPressure> MemoryBudget::Account::pressure(const engine::Statistics& statistics, std::int64_t now) {
+  using Scope = MemoryPressure::Scope;
+  constexpr double warning_ratio = 0.8;
+  const LargestStream stream = growth_.observe(statistics, now);
+  std::uint64_t current = 0;
+  for (const engine::StreamStatistics& each : statistics.streams) current += each.state.bytes;
+
+  const MutexLock lock(budget_.mutex_);
+  if (has_verdict_) return std::nullopt;
+  // The state may have grown since note().
+  const std::uint64_t unnoted = current - std::min(current, bytes());
+  std::optional<MemoryPressure> nearest;
+  const auto is_nearer = [&](const MemoryPressure& each) {
+    return each.limit_bytes > 0 && each.ratio() >= warning_ratio && (!nearest || each.ratio() > nearest->ratio());
+  };
+  const MemoryPressure own{Scope::pipeline, bytes() + unnoted, budget_.limits_.program};
+  if (is_nearer(own)) nearest = own;
+  const auto all = budget_.tenants_.find(tenant_);
+  const std::uint64_t noted = all == budget_.tenants_.end() ? 0 : all->second;
+  const MemoryPressure tenant{Scope::tenant, noted + unnoted, budget_.limits_.tenant};
+  if (is_nearer(tenant) && (noted == 0 || own.used_bytes >= budget_.largest_of(tenant_).bytes())) nearest = tenant;
+  const MemoryPressure server{Scope::server, budget_.used(), budget_.share(tight_percent)};
+  if (is_nearer(server) && budget_.largest_of_process() == this) nearest = server;
+  if (nearest) nearest->stream = stream;
+  return nearest;
 }
 
 void MemoryBudget::Account::answer() {
@@ -129,6 +158,12 @@ MemoryBudget::Account& MemoryBudget::largest_of(const std::string& tenant) const
   return **std::ranges::max_element(accounts_, {}, size);
 }
 
+MemoryBudget::Account* MemoryBudget::largest_of_process() const {
+  const auto tenant = std::ranges::max_element(tenants_, {}, [](const auto& each) { return each.second; });
+  if (tenant == tenants_.end() || tenant->second < limits_.server / worth_stopping) return nullptr;
+  return &largest_of(tenant->first);
+}
+
 /// What a program has noted may lag behind its state, so each of them looks again before the largest is chosen.
 void MemoryBudget::check_tenant(const std::string& tenant) {
   const auto all = tenants_.find(tenant);
@@ -169,9 +204,9 @@ void MemoryBudget::check_process() {
 void MemoryBudget::stop_largest(std::uint64_t needed) {
   // One at a time: what it gives back may be enough.
   if (leaving_ > 0) return;
-  const auto tenant = std::ranges::max_element(tenants_, {}, [](const auto& each) { return each.second; });
-  if (tenant == tenants_.end() || tenant->second < limits_.server / worth_stopping) return;
-  stop(largest_of(tenant->first), "server_memory_limit", limits_.server,
+  Account* const largest = largest_of_process();
+  if (largest == nullptr) return;
+  stop(*largest, "server_memory_limit", limits_.server,
        fmt::format("and the server is low on memory, needing {} of {} MB (--max-memory); this is the largest pipeline "
                    "of the tenant that uses the "
                    "most",

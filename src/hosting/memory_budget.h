@@ -11,6 +11,7 @@
 #include "base/mutex.h"
 #include "base/result.h"
 #include "hosting/cause.h"
+#include "hosting/memory_pressure.h"
 
 namespace varpulis::hosting {
 
@@ -43,6 +44,8 @@ class MemoryBudget {
     [[nodiscard]] bool is_outdated();
     /// Its state has so many bytes, most of them in the stream of that name, if it is known.
     void note(std::uint64_t bytes, std::string largest);
+    /// The nearest limit that would stop this program, once 80 % of it are used. On the thread of the program.
+    [[nodiscard]] std::optional<MemoryPressure> pressure(const engine::Statistics& statistics, std::int64_t now);
     /// Its tenant is beyond its limit, and the budget waits for answer() to tell which program is the largest.
     [[nodiscard]] bool is_asked() const { return is_asked_; }
     /// What it has noted last is up to date.
@@ -70,6 +73,7 @@ class MemoryBudget {
     const std::function<void()> wake_;
     std::list<Account*>::iterator place_;
     std::uint64_t used_then_ = 0;  // by the process, at note()
+    StreamGrowth growth_;
     std::atomic<std::uint64_t> bytes_ = 0;
     std::atomic<bool> has_verdict_ = false, is_asked_ = false;
     // With the mutex of the budget, which clang cannot tell from that of another budget.
@@ -99,6 +103,8 @@ class MemoryBudget {
   void count(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] bool take(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] Account& largest_of(const std::string& tenant) const VARPULIS_REQUIRES(mutex_);
+  /// The program to stop if the process is low on memory. Null: none is large enough to be the cause.
+  [[nodiscard]] Account* largest_of_process() const VARPULIS_REQUIRES(mutex_);
   void check_tenant(const std::string& tenant) VARPULIS_REQUIRES(mutex_);
   void check_process() VARPULIS_REQUIRES(mutex_);
   void stop_largest(std::uint64_t needed) VARPULIS_REQUIRES(mutex_);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/engine.h"
+
 namespace varpulis::hosting {
 namespace {
 
@@ -29,6 +31,42 @@ TEST_F(TenantLimit, stops_the_largest_also_when_it_had_noted_less) {
   first.answer();
   EXPECT_FALSE(first.verdict().ok());
   EXPECT_EQ(budget.stopped(), 1U);
+}
+
+TEST_F(TenantLimit, warns_the_largest_at_80_percent) {
+  first.note(20 * mb, {});
+  second.note(11 * mb, {});
+  EXPECT_FALSE(first.pressure({}, 0));
+  second.note(12 * mb, {});
+  EXPECT_EQ(first.pressure({}, 0).value_or(MemoryPressure()).used_bytes, 32 * mb);
+  EXPECT_FALSE(second.pressure({}, 0));
+  EXPECT_FALSE(stranger.pressure({}, 0));
+}
+
+TEST(ServerLimit, warns_before_the_share_at_which_it_stops_a_pipeline) {
+  std::uint64_t used = 550 * mb;
+  const auto measure = [&] { return used; };
+  MemoryBudget budget({.server = 1000 * mb}, {.used = measure, .trim = measure});
+  MemoryBudget::Account larger(budget, "one", [] {}), smaller(budget, "other", [] {});
+  larger.note(300 * mb, {});
+  smaller.note(200 * mb, {});
+  EXPECT_FALSE(larger.pressure({}, 0));
+  used = 570 * mb;
+  EXPECT_EQ(larger.pressure({}, 0).value_or(MemoryPressure()).limit_bytes, 700 * mb);
+  EXPECT_FALSE(smaller.pressure({}, 0));
+}
+
+TEST(StreamGrowth, follows_the_recent_rate) {
+  StreamGrowth growth;
+  const auto rate = [&](std::int64_t seconds, std::uint64_t bytes) {
+    engine::Statistics statistics;
+    statistics.streams.emplace_back().state.bytes = bytes;
+    return growth.observe(statistics, seconds * ns_per_s).growth_bytes_per_minute;
+  };
+  EXPECT_EQ(rate(0, 1000), 0);
+  EXPECT_EQ(rate(30, 1100), 200);
+  EXPECT_EQ(rate(60, 1500), 500);
+  EXPECT_EQ(rate(120, 1400), -100);
 }
 
 TEST_F(TenantLimit, stops_none_when_the_answers_fit_and_asks_again_the_next_time) {

@@ -11,6 +11,7 @@
 #include "codec/bad_record.h"
 #include "engine/engine.h"
 #include "hosting/cause.h"
+#include "hosting/memory_pressure.h"
 #include "journal/journal.h"
 #include "letters/filter.h"
 #include "live/intake.h"
@@ -111,6 +112,7 @@ struct Numbers {
   double queue_pressure = 0;                    // how full the queue of events that clients hand over is, 0 to 1
   std::shared_ptr<const plan::Plan> plan = {};  // of the version that these numbers are of
   std::vector<live::SourceQuality> quality = {};
+  std::optional<MemoryPressure> memory = {};  // none: it is not near a limit
 };
 
 /// The last lines that a program has given out, the oldest first.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "server/health/memory_issue.h"
 #include "server/programs.h"
 
 namespace varpulis::server {
@@ -137,6 +138,7 @@ KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {
   Known known{.numbers = entry.numbers, .date = entry.date, .told_at = entry.told_at, .unanswered = entry.asked_at ? now - *entry.asked_at : 0, .stalls = {}};
   for (const Progress& progress : entry.sinks) known.stalls.push_back(entry.told_at - progress.since);
   known.has_request_failed = entry.has_request_failed;
+  if (entry.numbers && entry.numbers->memory) known.input_issues.push_back(memory_issue(*entry.numbers->memory));
   entry.history.silence.add_issues(known.input_issues, entry.date);
   entry.history.evictions.add_issues(known.input_issues, entry.date);
   entry.losses.add_issues(known.input_issues, entry.date);

@@ -297,11 +297,12 @@ const std::vector<NamedShape>& named_shapes() {
        "{level: HealthLevel, message: text, cause: Cause, tenant_id: text, pipeline_id?: text, pipeline?: text, "
        "stream?: text, counter?: text, event_type?: text, count?: int, total?: int, since?: time, "
        "streams?: [text], delay_ms?: int, watermark?: text, event_types?: [text], split?: text, blocking_seconds?: "
-       "int, wait_expired?: bool, key?: text, ahead_ms?: int}",
+       "int, wait_expired?: bool, key?: text, ahead_ms?: int, used_bytes?: int, growth_bytes_per_minute?: int}",
        "One reason why a pipeline or tenant is not healthy. Lists contain the 50 worst issues; `issue_count` counts "
        "all. For `out_of_order`, `watermark` is a duration that covers the longest delay, `delay_ms`. `streams` and "
        "`event_types` have at most six names. For `clock_ahead`, `key` and `ahead_ms` describe the event that was "
-       "furthest ahead."},
+       "furthest ahead. For `memory_near_limit`, `used_bytes` counts toward the limit, and "
+       "`growth_bytes_per_minute` describes `stream`, the largest one."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, level: HealthLevel, issues: [HealthIssue], issue_count: int, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "

@@ -1,6 +1,6 @@
 // How pipelines are, in words. The server's sentences are English; other languages get theirs from its fields.
 import type { Overview, Shape } from '@/api/types';
-import { formatDuration } from '@/frame/numbers';
+import { formatBytes, formatDuration } from '@/frame/numbers';
 import { preferences } from '@/frame/preferences';
 import { hasText, t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
@@ -37,6 +37,9 @@ export function issueText(issue: Shape<'HealthIssue'>): { text: string; lang?: s
     since: since && formatTime(since),
     delay: formatDuration(issue.delay_ms ?? 0),
     ahead: formatDuration(issue.ahead_ms ?? 0),
+    used: formatBytes(issue.used_bytes ?? 0),
+    limit: formatBytes(cause.limit_bytes ?? 0),
+    growth: formatBytes(Math.max(issue.growth_bytes_per_minute ?? 0, 0)),
     sender: quoted([issue.key ?? event_type ?? '']),
     streams: quoted(issue.streams),
     types: quoted(issue.event_types),

@@ -51,7 +51,10 @@ JsonObject IssueList::entry_json(const Entry& entry) {
   JsonObject text;
   add_cause(text.set("level", name(issue.level)), issue.cause, "message").set("tenant_id", entry.tenant);
   if (entry.program) text.set("pipeline_id", entry.program->id).set("pipeline", entry.program->name);
-  if (!issue.stream.empty()) text.set("stream", issue.stream).set("counter", issue.counter);
+  if (!issue.stream.empty()) text.set("stream", issue.stream);
+  if (!issue.counter.empty()) text.set("counter", issue.counter);
+  if (issue.cause.used_bytes > 0)
+    text.set("used_bytes", issue.cause.used_bytes).set("growth_bytes_per_minute", issue.cause.growth_bytes_per_minute);
   if (!issue.event_type.empty()) text.set("event_type", issue.event_type);
   if (issue.count > 0) text.set("count", issue.count);
   if (issue.total > 0) text.set("total", issue.total);

@@ -141,6 +141,7 @@ void add_task_answer(hosting::Numbers& total, const hosting::Numbers& task) {
   total.measured.steps.add(task.measured.steps);
   total.measured.checkpoints.add(task.measured.checkpoints);
   total.checkpoint_age = std::max(total.checkpoint_age, task.checkpoint_age);
+  if (task.memory && (!total.memory || task.memory->ratio() > total.memory->ratio())) total.memory = task.memory;
   total.plan = task.plan;  // with the sources
 }
 
