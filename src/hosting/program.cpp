@@ -471,6 +471,7 @@ Numbers Program::numbers() {
                   .sinks = instance_ ? instance_->sink_statistics() : std::vector<live::SinkStatistics>(),
                   .measured = meter_.measured(),
                   .plan = plan_};
+  if (account_ && has_state) numbers.memory = account_->pressure(numbers.engine, surroundings_.clock.now());
   if (checkpoints_ && has_state)
     numbers.checkpoint_age =
         surroundings_.clock.now() - instance_->deployment().unsaved_since().value_or(surroundings_.clock.now());

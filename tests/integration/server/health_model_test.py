@@ -20,6 +20,10 @@ def issues(api: Api, **headers: str) -> set[str]:
     return {each["cause"]["code"] for each in api.call("GET", "/api/v1/overview", **headers).json["issues"]}
 
 
+def wait_for_events(api: Api, count: int) -> None:
+    wait_until(lambda: api.call("GET", "/api/v1/overview").json["sums"]["events"] == count, "current metrics")
+
+
 def log_line(api: Api, words: str) -> str:
     """Waits for the next one that contains the words."""
     assert api.process.stderr is not None
@@ -94,6 +98,31 @@ class Health(Program):
     def test_in_a_cluster_whose_worker_receives_the_events(self) -> None:
         cluster = Cluster(self, workers=0, survives=False, key=KEY)
         self.check_alerts_drops_and_quota(cluster, cluster.add_worker())
+
+    def check_memory_warning(self, api: Api, option: str) -> None:
+        limit = 16 << 20
+        api.deploy("stream Few = T .distinct(k % 2) .emit(k: k)\nstream Hoard = T as a -> Never .partition_by(k) .emit(text: a.text)")
+        # The texts alone are 50 % and then 82 % of the limit.
+        for keys, codes in ((range(420), set()), (range(420, 690), {"memory_near_limit"})):
+            for first in keys[::30]:
+                events = [{"event_type": "T", "fields": {"k": k, "text": f"{k:020000}"}} for k in range(first, first + 30)]
+                self.assertEqual(api.call("POST", "/api/v1/pipelines/rules/events-batch", {"events": events}).status, 200)
+            wait_for_events(api, keys.stop)
+            self.expect_everywhere(api, "warning" if codes else "ok", *codes)
+        [issue] = api.call("GET", "/api/v1/overview").json["issues"]
+        self.assertEqual((issue["stream"], issue["cause"]["limit_bytes"]), ("Hoard", limit))
+        self.assertTrue(0.8 * limit <= issue["used_bytes"] <= limit, issue)
+        self.assertGreater(issue["growth_bytes_per_minute"], 0)
+        assert_names(issue["message"], option, "`Hoard`", "per minute")
+        self.assertEqual(api.call("POST", "/api/v1/pipelines/rules/reload", {"source": "stream Hoard = T .emit(k: k)"}).status, 200)
+        wait_until(lambda: "memory_near_limit" not in issues(api), "the end of the warning")
+
+    def test_a_server_warns_near_the_memory_limit_of_a_tenant(self) -> None:
+        self.check_memory_warning(Api(self, "--max-tenant-memory", "16", "--max-program-memory", "64", key=KEY), "--max-tenant-memory")
+
+    def test_a_cluster_warns_near_the_memory_limit_of_a_pipeline(self) -> None:
+        cluster = Cluster(self, workers=1, survives=False, key=KEY, worker_options=("--max-program-memory", "16"))
+        self.check_memory_warning(cluster, "--max-program-memory")
 
     def test_one_evicted_key_is_logged_and_is_an_issue(self) -> None:
         api = Api(self, key=KEY)
