@@ -195,7 +195,8 @@ void BatchScheduler::finish_stage(std::uint32_t rank, std::uint32_t shard, bool 
                        .stage_observer = last.stage_observer,
                        .time = state_.times[rank].time(),
                        .end_of_input = true,
-                       .notes = divided ? &work.notes[rank] : nullptr};
+                       .notes = divided ? &work.notes[rank] : nullptr,
+                       .is_read = state_.is_read[rank]};
   if (pass == FinishPass::deadlines) runner.next_list() = 0;
   Rows rows = runner.collect_input({}, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines,
                                    divided ? &work.notes : nullptr);

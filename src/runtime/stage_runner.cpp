@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "catalog/group_emitter.h"
 #include "data/event_times.h"
 #include "data/merge_rows.h"
 #include "data/result_marks.h"
 #include "runtime/prefilter.h"
+#include "runtime/result_groups.h"
 
 namespace varpulis::runtime {
 
@@ -14,10 +16,8 @@ using catalog::Counter;
 using catalog::LogLevel;
 using data::Rows;
 
-namespace {
-
 /// Collects what an operator passes on in one epoch.
-class Collected final : public catalog::Emitter {
+class StageRunner::CollectedRows final : public catalog::Emitter {
  public:
   void emit(Rows rows) override {
     if (rows.empty()) return;
@@ -34,6 +34,8 @@ class Collected final : public catalog::Emitter {
   Rows first_;
   std::vector<Rows> further_;
 };
+
+namespace {
 
 /// The rows of all chunks by (position, deadline, list).
 Rows in_order(std::vector<Rows>& chunks) {
@@ -133,6 +135,81 @@ class StageRunner::OperatorEffects final : public catalog::Effects {
   std::vector<std::pair<std::uint32_t, std::uint32_t>> failed_;
 };
 
+/// Collects the results of one call. If they come in groups, each group at once passes the stateless operators that
+/// follow, and only what these leave is kept.
+class StageRunner::OperatorResults final : public catalog::GroupEmitter {
+ public:
+  OperatorResults(StageRunner& runner, std::uint32_t op, const StageCall& call)
+      : runner_(runner), call_(call), op_(op), next_(op + 1) {}
+
+  void emit(Rows rows) override {
+    emitted_ += rows.size();
+    group_.emit(std::move(rows));
+  }
+
+  void end_group(std::uint32_t first) override {
+    if (!passed_) begin_groups();
+    Rows rows = pass_group();
+    if (call_.notes != nullptr) {
+      runner_.next_list_ =
+          drop_unused_lists({.first = first, .end = runner_.next_list_}, rows, runner_.effects_, *call_.notes);
+    }
+    passed_->rows.emit(std::move(rows));
+    passed_->effects.append(runner_.take_effects());
+  }
+
+  /// After the call: the input of next_operator().
+  [[nodiscard]] Rows take() {
+    if (!passed_) return group_.take();
+    passed_->rows.emit(pass_group());
+    passed_->effects.append(runner_.take_effects());
+    runner_.effects_ = std::move(passed_->effects);
+    return passed_->rows.take();
+  }
+  [[nodiscard]] std::uint32_t next_operator() const { return next_; }
+  [[nodiscard]] std::size_t emitted() const { return emitted_; }
+
+ private:
+  /// What the earlier groups have left.
+  struct Passed {
+    CollectedRows rows;
+    EffectBuffer effects;
+  };
+
+  void begin_groups() {
+    passed_ = std::make_unique<Passed>();
+    if (call_.stage_observer != nullptr) return;  // it sees each operator once
+    const plan::Stage& stage = runner_.stage_;
+    const auto count = runner_.cut_.value_or(static_cast<std::uint32_t>(stage.operators.size()));
+    while (next_ < count && accepts_groups(stage.operators[next_])) ++next_;
+    is_unread_ = next_ == count && !runner_.cut_ && !call_.is_read && !stage.outputs_final;
+  }
+
+  [[nodiscard]] Rows pass_group() {
+    Rows rows = std::exchange(group_, {}).take();
+    for (std::uint32_t op = op_ + 1; op < next_ && !rows.empty(); ++op) {
+      // Not begin_operator(): the notes still describe the running operator.
+      catalog::OperatorContext context = runner_.context(runner_.operator_effects_[op], call_);
+      CollectedRows out;
+      runner_.operators_[op]->process(rows, context, out);
+      const std::size_t rows_in = rows.size();
+      rows = detach_if_sparse(out.take());
+      runner_.count_operator(op, rows_in, rows.size());
+    }
+    if (!is_unread_) return rows;
+    runner_.counts_.rows_out += rows.size();
+    return {};
+  }
+
+  StageRunner& runner_;
+  const StageCall& call_;
+  std::uint32_t op_, next_;
+  bool is_unread_ = false;
+  std::size_t emitted_ = 0;
+  CollectedRows group_;
+  std::unique_ptr<Passed> passed_;  // null until a group ends
+};
+
 StageRunner::Counts& StageRunner::Counts::operator+=(const Counts& other) {
   rows_in += other.rows_in;
   rows_out += other.rows_out;
@@ -210,18 +287,19 @@ template <typename Invoke>
 Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, Invoke invoke) {
   next_list_ = std::max(next_list_, first_list);
   const auto count = cut_.value_or(static_cast<std::uint32_t>(operators_.size()));
-  for (auto op = static_cast<std::uint32_t>(first); op < count; ++op) {
+  for (auto op = static_cast<std::uint32_t>(first); op < count;) {
     const std::size_t rows_in = rows.size();
     const Rows traced = call.stage_observer != nullptr ? rows : Rows();
     catalog::OperatorContext operator_context = begin_operator(op, call);
-    Collected collected;
-    invoke(op, rows, operator_context, collected);
-    rows = collected.take();
+    OperatorResults results(*this, op, call);
+    invoke(op, rows, operator_context, results);
+    rows = results.take();
     if (call.stage_observer != nullptr) call.stage_observer->rows_passed(stage_.name, op, traced, rows);
-    count_operator(op, rows_in, rows.size());
+    count_operator(op, rows_in, results.emitted());
     if (call.stage_observer != nullptr && rows_in > 0) {
       call.stage_observer->operator_ran(stage_.name, stage_.operators[op].name, rows_in, rows.size());
     }
+    op = results.next_operator();
   }
   if (cut_) {
     for (OperatorEffects& each : operator_effects_) each.forget_failed_rows();  // no `.on_error` precedes a cut
@@ -281,7 +359,7 @@ bool StageRunner::stands_as(const StageRunner& equal) const {
 }
 
 void StageRunner::hear_failures(const StageCall& call, Produced& produced) {
-  Collected routed;
+  CollectedRows routed;
   std::vector<OperatorEffects>& effects = operator_effects_;
   for (std::size_t op = 0; op < effects.size(); ++op) {
     std::vector<std::pair<std::uint32_t, std::uint32_t>> failed;
@@ -341,12 +419,12 @@ std::vector<catalog::TimeStep> StageRunner::predict_closings(Rows& rows, catalog
 Produced StageRunner::advance(Rows rows, catalog::TimeSteps steps, const StageCall& call) {
   is_settled_ = rows.empty() && steps.empty();
   const std::uint32_t first = enter(rows, call);
-  return run(first, std::move(rows), call,
-             [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-               if (current.empty() && !stage_.operators[op].spec->needs_time() && (op > 0 || !call.has_foreign_rows()))
-                 return;
-               operators_[op]->advance(steps, current, operator_context, out);
-             });
+  return run(
+      first, std::move(rows), call,
+      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
+        if (current.empty() && !stage_.operators[op].spec->needs_time() && (op > 0 || !call.has_foreign_rows())) return;
+        operators_[op]->advance(steps, current, operator_context, out);
+      });
 }
 
 Produced StageRunner::process_by_type(std::span<const catalog::RowsOfType> raw, const StageCall& call) {
@@ -361,48 +439,58 @@ Produced StageRunner::process_by_type(std::span<const catalog::RowsOfType> raw, 
     timed.reserve(raw.size());
     for (catalog::RowsOfType& each : by_type) each.rows = &timed.emplace_back(data::with_event_times(*each.rows));
   }
-  return run(0, {}, call, [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-    if (op == 0) operators_[op]->process_by_type(by_type, operator_context, out);
-    else if (!current.empty()) operators_[op]->advance({}, current, operator_context, out);
-  });
+  return run(
+      0, {}, call,
+      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
+        if (op == 0) operators_[op]->process_by_type(by_type, operator_context, out);
+        else if (!current.empty()) operators_[op]->advance({}, current, operator_context, out);
+      });
 }
 
 Produced StageRunner::advance_behind_first(Rows rows, const StageCall& call) {
   rows.type = name_;
-  return run(1, std::move(rows), call, [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-    if (!current.empty()) operators_[op]->advance({}, current, operator_context, out);
-  });
+  return run(
+      1, std::move(rows), call,
+      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
+        if (!current.empty()) operators_[op]->advance({}, current, operator_context, out);
+      });
 }
 
 Produced StageRunner::process(Rows rows, const StageCall& call) {
   const std::uint32_t first = enter(rows, call);
-  return run(first, std::move(rows), call,
-             [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-               if (!current.empty()) operators_[op]->process(current, operator_context, out);
-             });
+  return run(
+      first, std::move(rows), call,
+      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
+        if (!current.empty()) operators_[op]->process(current, operator_context, out);
+      });
 }
 
 Produced StageRunner::fire(std::size_t fired, const catalog::Firing& firing, const StageCall& call) {
-  return run(fired, {}, call, [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-    if (op == fired) operators_[op]->fire(firing, operator_context, out);
-    else if (!current.empty()) operators_[op]->process(current, operator_context, out);
-  });
+  return run(
+      fired, {}, call,
+      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
+        if (op == fired) operators_[op]->fire(firing, operator_context, out);
+        else if (!current.empty()) operators_[op]->process(current, operator_context, out);
+      });
 }
 
 Produced StageRunner::finish(Rows rows, const StageCall& call) {
   const std::uint32_t first = enter(rows, call);
-  return run(first, std::move(rows), call,
-             [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-               if (!current.empty()) operators_[op]->process(current, operator_context, out);
-               operators_[op]->finish(operator_context, out);
-             });
+  return run(
+      first, std::move(rows), call,
+      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
+        if (!current.empty()) operators_[op]->process(current, operator_context, out);
+        operators_[op]->finish(operator_context, out);
+      });
 }
 
 Produced StageRunner::finish_operator(std::size_t finished, const StageCall& call) {
-  return run(finished, {}, call, [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, Collected& out) {
-    if (op == finished) operators_[op]->finish(operator_context, out);
-    else if (!current.empty()) operators_[op]->process(current, operator_context, out);
-  });
+  return run(
+      finished, {}, call,
+      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
+        if (op == finished) operators_[op]->finish(operator_context, out);
+        else if (!current.empty()) operators_[op]->process(current, operator_context, out);
+      });
 }
 
 void StageRunner::reject_late(const Rows& rows) {

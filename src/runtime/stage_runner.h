@@ -131,7 +131,9 @@ class StageRunner {
   [[nodiscard]] Counts no_counts() const;
 
  private:
+  class CollectedRows;
   class OperatorEffects;
+  class OperatorResults;
   /// Runs the operators from `first` on; `invoke(op, rows, context, out)` calls each.
   template <typename Invoke>
   [[nodiscard]] Produced run(std::size_t first, data::Rows rows, const StageCall& call, Invoke invoke);

@@ -135,6 +135,7 @@ class AggregatedWindows final : public StoredWindows {
     store_.end();
   }
 
+  [[nodiscard]] std::size_t pending() const override { return script_.steps.size(); }
   [[nodiscard]] std::uint64_t bytes() const override { return store_.bytes() + fold_.bytes(); }
   void save(state::SnapshotWriter& to) const override { fold_.save(to); }
   Result<void> load(state::SnapshotReader& from) override { return fold_.load(from); }
@@ -215,6 +216,7 @@ class ReleasedWindows final : public StoredWindows {
     store_.end();
   }
 
+  [[nodiscard]] std::size_t pending() const override { return released_.size(); }
   [[nodiscard]] std::uint64_t bytes() const override { return store_.bytes(); }
   void save(state::SnapshotWriter&) const override {}
   Result<void> load(state::SnapshotReader&) override { return {}; }

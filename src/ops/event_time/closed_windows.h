@@ -41,6 +41,8 @@ class ClosedWindows {
   /// spelled; else empty.
   virtual void flush(const WindowKeys& keys, std::span<const data::Value> spelled, catalog::OperatorContext& context, catalog::Emitter& out) = 0;
 
+  /// The rows that wait for flush().
+  [[nodiscard]] virtual std::size_t pending() const = 0;
   [[nodiscard]] virtual std::uint64_t rows() const = 0;
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
   /// Kept rows are written one by one, in places that the owner chooses.

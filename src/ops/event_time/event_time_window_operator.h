@@ -4,6 +4,7 @@
 // windows that slide, are ranked or have empty results.
 #include <fmt/format.h>
 
+#include "catalog/group_emitter.h"
 #include "catalog/late_observer.h"
 #include "catalog/stepwise_operator.h"
 #include "data/held_times.h"
@@ -97,6 +98,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     return due_.empty() ? EventTime::max() : EventTime{due_.earliest()};
   }
 
+  void allow_groups(Emitter& out) override { out_ = &out; }
   void begin_keyed(const data::Rows& rows, OperatorContext& context) override { begin_batch(rows, context); }
   void reach_floor(const TimeStep& step, OperatorContext& context) override { pass(step, context); }
   void take_keyed(std::uint32_t row, EventTime key_time, OperatorContext& context) override {
@@ -122,6 +124,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
   }
 
   void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    allow_groups(out);
     Arrival arrival;
     if (taken_) arrival = {.slot = *std::exchange(taken_, std::nullopt), .rows = &rows};
     else if (!rows.empty()) arrival = take(rows, context);
@@ -193,6 +196,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     for (const KeyRows& key : windows_) {
       if (!key.empty()) empty_until_ = std::max(empty_until_, key.time_before(key.end()));
     }
+    allow_groups(out);
     while (front() != nullptr) close_front(at_end, context);
     empty_until_ = EventTime::max().ns;
     complete({}, context, out);
@@ -387,8 +391,11 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
       return;
     }
     const std::int64_t end = key.deadline;
+    const bool continues_ranking = is_ranked_ && end == closed_until_;
+    if (out_ != nullptr && results_ > 0 && !continues_ranking) end_group_if_full(context);
+    if (results_ == 0) first_list_ = context.next_list;
     // The merging task puts the keys of all shards into one list.
-    if (!is_ranked_ || context.notes != nullptr || results_ == 0 || end != closed_until_) list_ = context.next_list++;
+    if (!continues_ranking || context.notes != nullptr || results_ == 0) list_ = context.next_list++;
     window.list = list_;
     if (context.notes != nullptr && cause) context.notes->inherit(list_, *cause);
     else if (context.notes != nullptr) context.notes->add(list_, {end}, first, tie_break_of(slot));
@@ -411,6 +418,25 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     else wait(slot);
   }
 
+  void end_group_if_full(OperatorContext& context) {
+    if (closed_->pending() < catalog::GroupEmitter::group_rows) return;
+    if (auto* const groups = dynamic_cast<catalog::GroupEmitter*>(out_)) {
+      emit_results(context, *groups);
+      groups->end_group(first_list_);
+    } else {
+      out_ = nullptr;
+    }
+  }
+
+  void emit_results(OperatorContext& context, Emitter& out) {
+    ObservedResults results(out);
+    closed_->flush(keys_, spelled_, context, expired_.empty() ? out : results);
+    report_expired_keys(empty_, results.last(), expired_, context.effects);
+    expired_.clear();
+    results_ = 0;
+    spelled_.clear();
+  }
+
   /// What the windows closed in this call gave goes on; keys without rows are forgotten.
   void complete(const data::Rows& rows, OperatorContext& context, Emitter& out) {
     for (const std::uint32_t slot : touched_) {
@@ -418,12 +444,8 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
       fold(slot);
     }
     touched_.clear();
-    ObservedResults results(out);
-    closed_->flush(keys_, spelled_, context, expired_.empty() ? out : results);
-    report_expired_keys(empty_, results.last(), expired_, context.effects);
-    expired_.clear();
-    results_ = 0;
-    spelled_.clear();
+    emit_results(context, out);
+    out_ = nullptr;
     if (!late_.empty()) {
       data::Bitmap late(rows.size(), false);
       LateObserver* const observer = context.evaluation.late_observer;
@@ -545,8 +567,10 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
   // Of one call:
   std::int64_t key_time_ = EventTime::min().ns;  // with `per_key_`: that of the arriving row's key
   Arrival batch_;
+  Emitter* out_ = nullptr;                                 // null: all results wait for complete()
   std::int64_t empty_until_ = EventTime::max().ns;         // empty windows that begin later give no result
-  std::uint32_t results_ = 0;                              // windows closed
+  std::uint32_t results_ = 0;                              // windows closed and not yet emitted
+  std::uint32_t first_list_ = 0;                           // of the first of them
   std::uint32_t list_ = 0;                                 // of the last of them
   std::vector<std::uint32_t> expired_;                     // those that were the last empty window of their key
   std::vector<std::uint32_t> touched_;                     // slots that rows came to

@@ -235,6 +235,7 @@ class KeyTime final : public Operator {
                               : is_unchanged    ? rows
                                                 : released_.gather(clocks_.store(), rows, context);
     const bool end_of_input = context.end_of_input;
+    keyed_.allow_groups(out);
     keyed_.begin_keyed(passed, context);
     for (const Action& action : actions_) {
       context.end_of_input = action.kind == Action::Kind::last_floor;

@@ -20,6 +20,8 @@ class KeyTimed {
 
   virtual ~KeyTimed() = default;
 
+  /// Before begin_keyed(): the emitter that end_keyed() will get, for results that should not wait until then.
+  virtual void allow_groups(catalog::Emitter&) {}
   /// `rows` may be empty, and stay valid until end_keyed().
   virtual void begin_keyed(const data::Rows& rows, catalog::OperatorContext& context) = 0;
   virtual void reach_floor(const catalog::TimeStep& step, catalog::OperatorContext& context) = 0;

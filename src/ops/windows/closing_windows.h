@@ -81,9 +81,9 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
                            [&](std::uint32_t slot) { return windows_[slot].serial == 0 ? EventTime::max().ns : windows_[slot].last; })};
   }
 
-  void finish(WindowChanges& changes) override {
+  void finish(WindowChanges& changes, std::size_t results_max) override {
     const catalog::Firing at_end{.position = 0, .deadline = EventTime::max(), .inferred = false};
-    while (correct_front()) {
+    while (changes.slot.size() < results_max && correct_front()) {
       if (is_early(queue_.front())) queue_.pop();
       else fire(at_end, changes);
     }

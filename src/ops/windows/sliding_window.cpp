@@ -41,10 +41,10 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
                            [&](std::uint32_t slot) { return windows_[slot].waiting ? windows_[slot].last : EventTime::max().ns; })};
   }
 
-  void finish(WindowChanges& changes) override {
+  void finish(WindowChanges& changes, std::size_t results_max) override {
     const catalog::Firing at_end{.position = 0, .deadline = EventTime::max(), .inferred = false};
     arrived_ = 0;
-    while (find_front()) fire_front(at_end, changes);
+    while (changes.slot.size() < results_max && find_front()) fire_front(at_end, changes);
   }
 
   [[nodiscard]] std::uint64_t rows(std::uint32_t slot) const override {

@@ -202,8 +202,8 @@ class WindowPolicy {
   /// Closes the window of next_deadline().
   virtual void fire(const catalog::Firing&, WindowChanges&) {}
   [[nodiscard]] virtual EventTime output_time_lower_bound() { return EventTime::max(); }
-  /// End of input.
-  virtual void finish(WindowChanges&) {}
+  /// End of input. Stops when the changes have `results_max` results; the next call continues.
+  virtual void finish(WindowChanges&, std::size_t /*results_max*/) {}
   /// Rows in the window of a slot; policies of windows that never slide say 1 for any number. 0: nothing is remembered of the slot, which
   /// may serve another key.
   [[nodiscard]] virtual std::uint64_t rows(std::uint32_t slot) const = 0;

@@ -1,5 +1,6 @@
 #include "ops/windows/windowed_operator.h"
 
+#include "catalog/group_emitter.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -155,9 +156,15 @@ EventTime WindowedOperator::deadline_lower_bound() {
 }
 
 void WindowedOperator::finish(OperatorContext& context, Emitter& out) {
-  begin_changes({}, context);
-  policy_->finish(changes_);
-  apply_changes({}, context, out);
+  auto* const groups = dynamic_cast<GroupEmitter*>(&out);
+  for (bool is_full = true; is_full;) {
+    const std::uint32_t first = context.next_list;
+    begin_changes({}, context);
+    policy_->finish(changes_, groups == nullptr ? SIZE_MAX : GroupEmitter::group_rows);
+    is_full = groups != nullptr && changes_.slot.size() >= GroupEmitter::group_rows;
+    apply_changes({}, context, out);
+    if (is_full) groups->end_group(first);
+  }
   if (const std::uint64_t open = policy_->left_open(); open > 0) context.effects.count(catalog::Counter::left_open, open);
 }
 
