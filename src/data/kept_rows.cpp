@@ -1,6 +1,7 @@
 #include "data/kept_rows.h"
 
 #include "data/column_builder.h"
+#include "data/resident_bytes.h"
 
 namespace varpulis::data {
 
@@ -183,9 +184,12 @@ Map KeptRows::whole(std::uint32_t id) const {
   return row_as_map(*part.batch, part.row(id));
 }
 
-std::uint64_t KeptRows::bytes() const {
-  std::uint64_t bytes = shape_of_.capacity() * sizeof(std::uint32_t);
-  for (const KeptColumn& column : columns_) bytes += column.bytes();
+std::uint64_t KeptRows::resident_bytes() const {
+  std::uint64_t bytes = array_bytes(shape_of_) + array_bytes(free_) + array_bytes(erased_);
+  for (const KeptColumn& column : columns_) {
+    const auto owned = [&](std::size_t id) { return owned_bytes(column.value(static_cast<std::uint32_t>(id))); };
+    bytes += column.bytes() + sampled_bytes(id_end_, owned);
+  }
   return bytes;
 }
 

@@ -78,7 +78,9 @@ class KeptRows {
   }
   /// Kept rows that are not erased.
   [[nodiscard]] std::size_t size() const { return id_end_ - free_.size() - erased_.size(); }
-  [[nodiscard]] std::uint64_t bytes() const;
+  /// See resident_bytes.h.
+  [[nodiscard]] std::uint64_t resident_bytes() const;
+  [[nodiscard]] std::uint64_t bytes() const { return resident_bytes(); }
 
  protected:
   /// Keeps rows in two steps: ids, and later the rows of a batch that they stand for, with all fields.

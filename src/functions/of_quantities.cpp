@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "data/amount.h"
+#include "data/container_bytes.h"
 #include "functions/window/row_kinds.h"
 #include "state/keyed_items.h"
 
@@ -113,9 +114,9 @@ class WindowedQuantities final : public catalog::WindowedAggregate {
     return !durations_ && wants_evicted() && has_texts_or_durations(held);
   }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = numbers_->bytes() + (durations_ ? durations_->bytes() : 0) + windows_.size() * sizeof(Window);
-    for (const Window& window : windows_) bytes += window.rows.heap_bytes();
-    return bytes;
+    return numbers_->bytes() + (durations_ ? durations_->bytes() : 0) +
+           data::nested_bytes(windows_,
+                              [](const Window& window) { return data::allocation_bytes(window.rows.heap_bytes()); });
   }
   void save(state::SnapshotWriter& to) const override {
     if (state::in_any_shard(to, durations_ != nullptr)) {

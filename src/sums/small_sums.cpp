@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "data/container_bytes.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::sums {
@@ -124,9 +125,8 @@ void SmallSums::forget_all() {
 }
 
 std::uint64_t SmallSums::bytes() const {
-  std::uint64_t bytes = sums_.size() * sizeof(Small) + (large_.size() - free_.size()) * sizeof(ExactSum);
-  for (const ExactSum& sum : large_) bytes += sum.heap_bytes();
-  return bytes;
+  return sums_.size() * sizeof(Small) + (large_.size() - free_.size()) * sizeof(ExactSum) +
+         data::sampled_sum(large_, [](const ExactSum& sum) { return sum.heap_bytes(); });
 }
 
 void SmallSums::save(state::SnapshotWriter& to) const {

@@ -1,4 +1,5 @@
 // count_distinct(x): how many different values there are.
+#include "data/container_bytes.h"
 #include "functions/inputs.h"
 #include "functions/value_set.h"
 #include "functions/window/argument.h"
@@ -46,9 +47,7 @@ class WindowedCountDistinct final : public catalog::WindowedAggregate {
   }
   [[nodiscard]] bool wants_evicted() const override { return sliding_; }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = tables_.capacity() * sizeof(Table) + interner_.bytes();
-    for (const Table& table : tables_) bytes += table.bytes();
-    return bytes;
+    return interner_.bytes() + data::nested_bytes(tables_, [](const Table& table) { return table.bytes(); });
   }
   void save(state::SnapshotWriter& to) const override {
     state::put_slots(to, tables_, [&](const Table& table) {

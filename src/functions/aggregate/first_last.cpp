@@ -1,4 +1,5 @@
 // first(x) and last(x): x in the first and in the last event.
+#include "data/container_bytes.h"
 #include "data/large_memory.h"
 #include "functions/inputs.h"
 #include "functions/window/by_position.h"
@@ -63,9 +64,8 @@ class WindowedLast final : public catalog::WindowedAggregate {
     deferred_.slots.clear();
   }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = states_.size() * sizeof(State) + deferred_.rows.size() * sizeof(std::size_t);
-    for (const State& state : states_) bytes += state.value.heap_bytes();
-    return bytes;
+    return deferred_.rows.size() * sizeof(std::size_t) +
+           data::nested_bytes(states_, [](const State& state) { return data::owned_bytes(state.value); });
   }
   void save(state::SnapshotWriter& to) const override {
     state::put_slots(to, states_, [&](const State& state) {

@@ -2,6 +2,7 @@
 #include <deque>
 #include <functional>
 
+#include "data/container_bytes.h"
 #include "data/quantity.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
@@ -161,9 +162,7 @@ class WindowedWords {
     }
   }
   [[nodiscard]] std::uint64_t bytes() const {
-    std::uint64_t bytes = windows_.size() * sizeof(Window);
-    for (const Window& window : windows_) bytes += window.best.size() * sizeof(Candidate);
-    return bytes;
+    return data::nested_bytes(windows_, [](const Window& window) { return data::deque_bytes(window.best); });
   }
   void save(state::SnapshotWriter& to) const {
     state::put_slots(to, windows_, [&](const Window& window) {

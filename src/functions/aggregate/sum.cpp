@@ -1,5 +1,6 @@
 // sum(x) and avg(x).
 #include "data/as_reals.h"
+#include "data/container_bytes.h"
 #include "data/large_memory.h"
 #include "data/quantity.h"
 #include "functions/inputs.h"
@@ -320,9 +321,7 @@ class SlidingSums final : public NumberAggregate {
   void round_results() override { rounds_ = true; }
   [[nodiscard]] bool wants_evicted() const override { return true; }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = sums_.size() * sizeof(ExactSum);
-    for (const ExactSum& sum : sums_) bytes += sum.heap_bytes();
-    return bytes;
+    return data::nested_bytes(sums_, [](const ExactSum& sum) { return sum.heap_bytes(); });
   }
   [[nodiscard]] std::vector<HeldRows> held() const override {
     std::vector<HeldRows> held;

@@ -1,5 +1,7 @@
 #include "functions/window/value_identity.h"
 
+#include "data/container_bytes.h"
+
 namespace varpulis::functions {
 
 std::uint64_t Interner::intern(const Value& value) {
@@ -25,9 +27,10 @@ void Interner::release(std::uint64_t number) {
 }
 
 std::uint64_t Interner::bytes() const {
-  std::uint64_t bytes = entries_.capacity() * sizeof(Entry) + free_.capacity() * sizeof(std::uint64_t);
-  for (const auto& [value, number] : numbers_) bytes += sizeof value + sizeof number + 3 * sizeof(void*) + value.heap_bytes();
-  return bytes;
+  constexpr std::uint64_t node_bytes = data::allocation_bytes(sizeof(Value) + 3 * sizeof(std::uint64_t));
+  return numbers_.size() * node_bytes + numbers_.bucket_count() * sizeof(void*) + data::array_bytes(free_) +
+         data::nested_bytes(
+             entries_, [](const Entry& entry) { return entry.value == nullptr ? 0 : data::owned_bytes(*entry.value); });
 }
 
 namespace identity {

@@ -1,4 +1,5 @@
 #pragma once
+#include "data/container_bytes.h"
 #include "functions/vocabulary.h"
 #include "functions/window/ring.h"
 
@@ -8,9 +9,8 @@ namespace varpulis::functions {
 class ValueRing : public Ring<Value> {
  public:
   [[nodiscard]] std::uint64_t bytes() const {
-    std::uint64_t bytes = capacity() * sizeof(Value);
-    for (std::uint64_t i = 0; i < size(); ++i) bytes += (*this)[i].heap_bytes();
-    return bytes;
+    return data::allocation_bytes(capacity() * sizeof(Value)) +
+           data::sampled_sum(*this, [](const Value& value) { return data::owned_bytes(value); });
   }
   void save(state::SnapshotWriter& to) const {
     to.put(size());

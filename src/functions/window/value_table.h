@@ -1,4 +1,5 @@
 #pragma once
+#include "data/resident_bytes.h"
 #include "functions/window/value_identity.h"
 
 namespace varpulis::functions {
@@ -86,7 +87,7 @@ class ValueTable {
     size_ = 0;
   }
   [[nodiscard]] std::uint64_t bytes() const {
-    return entries_.capacity() * sizeof(Entry) + (places_.capacity() + free_.capacity()) * sizeof(std::uint32_t);
+    return data::array_bytes(entries_) + data::array_bytes(places_) + data::array_bytes(free_);
   }
   void prefetch() const {
     if (!places_.empty()) __builtin_prefetch(places_.data());

@@ -1,4 +1,5 @@
 #pragma once
+#include "data/container_bytes.h"
 #include "functions/window/argument.h"
 #include "functions/window/ring.h"
 #include "functions/window/run_script.h"
@@ -104,9 +105,8 @@ class SlidingMode {
     first_ = 0;
   }
   [[nodiscard]] std::uint64_t bytes() const {
-    std::uint64_t bytes = table_.bytes() + heap_.capacity() * sizeof(std::uint32_t) + rows_.capacity() * sizeof(Row);
-    for (std::uint64_t i = 0; i < rows_.size(); ++i) bytes += rows_[i].value.heap_bytes();
-    return bytes;
+    return table_.bytes() + data::array_bytes(heap_) + data::allocation_bytes(rows_.capacity() * sizeof(Row)) +
+           data::sampled_sum(rows_, [](const Row& row) { return data::owned_bytes(row.value); });
   }
   /// The rows tell everything.
   void save(state::SnapshotWriter& to) const {
@@ -187,9 +187,7 @@ class WindowedMode final : public catalog::WindowedAggregate {
     run_script(script, Kernel{states_.data(), interner_, IdentityReader(added, interner_), ValueReader(added), results, first});
   }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = states_.capacity() * sizeof(State) + interner_.bytes();
-    for (const State& state : states_) bytes += state.bytes();
-    return bytes;
+    return interner_.bytes() + data::nested_bytes(states_, [](const State& state) { return state.bytes(); });
   }
   void save(state::SnapshotWriter& to) const override {
     state::put_slots(to, states_, [&](const State& state) { state.save(to); });

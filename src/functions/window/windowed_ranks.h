@@ -1,4 +1,5 @@
 #pragma once
+#include "data/container_bytes.h"
 #include "functions/window/argument.h"
 #include "functions/window/number_aggregate.h"
 #include "functions/window/number_view.h"
@@ -33,9 +34,7 @@ class WindowedRanks final : public NumberAggregate {
   }
   [[nodiscard]] bool wants_evicted() const override { return sliding; }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = slots_.capacity() * sizeof(Slot) + slab_.bytes();
-    for (const Slot& slot : slots_) bytes += slot.numbers.heap_bytes();
-    return bytes;
+    return slab_.bytes() + data::nested_bytes(slots_, [](const Slot& slot) { return slot.numbers.heap_bytes(); });
   }
   [[nodiscard]] std::vector<HeldRows> held() const override {
     std::vector<HeldRows> held;

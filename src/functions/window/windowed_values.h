@@ -1,4 +1,5 @@
 #pragma once
+#include "data/container_bytes.h"
 #include "functions/window/argument.h"
 #include "functions/window/run_script.h"
 #include "functions/window/value_reader.h"
@@ -27,9 +28,7 @@ class WindowedValues final : public catalog::WindowedAggregate {
     else return {};
   }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = states_.capacity() * sizeof(State);
-    for (const State& state : states_) bytes += state.bytes();
-    return bytes;
+    return data::nested_bytes(states_, [](const State& state) { return state.bytes(); });
   }
   void save(state::SnapshotWriter& to) const override {
     state::put_slots(to, states_, [&](const State& state) { state.save(to); });

@@ -38,6 +38,9 @@ class DueWindows {
   }
   [[nodiscard]] bool empty() const { return equals_.empty() && is_queue_empty(); }
   [[nodiscard]] std::size_t size() const { return equals_.size() + fifo_.size() + heap_.size(); }
+  [[nodiscard]] std::uint64_t bytes() const {
+    return equals_.size() * sizeof(Equal) + (fifo_.size() + heap_.size()) * sizeof(Entry);
+  }
 
   /// The window that comes out next; null if there is none. `renew(entry)` says whether the entry means something as it is; if the window
   /// has another deadline by now, it pushes the true one and says no. `text(slot)` is the text of a slot's key.

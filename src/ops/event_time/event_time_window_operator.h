@@ -7,6 +7,7 @@
 #include "catalog/group_emitter.h"
 #include "catalog/late_observer.h"
 #include "catalog/stepwise_operator.h"
+#include "data/container_bytes.h"
 #include "data/held_times.h"
 #include "data/text.h"
 #include "ops/event_time/closed_windows.h"
@@ -205,8 +206,8 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
   [[nodiscard]] StateUsage usage() const override {
     return {.keys = keys_.size(),
             .rows = closed_->rows(),
-            .bytes = closed_->bytes() + keys_.bytes() + windows_.capacity() * sizeof(KeyRows) +
-                     closed_->rows() * sizeof(KeptRow) + due_.size() * sizeof(DueWindows::Entry)};
+            .bytes = closed_->bytes() + keys_.bytes() + due_.bytes() +
+                     data::nested_bytes(windows_, [](const KeyRows& key) { return data::array_bytes(key.rows); })};
   }
 
   void save(state::SnapshotWriter& to) const override {

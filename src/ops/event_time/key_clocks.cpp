@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/container_bytes.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/rows/saturated_time.h"
@@ -83,9 +84,9 @@ void KeyClocks::forget_passed() {
 }
 
 std::uint64_t KeyClocks::bytes() const {
-  return keys_.bytes() + watermarks_.size() * sizeof(std::int64_t) +
-         held_.size() * (sizeof(std::vector<Held>) + sizeof(std::uint64_t)) +
-         firsts_.size() * sizeof(data::DeadlineQueue::Entry) + held_rows_ * sizeof(Held) + store_.bytes();
+  return keys_.resident_bytes() + watermarks_.size() * sizeof(std::int64_t) + data::array_bytes(queued_) +
+         data::nested_bytes(held_, [](const std::vector<Held>& rows) { return data::array_bytes(rows); }) +
+         firsts_.size() * sizeof(data::DeadlineQueue::Entry) + store_.bytes();
 }
 
 void KeyClocks::save(state::SnapshotWriter& to) const {

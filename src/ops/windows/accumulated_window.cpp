@@ -1,5 +1,6 @@
 #include "ops/windows/accumulated_window.h"
 
+#include "data/container_bytes.h"
 #include "ops/windows/aggregate_plan.h"
 #include "state/keyed_items.h"
 
@@ -60,9 +61,10 @@ void AccumulatedWindow::result(Window& window, data::ColumnBuilder& results, std
 }
 
 std::uint64_t AccumulatedWindow::bytes() const {
-  std::uint64_t bytes = windows_.capacity() * sizeof(Window);
-  for (const Window& window : windows_) bytes += sliding_ ? window.values.size() * sizeof(data::Value) : 64;
-  return bytes;
+  constexpr std::uint64_t accumulator_bytes = 64;  // typical; accumulators do not report their size
+  return data::nested_bytes(windows_, [](const Window& each) {
+    return data::value_deque_bytes(each.values) + (each.accumulator ? accumulator_bytes : 0);
+  });
 }
 
 void AccumulatedWindow::save(state::SnapshotWriter& to) const {

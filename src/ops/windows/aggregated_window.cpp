@@ -25,8 +25,10 @@ class AggregatedWindow final : public WindowedOperator {
 
   [[nodiscard]] StateUsage usage() const override {
     StateUsage usage{.keys = keys_in_use(), .rows = 0, .bytes = windows_bytes() + fold_.bytes()};
-    for (const ArgumentRings& ring : rings_) usage.rows += ring.values();
-    usage.bytes += usage.rows * sizeof(data::Value);
+    for (const ArgumentRings& ring : rings_) {
+      usage.rows += ring.values();
+      usage.bytes += ring.bytes();
+    }
     return usage;
   }
   void save(state::SnapshotWriter& to) const override {

@@ -1,6 +1,7 @@
 #include "ops/windows/argument_rings.h"
 
 #include "data/column_builder.h"
+#include "data/container_bytes.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -47,6 +48,11 @@ void ArgumentRings::Ring::slide(const std::uint64_t* joining, std::size_t count,
 ArgumentRings::Moved ArgumentRings::follow(const WindowScript& script, std::span<const std::uint32_t> joining, const data::ColumnPtr& column) {
   if (words_only_ && column && !takes(*column)) turn_to_values();
   return words_only_ ? follow_words(script, joining, column) : follow_values(script, joining, column);
+}
+
+std::uint64_t ArgumentRings::bytes() const {
+  return data::nested_bytes(rings_, [](const Ring& ring) { return data::allocation_bytes(ring.bytes()); }) +
+         data::nested_bytes(general_, data::value_deque_bytes);
 }
 
 bool ArgumentRings::takes(const data::Column& column) {

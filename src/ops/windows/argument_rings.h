@@ -17,6 +17,7 @@ class ArgumentRings {
   [[nodiscard]] Moved follow(const catalog::WindowScript& script, std::span<const std::uint32_t> joining, const data::ColumnPtr& column);
 
   [[nodiscard]] std::uint64_t values() const { return values_; }
+  [[nodiscard]] std::uint64_t bytes() const;
   /// All of them: by slot, the oldest first.
   [[nodiscard]] data::ColumnPtr all() const;
   void save(state::SnapshotWriter& to) const;
@@ -26,6 +27,7 @@ class ArgumentRings {
   class Ring {
    public:
     [[nodiscard]] std::uint32_t size() const { return size_; }
+    [[nodiscard]] std::uint64_t bytes() const { return words_.capacity() * sizeof(std::uint64_t); }
     [[nodiscard]] std::uint64_t front() const { return words_[head_]; }
     /// The i-th oldest.
     [[nodiscard]] std::uint64_t operator[](std::uint32_t i) const { return words_[(head_ + i) & mask()]; }

@@ -1,11 +1,12 @@
 #pragma once
 // What tumbling and session windows share: one open window for each slot, which closes at a deadline or when a row of its own key is past
 // it.
+#include "data/container_bytes.h"
 #include "data/deadline_queue.h"
-#include "data/result_marks.h"
 #include "data/held_times.h"
 #include "data/key_class.h"
 #include "data/large_memory.h"
+#include "data/result_marks.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/windows/timed_windows.h"
 #include "state/closed_ends.h"
@@ -92,7 +93,10 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   [[nodiscard]] std::uint64_t rows(std::uint32_t slot) const override { return slot < windows_.size() && windows_[slot].serial != 0 ? 1 : 0; }
   [[nodiscard]] std::uint64_t occupied() const override { return open_; }
   [[nodiscard]] std::uint64_t bytes() const override {
-    return windows_.size() * sizeof(OpenWindow) + starts_.size() * sizeof(Start) + queue_.size() * sizeof(DeadlineQueue::Entry);
+    return windows_.size() * sizeof(OpenWindow) + starts_.size() * sizeof(Start) +
+           queue_.size() * sizeof(DeadlineQueue::Entry) + data::nested_bytes(opened_by_, [](const std::string& order) {
+             return data::allocation_bytes(order.size());
+           });
   }
 
   void save(state::SnapshotWriter& to) const override {

@@ -3,6 +3,7 @@
 #include <deque>
 #include <memory>
 
+#include "data/container_bytes.h"
 #include "state/snapshot.h"
 
 namespace varpulis::ops {
@@ -24,6 +25,9 @@ class GreatestTime {
   }
   /// Requires a row.
   [[nodiscard]] std::int64_t time() const { return first_.time; }
+  [[nodiscard]] std::uint64_t heap_bytes() const {
+    return others_ ? sizeof(*others_) + data::deque_bytes(*others_) : 0;
+  }
 
   void save(state::SnapshotWriter& to) const;
   [[nodiscard]] Result<void> load(state::SnapshotReader& from);

@@ -6,6 +6,7 @@
 
 #include "catalog/notice.h"
 #include "data/compare.h"
+#include "data/container_bytes.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/windows/released_window.h"
 #include "ops/windows/window_span.h"
@@ -20,7 +21,10 @@ class RankedWindow final : public WindowedOperator {
       : WindowedOperator(plan, plan->tells_span), limit_(std::move(limit)), arriving_(limit_.keys.size()) {}
 
   [[nodiscard]] catalog::StateUsage usage() const override {
-    const std::uint64_t ranking = sort_keys_.size() * sizeof(data::Value) + store_.size() * sizeof(Member);
+    const std::uint64_t ranking =
+        data::array_bytes(sort_keys_) + data::nested_bytes(windows_, [](const Window& window) {
+          return data::array_bytes(window.best) + data::array_bytes(window.others);
+        });
     return {.keys = keys_in_use(), .rows = store_.size(), .bytes = windows_bytes() + store_.bytes() + ranking};
   }
 

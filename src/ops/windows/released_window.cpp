@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "data/container_bytes.h"
 #include "data/kept_events.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/windows/window_span.h"
@@ -17,7 +18,9 @@ class ReleasedWindow final : public WindowedOperator {
   explicit ReleasedWindow(const std::shared_ptr<const WindowPlan>& plan) : WindowedOperator(plan, plan->tells_span) {}
 
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_in_use(), .rows = store_.size(), .bytes = windows_bytes() + store_.bytes()};
+    const std::uint64_t ids =
+        data::nested_bytes(windows_, [](const std::deque<std::uint32_t>& window) { return data::deque_bytes(window); });
+    return {.keys = keys_in_use(), .rows = store_.size(), .bytes = windows_bytes() + store_.bytes() + ids};
   }
 
   void save(state::SnapshotWriter& to) const override {

@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "data/container_bytes.h"
 #include "data/large_memory.h"
 #include "ops/windows/greatest_time.h"
 #include "state/keyed_items.h"
@@ -47,9 +48,8 @@ class SlidingCountWindows final : public WindowPolicy {
     return static_cast<std::uint64_t>(std::ranges::count_if(windows_, [](const Window& window) { return window.since > 0; }));
   }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = windows_.size() * sizeof(Window);
-    for (const std::deque<std::int64_t>& times : times_) bytes += times.size() * sizeof(std::int64_t);
-    return bytes;
+    return data::nested_bytes(windows_, [](const Window& window) { return window.last.heap_bytes(); }) +
+           data::nested_bytes(times_, [](const std::deque<std::int64_t>& times) { return data::deque_bytes(times); });
   }
 
   void save(state::SnapshotWriter& to) const override {

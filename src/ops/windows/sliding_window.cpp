@@ -1,5 +1,6 @@
 #include "ops/windows/sliding_window.h"
 
+#include "data/container_bytes.h"
 #include "data/deadline_queue.h"
 #include "data/held_times.h"
 #include "ops/rows/saturated_time.h"
@@ -52,9 +53,9 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
   }
   [[nodiscard]] std::uint64_t occupied() const override { return windows_.size(); }
   [[nodiscard]] std::uint64_t bytes() const override {
-    std::uint64_t bytes = windows_.capacity() * sizeof(Window) + queue_.size() * sizeof(DeadlineQueue::Entry);
-    for (const Window& window : windows_) bytes += window.rows.bytes();
-    return bytes;
+    return queue_.size() * sizeof(DeadlineQueue::Entry) + data::nested_bytes(windows_, [](const Window& window) {
+             return data::allocation_bytes(window.rows.bytes());
+           });
   }
 
   void save(state::SnapshotWriter& to) const override {

@@ -93,7 +93,7 @@ data::ColumnPtr WindowKeys::keys_of(std::span<const std::uint32_t> slots) const 
   return keys.finish(slots.size());
 }
 
-std::uint64_t WindowKeys::bytes() const { return keys_.id_end() * (sizeof(data::Value) + 2 * sizeof(std::uint64_t)); }
+std::uint64_t WindowKeys::bytes() const { return keys_.resident_bytes(); }
 
 void WindowKeys::save(state::SnapshotWriter& to) const {
   std::vector<std::uint32_t> slots;
