@@ -62,7 +62,7 @@ class WindowGroups(Program):
 
     def test_a_ranking_is_not_split(self) -> None:
         self.write_input(1000, jumps=False)
-        self.assert_cards(f"{sliding(80)} {TOTALS} .top(1, by: total) .emit(card: card)", [999] * 80)
+        self.assert_cards(f"{sliding(80)} {TOTALS} .top(1, by: total desc) .emit(card: card)", [999] * 80)
 
     def test_windows_of_many_keys_keep_their_order(self) -> None:
         self.write_input(70_000, jumps=False)
