@@ -70,7 +70,9 @@ class Distinct final : public Operator {
   }
 
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_.size(), .rows = 0, .bytes = keys_.bytes() + keys_.size() * LastUse::bytes_per_key};
+    return {.keys = keys_.size(),
+            .rows = 0,
+            .bytes = keys_.resident_bytes() + order_.resident_bytes() + data::array_bytes(times_)};
   }
   void save(state::SnapshotWriter& to) const override {
     state::begin_table(to, state::TableKind::keyed, keys_.size());
@@ -93,6 +95,9 @@ class Distinct final : public Operator {
     budget_ = {};
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
+    keys_.reserve(from.capped(count));
+    order_.resize(from.capped(count));
+    if (within_) from.reserve(times_, count);
     std::vector<data::Value> key(keys_.width());
     for (std::uint64_t i = 0; i < count; ++i) {
       VARPULIS_CHECK(load_key(key, from));

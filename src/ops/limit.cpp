@@ -1,5 +1,6 @@
 // .limit(n, per: e), .first(): pass the first n rows of all, or of each key. Stateful, order-preserving.
 #include "catalog/row_limit.h"
+#include "data/resident_bytes.h"
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/key_evaluation.h"
@@ -52,7 +53,7 @@ class LimitPerKey final : public Operator {
   }
 
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_.size(), .rows = 0, .bytes = keys_.bytes() + keys_.size() * sizeof(std::uint64_t)};
+    return {.keys = keys_.size(), .rows = 0, .bytes = keys_.resident_bytes() + data::array_bytes(passed_)};
   }
   void save(state::SnapshotWriter& to) const override {
     state::begin_table(to, state::TableKind::keyed, keys_.size());
@@ -67,6 +68,8 @@ class LimitPerKey final : public Operator {
     passed_.clear();
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
+    keys_.reserve(from.capped(count));
+    from.reserve(passed_, count);
     std::vector<data::Value> key(1);
     for (std::uint64_t i = 0; i < count; ++i) {
       VARPULIS_CHECK(load_key(key, from));

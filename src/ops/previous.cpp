@@ -1,5 +1,6 @@
 // prev(x) in the arguments of an operator: the operator runs behind this one, which gives it the values of the row before as hidden fields.
 #include "data/column_builder.h"
+#include "data/resident_bytes.h"
 #include "ops/lookups/added_fields.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
@@ -74,7 +75,9 @@ class Previous final : public Operator {
   }
 
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_.size(), .rows = 0, .bytes = keys_.bytes() + last_.size() * sizeof(data::Value)};
+    return {.keys = keys_.size(),
+            .rows = 0,
+            .bytes = keys_.resident_bytes() + data::array_bytes(last_) + data::owned_bytes(last_)};
   }
   void save(state::SnapshotWriter& to) const override {
     state::begin_table(to, state::TableKind::keyed, keys_.size());
@@ -93,6 +96,7 @@ class Previous final : public Operator {
     keys_.clear();
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
+    keys_.reserve(from.capped(count));
     std::vector<data::Value> key(1);
     for (std::uint64_t i = 0; i < count; ++i) {
       VARPULIS_CHECK(load_key(key, from));
@@ -100,6 +104,7 @@ class Previous final : public Operator {
     }
     VARPULIS_CHECK(from.get(count));
     last_.clear();
+    from.reserve(last_, count);
     for (std::uint64_t i = 0; i < count; ++i) VARPULIS_CHECK(from.get(last_.emplace_back()));
     return {};
   }

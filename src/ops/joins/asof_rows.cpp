@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "data/resident_bytes.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/saturated_time.h"
 #include "state/keyed_items.h"
@@ -71,8 +72,10 @@ std::uint64_t AsofRows::size_of(std::uint32_t source, std::uint32_t key) const {
 }
 
 std::uint64_t AsofRows::bytes() const {
-  return size() * row_bytes + expiry_.size() * sizeof(TimeQueue::Item) + by_key_.size() * sizeof(KeyRows) +
-         keys_.bytes() + fields_[left].bytes() + fields_[right].bytes();
+  constexpr std::uint64_t right_node_bytes = 64;
+  return waiting_.size() * row_bytes + right_count_ * right_node_bytes + expiry_.size() * sizeof(TimeQueue::Item) +
+         data::array_bytes(by_key_) + keys_.resident_bytes() + fields_[left].resident_bytes() +
+         fields_[right].resident_bytes();
 }
 
 void AsofRows::save(state::SnapshotWriter& to) const {

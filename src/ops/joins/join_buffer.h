@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "data/large_memory.h"
+#include "data/resident_bytes.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_queue.h"
 
@@ -40,6 +41,7 @@ class JoinBuffer {
   void reserve_keys(std::size_t keys) {
     if (lists_.size() < keys * sources_) lists_.resize(keys * sources_);
   }
+  void reserve_rows(std::size_t rows) { entries_.reserve(rows); }
   /// Asks for the memory of a key of which a row comes soon.
   void prefetch(std::uint32_t key) const { __builtin_prefetch(&lists_[key * sources_], 1); }
   [[nodiscard]] const List& list(std::uint32_t key, std::size_t source) const { return lists_[key * sources_ + source]; }
@@ -53,8 +55,7 @@ class JoinBuffer {
   [[nodiscard]] std::uint64_t size() const { return size_; }
   [[nodiscard]] std::uint64_t keys() const { return keys_; }
   [[nodiscard]] std::uint64_t bytes() const {
-    return entries_.size() * sizeof(Entry) + by_time_.size() * sizeof(TimeQueue::Item) +
-           lists_.capacity() * sizeof(List);
+    return entries_.size() * sizeof(Entry) + by_time_.size() * sizeof(TimeQueue::Item) + data::array_bytes(lists_);
   }
 
   /// Whether this row, and every row that arrived before it, is earlier than `time`.

@@ -69,7 +69,7 @@ void JoinOperator::leave_order() {
 void JoinOperator::take_in_order(const JoinArrival& arrival) {
   LatestRows::Row* const of_key = latest_.of(arrival.key);
   const std::int64_t horizon = earlier_by(arrival.time, plan_->options.window);
-  latest_.replace(of_key[arrival.source], arrival.source, {.time = arrival.time, .row = arrival.row});
+  latest_.replace(of_key, arrival.source, {.time = arrival.time, .row = arrival.row});
   bool is_complete = true;
   for (std::size_t s = 0; s < plan_->width(); ++s) {
     result_rows_[s] = LatestRows::is_live(of_key[s], horizon) ? of_key[s].row : none;
@@ -185,7 +185,7 @@ std::size_t JoinOperator::match_by_type(const data::Epoch& epoch, std::span<cons
     const std::int64_t time = source.time[i];
     const std::int64_t horizon = earlier_by(time, window);
     last = time;
-    latest_.replace(of_key[s], s, {.time = time, .row = KeptRows::id_of(i)});
+    latest_.replace(of_key, s, {.time = time, .row = KeptRows::id_of(i)});
     bool is_complete = true;
     for (std::size_t other = 0; other < sources.size(); ++other) {
       const bool is_live = LatestRows::is_live(of_key[other], horizon);

@@ -428,16 +428,11 @@ data::KeysPtr JoinOperator::keys_of_results(const Rows& rows, OperatorContext& c
 // ---- State ----
 
 catalog::StateUsage JoinOperator::usage() const {
-  catalog::StateUsage usage{.keys = buffer_.keys() + log_.keys(),
-                            .rows = buffer_.size() + log_.size(),
-                            .bytes = buffer_.bytes() + latest_.bytes() + log_.bytes()};
-  for (std::uint32_t key = 0; is_in_order_ && key < keys_.id_end(); ++key) {
-    const std::uint32_t rows = latest_.rows_of_key(key);
-    usage.rows += rows;
-    usage.keys += rows > 0 ? 1 : 0;
-  }
-  for (const KeptRows& rows : rows_) usage.bytes += rows.bytes();
-  usage.bytes += keys_.id_end() * (3 * sizeof(std::uint64_t) + keys_.width() * sizeof(data::Value));
+  catalog::StateUsage usage{
+      .keys = buffer_.keys() + latest_.keys() + log_.keys(),
+      .rows = stored_rows(),
+      .bytes = keys_.resident_bytes() + buffer_.bytes() + unmatched_.bytes() + latest_.bytes() + log_.bytes()};
+  for (const KeptRows& rows : rows_) usage.bytes += rows.resident_bytes();
   return usage;
 }
 
@@ -465,9 +460,10 @@ void JoinOperator::save(state::SnapshotWriter& to) const {
 Result<void> JoinOperator::load(state::SnapshotReader& from) {
   VARPULIS_CHECK(roots_.load(from));
   VARPULIS_CHECK(from.get(time_));
-  is_in_order_ = false;
   std::uint64_t count = 0;
   VARPULIS_CHECK(from.get(count));
+  if (!is_in_order_) buffer_.reserve_rows(2 * from.capped(count));
+  else if (keys_.size() == 0) keys_.reserve(from.capped(count));
   std::vector<data::Value> key(keys_.width());
   for (std::uint64_t i = 0; i < count; ++i) {
     std::uint64_t source = 0;
@@ -492,14 +488,23 @@ Result<void> JoinOperator::load(state::SnapshotReader& from) {
       row = rows_[source].keep(fields.as_map());
     }
     const std::uint32_t id = keys_.find_or_add(key).id;
+    greatest_time_ = std::max(greatest_time_, time);
+    if (is_in_order_) {
+      // The rows of save_in_order() bypass the lists, which would double the memory during recovery.
+      latest_.reserve_keys(keys_.id_end());
+      if (has_fields && position == 0 && !matched && time == greatest_time_ && latest_.of(id)[source].row == none) {
+        latest_.hold({.time = time, .key = id, .source = static_cast<std::uint32_t>(source), .row = row});
+        continue;
+      }
+      leave_order();
+    }
     buffer_.reserve_keys(keys_.id_end());
     const std::uint32_t entry = buffer_.add(id, static_cast<std::uint32_t>(source), time, row, position);
     buffer_.entry(entry).matched = matched;
     if (plan_->options.at_expiry && plan_->preserves(source) && !matched) await_expiry(entry);
-    greatest_time_ = std::max(greatest_time_, time);
   }
   disordered_until_ = later_by(greatest_time_, plan_->options.window);
-  if (plan_->joins_latest() && buffer_.has_latest_only()) go_in_order(EventTime::min().ns);
+  if (!is_in_order_ && plan_->joins_latest() && buffer_.has_latest_only()) go_in_order(EventTime::min().ns);
   return {};
 }
 

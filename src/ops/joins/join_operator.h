@@ -78,6 +78,7 @@ class JoinOperator final : public catalog::Operator {
   void keep_logged(std::uint64_t first);
   void save_logged(state::SnapshotWriter& to) const;
 
+  [[nodiscard]] std::uint64_t stored_rows() const { return buffer_.size() + latest_.size() + log_.size(); }
   void keep_rows(std::span<const JoinArrival> arrivals);
   void take(JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
   void await_expiry(std::uint32_t entry);

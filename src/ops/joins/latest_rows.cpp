@@ -14,7 +14,7 @@ void LatestRows::keep_copies(std::uint32_t source) {
 }
 
 void LatestRows::hold(const Held& held) {
-  replace(latest_[held.key * sources_ + held.source], held.source, {.time = held.time, .row = held.row});
+  replace(of(held.key), held.source, {.time = held.time, .row = held.row});
   by_time_[held.source].push({.time = held.time, .id = held.key});
 }
 
@@ -28,7 +28,10 @@ void LatestRows::expire(std::int64_t horizon, std::vector<std::uint32_t>& idle) 
       if (row.row == none || row.time != due.time) continue;  // another one has come since
       rows_[source].erase(row.row);
       row.row = none;  // the time stays for expired()
-      if (!has_rows(due.id)) idle.push_back(due.id);
+      --size_;
+      if (has_rows(due.id)) continue;
+      --key_count_;
+      idle.push_back(due.id);
     }
   }
 }
@@ -64,12 +67,6 @@ void LatestRows::forget(std::span<const std::uint32_t> keys) {
   }
 }
 
-std::uint32_t LatestRows::rows_of_key(std::uint32_t key) const {
-  if (key * sources_ >= latest_.size()) return 0;
-  const Row* const rows = &latest_[key * sources_];
-  return static_cast<std::uint32_t>(std::count_if(rows, rows + sources_, [](const Row& row) { return row.row != none; }));
-}
-
 std::size_t LatestRows::size_max() const {
   std::size_t rows = 0;
   for (const TimeQueue& queue : by_time_) rows += queue.size();
@@ -78,6 +75,7 @@ std::size_t LatestRows::size_max() const {
 
 void LatestRows::clear() {
   latest_.clear();
+  size_ = key_count_ = 0;
   for (TimeQueue& queue : by_time_) queue = TimeQueue();
 }
 

@@ -1,15 +1,17 @@
 #pragma once
+#include <algorithm>
 #include <span>
 #include <vector>
 
 #include "data/kept_rows.h"
 #include "data/large_memory.h"
+#include "data/resident_bytes.h"
 #include "ops/rows/time_queue.h"
 
 namespace varpulis::ops {
 
 /// The rows that a join of the latest ones knows while its input is in order of time: of each key and source the last one. A row takes the place of the one
-/// before it, which can never come into a result again, so that nothing is counted, linked or taken out of the middle.
+/// before it, which can never come into a result again, so that nothing is linked or taken out of the middle.
 class LatestRows {
  public:
   static constexpr std::uint32_t none = data::KeptRows::none;
@@ -31,9 +33,15 @@ class LatestRows {
   }
   /// The last rows of a key, by source.
   [[nodiscard]] Row* of(std::uint32_t key) { return &latest_[key * sources_]; }
-  /// A row arrives, whose place this is.
-  void replace(Row& last, std::uint32_t source, const Row& by) {
-    if (last.row != none) rows_[source].erase(last.row);
+  /// A row arrives. `of_key` is the result of of().
+  void replace(Row* of_key, std::uint32_t source, const Row& by) {
+    Row& last = of_key[source];
+    if (last.row != none) {
+      rows_[source].erase(last.row);
+    } else {
+      ++size_;
+      key_count_ += static_cast<std::uint64_t>(is_empty(of_key));
+    }
     last = by;
   }
   /// The row is there and not older than `horizon`.
@@ -63,17 +71,27 @@ class LatestRows {
   [[nodiscard]] std::vector<Held> expired() const;
   /// Removes the expired rows of keys whose ids will be reused.
   void forget(std::span<const std::uint32_t> keys);
-  [[nodiscard]] std::uint32_t rows_of_key(std::uint32_t key) const;
-  [[nodiscard]] bool has_rows(std::uint32_t key) const { return rows_of_key(key) > 0; }
+  [[nodiscard]] bool has_rows(std::uint32_t key) const {
+    return key * sources_ < latest_.size() && !is_empty(&latest_[key * sources_]);
+  }
+  [[nodiscard]] std::uint64_t size() const { return size_; }
+  /// Keys with rows.
+  [[nodiscard]] std::uint64_t keys() const { return key_count_; }
   /// At most so many rows are held.
   [[nodiscard]] std::size_t size_max() const;
-  [[nodiscard]] std::uint64_t bytes() const { return latest_.capacity() * sizeof(Row) + size_max() * sizeof(TimeQueue::Item); }
+  [[nodiscard]] std::uint64_t bytes() const {
+    return data::array_bytes(latest_) + size_max() * sizeof(TimeQueue::Item);
+  }
   void clear();
 
  private:
+  [[nodiscard]] bool is_empty(const Row* of_key) const {
+    return std::ranges::all_of(of_key, of_key + sources_, [](const Row& row) { return row.row == none; });
+  }
   void keep_copies(std::uint32_t source);
 
   std::size_t sources_;
+  std::uint64_t size_ = 0, key_count_ = 0;
   std::vector<data::KeptRows>& rows_;
   data::LargeVector<Row> latest_;           // by key and source
   std::vector<TimeQueue> by_time_;          // by source: keys of rows kept; of one that another has replaced, the time tells

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "data/compare.h"
+#include "data/resident_bytes.h"
 
 namespace varpulis::ops {
 
@@ -18,12 +19,14 @@ void PairLog::link(Row& row, std::uint64_t number) {
   row.before = std::exchange(newest_[row.hash & (newest_.size() - 1)], number);
   row.older = row.partner = 0;
   for (std::uint64_t at = row.before; is_live(at); at = (*this)[at].before) {
-    const Row& other = (*this)[at];
+    Row& other = (*this)[at];
     if (other.hash != row.hash || !data::same_key(other.key, row.key)) continue;
     row.older = other.source == row.source ? at : other.partner;
     row.partner = other.source == row.source ? other.partner : at;
+    other.is_newest = false;
     return;
   }
+  ++keys_;
 }
 
 void PairLog::grow() {
@@ -39,15 +42,9 @@ void PairLog::grow() {
   }
 }
 
-/// One row of each key is the oldest.
-std::uint64_t PairLog::keys() const {
-  std::uint64_t keys = 0;
-  for (std::uint64_t number = begin_; number < end_; ++number) {
-    if (!is_live((*this)[number].older) && !is_live((*this)[number].partner)) ++keys;
-  }
-  return keys;
+std::uint64_t PairLog::bytes() const {
+  return data::array_bytes(rows_) + data::array_bytes(newest_) +
+         data::sampled_bytes(size(), [this](std::size_t i) { return data::owned_bytes((*this)[begin_ + i].key); });
 }
-
-std::uint64_t PairLog::bytes() const { return rows_.size() * sizeof(Row) + newest_.size() * sizeof(std::uint64_t); }
 
 }  // namespace varpulis::ops

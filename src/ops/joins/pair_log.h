@@ -22,6 +22,7 @@ class PairLog {
     std::uint32_t hash = 0;
     std::uint32_t fields = 0;  // in the source's KeptRows
     std::uint32_t source = 0;
+    bool is_newest = true;  // of its key
   };
 
   /// The part of a KeyTable's hash that is used here.
@@ -44,6 +45,7 @@ class PairLog {
     for (; begin_ < end_ && (*this)[begin_].time < horizon; ++begin_) {
       Row& row = (*this)[begin_];
       --announced_[row.hash % classes];
+      keys_ -= static_cast<std::uint64_t>(row.is_newest);
       leave(row);
       row.key = {};
     }
@@ -57,8 +59,8 @@ class PairLog {
   [[nodiscard]] bool is_live(std::uint64_t number) const { return number >= begin_; }
   [[nodiscard]] Row& operator[](std::uint64_t number) { return rows_[number & (rows_.size() - 1)]; }
   [[nodiscard]] const Row& operator[](std::uint64_t number) const { return rows_[number & (rows_.size() - 1)]; }
-  /// Keys with live rows. O(rows).
-  [[nodiscard]] std::uint64_t keys() const;
+  /// Keys with live rows.
+  [[nodiscard]] std::uint64_t keys() const { return keys_; }
   [[nodiscard]] std::uint64_t bytes() const;
 
  private:
@@ -72,6 +74,7 @@ class PairLog {
   data::LargeVector<std::uint64_t> newest_;  // by bucket
   std::vector<std::uint32_t> announced_;     // by class: rows that have not left
   std::uint64_t begin_ = 1, end_ = 1;
+  std::uint64_t keys_ = 0;
 };
 
 }  // namespace varpulis::ops

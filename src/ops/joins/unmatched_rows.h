@@ -3,6 +3,7 @@
 #include <string>
 #include <tuple>
 
+#include "data/resident_bytes.h"
 #include "ops/joins/join_buffer.h"
 
 namespace varpulis::ops {
@@ -29,6 +30,13 @@ class UnmatchedRows {
   }
   /// Text of the first one's key, if it was given; requires that there is one.
   [[nodiscard]] const std::string& first_text() const { return std::get<1>(*rows_.begin()); }
+  /// The last row serves as a sample for the length of the keys.
+  [[nodiscard]] std::uint64_t bytes() const {
+    if (rows_.empty()) return 0;
+    constexpr std::uint64_t node_bytes = 96, inline_text_max = 15;
+    const std::uint64_t text = std::get<1>(*rows_.rbegin()).capacity();
+    return rows_.size() * (node_bytes + (text > inline_text_max ? data::allocation_bytes(text + 1) : 0));
+  }
 
  private:
   const JoinBuffer& buffer_;

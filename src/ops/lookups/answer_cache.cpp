@@ -1,5 +1,7 @@
 #include "ops/lookups/answer_cache.h"
 
+#include "data/resident_bytes.h"
+
 namespace varpulis::ops {
 
 const data::Value* AnswerCache::find(std::span<const data::ColumnPtr> key, std::size_t row, std::uint64_t hash, EventTime now) const {
@@ -31,6 +33,11 @@ std::size_t AnswerCache::add(const data::Value& key, std::span<const data::Value
   return forgotten;
 }
 
+std::uint64_t AnswerCache::bytes() const {
+  return keys_.resident_bytes() + data::array_bytes(entries_) + data::array_bytes(values_) +
+         data::owned_bytes(values_) + in_order_.size() * sizeof(Added);
+}
+
 void AnswerCache::save(state::SnapshotWriter& to) const {
   to.put(std::uint64_t{keys_.size()});
   for (const Added& each : in_order_) {
@@ -48,6 +55,7 @@ Result<void> AnswerCache::load(state::SnapshotReader& from) {
   in_order_.clear();
   std::uint64_t count = 0;
   VARPULIS_CHECK(from.get(count));
+  keys_.reserve(from.capped(count));
   std::vector<data::Value> values(fields_);
   for (std::uint64_t i = 0; i < count; ++i) {
     data::Value key;

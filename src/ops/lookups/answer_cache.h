@@ -24,7 +24,7 @@ class AnswerCache {
   }
 
   [[nodiscard]] std::size_t size() const { return keys_.size(); }
-  [[nodiscard]] std::uint64_t bytes() const { return keys_.bytes() + keys_.size() * (sizeof(Entry) + fields_ * sizeof(data::Value)); }
+  [[nodiscard]] std::uint64_t bytes() const;
   void save(state::SnapshotWriter& to) const;
   Result<void> load(state::SnapshotReader& from);
 

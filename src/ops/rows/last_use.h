@@ -2,21 +2,24 @@
 #include <vector>
 
 #include "data/key_table.h"
+#include "data/resident_bytes.h"
 
 namespace varpulis::ops {
 
 /// Key ids by last use: a doubly linked list over arrays indexed by id.
 class LastUse {
  public:
-  static constexpr std::uint64_t bytes_per_key = 2 * sizeof(std::uint32_t);
+  [[nodiscard]] std::uint64_t resident_bytes() const { return data::array_bytes(next_) + data::array_bytes(previous_); }
+  /// Makes room for the ids below `id_end`.
+  void resize(std::size_t id_end) {
+    next_.resize(id_end, data::KeyTable::none);
+    previous_.resize(id_end, data::KeyTable::none);
+    linked_.resize(id_end, false);
+  }
   void touch(std::uint32_t id) {
     if (id == newest_) return;
     if (id < next_.size() && linked_[id]) unlink(id);
-    if (id >= next_.size()) {
-      next_.resize(id + 1, data::KeyTable::none);
-      previous_.resize(id + 1, data::KeyTable::none);
-      linked_.resize(id + 1, false);
-    }
+    if (id >= next_.size()) resize(id + 1);
     previous_[id] = newest_;
     next_[id] = data::KeyTable::none;
     if (newest_ == data::KeyTable::none) oldest_ = id;
