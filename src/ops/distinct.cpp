@@ -29,7 +29,7 @@ data::ColumnPtr whole_rows(const data::Rows& rows) {
   return column;
 }
 
-class Distinct final : public Operator {
+class Distinct final : public BudgetedOperator {
  public:
   /// No key: the whole row. No per: one memory for all. `within`: how long a key is remembered after it was seen last, ns; none: until it is evicted.
   Distinct(ExpressionPtr key, ExpressionPtr per, std::optional<std::uint64_t> within,
@@ -69,6 +69,7 @@ class Distinct final : public Operator {
     if (!kept.empty()) out.emit(std::move(kept));
   }
 
+  void add_accounts(std::vector<BudgetAccount*>& to) override { to.push_back(&account_); }
   [[nodiscard]] StateUsage usage() const override {
     return {.keys = keys_.size(),
             .rows = 0,
@@ -86,6 +87,7 @@ class Distinct final : public Operator {
       to.put(times_[id].touched);
     });
     if (within_) state::put_max(to, clock_.ns);
+    account_.save(to);
   }
   Result<void> load(state::SnapshotReader& from) override {
     keys_.clear();
@@ -111,7 +113,7 @@ class Distinct final : public Operator {
       VARPULIS_CHECK(load_times(times_[id], from));
     }
     if (within_ && from.version() > 1) VARPULIS_CHECK(from.get(clock_));
-    return {};
+    return account_.load(from, budget_.bytes());
   }
 
  private:
@@ -136,11 +138,11 @@ class Distinct final : public Operator {
   /// With `within:` the time bounds the keys, so only `max_keys` evicts.
   void evict(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     const auto is_capped = [this] { return keys_max_ && keys_.size() > *keys_max_; };
-    while (is_capped() || budget_.is_exceeded(context.evaluation)) {
+    while (is_capped() || budget_.is_exceeded(account_, rows.position(i), context)) {
       if (!std::exchange(has_evicted_, true)) {
-        const std::string limit =
-            is_capped() ? fmt::format("`max_keys: {}`", *keys_max_)
-                        : fmt::format("its memory budget of {} MB", context.evaluation.memory_budget / 1'000'000);
+        const std::string limit = is_capped() ? fmt::format("`max_keys: {}`", *keys_max_)
+                                              : fmt::format("its memory budget of {} MB",
+                                                            account_.limit(rows.position(i), context) / 1'000'000);
         context.effects.warn_once(
             rows, i, "distinct forgets",
             fmt::format(
@@ -153,6 +155,7 @@ class Distinct final : public Operator {
       keys_.erase(oldest);
       context.effects.count(Counter::forgotten_key);
     }
+    account_.record(budget_.bytes(), rows.position(i), context);
   }
   /// Whether a key that was seen last at `seen` is forgotten.
   [[nodiscard]] bool is_over(EventTime seen, EventTime now) const {
@@ -167,6 +170,7 @@ class Distinct final : public Operator {
 
   ExpressionPtr key_, per_;
   std::optional<std::uint64_t> within_, keys_max_;
+  BudgetAccount account_;
   KeyBudget budget_;  // unused with `within_`
   bool has_evicted_ = false;
   data::KeyTable keys_;

@@ -1,5 +1,6 @@
 // .fork(a: .op(...), b: ...): runs every branch on the same events and passes what the branches give, branch by branch within each
 // current list; with .any(k), .all() or .first() directly after it only if enough branches gave something for that list.
+#include "catalog/budget_account.h"
 #include "catalog/rewrite.h"
 #include "data/merge_rows.h"
 #include "data/text.h"
@@ -83,7 +84,7 @@ OperatorContext context_with(const OperatorContext& outer, Effects& effects) {
           .end_of_input = outer.end_of_input};
 }
 
-class Fork final : public Operator {
+class Fork final : public BudgetedOperator {
  public:
   explicit Fork(std::shared_ptr<const ForkPlan> plan) : plan_(std::move(plan)) {
     for (const ForkPlan::Branch& branch : plan_->branches) {
@@ -154,6 +155,11 @@ class Fork final : public Operator {
     ignored_.clear();
   }
 
+  void add_accounts(std::vector<BudgetAccount*>& to) override {
+    for (const std::vector<Step>& steps : branches_) {
+      for (const Step& step : steps) collect_budget_accounts(*step.op, to);
+    }
+  }
   [[nodiscard]] StateUsage usage() const override {
     StateUsage sum;
     for (const std::vector<Step>& steps : branches_) {

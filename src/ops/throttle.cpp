@@ -21,7 +21,7 @@ struct ThrottlePlan {
   bool expires_keys = false;  // a watermark rejects the late rows that an idle key could still suppress
 };
 
-class Throttle final : public Operator {
+class Throttle final : public BudgetedOperator {
  public:
   explicit Throttle(std::shared_ptr<const ThrottlePlan> plan) : plan_(std::move(plan)), keys_(std::max<std::size_t>(plan_->keys.size(), 1)) {}
 
@@ -35,6 +35,7 @@ class Throttle final : public Operator {
     bool any = false;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       forget(rows, i, context);
+      account_.record(budget_.bytes(), rows.position(i), context);
       const data::KeyTable::Found found = keys_.find_or_add(columns, i, hashes[i]);
       if (found.added) {
         states_.resize(keys_.id_end());
@@ -66,6 +67,7 @@ class Throttle final : public Operator {
     out.emit(std::move(kept));
   }
 
+  void add_accounts(std::vector<BudgetAccount*>& to) override { to.push_back(&account_); }
   [[nodiscard]] StateUsage usage() const override {
     return {.keys = keys_.size(),
             .rows = 0,
@@ -79,6 +81,7 @@ class Throttle final : public Operator {
       to.put(states_[id].passed);
       to.put(states_[id].suppressed);
     });
+    account_.save(to);
   }
   Result<void> load(state::SnapshotReader& from) override {
     keys_.clear();
@@ -100,7 +103,7 @@ class Throttle final : public Operator {
       VARPULIS_CHECK(from.get(states_[id].passed));
       VARPULIS_CHECK(from.get(states_[id].suppressed));
     }
-    return {};
+    return account_.load(from, budget_.bytes());
   }
 
  private:
@@ -116,13 +119,13 @@ class Throttle final : public Operator {
   void forget(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     while (order_.oldest() != data::KeyTable::none && is_over(states_[order_.oldest()], rows.time(i))) {
       if (states_[order_.oldest()].suppressed > 0 || !plan_->expires_keys) {
-        if (!budget_.is_exceeded(context.evaluation)) return;
+        if (!budget_.is_exceeded(account_, rows.position(i), context)) return;
         context.effects.count(Counter::forgotten_key);
         context.effects.warn_once(rows, i, "throttle forgets",
                                   fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
                                               "keys, whose next events lack `_suppressed` and pass even if they are "
                                               "late. Hint: throttle by fewer keys, or raise --max-state-memory",
-                                              context.evaluation.memory_budget / 1'000'000));
+                                              account_.limit(rows.position(i), context) / 1'000'000));
       }
       budget_.remove(keys_.key(order_.oldest()));
       keys_.erase(order_.take_oldest());
@@ -131,6 +134,7 @@ class Throttle final : public Operator {
 
   std::shared_ptr<const ThrottlePlan> plan_;
   data::KeyTable keys_;
+  BudgetAccount account_;
   KeyBudget budget_;
   LastUse order_;              // by the time of passing
   std::vector<State> states_;  // by key id

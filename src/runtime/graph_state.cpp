@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "runtime/budget_pools.h"
 #include "runtime/prefilter.h"
 
 namespace varpulis::runtime {
@@ -19,11 +20,8 @@ GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOption
   for (const plan::Stage& stage : plan->stages) {
     for (const std::uint32_t producer : stage.upstream) is_read[producer] = true;
   }
-  std::size_t shares = 0;
-  for (const plan::Stage& stage : plan->stages) {
-    for (const catalog::BoundOperator& each : stage.operators) shares += each.spec->budget_shares();
-  }
-  budget_of_operator = options.memory_budget / std::max<std::size_t>(shares, 1);
+  budget_of_operator = options.memory_budget / std::max<std::size_t>(budget_shares(*plan), 1);
+  positions_in_flight_max = positions_in_progress_max(*plan);
 }
 
 catalog::EvaluationContext GraphState::evaluation(std::uint32_t rank, const data::Epoch& epoch) const {

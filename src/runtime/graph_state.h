@@ -55,6 +55,7 @@ struct GraphState {
   std::vector<bool> is_read;                     // by rank: some other stage may get what it leaves
   Timers timers;
   std::uint64_t budget_of_operator = 0;  // an equal share of options.memory_budget
+  std::uint64_t positions_in_flight_max = 0;
 };
 
 }  // namespace varpulis::runtime

@@ -95,10 +95,10 @@ void AsofOperator::store(const JoinArrival& arrival, const Rows& rows, OperatorC
                           .fields = arrival.row};
   if (arrival.source == AsofRows::right) {
     stored_.add(AsofRows::right, row);
-    if (!exceeds_limit(arrival, stored_.size_of(AsofRows::right, row.key), context)) return;
+    if (!exceeds_limit(arrival, stored_.size_of(AsofRows::right, row.key), rows.position(i), context)) return;
     report_limit(arrival, rows, context);
     stored_.remove_oldest_right(row.key);
-  } else if (exceeds_limit(arrival, stored_.size_of(AsofRows::left, row.key) + 1, context)) {
+  } else if (exceeds_limit(arrival, stored_.size_of(AsofRows::left, row.key) + 1, rows.position(i), context)) {
     report_limit(arrival, rows, context);
     add_result(row, {.position = rows.position(i),
                      .deadline = rows.deadline(i),
@@ -121,23 +121,24 @@ void AsofOperator::report_disorder(const JoinArrival& arrival, const Rows& rows,
 }
 
 /// The arriving row serves as a sample for the size of all rows.
-bool AsofOperator::exceeds_limit(const JoinArrival& arrival, std::uint64_t rows_of_key,
-                                 const OperatorContext& context) const {
+bool AsofOperator::exceeds_limit(const JoinArrival& arrival, std::uint64_t rows_of_key, std::uint32_t position,
+                                 const OperatorContext& context) {
   if (rows_of_key <= plan_->options.rows_safe()) return false;
   if (rows_of_key > plan_->options.rows_max.value_or(UINT64_MAX)) return true;
   std::uint64_t bytes = AsofRows::row_bytes;
   fields_[arrival.source].for_each_field(
       arrival.row, [&](std::uint32_t, const data::Value& value) { bytes += data::state_size(value); });
-  return stored_.size() > context.evaluation.memory_budget / context.evaluation.task_count / bytes;
+  account_.record(stored_.size() * bytes, position, context);
+  return stored_.size() > account_.limit(position, context) / context.evaluation.task_count / bytes;
 }
 
-void AsofOperator::report_limit(const JoinArrival& arrival, const Rows& rows, OperatorContext& context) const {
+void AsofOperator::report_limit(const JoinArrival& arrival, const Rows& rows, OperatorContext& context) {
   context.effects.count(catalog::Counter::join_buffer_full);
   const std::optional<std::uint64_t> cap = plan_->options.rows_max;
-  const std::string limit =
-      cap && stored_.size_of(arrival.source, arrival.key) >= *cap
-          ? fmt::format("`max_per_key: {}`", *cap)
-          : fmt::format("its memory budget of {} MB", context.evaluation.memory_budget / 1'000'000);
+  const std::string limit = cap && stored_.size_of(arrival.source, arrival.key) >= *cap
+                                ? fmt::format("`max_per_key: {}`", *cap)
+                                : fmt::format("its memory budget of {} MB",
+                                              account_.limit(rows.position(arrival.index), context) / 1'000'000);
   context.effects.warn_once(
       rows, arrival.index, "full",
       fmt::format(
@@ -225,13 +226,15 @@ void AsofOperator::save(state::SnapshotWriter& to) const {
   state::put_max(to, time_);
   state::put_max(to, is_inferred_);
   stored_.save(to);
+  account_.save(to);
 }
 
 Result<void> AsofOperator::load(state::SnapshotReader& from) {
   VARPULIS_CHECK(roots_.load(from));
   VARPULIS_CHECK(from.get(time_));
   VARPULIS_CHECK(from.get(is_inferred_));
-  return stored_.load(from);
+  VARPULIS_CHECK(stored_.load(from));
+  return account_.load(from, 0);
 }
 
 }  // namespace varpulis::ops

@@ -1,6 +1,7 @@
 #pragma once
 #include <memory>
 
+#include "catalog/budget_account.h"
 #include "ops/joins/asof_rows.h"
 #include "ops/joins/join_input.h"
 #include "ops/joins/join_results.h"
@@ -11,7 +12,7 @@ namespace varpulis::ops {
 
 /// `asof_join`: a left row waits until stream time has passed it, and then joins with the latest right row at or before
 /// its time. The state is sorted by time, so `.watermark` needs no reordering before this operator.
-class AsofOperator final : public catalog::Operator {
+class AsofOperator final : public catalog::BudgetedOperator {
  public:
   AsofOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
@@ -26,6 +27,7 @@ class AsofOperator final : public catalog::Operator {
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
+  void add_accounts(std::vector<catalog::BudgetAccount*>& to) override { to.push_back(&account_); }
   [[nodiscard]] catalog::StateUsage usage() const override;
   void save(state::SnapshotWriter& to) const override;
   Result<void> load(state::SnapshotReader& from) override;
@@ -44,9 +46,9 @@ class AsofOperator final : public catalog::Operator {
             catalog::OperatorContext& context);
   void store(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
   void report_disorder(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
-  [[nodiscard]] bool exceeds_limit(const JoinArrival& arrival, std::uint64_t rows_of_key,
-                                   const catalog::OperatorContext& context) const;
-  void report_limit(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context) const;
+  [[nodiscard]] bool exceeds_limit(const JoinArrival& arrival, std::uint64_t rows_of_key, std::uint32_t position,
+                                   const catalog::OperatorContext& context);
+  void report_limit(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
   void expire(std::int64_t arrival_time);
 
   [[nodiscard]] bool is_due() const;
@@ -60,6 +62,7 @@ class AsofOperator final : public catalog::Operator {
   data::KeyTable keys_;
   std::vector<KeptRows> fields_;  // by source
   AsofRows stored_;
+  catalog::BudgetAccount account_;  // has the size at the last row of a busy key
   JoinInput input_;
   JoinResults results_;
   data::Keys result_keys_;

@@ -22,6 +22,8 @@ namespace {
 constexpr std::uint32_t none = JoinBuffer::none;
 constexpr std::size_t keys_ahead = 16;
 
+bool drops_dominated(const JoinOptions& options) { return !options.all_pairs && !options.bounds && !options.at_expiry; }
+
 }  // namespace
 
 JoinOperator::JoinOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type)
@@ -90,9 +92,10 @@ void JoinOperator::take(JoinArrival& arrival, const Rows& rows, OperatorContext&
   const std::uint64_t position = rows.keys->first_position + rows.position(arrival.index);
   const std::uint32_t entry = buffer_.add(arrival.key, arrival.source, arrival.time, arrival.row, position);
   arrival.entry = entry;
-  if (buffer_.list(arrival.key, arrival.source).size > options.rows_safe() && has_too_many(arrival, context))
+  if (buffer_.list(arrival.key, arrival.source).size > options.rows_safe() &&
+      has_too_many(arrival, rows.position(arrival.index), context))
     forget_oldest(arrival, rows, context);
-  if (!options.all_pairs && !options.bounds && !options.at_expiry) drop_dominated(entry);
+  if (drops_dominated(options)) drop_dominated(entry);
   match(arrival, entry);
   if (is_monitored_ && expired_keys_.any_since(arrival.time) && misses_partner(arrival))
     context.evaluation.late_observer->missed_deadline(context.evaluation.stream, rows, arrival.index);
@@ -171,7 +174,7 @@ void JoinOperator::remove(std::uint32_t id) {
 }
 
 /// Of a key with more rows than are guaranteed. Its latest row serves as a sample for the size of all.
-bool JoinOperator::has_too_many(const JoinArrival& arrival, const OperatorContext& context) const {
+bool JoinOperator::has_too_many(const JoinArrival& arrival, std::uint32_t position, const OperatorContext& context) {
   const JoinBuffer::List& list = buffer_.list(arrival.key, arrival.source);
   if (list.size > plan_->options.rows_max.value_or(UINT64_MAX) || buffer_.entry(list.oldest).row == none) return true;
   const data::KeptRows& kept = rows_[arrival.source];
@@ -180,7 +183,9 @@ bool JoinOperator::has_too_many(const JoinArrival& arrival, const OperatorContex
   for (std::uint32_t field = 0; field < kept.fields().size(); ++field) {
     if (const data::Value value = kept.value(field, arrival.row); !value.is_missing()) bytes += data::state_size(value);
   }
-  return buffer_.size() > context.evaluation.memory_budget / context.evaluation.task_count / bytes;
+  // The number of superseded rows in the lists depends on epoch boundaries.
+  if (!drops_dominated(plan_->options)) account_.record(buffer_.size() * bytes, position, context);
+  return buffer_.size() > account_.limit(position, context) / context.evaluation.task_count / bytes;
 }
 
 void JoinOperator::forget_oldest(const JoinArrival& arrival, const Rows& rows, OperatorContext& context) {
@@ -190,10 +195,10 @@ void JoinOperator::forget_oldest(const JoinArrival& arrival, const Rows& rows, O
   if (entry.row != none) {
     context.effects.count(Counter::join_buffer_full);
     const std::optional<std::uint64_t> cap = plan_->options.rows_max;
-    const std::string limit =
-        cap && buffer_.list(arrival.key, arrival.source).size > *cap
-            ? fmt::format("`max_per_key: {}`", *cap)
-            : fmt::format("its memory budget of {} MB", context.evaluation.memory_budget / 1'000'000);
+    const std::string limit = cap && buffer_.list(arrival.key, arrival.source).size > *cap
+                                  ? fmt::format("`max_per_key: {}`", *cap)
+                                  : fmt::format("its memory budget of {} MB",
+                                                account_.limit(rows.position(arrival.index), context) / 1'000'000);
     context.effects.warn_once(
         rows, arrival.index, "full",
         fmt::format(
@@ -439,8 +444,13 @@ catalog::StateUsage JoinOperator::usage() const {
 void JoinOperator::save(state::SnapshotWriter& to) const {
   roots_.save(to);
   state::put_max(to, time_);
-  if (is_in_order_) return save_in_order(to);
-  if (is_logged_) return save_logged(to);
+  if (is_in_order_) save_in_order(to);
+  else if (is_logged_) save_logged(to);
+  else save_lists(to);
+  account_.save(to);
+}
+
+void JoinOperator::save_lists(state::SnapshotWriter& to) const {
   state::begin_table(to, state::TableKind::keyed, buffer_.size());
   buffer_.for_each([&](std::uint32_t id) {
     const JoinBuffer::Entry& entry = buffer_.entry(id);
@@ -505,7 +515,7 @@ Result<void> JoinOperator::load(state::SnapshotReader& from) {
   }
   disordered_until_ = later_by(greatest_time_, plan_->options.window);
   if (!is_in_order_ && plan_->joins_latest() && buffer_.has_latest_only()) go_in_order(EventTime::min().ns);
-  return {};
+  return account_.load(from, 0);
 }
 
 }  // namespace varpulis::ops

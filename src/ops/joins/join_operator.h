@@ -2,6 +2,7 @@
 #include <array>
 #include <memory>
 
+#include "catalog/budget_account.h"
 #include "ops/joins/join_buffer.h"
 #include "ops/joins/join_input.h"
 #include "ops/joins/join_results.h"
@@ -18,7 +19,7 @@ namespace varpulis::ops {
 ///
 /// Where only the latest partner counts and rows come in order of time, a table of the latest rows is all that is needed (join_in_order.cpp); from a row out
 /// of order on, and until its window has passed, the lists are. Likewise all pairs of two sources are found in a PairLog (join_logged.cpp).
-class JoinOperator final : public catalog::Operator {
+class JoinOperator final : public catalog::BudgetedOperator {
  public:
   JoinOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
@@ -31,6 +32,7 @@ class JoinOperator final : public catalog::Operator {
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
+  void add_accounts(std::vector<catalog::BudgetAccount*>& to) override { to.push_back(&account_); }
   [[nodiscard]] catalog::StateUsage usage() const override;
   void save(state::SnapshotWriter& to) const override;
   Result<void> load(state::SnapshotReader& from) override;
@@ -79,6 +81,7 @@ class JoinOperator final : public catalog::Operator {
   void save_logged(state::SnapshotWriter& to) const;
 
   [[nodiscard]] std::uint64_t stored_rows() const { return buffer_.size() + latest_.size() + log_.size(); }
+  void save_lists(state::SnapshotWriter& to) const;
   void keep_rows(std::span<const JoinArrival> arrivals);
   void take(JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
   void await_expiry(std::uint32_t entry);
@@ -89,7 +92,8 @@ class JoinOperator final : public catalog::Operator {
   void drop(JoinBuffer::Entry& entry);
   void drop_expired(JoinBuffer::Entry& entry);
   void remove(std::uint32_t id);
-  [[nodiscard]] bool has_too_many(const JoinArrival& arrival, const catalog::OperatorContext& context) const;
+  [[nodiscard]] bool has_too_many(const JoinArrival& arrival, std::uint32_t position,
+                                  const catalog::OperatorContext& context);
   void forget_oldest(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
   void drop_dominated(std::uint32_t newest);
   void forget_idle_keys();
@@ -135,6 +139,7 @@ class JoinOperator final : public catalog::Operator {
   std::vector<std::uint32_t> partners_of_row_;  // scratch memory: their fields, the newest first
   bool is_monitored_ = false;
   state::ExpiredKeys expired_keys_;  // empty unless monitored
+  catalog::BudgetAccount account_;   // has the size at the last row of a busy key
   JoinInput input_;
   JoinResults results_;
   std::vector<std::uint32_t> idle_keys_;     // that had no live rows at some time since the last clearing

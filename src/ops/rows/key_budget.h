@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <span>
 
-#include "catalog/evaluation.h"
+#include "catalog/budget_account.h"
 #include "data/state_size.h"
 
 namespace varpulis::ops {
@@ -21,8 +21,12 @@ class KeyBudget {
     --keys_;
     bytes_ -= size_of(key);
   }
-  [[nodiscard]] bool is_exceeded(const catalog::EvaluationContext& context) const {
-    return keys_ * context.task_count > keys_guaranteed && bytes_ * context.task_count > context.memory_budget;
+  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+  [[nodiscard]] bool is_exceeded(catalog::BudgetAccount& account, std::uint32_t position,
+                                 const catalog::OperatorContext& context) const {
+    const std::uint64_t tasks = context.evaluation.task_count;
+    return keys_ * tasks > keys_guaranteed && bytes_ * tasks > context.evaluation.memory_budget &&
+           bytes_ * tasks > account.limit(position, context);
   }
 
  private:
