@@ -1,5 +1,6 @@
 // .distinct(), .distinct(e), .distinct(e, per: k): pass an event unless its key was seen before. At the memory budget or at
 // `max_keys`, the least recently seen key is evicted, which is counted and reported.
+#include "ops/rows/budget_warning.h"
 #include "ops/rows/explicit_cap.h"
 #include "ops/rows/foreign_times.h"
 #include "ops/rows/key_budget.h"
@@ -65,6 +66,7 @@ class Distinct final : public BudgetedOperator {
       if (found.added) evict(rows, i, context);
     }
     if (!foreign.empty()) observe({foreign.back()});
+    if (within_) warning_.measure(*this, keys_.size(), rows, context);
     data::Rows kept = rows.where(keep);
     if (!kept.empty()) out.emit(std::move(kept));
   }
@@ -156,6 +158,7 @@ class Distinct final : public BudgetedOperator {
       context.effects.count(Counter::forgotten_key);
     }
     account_.record(budget_.bytes(), rows.position(i), context);
+    warning_.check(budget_.bytes(), rows, i, context);
   }
   /// Whether a key that was seen last at `seen` is forgotten.
   [[nodiscard]] bool is_over(EventTime seen, EventTime now) const {
@@ -171,6 +174,9 @@ class Distinct final : public BudgetedOperator {
   ExpressionPtr key_, per_;
   std::optional<std::uint64_t> within_, keys_max_;
   BudgetAccount account_;
+  BudgetWarning warning_{
+      account_, within_ ? ".distinct stores all keys of its `within:` period. Hint: shorten it, set `max_keys:`"
+                        : ".distinct stores up to 100,000 keys regardless of the budget. Hint: set `max_keys:`"};
   KeyBudget budget_;  // unused with `within_`
   bool has_evicted_ = false;
   data::KeyTable keys_;

@@ -1,6 +1,7 @@
 // .throttle(d, per: e): passes a row, then none of its key for the time d; the next one tells how many were held back.
 #include "data/column_builder.h"
 #include "ops/lookups/added_fields.h"
+#include "ops/rows/budget_warning.h"
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
@@ -36,6 +37,7 @@ class Throttle final : public BudgetedOperator {
     for (std::size_t i = 0; i < rows.size(); ++i) {
       forget(rows, i, context);
       account_.record(budget_.bytes(), rows.position(i), context);
+      warning_.check(budget_.bytes(), rows, i, context);
       const data::KeyTable::Found found = keys_.find_or_add(columns, i, hashes[i]);
       if (found.added) {
         states_.resize(keys_.id_end());
@@ -135,6 +137,9 @@ class Throttle final : public BudgetedOperator {
   std::shared_ptr<const ThrottlePlan> plan_;
   data::KeyTable keys_;
   BudgetAccount account_;
+  BudgetWarning warning_{account_,
+                         ".throttle stores all throttled keys, and up to 100,000 idle ones, regardless of the budget. "
+                         "Hint: throttle by fewer keys"};
   KeyBudget budget_;
   LastUse order_;              // by the time of passing
   std::vector<State> states_;  // by key id

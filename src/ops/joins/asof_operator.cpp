@@ -35,6 +35,7 @@ void AsofOperator::process(const Rows& rows, OperatorContext& context, catalog::
   const std::span<const JoinArrival> arrivals = copy_arrivals(rows, context);
   for (std::size_t i = 0; i < arrivals.size(); ++i) take(arrivals, i, rows, context);
   emit(context, out);
+  budget_warning_.measure(*this, stored_.size(), rows, context);
 }
 
 void AsofOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context,
@@ -61,6 +62,7 @@ void AsofOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
       });
   if (!foreign.empty()) expire(foreign.back());
   emit(context, out);
+  budget_warning_.measure(*this, stored_.size(), rows, context);
 }
 
 std::span<const JoinArrival> AsofOperator::copy_arrivals(const Rows& rows, OperatorContext& context) {

@@ -5,6 +5,7 @@
 #include "ops/joins/asof_rows.h"
 #include "ops/joins/join_input.h"
 #include "ops/joins/join_results.h"
+#include "ops/rows/budget_warning.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/saturated_time.h"
 
@@ -63,6 +64,7 @@ class AsofOperator final : public catalog::BudgetedOperator {
   std::vector<KeptRows> fields_;  // by source
   AsofRows stored_;
   catalog::BudgetAccount account_;  // has the size at the last row of a busy key
+  BudgetWarning budget_warning_{account_, join_exceeds_budget};
   JoinInput input_;
   JoinResults results_;
   data::Keys result_keys_;

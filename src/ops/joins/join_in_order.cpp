@@ -105,7 +105,12 @@ bool JoinOperator::accepts_unmerged_inputs(std::span<const RowsOfType> by_type) 
 }
 
 void JoinOperator::process_by_type(std::span<const RowsOfType> by_type, OperatorContext& context, catalog::Emitter& out) {
-  if (is_logged_) return take_logged(context, out);
+  if (is_logged_) take_logged(context, out);
+  else take_by_type(by_type, context, out);
+  budget_warning_.measure(*this, stored_rows(), *by_type.front().rows, context);
+}
+
+void JoinOperator::take_by_type(std::span<const RowsOfType> by_type, OperatorContext& context, catalog::Emitter& out) {
   const data::Epoch& epoch = context.epoch;
   std::vector<std::uint32_t> source_of_type(epoch.types.size(), none);
   std::vector<data::Buffer<std::uint32_t>> keys(plan_->width());

@@ -71,6 +71,7 @@ void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
     emit(rows, context, out);
     if (!all.empty()) keep_in_order(all);
     if (!foreign.empty()) expire_by_foreign_row(foreign.back());
+    budget_warning_.measure(*this, stored_rows(), rows, context);
     return;
   }
   for_each_position(
@@ -84,6 +85,7 @@ void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
   if (!foreign.empty()) expire_by_foreign_row(foreign.back());
   emit(rows, context, out);
   keep_rows(all);
+  budget_warning_.measure(*this, stored_rows(), rows, context);
 }
 
 void JoinOperator::take(JoinArrival& arrival, const Rows& rows, OperatorContext& context) {

@@ -9,6 +9,7 @@
 #include "ops/joins/latest_rows.h"
 #include "ops/joins/pair_log.h"
 #include "ops/joins/unmatched_rows.h"
+#include "ops/rows/budget_warning.h"
 #include "ops/rows/derived_rows.h"
 #include "state/expired_keys.h"
 
@@ -65,6 +66,8 @@ class JoinOperator final : public catalog::BudgetedOperator {
   void keep_in_order(std::span<const JoinArrival> arrivals);
   void end_in_order();
   void save_in_order(state::SnapshotWriter& to) const;
+  void take_by_type(std::span<const catalog::RowsOfType> by_type, catalog::OperatorContext& context,
+                    catalog::Emitter& out);
   std::size_t match_by_type(const data::Epoch& epoch, std::span<const std::uint32_t> source_of_type, std::span<const data::Buffer<std::uint32_t>> keys,
                             std::span<const data::Rows* const> rows, data::Keys& results);
   void save_plain_row(std::span<const data::Value> key, std::uint32_t source, std::int64_t time, std::uint32_t fields,
@@ -140,6 +143,7 @@ class JoinOperator final : public catalog::BudgetedOperator {
   bool is_monitored_ = false;
   state::ExpiredKeys expired_keys_;  // empty unless monitored
   catalog::BudgetAccount account_;   // has the size at the last row of a busy key
+  BudgetWarning budget_warning_{account_, join_exceeds_budget};
   JoinInput input_;
   JoinResults results_;
   std::vector<std::uint32_t> idle_keys_;     // that had no live rows at some time since the last clearing

@@ -66,6 +66,16 @@ class Budget(Program):
         self.assertEqual(kept, list(range(50_000 - len(kept), 50_000)))
         self.assertEqual(said.count("the join reached its memory budget of 1 MB"), 1, said)
 
+    def test_state_that_cannot_be_evicted_warns_above_the_budget(self):
+        lines = [f'{{"type":"A","timestamp":{START + i},"id":{i}}}\n' for i in range(50_000)]
+        for source in ("A .distinct(id)", "A .distinct(id, within: 1d)", "A .throttle(1d, per: id)",
+                       "join(A, B) .on(A.id == B.id) .window(1d)", "join(A, B) .on(A.id == B.id, pairs: all) .window(1d)",
+                       "asof_join(B, A) .on(A.id == B.id, before: 1d)"):
+            for megabytes, warnings in (("1", 1), ("50", 0)):
+                with self.subTest(source=source, megabytes=megabytes):
+                    _, said = self.run_rules(f"stream S = {source} .emit(n: 1)", lines, "--max-state-memory", megabytes)
+                    self.assertEqual(said.count(f"state exceeds the memory budget of {megabytes} MB"), warnings, said)
+
 
 if __name__ == "__main__":
     main()
