@@ -1,6 +1,7 @@
 #include "apps/options/engine_options.h"
 
 #include "apps/options/thread_options.h"
+#include "catalog/budget_account.h"
 #include "os/processors.h"
 
 namespace varpulis::app {
@@ -79,9 +80,10 @@ engine::EngineOptions engine_options_of(const Invocation& invocation) {
 }
 
 engine::EpochSize epoch_size_of(const Invocation& invocation, std::size_t streams, std::size_t most) {
-  return invocation.has("batch-size")
-             ? engine::EpochSize::fixed(static_cast<std::size_t>(invocation.integer("batch-size")))
-             : engine::EpochSize::for_streams(streams).at_most(most);
+  if (!invocation.has("batch-size")) return engine::EpochSize::for_streams(streams).at_most(most);
+  // The option overrides the limits that save memory, but not the one that keeps evictions deterministic.
+  return engine::EpochSize::fixed(static_cast<std::size_t>(invocation.integer("batch-size")))
+      .at_most(std::max<std::size_t>(most, catalog::BudgetAccount::lag_positions));
 }
 
 }  // namespace varpulis::app

@@ -1,9 +1,11 @@
 #include "engine/epoch_size.h"
 
+#include "runtime/budget_pools.h"
+
 namespace varpulis::engine {
 
 std::size_t epoch_events_max(const plan::Plan& plan) {
-  std::size_t most = SIZE_MAX;
+  std::size_t most = runtime::positions_in_progress_max(plan);
   for (const plan::Stage& stage : plan.stages) {
     for (const catalog::BoundOperator& each : stage.operators) {
       const catalog::PatternPtr pattern = each.spec->pattern();

@@ -16,6 +16,7 @@ namespace varpulis::engine {
 
 /// How many events an epoch may hold so that what comes of it surely fits into memory: one event can complete thousands of matches
 /// (EngineOptions::matches_max), which are told of with all their events where the plan asks for that.
+/// A shared memory budget also limits it (catalog/budget_account.h).
 [[nodiscard]] std::size_t epoch_events_max(const plan::Plan& plan);
 
 /// How many events the next epoch should hold. What an epoch gives out is put in order as a whole, so that epochs that give much out are kept small:

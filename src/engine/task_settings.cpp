@@ -4,6 +4,7 @@
 
 #include "data/fingerprint.h"
 #include "plan/time_marks.h"
+#include "runtime/budget_pools.h"
 #include "runtime/tasks/messages.h"
 
 namespace varpulis::engine {
@@ -15,6 +16,7 @@ std::string task_plan_fingerprint(const plan::Plan& plan) {
   wire.item(plan.stages.size());
   wire.item(plan.fast_paths);
   const plan::TaskSplit split = plan::task_split(plan);
+  std::size_t pooled_shares = 0;
   for (const plan::TaskRegion& region : split.regions) {
     for (const plan::TaskStage& own : region.stages) {
       const plan::Stage& stage = plan.stages[own.rank];
@@ -30,9 +32,12 @@ std::string task_plan_fingerprint(const plan::Plan& plan) {
         wire.item(pattern && pattern->records_matches);
         // Earlier releases give each task the whole budget, so their replay of a task would evict other keys.
         if (const std::size_t shares = each.spec->budget_shares(); shares > 0) wire.item(shares);
+        pooled_shares += each.spec->budget_shares();
       }
     }
   }
+  // The same holds for releases that divide the budget equally.
+  if (pooled_shares > 1) wire.item(runtime::positions_in_progress_max(plan));
   return data::fingerprint(wire.take());
 }
 

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "plan/division.h"
 #include "plan/time_marks.h"
+#include "runtime/budget_pools.h"
 #include "runtime/prefilter.h"
 #include "runtime/stage_groups.h"
 
@@ -32,6 +33,7 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) shards_.push_back(shards_wanted(c));
   arrange();
   if (tasks_) tasks_->attach(state_, deadline_schedulers_);
+  pool_budget(state_, [this](std::uint32_t rank, std::size_t op) { return !runs_in_tasks(rank, op); });
 }
 
 bool Graph::runs_in_tasks(std::uint32_t rank, std::size_t op) const {
@@ -255,7 +257,11 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
     for (ShardWork& each : used_) each.clear();
     return;
   }
-  while (std::unique_ptr<EpochTask> done = workers_->take_done(workers_->in_flight() == WorkerThreads::epochs_in_flight_max)) deliver(*done, sink);
+  const auto must_wait = [&] {
+    return workers_->in_flight() == WorkerThreads::epochs_in_flight_max ||
+           workers_->positions_in_flight() + epoch.positions > state_.positions_in_flight_max;
+  };
+  while (std::unique_ptr<EpochTask> done = workers_->take_done(must_wait())) deliver(*done, sink);
   auto task = std::make_unique<EpochTask>(std::make_unique<const data::Epoch>(epoch), state_.raw_types, state_.stages.size(), shards_most_, needs_arrival_times_);
   if (samples) task->state_bytes.resize(shards_most_ * state_.stages.size());
   prepare(*task);

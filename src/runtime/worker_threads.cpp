@@ -150,6 +150,7 @@ void WorkerThreads::pin(Worker& worker) {
 
 void WorkerThreads::submit(std::unique_ptr<EpochTask> task) {
   VARPULIS_ASSERT(in_flight_ < epochs_in_flight_max);
+  const std::uint32_t positions = task->epoch.positions;
   // Allocated first, so that workers never see an incomplete task.
   Task entry;
   entry.work = std::move(task);
@@ -161,6 +162,7 @@ void WorkerThreads::submit(std::unique_ptr<EpochTask> task) {
     tasks_.push_back(std::move(entry));
   }
   ++in_flight_;
+  positions_in_flight_ += positions;
   changed_.notify_all();
 }
 
@@ -174,6 +176,7 @@ std::unique_ptr<EpochTask> WorkerThreads::take_done(bool wait) {
   tasks_.pop_front();
   ++first_;
   --in_flight_;
+  positions_in_flight_ -= task->epoch.positions;
   return task;
 }
 

@@ -57,6 +57,7 @@ class WorkerThreads {
   /// Rethrows the exception of a worker that ran out of memory or could not start.
   [[nodiscard]] std::unique_ptr<EpochTask> take_done(bool wait);
   [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
+  [[nodiscard]] std::uint64_t positions_in_flight() const { return positions_in_flight_; }
   /// What could not be had: cores that this machine lacks.
   [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
   [[nodiscard]] std::size_t count() const { return workers_.size(); }
@@ -84,6 +85,7 @@ class WorkerThreads {
   std::size_t work_ = 0;            // of all workers
   RunStage run_stage_;
   std::size_t in_flight_ = 0;  // the size of tasks_, for the thread that submits and takes them
+  std::uint64_t positions_in_flight_ = 0;
   Mutex mutex_;
   std::condition_variable changed_;
   std::deque<Task> tasks_ VARPULIS_GUARDED_BY(mutex_);   // the oldest first; elements stay where they are

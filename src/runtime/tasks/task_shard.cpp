@@ -5,12 +5,19 @@
 #include <fmt/format.h>
 
 #include "codec/time_parser_value.h"
+#include "runtime/budget_pools.h"
 
 namespace varpulis::runtime {
 
 TaskShard::TaskShard(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options)
     : state_(std::move(plan), options), split_(plan::task_split(*state_.plan)) {
   for (const plan::TaskRegion& region : split_.regions) regions_.emplace_back(state_, region);
+  pool_budget(state_, [this](std::uint32_t rank, std::size_t op) {
+    return std::ranges::any_of(split_.regions, [&](const plan::TaskRegion& region) {
+      const plan::TaskStage* const stage = region.find(rank);
+      return stage != nullptr && op < stage->operators;
+    });
+  });
 }
 
 Result<std::string> TaskShard::handle(std::string_view bytes) {
