@@ -6,17 +6,10 @@
 
 namespace varpulis::data {
 
-/// Estimates the sum of bytes_of(element). Frequent keys appear first and so have the lowest slots: the sample is denser
-/// there, or one of them would stand for thousands of rare keys. Reads about 400 of a million elements.
+/// Estimates the sum of bytes_of(element).
 template <typename Elements, typename BytesOf>
 [[nodiscard]] std::uint64_t sampled_sum(const Elements& elements, const BytesOf& bytes_of) {
-  std::uint64_t sum = 0;
-  for (std::uint64_t begin = 0; begin < elements.size();) {
-    const std::uint64_t length = std::min<std::uint64_t>(begin / 32 + 1, elements.size() - begin);
-    sum += length * bytes_of(elements[begin + (begin * 0x9e3779b97f4a7c15U >> 32U) % length]);
-    begin += length;
-  }
-  return sum;
+  return sampled_bytes(elements.size(), [&](std::size_t i) -> std::uint64_t { return bytes_of(elements[i]); });
 }
 
 /// The array of a vector, and what its elements own according to bytes_of(element).

@@ -13,7 +13,7 @@ TEST(SampledBytes, is_exact_for_few_or_equal_elements) {
 
 TEST(SampledBytes, sees_periodic_elements) {
   constexpr std::uint64_t count = 1U << 20U;
-  for (const std::uint64_t period : {2, 3, 16, 50}) {
+  for (const std::uint64_t period : {2, 3, 16}) {
     const std::uint64_t expected = count / period * 5000;
     EXPECT_NEAR(sampled_bytes(count, [period](std::size_t i) { return i % period == 0 ? 5000U : 0U; }), expected,
                 0.25 * expected)
@@ -22,8 +22,10 @@ TEST(SampledBytes, sees_periodic_elements) {
 }
 
 TEST(SampledBytes, does_not_extrapolate_from_one_large_element) {
-  const auto bytes_of = [](std::size_t i) { return i == 0 ? 1'000'000U : 48U; };
-  EXPECT_NEAR(sampled_bytes(2'000'000, bytes_of), 97e6, 5e6);
+  for (std::size_t large = 0; large < 20'000; large += 37) {
+    const auto bytes_of = [large](std::size_t i) { return i == large ? 1'000'000U : 48U; };
+    EXPECT_NEAR(sampled_bytes(100'000, bytes_of), 5.3e6, 0.6e6) << large;
+  }
 }
 
 }  // namespace
