@@ -1,6 +1,7 @@
 #include "data/key_table.h"
 
 #include "data/compare.h"
+#include "data/prefetch_text.h"
 #include "data/resident_bytes.h"
 
 namespace varpulis::data {
@@ -170,13 +171,17 @@ std::uint32_t KeyTable::find(std::span<const ColumnPtr> columns, std::size_t row
 template <typename Matches>
 void KeyTable::find_or_add_rows(std::span<const ColumnPtr> columns, const Buffer<std::uint64_t>& hash, Buffer<std::uint32_t>& ids,
                                 Matches matches) {
-  constexpr std::size_t slots_in_cache = 1U << 14U, slot_ahead = 48, key_ahead = 24;
+  constexpr std::size_t slots_in_cache = 1U << 14U, slot_ahead = 48, key_ahead = 24, text_ahead = 12,
+                        value_text_max = 14;
   const std::size_t rows = ids.size();
   if (slots_.empty()) grow();
   const std::uint64_t* slots = slots_.data();
   const Value* values = values_.data();
   std::size_t mask = slots_.size() - 1;
   bool fetch = slots_.size() > slots_in_cache;
+  const Column& first = *columns[0];
+  const bool has_long_keys =
+      rows > 0 && first.kind == ColumnKind::text && first.complete() && first.texts[0].view().size() > value_text_max;
   for (std::size_t row = 0; row < rows; ++row) {
     if (fetch) {
       if (row + slot_ahead < rows) __builtin_prefetch(&slots[home(hash[row + slot_ahead], mask)]);
@@ -187,6 +192,10 @@ void KeyTable::find_or_add_rows(std::span<const ColumnPtr> columns, const Buffer
         const std::size_t next = (at + static_cast<std::size_t>((slots[at] ^ soon) >> 32U != 0)) & mask;
         const std::uint64_t slot = slots[(next + static_cast<std::size_t>((slots[next] ^ soon) >> 32U != 0)) & mask];
         __builtin_prefetch(values + (std::max(static_cast<std::uint32_t>(slot), 1U) - 1) * width_);
+      }
+      if (has_long_keys && row + text_ahead < rows) {
+        const std::uint64_t slot = slots[probe(hash[row + text_ahead], [](std::uint32_t) { return true; })];
+        if (slot != 0) prefetch_text(values[id_of(slot) * width_]);
       }
     }
     const std::uint64_t wanted = hash[row];

@@ -1,6 +1,7 @@
 #include "pattern/chain/chain.h"
 
 #include <algorithm>
+#include <array>
 
 #include "data/compare.h"
 #include "data/key_table.h"
@@ -149,14 +150,32 @@ void Chain::end_epoch() {
   }
   hashes_.clear();
   events_ = {};
+  compact_expiries();
 }
 
 // ---- Runs ----
 
 void Chain::expire() {
+  constexpr std::size_t run_ahead = 16, list_ahead = 8;
+  if (runs_.lists().is_large()) {
+    if (const auto* const entry = expiries_.ahead(run_ahead)) __builtin_prefetch(&runs_[entry->slot]);
+    if (const auto* const entry = expiries_.ahead(list_ahead)) runs_.lists().fetch(runs_[entry->slot].hash);
+  }
   expired_.add(expiries_.front().time, [&] { return runs_.value(expiries_.front().slot, 0); });
   ++timed_out_;
   give_up(expiries_.front().slot);
+}
+
+/// One open run would otherwise retain the deadlines of all later runs that have completed. Amortized O(1).
+void Chain::compact_expiries() {
+  constexpr std::size_t entries_per_run_max = 3, slack = std::size_t{1} << 15U;
+  if (expiries_.size() <= entries_per_run_max * runs_.size() + slack) return;
+  data::DeadlineQueue open_runs;
+  open_runs.reserve(runs_.size());
+  expiries_.for_each([&](const data::DeadlineQueue::Entry& entry) {
+    if (runs_.is_open(entry.slot, entry.serial)) open_runs.push(entry);
+  });
+  expiries_ = std::move(open_runs);
 }
 
 bool Chain::evict() {
@@ -184,7 +203,7 @@ void Chain::clear() {
 std::size_t Chain::partitions() const {
   if (!program_.partitioned) return 0;
   data::KeyTable keys(1);
-  for (const std::uint32_t run : runs_.in_order()) keys.find_or_add(std::span(&runs_.value(run, 0), 1));
+  for (const std::uint32_t run : runs_.in_order()) keys.find_or_add(std::array{runs_.value(run, 0)});
   return keys.size();
 }
 

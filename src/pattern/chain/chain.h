@@ -139,6 +139,7 @@ class Chain final : public EpochMatching {
     return RunLists::hash(hashes == nullptr ? 0 : static_cast<std::uint32_t>(hashes[at] >> 32U), step);
   }
   [[nodiscard]] static data::Value value_of(const StepPlan::Read& read, std::uint32_t at);
+  void capture(std::uint32_t run, std::uint32_t value, const StepPlan::Read& read, std::uint32_t at);
   [[nodiscard]] bool fits(const ChainRun& run, std::int64_t time) const;
   [[nodiscard]] bool has_key(std::uint32_t run, std::uint32_t step, std::uint32_t event) const;
   [[nodiscard]] bool have_same_key(std::uint32_t run, std::uint32_t other) const;
@@ -171,6 +172,7 @@ class Chain final : public EpochMatching {
   void stop_waiting(std::uint32_t run);
   void close(std::uint32_t run);
   void forget_expiries();
+  void compact_expiries();
   void give_up(std::uint32_t run);
   void enter_expiry(std::uint32_t run);
   [[nodiscard]] std::uint32_t hash_of_values(std::uint32_t run) const;
@@ -212,6 +214,7 @@ class Chain final : public EpochMatching {
   // Of the epoch.
   ChainEvents events_;
   bool has_hashes_ = false;
+  bool has_long_keys_ = false;  // judged by the first event of each step
   StepPlan::Read partition_;  // of first events
   data::Buffer<std::uint32_t> lists_;  // by event: hash of a list that it will look up or join
   ChainMatches matches_;

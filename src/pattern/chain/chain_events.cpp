@@ -23,8 +23,12 @@ inline bool Chain::has_key(std::uint32_t run, std::uint32_t number, std::uint32_
   const StepPlan& step = steps_[number];
   if (runs_[run].step != number) return false;
   for (std::size_t c = 0; c < step.key.size(); ++c) {
-    const Value& known = runs_.value(run, step.key[c]);
     const StepPlan::Read& own = step.columns[c];
+    if (runs_.is_packed(run, step.key[c])) {
+      if (!runs_[run].has_key(*own.column, event - step.first)) return false;
+      continue;
+    }
+    const Value& known = runs_.unpacked(run, step.key[c]);
     if (own.integers != nullptr && known.kind() == data::Kind::integer) {
       if (known.as_integer() != own.integers[event - step.first]) return false;
     } else if (!data::same_key_at(*own.column, event - step.first, known)) {
@@ -36,13 +40,23 @@ inline bool Chain::has_key(std::uint32_t run, std::uint32_t number, std::uint32_
 
 bool Chain::have_same_key(std::uint32_t run, std::uint32_t other) const {
   if (runs_[run].step != runs_[other].step) return false;
-  const auto is_same = [&](std::uint32_t value) { return data::same_key(runs_.value(run, value), runs_.value(other, value)); };
+  const auto is_same = [&](std::uint32_t value) {
+    return value == 0 ? runs_[run].has_key(runs_[other])
+                      : data::same_key(runs_.unpacked(run, value), runs_.unpacked(other, value));
+  };
   return std::ranges::all_of(steps_[runs_[run].step].key, is_same);
 }
 
 inline Value Chain::value_of(const StepPlan::Read& read, std::uint32_t at) {
   if (read.integers != nullptr) return Value::integer(read.integers[at]);
   return read.column == nullptr ? Value() : read.column->value(at);
+}
+
+/// The value is unset and owns no memory, so it is constructed in place.
+inline void Chain::capture(std::uint32_t run, std::uint32_t value, const StepPlan::Read& read, std::uint32_t at) {
+  if (value > 0) ::new (&runs_.later_value(run, value)) Value(value_of(read, at));
+  else if (read.integers != nullptr) runs_[run].set_key(read.integers[at]);
+  else if (read.column != nullptr) runs_[run].set_key(*read.column, at);
 }
 
 /// An event that fits later steps happened before what came already.
@@ -135,7 +149,7 @@ inline std::uint32_t Chain::open(std::uint32_t event, std::uint64_t serial) {
   own.start = events_.times[event];
   own.position = events_.positions[event];
   own.step = 0;
-  if (program_.partitioned) ::new (&runs_.value(run, 0)) Value(value_of(partition_, event - steps_[0].first));
+  if (program_.partitioned) capture(run, 0, partition_, event - steps_[0].first);
   take_step(run, event);
   return run;
 }
@@ -147,8 +161,7 @@ void Chain::take_step(std::uint32_t run, std::uint32_t event) {
   ChainRun& own = runs_[run];
   const StepPlan& step = steps_[own.step];
   for (std::size_t c = 0; c < step.captures.size(); ++c) {
-    // What an unused run still has is no memory of its own: the value is written where it belongs, without a copy on the way.
-    ::new (&runs_.value(run, step.captures[c].value)) Value(value_of(step.captured[c], event - step.first));
+    capture(run, step.captures[c].value, step.captured[c], event - step.first);
   }
   if (!step.numbers.empty()) {
     for (std::size_t n = 0; n < step.numbers.size(); ++n) runs_.number(run, step.number + n) = step.numbers[n][event - step.first];
@@ -267,7 +280,8 @@ void Chain::offer_to_runs(std::uint32_t list, std::uint32_t event) {
 std::uint32_t Chain::hash_of_values(std::uint32_t run) const {
   const std::uint32_t number = runs_[run].step;
   if (steps_[number].key.size() == 1) {
-    const std::uint64_t hash = data::KeyTable::hash({&runs_.value(run, steps_[number].key.front()), 1});
+    const std::uint32_t value = steps_[number].key.front();
+    const std::uint64_t hash = value == 0 ? runs_[run].key_hash() : data::hash(runs_.unpacked(run, value));
     return list_hash(&hash, 0, number);
   }
   std::vector<Value> key;
@@ -298,7 +312,7 @@ void Chain::join(std::uint32_t run) {
   const StepPlan& step = steps_[runs_[run].step];
   runs_[run].waits = false;
   for (std::size_t c = program_.partitioned ? 1 : 0; c < step.key.size(); ++c) {
-    if (runs_.value(run, step.key[c]).is_missing()) return;
+    if (!runs_.is_packed(run, step.key[c]) && runs_.unpacked(run, step.key[c]).is_missing()) return;
   }
   runs_.join(run, [&](std::uint32_t other) { return have_same_key(run, other); });
 }
@@ -346,12 +360,17 @@ void Chain::give_up(std::uint32_t run) {
 
 /// The hash of a list that each event will look up or join; of several the last.
 void Chain::find_lists() {
+  has_long_keys_ = false;
   lists_.clear();
   lists_.resize(events_.size, 0);
   for (std::uint32_t s = 0; s < steps_.size(); ++s) {
     const StepPlan& step = steps_[s];
     const std::uint64_t* const hashes = s == 0 ? step.hashes_to_wait : step.hashes;
     const std::size_t end = step.first + events_.steps[s].size;
+    const data::Column* const key = end > step.first && !step.columns.empty() ? step.columns.front().column : nullptr;
+    if (key != nullptr && key->kind == data::ColumnKind::text && key->complete()) {
+      has_long_keys_ = has_long_keys_ || key->texts[0].view().size() > RunKey::packed_max;
+    }
     for (std::size_t event = step.first; event < end; ++event) {
       const std::uint32_t list = list_hash(hashes, static_cast<std::uint32_t>(event) - step.first, std::max(s, 1U));
       lists_[event] = (events_.items[event] >> s & 1U) != 0 ? list : lists_[event];
@@ -370,9 +389,10 @@ void Chain::take_all(const std::int64_t* now) {
 
 /// What takes part in the events to come is on its way from memory when it is needed. No branch depends on what they are.
 [[gnu::always_inline]] inline void Chain::fetch(std::size_t at) {
-  constexpr std::size_t list_ahead = 24, run_ahead = 12;
+  constexpr std::size_t list_ahead = 32, run_ahead = 16, key_ahead = 8;
   if (at + list_ahead < events_.order.size()) runs_.lists().fetch(lists_[events_.order[at + list_ahead]]);
   if (at + run_ahead < events_.order.size()) runs_.fetch_first(lists_[events_.order[at + run_ahead]]);
+  if (has_long_keys_ && at + key_ahead < events_.order.size()) runs_.fetch_key(lists_[events_.order[at + key_ahead]]);
 }
 
 /// The calls for an event cost more than much of what they do: all of it is inlined here.

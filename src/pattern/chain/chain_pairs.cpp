@@ -96,7 +96,8 @@ template <typename T>
   const std::uint64_t serial = runs_.next_serial();  // of the run of the first event, if that opens one
   const std::span<const std::uint32_t> order = events_.order;
   const auto has_key = [&](std::uint32_t run, const data::Column& column, const T* keys, std::uint32_t at) {
-    const Value& known = runs_[run].value;
+    if (runs_[run].is_packed()) return runs_[run].has_key(column, at);
+    const Value& known = runs_[run].unpacked();
     if constexpr (std::is_same_v<T, std::int64_t>) {
       if (known.kind() == data::Kind::integer) return known.as_integer() == keys[at];
     }

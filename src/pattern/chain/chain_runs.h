@@ -6,24 +6,26 @@
 
 #include "base/assert.h"
 #include "data/large_memory.h"
+#include "data/prefetch_text.h"
 #include "data/value.h"
+#include "pattern/chain/run_key.h"
 #include "pattern/chain/run_lists.h"
 
 namespace varpulis::pattern {
 
 /// A partial match. Nearly all that an event has to know of it lies in one line of the cache.
-struct alignas(64) ChainRun {
-  data::Value value;              // the first of those that it keeps
+/// The key is a base class so that the small members fill its padding.
+struct alignas(64) ChainRun : RunKey {
+  std::uint8_t step = 0;          // that it waits for; 0: it is not in use
+  bool waits = false;             // is in a list
+  bool has_noted = false;         // the word is a number
+  std::uint32_t hash = 0;         // of its list
   std::uint64_t serial = 0;       // order of opening; no other run has it
   std::int64_t start = 0;         // time of the first event
   std::uint64_t position = 0;     // of the first event, in the whole input
   std::uint64_t word = 0;         // the first of the rows that it keeps, or, of its event, the first of the numbers that it has noted
   std::uint32_t next = none;      // in its list, or among those not in use
   std::uint32_t previous = none;  // likewise; the first one's is the last of the list
-  std::uint32_t hash = 0;         // of its list
-  std::uint8_t step = 0;          // that it waits for; 0: it is not in use
-  bool waits = false;             // is in a list
-  bool has_noted = false;         // the word is a number
 };
 static_assert(sizeof(ChainRun) == 64);
 
@@ -42,6 +44,7 @@ class ChainRuns {
     std::uint32_t run = free_;
     if (run == none) run = add();
     else free_ = runs_[run].next;
+    if (free_ != none) __builtin_prefetch(&runs_[free_]);
     runs_[run].serial = serial;
     serial_ = std::max(serial_, serial + 1);
     ++live_;
@@ -51,7 +54,7 @@ class ChainRuns {
   void close(std::uint32_t run) {
     ChainRun& own = runs_[run];
     VARPULIS_DCHECK(own.step != 0);
-    own.value = data::Value();
+    own.clear_key();
     for (std::size_t v = 0; v < more_values_each_; ++v) more_values_[run * more_values_each_ + v] = data::Value();
     own.step = 0;
     own.waits = false;
@@ -65,11 +68,24 @@ class ChainRuns {
   void clear();
   [[nodiscard]] ChainRun& operator[](std::uint32_t run) { return runs_[run]; }
   [[nodiscard]] const ChainRun& operator[](std::uint32_t run) const { return runs_[run]; }
-  [[nodiscard]] data::Value& value(std::uint32_t run, std::size_t number) {
-    return number == 0 ? runs_[run].value : more_values_[run * more_values_each_ + number - 1];
+  [[nodiscard]] data::Value value(std::uint32_t run, std::size_t number) const {
+    return number == 0 ? runs_[run].key() : unpacked(run, number);
   }
-  [[nodiscard]] const data::Value& value(std::uint32_t run, std::size_t number) const {
-    return number == 0 ? runs_[run].value : more_values_[run * more_values_each_ + number - 1];
+  [[nodiscard]] bool is_packed(std::uint32_t run, std::size_t number) const {
+    return number == 0 && runs_[run].is_packed();
+  }
+  /// A value that is not packed, without a copy.
+  [[nodiscard]] const data::Value& unpacked(std::uint32_t run, std::size_t number) const {
+    return number == 0 ? runs_[run].unpacked() : more_values_[run * more_values_each_ + number - 1];
+  }
+  /// Each value of a run is set at most once.
+  void set_value(std::uint32_t run, std::size_t number, data::Value value) {
+    if (number == 0) runs_[run].set_key(std::move(value));
+    else later_value(run, number) = std::move(value);
+  }
+  /// Any value but the first.
+  [[nodiscard]] data::Value& later_value(std::uint32_t run, std::size_t number) {
+    return more_values_[run * more_values_each_ + number - 1];
   }
   /// A row that it keeps, or `noted`: then numbers stand for it.
   [[nodiscard]] std::uint32_t row(std::uint32_t run, std::size_t number) const {
@@ -152,6 +168,11 @@ class ChainRuns {
   }
   // Inline at any price: a function that only fetches has no effect in the eyes of the compiler, which drops calls of it.
   [[gnu::always_inline]] void fetch_first(std::uint32_t hash) const { __builtin_prefetch(&runs_[lists_.likely_first(hash)]); }
+  /// After fetch_first(): the characters of a long key.
+  [[gnu::always_inline]] void fetch_key(std::uint32_t hash) const {
+    const std::uint32_t run = lists_.likely_first(hash);
+    if (run < runs_.size() && !runs_[run].is_packed()) data::prefetch_text(runs_[run].unpacked());
+  }
 
  private:
   [[nodiscard]] static std::size_t behind_first(std::size_t count) { return count > 1 ? count - 1 : 0; }

@@ -63,11 +63,12 @@ Result<void> Chain::load(state::SnapshotReader& from, SavedEvents& events) {
     own.start = saved.taken.front().time;
     own.position = saved.taken.front().position;
     own.step = static_cast<std::uint8_t>(saved.taken.size());
-    if (program_.partitioned) runs_.value(run, 0) = saved.spelling;
+    if (program_.partitioned) own.set_key(saved.spelling);
     for (std::uint32_t s = 0; s < own.step; ++s) {
       if (saved.taken[s].step != s || saved.taken[s].kind != TakenEvents::Kind::one) return impossible_runs();
       const StepPlan& step = steps_[s];
-      for (const StepPlan::Capture& each : step.captures) runs_.value(run, each.value) = saved.captured[program_.steps[s].slots[each.place]];
+      for (const StepPlan::Capture& each : step.captures)
+        runs_.set_value(run, each.value, saved.captured[program_.steps[s].slots[each.place]]);
       if (step.place == none) continue;
       runs_.set_row(run, step.place, reader.keep(saved, s));
       holds_rows_ = true;

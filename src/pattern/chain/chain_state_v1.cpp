@@ -21,7 +21,11 @@ Result<void> Chain::load_v1(state::SnapshotReader& from, std::span<const std::ui
     VARPULIS_CHECK(from.get(step));
     if (step == 0 || step >= steps_.size()) return impossible_runs();
     own.step = static_cast<std::uint8_t>(step);
-    for (std::size_t v = 0; v < values_; ++v) VARPULIS_CHECK(from.get(runs_.value(run, v)));
+    for (std::size_t v = 0; v < values_; ++v) {
+      data::Value value;
+      VARPULIS_CHECK(from.get(value));
+      runs_.set_value(run, v, std::move(value));
+    }
     for (std::uint32_t s = 0; s < own.step; ++s) {
       if (steps_[s].place == none) continue;
       if (row == rows.size()) return impossible_runs();
