@@ -9,6 +9,13 @@ constexpr bool is_word(Kind kind) {
   return kind == Kind::integer || kind == Kind::real || kind == Kind::timestamp || kind == Kind::duration;
 }
 
+/// Loading adds one row at a time, for which resize() is slow.
+template <typename T>
+void extend_to(LargeVector<T>& vector, std::size_t size) {
+  if (vector.size() + 1 == size && size <= vector.capacity()) vector.emplace_back();
+  else if (vector.size() < size) data::resize(vector, size);
+}
+
 /// Copies what the ids stand for: rows of a batch, from `first` on, or kept ones. What `kept` does not have is left to
 /// `read`; false if that fails.
 template <typename T, typename Read>
@@ -117,17 +124,17 @@ void KeptColumn::put(const Column* from, std::span<const std::uint32_t> rows, st
 void KeptColumn::put(Value value, std::uint32_t id, std::uint32_t id_end, bool held) {
   begin(value.as_amount() != nullptr ? Kind::missing : value.kind(), held);
   if (is_word(kind_)) {
-    if (words_.size() < id_end) data::resize(words_, id_end);
+    extend_to(words_, id_end);
     words_[id] = value.bits();
     return;
   }
   if (kind_ == Kind::text && value.as_text().size() <= TextView::inline_max) {
-    if (texts_.size() < id_end) data::resize(texts_, id_end);
+    extend_to(texts_, id_end);
     texts_[id] = TextView(value.as_text());
     return;
   }
   make_values();
-  if (values_.size() < id_end) data::resize(values_, id_end);
+  extend_to(values_, id_end);
   values_[id] = std::move(value);
 }
 

@@ -87,7 +87,8 @@ void RunsWriter::put(const TakenEvents& events) {
 void RunsWriter::begin_runs(std::uint64_t runs) { state::begin_table(to_, state::TableKind::keyed, runs); }
 
 void RunsWriter::put(const SavedRun& run) {
-  const bool is_spelt_anew = program_.shows_partition && !are_spelt_alike(run.spelling, run.key);
+  const bool is_spelt_anew =
+      program_.shows_partition && run.key_text.empty() && !are_spelt_alike(run.spelling, run.key);
   const bool is_blocked = std::ranges::any_of(run.blocked, [](std::uint64_t gaps) { return gaps != 0; });
   const state::MergeOrder order(static_cast<std::int64_t>(run.position), 0);
   const auto slot = std::ranges::find(slots_, program_.correlation_slot);
@@ -96,7 +97,8 @@ void RunsWriter::put(const SavedRun& run) {
   state::put_serial(to_, run.serial, order);
   to_.put((run.is_past ? run_is_past : 0) | (is_spelt_anew ? run_has_spelling : 0) | (is_blocked ? run_is_blocked : 0) |
           std::uint64_t{run.taken.size()} << number_at);
-  if (program_.partitioned) to_.put(run.key);
+  if (!run.key_text.empty()) to_.put(run.key_text);
+  else if (program_.partitioned) to_.put(run.key);
   if (is_spelt_anew) to_.put(run.spelling);
   if (is_blocked) {
     for (const std::uint64_t gaps : run.blocked) to_.put(gaps);
@@ -201,6 +203,31 @@ Result<void> RunsReader::next(SavedRun& run) {
   if (run.taken.empty()) return impossible_runs();
   capture(run);
   return {};
+}
+
+bool RunsReader::next_opened(OpenedRun& run) {
+  if (!program_.partitioned || program_.slots > 0 || first_value_.back() > 0) return false;
+  state::SnapshotReader ahead = from_;
+  std::uint64_t head = 0;
+  if (!ahead.get_numbers(run.serial, head).ok() || head != std::uint64_t{1} << number_at) return false;
+  if (run.serial < serial_ || run.serial >= next_serial_) return false;
+  run.has_text = has_text_keys_;
+  if (!(has_text_keys_ ? ahead.get(run.text) : ahead.get(run.key)).ok()) {
+    has_text_keys_ = false;
+    return false;
+  }
+  constexpr std::uint64_t optional_bits = has_copy | is_relative_reference | has_root | lacks_root;
+  if (!ahead.get_numbers(head, run.time, run.position).ok()) return false;
+  if ((head & UINT32_MAX & ~optional_bits) != has_place || run.position == unknown_place) return false;
+  run.root = (head & lacks_root) != 0 ? unknown_place : run.position;
+  if ((head & has_root) != 0 && !ahead.get_numbers(run.root).ok()) return false;
+  ReferenceCoder references = event_references_;
+  run.row = (head & has_copy) != 0 ? references.get(head) : none;
+  if (run.row != none && run.row >= events_.size()) return false;
+  event_references_ = references;
+  serial_ = run.serial + 1;
+  from_ = ahead;
+  return true;
 }
 
 /// What was not captured may be in the copy that is kept of the event.

@@ -43,6 +43,17 @@ struct SavedRun {
   std::vector<std::uint64_t> blocked;    // by sequence: Progress::blocked
   std::vector<TakenEvents> taken;
   std::vector<data::Value> captured;     // when it is read: by slot of the program that reads
+  std::string_view key_text = {};        // when written without an outline: replaces key and spelling, unless empty
+};
+
+/// A run with a key, one event and no captured values: the bulk of most large states.
+struct OpenedRun {
+  std::uint64_t serial = 0, position = 0, root = 0;
+  std::int64_t time = 0;
+  std::uint32_t row = none;  // the number of the event in the snapshot
+  bool has_text = false;
+  std::string_view text;  // the key if has_text; points into the snapshot
+  data::Value key;        // otherwise
 };
 
 /// Kept copies of events by the numbers that they get in a snapshot, each once.
@@ -142,6 +153,8 @@ class RunsReader {
   [[nodiscard]] const std::vector<List>& lists() const { return lists_; }
   /// The next run.
   [[nodiscard]] Result<void> next(SavedRun& run);
+  /// A faster next(). Returns false, without reading anything, for any other kind of run.
+  [[nodiscard]] bool next_opened(OpenedRun& run);
   /// The kept copy of one of the events that the run has taken, by its place in SavedRun::taken.
   [[nodiscard]] std::uint32_t keep(const SavedRun& run, std::size_t place);
   /// The same of an event of a list.
@@ -165,6 +178,7 @@ class RunsReader {
   std::vector<std::uint32_t> last_taken_;   // by step: place in SavedRun::taken, or none
   std::vector<List> lists_;
   std::uint64_t next_serial_ = 0, most_ = 0, size_ = 0, serial_ = 0;
+  bool has_text_keys_ = true;  // so far
   ReferenceCoder event_references_, list_references_;
 };
 

@@ -134,12 +134,19 @@ Result<void> EventsReader::next() {
   return {};
 }
 
+void StoredEvents::add(std::size_t event, std::uint32_t row, std::uint32_t shape) {
+  if (event == regular_ && row == event && shape == 0) {
+    ++regular_;
+    return;
+  }
+  rows_.push_back(row);
+  shape_of_.push_back(shape);
+}
+
 Result<void> StoredEvents::load(state::SnapshotReader& from) {
   EventsReader reader(from);
   VARPULIS_CHECK(reader.begin(*plan_.description));
   captured_ = reader.captured();
-  rows_.reserve(from.capped(reader.size()));
-  shape_of_.reserve(rows_.capacity());
   // Field names are resolved only for the first event of each shape.
   struct Model {
     std::uint32_t row = 0;
@@ -149,13 +156,15 @@ Result<void> StoredEvents::load(state::SnapshotReader& from) {
   std::vector<Value> values;
   for (std::uint64_t i = 0; i < reader.size(); ++i) {
     VARPULIS_CHECK(reader.next());
-    shape_of_.push_back(reader.shape());
     if (reader.shape() < models.size()) {
       const Model& model = models[reader.shape()];
-      values.clear();
-      for (const std::size_t f : model.wanted) values.push_back(reader.values()[f]);
-      const std::uint32_t row = events_.rows().keep_like(model.row, values);
-      rows_.push_back(are_shared_ ? events_.adopt(row) : row);
+      const bool wants_all = model.wanted.size() == reader.values().size();
+      if (!wants_all) {
+        values.clear();
+        for (const std::size_t f : model.wanted) values.push_back(std::move(reader.values()[f]));
+      }
+      const std::uint32_t row = events_.rows().keep_like(model.row, wants_all ? reader.values() : values);
+      add(i, are_shared_ ? events_.adopt(row) : row, reader.shape());
       continue;
     }
     const std::vector<std::string>& names = reader.shapes()[reader.shape()];
@@ -167,10 +176,10 @@ Result<void> StoredEvents::load(state::SnapshotReader& from) {
       fields.set(names[f], reader.values()[f]);
     }
     model.row = make(fields);
-    rows_.push_back(model.row);
+    add(i, model.row, reader.shape());
   }
   shapes_ = reader.shapes();
-  is_taken_.resize(rows_.size());
+  is_taken_.resize(reader.size());
   lacking_.resize(plan_.items() * (shapes_.size() + 1));
   return {};
 }
@@ -185,17 +194,17 @@ std::uint32_t StoredEvents::make(const data::Map& fields) { return are_shared_ ?
 
 std::uint32_t StoredEvents::take(std::uint32_t event) {
   if (are_shared_) {
-    events_.add_reference(rows_[event]);
+    events_.add_reference(row_of(event));
   } else if (is_taken_[event]) {
-    return make(events_.rows().map(rows_[event]));
+    return make(events_.rows().map(row_of(event)));
   }
   is_taken_[event] = true;
-  return rows_[event];
+  return row_of(event);
 }
 
 /// Which of the names are those of fields that the program reads of the item's events, and that the copy lacks.
 const std::vector<std::uint32_t>& StoredEvents::lacking(std::uint32_t item, std::uint32_t event, std::span<const std::string> names) {
-  const std::size_t shape = event == pattern::none ? shapes_.size() : shape_of_[event];
+  const std::size_t shape = event == pattern::none ? shapes_.size() : shape_of(event);
   std::optional<std::vector<std::uint32_t>>& known = lacking_[item * (shapes_.size() + 1) + shape];
   if (known) return *known;
   known.emplace();
@@ -211,14 +220,13 @@ std::uint32_t StoredEvents::keep(std::uint32_t item, std::uint32_t event, std::s
   // Of a selection, conditions are evaluated for kept copies: there has to be one.
   const bool is_selection = plan_.description->selection != catalog::MatchSelection::next;
   if (event == pattern::none && (!plan_.keeps_rows[item] || (names.empty() && !is_selection))) return pattern::none;
+  if (names.empty()) return keep_to_compare(event);
   data::Map more;
-  if (!names.empty()) {
-    for (const std::uint32_t n : lacking(item, event, names)) {
-      if (!values[n].is_missing()) more.set(names[n], values[n]);
-    }
+  for (const std::uint32_t n : lacking(item, event, names)) {
+    if (!values[n].is_missing()) more.set(names[n], values[n]);
   }
   if (more.size() == 0) return keep_to_compare(event);
-  data::Map fields = event == pattern::none ? data::Map() : events_.rows().map(rows_[event]);
+  data::Map fields = event == pattern::none ? data::Map() : events_.rows().map(row_of(event));
   for (const auto& [name, value] : more.entries()) fields.set(name, value);
   const std::uint32_t row = make(fields);
   if (are_shared_) events_.add_reference(row);
@@ -233,8 +241,8 @@ std::uint32_t StoredEvents::keep_to_compare(std::uint32_t event) {
 }
 
 void StoredEvents::forget_others() {
-  for (std::size_t event = 0; event < rows_.size(); ++event) {
-    if (!is_taken_[event]) events_.rows().erase(rows_[event]);
+  for (std::size_t event = 0; event < size(); ++event) {
+    if (!is_taken_[event]) events_.rows().erase(row_of(event));
   }
 }
 

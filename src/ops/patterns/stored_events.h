@@ -64,7 +64,7 @@ class EventsReader {
   [[nodiscard]] Result<void> next();
   // Of the event at hand.
   [[nodiscard]] std::uint32_t shape() const { return shape_; }
-  [[nodiscard]] const std::vector<data::Value>& values() const { return values_; }
+  [[nodiscard]] std::vector<data::Value>& values() { return values_; }
   /// By shape: names of the fields, in their order.
   [[nodiscard]] const std::vector<std::vector<std::string>>& shapes() const { return shapes_; }
 
@@ -91,13 +91,22 @@ class StoredEvents final : public pattern::SavedEvents {
   [[nodiscard]] std::string of_slot(std::uint32_t slot) const override { return names_.of_slot(slot); }
   [[nodiscard]] std::string of_column(std::uint32_t column) const override { return names_.of_column(column); }
   [[nodiscard]] std::span<const std::string> fields_of(std::uint32_t step) const override { return captured_[step]; }
-  [[nodiscard]] std::size_t size() const override { return rows_.size(); }
-  [[nodiscard]] data::Value value(std::uint32_t event, std::string_view field) const override { return events_.rows().value(field, rows_[event]); }
+  [[nodiscard]] std::size_t size() const override { return is_taken_.size(); }
+  [[nodiscard]] data::Value value(std::uint32_t event, std::string_view field) const override {
+    return events_.rows().value(field, row_of(event));
+  }
   [[nodiscard]] std::uint32_t keep(std::uint32_t item, std::uint32_t event, std::span<const std::string> names, std::span<const data::Value> values) override;
   /// The same where a copy has to be there, however little is known of the event.
   [[nodiscard]] std::uint32_t keep_to_compare(std::uint32_t event);
 
  private:
+  void add(std::size_t event, std::uint32_t row, std::uint32_t shape);
+  [[nodiscard]] std::uint32_t row_of(std::size_t event) const {
+    return event < regular_ ? static_cast<std::uint32_t>(event) : rows_[event - regular_];
+  }
+  [[nodiscard]] std::uint32_t shape_of(std::size_t event) const {
+    return event < regular_ ? 0 : shape_of_[event - regular_];
+  }
   [[nodiscard]] bool is_compared(std::string_view field) const;
   [[nodiscard]] std::uint32_t make(const data::Map& fields);
   [[nodiscard]] std::uint32_t take(std::uint32_t event);
@@ -109,8 +118,9 @@ class StoredEvents final : public pattern::SavedEvents {
   bool are_shared_;
   std::vector<std::vector<std::string>> captured_;  // by step: names of fields
   std::vector<std::vector<std::string>> shapes_;    // likewise of what is kept of an event
-  std::vector<std::uint32_t> rows_, shape_of_;      // by event
-  std::vector<bool> is_taken_;                      // likewise
+  std::size_t regular_ = 0;  // leading events that have the first shape, and their number as their row: usually all
+  std::vector<std::uint32_t> rows_, shape_of_;                      // of the other events
+  std::vector<bool> is_taken_;                                      // by event
   std::vector<std::optional<std::vector<std::uint32_t>>> lacking_;  // by item, then by shape, the last one being that of no copy
 };
 

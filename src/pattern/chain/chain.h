@@ -179,6 +179,10 @@ class Chain final : public EpochMatching {
   /// Whether something is read of the event that the run has taken for a step, and known.
   [[nodiscard]] bool holds(std::uint32_t run, std::uint32_t step) const { return steps_[step].place != none && runs_.row(run, steps_[step].place) != none; }
 
+  // Both return the new run, which has yet to join its list.
+  [[nodiscard]] std::uint32_t restore(OpenedRun& saved, SavedEvents& events);
+  [[nodiscard]] Result<std::uint32_t> restore(RunsReader& reader, SavedRun& saved);
+
   // ---- Pairs (chain_pairs.cpp) ----
   /// In the lists, of an event that waits itself.
   static constexpr std::uint32_t itself = of_epoch;

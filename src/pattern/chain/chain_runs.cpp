@@ -17,6 +17,13 @@ std::uint32_t ChainRuns::add() {
   return run;
 }
 
+void ChainRuns::reserve(std::size_t runs) {
+  runs_.reserve(2 * runs);
+  more_values_.reserve(2 * runs * more_values_each_);
+  more_rows_.reserve(2 * runs * more_rows_each_);
+  more_numbers_.reserve(2 * runs * more_numbers_each_);
+}
+
 void ChainRuns::clear() {
   runs_.clear();
   more_values_.clear();

@@ -63,7 +63,8 @@ class ChainRuns {
     --live_;
   }
   /// For loading: room for so many runs, and for growth.
-  void reserve(std::size_t runs) { runs_.reserve(2 * runs); }
+  void reserve(std::size_t runs);
+  void reserve_lists(std::size_t lists) { lists_.reserve(lists); }
   /// Forgets all of them.
   void clear();
   [[nodiscard]] ChainRun& operator[](std::uint32_t run) { return runs_[run]; }

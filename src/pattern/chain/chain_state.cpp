@@ -33,7 +33,11 @@ void Chain::save(state::SnapshotWriter& to) const {
     const ChainRun& own = runs_[run];
     saved.serial = own.serial;
     saved.position = own.position;
-    if (program_.partitioned) saved.key = saved.spelling = runs_.value(run, 0);
+    if (program_.partitioned) {
+      if (to.outline() == nullptr) saved.key_text = own.packed();
+      if (saved.key_text.empty()) saved.key = own.key();
+      if (program_.shows_partition) saved.spelling = saved.key;
+    }
     saved.values.clear();
     for (const std::uint32_t value : value_of) saved.values.push_back(value == none ? Value() : runs_.value(run, value));
     saved.taken.resize(own.step);
@@ -45,6 +49,42 @@ void Chain::save(state::SnapshotWriter& to) const {
   }
 }
 
+inline std::uint32_t Chain::restore(OpenedRun& saved, SavedEvents& events) {
+  const std::uint32_t run = runs_.open(saved.serial);
+  ChainRun& own = runs_[run];
+  own.start = saved.time;
+  own.position = saved.position;
+  own.step = 1;
+  if (saved.has_text) own.set_key(saved.text);
+  else own.set_key(std::move(saved.key));
+  if (steps_[0].place != none) {
+    runs_.set_row(run, steps_[0].place, events.keep(0, saved.row, {}, {}));
+    holds_rows_ = true;
+  }
+  return run;
+}
+
+Result<std::uint32_t> Chain::restore(RunsReader& reader, SavedRun& saved) {
+  VARPULIS_CHECK(reader.next(saved));
+  if (saved.taken.size() >= steps_.size() || saved.taken.front().position == unknown_place) return impossible_runs();
+  const std::uint32_t run = runs_.open(saved.serial);
+  ChainRun& own = runs_[run];
+  own.start = saved.taken.front().time;
+  own.position = saved.taken.front().position;
+  own.step = static_cast<std::uint8_t>(saved.taken.size());
+  if (program_.partitioned) own.set_key(saved.spelling);
+  for (std::uint32_t s = 0; s < own.step; ++s) {
+    if (saved.taken[s].step != s || saved.taken[s].kind != TakenEvents::Kind::one) return impossible_runs();
+    const StepPlan& step = steps_[s];
+    for (const StepPlan::Capture& each : step.captures)
+      runs_.set_value(run, each.value, saved.captured[program_.steps[s].slots[each.place]]);
+    if (step.place == none) continue;
+    runs_.set_row(run, step.place, reader.keep(saved, s));
+    holds_rows_ = true;
+  }
+  return run;
+}
+
 Result<void> Chain::load(state::SnapshotReader& from, SavedEvents& events) {
   VARPULIS_CHECK(expired_.load(from));
   RunsReader reader(from, program_, events);
@@ -52,27 +92,19 @@ Result<void> Chain::load(state::SnapshotReader& from, SavedEvents& events) {
   runs_.reserve(from.capped(reader.size()));
   if (program_.within) expiries_.reserve(from.capped(reader.size()));
   // Runs join their lists in batches, so that the cache misses overlap.
-  constexpr std::size_t join_batch = 32;
+  constexpr std::size_t join_batch = 32, sampled_runs = 256 * join_batch;
   std::vector<std::uint32_t> joining;
+  OpenedRun opened;
   SavedRun saved;
   for (std::uint64_t i = 0; i < reader.size(); ++i) {
-    VARPULIS_CHECK(reader.next(saved));
-    if (saved.taken.size() >= steps_.size() || saved.taken.front().position == unknown_place) return impossible_runs();
-    const std::uint32_t run = runs_.open(saved.serial);
-    ChainRun& own = runs_[run];
-    own.start = saved.taken.front().time;
-    own.position = saved.taken.front().position;
-    own.step = static_cast<std::uint8_t>(saved.taken.size());
-    if (program_.partitioned) own.set_key(saved.spelling);
-    for (std::uint32_t s = 0; s < own.step; ++s) {
-      if (saved.taken[s].step != s || saved.taken[s].kind != TakenEvents::Kind::one) return impossible_runs();
-      const StepPlan& step = steps_[s];
-      for (const StepPlan::Capture& each : step.captures)
-        runs_.set_value(run, each.value, saved.captured[program_.steps[s].slots[each.place]]);
-      if (step.place == none) continue;
-      runs_.set_row(run, step.place, reader.keep(saved, s));
-      holds_rows_ = true;
+    std::uint32_t run = none;
+    if (reader.next_opened(opened)) {
+      run = restore(opened, events);
+    } else {
+      VARPULIS_TRY(const std::uint32_t other, restore(reader, saved));
+      run = other;
     }
+    ChainRun& own = runs_[run];
     taken_ += own.step;
     own.hash = hash_of_values(run);
     enter_expiry(run);
@@ -81,6 +113,9 @@ Result<void> Chain::load(state::SnapshotReader& from, SavedEvents& events) {
     if (joining.size() < join_batch && i + 1 < reader.size()) continue;
     for (const std::uint32_t each : joining) join(each);
     joining.clear();
+    // If the first runs hardly share keys, expect a list for each run.
+    if (i + 1 == sampled_runs && runs_.lists().size() + join_batch > sampled_runs)
+      runs_.reserve_lists(from.capped(reader.size()));
   }
   runs_.restore(reader.next_serial(), reader.most());
   return {};

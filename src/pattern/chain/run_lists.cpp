@@ -33,6 +33,19 @@ void RunLists::clear() {
   lists_ = displaced_ = 0;
 }
 
+void RunLists::reserve(std::size_t lists) {
+  const std::size_t size = std::max(buckets_min, std::bit_ceil(2 * lists / lists_per_two_buckets_max + 1));
+  if (size <= buckets_.size()) return;
+  const data::LargeVector<Bucket> old = std::exchange(buckets_, data::LargeVector<Bucket>(size));
+  home_shift_ = static_cast<std::uint32_t>(32 - std::countr_zero(size));
+  displaced_ = 0;
+  for (const Bucket& bucket : old) {
+    for (std::uint32_t slot = 0; slot < slots; ++slot) {
+      if (bucket.hash_at(slot) != 0) put(bucket.hash_at(slot), bucket.run[slot]);
+    }
+  }
+}
+
 /// In place: a list's own bucket never moves towards the front, so that the buckets are emptied from the last one on.
 void RunLists::grow() {
   displaced_ = 0;

@@ -57,6 +57,8 @@ class RunLists {
     buckets_[place / slots].set_hash(place % slots, 0);
   }
   void clear();
+  /// For loading: makes room for this many lists.
+  void reserve(std::size_t lists);
   [[nodiscard]] bool empty() const { return lists_ == 0; }
   [[nodiscard]] std::uint64_t bytes() const { return buckets_.size() * sizeof(Bucket); }
 
