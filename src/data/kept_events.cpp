@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "data/kept_rows_bytes.h"
+
 namespace varpulis::data {
 
 std::uint32_t KeptEvents::type_number(std::string_view name) {
@@ -54,6 +56,8 @@ std::uint32_t KeptEvents::add(std::string_view type, EventTime time, std::uint64
   keys_[id] = {.time = time.ns, .root = root, .type = type_number(type), .flags = flags};
   return id;
 }
+
+std::uint64_t KeptEvents::resident_bytes() const { return kept_rows_bytes(*this, id_end()) + array_bytes(keys_); }
 
 Map KeptEvents::hidden(std::uint32_t id) const {
   const Shape& shown = shape(shape_of_kept(id));

@@ -34,6 +34,8 @@ class KeptEvents : private KeptRows {
   using KeptRows::size;
   /// Approximate; what arrays, maps and long texts refer to is not counted.
   [[nodiscard]] std::uint64_t bytes() const { return KeptRows::bytes() + keys_.size() * sizeof(Key); }
+  /// See data/resident_bytes.h.
+  [[nodiscard]] std::uint64_t resident_bytes() const;
 
   /// The given rows as one batch in the given order, with their times, roots, types and, if has_flags(), flags in the
   /// keys; position, list and deadline are left for the caller to fill (position is sized).

@@ -38,6 +38,7 @@ class EpochMatching {
   [[nodiscard]] virtual std::uint64_t most() const = 0;
   /// Partitions that have some.
   [[nodiscard]] virtual std::size_t partitions() const = 0;
+  /// Resident memory, in constant time.
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
   /// As of a Matcher with the same runs.
   [[nodiscard]] virtual std::uint64_t needed_bytes() const = 0;

@@ -82,7 +82,10 @@ void EpochMatchOperator::end(const Rows& rows, OperatorContext& context, catalog
 // ---- State ----
 
 catalog::StateUsage EpochMatchOperator::usage() const {
-  return {.keys = matching_.partitions(), .rows = matching_.size(), .bytes = events_.rows().bytes() + matching_.bytes(), .most_rows = matching_.most()};
+  return {.keys = matching_.partitions(),
+          .rows = matching_.size(),
+          .bytes = events_.resident_bytes() + matching_.bytes(),
+          .most_rows = matching_.most()};
 }
 
 void EpochMatchOperator::save(state::SnapshotWriter& to) const {

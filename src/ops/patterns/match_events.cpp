@@ -5,6 +5,7 @@
 #include "catalog/evaluate.h"
 #include "catalog/field_hint.h"
 #include "catalog/field_path.h"
+#include "data/kept_rows_bytes.h"
 #include "ops/patterns/match_items.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
@@ -319,6 +320,16 @@ std::uint32_t MatchEvents::adopt(std::uint32_t id) {
   references_[id] = 0;
   if (plan_->compares_kept_rows) unbatched_.push_back(id);
   return id;
+}
+
+std::uint64_t MatchEvents::resident_bytes() const {
+  const std::uint64_t kept = data::kept_rows_bytes(kept_, kept_.id_end());
+  // Rows that conditions have read again also have a copy in a batch.
+  const std::uint64_t per_row = kept / std::max(kept_.id_end(), 1U);
+  const std::uint64_t batched =
+      data::sampled_bytes(earlier_.size(), [&](std::size_t row) { return earlier_[row] ? per_row : 0; });
+  return kept + batched + data::array_bytes(references_) + data::array_bytes(earlier_) +
+         data::array_bytes(place_in_earlier_) + data::array_bytes(unbatched_);
 }
 
 Value MatchEvents::argument(std::uint32_t value, std::uint32_t row) const {

@@ -61,6 +61,8 @@ class MatchEvents final : public pattern::Events {
 
   [[nodiscard]] KeptRows& rows() { return kept_; }
   [[nodiscard]] const KeptRows& rows() const { return kept_; }
+  /// See data/resident_bytes.h.
+  [[nodiscard]] std::uint64_t resident_bytes() const;
   /// Makes a row kept with one reference, for loading.
   std::uint32_t restore(const data::Map& fields) { return adopt(kept_.keep(fields)); }
   /// The same for a row that was just added to rows().
@@ -68,6 +70,10 @@ class MatchEvents final : public pattern::Events {
 
  private:
   [[nodiscard]] data::Value field_of(std::uint32_t value, std::uint32_t row) const;
+  struct Store : KeptRows {
+    using KeptRows::id_end;
+    using KeptRows::KeptRows;
+  };
   struct Evaluations {
     std::unique_ptr<catalog::RowEvaluation> residual, to_previous, limit;  // null where there is none
   };
@@ -84,7 +90,7 @@ class MatchEvents final : public pattern::Events {
   void find_numbers();
 
   std::shared_ptr<const MatchPlan> plan_;
-  KeptRows kept_;
+  Store kept_;
   std::vector<Evaluations> evaluations_;          // by item
   std::vector<std::unique_ptr<ElementEvaluation>> computed_;  // by value; null where it is of a field
   std::vector<std::uint32_t> references_;         // by id of kept row

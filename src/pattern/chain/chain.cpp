@@ -5,6 +5,7 @@
 
 #include "data/compare.h"
 #include "data/key_table.h"
+#include "data/resident_bytes.h"
 #include "pattern/runs/runs.h"
 
 namespace varpulis::pattern {
@@ -202,9 +203,28 @@ void Chain::clear() {
 
 std::size_t Chain::partitions() const {
   if (!program_.partitioned) return 0;
+  const std::size_t lists = runs_.lists().size();
+  const bool by_partition_only = values_ == 1;
+  if (by_partition_only && steps_.size() == 2) return lists;
+  constexpr std::size_t counted_max = 4096;
+  const bool is_small = runs_.allocated() <= counted_max;
+  const std::vector<std::uint32_t> sample = is_small ? runs_.in_order() : runs_.lists().sample();
   data::KeyTable keys(1);
-  for (const std::uint32_t run : runs_.in_order()) keys.find_or_add(std::array{runs_.value(run, 0)});
-  return keys.size();
+  std::vector<std::uint32_t> counts(sample.size());
+  for (const std::uint32_t run : sample) ++counts[keys.find_or_add(std::array{runs_.value(run, 0)}).id];
+  if (is_small || sample.size() == lists) return keys.size();
+  if (sample.empty()) return lists;
+  // The lists of such a partition are neighbors, so the sample has all of them or none.
+  if (by_partition_only) return keys.size() * lists / sample.size();
+  // Chao and Lin, Biometrics 68(3), 2012: the number of unseen classes, when sampling without replacement.
+  const auto once = static_cast<double>(std::ranges::count(counts, 1U));
+  const auto twice = static_cast<double>(std::ranges::count(counts, 2U));
+  const double odds = static_cast<double>(sample.size()) / static_cast<double>(lists - sample.size());
+  return keys.size() + (once > 0 ? static_cast<std::size_t>(once * once / (2 * twice + once * odds)) : 0);
+}
+
+std::uint64_t Chain::bytes() const {
+  return runs_.bytes() + expiries_.size() * sizeof(data::DeadlineQueue::Entry) + data::array_bytes(by_age_);
 }
 
 std::uint64_t Chain::needed_bytes() const { return runs_.size() * Runs::bytes_of_run(program_) + taken_ * Runs::bytes_of_element; }

@@ -77,9 +77,9 @@ class Chain final : public EpochMatching {
 
   [[nodiscard]] std::uint32_t size() const override { return runs_.size(); }
   [[nodiscard]] std::uint64_t most() const override { return runs_.most(); }
-  /// O(open runs).
+  /// In constant time. Above a few thousand runs it is an estimate, except for two steps tied only by the partition.
   [[nodiscard]] std::size_t partitions() const override;
-  [[nodiscard]] std::uint64_t bytes() const override { return runs_.bytes(); }
+  [[nodiscard]] std::uint64_t bytes() const override;
   [[nodiscard]] std::uint64_t needed_bytes() const override;
   bool evict() override;
   void clear() override;

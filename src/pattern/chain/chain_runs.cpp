@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/resident_bytes.h"
 #include "pattern/chain/serial_order.h"
 
 namespace varpulis::pattern {
@@ -45,9 +46,12 @@ std::vector<std::uint32_t> ChainRuns::in_order() const {
 }
 
 std::uint64_t ChainRuns::bytes() const {
-  const std::uint64_t each = sizeof(ChainRun) + more_values_each_ * sizeof(data::Value) + more_rows_each_ * sizeof(std::uint32_t) +
-                             more_numbers_each_ * sizeof(std::uint64_t);
-  return live_ * each + lists_.bytes();
+  if (runs_.empty()) return 0;
+  const std::uint64_t keys = data::sampled_bytes(runs_.size(), [this](std::size_t run) {
+    return runs_[run].is_packed() ? 0 : data::owned_bytes(runs_[run].unpacked());
+  });
+  return data::array_bytes(runs_) + keys + data::array_bytes(more_values_) + data::owned_bytes(more_values_) +
+         data::array_bytes(more_rows_) + data::array_bytes(more_numbers_) + lists_.bytes();
 }
 
 // ---- Lists ----

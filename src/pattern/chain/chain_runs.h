@@ -115,6 +115,8 @@ class ChainRuns {
   }
 
   [[nodiscard]] std::uint32_t size() const { return live_; }
+  /// Open runs and unused ones.
+  [[nodiscard]] std::size_t allocated() const { return runs_.size(); }
   /// The most there were at a time.
   [[nodiscard]] std::uint64_t most() const { return most_; }
   void count_most(std::uint32_t open) { most_ = std::max<std::uint64_t>(most_, open); }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "data/compare.h"
+#include "data/resident_bytes.h"
 #include "pattern/bound.h"
 #include "pattern/chain/serial_order.h"
 #include "pattern/runs/runs.h"
@@ -354,7 +355,11 @@ void OneRunMatcher::clear() {
 std::uint64_t OneRunMatcher::needed_bytes() const { return live_ * Runs::bytes_of_run(program_) + events_taken_ * Runs::bytes_of_element; }
 
 std::uint64_t OneRunMatcher::bytes() const {
-  return live_ * (sizeof(Run) + steps_ * sizeof(Taken) + slots_ * sizeof(Value)) + partitions_.bytes();
+  using data::array_bytes, data::owned_bytes;
+  if (runs_.empty()) return 0;
+  return array_bytes(runs_) + array_bytes(taken_) + array_bytes(captured_) + owned_bytes(captured_) +
+         array_bytes(partition_values_) + owned_bytes(partition_values_) + array_bytes(by_age_) +
+         partitions_.resident_bytes() + expiries_.size() * sizeof(data::DeadlineQueue::Entry);
 }
 
 // ---- The end of an epoch ----

@@ -28,6 +28,17 @@ void RunLists::close_gap(std::uint32_t place) {
   }
 }
 
+std::vector<std::uint32_t> RunLists::sample() const {
+  constexpr std::size_t buckets_max = 1024;
+  std::vector<std::uint32_t> runs;
+  for (std::size_t at = 0; at < std::min(buckets_.size(), buckets_max); ++at) {
+    for (std::uint32_t slot = 0; slot < slots; ++slot) {
+      if (buckets_[at].hash_at(slot) != 0) runs.push_back(buckets_[at].run[slot]);
+    }
+  }
+  return runs;
+}
+
 void RunLists::clear() {
   buckets_.clear();
   lists_ = displaced_ = 0;

@@ -60,6 +60,9 @@ class RunLists {
   /// For loading: makes room for this many lists.
   void reserve(std::size_t lists);
   [[nodiscard]] bool empty() const { return lists_ == 0; }
+  [[nodiscard]] std::size_t size() const { return lists_; }
+  /// The first runs of the lists with the lowest hashes, in constant time. Of a small table, all of them.
+  [[nodiscard]] std::vector<std::uint32_t> sample() const;
   [[nodiscard]] std::uint64_t bytes() const { return buckets_.size() * sizeof(Bucket); }
 
   /// Whether the lists are so many that looking one up waits for memory.
