@@ -1,5 +1,6 @@
 #include "sema/bind_stream.h"
 
+#include "catalog/explained_pattern.h"
 #include "sema/bind_connector.h"
 #include "sema/bind_pattern.h"
 #include "sema/bind_trend.h"
@@ -171,6 +172,7 @@ class StreamBinding {
                             .at = has_trends_ ? trends->at : stream_.source.at,
                             .stream = stream_.name.text,
                             .pattern = pattern};
+    if (analysis_.options.explains) call.qualifier = catalog::explained_pattern;
     add_operator(*match, std::move(call));
     filter_matches();
   }

@@ -51,7 +51,8 @@ void ChainInput::begin(std::span<const Rows* const> parts, catalog::OperatorCont
              .positions = positions_.data(),
              .rows = ids_.data(),
              .order = {order_.data(), order_.size()},
-             .steps = steps_};
+             .steps = steps_,
+             .roots = roots_.data()};
   if (parts.size() == 1) {
     rows_ = *parts.front();
     return;
@@ -88,6 +89,9 @@ void ChainInput::add(const Rows& part, catalog::OperatorContext& context, KeptRo
   };
   if (part.selection.is_all()) read([](std::size_t i) { return i; });
   else read([rows = part.selection.rows()](std::size_t i) { return rows[i]; });
+  if (plan_->names_matches) {
+    for (std::size_t i = 0; i < size; ++i) roots_.push_back(part.root(i));
+  }
   // Of rows of one type only what its steps show.
   const auto is_shown = [&](std::string_view field) {
     if (plan_->keeps_whole_events) return true;
@@ -191,6 +195,7 @@ void ChainInput::end() {
   items_.clear();
   times_.clear();
   positions_.clear();
+  roots_.clear();
   ids_.clear();
   rows_before_ = 0;
   rows_ = {};

@@ -44,7 +44,7 @@ class ChainInput {
   // Of the epoch.
   pattern::ChainEvents events_;
   data::Rows rows_;
-  data::Buffer<std::uint64_t> items_, positions_;
+  data::Buffer<std::uint64_t> items_, positions_, roots_;
   data::Buffer<std::int64_t> times_;
   data::Buffer<std::uint32_t> ids_, order_, event_at_;
   std::uint32_t rows_before_ = 0;                  // of batches

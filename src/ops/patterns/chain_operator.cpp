@@ -3,6 +3,7 @@
 #include <array>
 
 #include "ops/patterns/pattern_state_v1.h"
+#include "ops/patterns/recorded_chain_matches.h"
 #include "ops/rows/time_merge.h"
 
 namespace varpulis::ops {
@@ -10,10 +11,11 @@ namespace varpulis::ops {
 using catalog::OperatorContext;
 using data::Rows;
 
-ChainOperator::ChainOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type)
+ChainOperator::ChainOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers roots,
+                             std::shared_ptr<const std::string> type)
     : EpochMatchOperator(std::move(plan), roots, std::move(type), chain_),
       input_(this->plan()),
-      chain_(this->plan()->programs.front(), input_.numbers()) {}
+      chain_(this->plan()->programs.front(), input_.numbers(), this->plan()->names_matches) {}
 
 void ChainOperator::begin(std::span<const Rows* const> parts, OperatorContext& context) {
   EpochMatchOperator::begin(context);
@@ -24,11 +26,11 @@ void ChainOperator::begin(std::span<const Rows* const> parts, OperatorContext& c
 void ChainOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   time_ = std::max(time_, context.time.ns);
   begin(std::array{&rows}, context);
-  report_overdue(rows, input_.events().items, nullptr, context);
   for (const std::uint32_t event : input_.events().order) {
     chain_.take(event, time_);
     evict(event);
   }
+  report_missed_deadlines(rows, nullptr, context);
   end_epoch(context, out);
 }
 
@@ -39,8 +41,8 @@ void ChainOperator::advance(catalog::TimeSteps steps, const Rows& rows, Operator
       [this](std::uint32_t event) { now_[event] = time_; });
   if (!rows.empty()) {
     begin(std::array{&rows}, context);
-    report_overdue(rows, input_.events().items, now_.data(), context);
     take_all(now_.data());
+    report_missed_deadlines(rows, now_.data(), context);
   }
   chain_.expire_before(time_);
   if (context.end_of_input && time_ < INT64_MAX) chain_.expire_before(time_ + 1);
@@ -82,10 +84,22 @@ void ChainOperator::take_all(const std::int64_t* now) {
   }
 }
 
+void ChainOperator::report_missed_deadlines(const Rows& rows, const std::int64_t* now,
+                                            const OperatorContext& context) const {
+  const std::uint64_t* const items = input_.events().items;
+  if (!plan()->names_matches || context.epoch.in_order) return report_overdue(rows, items, now, context);
+  // Like the general matcher, include events that also fit a later step, unless they were counted for that step.
+  std::vector<std::uint64_t> opens(rows.size());
+  for (std::size_t i = 0; i < opens.size(); ++i) opens[i] = items[i] & 1U;
+  for (const std::uint32_t event : chain_.out_of_order_events()) opens[event] = 0;
+  report_overdue(rows, opens.data(), now, context);
+}
+
 void ChainOperator::add_matches(MatchResults& results) {
   pattern::ChainMatches& matches = chain_.matches();
   const std::size_t count = matches.events.size();
   if (count == 0) return;
+  if (plan()->names_matches) return RecordedChainMatches(matches, events(), *plan()->description).add_to(results);
   match_times_.resize(count);
   for (std::size_t i = 0; i < count; ++i) match_times_[i] = input_.events().times[matches.events[i]];
   std::vector<std::span<const std::uint32_t>> rows;

@@ -20,6 +20,8 @@ class ChainOperator final : public EpochMatchOperator {
   void begin(std::span<const data::Rows* const> parts, catalog::OperatorContext& context);
   /// Takes the events of the epoch; `now`: stream time at each.
   void take_all(const std::int64_t* now);
+  void report_missed_deadlines(const data::Rows& rows, const std::int64_t* now,
+                               const catalog::OperatorContext& context) const;
   void end_epoch(catalog::OperatorContext& context, catalog::Emitter& out);
   void add_matches(MatchResults& results) override;
   void save_events(EventsWriter& to) const override;

@@ -1,5 +1,6 @@
 // `->`: matches the pattern of a stream. The analysis makes it the first operator of every pattern stream, from the steps and the settings
 // in the pipeline; the state is in match_operator.h.
+#include "catalog/explained_pattern.h"
 #include "catalog/key_fields.h"
 #include "catalog/pattern_forms.h"
 #include "data/duration_text.h"
@@ -26,6 +27,7 @@ class MatchSpec final : public OperatorSpec {
     bool per_key = false;  // only the general matcher fires the deadlines of one key
     bool fast_paths = true;
     bool is_whole = false;  // the pattern is known as a whole, and what is read of its matches
+    bool is_explained = false;  // only the general matcher reports to a PatternObserver
   };
   MatchSpec(PatternPtr pattern, FieldUse of_output, const Settings& settings, RootNumbers roots, std::shared_ptr<const std::string> type)
       : pattern_(std::move(pattern)), of_output_(std::move(of_output)), settings_(settings), roots_(roots), type_(std::move(type)) {
@@ -74,11 +76,17 @@ class MatchSpec final : public OperatorSpec {
                                        Settings{.event_time = settings_.event_time,
                                                 .per_key = settings_.per_key,
                                                 .fast_paths = settings_.fast_paths,
-                                                .is_whole = true},
+                                                .is_whole = true,
+                                                .is_explained = settings_.is_explained},
                                        roots_, type_);
   }
   [[nodiscard]] OperatorSpecPtr without_fast_paths() const override {
-    return std::make_shared<MatchSpec>(pattern_, of_output_, Settings{.event_time = settings_.event_time, .fast_paths = false, .is_whole = settings_.is_whole}, roots_, type_);
+    return std::make_shared<MatchSpec>(pattern_, of_output_,
+                                       Settings{.event_time = settings_.event_time,
+                                                .fast_paths = false,
+                                                .is_whole = settings_.is_whole,
+                                                .is_explained = settings_.is_explained},
+                                       roots_, type_);
   }
   [[nodiscard]] bool needs_order() const override { return true; }
   [[nodiscard]] StateScope state_scope() const override { return pattern_state_scope(*pattern_); }
@@ -112,7 +120,10 @@ class MatchSpec final : public OperatorSpec {
     return pattern_->within ? EventTime{later_by(time.ns, *pattern_->within)} : EventTime::max();
   }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings&) const override {
-    return std::make_shared<MatchSpec>(pattern_, of_output_, Settings{.event_time = true, .fast_paths = settings_.fast_paths}, roots_, type_);
+    return std::make_shared<MatchSpec>(
+        pattern_, of_output_,
+        Settings{.event_time = true, .fast_paths = settings_.fast_paths, .is_explained = settings_.is_explained},
+        roots_, type_);
   }
   [[nodiscard]] OperatorSpecPtr with_time_per_key(const EventTimeSettings& event_time) const override {
     if (!pattern_->partition || pattern_->forecast || pattern_->selection != MatchSelection::next ||
@@ -148,7 +159,8 @@ class MatchSpec final : public OperatorSpec {
       return fmt::format("timestamps of the events of the leading NOT, for the last {}",
                          data::described_duration(longest));
     }
-    const std::string chain = plan()->is_chain && !settings_.per_key ? ", in a chain" : "";
+    const std::string chain =
+        plan()->is_chain && !pattern_->records_matches && !settings_.per_key ? ", in a chain" : "";
     return pattern_->within ? fmt::format("partial matches{} of the last {}{}", partition,
                                           data::described_duration(*pattern_->within), chain)
                             : fmt::format("partial matches{} indefinitely{}", partition, chain);
@@ -164,7 +176,9 @@ class MatchSpec final : public OperatorSpec {
     return std::ranges::any_of(pattern_->steps, is_silence) && std::ranges::all_of(pattern_->alternatives, takes_one);
   }
   [[nodiscard]] std::shared_ptr<const MatchPlan> compile() const {
-    return std::make_shared<const MatchPlan>(pattern_, of_output_, settings_.event_time, settings_.fast_paths);
+    auto compiled = std::make_shared<MatchPlan>(pattern_, of_output_, settings_.event_time, settings_.fast_paths);
+    if (settings_.is_explained && pattern_->records_matches) compiled->is_chain = false;
+    return compiled;
   }
   [[nodiscard]] std::shared_ptr<const MatchPlan> plan() const { return plan_ ? plan_ : compile(); }
   /// Complete matches are kept until they cannot grow any more.
@@ -198,7 +212,9 @@ class MatchSpec final : public OperatorSpec {
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) {
   FieldUse everything;
   everything.everything = true;
-  return std::make_shared<MatchSpec>(call.pattern, std::move(everything), MatchSpec::Settings(), RootNumbers(call), std::make_shared<const std::string>(call.stream));
+  return std::make_shared<MatchSpec>(call.pattern, std::move(everything),
+                                     MatchSpec::Settings{.is_explained = call.qualifier == explained_pattern},
+                                     RootNumbers(call), std::make_shared<const std::string>(call.stream));
 }
 
 }  // namespace

@@ -197,9 +197,10 @@ MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_ou
   // Subsets are told apart after their events were taken: by whatever the conditions read.
   shows_identity = of_output.fields.contains(catalog::match_id) || of_output.fields.contains(catalog::match_positions);
   names_matches = from.records_matches || shows_identity;
-  const bool is_plain = fast_paths && programs.size() == 1 && !from.forecast && !names_matches;
-  is_chain = is_plain && !of_output.fields.contains(catalog::match_partition) && pattern::Chain::can_match(programs.front());
-  has_one_run = is_plain && pattern::OneRunMatcher::can_match(programs.front());
+  const bool is_plain = fast_paths && programs.size() == 1 && !from.forecast;
+  is_chain = is_plain && (from.records_matches || !shows_identity) &&
+             !of_output.fields.contains(catalog::match_partition) && pattern::Chain::can_match(programs.front());
+  has_one_run = is_plain && !names_matches && pattern::OneRunMatcher::can_match(programs.front());
   keeps_whole_events = of_output.everything || from.records_matches || from.mode == catalog::EmissionMode::subsets || std::ranges::any_of(from.values, takes_events);
   compares_kept_rows = from.mode == catalog::EmissionMode::subsets;
   keeps_rows.assign(items(), false);

@@ -43,7 +43,9 @@ std::optional<std::vector<ShownField>> sequence_fields(const MatchPlan& plan) {
     const catalog::StepCondition& condition = step.condition;
     return step.input.empty() && !condition.local && condition.equalities.empty() && !condition.residual && !condition.to_previous;
   };
-  if (!plan.is_chain || plan.event_time || plan.of_output.everything || pattern.partition || !std::ranges::all_of(pattern.steps, takes_any)) return std::nullopt;
+  if (!plan.is_chain || plan.names_matches || plan.event_time || plan.of_output.everything || pattern.partition ||
+      !std::ranges::all_of(pattern.steps, takes_any))
+    return std::nullopt;
   std::map<std::string, ShownField> shown;
   for (const std::string& name : plan.of_output.fields) {
     if (name == "stream" || name.starts_with("match_") || name.starts_with('#')) return std::nullopt;

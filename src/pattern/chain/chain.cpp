@@ -26,7 +26,8 @@ bool Chain::can_match(const Program& program) {
          !program.strict && !program.single && program.siblings == Siblings::absent && !program.reports_timeouts;
 }
 
-Chain::Chain(const Program& program, std::vector<std::uint32_t> numbers) : program_(program), steps_(program.steps.size()), runs_({}) {
+Chain::Chain(const Program& program, std::vector<std::uint32_t> numbers, bool records)
+    : program_(program), records_(records), steps_(program.steps.size()), runs_({}) {
   numbers.resize(steps_.size(), 0);
   std::vector<std::uint32_t> slots;  // that runs keep, behind the partition
   const auto first_slot = static_cast<std::uint32_t>(program.partitioned ? 1 : 0);
@@ -54,7 +55,7 @@ Chain::Chain(const Program& program, std::vector<std::uint32_t> numbers) : progr
       const auto place = std::ranges::find(own, slots[v]);
       if (place != own.end()) steps_[s].captures.push_back({.value = first_slot + v, .place = static_cast<std::uint32_t>(place - own.begin())});
     }
-    if ((program.shown >> s & 1U) == 0) continue;
+    if (!records && !shows(s)) continue;
     steps_[s].place = static_cast<std::uint32_t>(rows_++);
     steps_[s].number = numbers_;
     numbers_ += numbers[s];
@@ -62,7 +63,8 @@ Chain::Chain(const Program& program, std::vector<std::uint32_t> numbers) : progr
   have_one_key_ = steps_[1].hash_from == HashFrom::event;
   for (std::uint32_t s = 2; s < steps_.size(); ++s) have_one_key_ = have_one_key_ && steps_[s].hash_from == HashFrom::list_before;
   values_ = first_slot + slots.size();
-  runs_ = ChainRuns({.values = values_, .rows = rows_, .numbers = numbers_});
+  runs_ =
+      ChainRuns({.values = values_, .rows = rows_, .numbers = numbers_, .origins = records ? steps_.size() - 1 : 0});
   matches_.rows.resize(steps_.size());
   matches_.noted.resize(steps_.size());
   for (const std::uint32_t count : numbers) matches_.numbers.emplace_back(count);
@@ -144,6 +146,8 @@ void Chain::end_epoch() {
   matches_.events.clear();
   matches_.first_times.clear();
   matches_.partitions.clear();
+  matches_.origins.clear();
+  out_of_order_events_.clear();
   for (std::size_t s = 0; s < steps_.size(); ++s) {
     matches_.rows[s].clear();
     matches_.noted[s] = 0;

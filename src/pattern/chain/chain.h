@@ -32,6 +32,7 @@ struct ChainEvents {
   const std::uint32_t* rows = nullptr;       // what the event's row is called until the epoch ends: Chain::of_epoch is set
   std::span<const std::uint32_t> order;      // events that fit a step, by position
   std::span<const Step> steps;
+  const std::uint64_t* roots = nullptr;  // only if matches are recorded
 };
 
 /// Matches of an epoch, in the order in which they come out.
@@ -42,6 +43,7 @@ struct ChainMatches {
   std::vector<std::vector<data::Buffer<std::uint64_t>>> numbers;  // by step and place
   std::vector<std::size_t> noted;                // by step: how many of the rows are that
   std::vector<data::Value> partitions;           // as the first events spell them (Program::shows_partition)
+  std::vector<EventOrigin> origins;              // of recorded matches: by match, then by step
 };
 
 /// Matches a chain: a sequence of steps that take one event each, whose conditions, beyond what an event alone decides, are equalities with
@@ -54,7 +56,8 @@ class Chain final : public EpochMatching {
   /// Whether a program is a chain of which nothing but the last event's time, the first one's, and rows of steps are read.
   [[nodiscard]] static bool can_match(const Program& program);
   /// The program outlives it. `numbers`, by step: how many numbers results show of it, if they may be noted; empty: none are.
-  explicit Chain(const Program& program, std::vector<std::uint32_t> numbers = {});
+  /// `records`: matches also have their partition, and the row and origin of every event.
+  explicit Chain(const Program& program, std::vector<std::uint32_t> numbers = {}, bool records = false);
 
   /// The events of an epoch come in; they stay until end_epoch().
   void begin_epoch(const ChainEvents& events);
@@ -64,6 +67,8 @@ class Chain final : public EpochMatching {
   void take(std::uint32_t event, std::int64_t now);
   /// What is of use may be taken out.
   [[nodiscard]] ChainMatches& matches() { return matches_; }
+  /// The events of this epoch that take_out_of_order() counts.
+  [[nodiscard]] std::span<const std::uint32_t> out_of_order_events() const { return out_of_order_events_; }
   [[nodiscard]] std::span<std::uint32_t> rows_to_keep() override;
   [[nodiscard]] std::span<const std::uint32_t> rows_to_forget() const override { return dropped_; }
   void end_epoch() override;
@@ -140,6 +145,10 @@ class Chain final : public EpochMatching {
   }
   [[nodiscard]] static data::Value value_of(const StepPlan::Read& read, std::uint32_t at);
   void capture(std::uint32_t run, std::uint32_t value, const StepPlan::Read& read, std::uint32_t at);
+  [[nodiscard]] bool shows(std::uint32_t step) const { return (program_.shown >> step & 1U) != 0; }
+  [[nodiscard]] EventOrigin origin_of(std::uint32_t event) const {
+    return {.time = events_.times[event], .position = events_.positions[event], .root = events_.roots[event]};
+  }
   [[nodiscard]] bool fits(const ChainRun& run, std::int64_t time) const;
   [[nodiscard]] bool has_key(std::uint32_t run, std::uint32_t step, std::uint32_t event) const;
   [[nodiscard]] bool have_same_key(std::uint32_t run, std::uint32_t other) const;
@@ -162,6 +171,7 @@ class Chain final : public EpochMatching {
   template <Completes What>
   void complete(std::span<const Completed> runs);
   void complete_all();
+  void record(std::span<const Completed> runs);
   template <typename RowOf, typename NumberOf>
   void show(std::uint32_t step, std::span<const Completed> runs, RowOf row_of, NumberOf number_of);
   template <typename EventOf>
@@ -202,6 +212,7 @@ class Chain final : public EpochMatching {
   void offer_to_runs(std::uint32_t list, std::uint32_t event);
 
   const Program& program_;
+  bool records_;
   std::vector<StepPlan> steps_;
   std::size_t values_ = 0, rows_ = 0;  // of each run
   std::uint32_t numbers_ = 0;          // likewise
@@ -229,7 +240,7 @@ class Chain final : public EpochMatching {
     std::uint64_t serial = 0;
   };
   std::vector<Taken> recent_;
-  std::vector<std::uint32_t> to_keep_, dropped_;
+  std::vector<std::uint32_t> to_keep_, dropped_, out_of_order_events_;
   std::uint64_t position_ = UINT64_MAX;    // of the event taken last
   data::Buffer<Completed> completed_;      // in the order of the events
   std::vector<Completed> opened_;          // runs of pairs, and what opened them

@@ -62,7 +62,10 @@ inline void Chain::capture(std::uint32_t run, std::uint32_t value, const StepPla
 /// An event that fits later steps happened before what came already.
 [[gnu::noinline]] void Chain::note_late(std::uint32_t event, std::uint64_t later) {
   const StepPlan& step = steps_[static_cast<std::size_t>(std::countr_zero(later))];
-  if (expired_.reach(events_.times[event], [&] { return value_of(step.columns.front(), event - step.first); })) ++out_of_order_;
+  if (expired_.reach(events_.times[event], [&] { return value_of(step.columns.front(), event - step.first); })) {
+    ++out_of_order_;
+    out_of_order_events_.push_back(event);
+  }
 }
 
 /// Runs get serials from `serial` on; complete(run, event) is told of those that the event completes, in the order of their opening.
@@ -169,6 +172,7 @@ void Chain::take_step(std::uint32_t run, std::uint32_t event) {
   } else if (step.place != none) {
     runs_.set_row(run, step.place, events_.rows[event]);
     recent_.push_back({.run = run, .place = step.place, .serial = own.serial});
+    if (records_) runs_.origin(run, own.step) = origin_of(event);
     holds_rows_ = true;
   }
   ++taken_;
@@ -212,6 +216,15 @@ inline void Chain::show_events(std::uint32_t step, std::span<const Completed> ru
   }
 }
 
+[[gnu::noinline]] void Chain::record(std::span<const Completed> runs) {
+  for (const Completed& each : runs) {
+    for (std::size_t s = 0; s + 1 < steps_.size(); ++s) {
+      matches_.origins.push_back(is_run(each.run) ? runs_.origin(each.run, s) : origin_of(each.run & ~itself));
+    }
+    matches_.origins.push_back(origin_of(each.event));
+  }
+}
+
 /// The runs become matches, field by field. `What`: whether they are runs, or events that wait themselves.
 template <Chain::Completes What>
 inline void Chain::complete(std::span<const Completed> runs) {
@@ -239,8 +252,9 @@ inline void Chain::complete(std::span<const Completed> runs) {
          });
   }
   const auto last = static_cast<std::uint32_t>(steps_.size()) - 1;
-  if ((program_.shown >> last & 1U) != 0) show_events(last, runs, [](const Completed& each) { return each.event; });
-  if (program_.shows_partition) {
+  if (records_ || shows(last)) show_events(last, runs, [](const Completed& each) { return each.event; });
+  if (records_) record(runs);
+  if (program_.shows_partition || (records_ && program_.partitioned)) {
     for (const Completed& each : runs) {
       matches_.partitions.push_back(is_event(each) ? value_of(partition_, event_of(each) - steps_[0].first) : runs_.value(each.run, 0));
     }

@@ -15,6 +15,7 @@ std::uint32_t ChainRuns::add() {
   if (more_values_each_ > 0) data::resize(more_values_, more_values_.size() + more_values_each_);
   if (more_rows_each_ > 0) data::resize(more_rows_, more_rows_.size() + more_rows_each_);
   if (more_numbers_each_ > 0) data::resize(more_numbers_, more_numbers_.size() + more_numbers_each_);
+  if (origins_each_ > 0) data::resize(origins_, origins_.size() + origins_each_);
   return run;
 }
 
@@ -23,6 +24,7 @@ void ChainRuns::reserve(std::size_t runs) {
   more_values_.reserve(2 * runs * more_values_each_);
   more_rows_.reserve(2 * runs * more_rows_each_);
   more_numbers_.reserve(2 * runs * more_numbers_each_);
+  origins_.reserve(2 * runs * origins_each_);
 }
 
 void ChainRuns::clear() {
@@ -30,6 +32,7 @@ void ChainRuns::clear() {
   more_values_.clear();
   more_rows_.clear();
   more_numbers_.clear();
+  origins_.clear();
   lists_.clear();
   free_ = none;
   live_ = 0;
@@ -51,7 +54,8 @@ std::uint64_t ChainRuns::bytes() const {
     return runs_[run].is_packed() ? 0 : data::owned_bytes(runs_[run].unpacked());
   });
   return data::array_bytes(runs_) + keys + data::array_bytes(more_values_) + data::owned_bytes(more_values_) +
-         data::array_bytes(more_rows_) + data::array_bytes(more_numbers_) + lists_.bytes();
+         data::array_bytes(more_rows_) + data::array_bytes(more_numbers_) + data::array_bytes(origins_) +
+         lists_.bytes();
 }
 
 // ---- Lists ----

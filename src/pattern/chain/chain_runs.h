@@ -29,15 +29,24 @@ struct alignas(64) ChainRun : RunKey {
 };
 static_assert(sizeof(ChainRun) == 64);
 
+/// When and where an event of a recorded match occurred.
+struct EventOrigin {
+  std::int64_t time = 0;
+  std::uint64_t position = 0, root = 0;
+};
+
 /// Runs by number, linked in the lists in which they wait for an event with their key.
 class ChainRuns {
  public:
   /// How much each run keeps. The first of the numbers is of the event of the first of the rows.
   struct Sizes {
-    std::size_t values = 0, rows = 0, numbers = 0;
+    std::size_t values = 0, rows = 0, numbers = 0, origins = 0;
   };
   explicit ChainRuns(const Sizes& each)
-      : more_values_each_(behind_first(each.values)), more_rows_each_(behind_first(each.rows)), more_numbers_each_(behind_first(each.numbers)) {}
+      : more_values_each_(behind_first(each.values)),
+        more_rows_each_(behind_first(each.rows)),
+        more_numbers_each_(behind_first(each.numbers)),
+        origins_each_(each.origins) {}
 
   /// A run with a serial of its own, which may be next_serial() or one behind it. Everything else is to be filled in.
   [[nodiscard]] std::uint32_t open(std::uint64_t serial) {
@@ -108,6 +117,12 @@ class ChainRuns {
   }
   [[nodiscard]] std::uint64_t number(std::uint32_t run, std::size_t number) const {
     return number == 0 ? runs_[run].word : more_numbers_[run * more_numbers_each_ + number - 1];
+  }
+  [[nodiscard]] EventOrigin& origin(std::uint32_t run, std::size_t step) {
+    return origins_[run * origins_each_ + step];
+  }
+  [[nodiscard]] const EventOrigin& origin(std::uint32_t run, std::size_t step) const {
+    return origins_[run * origins_each_ + step];
   }
   /// Without a branch: the processor cannot predict it.
   [[nodiscard]] bool is_open(std::uint32_t run, std::uint64_t serial) const {
@@ -186,11 +201,12 @@ class ChainRuns {
     runs_[run].previous = run;
   }
 
-  std::size_t more_values_each_, more_rows_each_, more_numbers_each_;
+  std::size_t more_values_each_, more_rows_each_, more_numbers_each_, origins_each_;
   data::LargeVector<ChainRun> runs_;
   data::LargeVector<data::Value> more_values_;
   data::LargeVector<std::uint32_t> more_rows_;
   data::LargeVector<std::uint64_t> more_numbers_;
+  data::LargeVector<EventOrigin> origins_;
   std::uint32_t free_ = none;  // the first run that is not in use
   std::uint32_t live_ = 0;
   std::uint64_t most_ = 0;

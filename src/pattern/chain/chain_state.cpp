@@ -45,6 +45,12 @@ void Chain::save(state::SnapshotWriter& to) const {
     saved.taken.front().time = own.start;
     saved.taken.front().position = own.position;
     saved.taken.front().root = program_.has_other_roots ? unknown_place : own.position;
+    for (std::uint32_t s = 0; records_ && s < own.step; ++s) {
+      const EventOrigin& origin = runs_.origin(run, s);
+      saved.taken[s].time = origin.time;
+      saved.taken[s].position = origin.position;
+      saved.taken[s].root = origin.root;
+    }
     writer.put(saved);
   }
 }
@@ -55,6 +61,7 @@ inline std::uint32_t Chain::restore(OpenedRun& saved, SavedEvents& events) {
   own.start = saved.time;
   own.position = saved.position;
   own.step = 1;
+  if (records_) runs_.origin(run, 0) = {.time = saved.time, .position = saved.position, .root = saved.root};
   if (saved.has_text) own.set_key(saved.text);
   else own.set_key(std::move(saved.key));
   if (steps_[0].place != none) {
@@ -74,7 +81,16 @@ Result<std::uint32_t> Chain::restore(RunsReader& reader, SavedRun& saved) {
   own.step = static_cast<std::uint8_t>(saved.taken.size());
   if (program_.partitioned) own.set_key(saved.spelling);
   for (std::uint32_t s = 0; s < own.step; ++s) {
-    if (saved.taken[s].step != s || saved.taken[s].kind != TakenEvents::Kind::one) return impossible_runs();
+    const TakenEvents& taken = saved.taken[s];
+    // The general matcher only counts an event of which it knows nothing.
+    const bool is_one =
+        taken.kind == TakenEvents::Kind::one || (taken.kind == TakenEvents::Kind::counted && taken.to == 1);
+    if (taken.step != s || !is_one) return impossible_runs();
+    if (records_) {
+      runs_.origin(run, s) = {.time = taken.position == unknown_place ? own.start : taken.time,
+                              .position = taken.position,
+                              .root = taken.root};
+    }
     const StepPlan& step = steps_[s];
     for (const StepPlan::Capture& each : step.captures)
       runs_.set_value(run, each.value, saved.captured[program_.steps[s].slots[each.place]]);

@@ -27,7 +27,13 @@ Result<void> Chain::load_v1(state::SnapshotReader& from, std::span<const std::ui
       runs_.set_value(run, v, std::move(value));
     }
     for (std::uint32_t s = 0; s < own.step; ++s) {
-      if (steps_[s].place == none) continue;
+      if (records_) {
+        const std::uint64_t position = s == 0 ? own.position : unknown_place;
+        runs_.origin(run, s) = {
+            .time = own.start, .position = position, .root = program_.has_other_roots ? unknown_place : position};
+        runs_.set_row(run, steps_[s].place, none);
+      }
+      if (!shows(s)) continue;
       if (row == rows.size()) return impossible_runs();
       runs_.set_row(run, steps_[s].place, rows[row++]);
     }
