@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "data/kept_rows_bytes.h"
+#include "data/resident_bytes.h"
 
 namespace varpulis::data {
 
@@ -57,7 +57,7 @@ std::uint32_t KeptEvents::add(std::string_view type, EventTime time, std::uint64
   return id;
 }
 
-std::uint64_t KeptEvents::resident_bytes() const { return kept_rows_bytes(*this, id_end()) + array_bytes(keys_); }
+std::uint64_t KeptEvents::resident_bytes() const { return KeptRows::resident_bytes() + array_bytes(keys_); }
 
 Map KeptEvents::hidden(std::uint32_t id) const {
   const Shape& shown = shape(shape_of_kept(id));

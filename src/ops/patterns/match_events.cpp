@@ -5,7 +5,7 @@
 #include "catalog/evaluate.h"
 #include "catalog/field_hint.h"
 #include "catalog/field_path.h"
-#include "data/kept_rows_bytes.h"
+#include "data/resident_bytes.h"
 #include "ops/patterns/match_items.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
@@ -323,9 +323,9 @@ std::uint32_t MatchEvents::adopt(std::uint32_t id) {
 }
 
 std::uint64_t MatchEvents::resident_bytes() const {
-  const std::uint64_t kept = data::kept_rows_bytes(kept_, kept_.id_end());
+  const std::uint64_t kept = kept_.resident_bytes();
   // Rows that conditions have read again also have a copy in a batch.
-  const std::uint64_t per_row = kept / std::max(kept_.id_end(), 1U);
+  const std::uint64_t per_row = kept / std::max<std::size_t>(references_.size(), 1);
   const std::uint64_t batched =
       data::sampled_bytes(earlier_.size(), [&](std::size_t row) { return earlier_[row] ? per_row : 0; });
   return kept + batched + data::array_bytes(references_) + data::array_bytes(earlier_) +

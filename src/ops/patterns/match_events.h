@@ -70,10 +70,6 @@ class MatchEvents final : public pattern::Events {
 
  private:
   [[nodiscard]] data::Value field_of(std::uint32_t value, std::uint32_t row) const;
-  struct Store : KeptRows {
-    using KeptRows::id_end;
-    using KeptRows::KeptRows;
-  };
   struct Evaluations {
     std::unique_ptr<catalog::RowEvaluation> residual, to_previous, limit;  // null where there is none
   };
@@ -90,7 +86,7 @@ class MatchEvents final : public pattern::Events {
   void find_numbers();
 
   std::shared_ptr<const MatchPlan> plan_;
-  Store kept_;
+  KeptRows kept_;
   std::vector<Evaluations> evaluations_;          // by item
   std::vector<std::unique_ptr<ElementEvaluation>> computed_;  // by value; null where it is of a field
   std::vector<std::uint32_t> references_;         // by id of kept row
