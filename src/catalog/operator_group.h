@@ -31,6 +31,8 @@ class OperatorGroup {
   /// types(), or types().size() for others.
   [[nodiscard]] virtual Results run(const data::Epoch& epoch, std::span<const std::uint32_t> number_of) = 0;
 
+  /// The memory that the state of all members occupies.
+  [[nodiscard]] virtual std::uint64_t resident_bytes() const = 0;
   /// What a member has come to at its stream time, as an operator of its own.
   [[nodiscard]] virtual std::unique_ptr<Operator> member(std::size_t member, EventTime time) const = 0;
   /// Unfinished matches of a member that its bound has ended up to its stream time, since the last call or take_over().

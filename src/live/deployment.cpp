@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "catalog/budget_account.h"
 #include "data/member_paths.h"
 #include "live/pending_checkpoint.h"
 #include "live/route_records.h"
@@ -33,6 +34,11 @@ data::Projection partly_read_fields(const data::Projection& projection) {
     }
   }
   return whole;
+}
+
+/// The part of a plan's limit on epochs that results depend on.
+std::size_t budget_epoch_limit(const plan::Plan& plan) {
+  return std::max<std::size_t>(engine::epoch_events_max(plan), catalog::BudgetAccount::lag_positions);
 }
 
 EventTime first_time(const data::Epoch& epoch) {
@@ -157,6 +163,7 @@ Result<std::vector<plan::StreamChange>> Deployment::reload(std::shared_ptr<const
   const std::uint64_t next_position = builder_->next_position();
   const EventTime clock = builder_->clock();
   VARPULIS_TRY(std::vector<plan::StreamChange> changes, engines_[which]->reload(std::move(plan)));
+  options_.epoch_size = options_.epoch_size.at_most(budget_epoch_limit(engines_[which]->plan()));
   make_builder();
   go_on_from(next_position, clock);
   return changes;
@@ -168,6 +175,7 @@ void Deployment::replace(std::unique_ptr<engine::Engine> engine, std::size_t whi
   const EventTime clock = builder_->clock();
   VARPULIS_ASSERT(engine->next_position() == next_position);
   engines_[which] = std::move(engine);
+  options_.epoch_size = options_.epoch_size.at_most(budget_epoch_limit(engines_[which]->plan()));
   renew_fallback();
   make_builder();
   go_on_from(next_position, clock);

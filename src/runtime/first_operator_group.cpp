@@ -58,7 +58,15 @@ void FirstOperatorGroup::observe(const data::Epoch& epoch) {
   clock_ = EventTime{epoch.clock[epoch.positions - 1]};
 }
 
+/// The streams share one state, so each reports an equal part.
+void FirstOperatorGroup::sample(EpochTask& task) const {
+  if (!has_state_ || task.state_bytes.empty()) return;
+  const std::uint64_t part = first_->resident_bytes() / group_.stages.size();
+  for (const std::uint32_t rank : group_.stages) task.state_bytes[rank] = part;
+}
+
 void FirstOperatorGroup::run(EpochTask& task, bool is_idle) {
+  sample(task);
   if (!has_state_ && (epochs_left_ > 0 || !is_idle)) {
     epochs_left_ -= static_cast<std::uint64_t>(epochs_left_ > 0);
     return;
@@ -177,6 +185,7 @@ void FirstOperatorGroup::mark_silent(std::vector<bool>& stages) const {
 
 void FirstOperatorGroup::finish(EpochTask& last) {
   if (!has_state_) return;
+  sample(last);
   last.set_done(group_.stages);
   catch_up();
   const EventTime clock{last.epoch.clock.back()};

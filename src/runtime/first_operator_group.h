@@ -34,6 +34,7 @@ class FirstOperatorGroup final : public StageGroup {
   void give_back();
   void observe(const data::Epoch& epoch);
   void catch_up();
+  void sample(EpochTask& task) const;
   void run_together(EpochTask& task);
   void run_by_member(const catalog::OperatorGroup::Results& results, EpochTask& task);
   [[nodiscard]] StageRunner& stage(std::size_t member) { return state_.stages[group_.stages[member]]; }

@@ -387,7 +387,7 @@ void MatchOperator::report(const Rows& rows, OperatorContext& context) {
 // ---- State ----
 
 catalog::StateUsage MatchOperator::usage() const {
-  catalog::StateUsage usage{.bytes = events_.rows().bytes()};
+  catalog::StateUsage usage{.bytes = events_.resident_bytes()};
   for (const pattern::Matching* matching : matchings_) {
     const pattern::Matching::Usage own = matching->usage();
     usage.keys += own.keys;

@@ -133,7 +133,7 @@ std::vector<Obstacle> PatternReporter::obstacles(std::uint32_t alternative, std:
     found.push_back({.kind = Kind::partition, .left = events_.partition_column->value(event), .right = matcher.runs().partitions().key(run.partition)[0]});
   }
   if (reach.barred) found.push_back({.kind = Kind::barred});
-  if (program.in_order && time < run.start) found.push_back({.kind = Kind::earlier});
+  if (program.in_order && time < matcher.runs().start_of(id)) found.push_back({.kind = Kind::earlier});
   const auto add_bound = [&](Kind kind, const std::optional<std::int64_t>& bound, std::int64_t from) {
     if (!bound || time <= from || static_cast<std::uint64_t>(time) - static_cast<std::uint64_t>(from) <= static_cast<std::uint64_t>(*bound)) return;
     found.push_back({.kind = kind,

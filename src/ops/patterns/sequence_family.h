@@ -33,6 +33,7 @@ class SequenceFamily final : public catalog::OperatorGroup {
   [[nodiscard]] std::span<const std::uint32_t> types_of(std::size_t member) const override { return members_[member].types; }
   [[nodiscard]] Results run(const data::Epoch& epoch, std::span<const std::uint32_t> number_of) override;
 
+  [[nodiscard]] std::uint64_t resident_bytes() const override { return trie_->resident_bytes() + kept_.bytes(); }
   [[nodiscard]] std::unique_ptr<catalog::Operator> member(std::size_t member, EventTime time) const override;
   [[nodiscard]] std::uint64_t take_timed_out(std::size_t member, EventTime time) override;
   [[nodiscard]] bool take_over(std::span<const catalog::Operator* const> members) override;

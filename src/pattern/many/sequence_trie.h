@@ -80,6 +80,8 @@ class SequenceTrie {
   [[nodiscard]] bool restore(std::span<const Open> sequences);
   /// No run is open any more.
   void clear();
+  /// Of the open runs. O(sequences).
+  [[nodiscard]] std::uint64_t resident_bytes() const;
 
  private:
   /// Events that begin sequences of one type, oldest first; those no sequence waits with any more are taken off now and then.

@@ -117,6 +117,16 @@ void SequenceTrie::restore_rows(std::uint32_t leaf, const Open& open) {
   }
 }
 
+std::uint64_t SequenceTrie::resident_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const Starts& starts : starts_) {
+    bytes += std::span(starts.times).size_bytes() + std::span(starts.positions).size_bytes() +
+             starts.rows.size() * sizeof(std::uint32_t);
+  }
+  for (const Node& node : nodes_) bytes += node.rows.size() * sizeof(std::uint32_t);
+  return bytes;
+}
+
 void SequenceTrie::clear() {
   for (Front& front : fronts_) front = {.parent = front.parent};
   std::ranges::fill(last_times_, INT64_MIN);
