@@ -35,7 +35,13 @@ class CheckpointDraft::Spool {
   Result<void> append(std::string_view more) {
     if (path_.empty()) VARPULIS_CHECK(outcome(create()));
     size_ += more.size();
-    return outcome(file_->write(more));
+    VARPULIS_CHECK(outcome(file_->write(more)));
+    // One large flush at the end would delay the syncs of the journal, and so all requests.
+    if (const std::uint64_t end = size_ - size_ % draft_buffer_bytes; end > flushed_) {
+      file_->start_writeback(flushed_, end - flushed_);
+      flushed_ = end;
+    }
+    return {};
   }
   [[nodiscard]] std::uint64_t size() const { return size_; }
   [[nodiscard]] state::StoredBytes bytes() const { return bytes_of_file(file_, size_, path_); }
@@ -70,7 +76,7 @@ class CheckpointDraft::Spool {
   const std::string target_;
   const std::shared_ptr<os::File> file_ = std::make_shared<os::File>();
   std::string path_;
-  std::uint64_t size_ = 0;
+  std::uint64_t size_ = 0, flushed_ = 0;
 };
 
 CheckpointDraft::CheckpointDraft(const CheckpointFolder& folder, std::uint64_t backlog_bytes)
