@@ -76,7 +76,8 @@ class ResidentMemory(Program):
                 self.assertAlmostEqual(reported, resident - baseline, delta=(resident - baseline) / 4)
 
     def test_each_kind_of_state(self) -> None:
-        self.check(RULES, payments(240_000))
+        # The allocator retains about 10 MB of outgrown tables, so each state must be well above 40 MB.
+        self.check(RULES, payments(500_000))
 
     def test_long_strings(self) -> None:
         self.check({"long strings": LONG_STRINGS}, payments(50_000, 1000))
