@@ -36,7 +36,7 @@ std::string sequence_records(const std::string& program, const std::vector<bool>
         compile("main.vpl", program, testing::every_extension(), {.records_matches = true, .fast_paths = fast}).plan);
   SequenceRecords records;
   data::EpochBuilder builder(ways.front()->projection);
-  std::mt19937 random(7);
+  std::mt19937 random(7);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   std::string snapshot;
   for (std::size_t epoch = 0, second = 0; epoch < 24; ++epoch) {
     Engine running(ways[epoch % ways.size()], EngineOptions(), records);

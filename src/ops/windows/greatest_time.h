@@ -26,7 +26,7 @@ class GreatestTime {
   /// Requires a row.
   [[nodiscard]] std::int64_t time() const { return first_.time; }
   [[nodiscard]] std::uint64_t heap_bytes() const {
-    return others_ ? sizeof(*others_) + data::deque_bytes(*others_) : 0;
+    return others_ ? sizeof(decltype(others_)::element_type) + data::deque_bytes(*others_) : 0;
   }
 
   void save(state::SnapshotWriter& to) const;

@@ -51,7 +51,7 @@ void keep_only_snapshot_pipes(const File& output, const File& result) {
   const Result<std::string> done = work([&output](std::string_view bytes) {
     if (output.write(bytes)) ::_exit(1);
   });
-  output.close();
+  std::ignore = output.close();
   const File result = adopt(snapshot_result_descriptor).value;
   const std::error_code unsent = result.write(done ? *done : done.error().message().substr(0, message_bytes_max));
   ::_exit(done && !unsent ? 0 : 1);

@@ -145,7 +145,7 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
         VARPULIS_CHECK(elements.get(element));
         restore_element(id, element, events);
         if (element.step == sliding_step_ && program_.shows_partition) {
-          add_spelling(id, (step & has_spelling) != 0 ? std::move(spelling) : partition_value(id));
+          add_spelling(id, (step & has_spelling) != 0 ? spelling : partition_value(id));
         }
         continue;
       }
