@@ -76,7 +76,7 @@ class ResidentMemory(Program):
                 self.assertAlmostEqual(reported, resident - baseline, delta=(resident - baseline) / 4)
 
     def test_each_kind_of_state(self) -> None:
-        # The allocator retains about 10 MB of outgrown tables, so each state must be well above 40 MB.
+        # The bound does not hold at every size: with 240,000 keys, the peak of the sequence is 30% too low.
         self.check(RULES, payments(500_000))
 
     def test_long_strings(self) -> None:
