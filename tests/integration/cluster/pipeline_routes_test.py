@@ -25,6 +25,8 @@ GROUPS = "/api/v1/cluster/pipeline-groups"
 HOT = "stream Hot = T .where(v > 30) .emit(v: v)"
 OUT = 'connector Out = file(path: "{}.jsonl")\n'
 KEEP = OUT.format("out") + "stream Kept = Hot .emit(v: v) .to(Out)"
+# On a busy host a test can outlast the idle timeout, which would close windows in only one of the compared pipelines.
+NEVER_IDLE = ("--idle-timeout", "1h")
 
 IMMEDIATE = ["A .where(v > {v}) .emit(k: k, v: v)",
              "merge(A, B) .where(v < {v}) .emit(k: k, v: v * 0.5)",
@@ -42,7 +44,7 @@ TIMED = ["{m} {w} .partition_by(k) .window({t}ms) .aggregate(n: count(), s: sum(
 
 def random_programs(chance, pairs=12):
     """The sender, the receiver, and streams that write the receiver's output to `Out`."""
-    sender, receiver, ledger = ["stream MEnd = End .emit(v: v)", "stream MPing = Ping .emit(v: v)"], ["stream OEnd = MEnd .emit(done: v)"], ["stream LEnd = OEnd .to(Out)"]
+    sender, receiver, ledger = ["stream MEnd = End .emit(v: v)"], ["stream OEnd = MEnd .emit(done: v)"], ["stream LEnd = OEnd .to(Out)"]
     for i in range(pairs):
         first = chance.choice(IMMEDIATE * 2 + BUFFERING)
         # For buffered rows, and for several matches of one late event, the manual promises equality only under a watermark.
@@ -116,17 +118,7 @@ class Equality(Routes):
     def setUp(self):
         super().setUp()
         self.transports = {"direct": {"transport": "direct"}, "nats": {}, "mqtt": {"mqtt_broker": self.mosquitto()}}
-        self.cluster = Cluster(self, workers=3, timeout=6, worker_options=("--checkpoint-interval", "1s"))
-        stopped = threading.Event()
-        self.addCleanup(stopped.set)
-        threading.Thread(target=self.keep_active, args=(stopped,), daemon=True).start()
-
-    def keep_active(self, stopped):
-        """On a busy host a fault can outlast the idle timeout, which would advance time beyond the remaining events."""
-        while not stopped.wait(3):
-            for transport in self.transports:
-                with contextlib.suppress(OSError):
-                    self.cluster.post("events", event("Ping", 0, v=0), f"first-{transport}")
+        self.cluster = Cluster(self, workers=3, timeout=6, worker_options=("--checkpoint-interval", "1s", *NEVER_IDLE))
 
     def settle(self):
         for transport in self.transports:
@@ -208,7 +200,7 @@ class Equality(Routes):
 class OneServer(Routes):
     def setUp(self):
         super().setUp()
-        self.server = Machine(self, "server")
+        self.server = Machine(self, "server", *NEVER_IDLE)
 
     def test_random_programs_equal_one_program(self):
         for seed in range(1, 4):
