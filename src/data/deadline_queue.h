@@ -72,12 +72,7 @@ class DeadlineQueue {
   static bool later(const Entry& a, const Entry& b) { return b < a; }
   [[nodiscard]] bool front_is_in_heap() const { return !heap_.empty() && (waiting_ == 0 || heap_.front() < fifo_[first_]); }
   [[nodiscard]] std::size_t mask() const { return fifo_.size() - 1; }
-  void grow(std::size_t capacity) {
-    data::Buffer<Entry> bigger(std::max<std::size_t>(16, capacity));
-    for (std::size_t i = 0; i < waiting_; ++i) bigger[i] = fifo_[(first_ + i) & mask()];
-    fifo_ = std::move(bigger);
-    first_ = 0;
-  }
+  void grow(std::size_t capacity);
   data::Buffer<Entry> fifo_;  // a ring, its size a power of two
   std::size_t first_ = 0, waiting_ = 0;
   std::vector<Entry> heap_;

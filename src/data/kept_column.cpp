@@ -2,6 +2,8 @@
 
 #include <bit>
 
+#include "data/array_growth.h"
+
 namespace varpulis::data {
 namespace {
 
@@ -13,7 +15,7 @@ constexpr bool is_word(Kind kind) {
 template <typename T>
 void extend_to(LargeVector<T>& vector, std::size_t size) {
   if (vector.size() + 1 == size && size <= vector.capacity()) vector.emplace_back();
-  else if (vector.size() < size) data::resize(vector, size);
+  else if (vector.size() < size) data::resize_releasing(vector, size);
 }
 
 /// Copies what the ids stand for: rows of a batch, from `first` on, or kept ones. What `kept` does not have is left to
@@ -87,7 +89,7 @@ void KeptColumn::begin(Kind kind, bool held) {
 void KeptColumn::make_values() {
   if (kind_ == Kind::missing) return;
   LargeVector<Value> values;
-  data::resize(values, std::max(words_.size(), texts_.size()));
+  data::resize_releasing(values, std::max(words_.size(), texts_.size()));
   for (std::uint32_t id = 0; id < values.size(); ++id) values[id] = value(id);
   *this = KeptColumn();
   values_ = std::move(values);
@@ -98,20 +100,20 @@ void KeptColumn::put(const Column* from, std::span<const std::uint32_t> rows, st
   const Kind kind = from == nullptr ? Kind::missing : uniform_kind(*from);
   begin(kind, held);
   if (is_word(kind_)) {
-    if (words_.size() < id_end) data::resize(words_, id_end);
+    if (words_.size() < id_end) data::resize_releasing(words_, id_end);
     const std::uint64_t* const words = from->words.data();
     for (std::size_t i = 0; i < rows.size(); ++i) words_[ids[i]] = words[rows[i]];
     return;
   }
   if (kind_ == Kind::text) {
-    if (texts_.size() < id_end) data::resize(texts_, id_end);
+    if (texts_.size() < id_end) data::resize_releasing(texts_, id_end);
     const TextView* const texts = from->texts.data();
     std::size_t i = 0;
     for (; i < rows.size() && texts[rows[i]].is_inline(); ++i) texts_[ids[i]] = texts[rows[i]];
     if (i == rows.size()) return;
     make_values();
   }
-  if (values_.size() < id_end) data::resize(values_, id_end);
+  if (values_.size() < id_end) data::resize_releasing(values_, id_end);
   if (from == nullptr) {
     for (const std::uint32_t id : ids) values_[id] = Value();
   } else if (is_word(kind)) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/array_growth.h"
 #include "data/resident_bytes.h"
 
 namespace varpulis::data {
@@ -28,7 +29,7 @@ void KeptEvents::fill(const Rows& rows, std::span<const std::uint32_t> indices, 
     for (const std::uint32_t i : indices) batch_rows.push_back(rows.row(i));
     KeptRows::fill(rows.batch, batch_rows, ids);
   }
-  if (keys_.size() < id_end()) data::resize(keys_, id_end());
+  if (keys_.size() < id_end()) data::resize_releasing(keys_, id_end());
   has_flags_ = has_flags_ || !rows.keys->flags.empty();
   const std::uint32_t type = rows.types ? 0 : type_number(*rows.type);
   for (std::size_t i = 0; i < indices.size(); ++i) {
@@ -51,7 +52,7 @@ std::uint32_t KeptEvents::add(std::string_view type, EventTime time, std::uint64
     for (const auto& [name, value] : fields.entries()) order.push_back(name);
     id = keep(all, order);
   }
-  if (keys_.size() < id_end()) data::resize(keys_, id_end());
+  if (keys_.size() < id_end()) data::resize_releasing(keys_, id_end());
   has_flags_ = has_flags_ || flags != 0;
   keys_[id] = {.time = time.ns, .root = root, .type = type_number(type), .flags = flags};
   return id;

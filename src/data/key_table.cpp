@@ -1,5 +1,6 @@
 #include "data/key_table.h"
 
+#include "data/array_growth.h"
 #include "data/compare.h"
 #include "data/prefetch_text.h"
 #include "data/resident_bytes.h"
@@ -65,8 +66,8 @@ void hash_column(const Column& column, std::size_t rows, std::uint64_t* to) {
 
 template <typename T>
 void append_default(LargeVector<T>& vector) {
-  if (vector.size() == vector.capacity()) vector.reserve(grown_capacity(vector.size() + 1, sizeof(T)));
-  vector.emplace_back();
+  if (vector.size() < vector.capacity()) vector.emplace_back();
+  else resize_releasing(vector, vector.size() + 1);
 }
 
 }  // namespace
@@ -329,6 +330,8 @@ std::uint64_t KeyTable::resident_bytes() const {
 void KeyTable::clear() { *this = KeyTable(width_); }
 
 void KeyTable::grow() {
+  if (const std::size_t bytes = slots_.size() * sizeof(slots_[0]); bytes >= growth_slice_bytes)
+    os::discard_pages(slots_.data(), bytes);
   slots_.assign(std::max<std::size_t>(16, slots_.size() * 2), 0);
   const std::size_t mask = slots_.size() - 1;
   for (std::uint32_t id = 0; id < hash_of_.size(); ++id) {

@@ -27,13 +27,15 @@ SizeSample sample_sizes(std::uint64_t count, std::uint64_t ranges, std::uint64_t
 }  // namespace
 
 std::uint64_t sampled_bytes(std::uint64_t count, const std::function<std::uint64_t(std::size_t)>& bytes_of) {
-  constexpr std::uint64_t few_ranges = 128, many_ranges = 2048, guesses_min = 32;
-  SizeSample sample;
-  for (const std::uint64_t ranges : {few_ranges, many_ranges}) {
-    sample = sample_sizes(count, ranges, UINT64_MAX, bytes_of);
-    if (sample.largest_guess <= sample.sum / guesses_min) return sample.sum;
+  constexpr std::uint64_t few_ranges = 128, many_ranges = 2048, most_ranges = 16'384;
+  // How many large elements a sample must have seen to be precise, to be usable, and to justify the largest sample.
+  constexpr std::uint64_t precise_guesses = 64, usable_guesses = 32, several_guesses = 4;
+  for (std::uint64_t ranges = few_ranges;; ranges = ranges == few_ranges ? many_ranges : most_ranges) {
+    const SizeSample sample = sample_sizes(count, ranges, UINT64_MAX, bytes_of);
+    if (sample.largest_guess <= sample.sum / precise_guesses) return sample.sum;
+    if (ranges == most_ranges || (ranges == many_ranges && sample.largest_guess > sample.sum / several_guesses))
+      return sample_sizes(count, ranges, sample.sum / usable_guesses, bytes_of).sum;
   }
-  return sample_sizes(count, many_ranges, sample.sum / guesses_min, bytes_of).sum;
 }
 
 }  // namespace varpulis::data

@@ -13,7 +13,7 @@ TEST(SampledBytes, is_exact_for_few_or_equal_elements) {
 
 TEST(SampledBytes, sees_periodic_elements) {
   constexpr std::uint64_t count = 1U << 20U;
-  for (const std::uint64_t period : {2, 3, 16}) {
+  for (const std::uint64_t period : {2, 3, 16, 50}) {
     const std::uint64_t expected = count / period * 5000;
     EXPECT_NEAR(sampled_bytes(count, [period](std::size_t i) { return i % period == 0 ? 5000U : 0U; }), expected,
                 0.25 * expected)

@@ -16,6 +16,8 @@ void keep_freed_memory(int block_bytes_max = 4 << 20);
 void release_freed_memory();
 /// A hint to back the range with huge pages.
 void prefer_huge_pages(void* memory, std::size_t bytes);
+/// A hint to return the whole pages of the range to the system. Their contents are undefined afterwards.
+void discard_pages(void* memory, std::size_t bytes);
 
 /// text.rfind(byte), vectorized where the C library offers that.
 [[nodiscard]] std::size_t find_last(std::string_view text, char byte);

@@ -1,5 +1,7 @@
 #include "ops/joins/join_buffer.h"
 
+#include "data/array_growth.h"
+
 namespace varpulis::ops {
 
 std::uint32_t JoinBuffer::add(std::uint32_t key, std::uint32_t source, std::int64_t time, std::uint32_t row,
@@ -7,7 +9,7 @@ std::uint32_t JoinBuffer::add(std::uint32_t key, std::uint32_t source, std::int6
   std::uint32_t id = 0;
   if (free_.empty()) {
     id = static_cast<std::uint32_t>(entries_.size());
-    data::resize(entries_, entries_.size() + 1);
+    data::resize_releasing(entries_, entries_.size() + 1);
   } else {
     id = free_.back();
     free_.pop_back();

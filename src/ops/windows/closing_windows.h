@@ -1,6 +1,7 @@
 #pragma once
 // What tumbling and session windows share: one open window for each slot, which closes at a deadline or when a row of its own key is past
 // it.
+#include "data/array_growth.h"
 #include "data/container_bytes.h"
 #include "data/deadline_queue.h"
 #include "data/held_times.h"
@@ -205,7 +206,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   };
 
   void prepare(const WindowRows& rows) {
-    if (rows.count > 0 && rows.slots > windows_.size()) data::resize(windows_, rows.slots);
+    if (rows.count > 0 && rows.slots > windows_.size()) data::resize_releasing(windows_, rows.slots);
     if (keeps_starts_ && rows.slots > starts_.size()) starts_.resize(rows.slots);
   }
 

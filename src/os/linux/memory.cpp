@@ -1,6 +1,7 @@
 #include "os/memory.h"
 
 #include <fstream>
+#include <memory>
 
 #include <malloc.h>
 #include <sys/mman.h>
@@ -29,6 +30,11 @@ void keep_freed_memory([[maybe_unused]] int block_bytes_max) {
 }
 
 void prefer_huge_pages(void* memory, std::size_t bytes) { ::madvise(memory, bytes, MADV_HUGEPAGE); }
+
+void discard_pages(void* memory, std::size_t bytes) {
+  const auto page = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  if (std::align(page, page, memory, bytes) != nullptr) ::madvise(memory, bytes / page * page, MADV_DONTNEED);
+}
 
 std::size_t find_last(std::string_view text, char byte) {
   const auto* const found = static_cast<const char*>(::memrchr(text.data(), byte, text.size()));

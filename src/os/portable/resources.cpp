@@ -31,6 +31,7 @@ std::size_t available_processors(const std::string& /*root*/) {
 
 std::uint64_t memory_limit(const std::string& /*root*/) { return physical_memory(); }
 void keep_freed_memory(int /*block_bytes_max*/) {}
+void discard_pages(void* /*memory*/, std::size_t /*bytes*/) {}
 void prefer_huge_pages(void* /*memory*/, std::size_t /*bytes*/) {}
 std::size_t find_last(std::string_view text, char byte) { return text.rfind(byte); }
 

@@ -55,6 +55,7 @@ std::uint64_t memory_limit(const std::string& /*root*/) {
 
 void keep_freed_memory(int /*block_bytes_max*/) {}
 void release_freed_memory() { ::_heapmin(); }
+void discard_pages(void* /*memory*/, std::size_t /*bytes*/) {}
 void prefer_huge_pages(void* /*memory*/, std::size_t /*bytes*/) {}
 std::size_t find_last(std::string_view text, char byte) { return text.rfind(byte); }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/array_growth.h"
 #include "data/resident_bytes.h"
 #include "pattern/chain/serial_order.h"
 
@@ -11,11 +12,11 @@ namespace varpulis::pattern {
 std::uint32_t ChainRuns::add() {
   const auto run = static_cast<std::uint32_t>(runs_.size());
   if (runs_.size() < runs_.capacity()) runs_.emplace_back();
-  else data::resize(runs_, run + 1);
-  if (more_values_each_ > 0) data::resize(more_values_, more_values_.size() + more_values_each_);
-  if (more_rows_each_ > 0) data::resize(more_rows_, more_rows_.size() + more_rows_each_);
-  if (more_numbers_each_ > 0) data::resize(more_numbers_, more_numbers_.size() + more_numbers_each_);
-  if (origins_each_ > 0) data::resize(origins_, origins_.size() + origins_each_);
+  else data::resize_releasing(runs_, run + 1);
+  if (more_values_each_ > 0) data::resize_releasing(more_values_, more_values_.size() + more_values_each_);
+  if (more_rows_each_ > 0) data::resize_releasing(more_rows_, more_rows_.size() + more_rows_each_);
+  if (more_numbers_each_ > 0) data::resize_releasing(more_numbers_, more_numbers_.size() + more_numbers_each_);
+  if (origins_each_ > 0) data::resize_releasing(origins_, origins_.size() + origins_each_);
   return run;
 }
 

@@ -17,7 +17,14 @@ class RunKey {
     if (is_packed()) bytes_ = other.bytes_;
     else ::new (bytes_.data()) data::Value(std::move(other.stored()));
   }
-  RunKey& operator=(RunKey&&) = delete;
+  RunKey& operator=(RunKey&& other) noexcept {
+    if (this == &other) return *this;
+    clear_key();
+    packed_size_ = other.packed_size_;
+    if (is_packed()) bytes_ = other.bytes_;
+    else stored() = std::move(other.stored());
+    return *this;
+  }
   ~RunKey() {
     if (!is_packed()) stored().~Value();
   }

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "data/array_growth.h"
+
 namespace varpulis::pattern {
 
 /// Takes a list out of a full bucket: what stands behind the bucket only because that was full moves into it.
@@ -61,7 +63,7 @@ void RunLists::reserve(std::size_t lists) {
 void RunLists::grow() {
   displaced_ = 0;
   const std::size_t size = buckets_.size();
-  data::resize(buckets_, std::max(buckets_min, size * 2));
+  data::resize_releasing(buckets_, std::max(buckets_min, size * 2));
   home_shift_ = static_cast<std::uint32_t>(32 - std::countr_zero(buckets_.size()));
   std::vector<std::pair<std::uint32_t, std::uint32_t>> later;  // hash and run of lists that would stand before the place they are taken from
   for (std::size_t from = size; from-- > 0;) {

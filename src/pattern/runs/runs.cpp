@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/assert.h"
+#include "data/array_growth.h"
 
 namespace varpulis::pattern {
 
@@ -38,12 +39,12 @@ std::uint32_t Runs::open(std::uint32_t partition) {
   if (id == none) {
     id = static_cast<std::uint32_t>(runs_.size());
     const std::size_t count = runs_.size() + 1;
-    data::resize(runs_, count);
-    data::resize(captured_, count * program_.slots);
-    data::resize(progress_, count * program_.sequences.size());
-    data::resize(last_of_step_, count * program_.steps.size());
+    data::resize_releasing(runs_, count);
+    data::resize_releasing(captured_, count * program_.slots);
+    data::resize_releasing(progress_, count * program_.sequences.size());
+    data::resize_releasing(last_of_step_, count * program_.steps.size());
     std::ranges::fill(std::span(last_of_step_).last(program_.steps.size()), none);
-    data::resize(values_, count * program_.values.size());
+    data::resize_releasing(values_, count * program_.values.size());
   } else {
     free_run_ = runs_[id].newer;
   }
@@ -106,7 +107,7 @@ std::vector<std::uint32_t> Runs::in_order() const {
 std::uint32_t Runs::new_element() {
   ++live_elements_;
   if (free_element_ == none) {
-    data::resize(elements_, elements_.size() + 1);
+    data::resize_releasing(elements_, elements_.size() + 1);
     return static_cast<std::uint32_t>(elements_.size() - 1);
   }
   const std::uint32_t id = free_element_;

@@ -61,7 +61,7 @@ class ResidentMemory(Program):
         # A pipe, because the pages of a mapped file would count. ru_maxrss would include the memory of this process.
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
             assert process.stdin is not None
-            process.stdin.write(f"{events}{START + 1000},last,0,n\n")
+            process.stdin.write(f"{events}{START + 2000},last,0,n\n")
             process.stdin.flush()
             read_until(process.stdout, "Last")
             status = pathlib.Path(f"/proc/{process.pid}/status").read_text()
@@ -76,8 +76,11 @@ class ResidentMemory(Program):
                 self.assertAlmostEqual(reported, resident - baseline, delta=(resident - baseline) / 4)
 
     def test_each_kind_of_state(self) -> None:
-        # The bound does not hold at every size: with 240,000 keys, the peak of the sequence is 30% too low.
-        self.check(RULES, payments(500_000))
+        self.check(RULES, payments(240_000))
+
+    def test_just_after_the_arrays_have_grown(self) -> None:
+        self.check(RULES, payments(280_000))
+        self.check({"sequence": RULES["sequence"]}, payments(1_100_000))
 
     def test_long_strings(self) -> None:
         self.check({"long strings": LONG_STRINGS}, payments(50_000, 1000))
