@@ -83,9 +83,9 @@ class Server:
         self.port, self.pid = int(found[1]), process.pid
         self.connection = Connection(self.port)
 
-    def deploy(self, source: str, name: str = "rules") -> str:
+    def deploy(self, source: str, name: str = "rules", **settings: int) -> str:
         """Its path."""
-        answer = self.connection.call(request("POST", "/api/v1/pipelines", {"name": name, "source": source}))
+        answer = self.connection.call(request("POST", "/api/v1/pipelines", {"name": name, "source": source, **settings}))
         return f"/api/v1/pipelines/{json.loads(answer)['id']}"
 
     def processor_seconds(self) -> float:

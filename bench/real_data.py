@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -86,6 +87,8 @@ def conditions(settings: Settings) -> str:
 
 def main() -> None:
     options = parse_options()
+    # A background job ignores SIGINT, and so would the programs that a workload has to interrupt.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     sys.path += [str(ROOT / "build/duckdb"), str(ROOT / "build/polars"), str(ROOT / "build/formats")]
     programs = {name: program for name, program in ((OURS, options.program), (BASELINE, options.baseline)) if program}
     options.cache.mkdir(parents=True, exist_ok=True)

@@ -34,7 +34,8 @@ a periodic checkpoint, sampled at intervals of at least 5 ms, and includes the c
     "server": """## Pauses and recovery of a server
 
 Times are elapsed times, and lower ratios are better. `pause` is the slowest of the single-event requests during three checkpoints. `recovery` lasts from the restart after
-SIGKILL to the first match. The large state is measured once. In the ratio, a pause counts as at least 50 ms, and a recovery as at least 500 ms.""",
+SIGKILL to the first match. The large state is measured once. In the ratio, a pause counts as at least 50 ms, and a recovery as at least 500 ms.
+`shuffle` is the same pipeline with two partitions on that server.""",
     "bytes": """## Memory per key
 
 The ratio is bytes per key. Each key has 16 characters and one partial match. `bytes` is the peak resident memory of `run`, above that of a stateless program.
@@ -42,7 +43,7 @@ The ratio is bytes per key. Each key has 16 characters and one partial match. `b
     "sizing": """## Sizing from a sample
 
 The prediction is ten times the `peak_state_bytes` that `--stats=json` reports for a tenth of the keys. The measurement is the peak resident memory of `run`
-before its input ends, above that of a stateless program. The ratio is the relative error.""",
+before its input ends, above that of a stateless program. The ratio is the relative error. `server` compares a sample with `--provenance` to the server above.""",
     "http": """## HTTP batches
 
 A lower ratio is better. A server with a state directory filters small events in batches of 10,000. Its time covers all threads, including network and journal I/O.""",

@@ -1,5 +1,6 @@
 """A server with many open sequences: its pauses during checkpoints, its recovery from a crash, and its memory."""
 import contextlib
+import functools
 import http.client
 import json
 import os
@@ -15,7 +16,7 @@ from live_server import KEY, Server, server
 
 from realistic.harness import OURS, Failure, Figure, Settings, Workload, of_baseline
 from realistic.large_state import KEYS, PATIENCE
-from realistic.state_size import PROGRAMS, peak_bytes, per_key
+from realistic.state_size import PROGRAMS, peak_bytes, per_key, prediction
 
 BATCH, CHECKPOINTS = 10_000, 3
 EVENT = '{"event_type":"%s","fields":{"card":"card-%011d","amount":%d}}'
@@ -80,11 +81,11 @@ def longest_pause(running: Server, folder: pathlib.Path, key: int) -> float:
     return longest
 
 
-def life_cycle(program: str, keys: int, settings: Settings) -> Measured:
+def life_cycle(program: str, keys: int, partitions: int, settings: Settings) -> Measured:
     with tempfile.TemporaryDirectory(dir=settings.scratch) as name:
         folder = pathlib.Path(name)
         with until_killed(program, folder) as running:
-            running.deploy(PROGRAMS["sequence"])
+            running.deploy(PROGRAMS["sequence"], partitions=partitions)
             empty = peak_bytes(running.pid)
             for first in range(0, keys, BATCH):
                 send(running, "Payment", range(first, min(first + BATCH, keys)))
@@ -98,18 +99,22 @@ def life_cycle(program: str, keys: int, settings: Settings) -> Measured:
     return Measured(pause, recovery, growth)
 
 
-def measure(settings: Settings) -> list[Figure]:
+def measure(workload: str, partitions: int, settings: Settings) -> list[Figure]:
     many, few = settings.scaled(KEYS), settings.scaled(KEYS // 100)
-    small = [life_cycle(settings.programs[OURS], few, settings) for _ in range(settings.repeat)]
-    large = {name: life_cycle(program, many, settings) for name, program in settings.programs.items()}
+    small = [life_cycle(settings.programs[OURS], few, partitions, settings) for _ in range(settings.repeat)]
+    large = {name: life_cycle(program, many, partitions, settings) for name, program in settings.programs.items()}
 
     def relative(field: str, floor: float) -> Figure:
         seconds = {name: getattr(each, field) for name, each in large.items()}
         reference = statistics.median(getattr(each, field) for each in small)
-        return Figure(f"server/{field}", f"{seconds[OURS] * 1000:,.0f} ms with {many:,} keys, {reference * 1000:,.0f} ms with {few:,}",
+        return Figure(f"{workload}/{field}", f"{seconds[OURS] * 1000:,.0f} ms with {many:,} keys, {reference * 1000:,.0f} ms with {few:,}",
                       max(seconds[OURS], floor) / max(reference, floor), 4, is_cost=True, of_baseline=of_baseline(seconds), section="server")
 
-    return [relative("pause", PAUSE_MIN), relative("recovery", RECOVERY_MIN), per_key("server/sequence", {name: each.growth for name, each in large.items()}, many, 300)]
+    times = [relative("pause", PAUSE_MIN), relative("recovery", RECOVERY_MIN)]
+    if partitions > 1:
+        return times
+    return [*times, per_key("server/sequence", {name: each.growth for name, each in large.items()}, many, 300),
+            prediction("server", "sequence", large[OURS].growth, KEYS, settings, "--provenance")]
 
 
-WORKLOADS: dict[str, Workload] = {"server": Workload(measure, lambda _: None)}
+WORKLOADS: dict[str, Workload] = {name: Workload(functools.partial(measure, name, partitions), lambda _: None) for name, partitions in (("server", 1), ("shuffle", 2))}

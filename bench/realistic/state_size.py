@@ -64,16 +64,19 @@ def bytes_per_key(kind: str, settings: Settings) -> list[Figure]:
     return [per_key(f"bytes/{kind}", {name: growth(program, kind, settings) for name, program in settings.programs.items()}, settings.scaled(KEYS), BYTES_GOALS[kind])]
 
 
-def sizing(kind: str, settings: Settings) -> list[Figure]:
+def prediction(name: str, kind: str, measured: float, keys: int, settings: Settings, *options: str) -> Figure:
     program, output = settings.programs[OURS], settings.scratch / "sample"
-    run_program(program, ["run", "--json", "--stats=json", "-e", PROGRAMS[kind], str(payments(settings, KEYS // 10))], 1, output)
+    run_program(program, ["run", "--json", "--stats=json", *options, "-e", PROGRAMS[kind], str(payments(settings, keys // 10))], 1, output)
     (streams,) = (json.loads(line)["streams"] for line in output.with_suffix(".log").read_text().splitlines() if line.startswith("{"))
-    measured = growth(program, kind, settings)
-    text = f"{settings.scaled(KEYS):,} keys: {measured / 1e6:,.1f} MB measured"
+    text = f"{settings.scaled(keys):,} keys: {measured / 1e6:,.1f} MB measured"
     if "peak_state_bytes" not in streams[0]:
-        return [Figure(f"sizing/{kind}", f"{text}; this build reports no peak", None, None, section="sizing")]
+        return Figure(f"sizing/{name}", f"{text}; this build reports no peak", None, None, section="sizing")
     predicted = 10 * sum(stream["peak_state_bytes"] for stream in streams)
-    return [Figure(f"sizing/{kind}", f"{text}, {predicted / 1e6:,.1f} MB predicted", abs(predicted / measured - 1), 0.25, is_cost=True, section="sizing")]
+    return Figure(f"sizing/{name}", f"{text}, {predicted / 1e6:,.1f} MB predicted", abs(predicted / measured - 1), 0.25, is_cost=True, section="sizing")
+
+
+def sizing(kind: str, settings: Settings) -> list[Figure]:
+    return [prediction(kind, kind, growth(settings.programs[OURS], kind, settings), KEYS, settings)]
 
 
 WORKLOADS = {**{f"bytes/{kind}": Workload(functools.partial(bytes_per_key, kind), payments) for kind in BYTES_GOALS},
