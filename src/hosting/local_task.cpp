@@ -13,6 +13,9 @@ class LocalTaskGroup final : public TaskGroup {
     return std::make_unique<LocalTask>(engine::PartitionTask::open(spec, {}), &pool_, tenant_);
   }
   TaskHealth check() override { return {}; }
+  live::CapturedTasks capture() override {
+    return {.detach = [this](const std::vector<std::string>& /*snapshots*/) { pool_.detach(); }};
+  }
 
  private:
   TaskPool& pool_;
@@ -38,7 +41,7 @@ void LocalTask::send(std::string request) {
     requests_.push_back(std::move(request));
     if (std::exchange(is_running_, true)) return;
   }
-  if (pool_ == nullptr) return handle_requests();
+  if (pool_ == nullptr || pool_->is_detached()) return handle_requests();
   pool_->run(tenant_, [this, note = &RunningHere::current()] {
     const RunningHere running(*note);
     handle_requests();

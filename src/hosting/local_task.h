@@ -14,9 +14,13 @@ class TaskPool {
   explicit TaskPool(std::size_t threads) : threads_(threads) {}
 
   void run(std::string_view tenant, std::function<void()> work);
+  /// In a forked process, which lacks the threads: tasks run on the calling thread from now on.
+  void detach() { is_detached_ = true; }
+  [[nodiscard]] bool is_detached() const { return is_detached_; }
 
  private:
   const std::size_t threads_;
+  bool is_detached_ = false;
   std::once_flag started_;
   std::optional<WorkQueue> queue_;
 };

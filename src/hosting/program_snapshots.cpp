@@ -11,9 +11,10 @@ constexpr std::uint64_t state_copy_factor = 3, state_response_factor = 6;
 }  // namespace
 
 std::shared_ptr<live::EngineSnapshot> Program::take_snapshot(std::uint64_t claimed_bytes) {
-  // A forked process has neither the threads nor the connections of the tasks.
-  if (tasks_ || !saver_) return nullptr;
-  return snapshots_->take(instance_->engine(), claimed_bytes);
+  if (!saver_) return nullptr;
+  // The rest of the claim is for the serialized state of the tasks, which is not streamed.
+  const std::uint64_t page_bytes = tasks_ ? std::min(claimed_bytes, account_->bytes()) : claimed_bytes;
+  return snapshots_->take(instance_->engine(), tasks_.get(), page_bytes);
 }
 
 /// `done` is called between two steps, or when the program ends.

@@ -14,8 +14,22 @@ std::string snapshot_warning(const Error& cause) {
 
 }  // namespace
 
-std::shared_ptr<live::EngineSnapshot> StateSnapshots::take(const engine::Engine& engine, std::uint64_t claimed_bytes) {
-  if (account_.bytes() < std::max(snapshot_bytes_min, budget_.used() / snapshot_process_divisor)) return nullptr;
+std::shared_ptr<live::EngineSnapshot> StateSnapshots::take(const engine::Engine& engine, TaskGroup* tasks,
+                                                           std::uint64_t claimed_bytes) {
+  if (!is_worth_a_fork() || !engine.check()) return nullptr;
+  return track(live::EngineSnapshot::take(engine, options(claimed_bytes),
+                                          tasks != nullptr ? tasks->capture() : live::CapturedTasks()));
+}
+
+std::shared_ptr<live::EngineSnapshot> StateSnapshots::take(const engine::PartitionTask& task) {
+  return is_worth_a_fork() ? track(live::EngineSnapshot::take(task, options(0))) : nullptr;
+}
+
+bool StateSnapshots::is_worth_a_fork() const {
+  return is_supported_ && account_.bytes() >= std::max(snapshot_bytes_min, budget_.used() / snapshot_process_divisor);
+}
+
+live::EngineSnapshot::Options StateSnapshots::options(std::uint64_t claimed_bytes) {
   // The pages that other pipelines write are copied too, so the caller's claim may not suffice.
   const auto added = std::make_shared<std::uint64_t>(0);
   const auto check_memory = [this, claimed_bytes, added](std::uint64_t copied_bytes) -> Result<void> {
@@ -33,9 +47,14 @@ std::shared_ptr<live::EngineSnapshot> StateSnapshots::take(const engine::Engine&
     account_.release(*added);
     if (!result && result.error().code() != ErrorCode::cancelled) warn_(snapshot_warning(result.error()));
   };
-  const auto snapshot = live::EngineSnapshot::take(engine, {.check_memory = check_memory, .on_end = on_end});
+  return {.check_memory = check_memory, .on_end = on_end};
+}
+
+std::shared_ptr<live::EngineSnapshot> StateSnapshots::track(
+    const Result<std::shared_ptr<live::EngineSnapshot>>& snapshot) {
   if (!snapshot) {
-    if (snapshot.error().code() != ErrorCode::unsupported) warn_(snapshot_warning(snapshot.error()));
+    is_supported_ = snapshot.error().code() != ErrorCode::unsupported;
+    if (is_supported_) warn_(snapshot_warning(snapshot.error()));
     return nullptr;
   }
   std::erase_if(taken_, [](const auto& each) { return each.expired(); });

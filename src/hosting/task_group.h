@@ -4,6 +4,7 @@
 
 #include "engine/partition_task.h"
 #include "hosting/cause.h"
+#include "live/captured_tasks.h"
 
 namespace varpulis::hosting {
 
@@ -20,6 +21,8 @@ class TaskGroup : public engine::TaskLinker {
  public:
   /// Detects failures and follows placement changes while the pipeline is idle. Called between steps.
   [[nodiscard]] virtual TaskHealth check() = 0;
+  /// Between epochs, directly before a fork. Waits until remote tasks have begun their snapshots.
+  [[nodiscard]] virtual live::CapturedTasks capture() = 0;
 };
 
 struct TaskSet {

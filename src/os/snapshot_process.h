@@ -19,8 +19,14 @@ class SnapshotProcess {
 
   /// After any error, such as `unsupported` on a system without such copies, do the work in this process.
   [[nodiscard]] static Result<SnapshotProcess> begin(const Work& work);
+  /// Sends a message to the work, which must read it before it writes. Any thread; errors as for receive().
+  [[nodiscard]] Result<void> send(std::string_view message, const Receiver& receiver);
+  /// In the work: waits for the next message.
+  [[nodiscard]] static Result<std::string> read_message();
   /// Waits for the end of the copy, on any thread. `unavailable`: it was killed, or was silent for too long.
   [[nodiscard]] Result<std::string> receive(const Receiver& receiver);
+  /// As Receiver::check gets them.
+  [[nodiscard]] std::uint64_t copied_bytes() const { return copied_bytes_(); }
 
   // For work without output or result.
   /// None: still running. `unavailable`: the copy was killed, for example because memory ran out.
@@ -31,7 +37,8 @@ class SnapshotProcess {
   SnapshotProcess() = default;
 
   Process process_;
-  File output_, result_;  // the result or the error message follows the end of the output
+  File output_;
+  File result_;  // a socket: messages go in, and the result or the error follows the end of the output
   std::function<std::uint64_t()> copied_bytes_;
 };
 

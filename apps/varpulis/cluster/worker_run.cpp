@@ -349,9 +349,9 @@ void WorkerRun::open_tasks() {
   const auto run = [this](std::string_view tenant, std::function<void()> work) {
     host_->task_pool().run(tenant, std::move(work));
   };
-  task_service_.emplace(
-      threads_, host_->memory(),
-      cluster::TaskService::Options{.release = std::string(version()), .compile = compile, .run = run});
+  task_service_.emplace(threads_, host_->memory(),
+                        cluster::TaskService::Options{
+                            .release = std::string(version()), .compile = compile, .run = run, .warn = parts_->tell});
 }
 
 Result<void> WorkerRun::open_data_path(const cluster::CallService& calls, const cluster::Endpoint& own) {

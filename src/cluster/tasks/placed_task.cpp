@@ -1,6 +1,7 @@
 #include "cluster/tasks/placed_task.h"
 
 #include "base/hinted_message.h"
+#include "runtime/tasks/messages.h"
 #include "runtime/tasks/task_failure.h"
 
 namespace varpulis::cluster {
@@ -26,12 +27,14 @@ PlacedTask::PlacedTask(TaskClient& client, const std::string& pipeline, TaskDefi
 }
 
 void PlacedTask::send(std::string request) {
+  if (detached_) return;
   if (local_) return local_->send(std::move(request));
   channel_.requests.push_back(std::move(request));
   poll();
 }
 
 std::optional<Result<std::string>> PlacedTask::take_reply() {
+  if (detached_) return runtime::save_reply(std::move(*detached_));
   if (channel_.replies.empty() && !local_) return std::nullopt;
   if (channel_.replies.empty()) return local_->receive();
   Result<std::string> reply = std::move(channel_.replies.front());
@@ -72,9 +75,9 @@ void PlacedTask::follow_placement(std::int64_t now) {
 
 Result<std::unique_ptr<engine::PartitionTask>> PlacedTask::rebuild() const {
   const TaskLog& log = channel_.log;
-  VARPULIS_TRY(std::string snapshot, log.snapshot());
+  VARPULIS_TRY(std::string snapshot, log.snapshot()->read_all());
   VARPULIS_TRY(auto task, engine::PartitionTask::open(spec_, std::exchange(snapshot, {})));
-  for (std::size_t i = 0; i < log.size(); ++i) {
+  for (std::uint64_t i = log.begin(); i < log.end(); ++i) {
     VARPULIS_TRY(const std::string request, log.request(i));
     VARPULIS_CHECK(task->handle(request));
   }
@@ -95,7 +98,7 @@ void PlacedTask::hand_over() {
   std::optional<std::string> snapshot = local_->snapshot();
   if (!snapshot) return;
   local_.reset();
-  channel_.log.reset(std::move(*snapshot));
+  channel_.log.reset(*snapshot);
   session_->open();
 }
 

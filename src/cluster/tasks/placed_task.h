@@ -18,6 +18,16 @@ class PlacedTask {
   void poll();
   void report_to(hosting::TaskHealth& health);
 
+  /// Between epochs: while this is set, poll() asks a remote task for a snapshot.
+  void set_capturing(bool is_capturing) { channel_.is_capturing = is_capturing; }
+  /// A snapshot process could save the task: it runs in this process, or has a remote_snapshot().
+  [[nodiscard]] bool is_captured() const { return local_ || remote_snapshot(); }
+  [[nodiscard]] live::CapturedTasks::Fetch remote_snapshot() const {
+    return session_ && !local_ ? session_->current_snapshot() : nullptr;
+  }
+  /// In a snapshot process: the next request, which is `save`, is answered from the snapshot.
+  void detach(std::string snapshot) { detached_ = std::move(snapshot); }
+
  private:
   void follow_placement(std::int64_t now);
   [[nodiscard]] Result<std::unique_ptr<engine::PartitionTask>> rebuild() const;
@@ -34,6 +44,7 @@ class PlacedTask {
   std::optional<hosting::LocalTask> local_;  // while it exists, the log is empty and the session only probes
   std::optional<TaskSession> session_;
   std::optional<Error> failure_;  // of rebuild()
+  std::optional<std::string> detached_;
 
   std::int64_t next_lookup_ = INT64_MIN;
   std::int64_t placed_at_;  // when the task last had a worker

@@ -26,8 +26,11 @@ struct TaskReplies {
   std::vector<std::string> replies = {};
   std::optional<std::string> snapshot = {};  // the state after the last request
   std::uint64_t state_bytes = 0;
+  bool is_snapshot_deferred = false;  // ReadTaskSnapshotCall returns it
 
-  static auto wire_members(auto& of) { return std::tie(of.replies, of.snapshot, of.state_bytes); }
+  static auto wire_members(auto& of) {
+    return std::tie(of.replies, of.snapshot, of.state_bytes, of.is_snapshot_deferred);
+  }
 };
 
 /// A session has one call in flight. A repeated call gets the same response and is not executed again.
@@ -40,11 +43,29 @@ struct RunTaskCall {
   std::string snapshot = {};
   std::vector<std::string> replayed = {};  // requests whose replies the caller already has
   std::vector<std::string> requests = {};
-  bool wants_snapshot = false;
+  bool wants_snapshot = false, may_defer_snapshot = false;
 
   static auto wire_members(auto& of) {
-    return std::tie(of.session, of.sequence, of.definition, of.snapshot, of.replayed, of.requests, of.wants_snapshot);
+    return std::tie(of.session, of.sequence, of.definition, of.snapshot, of.replayed, of.requests, of.wants_snapshot,
+                    of.may_defer_snapshot);
   }
+};
+
+struct SnapshotChunk {
+  std::string bytes = {};
+  std::uint64_t total_bytes = 0;
+
+  static auto wire_members(auto& of) { return std::tie(of.bytes, of.total_bytes); }
+};
+
+/// Reads the snapshot that the call `sequence` has deferred, once, beside the later calls of the session.
+struct ReadTaskSnapshotCall {
+  static constexpr std::string_view name = "read-task-snapshot";
+  using Answer = SnapshotChunk;
+  std::string session = {};
+  std::uint64_t sequence = 0, offset = 0;
+
+  static auto wire_members(auto& of) { return std::tie(of.session, of.sequence, of.offset); }
 };
 
 /// Renews a session, and distinguishes a slow task from a lost one. Fails if the worker cannot run the task.

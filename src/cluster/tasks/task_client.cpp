@@ -30,6 +30,25 @@ class PlacedTaskGroup final : public hosting::TaskGroup {
     return health;
   }
 
+  live::CapturedTasks capture() override {
+    for (PlacedTask* const task : tasks_) task->set_capturing(true);
+    for (poll(); !std::ranges::all_of(tasks_, &PlacedTask::is_captured); poll()) responded_->wait(task_poll_interval);
+    live::CapturedTasks captured;
+    std::vector<PlacedTask*> remote;
+    for (PlacedTask* const task : tasks_) {
+      task->set_capturing(false);
+      if (live::CapturedTasks::Fetch fetch = task->remote_snapshot()) {
+        captured.remote.push_back(std::move(fetch));
+        remote.push_back(task);
+      }
+    }
+    captured.detach = [remote, pool = client_.parts().pool](std::vector<std::string> snapshots) {
+      if (pool != nullptr) pool->detach();
+      for (std::size_t i = 0; i < remote.size(); ++i) remote[i]->detach(std::move(snapshots[i]));
+    };
+    return captured;
+  }
+
  private:
   class Member final : public engine::TaskLink {
    public:

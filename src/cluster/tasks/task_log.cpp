@@ -1,51 +1,53 @@
 #include "cluster/tasks/task_log.h"
 
+#include <atomic>
+
 namespace varpulis::cluster {
 
-void TaskLog::reset(std::string snapshot) {
-  requests_.clear();
-  file_ = os::File();
-  memory_bytes_ = file_bytes_ = replay_cost_ = 0;
-  std::string().swap(snapshot_.bytes);  // an assignment might keep its capacity
-  snapshot_ = store(std::move(snapshot));
+TaskLog::TaskLog(TaskLogOptions options, std::function<void(std::string_view)> warn) : bytes_min_(options.bytes_min) {
+  const auto warn_once = [warn = std::move(warn), directory = options.spill_directory,
+                          has_warned = std::make_shared<std::atomic<bool>>()](std::error_code cause) {
+    if (has_warned->exchange(true)) return;
+    warn(fmt::format("cannot spill a task log to {}: {}; it stays in memory. Hint: check the free space of --state-dir",
+                     directory, cause.message()));
+  };
+  buffer_options_ = {.memory_bytes_max = options.memory_bytes_max,
+                     .directory = std::move(options.spill_directory),
+                     .on_failure = warn_once};
+  reset({});
 }
 
-void TaskLog::append(std::string request, std::size_t reply_bytes) {
+void TaskLog::append(std::string_view request, std::size_t reply_bytes) {
   // A checkpoint request is short, but expensive to replay.
-  replay_cost_ += sizeof(Entry) + request.size() + reply_bytes;
-  requests_.push_back(store(std::move(request)));
+  const std::uint64_t cost = sizeof(Entry) + request.size() + reply_bytes;
+  requests_.push_back({.buffer = newest_, .offset = newest_->size(), .size = request.size(), .replay_cost = cost});
+  newest_->append(request);
+  replay_cost_ += cost;
 }
 
-TaskLog::Entry TaskLog::store(std::string bytes) {
-  const std::size_t size = bytes.size();
-  if (memory_bytes_ + size > options_.memory_bytes_max && !options_.spill_directory.empty()) {
-    const std::error_code error = spill(bytes);
-    if (!error) return {.size = size, .offset = std::exchange(file_bytes_, file_bytes_ + size)};
-    if (!std::exchange(has_warned_, true))
-      warn_(fmt::format(
-          "cannot spill a task log to {}: {}; it stays in memory. Hint: check the free space of --state-dir",
-          options_.spill_directory, error.message()));
+std::shared_ptr<SpillBuffer> TaskLog::begin_snapshot() {
+  newest_ = std::make_shared<SpillBuffer>(buffer_options_);
+  return std::make_shared<SpillBuffer>(buffer_options_);
+}
+
+void TaskLog::compact(std::uint64_t position, Snapshot snapshot) {
+  if (position < begin_) return;
+  snapshot_ = std::move(snapshot);
+  for (; begin_ < position; ++begin_) {
+    replay_cost_ -= requests_.front().replay_cost;
+    requests_.pop_front();
   }
-  memory_bytes_ += size;
-  return {.size = size, .bytes = std::move(bytes)};
 }
 
-std::error_code TaskLog::spill(std::string_view bytes) {
-  if (!file_.is_open()) {
-    auto [file, error] = os::File::temporary(options_.spill_directory);
-    if (error) return error;
-    file_ = std::move(file);
-  }
-  return file_.write_at(file_bytes_, bytes);
+void TaskLog::reset(std::string_view snapshot) {
+  std::shared_ptr<SpillBuffer> buffer = begin_snapshot();
+  buffer->append(snapshot);
+  compact(end(), std::move(buffer));
 }
 
-Result<std::string> TaskLog::read(const Entry& entry) const {
-  if (entry.bytes.size() == entry.size) return entry.bytes;
-  std::string bytes(entry.size, '\0');
-  const auto [count, error] = file_.read_at(entry.offset, bytes);
-  if (count == entry.size) return bytes;
-  return os::file_error("read a task log in", options_.spill_directory,
-                        error ? error : std::make_error_code(std::errc::io_error));
+Result<std::string> TaskLog::request(std::uint64_t position) const {
+  const Entry& entry = requests_[position - begin_];
+  return entry.buffer->read(entry.offset, entry.size);
 }
 
 }  // namespace varpulis::cluster

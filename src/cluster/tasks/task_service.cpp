@@ -3,7 +3,9 @@
 #include <deque>
 
 #include "cluster/link.h"
+#include "cluster/tasks/deferred_snapshots.h"
 #include "engine/partition_task.h"
+#include "hosting/state_snapshots.h"
 #include "tenancy/records.h"
 
 namespace varpulis::cluster {
@@ -16,24 +18,44 @@ Error task_session_lost() { return {ErrorCode::not_found, "the task's session ha
 }  // namespace
 
 struct TaskService::Session {
-  Session(hosting::MemoryBudget& memory, std::string owner)
-      : tenant(std::move(owner)), account(memory, std::string(tenancy::family_of(tenant)), [] {}) {}
+  Session(hosting::MemoryBudget& memory, std::string owner, hosting::StateSnapshots::Warn warn)
+      : tenant(std::move(owner)),
+        account(memory, std::string(tenancy::family_of(tenant)), [] {}),
+        snapshots(memory, account, std::move(warn)) {}
 
   void discard(const Error& cause) {
     last_response = cause;
+    deferred.clear();
     task.reset();
     account.close();
   }
 
+  void measure(std::int64_t now) {
+    next_measurement = now + task_measuring_interval;
+    account.note(std::max(task->state_bytes(), snapshot_bytes.load()), {});
+  }
+
+  void add_snapshot(const RunTaskCall& call, TaskReplies& response) {
+    // The caller has failed to read a snapshot, which may still be here.
+    if (!call.may_defer_snapshot) deferred.clear();
+    std::shared_ptr<live::EngineSnapshot> forked = call.may_defer_snapshot ? snapshots.take(*task) : nullptr;
+    response.is_snapshot_deferred = forked != nullptr;
+    if (forked) deferred.add(call.sequence, std::move(forked));
+    else snapshot_bytes = response.snapshot.emplace(task->snapshot()).size();
+  }
+
   std::string tenant;
   hosting::MemoryBudget::Account account;
+  DeferredSnapshots deferred;
+  std::atomic<std::uint64_t> snapshot_bytes = 0;
   // Guarded by the mutex of the service.
   std::deque<std::function<void(Session&)>> jobs;
   bool is_busy = false;
   std::int64_t used_at = 0;
   // Owned by the running job.
   std::unique_ptr<engine::PartitionTask> task;
-  std::uint64_t next_sequence = 0, snapshot_bytes = 0;
+  hosting::StateSnapshots snapshots;
+  std::uint64_t next_sequence = 0;
   std::int64_t next_measurement = INT64_MIN;
   Result<TaskReplies> last_response = TaskReplies();  // an error is final
 };
@@ -41,6 +63,7 @@ struct TaskService::Session {
 bool TaskService::serve(std::string_view name, std::string_view bytes, const std::function<void(std::string)>& reply) {
   const auto handle = [this](auto&& call, const auto& done) { this->answer(std::forward<decltype(call)>(call), done); };
   if (name == RunTaskCall::name) serve_call<RunTaskCall>(bytes, reply, handle);
+  else if (name == ReadTaskSnapshotCall::name) serve_call<ReadTaskSnapshotCall>(bytes, reply, handle);
   else if (name == PingTaskCall::name) serve_call<PingTaskCall>(bytes, reply, handle);
   else if (name == CloseTaskCall::name) serve_call<CloseTaskCall>(bytes, reply, handle);
   else return false;
@@ -53,6 +76,23 @@ void TaskService::answer(RunTaskCall call, const Done<TaskReplies>& done) {
   if (session) enqueue(*session, [this, call = std::move(call), done](Session& own) { done(run_once(own, call)); });
   lock.unlock();
   if (!session) done(session.error());
+}
+
+void TaskService::answer(const ReadTaskSnapshotCall& call, const Done<SnapshotChunk>& done) {
+  MutexLock lock(mutex_);
+  const auto found = sessions_.find(call.session);
+  SessionPtr session = found == sessions_.end() ? nullptr : found->second;
+  if (session) ++running_;
+  lock.unlock();
+  if (!session) return done(task_session_lost());
+  // Waiting on a thread of the tasks would stall them.
+  scheduler_.spawn([this, call, done, own = std::move(session)]() mutable {
+    Result<SnapshotChunk> chunk = own->deferred.read(call.sequence, call.offset);
+    if (chunk) own->snapshot_bytes = chunk->total_bytes;
+    done(std::move(chunk));
+    own.reset();  // before stop() returns
+    --running_;
+  });
 }
 
 void TaskService::answer(const PingTaskCall& call, const Done<PingTaskCall::Answer>& done) { done(renew(call)); }
@@ -71,7 +111,9 @@ Result<TaskService::SessionPtr> TaskService::session_for(const RunTaskCall& call
   if (const auto found = sessions_.find(call.session); found != sessions_.end()) return found->second;
   if (call.sequence != 0 || !call.definition) return task_session_lost();
   VARPULIS_CHECK(admit(call.definition->release));
-  return sessions_[call.session] = std::make_shared<Session>(memory_, call.definition->tenant);
+  const auto warn = [this, task = hosting::task_id(call.definition->name, call.definition->index)](
+                        std::string_view text) { options_.warn(fmt::format("task {}: {}", task, text)); };
+  return sessions_[call.session] = std::make_shared<Session>(memory_, call.definition->tenant, warn);
 }
 
 Result<PingTaskCall::Answer> TaskService::renew(const PingTaskCall& call) {
@@ -152,12 +194,10 @@ Result<TaskReplies> TaskService::execute(Session& session, const RunTaskCall& ca
   for (const std::string& request : call.requests) {
     VARPULIS_TRY(response.replies.emplace_back(), session.task->handle(request));
   }
-  if (call.wants_snapshot && session.task->can_snapshot())
-    session.snapshot_bytes = response.snapshot.emplace(session.task->snapshot()).size();
-  if (response.snapshot || scheduler_.now() >= session.next_measurement || session.account.is_outdated()) {
-    session.next_measurement = scheduler_.now() + task_measuring_interval;
-    session.account.note(std::max(session.task->state_bytes(), session.snapshot_bytes), {});
-  }
+  const std::int64_t now = scheduler_.now();
+  if (call.wants_snapshot || now >= session.next_measurement || session.account.is_outdated()) session.measure(now);
+  if (call.wants_snapshot && session.task->can_snapshot()) session.add_snapshot(call, response);
+  if (response.snapshot) session.measure(now);
   VARPULIS_CHECK(session.account.verdict());
   response.state_bytes = session.account.bytes();
   return response;
@@ -181,6 +221,7 @@ void TaskService::stop() {
   {
     const MutexLock lock(mutex_);
     is_stopped_ = true;
+    for (const auto& [id, session] : sessions_) session->deferred.clear();
     sessions_.clear();
   }
   while (running_ > 0) scheduler_.pause(ns_per_ms);

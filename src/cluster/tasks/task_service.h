@@ -21,6 +21,7 @@ class TaskService {
     std::function<Result<std::shared_ptr<const plan::Plan>>(const TaskDefinition& task)> compile;
     /// Runs `work` on a thread that never waits for a pipeline.
     std::function<void(std::string_view tenant, std::function<void()> work)> run;
+    std::function<void(std::string_view message)> warn = [](std::string_view /*message*/) {};
   };
   /// `scheduler` and `memory` outlive the service.
   TaskService(Scheduler& scheduler, hosting::MemoryBudget& memory, Options options)
@@ -40,6 +41,7 @@ class TaskService {
   using SessionPtr = std::shared_ptr<Session>;
 
   void answer(RunTaskCall call, const Done<TaskReplies>& done);
+  void answer(const ReadTaskSnapshotCall& call, const Done<SnapshotChunk>& done);
   void answer(const PingTaskCall& call, const Done<PingTaskCall::Answer>& done);
   void answer(const CloseTaskCall& call, const Done<Nothing>& done);
   [[nodiscard]] Result<SessionPtr> session_for(const RunTaskCall& call) VARPULIS_REQUIRES(mutex_);
@@ -54,7 +56,7 @@ class TaskService {
   Scheduler& scheduler_;
   hosting::MemoryBudget& memory_;
   const Options options_;
-  std::atomic<std::size_t> running_ = 0;  // calls of run_jobs()
+  std::atomic<std::size_t> running_ = 0;  // calls of run_jobs(), and reads of snapshots
   mutable Mutex mutex_;
   std::map<std::string, SessionPtr> sessions_ VARPULIS_GUARDED_BY(mutex_);
   bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;

@@ -29,7 +29,9 @@ std::shared_ptr<TaskSession::Response<Call>> TaskSession::start(const Call& call
 Result<void> TaskSession::poll(std::int64_t now) {
   if (response_ && response_->is_ready) VARPULIS_CHECK(finish_call(now));
   if (ping_ && ping_->is_ready) VARPULIS_CHECK(finish_ping(now));
-  if (is_open_ && !call_ && (!is_established() || !channel_.requests.empty())) VARPULIS_CHECK(start_call(now));
+  finish_downloads();
+  if (is_open_ && !call_ && (!is_established() || !channel_.requests.empty() || lacks_capture()))
+    VARPULIS_CHECK(start_call(now));
   return check_liveness(now);
 }
 
@@ -38,17 +40,19 @@ Result<void> TaskSession::start_call(std::int64_t now) {
   RunTaskCall& call = call_.emplace(RunTaskCall{.session = id_, .sequence = sequence_});
   if (sequence_ == 0) {
     call.definition = channel_.definition;
-    VARPULIS_TRY(call.snapshot, log.snapshot());
+    VARPULIS_TRY(call.snapshot, log.snapshot()->read_all());
+    replayed_ = log.begin();
   }
   call_bytes_ = call.snapshot.size();
-  std::size_t next = replayed_;
-  for (; next < log.size() && call_bytes_ < parts_.replay_bytes_max; ++next) {
+  std::uint64_t next = replayed_;
+  for (; next < log.end() && call_bytes_ < parts_.replay_bytes_max; ++next) {
     VARPULIS_TRY(call.replayed.emplace_back(), log.request(next));
     call_bytes_ += call.replayed.back().size();
   }
-  if (next == log.size()) {
+  if (next == log.end()) {
     call.requests.assign(channel_.requests.begin(), channel_.requests.end());
-    call.wants_snapshot = log.needs_snapshot();
+    call.wants_snapshot = lacks_capture() || (log.needs_snapshot() && downloads_.empty());
+    call.may_defer_snapshot = !has_download_failed_;
     for (const std::string& request : call.requests) call_bytes_ += request.size();
   }
   response_ = start(call);
@@ -71,21 +75,49 @@ Result<void> TaskSession::finish_call(std::int64_t now) {
     return Error(ErrorCode::invalid_data, fmt::format("the task returned {} replies for {} requests",
                                                       response->replies.size(), call_->requests.size()));
   for (std::string& reply : response->replies) {
-    channel_.log.append(std::move(channel_.requests.front()), reply.size());
+    channel_.log.append(channel_.requests.front(), reply.size());
     channel_.requests.pop_front();
     channel_.replies.push_back(std::move(reply));
   }
   replayed_ += call_->replayed.size() + call_->requests.size();
-  if (response->snapshot) {
-    channel_.log.reset(std::move(*response->snapshot));
-    replayed_ = 0;
-  }
+  if (call_->wants_snapshot) VARPULIS_CHECK(take_snapshot(*response));
   state_bytes_ = response->state_bytes;
   ++sequence_;
   call_.reset();
   ping_.reset();
   note_progress(now);
   return {};
+}
+
+Result<void> TaskSession::take_snapshot(const TaskReplies& response) {
+  if (response.is_snapshot_deferred) {
+    downloads_.emplace_back(parts_, address_, ReadTaskSnapshotCall{.session = id_, .sequence = sequence_},
+                            channel_.log);
+  } else if (response.snapshot) {
+    channel_.log.reset(*response.snapshot);
+    has_download_failed_ = false;
+  }
+  if (lacks_capture()) return Error(ErrorCode::invalid_data, "the task returned no snapshot between two epochs");
+  return {};
+}
+
+void TaskSession::finish_downloads() {
+  for (; !downloads_.empty(); downloads_.pop_front()) {
+    const std::optional<Result<TaskLog::Snapshot>> result = downloads_.front().result();
+    if (!result) return;
+    if (*result) channel_.log.compact(downloads_.front().position(), **result);
+    else if (!std::exchange(has_download_failed_, true))
+      parts_.warn(fmt::format("the next snapshot of task {} will pause the pipeline: {}",
+                              hosting::task_id(channel_.definition.name, channel_.definition.index),
+                              result->error().message()));
+  }
+}
+
+live::CapturedTasks::Fetch TaskSession::current_snapshot() const {
+  const TaskLog& log = channel_.log;
+  if (log.begin() == log.end() && log.snapshot()->size() > 0)
+    return [snapshot = log.snapshot()](const auto& /*check*/) { return snapshot->read_all(); };
+  return !downloads_.empty() && downloads_.back().position() == log.end() ? downloads_.back().fetch() : nullptr;
 }
 
 Result<void> TaskSession::finish_ping(std::int64_t now) {

@@ -2,6 +2,7 @@
 // The caller's side of one session: replays the log, sends requests, retries, and detects failures.
 #include <deque>
 
+#include "cluster/tasks/snapshot_download.h"
 #include "cluster/tasks/task_calls.h"
 #include "cluster/tasks/task_client.h"
 
@@ -13,6 +14,7 @@ struct TaskChannel {
   TaskLog log;
   std::deque<std::string> requests = {};  // not answered yet
   std::deque<std::string> replies = {};   // not delivered yet
+  bool is_capturing = false;              // a checkpoint waits for TaskSession::current_snapshot()
 };
 
 /// Never waits. Until open(), it only probes the worker.
@@ -37,7 +39,9 @@ class TaskSession {
   [[nodiscard]] const TaskAddress& address() const { return address_; }
   [[nodiscard]] bool has_responded() const { return has_responded_; }
   /// The worker has the task's current state.
-  [[nodiscard]] bool is_established() const { return sequence_ > 0 && replayed_ == channel_.log.size(); }
+  [[nodiscard]] bool is_established() const { return sequence_ > 0 && replayed_ == channel_.log.end(); }
+  /// Fetches the state after the last request. Null: no such snapshot has begun.
+  [[nodiscard]] live::CapturedTasks::Fetch current_snapshot() const;
 
  private:
   template <typename Call>
@@ -50,6 +54,9 @@ class TaskSession {
   [[nodiscard]] std::shared_ptr<Response<Call>> start(const Call& call);
   [[nodiscard]] Result<void> start_call(std::int64_t now);
   [[nodiscard]] Result<void> finish_call(std::int64_t now);
+  [[nodiscard]] bool lacks_capture() const { return channel_.is_capturing && !current_snapshot(); }
+  [[nodiscard]] Result<void> take_snapshot(const TaskReplies& response);
+  void finish_downloads();
   [[nodiscard]] Result<void> finish_ping(std::int64_t now);
   [[nodiscard]] Result<void> check_liveness(std::int64_t now);
   void note_progress(std::int64_t now);
@@ -61,7 +68,10 @@ class TaskSession {
   const std::shared_ptr<Signal> responded_;
   bool is_open_ = false, has_responded_ = false;
   std::uint64_t sequence_ = 0;
-  std::size_t replayed_ = 0;  // log entries that the worker has applied
+  std::uint64_t replayed_ = 0;  // the position in the log that the worker has reached
+
+  std::deque<SnapshotDownload> downloads_;  // the oldest first
+  bool has_download_failed_ = false;        // the next snapshot is not deferred, so that the log stays bounded
 
   std::optional<RunTaskCall> call_;  // in flight
   std::shared_ptr<Response<RunTaskCall>> response_;

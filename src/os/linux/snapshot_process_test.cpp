@@ -31,6 +31,33 @@ TEST(SnapshotProcess, sees_what_was_there_when_it_began) {
   EXPECT_EQ(*read_file(path), "before");
 }
 
+SnapshotProcess::Receiver ignoring_output() {
+  return {.write = [](std::string_view) {}, .check = [](std::uint64_t) { return Result<void>(); }};
+}
+
+TEST(SnapshotProcess, reads_messages_of_any_size_in_order) {
+  Result<SnapshotProcess> work = SnapshotProcess::begin([](const SnapshotProcess::Write&) -> Result<std::string> {
+    std::string all;
+    for (int i = 0; i < 3; ++i) all += SnapshotProcess::read_message().value() + "|";
+    return all;
+  });
+  ASSERT_TRUE(work.ok());
+  const std::string large(3'000'001, 'x');
+  for (const std::string& message : {large, std::string(), std::string("end")})
+    ASSERT_TRUE(work->send(message, ignoring_output()).ok());
+  EXPECT_TRUE(work->receive(ignoring_output()).value() == large + "||end|");
+}
+
+TEST(SnapshotProcess, gives_its_error_despite_unread_messages) {
+  Result<SnapshotProcess> work = SnapshotProcess::begin([](const SnapshotProcess::Write&) -> Result<std::string> {
+    return Error(ErrorCode::io, SnapshotProcess::read_message().value());
+  });
+  ASSERT_TRUE(work.ok());
+  ASSERT_TRUE(work->send("no room", ignoring_output()).ok());
+  ASSERT_TRUE(work->send(std::string(3'000'000, 'x'), ignoring_output()).ok());
+  EXPECT_EQ(work->receive(ignoring_output()).error().message(), "no room");
+}
+
 TEST(SnapshotProcess, gives_its_error) {
   Result<SnapshotProcess> work = SnapshotProcess::begin(
       [](const SnapshotProcess::Write&) -> Result<std::string> { return Error(ErrorCode::io, "no room"); });

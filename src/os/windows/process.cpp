@@ -176,6 +176,10 @@ std::optional<ExitStatus> Process::try_wait() { return reap(id_, 0); }
 ExitStatus Process::wait() { return reap(id_, INFINITE).value_or(ExitStatus{.code = -1}); }
 
 Result<SnapshotProcess> SnapshotProcess::begin(const Work& /*work*/) { return no_snapshot_processes(); }
+Result<void> SnapshotProcess::send(std::string_view /*message*/, const Receiver& /*receiver*/) {
+  return no_snapshot_processes();
+}
+Result<std::string> SnapshotProcess::read_message() { return no_snapshot_processes(); }
 Result<std::string> SnapshotProcess::receive(const Receiver& /*receiver*/) { return no_snapshot_processes(); }
 std::optional<Result<void>> SnapshotProcess::result() { return wait(); }
 Result<void> SnapshotProcess::wait() { return no_snapshot_processes(); }

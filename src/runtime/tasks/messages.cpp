@@ -178,6 +178,12 @@ Result<TaskReply> decode_reply(std::string_view bytes, WireNames& known) {
   return decode_message<TaskReply>(bytes, known);
 }
 
+Result<std::string> save_reply(std::string snapshot) {
+  WireNames names;
+  VARPULIS_TRY(TaskRequest saved, decode_request(std::exchange(snapshot, {}), names));
+  return encode(TaskReply{.states = std::move(saved.states)});
+}
+
 Error corrupt_task_message(std::string_view fault) {
   return {ErrorCode::invalid_data,
           fmt::format("invalid task message: {}. Hint: run the same release on all workers", fault)};

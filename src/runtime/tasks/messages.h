@@ -107,6 +107,9 @@ struct TaskReply {
 [[nodiscard]] Result<TaskRequest> decode_request(std::string_view bytes, WireNames& known);
 [[nodiscard]] Result<TaskReply> decode_reply(std::string_view bytes, WireNames& known);
 
+/// The reply to `save` of the task that has this snapshot.
+[[nodiscard]] Result<std::string> save_reply(std::string snapshot);
+
 [[nodiscard]] Error corrupt_task_message(std::string_view fault);
 
 /// The positions and timestamps of rows, without their fields.

@@ -6,13 +6,15 @@ import pathlib
 import signal
 import threading
 import time
-from collections.abc import Callable
+import unittest
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from clusters import Cluster, Member
 from connectors import wait_until
 from counted_load import KEY, call
 from incremental_checkpoints_test import OFTEN, SEQUENCES, checkpoints_in, payload
+from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from program import SLOWDOWN, Program, assert_names, main
 from small_machine import SmallDisk
 from snapshot_process import SnapshotProcess, snapshot_processes, suspend_next
@@ -25,11 +27,13 @@ HALF_OF_STATE = KEYS * len(payload(0)) // 2
 class Sequences:
     """A pipeline with one open sequence per key. A lost event gives no match, and a duplicate gives two."""
 
-    def __init__(self, server: Member, name: str = "rules", more_source: str = "") -> None:
+    def __init__(self, server: Member, name: str = "rules", more_source: str = "", partitions: int = 1) -> None:
         self.server, self.name, self.opened = server, name, 0
         self.opening = threading.Lock()
-        server.deploy(SEQUENCES + more_source, name)
-        self.open(KEYS)
+        source = SEQUENCES if partitions == 1 else SEQUENCES.replace(".within", ".partition_by(k) .within")
+        answer = server.call("POST", "/api/v1/pipelines", {"name": name, "source": source + more_source, "partitions": partitions})
+        server.test.assertEqual(answer.status, 201, answer)
+        self.open(KEYS * partitions)
 
     def batch(self, kind: str, keys: range) -> dict[str, Any]:
         return {"events": [{"event_type": kind, "fields": {"k": k, "v": payload(k) if kind == "Open" else ""}} for k in keys]}
@@ -242,6 +246,48 @@ class Kills(Concurrent):
         self.kill_under_load(30)
 
 
+@unittest.skipUnless(IS_HERE, MISSING)
+class FromKafka(Concurrent):
+    def test_a_backlog_in_several_partitions_survives_kills_during_checkpoints(self) -> None:
+        broker = KafkaBroker()
+        self.addCleanup(broker.close)
+        client, times, keys = KafkaClient(broker.port), itertools.count(1_600_000_000), itertools.count()
+        client.make_topic("t", 6)
+
+        def publish(step: int, ids: Iterable[int]) -> None:
+            client.publish_by_id("t", [{"timestamp": next(times), "id": k, "step": step, "v": payload(k) if step == 1 else ""} for k in ids], 6)
+
+        def matches() -> list[tuple[int, bool]]:
+            rows = [json.loads(line) for file in pathlib.Path(self.folder.name).rglob("out.jsonl") for line in file.read_text().split("\n")[:-1]]
+            return sorted((row["k"], row["v"] == payload(row["k"])) for row in rows)
+
+        publish(1, itertools.islice(keys, KEYS))
+        server = self.serve(*OFTEN, "--allow-network", "127.0.0.1")
+        server.deploy(f"""connector Log = kafka(brokers: "127.0.0.1:{broker.port}")
+connector Out = file(path: "out.jsonl")
+stream In = E.from(Log, topic: "t", auto_offset_reset: "earliest")
+stream S = In where step == 1 as a -> In where step == 2 as b .partition_by(id) .within(30d) .emit(k: a.id, v: a.v) .to(Out)
+""")
+        closed = 0
+        for completes in (False, True, False):
+            child = self.hold(server, lambda: publish(1, itertools.islice(keys, 6)))
+            self.triggered.result()
+            publish(2, range(closed, closed + 60))
+            closed += 60
+            wait_until(lambda count=closed: len(matches()) >= count, "matches during the checkpoint")
+            self.assertEqual(child.state(), "T")
+            if completes:
+                self.checkpoint_after(lambda held=child: held.send(signal.SIGCONT))
+            server.kill()
+            publish(1, itertools.islice(keys, 600))
+            server.start()
+        opened = next(keys)
+        publish(2, range(closed, opened))
+        wait_until(lambda: len(matches()) >= opened, "all matches")
+        server.stop()
+        self.assertEqual(matches(), [(k, True) for k in range(opened)])
+
+
 class FullDisk(Concurrent):
     def test_it_is_reported_and_the_previous_checkpoint_stays_usable(self) -> None:
         disk = SmallDisk(self, 400)
@@ -283,6 +329,61 @@ class OnCluster(Concurrent):
         cluster = Cluster(self, workers=1, worker_options=("--checkpoint-interval", "1h"), timeout=20 * SLOWDOWN)
         rules = Sequences(cluster)
         self.check_backup(cluster.owner(), rules)
+
+
+class Shuffle(Concurrent):
+    def test_a_server_answers_during_a_checkpoint_of_its_tasks(self) -> None:
+        server = self.serve(*OFTEN)
+        rules = Sequences(server, partitions=2)
+        child = self.hold_checkpoint(server, rules)
+        self.checkpoint_after(lambda: child.send(signal.SIGCONT))
+        server.restart()
+        rules.check()
+        self.assertNotIn("corrupt", server.said())
+        self.assertNotIn("in the background", server.said())
+
+    def distribute(self, *options: str) -> tuple[Cluster, Sequences, Member]:
+        """The last result is a worker that runs a task and does not merge."""
+        cluster = Cluster(self, worker_options=options, timeout=4 * SLOWDOWN)
+        rules = Sequences(cluster, partitions=2)
+        (remote,) = (worker for worker in cluster.workers.values() if worker is not cluster.owner())
+        wait_until(lambda: remote.call("GET", "/health").json["remote_tasks"] > 0 and not cluster.cause(), "the task to reach its worker")
+        return cluster, rules, remote
+
+    def test_a_remote_task_answers_during_a_backup(self) -> None:
+        cluster, rules, remote = self.distribute("--checkpoint-interval", "1h")
+        self.check_backup(remote, rules)
+        self.assertNotIn("pause", cluster.owner().said())
+
+    def test_a_task_is_rebuilt_after_failures_during_its_snapshots(self) -> None:
+        cluster, rules, remote = self.distribute(*OFTEN)
+
+        def hold_task() -> SnapshotProcess:
+            child = self.hold(remote, rules.open)
+            self.triggered.result()
+            self.check_answers_beside(child, rules)
+            return child
+
+        killed = hold_task()
+        self.checkpoint_after(lambda: killed.send(signal.SIGKILL), "store")
+        wait_until(lambda: f"state of a task from worker {remote.name}" in cluster.owner().said(), "the warning")
+        completed = hold_task()
+        self.checkpoint_after(lambda: completed.send(signal.SIGCONT), "store")
+        # The task's log now has a snapshot that is older than the requests made while it was read.
+        interrupted = hold_task()
+        remote.kill()
+        interrupted.wait_until_dead()
+        rules.open()
+        rules.check()
+
+    def test_a_checkpoint_of_remote_tasks_survives_the_merging_worker(self) -> None:
+        cluster, rules, _ = self.distribute(*OFTEN)
+        owner = cluster.owner()
+        child = self.hold_checkpoint(owner, rules)
+        self.checkpoint_after(lambda: child.send(signal.SIGCONT), "store")
+        owner.kill()
+        self.assertNotIn("corrupt", cluster.wait_until_running(away_from=owner).said())
+        rules.check()
 
 
 if __name__ == "__main__":
