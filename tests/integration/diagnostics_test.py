@@ -12,6 +12,7 @@ import tempfile
 import unittest
 
 import cases
+from program import SLOWDOWN
 
 PROGRAM = None
 REWRITE = False
@@ -42,7 +43,7 @@ class Diagnostics(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             for name, text in PROGRAMS[code].items():
                 pathlib.Path(folder, name).write_bytes(text)
-            done = subprocess.run([PROGRAM, "check", "main.vpl"], cwd=folder, capture_output=True, timeout=60, check=False)
+            done = subprocess.run([PROGRAM, "check", "main.vpl"], cwd=folder, capture_output=True, timeout=60 * SLOWDOWN, check=False)
         self.assertEqual(done.returncode, 1, done.stderr)
         text = (done.stdout + done.stderr).decode("utf-8", errors="replace")
         lines = [line[:200] for line in text.splitlines()]

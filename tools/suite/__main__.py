@@ -92,11 +92,13 @@ class Suite:
         waiting, computing = (concurrent.futures.ThreadPoolExecutor(count * self.options.jobs) for count in (2, 1))
         try:
             tests = self.tests()
-            running = [waiting.submit(self.run_test, test) for test in tests if test.kind not in compiled]
+            alone = [test for test in tests if test.kind not in compiled and test.name in self.plan.alone and self.options.slowdown > 1]
+            running = [waiting.submit(self.run_test, test) for test in tests if test.kind not in compiled and test not in alone]
             cases = self.compile_tests() if any(test.kind in compiled for test in tests) else []
             if not cases:  # CTest lists a command only once its executable exists
                 running += [computing.submit(self.run_test, test) for test in self.tests() if test.kind in compiled]
-            return cases + [case for each in running for case in each.result()]
+            cases += [case for each in running for case in each.result()]
+            return cases + [case for test in alone for case in waiting.submit(self.run_test, test).result()]
         finally:
             self.cancelled.set()
             for pool in (waiting, computing):

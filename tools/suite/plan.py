@@ -41,6 +41,7 @@ class Plan:
     limits: dict[str, int] = dataclasses.field(default_factory=dict)
     skips: dict[str, str] = dataclasses.field(default_factory=dict)
     quarantine: dict[str, str] = dataclasses.field(default_factory=dict)
+    alone: dict[str, str] = dataclasses.field(default_factory=dict)  # in instrumented builds
     not_under: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  # by build variant
 
     @staticmethod
@@ -58,4 +59,4 @@ class Plan:
         return self.limits.get(test, FUZZER_LIMIT if test.endswith("_fuzzer") else LIMIT)
 
     def all_keys(self) -> Iterable[str]:
-        return (*self.slow, *self.limits, *self.skips, *self.quarantine, *(key for table in self.not_under.values() for key in table))
+        return (*self.slow, *self.limits, *self.skips, *self.quarantine, *self.alone, *(key for table in self.not_under.values() for key in table))
