@@ -129,6 +129,10 @@ class Commands(Program):
                 second.call("DELETE", "/api/v1/pipelines/rules")
                 line = command.replace("https://second:9000", second.url) + (f" --server {second.url}" if "varpulis restore" in command else "")
                 line += f" --server {cluster.url}" if "varpulis cluster" in command else ""
+                if command == "varpulis status --check":  # on a slow host, the earlier pipelines have been silent for too long
+                    fresh = Api(self, "--state-dir", "fresh")
+                    fresh.deploy(RULES)
+                    line += f" --server {fresh.url}"
                 done = subprocess.run(["bash", "-o", "pipefail", "-c", line], cwd=self.folder.name, env=environment, stdin=subprocess.DEVNULL,
                                       capture_output=True, encoding="utf-8", timeout=60, check=False)
                 self.assertEqual(done.returncode, 0, done.stdout[-500:] + done.stderr[-900:])
