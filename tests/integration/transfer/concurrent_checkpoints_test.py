@@ -364,12 +364,12 @@ class Shuffle(Concurrent):
             self.check_answers_beside(child, rules)
             return child
 
-        killed = hold_task()
-        self.checkpoint_after(lambda: killed.send(signal.SIGKILL), "store")
+        hold_task().send(signal.SIGKILL)
+        self.checkpoint_after(rules.open, "store")
         wait_until(lambda: f"state of a task from worker {remote.name}" in cluster.owner().said(), "the warning")
-        completed = hold_task()
-        self.checkpoint_after(lambda: completed.send(signal.SIGCONT), "store")
-        # The task's log now has a snapshot that is older than the requests made while it was read.
+        hold_task().send(signal.SIGCONT)
+        self.checkpoint_after(rules.open, "store")
+        # The rebuild needs a downloaded snapshot, and the requests before and after the one that is interrupted.
         interrupted = hold_task()
         remote.kill()
         interrupted.wait_until_dead()
