@@ -33,7 +33,7 @@ class Explain(unittest.TestCase):
         return path
 
     def run_program(self, *arguments, code=0, stdin="", **environment):
-        done = subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, input=stdin, timeout=60 * SLOWDOWN, cwd=ROOT,
+        done = subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, input=stdin, timeout=60 * SLOWDOWN, cwd=ROOT, check=False,
                               env=os.environ | {"NO_COLOR": "1"} | environment)
         self.assertEqual(done.returncode, code, (arguments, done.stdout[-500:], done.stderr[-500:]))
         return done
