@@ -31,7 +31,7 @@ from kafka_broker import (
     KafkaReader,
     rows_of,
 )
-from program import SLOWDOWN, Program, Row, assert_names, main
+from program import Program, Row, assert_names, main
 from source_backlog import SourceBacklog, assert_results, of_type
 
 from server import free_port
@@ -158,7 +158,7 @@ class KafkaBacklog(KafkaTest, SourceBacklog):
         self.check_results(run, expected)
 
     def test_a_cluster_worker_is_killed(self) -> None:
-        events, expected = backlog.shop(int(20_000 / SLOWDOWN))  # an instrumented worker needs minutes for all
+        events, expected = backlog.shop(20_000)
         # The padding makes the backlog larger than the pipeline's buffers.
         self.client.publish_by_id(self.topic, [each | {"note": "x" * 2000} for each in events], 6)
         reader = KafkaReader(self.broker.port, self.other)
