@@ -5,6 +5,8 @@
 #include <random>
 #include <thread>
 
+#include <fmt/format.h>
+
 #include "base/mutex.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_sink.h"
@@ -185,6 +187,7 @@ class Taken final : public catalog::SourcePort {
     const MutexLock lock(mutex);
     for (const catalog::SourceMessage& each : messages) texts += fmt::format("{}:{}:{}:{} ", each.payload, each.topic, each.time, each.members);
     last = place.text;
+    if (resumed_early != nullptr) resumed_early->resume();
     return false;  // there is never room for more
   }
   void end(std::optional<Error> cause) override {
@@ -198,6 +201,7 @@ class Taken final : public catalog::SourcePort {
     lag = fmt::format("{} {}", part, messages);
   }
 
+  catalog::Source* resumed_early = nullptr;
   Mutex mutex;
   std::string texts VARPULIS_GUARDED_BY(mutex);
   std::string last VARPULIS_GUARDED_BY(mutex);
@@ -236,6 +240,18 @@ TEST(LoadedSource, hands_over_messages_from_a_place_and_pauses) {
   }
   const MutexLock lock(taken.mutex);
   EXPECT_EQ(taken.failure, "that is all");
+}
+
+TEST(LoadedSource, continues_if_it_is_resumed_before_take_returns) {
+  Taken taken;
+  const std::unique_ptr<catalog::Source> source = make_loaded_source(counting, {settings()}, {});
+  taken.resumed_early = source.get();
+  ASSERT_TRUE(source->start({}, taken).ok());
+  for (;; std::this_thread::sleep_for(milliseconds(1))) {
+    const MutexLock lock(taken.mutex);
+    ASSERT_EQ(taken.lag, "") << "only a paused source reports this lag";
+    if (taken.has_ended) break;
+  }
 }
 
 }  // namespace

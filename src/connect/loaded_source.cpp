@@ -137,9 +137,14 @@ class LoadedSource final : public catalog::Source {
     taken_ += count;
     empty_polls_ = 0;
     has_paused_split_ = true;  // this batch may be the one that fills its split
-    if (port_->take(batch_, {.part = std::string(text_of(place.part)), .text = std::string(text_of(place.place))})) return;
+    set_room(false);           // first, because resume() may be called before take() returns
+    if (port_->take(batch_, {.part = std::string(text_of(place.part)), .text = std::string(text_of(place.place))}))
+      set_room(true);
+  }
+
+  void set_room(bool has_room) {
     const MutexLock lock(mutex_);
-    has_room_ = false;
+    has_room_ = has_room;
   }
 
   /// False: the source ends.

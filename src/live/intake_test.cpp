@@ -39,6 +39,7 @@ struct Broker {
   std::size_t confirmed = 0;
   std::size_t given = 0;  // to the source that is open now
   catalog::SourcePort* port = nullptr;
+  bool is_paused = false;
 
   /// Hands over so many messages at most.
   void give(std::size_t count) {
@@ -48,7 +49,7 @@ struct Broker {
       const Message& next = messages[given];
       batch.push_back({.payload = next.payload, .topic = next.topic, .time = next.time, .members = next.members});
     }
-    if (!batch.empty()) static_cast<void>(port->take(batch, {}));
+    if (!batch.empty() && !port->take(batch, {})) is_paused = true;
     if (given == messages.size()) std::exchange(port, nullptr)->end({});
   }
 };
@@ -62,7 +63,7 @@ class BrokerSource final : public catalog::Source {
     broker->given = first_ = broker->confirmed;
     return {};
   }
-  void resume() override {}
+  void resume() override { broker->is_paused = false; }
   void confirm(std::uint64_t number) override { broker->confirmed = first_ + number; }
 
  private:
@@ -362,6 +363,24 @@ TEST(Intake, says_where_messages_came_from_that_are_no_events) {
   EXPECT_EQ(kept.all, (std::vector<std::string>{R"("connector": "Bus", "topic": "a", "_key": 2, "_partition": 3 {"_key": 2, "_partition": 3, "v":)",
                                                 R"("connector": "Bus", "topic": "a", "_key": 3, "_partition": 4 {"_key": 3, "_partition": 4, "v": })",
                                                 R"("connector": "Bus", "topic": "c/\"d\"" {v})"}));
+}
+
+TEST(Intake, resumes_a_source_that_delivered_again_after_its_pause) {
+  const std::shared_ptr<const plan::Plan> plan =
+      plan_of("connector Bus = feed()\nstream S = T.from(Bus) .emit(v: value)");
+  for (std::size_t read_between = 0; read_between < 20; ++read_between) {
+    World world;
+    world.broker.messages.assign(100, {"a", fmt::format("\"{}\"", std::string(1000, 'x'))});
+    const Intake::Options options{.input = {.idle_wait_ms = 0}, .waiting_bytes_max = 20'000, .kept_bytes_max = 1};
+    const std::unique_ptr<Intake> intake = Intake::open(*plan, extensions(), world.clock, options).value();
+    data::EpochBuilder builder(plan->projection);
+    ASSERT_TRUE(intake->read(builder, 1).ok());
+    while (!world.broker.is_paused) world.broker.give(1);
+    for (std::size_t i = 0; i < read_between; ++i) ASSERT_TRUE(intake->read(builder, builder.positions() + 1).ok());
+    world.broker.give(1);  // the rest of a poll, or of a socket's buffer
+    for (int step = 0; step < 100; ++step) ASSERT_TRUE(intake->read(builder, 1000).ok());
+    EXPECT_FALSE(world.broker.is_paused) << read_between;
+  }
 }
 
 TEST(Intake, waits_while_the_journal_has_no_room_and_says_so) {
