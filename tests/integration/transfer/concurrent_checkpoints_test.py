@@ -114,6 +114,13 @@ class Concurrent(Program):
             child.send(signal.SIGCONT)
             child.wait_until_reaped()
 
+    def meanwhile(self, child: SnapshotProcess, action: Callable[[], Any]) -> Any:
+        """The action may either abandon the checkpoint or wait for it."""
+        running = self.pool.submit(action)
+        concurrent.futures.wait([running], 0.3 * SLOWDOWN)
+        child.send(signal.SIGCONT)
+        return running.result()
+
     def checkpoint_after(self, action: Callable[[], object], folder: str = "state") -> None:
         before = set(checkpoints_in(self.path(folder)))
         action()
@@ -151,13 +158,6 @@ class OnServer(Concurrent):
         self.rules.check()
         self.assertNotIn("corrupt", self.server.said())
 
-    def meanwhile(self, action: Callable[[], Any]) -> Any:
-        """The action may either abandon the checkpoint or wait for it."""
-        running = self.pool.submit(action)
-        concurrent.futures.wait([running], 0.3 * SLOWDOWN)
-        self.child.send(signal.SIGCONT)
-        return running.result()
-
     def test_events_during_a_checkpoint_are_recovered_once(self) -> None:
         self.checkpoint_after(lambda: self.child.send(signal.SIGCONT))
         self.child.wait_until_reaped()
@@ -179,14 +179,14 @@ class OnServer(Concurrent):
         self.check_retry_after(self.child.wait_until_reaped)
 
     def test_undeploy(self) -> None:
-        self.assertEqual(self.meanwhile(lambda: self.server.call("DELETE", "/api/v1/pipelines/rules")).status, 200)
+        self.assertEqual(self.meanwhile(self.child, lambda: self.server.call("DELETE", "/api/v1/pipelines/rules")).status, 200)
         self.child.wait_until_reaped()
         wait_until(lambda: not list(pathlib.Path(self.path("state/programs")).iterdir()), "the removal of the state")
         self.server.restart()
         self.assertEqual(self.server.pipelines(), {})
 
     def test_reload(self) -> None:
-        answer = self.meanwhile(lambda: self.server.post("reload", {"source": SEQUENCES + "stream More = T .emit(v: v)\n"}))
+        answer = self.meanwhile(self.child, lambda: self.server.post("reload", {"source": SEQUENCES + "stream More = T .emit(v: v)\n"}))
         self.assertEqual(answer.status, 200, answer)
         self.child.wait_until_reaped()
         self.rules.open()
@@ -194,7 +194,7 @@ class OnServer(Concurrent):
         self.assertEqual([row["v"] for row in self.server.inject("rules", "T", v=1)], [1])
 
     def test_graceful_stop(self) -> None:
-        self.meanwhile(self.server.stop)
+        self.meanwhile(self.child, self.server.stop)
         self.child.wait_until_dead()
         self.check_recovery()
 
@@ -296,9 +296,11 @@ class FullDisk(Concurrent):
         self.checkpoint_after(rules.open, folder)
         child = self.hold_checkpoint(server, rules)
         previous = checkpoints_in(folder)
+        # Otherwise the server makes room for the checkpoint by deleting its recording and spare journal segments.
+        for number, file in enumerate([each for each in disk.folder.rglob("*") if each.is_file()]):
+            (disk.folder / f"pinned-{number}").hardlink_to(file)
         disk.fill()
         wait_until(lambda: server.call("GET", "/ready").json.get("cause") == {"code": "disk_full"}, "the probe to fail")
-        disk.fill()  # the journal may have released a segment
         child.send(signal.SIGCONT)
         wait_until(lambda: "No space left on device" in server.said(), "the checkpoint to fail")
         child.wait_until_reaped()
@@ -375,6 +377,24 @@ class Shuffle(Concurrent):
         interrupted.wait_until_dead()
         rules.open()
         rules.check()
+
+    def check_stop_during_a_snapshot(self, stops_merging_worker: bool) -> None:
+        cluster, rules, remote = self.distribute(*OFTEN)
+        stopped = cluster.owner() if stops_merging_worker else remote
+        child = self.hold(remote, rules.open)
+        self.triggered.result()
+        self.check_answers_beside(child, rules)
+        self.meanwhile(child, stopped.stop)
+        child.wait_until_dead()
+        self.assertNotIn("corrupt", cluster.wait_until_running(away_from=stopped).said())
+        rules.open()
+        rules.check()
+
+    def test_graceful_stop_of_the_worker_of_a_task(self) -> None:
+        self.check_stop_during_a_snapshot(stops_merging_worker=False)
+
+    def test_graceful_stop_of_the_merging_worker(self) -> None:
+        self.check_stop_during_a_snapshot(stops_merging_worker=True)
 
     def test_a_checkpoint_of_remote_tasks_survives_the_merging_worker(self) -> None:
         cluster, rules, _ = self.distribute(*OFTEN)
