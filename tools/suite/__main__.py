@@ -92,7 +92,7 @@ class Suite:
         waiting, computing = (concurrent.futures.ThreadPoolExecutor(count * self.options.jobs) for count in (2, 1))
         try:
             tests = self.tests()
-            alone = [test for test in tests if test.kind not in compiled and test.name in self.plan.alone and self.options.slowdown > 1]
+            alone = [test for test in tests if test.kind not in compiled and test.name in self.plan.alone]
             running = [waiting.submit(self.run_test, test) for test in tests if test.kind not in compiled and test not in alone]
             cases = self.compile_tests() if any(test.kind in compiled for test in tests) else []
             if not cases:  # CTest lists a command only once its executable exists

@@ -41,7 +41,7 @@ class Plan:
     limits: dict[str, int] = dataclasses.field(default_factory=dict)
     skips: dict[str, str] = dataclasses.field(default_factory=dict)
     quarantine: dict[str, str] = dataclasses.field(default_factory=dict)
-    alone: dict[str, str] = dataclasses.field(default_factory=dict)  # in instrumented builds
+    alone: dict[str, str] = dataclasses.field(default_factory=dict)
     not_under: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  # by build variant
 
     @staticmethod

@@ -1,6 +1,4 @@
 """Checks that a backlog in the splits of a connector gives the results of a sorted file."""
-import time
-
 import backlog
 from connectors import Conformance, wait_until
 
@@ -10,21 +8,11 @@ def of_type(events, kind):
 
 
 def assert_results(test, rows, expected, logs):
-    """The time limit applies between results, so a failure means a stall and not a busy machine."""
-    counts = [0]
-
-    def has_more():
-        begun = time.process_time()
-        counts.append(len(backlog.results(rows())))
-        time.sleep(10 * (time.process_time() - begun))  # a busy pipeline has a lower priority than this process
-        return counts[-1] > max(counts[:-1])
-
     try:
-        while counts[-1] < len(expected):
-            wait_until(has_more, "more results")
+        wait_until(lambda: len(backlog.results(rows())) >= len(expected), "all results")
     except TimeoutError:
         absent = sorted(set(expected) - set(backlog.results(rows())))
-        test.fail(f"stalled with {len(absent)} results missing, first {absent[:5]}\n{logs()}")
+        test.fail(f"timed out with {len(absent)} results missing, first {absent[:5]}\n{logs()}")
     found = backlog.results(rows())
     missing, wrong = sorted(set(expected) - set(found)), sorted(set(found) - set(expected))
     test.assertEqual((len(found), missing[:5], wrong[:5]), (len(expected), [], []), logs())
