@@ -79,10 +79,13 @@ struct Task {
   std::vector<ModelFile> models = {};
   std::uint32_t partitions = 1;           // as in hosting::Assignment
   std::uint32_t proposed_partitions = 0;  // part of the proposal; 0: unchanged
-  bool is_source_partitioned = false;
+  bool has_stateful_tasks = false;
   bool awaits_backfill = false;
   std::vector<live::RouteSpec> routes = {};
   bool allows_increments = false;  // every registered worker can read incremental checkpoints
+  bool is_independent = false, is_hashed = false;
+  std::uint32_t readers = 0;
+  std::uint32_t journal_stream = 0;
 };
 
 /// All that a machine ought to run.
@@ -169,8 +172,8 @@ auto members(Wire /*wire*/, A<ModelFile> auto& of) { return std::tie(of.name, of
 auto members(Wire /*wire*/, A<Task> auto& of) {
   return std::tie(of.program, of.name, of.owner, of.source, of.state, of.is_replicated, of.generation, of.number,
                   of.wish, of.is_new_attempt, of.leaves_as, of.comes_from, of.proposal, of.proposed_source, of.models,
-                  of.partitions, of.proposed_partitions, of.is_source_partitioned, of.awaits_backfill, of.routes,
-                  of.allows_increments);
+                  of.partitions, of.proposed_partitions, of.has_stateful_tasks, of.awaits_backfill, of.routes,
+                  of.allows_increments, of.is_independent, of.is_hashed, of.readers, of.journal_stream);
 }
 auto members(Wire /*wire*/, A<Workload> auto& of) {
   return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term, of.welcome);

@@ -137,7 +137,7 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
 }
 
 TaskSet Host::tasks_of(const Assignment& program) {
-  if (program.partitions <= 1 || program.is_source_partitioned) return {};
+  if (program.partitions <= 1 || program.has_stateful_tasks) return {};
   return {.count = program.partitions,
           .group = options_.link_tasks ? options_.link_tasks(program) : local_task_group(task_pool_, program.owner)};
 }

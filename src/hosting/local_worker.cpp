@@ -177,7 +177,7 @@ Result<std::shared_ptr<const plan::Plan>> LocalWorker::plan_of(const Assignment&
       return options_.compile({.id = {}, .name = program.name, .owner = program.owner, .source = source});
     });
   }
-  if (!plan || !program.is_source_partitioned) return plan;
+  if (!plan || !program.has_stateful_tasks) return plan;
   return live::with_source_share(**plan, program.task, program.partitions);
 }
 
@@ -233,7 +233,7 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
 
 void LocalWorker::add_run(const Assignment& assigned, const plan::Plan& plan, std::shared_ptr<Program> program) {
   Run run{.program = std::move(program), .gate = std::make_shared<Gate>(), .streams = stream_names_of(plan)};
-  run.has_source_tasks = assigned.is_source_partitioned && !assigned.task;
+  run.has_source_tasks = assigned.has_stateful_tasks && !assigned.task;
   const MutexLock lock(mutex_);
   run.number = ++runs_;
   Entry& entry = entries_[run.program->who().id];

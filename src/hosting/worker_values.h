@@ -39,7 +39,9 @@ struct Assignment {
   // Of a partitioned pipeline.
   std::uint32_t partitions = 1;
   std::optional<std::uint32_t> task = {};  // none: the pipeline itself
-  bool is_source_partitioned = false;      // each task reads its own input partitions
+  bool has_stateful_tasks = false;         // this and the next three: as in tenancy::Partitioning
+  bool is_independent = false, is_hashed = false;
+  std::uint32_t readers = 0;
   // Of a member of a group.
   std::vector<live::RouteSpec> routes = {};
 

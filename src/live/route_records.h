@@ -17,6 +17,10 @@ inline constexpr std::size_t route_record_bytes_max = 1'000'000;
 void append_route_row(std::string& lines, const data::Rows& rows, std::size_t index);
 /// The stream time of `type` has reached `time`.
 void append_route_time(std::string& lines, std::string_view type, EventTime time);
+/// The next event is an outlier (clock_guard.h), and the last trusted one had this time. It counts as a time mark.
+void append_route_outlier(std::string& lines, EventTime trusted);
+/// The time that append_route_outlier() was given. None: the record is of another kind.
+[[nodiscard]] std::optional<EventTime> route_outlier(std::string_view record);
 /// Becomes a bad record that reports missing rows. Has no line feed.
 [[nodiscard]] std::string route_gap_record(std::uint64_t rows);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "plan/time_marks.h"
 #include "runtime/position_order.h"
 
 namespace varpulis::runtime {
@@ -49,7 +50,7 @@ StageTime::StageTime(const plan::Stage& stage, std::int64_t idle_timeout, std::i
 StageTime::Meaning StageTime::meaning(std::string_view type) const {
   Meaning result{.moves_time = std::ranges::binary_search(stage_.raw_types, type), .source = {}};
   for (std::size_t s = 0; s < sources_.size(); ++s) {
-    if (sources_[s].name == type) result.source = s;
+    if (sources_[s].name == type || plan::is_peer_mark(type, sources_[s].name)) result.source = s;
   }
   return result;
 }

@@ -33,7 +33,10 @@ hosting::Assignment Programs::assignment_of(const tenancy::Program& program) {
           .source = program.source,
           .partitions = program.partitioning.count,
           .task = tenancy::task_index(program.id),
-          .is_source_partitioned = program.partitioning.is_by_source,
+          .has_stateful_tasks = program.partitioning.has_stateful_tasks,
+          .is_independent = program.partitioning.is_independent,
+          .is_hashed = program.partitioning.is_hashed,
+          .readers = program.partitioning.readers,
           .awaits_backfill = program.awaits_backfill};
 }
 
@@ -219,7 +222,7 @@ void Programs::deploy(const std::string& tenant, const std::string& name, const 
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
   const Result<tenancy::Partitioning> chosen = initial_partitioning(*compiled.plan, partitioning);
   if (!chosen) return done({.error = chosen.error()});
-  if (chosen->is_by_source && awaits_backfill)
+  if (chosen->has_stateful_tasks && awaits_backfill)
     return done({.error = Error(ErrorCode::invalid_argument,
                                 "a pipeline whose tasks read their own input partitions cannot be backfilled. Hint: "
                                 "remove `partitioned_by` to shuffle the events")});

@@ -36,7 +36,7 @@ std::map<std::pair<std::string, std::string>, std::string> source_layout(const p
 }  // namespace
 
 Result<void> Programs::check_same_source_keys(const tenancy::Program& program, const plan::Plan& next) const {
-  if (!program.partitioning.is_by_source) return {};
+  if (!program.partitioning.has_stateful_tasks) return {};
   const Plan current = compiler_.compile(program.tenant, program.name, program.source).plan;
   if (!current) return {};  // a version that no longer compiles must be replaceable
   const auto before = source_layout(*current);
@@ -56,7 +56,7 @@ Result<void> Programs::check_fits(const plan::Plan& plan, const tenancy::Partiti
   if (!may_have_tasks(partitioning)) return {};
   if (const Result<void> split = plan::check_task_split(plan, partitioning.key); !split)
     return as_client_error(split.error());
-  if (!partitioning.is_by_source) return {};
+  if (!partitioning.has_stateful_tasks) return {};
   if (partitioning.is_automatic()) return fixed_task_count();
   const Result<bool> is_by_source = live::is_source_partitioned(plan);
   if (!is_by_source) return as_client_error(is_by_source.error());
@@ -71,7 +71,7 @@ Result<tenancy::Partitioning> Programs::initial_partitioning(const plan::Plan& p
   if (!may_have_tasks(requested)) return tenancy::Partitioning();
   const Result<bool> is_by_source = live::is_source_partitioned(plan);
   if (!is_by_source) return as_client_error(is_by_source.error());
-  requested.is_by_source = *is_by_source;
+  requested.has_stateful_tasks = *is_by_source;
   VARPULIS_CHECK(check_fits(plan, requested));
   return requested;
 }
@@ -85,8 +85,8 @@ Result<tenancy::Partitioning> Programs::check_partitioning(const std::string& te
 }
 
 void Programs::scale(const ProgramPtr& program, tenancy::Partitioning partitioning, std::string reason, Done done) {
-  partitioning.is_by_source = program->partitioning.is_by_source;
-  if (partitioning.is_by_source)
+  partitioning.has_stateful_tasks = program->partitioning.has_stateful_tasks;
+  if (partitioning.has_stateful_tasks)
     return done(partitioning == program->partitioning ? Result<void>() : fixed_task_count());
   const Compiler::Compiled compiled = compiler_.compile(program->tenant, program->name, program->source);
   if (!compiled.plan) return done(Error(ErrorCode::invalid_argument, compiled.mistakes.message));

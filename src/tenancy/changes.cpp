@@ -161,7 +161,7 @@ struct Decision {
 
   Result<Changes> operator()(const AddProgram& command) const {
     VARPULIS_TRY(Program program, admitted(command.program));
-    const std::uint32_t tasks = program.partitioning.is_by_source ? program.partitioning.count : 0;
+    const std::uint32_t tasks = program.partitioning.has_stateful_tasks ? program.partitioning.count : 0;
     Changes changes{std::make_shared<const Program>(program), NextProgram{now.next_program + 1 + tasks}};
     for (std::uint32_t i = 0; i < tasks; ++i) changes.emplace_back(task_record(program, i, program.number + 1 + i));
     return changes;
@@ -179,7 +179,7 @@ struct Decision {
     replace(program.awaits_backfill, command.awaits_backfill);
     replace(program.partitioning, command.partitioning);
     if (program.partitioning != old->partitioning &&
-        (program.partitioning.is_by_source || old->partitioning.is_by_source))
+        (program.partitioning.has_stateful_tasks || old->partitioning.has_stateful_tasks))
       return Error(ErrorCode::invalid_argument,
                    fmt::format("cannot change the source partitioning of {}: with `partitioned_by`, the key and the "
                                "number of tasks are fixed at deployment. Hint: deploy a new pipeline with the "
@@ -387,7 +387,7 @@ struct Decision {
                                                           "remove one, or ask an administrator for a higher quota",
                                                           programs, tenant->quota.programs_max));
     }
-    if (now.next_program + (program.partitioning.is_by_source ? program.partitioning.count : 0) >
+    if (now.next_program + (program.partitioning.has_stateful_tasks ? program.partitioning.count : 0) >
         std::numeric_limits<std::uint32_t>::max()) {
       return Error(
           ErrorCode::limit_exceeded,

@@ -23,7 +23,7 @@ auto fields(A<StoredKey> auto& of) {
   return std::tie(of.id, of.tenant, of.name, of.prefix, of.rights, of.created_at, of.expires_at, of.revoked_at, of.hash);
 }
 auto fields(A<Partitioning> auto& of) {
-  return std::tie(of.count, of.key, of.is_by_source, of.count_min, of.count_max);
+  return std::tie(of.count, of.key, of.has_stateful_tasks, of.count_min, of.count_max);
 }
 auto fields(A<Program> auto& of) {
   return std::tie(of.id, of.tenant, of.name, of.source, of.created_at, of.changed_at, of.number, of.is_stopped, of.reason);

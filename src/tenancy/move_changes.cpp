@@ -111,7 +111,7 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
   } else if (is(MoveState::arriving, MoveState::arrived)) {
     changes.emplace_back(std::make_shared<const Program>(move.program));
     forget_earlier_moves(move, now, changes);
-    if (move.program.partitioning.is_by_source && !is_task(move.program.id) &&
+    if (move.program.partitioning.has_stateful_tasks && !is_task(move.program.id) &&
         tasks_in(now.programs, move.program.id).size() != move.program.partitioning.count)
       return Error(ErrorCode::invalid_data,
                    fmt::format("the backup lacks the state of some partitions of {}. Hint: use another backup",

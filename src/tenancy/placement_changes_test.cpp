@@ -57,7 +57,7 @@ TEST_F(Placements, of_shuffle_tasks_follow_the_count_and_can_be_reassigned_at_on
 TEST_F(Placements, source_tasks_change_with_their_pipeline_and_belong_to_its_tenant) {
   for (const char* const id : {"t", "u"})
     contents.take(std::make_shared<const Tenant>(Tenant{.id = id, .quota = {.programs_max = 2}}));
-  const Partitioning by_source{.count = 3, .is_by_source = true};
+  const Partitioning by_source{.count = 3, .has_stateful_tasks = true};
   for (const char* const id : {"q", "r"})
     ASSERT_TRUE(apply(AddProgram{{.id = id, .tenant = "t", .name = id, .partitioning = by_source}}));
   EXPECT_EQ(contents.programs.find("r")->number, contents.programs.find("q#2")->number + 1);

@@ -96,10 +96,17 @@ inline constexpr std::uint32_t partitions_max = 64;
 struct Partitioning {
   std::uint32_t count = 1;
   std::string key = {};                        // empty: the key that the program partitions by
-  bool is_by_source = false;                   // each task reads its own input partitions; decided at deployment
+  bool has_stateful_tasks = false;             // source or independent mode; decided at deployment
   std::uint32_t count_min = 0, count_max = 0;  // the bounds of automatic scaling; 0: it is off
+  // Of independent mode. Only the numbers of workers can change.
+  bool is_independent = false;
+  bool is_hashed = false;     // Varpulis divides the input by key; otherwise the producers do
+  std::uint32_t readers = 0;  // further tasks, numbered from `count`, that divide the input of connectors
+  std::uint32_t workers = 0;  // that the tasks occupy; 0: all
+  std::uint32_t workers_min = 0, workers_max = 0;  // the bounds of automatic scaling; 0: it is off
 
   [[nodiscard]] bool is_automatic() const { return count_max > 0; }
+  [[nodiscard]] std::uint32_t stateful_tasks() const { return has_stateful_tasks ? count + readers : 0; }
   bool operator==(const Partitioning&) const = default;
 };
 

@@ -43,7 +43,7 @@ Result<void> check_partition_counts(const Partitioning& partitioning) {
 Result<void> check_source_task(const Program& task, const Contents& now) {
   const std::shared_ptr<const Program> pipeline = now.program_with_state(pipeline_of(task.id));
   if (pipeline && pipeline->tenant == task.tenant && pipeline->partitioning == task.partitioning &&
-      task.partitioning.is_by_source && task_index(task.id).value_or(partitions_max) < task.partitioning.count)
+      task.partitioning.has_stateful_tasks && task_index(task.id).value_or(partitions_max) < task.partitioning.count)
     return {};
   return Error(ErrorCode::invalid_argument,
                fmt::format("task {} does not belong to a partitioned pipeline on this server. Hint: a task cannot be "
@@ -53,7 +53,7 @@ Result<void> check_source_task(const Program& task, const Contents& now) {
 
 std::uint32_t shuffle_task_count(const Program& pipeline) {
   const Partitioning& partitioning = pipeline.partitioning;
-  return partitioning.count > 1 && !partitioning.is_by_source ? std::min(partitioning.count, partitions_max) : 0;
+  return partitioning.count > 1 && !partitioning.has_stateful_tasks ? std::min(partitioning.count, partitions_max) : 0;
 }
 
 std::shared_ptr<const Program> task_record(const Program& pipeline, std::uint32_t index, std::uint32_t number) {

@@ -53,7 +53,7 @@ void RemoteWorkers::check(hosting::Assignment program, Done<void> done) {
   const std::string owner = program.owner;
   chores_.add(owner, [this, program = std::move(program), done = std::move(done)] {
     Result<Compiled> compiled = compile(program);
-    if (compiled && program.is_source_partitioned)
+    if (compiled && program.has_stateful_tasks)
       compiled->plan = live::with_source_share(*compiled->plan, program.task, program.partitions);
     done(compiled ? options_.check_connectors(*compiled->plan) : compiled.error());
   });

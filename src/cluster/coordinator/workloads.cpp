@@ -155,9 +155,13 @@ Workload Workloads::workload_of(const std::string& machine, const tenancy::Conte
               .number = record.number,
               .wish = wish_for(program.get(), contents, round.date),
               .partitions = program->partitioning.count,
-              .is_source_partitioned = program->partitioning.is_by_source,
+              .has_stateful_tasks = program->partitioning.has_stateful_tasks,
               .awaits_backfill = program->awaits_backfill,
-              .allows_increments = allows_increments_};
+              .allows_increments = allows_increments_,
+              .is_independent = program->partitioning.is_independent,
+              .is_hashed = program->partitioning.is_hashed,
+              .readers = program->partitioning.readers,
+              .journal_stream = record.journal_stream};
     if (record.machine == machine) {
       task.leaves_as = record.target_number;
     } else {

@@ -210,7 +210,10 @@ hosting::Assignment Holding::assignment_of(const Task& task) const {
           .replica = journal(),
           .partitions = task.partitions,
           .task = tenancy::task_index(task.program),
-          .is_source_partitioned = task.is_source_partitioned,
+          .has_stateful_tasks = task.has_stateful_tasks,
+          .is_independent = task.is_independent,
+          .is_hashed = task.is_hashed,
+          .readers = task.readers,
           .routes = task.routes,
           .awaits_backfill = task.awaits_backfill};
 }

@@ -23,7 +23,7 @@ Result<std::shared_ptr<const plan::Plan>> Arrivals::check(const tenancy::Program
     return Error(ErrorCode::invalid_argument,
                  "global pipelines cannot be moved. Hint: deploy the program on the "
                  "target server");
-  if (program.partitioning.is_by_source)
+  if (program.partitioning.has_stateful_tasks)
     return Error(ErrorCode::invalid_argument,
                  "pipelines with source tasks cannot be moved. Hint: use `varpulis backup` and `varpulis restore`");
   if (parts_.directory.program(program.id) || !parts_.directory.programs_named(program.tenant, program.name).empty())

@@ -36,7 +36,7 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
     return Error(ErrorCode::not_found, fmt::format("pipeline {} is no longer on this server. Hint: check `varpulis "
                                                    "moves` for its new server, and repeat the request there",
                                                    program.name));
-  if (now->partitioning.is_by_source)
+  if (now->partitioning.has_stateful_tasks)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("cannot move {}: its tasks read their own input partitions. Hint: pause it, then use "
                              "`varpulis backup` and `varpulis restore`",

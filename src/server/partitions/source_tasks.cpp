@@ -139,7 +139,7 @@ class SourceTasks final : public hosting::Worker {
 
  private:
   [[nodiscard]] static bool has_tasks(const hosting::Assignment& program) {
-    return program.is_source_partitioned && !program.task;
+    return program.has_stateful_tasks && !program.task;
   }
 
   [[nodiscard]] bool is_in_cluster(const hosting::Assignment& program) const {

@@ -21,7 +21,7 @@ JsonObject scaling_summary(const Services& services, const tenancy::Program& pro
   const tenancy::Partitioning& partitioning = program.partitioning;
   JsonObject text;
   text.set("pipeline_id", program.id).set("name", program.name).set("partitions", partitioning.count);
-  text.set("mode", partitioning.is_by_source ? "source" : partitioning.count > 1 ? "shuffle" : "none");
+  text.set("mode", partitioning.has_stateful_tasks ? "source" : partitioning.count > 1 ? "shuffle" : "none");
   if (!partitioning.key.empty()) text.set("partition_key", partitioning.key);
   if (const auto status = services.worker.status(program.id); status && !status->degradation.empty())
     text.set("degraded", status->degradation.message);

@@ -90,7 +90,7 @@ class GroupDeployment {
     const auto is_end = [&each](const GroupLayout::Route& route) {
       return route.from == each.name || route.to == each.name;
     };
-    if (!chosen.is_by_source || std::ranges::none_of(layout_.routes, is_end)) return {};
+    if (!chosen.has_stateful_tasks || std::ranges::none_of(layout_.routes, is_end)) return {};
     return Error(
         ErrorCode::invalid_argument,
         "a pipeline whose tasks read their own input partitions cannot have routes. Hint: remove `partitioned_by`");
