@@ -28,6 +28,11 @@ class TaskInput : public std::enable_shared_from_this<TaskInput> {
 
  private:
   struct Request;
+  /// The calls to one task that carry only marks. No client waits for them.
+  struct MarkCalls {
+    std::uint32_t pending = 0;
+    bool has_failed = false;
+  };
 
   TaskInput(const plan::Plan& plan, std::uint32_t tasks, std::unique_ptr<live::RequestSplitter> splitter, Send send);
   void send_marks(std::uint32_t task, const std::vector<std::string_view>& marks);
@@ -40,7 +45,7 @@ class TaskInput : public std::enable_shared_from_this<TaskInput> {
   Mutex mutex_;
   /// Of acknowledged requests only: a client may send any other again, and its events must not be late then.
   live::PeerMarks marks_ VARPULIS_GUARDED_BY(mutex_);
-  std::vector<std::uint32_t> unconfirmed_ VARPULIS_GUARDED_BY(mutex_);  // by task: calls that carry only marks
+  std::vector<MarkCalls> mark_calls_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::hosting

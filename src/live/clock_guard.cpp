@@ -92,6 +92,19 @@ void ClockGuard::begin_protected() {
   balance_ = sample;
 }
 
+void ClockGuard::expect_outlier(EventTime trusted) {
+  is_protecting_ = !trusts_clocks_;
+  balance_ = sample;
+  previous_ = trusted.ns;
+}
+
+bool ClockGuard::trusts_peer(EventTime timestamp) {
+  const std::size_t outliers = outliers_.size();
+  const bool is_trusted = check(timestamp).trusted == timestamp;
+  outliers_.resize(outliers);
+  return is_trusted;
+}
+
 void ClockGuard::preview(EventTime timestamp, const Arrival& arrival) {
   if (phase_ == Phase::settled) return;
   ++previewed_;

@@ -39,6 +39,10 @@ class ClockGuard final : public data::TimeGuard {
   [[nodiscard]] bool is_protecting() const { return is_protecting_; }
   /// For a replay that begins in the middle of an input.
   void begin_protected();
+  /// A sender that sees more of the input has found that the next event is an outlier.
+  void expect_outlier(EventTime trusted);
+  /// As check(), for the time of an event that went to another task. That task reports it if it is an outlier.
+  [[nodiscard]] bool trusts_peer(EventTime timestamp);
 
   // The first events of an input are previewed before they are decoded. If one of them is ahead, a *probation* decides
   // by the events that follow it.

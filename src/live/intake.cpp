@@ -12,6 +12,7 @@
 #include "live/intake_merge.h"
 #include "live/intake_port.h"
 #include "live/message_schemas.h"
+#include "live/peer_marks.h"
 #include "live/redacted_connectors.h"
 #include "live/request_batch.h"
 #include "live/route_plan.h"
@@ -24,6 +25,28 @@ namespace {
 constexpr std::size_t guest_bytes_max = 256U << 10U;  // of one entry in the journal
 
 std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
+
+/// Applies the clock guard to the marks that a task gets. False: the record must not be decoded.
+bool screen_route_record(std::string_view record, ClockGuard& guard, data::EpochBuilder& builder) {
+  if (const std::optional<EventTime> time = route_peer_time(record)) {
+    builder.set_guard(nullptr);
+    return guard.trusts_peer(*time);
+  }
+  const std::optional<EventTime> trusted = route_outlier(record);
+  if (trusted) guard.expect_outlier(*trusted);
+  return !trusted;
+}
+
+/// How many elements of a request go into its next journal entry. Marks do not count, because they differ in a retry.
+std::size_t request_piece_size(std::span<const std::string_view> elements) {
+  std::size_t count = 0;
+  for (std::size_t bytes = 0, events = 0; count < elements.size(); ++count) {
+    if (is_request_mark(elements[count])) continue;
+    bytes += elements[count].size();
+    if (events++ > 0 && bytes > guest_bytes_max) break;
+  }
+  return count;
+}
 
 }  // namespace
 
@@ -348,11 +371,7 @@ std::uint64_t Intake::take(std::span<const std::string_view> events, const Reque
   std::uint64_t last = 0;
   codec::ScanCursor cursor{.scanned = keys.scanned};
   do {
-    std::size_t count = 0;
-    for (std::size_t bytes = 0; count < events.size(); ++count) {
-      bytes += events[count].size();
-      if (bytes > guest_bytes_max && count > 0) break;
-    }
+    const std::size_t count = request_piece_size(events);
     const std::span<const std::string_view> piece = events.first(count);
     events = events.subspan(count);
     catalog::SourcePlace place;
@@ -439,7 +458,9 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
   if (used == 0 && lines.parsed) render_first_batch(lines_);
   lines.text.remove_prefix(used);
   if (!lines.text.empty()) return {};
-  if (lines.guest > 0) guests_.read = lines.guest - lines.following;
+  // Marks divide a piece of a request into several Lines.
+  const bool continues = lines_.size() > 1 && lines_[1].guest == lines.guest && lines_[1].following == lines.following;
+  if (lines.guest > 0 && !continues) guests_.read = lines.guest - lines.following;
   if (lines.meter && lines.type->name == route_input)
     lines.meter->event_time = route_record_time(text.substr(0, text.find('\n')));
   else if (lines.meter && lines.type->faults.times.last != EventTime::min())
@@ -505,6 +526,7 @@ Result<std::size_t> Intake::decode_text(Lines& lines, std::string_view text, dat
 std::size_t Intake::read_lines(Type& type, const Lines& lines, std::string_view text, data::EpochBuilder& builder, std::size_t positions_max) const {
   if (type.name == route_input) {
     const std::string_view record = text.substr(0, text.find('\n'));
+    if (lines.origin != nullptr && !screen_route_record(record, lines.origin->guard, builder)) return record.size() + 1;
     const Result<void> decoded = decode_route_record(record, builder);
     if (!decoded) type.faults.bad(type.faults.counts.events + 1, 0, decoded.error().message(), record);
     else if (is_route_row(record)) ++type.faults.counts.events;

@@ -12,6 +12,7 @@
 #include "live/message_lines.h"
 #include "live/message_members.h"
 #include "live/message_schemas.h"
+#include "live/peer_marks.h"
 #include "live/request_batch.h"
 #include "live/route_plan.h"
 
@@ -112,6 +113,12 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   std::string_view topic;
   std::span<const std::size_t> of_topic;
   for (std::uint64_t at = 0; batch.next(message); ++at) {
+    if (batch.connector.empty() && is_request_mark(message.payload)) {
+      if (verdict.is_conflict || origin == nullptr) continue;
+      const std::size_t type = type_named(std::string(route_input));
+      lines.of(origin, types_[type].get(), batch.arrival).append(message.payload.substr(1)) += '\n';
+      continue;
+    }
     if (is_repeat(at)) {
       ++repeats.events;
       continue;

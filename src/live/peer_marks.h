@@ -31,6 +31,8 @@ class PeerMarks {
   void forget(std::uint32_t task);
   /// Adopts the progress of a copy.
   void merge(const PeerMarks& other);
+  /// Later times came from a wrong clock, and must not suppress further marks.
+  void retract_after(EventTime limit);
 
  private:
   void flush_all(const Send& send);

@@ -11,6 +11,7 @@ namespace varpulis::live {
 namespace {
 
 constexpr std::string_view route_gap_prefix = "missing rows: ";
+constexpr std::string_view route_outlier_type = "(outlier)";
 
 struct RouteRecord {
   std::string type;
@@ -54,6 +55,20 @@ void append_route_time(std::string& lines, std::string_view type, EventTime time
   to.put(time);
   append_base64(lines += 'T', to.bytes());
   lines += '\n';
+}
+
+void append_route_outlier(std::string& lines, EventTime trusted) {
+  append_route_time(lines, route_outlier_type, trusted);
+}
+
+std::optional<EventTime> route_outlier(std::string_view record) {
+  const std::optional<RouteRecord> mark = is_route_time(record) ? parse_route_record(record, false) : std::nullopt;
+  return mark && mark->type == route_outlier_type ? std::optional(mark->time) : std::nullopt;
+}
+
+std::optional<EventTime> route_peer_time(std::string_view record) {
+  const std::optional<RouteRecord> mark = is_route_time(record) ? parse_route_record(record, false) : std::nullopt;
+  return mark && mark->type.starts_with(plan::peer_prefix) ? std::optional(mark->time) : std::nullopt;
 }
 
 std::string route_gap_record(std::uint64_t rows) { return fmt::format("{}{}", route_gap_prefix, rows); }

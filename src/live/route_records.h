@@ -21,6 +21,8 @@ void append_route_time(std::string& lines, std::string_view type, EventTime time
 void append_route_outlier(std::string& lines, EventTime trusted);
 /// The time that append_route_outlier() was given. None: the record is of another kind.
 [[nodiscard]] std::optional<EventTime> route_outlier(std::string_view record);
+/// The time of a peer mark (plan/time_marks.h). None: the record is of another kind.
+[[nodiscard]] std::optional<EventTime> route_peer_time(std::string_view record);
 /// Becomes a bad record that reports missing rows. Has no line feed.
 [[nodiscard]] std::string route_gap_record(std::uint64_t rows);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "data/xxh3.h"
+#include "live/peer_marks.h"
 #include "state/snapshot.h"
 
 namespace varpulis::live {
@@ -50,7 +51,9 @@ bool take_plain(std::string_view& from, Plain& value) {
 
 KeyWriter::KeyWriter(const RequestKeys& keys, std::span<const std::string_view> events) : keys_(keys), events_(events) {
   if (keys.request.empty()) return;
-  for (const std::string_view event : events) content_ = content_hash(event, content_);
+  for (const std::string_view event : events) {
+    if (!is_request_mark(event)) content_ = content_hash(event, content_);
+  }
 }
 
 std::string KeyWriter::next(std::size_t count) {

@@ -53,11 +53,10 @@ void by_key(const Rows& rows, const data::Column* key, const std::vector<std::st
 }
 
 /// Hashes the array that operators make of a composite key, so that a shard owns whole classes of these keys too.
-void by_composite_key(const Rows& rows, const plan::ShardKey& key, const std::vector<std::string>& as_missing,
+void by_composite_key(const Rows& rows, std::span<const std::string> fields, const std::vector<std::string>& as_missing,
                       std::uint32_t shards, Shards& to) {
-  std::vector<const data::Column*> columns(key.fields.size());
-  std::ranges::transform(key.fields, columns.begin(),
-                         [&](const std::string& field) { return rows.batch->find(field); });
+  std::vector<const data::Column*> columns(fields.size());
+  std::ranges::transform(fields, columns.begin(), [&](const std::string& field) { return rows.batch->find(field); });
   for (std::size_t i = 0; i < rows.size(); ++i) {
     data::Array parts;
     parts.reserve(columns.size());
@@ -72,6 +71,13 @@ void by_position(const Rows& rows, std::uint32_t positions, std::uint32_t shards
 }
 
 }  // namespace
+
+void shards_by_key(const Rows& rows, std::span<const std::string> fields, const std::vector<std::string>& as_missing,
+                   std::uint32_t shards, Shards& to) {
+  to.resize(rows.size());
+  if (fields.size() > 1) by_composite_key(rows, fields, as_missing, shards, to);
+  else by_key(rows, rows.batch->find(fields.front()), as_missing, shards, to);
+}
 
 std::uint32_t shard_of_key(data::Array parts, const std::vector<std::string>& as_missing, std::uint32_t shards) {
   for (data::Value& part : parts) {
@@ -93,8 +99,7 @@ std::vector<std::vector<Rows>> divide_rows(const data::Epoch& epoch, const plan:
     shard.resize(rows.size());
     const auto key = std::ranges::find(component.division.keys, *rows.type, &plan::ShardKey::type);
     if (key == component.division.keys.end()) by_position(rows, epoch.positions, shards, shard);
-    else if (key->fields.size() > 1) by_composite_key(rows, *key, component.division.as_missing, shards, shard);
-    else by_key(rows, rows.batch->find(key->fields.front()), component.division.as_missing, shards, shard);
+    else shards_by_key(rows, key->fields, component.division.as_missing, shards, shard);
     std::vector<std::size_t> counts(shards, 0);
     for (const std::uint32_t each : shard) ++counts[each];
     std::vector<data::Buffer<std::uint32_t>> selected(shards);

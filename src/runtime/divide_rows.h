@@ -12,6 +12,10 @@ namespace varpulis::runtime {
 [[nodiscard]] std::vector<std::vector<data::Rows>> divide_rows(const data::Epoch& epoch, const plan::Plan& plan, const plan::Component& component,
                                                               std::uint32_t shards);
 
+/// The shard to which divide_rows() sends each row of a type with these key fields.
+void shards_by_key(const data::Rows& rows, std::span<const std::string> fields,
+                   const std::vector<std::string>& as_missing, std::uint32_t shards, data::Buffer<std::uint32_t>& to);
+
 /// The shard to which divide_rows() sends a row whose key fields have these values.
 [[nodiscard]] std::uint32_t shard_of_key(data::Array parts, const std::vector<std::string>& as_missing,
                                          std::uint32_t shards);

@@ -22,6 +22,7 @@
 #include "server/moves/arrivals.h"
 #include "server/partitions/autoscaler.h"
 #include "server/partitions/source_tasks.h"
+#include "server/partitions/task_gateway.h"
 #include "server/programs.h"
 #include "server/quota.h"
 #include "server/request_reports.h"
@@ -48,7 +49,7 @@ class Services {
       : directory(given_directory),
         decorated_worker(with_source_tasks(given_worker, given_directory)),
         worker(*decorated_worker),
-        gateway(given_gateway == nullptr ? given_worker : *given_gateway),
+        gateway(given_gateway == nullptr ? given_worker : *given_gateway, given_directory, compiler, given_clock),
         clock(given_clock),
         quotas(given_quotas),
         chance(given_chance),
@@ -95,7 +96,7 @@ class Services {
   tenancy::Directory& directory;
   std::unique_ptr<hosting::Worker> decorated_worker;
   hosting::Worker& worker;
-  hosting::Gateway& gateway;  // `worker`, except on a cluster worker, where it also reaches the other workers
+  TaskGateway gateway;  // to `worker`, except on a cluster worker, where it also reaches the other workers
   Clock& clock;
   Quotas& quotas;
   const tenancy::Chance chance;

@@ -98,6 +98,7 @@ void DataPath::maintain() {
   };
   for (bool was_valid = false, required_tls = requires_tls(); maintenance_.pause(forward_retry_interval);) {
     router_.reconcile();
+    services_.gateway.poll();
     server_->end_outdated();
     const bool is_valid = has_valid_snapshot();
     if (std::exchange(was_valid, is_valid) && !is_valid) {
@@ -132,7 +133,7 @@ bool DataPath::serves(const net::HttpRequest& request) {
          (found.parameters.empty() || is_routable(call.caller.tenant, net::without_escapes(found.parameters.front())));
 }
 
-bool DataPath::is_routable(const std::string& tenant, const std::string& pipeline) const {
+bool DataPath::is_routable(const std::string& tenant, const std::string& pipeline) {
   const tenancy::Directory& directory = table_.directory();
   std::shared_ptr<const tenancy::Program> program = directory.program(pipeline);
   if (!program || program->tenant != tenant) {
@@ -145,7 +146,8 @@ bool DataPath::is_routable(const std::string& tenant, const std::string& pipelin
     return move->state == tenancy::Move::State::leaving && move->program.id == program->id;
   };
   const std::optional<hosting::Status> status = router_.status(program->id);
-  return status && status->is_active() && std::ranges::none_of(directory.moves(tenant), is_leaving);
+  return status && status->is_active() && std::ranges::none_of(directory.moves(tenant), is_leaving) &&
+         services_.gateway.can_route(program);
 }
 
 tenancy::Admission DataPath::take(const tenancy::Tenant& tenant, std::uint64_t events, std::uint64_t saved) {

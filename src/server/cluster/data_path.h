@@ -57,7 +57,7 @@ class DataPath final : QuotaLease {
   [[nodiscard]] Result<cluster::RoutingSnapshot> fetch_snapshot(const cluster::SnapshotVersion& known);
   void maintain();
   [[nodiscard]] bool serves_streams() const;
-  [[nodiscard]] bool is_routable(const std::string& tenant, const std::string& pipeline) const;
+  [[nodiscard]] bool is_routable(const std::string& tenant, const std::string& pipeline);
 
   const Parts parts_;
   const Options options_;

@@ -13,7 +13,10 @@ const std::string* changed_id(const tenancy::Change& change) {
 
 template <typename Record>
 Record without_secrets(Record record) {
-  if constexpr (std::same_as<Record, tenancy::Program>) std::string().swap(record.source);
+  if constexpr (std::same_as<Record, tenancy::Program>) {
+    // Any worker may get a task of such a pipeline, and needs its program to find the keys of events.
+    if (!record.partitioning.is_hashed || tenancy::is_task(record.id)) std::string().swap(record.source);
+  }
   if constexpr (std::same_as<Record, tenancy::Move>) record.ticket = record.program.source = std::string();
   return record;
 }

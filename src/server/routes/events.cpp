@@ -49,8 +49,11 @@ bool check_taken(const Call& call, const tenancy::Program& program, const Result
   if (!answer) refuse_for(call, program, answer.error());
   else if (answer->is_conflict)
     call.refuse(422, "idempotency_conflict",
-                "this Idempotency-Key was already used for a different request. Hint: "
-                "use a unique key for each distinct request");
+                fmt::format("this Idempotency-Key was already used for a different request{}. Hint: use a unique key "
+                            "for each distinct request",
+                            program.partitioning.is_hashed
+                                ? "; only tasks that had no part in that request have processed their events"
+                                : ""));
   return answer && !answer->is_conflict;
 }
 

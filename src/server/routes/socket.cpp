@@ -211,7 +211,9 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     std::vector<Running> running = programs();
     if (running.empty()) return fail_without_programs();
     // Such pipelines reject events, which is an error only if no other pipeline takes them.
-    const auto is_by_source = [](const Running& each) { return each.program->partitioning.has_stateful_tasks; };
+    const auto is_by_source = [](const Running& each) {
+      return each.program->partitioning.has_stateful_tasks && !each.program->partitioning.is_hashed;
+    };
     if (!std::ranges::all_of(running, is_by_source)) std::erase_if(running, is_by_source);
     const Quotas::Answer quota = services_.quotas.take(call_->caller.tenant, running.size());
     if (quota.refusal) return say(message("error").set("message", quota.refusal->sentence).set("code", quota.refusal->code).set("retry_after", quota.refusal->retry_after_s));
