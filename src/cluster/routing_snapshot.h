@@ -71,7 +71,8 @@ struct RoutingSnapshot {
 
 template <tenancy::HasFields Record>
 auto members(Wire /*wire*/, Record& of) {
-  if constexpr (A<Record, tenancy::Program>) return tenancy::fields(tenancy::Whole<Record>{of});
+  if constexpr (A<Record, tenancy::Program> || A<Record, tenancy::Placement>)
+    return tenancy::fields(tenancy::Whole<Record>{of});
   else return tenancy::fields(of);
 }
 

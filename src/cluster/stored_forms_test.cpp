@@ -3,8 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "cluster/etcd/directory_rows.h"
+#include "cluster/routing_snapshot.h"
 #include "cluster/storage/checkpoint_objects.h"
 #include "cluster/worker/ledger.h"
+#include "transfer/record_bytes.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -117,6 +119,26 @@ TEST(StoredForms, of_a_pipeline_grow_only_with_its_trailing_fields) {
   EXPECT_TRUE(row().starts_with(plain));
   const tenancy::Change read = RowWriter().change_of({.key = key, .value = row()}).value();
   EXPECT_EQ(*std::get<std::shared_ptr<const tenancy::Program>>(read), program);
+}
+
+template <typename Record>
+void expect_trailing_bytes(const Record& record, const std::string& trailing) {
+  const auto [key, row] = *RowWriter().rows_of({std::make_shared<const Record>(record)}).begin();
+  EXPECT_EQ(*row, transfer::record_bytes(record) + trailing);
+  const tenancy::Change read = RowWriter().change_of({.key = key, .value = *row}).value();
+  EXPECT_EQ(*std::get<std::shared_ptr<const Record>>(read), record);
+  EXPECT_EQ(wire_value<Record>(wire_bytes(record)).value(), record);
+}
+
+TEST(StoredForms, have_independent_tasks_and_journal_streams_only_where_they_are_used) {
+  tenancy::Program program{.id = "p", .partitioning = {.count = 8, .has_stateful_tasks = true}};
+  const std::string released = transfer::record_bytes(8U, std::string(), true, 0U, 0U, false);
+  expect_trailing_bytes(program, released);
+  program.partitioning.is_independent = true;
+  program.partitioning.workers = 3;
+  expect_trailing_bytes(program, released + transfer::record_bytes(true, false, 0U, 3U, 0U, 0U));
+  expect_trailing_bytes(tenancy::Placement{.id = "p-1"}, "");
+  expect_trailing_bytes(tenancy::Placement{.id = "p-1", .journal_stream = 2}, transfer::record_bytes(2U));
 }
 
 TEST(StoredForms, of_a_later_release_are_refused) {

@@ -127,7 +127,8 @@ struct AddPlacement {
   std::string program;
   bool is_replicated = false, has_files = false;
   std::string affinity = {};
-  bool only_tasks = false;  // does nothing if the pipeline itself has no placement
+  bool only_tasks = false;           // does nothing if the pipeline itself has no placement
+  std::uint32_t journal_stream = 0;  // an existing placement keeps its own
 };
 /// Gives it to a machine, or anew to the one that has it, and calls its move off. Like the next two it is refused with
 /// `unavailable` unless the placement is as the command says. A state that is not replicated never leaves its machine so.

@@ -22,6 +22,7 @@ auto fields(A<Key> auto& of) {
 auto fields(A<StoredKey> auto& of) {
   return std::tie(of.id, of.tenant, of.name, of.prefix, of.rights, of.created_at, of.expires_at, of.revoked_at, of.hash);
 }
+/// Its other members are trailing fields of the Program.
 auto fields(A<Partitioning> auto& of) {
   return std::tie(of.count, of.key, of.has_stateful_tasks, of.count_min, of.count_max);
 }
@@ -55,8 +56,15 @@ auto fields(A<Model> auto& of) {
                   of.description, of.size, of.hash);
 }
 
-/// Released formats embed a Program without its length, so each format stores these after all other fields.
-auto trailing_fields(A<Program> auto& of) { return std::tie(of.partitioning, of.awaits_backfill); }
+/// Released formats embed these records without their length, so each format stores later additions after all other
+/// fields. There is one tuple for each schema that added some.
+auto trailing_fields(A<Program> auto& of) {
+  auto& tasks = of.partitioning;
+  return std::make_tuple(std::tie(of.partitioning, of.awaits_backfill),
+                         std::tie(tasks.is_independent, tasks.is_hashed, tasks.readers, tasks.workers,
+                                  tasks.workers_min, tasks.workers_max));
+}
+auto trailing_fields(A<Placement> auto& of) { return std::make_tuple(std::tie(of.journal_stream)); }
 auto trailing_fields(A<Move> auto& of) { return trailing_fields(of.program); }
 template <typename Record>
 concept HasTrailingFields = requires(Record& record) { trailing_fields(record); };
@@ -68,7 +76,9 @@ struct Whole {
 };
 template <typename Record>
 auto fields(Whole<Record> of) {
-  if constexpr (HasTrailingFields<Record>) return std::tuple_cat(fields(of.record), trailing_fields(of.record));
+  if constexpr (HasTrailingFields<Record>)
+    return std::apply([&of](auto... added) { return std::tuple_cat(fields(of.record), added...); },
+                      trailing_fields(of.record));
   else return fields(of.record);
 }
 

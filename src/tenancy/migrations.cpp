@@ -7,7 +7,7 @@ namespace {
 constexpr std::int64_t application = 0x5650544e;
 
 // Columns stand in the order of fields.h.
-constexpr std::array<std::string_view, 5> steps{
+constexpr std::array<std::string_view, 6> steps{
     R"(
       CREATE TABLE tenants (
         id TEXT PRIMARY KEY, name TEXT NOT NULL, tier TEXT NOT NULL,
@@ -72,6 +72,21 @@ constexpr std::array<std::string_view, 5> steps{
       ALTER TABLE moves ADD COLUMN partitions_min INTEGER NOT NULL DEFAULT 0;
       ALTER TABLE moves ADD COLUMN partitions_max INTEGER NOT NULL DEFAULT 0;
       ALTER TABLE moves ADD COLUMN awaits_backfill INTEGER NOT NULL DEFAULT 0;
+    )",
+    R"(
+      ALTER TABLE programs ADD COLUMN is_independent INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN is_hashed INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN readers INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN workers INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN workers_min INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE programs ADD COLUMN workers_max INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN is_independent INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN is_hashed INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN readers INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN workers INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN workers_min INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE moves ADD COLUMN workers_max INTEGER NOT NULL DEFAULT 0;
+      ALTER TABLE placements ADD COLUMN journal_stream INTEGER NOT NULL DEFAULT 0;
     )"};
 
 }  // namespace

@@ -10,7 +10,7 @@ namespace varpulis::tenancy {
 namespace {
 
 // What a file of each schema holds, beginning with 1, as statements that fill one of its own.
-constexpr std::array<std::string_view, 5> rows_of_schema{
+constexpr std::array<std::string_view, 6> rows_of_schema{
     "INSERT INTO tenants VALUES ('plant', 'Plant', 'pro', 20, 50000, 100, 10000000, 1, 5, 9);"
     "INSERT INTO keys VALUES ('key', 'plant', 'gate', 'vpl_01234567', 3, 6, 0, 0, "
     "'2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b');"
@@ -26,7 +26,9 @@ constexpr std::array<std::string_view, 5> rows_of_schema{
     "INSERT INTO pipeline_groups VALUES ('group', 'plant', 'Ovens', 12, '{}');"
     "INSERT INTO connectors VALUES ('plant/Bus', 'plant', 'Bus', 13, 'mqtt', '{}', '');"
     "INSERT INTO models VALUES ('plant/wear', 'plant', 'wear', 14, 15, 'onnx', '[]', '[]', '', 3, 'hash');",
-    "INSERT INTO programs VALUES ('wide', 'plant', 'Wide', '', 7, 8, 38, 0, '', 4, 'oven', 0, 2, 8, 1);"};
+    "INSERT INTO programs VALUES ('wide', 'plant', 'Wide', '', 7, 8, 38, 0, '', 4, 'oven', 0, 2, 8, 1);",
+    "INSERT INTO programs VALUES ('big', 'plant', 'Big', '', 7, 8, 20, 0, '', 8, '', 1, 0, 0, 0, 1, 0, 4, 3, 2, 5);"
+    "UPDATE placements SET journal_stream = 3;"};
 
 TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) {
   ASSERT_EQ(rows_of_schema.size(), migrations().size());
@@ -59,6 +61,15 @@ TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) 
       EXPECT_EQ((*directory)->program("wide")->partitioning,
                 (Partitioning{.count = 4, .key = "oven", .count_min = 2, .count_max = 8}));
     }
+    if (schema >= 6) {
+      EXPECT_EQ((*directory)->program("big")->partitioning, (Partitioning{.count = 8,
+                                                                          .has_stateful_tasks = true,
+                                                                          .is_independent = true,
+                                                                          .readers = 4,
+                                                                          .workers = 3,
+                                                                          .workers_min = 2,
+                                                                          .workers_max = 5}));
+    }
     const std::shared_ptr<const Move> move = (*directory)->departure("plant", "Gone");
     EXPECT_EQ(move ? move->target : "", schema >= 3 ? "https://second:9000" : "");
     (*directory)->read([schema](const Contents& contents) {
@@ -86,7 +97,8 @@ TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) 
                                                                  .affinity = "zone=a",
                                                                  .machine = "w1",
                                                                  .generation = 5,
-                                                                 .number = 39}));
+                                                                 .number = 39,
+                                                                 .journal_stream = schema >= 6 ? 3U : 0U}));
     });
     ASSERT_TRUE((*directory)->apply_and_wait(AddProgram{{.id = "cold", .tenant = "plant", .name = "Cold"}}));
     EXPECT_EQ((*directory)->program("cold")->number, 42U);

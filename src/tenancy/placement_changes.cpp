@@ -78,7 +78,8 @@ Result<std::vector<Change>> placement_changes(const AddPlacement& command, const
                                                             .turn = now.placed.next_turn(),
                                                             .is_replicated = command.is_replicated,
                                                             .has_files = command.has_files,
-                                                            .affinity = command.affinity});
+                                                            .affinity = command.affinity,
+                                                            .journal_stream = command.journal_stream});
     changes.emplace_back(placement);
   }
   place_shuffle_tasks(*program, *placement, now, changes);

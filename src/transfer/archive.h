@@ -18,14 +18,15 @@ namespace varpulis::transfer {
 
 /// Below these stand the numbers of hosting::PieceKind. Records are as record_bytes.h writes them.
 enum class ArchiveKind : std::uint8_t {
-  head = 32,        // ArchiveHead
-  account = 33,     // tenancy::Account
-  program = 34,     // tenancy::Program, its earlier versions, and trailing_bytes()
-  file = 35,        // the id of its tenant, and its path in that one's folder
-  audit_file = 36,  // its name
-  file_bytes = 37,  // the next ones of the last file
-  cluster = 38,     // ClusterRecords
-  alerts = 39,      // alerts::AlertBatch, in its own encoding
+  head = 32,               // ArchiveHead
+  account = 33,            // tenancy::Account
+  program = 34,            // tenancy::Program, its earlier versions, and trailing_bytes()
+  file = 35,               // the id of its tenant, and its path in that one's folder
+  audit_file = 36,         // its name
+  file_bytes = 37,         // the next ones of the last file
+  cluster = 38,            // ClusterRecords
+  alerts = 39,             // alerts::AlertBatch, in its own encoding
+  independent_tasks = 40,  // empty; rejected by the releases that would take such tasks for source tasks
   end = 63,
 };
 

@@ -43,6 +43,7 @@ bool index_frame(const journal::Frame& frame, ArchiveContents& contents) {
       if (const std::string& model = contents.files.back().model; !model.empty()) contents.models[model] += frame.bytes;
       return true;
     case ArchiveKind::alerts:
+    case ArchiveKind::independent_tasks:
     case ArchiveKind::end: return true;
   }
   if (contents.programs.empty() || frame.kind == 0 || frame.kind > static_cast<std::uint8_t>(hosting::PieceKind::end))

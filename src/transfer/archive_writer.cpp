@@ -27,6 +27,13 @@ ClusterRecords cluster_records(const std::string& id, const tenancy::Contents& r
   return cluster;
 }
 
+bool has_independent_tasks(const tenancy::Contents& records, const std::vector<std::string>& tenants) {
+  return std::ranges::any_of(records.partitioned, [&](const std::string& id) {
+    const auto program = records.programs.find(id);
+    return program->partitioning.is_independent && std::ranges::count(tenants, program->tenant) > 0;
+  });
+}
+
 }  // namespace
 
 ArchiveWriter::ArchiveWriter(ArchiveSource source, const tenancy::Contents& records, std::string_view tenant)
@@ -42,6 +49,7 @@ ArchiveWriter::ArchiveWriter(ArchiveSource source, const tenancy::Contents& reco
   add_frame(ArchiveKind::head, record_bytes(source_.head));
   if (!source_.cluster.empty() || !records.groups.all().empty())
     add_frame(ArchiveKind::cluster, record_bytes(cluster_records(source_.cluster, records, tenants)));
+  if (has_independent_tasks(records, tenants)) add_frame(ArchiveKind::independent_tasks, {});
   for (const std::string& each : tenants) add_tenant(records, each);
   add_frame(ArchiveKind::end, {});
 }

@@ -31,15 +31,27 @@ template <typename... Values>
   return read_records(from, values...);
 }
 
-/// Ends a row, frame or message that contains a program. Empty for the defaults, so that older releases can read it.
-[[nodiscard]] std::string trailing_bytes(const tenancy::HasTrailingFields auto& record) {
-  static const tenancy::Program defaults{};
-  if (tenancy::trailing_fields(record) == tenancy::trailing_fields(defaults)) return {};
-  return std::apply([](const auto&... each) { return record_bytes(each...); }, tenancy::trailing_fields(record));
+/// Ends a row, frame or message that contains the record. It stops after the last addition that differs from its
+/// defaults, so that older releases can read a record that uses nothing new.
+template <std::size_t First = 0, tenancy::HasTrailingFields Record>
+[[nodiscard]] std::string trailing_bytes(const Record& record) {
+  static const Record defaults{};
+  const auto additions = tenancy::trailing_fields(record);
+  std::string later;
+  if constexpr (First + 1 < std::tuple_size_v<decltype(additions)>) later = trailing_bytes<First + 1>(record);
+  if (later.empty() && std::get<First>(additions) == std::get<First>(tenancy::trailing_fields(defaults))) return {};
+  return std::apply([](const auto&... each) { return record_bytes(each...); }, std::get<First>(additions)) + later;
 }
-[[nodiscard]] Result<void> read_trailing(state::SnapshotReader& from, tenancy::HasTrailingFields auto& record) {
+template <std::size_t First = 0, tenancy::HasTrailingFields Record>
+[[nodiscard]] Result<void> read_trailing(state::SnapshotReader& from, Record& record) {
   if (from.at_end()) return {};
-  return std::apply([&from](auto&... each) { return read_records(from, each...); }, tenancy::trailing_fields(record));
+  const auto additions = tenancy::trailing_fields(record);
+  Result<void> done =
+      std::apply([&from](auto&... each) { return read_records(from, each...); }, std::get<First>(additions));
+  if constexpr (First + 1 < std::tuple_size_v<decltype(additions)>) {
+    if (done) return read_trailing<First + 1>(from, record);
+  }
+  return done;
 }
 
 }  // namespace varpulis::transfer
