@@ -161,7 +161,7 @@ struct Decision {
 
   Result<Changes> operator()(const AddProgram& command) const {
     VARPULIS_TRY(Program program, admitted(command.program));
-    const std::uint32_t tasks = program.partitioning.has_stateful_tasks ? program.partitioning.count : 0;
+    const std::uint32_t tasks = program.partitioning.stateful_tasks();
     Changes changes{std::make_shared<const Program>(program), NextProgram{now.next_program + 1 + tasks}};
     for (std::uint32_t i = 0; i < tasks; ++i) changes.emplace_back(task_record(program, i, program.number + 1 + i));
     return changes;
@@ -178,13 +178,7 @@ struct Decision {
     replace(program.reason, command.reason);
     replace(program.awaits_backfill, command.awaits_backfill);
     replace(program.partitioning, command.partitioning);
-    if (program.partitioning != old->partitioning &&
-        (program.partitioning.has_stateful_tasks || old->partitioning.has_stateful_tasks))
-      return Error(ErrorCode::invalid_argument,
-                   fmt::format("cannot change the source partitioning of {}: with `partitioned_by`, the key and the "
-                               "number of tasks are fixed at deployment. Hint: deploy a new pipeline with the "
-                               "--partitions and `partitioned_by` that you need, then remove this one",
-                               old->name));
+    VARPULIS_CHECK(check_partitioning_change(*old, program.partitioning));
     VARPULIS_CHECK(check_program(program));
     Changes changes = program.source == old->source ? Changes() : version_changes(*old, program);
     changes.emplace_back(std::make_shared<const Program>(program));
@@ -387,8 +381,7 @@ struct Decision {
                                                           "remove one, or ask an administrator for a higher quota",
                                                           programs, tenant->quota.programs_max));
     }
-    if (now.next_program + (program.partitioning.has_stateful_tasks ? program.partitioning.count : 0) >
-        std::numeric_limits<std::uint32_t>::max()) {
+    if (now.next_program + program.partitioning.stateful_tasks() > std::numeric_limits<std::uint32_t>::max()) {
       return Error(
           ErrorCode::limit_exceeded,
           "the server has used up its internal ids for new pipelines. Hint: back up the server and restore into "

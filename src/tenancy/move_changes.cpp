@@ -112,7 +112,7 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
     changes.emplace_back(std::make_shared<const Program>(move.program));
     forget_earlier_moves(move, now, changes);
     if (move.program.partitioning.has_stateful_tasks && !is_task(move.program.id) &&
-        tasks_in(now.programs, move.program.id).size() != move.program.partitioning.count)
+        tasks_in(now.programs, move.program.id).size() != move.program.partitioning.stateful_tasks())
       return Error(ErrorCode::invalid_data,
                    fmt::format("the backup lacks the state of some partitions of {}. Hint: use another backup",
                                move.program.name));

@@ -54,6 +54,28 @@ TEST_F(Placements, of_shuffle_tasks_follow_the_count_and_can_be_reassigned_at_on
   EXPECT_EQ(contents.program_or_task("p#0"), nullptr);
 }
 
+TEST_F(Placements, independent_tasks_have_readers_and_change_only_their_workers) {
+  contents.take(std::make_shared<const Tenant>(Tenant{.id = "t"}));
+  Partitioning tasks{.count = 64, .has_stateful_tasks = true, .is_independent = true, .is_hashed = true, .readers = 2};
+  ASSERT_TRUE(apply(AddProgram{{.id = "q", .tenant = "t", .name = "rules", .partitioning = tasks}}));
+  EXPECT_EQ(contents.programs.find("q#65")->name, "rules#reader1");
+  EXPECT_EQ(contents.next_program, contents.programs.find("q#65")->number + 1U);
+  for (const char* const id : {"q#66", "q#x"})
+    EXPECT_FALSE(apply(
+        AddArrival{.move = {.id = "m", .program = {.id = id, .tenant = "t", .name = id, .partitioning = tasks}}}));
+  tasks.workers = 3;
+  ASSERT_TRUE(apply(ChangeProgram{.id = "q", .partitioning = tasks}));
+  EXPECT_EQ(contents.programs.find("q#65")->partitioning, tasks);
+  tasks.count = 32;
+  EXPECT_FALSE(apply(ChangeProgram{.id = "q", .partitioning = tasks}));
+}
+
+TEST_F(Placements, keep_their_journal_stream) {
+  place_on_a({.program = "p", .is_replicated = true, .journal_stream = 2});
+  ASSERT_TRUE(apply(AddPlacement{.program = "p", .journal_stream = 1}));
+  EXPECT_EQ(now().journal_stream, 2U);
+}
+
 TEST_F(Placements, source_tasks_change_with_their_pipeline_and_belong_to_its_tenant) {
   for (const char* const id : {"t", "u"})
     contents.take(std::make_shared<const Tenant>(Tenant{.id = id, .quota = {.programs_max = 2}}));

@@ -12,6 +12,26 @@ void remove_shuffle_placements(const Program& pipeline, std::uint32_t first, con
   }
 }
 
+Result<void> check_worker_counts(const Partitioning& partitioning) {
+  const std::uint32_t workers = partitioning.workers, low = partitioning.workers_min, high = partitioning.workers_max;
+  if (low == 0 && high == 0) return {};
+  if (low < 1 || low >= high)
+    return Error(ErrorCode::invalid_argument, fmt::format("invalid bounds for automatic scaling: {} to {} workers. "
+                                                          "Hint: use a minimum of at least 1 and a greater maximum",
+                                                          low, high));
+  if (workers < low || workers > high)
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("{} workers are outside the bounds for automatic scaling. Hint: use {} to {}", workers, low, high));
+  return {};
+}
+
+std::string name_of_task(const Program& pipeline, std::uint32_t index) {
+  const std::uint32_t count = pipeline.partitioning.count;
+  return index < count ? fmt::format("{}#{}", pipeline.name, index)
+                       : fmt::format("{}#reader{}", pipeline.name, index - count);
+}
+
 }  // namespace
 
 std::optional<std::uint32_t> task_index(std::string_view id) {
@@ -27,6 +47,11 @@ Result<void> check_partition_counts(const Partitioning& partitioning) {
   if (count < 1 || count > partitions_max)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("invalid number of partitions: {}. Hint: use 1 to {}", count, partitions_max));
+  if (partitioning.readers > partitions_max)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the pipeline has {} readers, but the limit is {}. Hint: deploy the program again",
+                             partitioning.readers, partitions_max));
+  VARPULIS_CHECK(check_worker_counts(partitioning));
   if (low == 0 && high == 0) return {};
   if (low < 1 || low >= high || high > partitions_max)
     return Error(ErrorCode::invalid_argument,
@@ -40,10 +65,34 @@ Result<void> check_partition_counts(const Partitioning& partitioning) {
   return {};
 }
 
+bool has_same_tasks(Partitioning one, const Partitioning& other) {
+  one.workers = other.workers;
+  one.workers_min = other.workers_min;
+  one.workers_max = other.workers_max;
+  return one == other;
+}
+
+Result<void> check_partitioning_change(const Program& pipeline, const Partitioning& next) {
+  const Partitioning& current = pipeline.partitioning;
+  if (has_same_tasks(current, next) || (!current.has_stateful_tasks && !next.has_stateful_tasks)) return {};
+  if (current.is_independent)
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format(
+            "cannot change the partitioning of {}: in independent mode, the key and the number of tasks ({}) are fixed "
+            "at deployment. Hint: use --workers to move the tasks to more or fewer workers, or deploy a new pipeline",
+            pipeline.name, current.count));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("cannot change the source partitioning of {}: with `partitioned_by`, the key and the "
+                           "number of tasks are fixed at deployment. Hint: deploy a new pipeline with the "
+                           "--partitions and `partitioned_by` that you need, then remove this one",
+                           pipeline.name));
+}
+
 Result<void> check_source_task(const Program& task, const Contents& now) {
   const std::shared_ptr<const Program> pipeline = now.program_with_state(pipeline_of(task.id));
-  if (pipeline && pipeline->tenant == task.tenant && pipeline->partitioning == task.partitioning &&
-      task.partitioning.has_stateful_tasks && task_index(task.id).value_or(partitions_max) < task.partitioning.count)
+  if (pipeline && pipeline->tenant == task.tenant && has_same_tasks(pipeline->partitioning, task.partitioning) &&
+      task_index(task.id).value_or(UINT32_MAX) < task.partitioning.stateful_tasks())
     return {};
   return Error(ErrorCode::invalid_argument,
                fmt::format("task {} does not belong to a partitioned pipeline on this server. Hint: a task cannot be "
@@ -59,7 +108,7 @@ std::uint32_t shuffle_task_count(const Program& pipeline) {
 std::shared_ptr<const Program> task_record(const Program& pipeline, std::uint32_t index, std::uint32_t number) {
   return std::make_shared<const Program>(Program{.id = fmt::format("{}#{}", pipeline.id, index),
                                                  .tenant = pipeline.tenant,
-                                                 .name = fmt::format("{}#{}", pipeline.name, index),
+                                                 .name = name_of_task(pipeline, index),
                                                  .source = number == 0 ? std::string() : pipeline.source,
                                                  .created_at = pipeline.created_at,
                                                  .changed_at = pipeline.changed_at,

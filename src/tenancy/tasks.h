@@ -1,14 +1,18 @@
 #pragma once
 // The records of the tasks of a partitioned pipeline, which change in the same transaction as the pipeline.
 //
-// A source task has its own state, so it is a stored Program that lists omit. A shuffle task stores nothing: its
-// Program is derived in memory, and only its Placement is stored.
+// A source task, independent task or reader has its own state, so it is a stored Program that lists omit. A shuffle
+// task stores nothing: its Program is derived in memory, and only its Placement is stored.
 #include "tenancy/contents.h"
 
 namespace varpulis::tenancy {
 
 /// Errors: `invalid_argument`.
 [[nodiscard]] Result<void> check_partition_counts(const Partitioning& partitioning);
+/// Whether the two differ at most in their numbers of workers.
+[[nodiscard]] bool has_same_tasks(Partitioning one, const Partitioning& other);
+/// Fails if the change would separate keys from the state of their tasks. Errors: `invalid_argument`.
+[[nodiscard]] Result<void> check_partitioning_change(const Program& pipeline, const Partitioning& next);
 /// A restored task must belong to a pipeline of the same tenant that is present or arriving.
 [[nodiscard]] Result<void> check_source_task(const Program& task, const Contents& now);
 
