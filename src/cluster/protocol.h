@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/releases.h"
 #include "cluster/scheduler.h"
 #include "cluster/wire.h"
 #include "hosting/worker_values.h"
@@ -29,6 +30,7 @@ struct Registration {
   std::string release = {};
   std::string labels = {};  // `zone=a,gpu=yes`
   bool is_new_process = true;
+  std::uint64_t feature_level = own_feature_level;
 };
 
 /// Where the states lie that survive their machines.

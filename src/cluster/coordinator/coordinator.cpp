@@ -53,6 +53,7 @@ Result<void> Coordinator::check(const Registration& registration, const View& vi
                  "the worker's --state-dir belongs to another cluster. Hint: point --coordinator at that cluster, or "
                  "use an empty directory");
   }
+  VARPULIS_CHECK(check_feature_level(registration));
   const MachineView* const known = view.machine(registration.machine);
   if (known == nullptr || known->record->disk == registration.disk || known->record->disk.empty()) return {};
   // The replacement of a worker that is already reported as lost retries until the heartbeat timeout has passed.

@@ -26,6 +26,8 @@ class Coordinator {
     /// Why JetStream takes no pipeline yet; empty, or null: there is no such cause. Must not wait.
     std::function<std::string()> lack_of_storage = nullptr;
     std::int64_t vacancy = 0;  // as Election::vacancy()
+    /// The name of a coordinator below this feature level; empty, or null: there is none. Must not wait.
+    std::function<std::string(std::uint64_t level)> coordinator_below = nullptr;
   };
   /// All three outlive it, and it outlives the threads of the scheduler and the answers of the link.
   Coordinator(Registry& registry, Scheduler& scheduler, Link& link, Options options);
@@ -45,6 +47,10 @@ class Coordinator {
   void await_workload(const std::string& machine, const std::string& known, Done<std::optional<Workload>> done);
 
   [[nodiscard]] bool is_registered(const std::string& machine) const { return roster_.knows(machine); }
+
+  /// Fails unless every node supports independent tasks and further journal streams. Not within Registry::read().
+  [[nodiscard]] Result<void> check_upgraded_for_tasks() const;
+  [[nodiscard]] bool is_upgraded_for_tasks() const { return check_upgraded_for_tasks().ok(); }
 
   /// Cost: the number of all programs.
   [[nodiscard]] View view() const;
@@ -97,6 +103,8 @@ class Coordinator {
   void forget_failures(std::int64_t now);
   void remove(const tenancy::Placement& placement);
   [[nodiscard]] Result<void> check(const Registration& registration, const View& view) const;
+  // coordinator_features.cpp
+  [[nodiscard]] Result<void> check_feature_level(const Registration& registration) const;
   // coordinator_views.cpp
   /// With only those placements for which something may have to be planned.
   [[nodiscard]] View agenda() const;

@@ -7,7 +7,8 @@ void Roster::enrol(const Registration& registration, std::int64_t now) {
   heard_[registration.machine] = {.endpoint = registration.endpoint,
                                   .at = now,
                                   .reached_stream_at = now,
-                                  .has_counted = registration.is_new_process};
+                                  .has_counted = registration.is_new_process,
+                                  .feature_level = registration.feature_level};
 }
 
 void Roster::forget(const std::string& machine) {
@@ -18,6 +19,13 @@ void Roster::forget(const std::string& machine) {
 bool Roster::knows(const std::string& machine) const {
   const MutexLock lock(mutex_);
   return heard_.contains(machine);
+}
+
+std::optional<std::uint64_t> Roster::feature_level(const std::string& machine) const {
+  const MutexLock lock(mutex_);
+  const auto found = heard_.find(machine);
+  if (found == heard_.end()) return std::nullopt;
+  return found->second.feature_level;
 }
 
 Result<std::map<std::string, std::uint64_t>> Roster::hear(const std::string& machine,

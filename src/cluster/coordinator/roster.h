@@ -16,6 +16,8 @@ class Roster {
   void enrol(const Registration& registration, std::int64_t now);
   void forget(const std::string& machine);
   [[nodiscard]] bool knows(const std::string& machine) const;
+  /// None: it has not registered with this leader.
+  [[nodiscard]] std::optional<std::uint64_t> feature_level(const std::string& machine) const;
   /// Gives the metered events that it has not told before, by tenant. `report` null: a script's sign of life.
   /// Errors: `not_found`, this process has not registered.
   [[nodiscard]] Result<std::map<std::string, std::uint64_t>> hear(const std::string& machine,
@@ -38,6 +40,7 @@ class Roster {
     std::int64_t at = 0, reached_stream_at = 0;
     bool has_counted = false;  // its events so far are known, or there are none
     bool has_ailing = false;   // as in MachineView
+    std::uint64_t feature_level = 0;
   };
 
   const std::int64_t timeout_;

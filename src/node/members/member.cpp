@@ -15,7 +15,8 @@ Member member_from(const data::Map& object) {
           .url = text_member(object, "url"),
           .host = text_member(object, "host"),
           .ports = static_cast<std::uint16_t>(number_member(object, "ports")),
-          .release = text_member(object, "release")};
+          .release = text_member(object, "release"),
+          .feature_level = static_cast<std::uint64_t>(number_member(object, "feature_level"))};
 }
 
 }  // namespace
@@ -23,6 +24,7 @@ Member member_from(const data::Map& object) {
 JsonObject member_json(const Member& member) {
   JsonObject json;
   json.set("node", member.node).set("name", member.name).set("url", member.url);
+  if (member.feature_level != 0) json.set("feature_level", member.feature_level);
   return json.set("host", member.host).set("ports", member.ports).set("release", member.release);
 }
 

@@ -19,6 +19,7 @@ struct Member {
   std::string host = {};    // of its engines
   std::uint16_t ports = 0;  // the first of four: etcd for clients, etcd for members, NATS for clients, NATS for servers
   std::string release = {};
+  std::uint64_t feature_level = 0;  // see cluster/releases.h
 
   bool operator==(const Member&) const = default;
 };

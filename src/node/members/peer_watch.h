@@ -58,6 +58,7 @@ class PeerWatch {
   void set_secret(std::string secret);
 
   [[nodiscard]] PeerStanding standing() const;
+  [[nodiscard]] std::vector<Member> members() const { return membership_.members(); }
   [[nodiscard]] std::string card() const { return membership_.card(); }
   /// Authenticates requests that a standby forwards to the leader. Empty until it has been read.
   [[nodiscard]] std::string secret() const;

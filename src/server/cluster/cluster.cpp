@@ -4,11 +4,33 @@
 #include "server/cluster/peers.h"
 
 namespace varpulis::server {
+namespace {
+
+cluster::Coordinator::Options with_peer_levels(cluster::Coordinator::Options options, const node::PeerWatch* peers) {
+  if (peers == nullptr) return options;
+  options.coordinator_below = [peers](std::uint64_t level) {
+    for (const node::Member& each : peers->members()) {
+      if (each.feature_level < level) return each.name;
+    }
+    return std::string();
+  };
+  return options;
+}
+
+bool needs_task_features(const tenancy::Change& change) {
+  if (const auto* const program = std::get_if<std::shared_ptr<const tenancy::Program>>(&change))
+    return (*program)->partitioning.is_independent;
+  const auto* const placement = std::get_if<std::shared_ptr<const tenancy::Placement>>(&change);
+  return placement != nullptr && (*placement)->journal_stream != 0;
+}
+
+}  // namespace
 
 Cluster::Cluster(const Parts& parts, Options options)
     : parts_(parts),
       registry_(parts.directory),
-      coordinator_(registry_, parts.scheduler, parts.link, std::move(options.coordinator)),
+      coordinator_(registry_, parts.scheduler, parts.link,
+                   with_peer_levels(std::move(options.coordinator), parts.peers)),
       snapshots_(parts.directory, coordinator_, options.run, options.snapshot_ttl),
       workers_(coordinator_, {.compile = [this](const hosting::Assignment& program) { return compile(program); },
                               .check_connectors = std::move(options.check_connectors),
@@ -43,9 +65,12 @@ Result<void> Cluster::replace_directory(const std::string& origin,
   if (parts_.store == nullptr)
     return Error(ErrorCode::invalid_argument,
                  "cannot restore to a coordinator without persistent state. Hint: start it with --state-dir");
+  const Result<void> upgraded = coordinator_.check_upgraded_for_tasks();
   return parts_.store->replace(parts_.directory,
                                [&](const tenancy::Contents& now) -> Result<std::vector<tenancy::Change>> {
                                  VARPULIS_TRY(std::vector<tenancy::Change> changes, replacement(now));
+                                 if (!upgraded && std::ranges::any_of(changes, needs_task_features))
+                                   return Error(ErrorCode::invalid_argument, upgraded.error().message());
                                  if (!origin.empty() && origin != coordinator_.options().welcome.cluster)
                                    VARPULIS_CHECK(note_former_cluster_(origin));
                                  return changes;
@@ -100,6 +125,7 @@ Result<void> check_upgraded(Cluster* nodes, std::string_view feature) {
 }
 
 Result<void> check_upgraded_for(Cluster* nodes, const tenancy::Partitioning& partitioning) {
+  if (partitioning.is_independent && nodes != nullptr) return nodes->coordinator().check_upgraded_for_tasks();
   if (partitioning.count <= 1 && !partitioning.is_automatic()) return {};
   return check_upgraded(nodes, "partitioned pipelines");
 }

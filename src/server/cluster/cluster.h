@@ -142,7 +142,7 @@ class Cluster {
 
 /// Fails if a node predates release 0.3, and would therefore ignore `feature`. Null is a single server.
 [[nodiscard]] Result<void> check_upgraded(Cluster* nodes, std::string_view feature);
-/// The same, if `partitioning` allows more than one task.
+/// Fails if a node does not support the mode of `partitioning`.
 [[nodiscard]] Result<void> check_upgraded_for(Cluster* nodes, const tenancy::Partitioning& partitioning);
 
 }  // namespace varpulis::server

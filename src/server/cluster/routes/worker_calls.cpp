@@ -72,6 +72,7 @@ void register_worker(Services& services, const CallPtr& call) {
       .release = text_member(body, "release"),
       .labels = text_member(body, "labels"),
       .is_new_process = member(body, "restarted") != false};
+  registration.feature_level = count_member(body, "feature_level", 0);
   registration.cores = count_member(capacity, "cpu_cores", registration.cores);
   registration.programs_max = count_member(capacity, "max_pipelines", registration.programs_max);
   if (const Result<net::HttpUrl> url = net::HttpUrl::parse(registration.endpoint.url); !url)
