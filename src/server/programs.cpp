@@ -222,6 +222,10 @@ void Programs::deploy(const std::string& tenant, const std::string& name, const 
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
   const Result<tenancy::Partitioning> chosen = initial_partitioning(*compiled.plan, partitioning);
   if (!chosen) return done({.error = chosen.error()});
+  if (chosen->is_independent && awaits_backfill)
+    return done({.error = Error(ErrorCode::invalid_argument,
+                                "a pipeline with independent tasks cannot be backfilled. Hint: deploy it without "
+                                "--backfill, or in shuffle mode")});
   if (chosen->has_stateful_tasks && awaits_backfill)
     return done({.error = Error(ErrorCode::invalid_argument,
                                 "a pipeline whose tasks read their own input partitions cannot be backfilled. Hint: "
@@ -290,6 +294,7 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
     const ProgramPtr before = directory_.program(version.id);
     if (!before) return end({});
     if (const Result<void> fits = check_fits(*version.plan, before->partitioning); !fits) return end(fits);
+    if (const Result<void> keys = check_same_task_keys(*before, *version.plan); !keys) return end(keys);
     version.partitions = before->partitioning.count;
     version.awaits_backfill = before->awaits_backfill;
     if (before->is_stopped) return replace_paused(version, end);

@@ -78,7 +78,7 @@ class Programs {
   /// Whether a version can run with a stored partitioning.
   [[nodiscard]] static Result<void> check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning);
   /// Changes the partitioning and keeps all state. Fails with `already_exists` if `program` is outdated by then.
-  /// `reason` is for the log.
+  /// `reason` is for the log. In independent mode, it only stores the numbers of workers; the coordinator moves the tasks.
   void scale(const ProgramPtr& program, tenancy::Partitioning partitioning, std::string reason, Done done);
 
   // programs_pause.cpp
@@ -124,6 +124,8 @@ class Programs {
   static void log_recovery(telemetry::Log* to, const tenancy::Program& program, const hosting::Recovery& recovery);
 
   [[nodiscard]] Result<void> check_same_source_keys(const tenancy::Program& program, const plan::Plan& next) const;
+  [[nodiscard]] Result<void> check_same_task_keys(const tenancy::Program& program, const plan::Plan& next) const;
+  void set_workers(const ProgramPtr& program, const tenancy::Partitioning& partitioning, std::string reason, Done done);
   [[nodiscard]] static Result<tenancy::Partitioning> initial_partitioning(const plan::Plan& plan,
                                                                           tenancy::Partitioning requested);
 

@@ -1,6 +1,7 @@
 // Choosing, validating and changing the partitioning of a pipeline.
 #include "data/text.h"
 #include "live/source_partitions.h"
+#include "live/task_keys.h"
 #include "plan/task_split.h"
 #include "server/programs.h"
 #include "tenancy/tasks.h"
@@ -18,7 +19,7 @@ Error fixed_task_count() {
   return {ErrorCode::invalid_argument,
           "a pipeline whose sources declare `partitioned_by` cannot be rescaled, because each task stores the offsets "
           "and state of its own input partitions. Hint: deploy a new pipeline with a fixed number of partitions, or "
-          "without `partitioned_by`"};
+          "without `partitioned_by`; with --partition-mode independent, --workers scales it"};
 }
 
 /// The settings that decide which task gets a key, by event type and name.
@@ -33,10 +34,29 @@ std::map<std::pair<std::string, std::string>, std::string> source_layout(const p
   return layout;
 }
 
+Error modified_concurrently(const tenancy::Program& program) {
+  return {ErrorCode::already_exists, fmt::format("{} was modified concurrently. Hint: retry", program.name)};
+}
+
+Result<void> check_fits_independent(const plan::Plan& plan, const tenancy::Partitioning& partitioning) {
+  const Result<live::IndependentInput> input = live::independent_input(plan, partitioning.count);
+  if (!input) return as_client_error(input.error());
+  if (input->is_hashed != partitioning.is_hashed)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("this version {} `partitioned_by`, which would separate keys from their state. Hint: "
+                             "deploy the program as a new pipeline",
+                             input->is_hashed ? "removes" : "adds"));
+  if (input->readers > 0 && partitioning.readers == 0)
+    return Error(ErrorCode::invalid_argument,
+                 "this version reads from a connector, but the pipeline was deployed without one and has no readers. "
+                 "Hint: deploy the program as a new pipeline");
+  return partitioning.key.empty() ? Result<void>() : plan::check_task_split(plan, partitioning.key);
+}
+
 }  // namespace
 
 Result<void> Programs::check_same_source_keys(const tenancy::Program& program, const plan::Plan& next) const {
-  if (!program.partitioning.has_stateful_tasks) return {};
+  if (!program.partitioning.has_stateful_tasks || program.partitioning.is_hashed) return {};
   const Plan current = compiler_.compile(program.tenant, program.name, program.source).plan;
   if (!current) return {};  // a version that no longer compiles must be replaceable
   const auto before = source_layout(*current);
@@ -51,8 +71,18 @@ Result<void> Programs::check_same_source_keys(const tenancy::Program& program, c
   return {};
 }
 
+Result<void> Programs::check_same_task_keys(const tenancy::Program& program, const plan::Plan& next) const {
+  if (!program.partitioning.is_hashed) return {};
+  const Plan current = compiler_.compile(program.tenant, program.name, program.source).plan;
+  if (!current) return {};
+  const std::uint32_t tasks = program.partitioning.count;
+  // Even if one task has failed, the others take events until the pipeline is paused.
+  return live::TaskKeys(*current, tasks).check_successor(live::TaskKeys(next, tasks), !program.is_stopped);
+}
+
 Result<void> Programs::check_fits(const plan::Plan& plan, const tenancy::Partitioning& partitioning) {
   VARPULIS_CHECK(tenancy::check_partition_counts(partitioning));
+  if (partitioning.is_independent) return check_fits_independent(plan, partitioning);
   if (!may_have_tasks(partitioning)) return {};
   if (const Result<void> split = plan::check_task_split(plan, partitioning.key); !split)
     return as_client_error(split.error());
@@ -68,6 +98,15 @@ Result<void> Programs::check_fits(const plan::Plan& plan, const tenancy::Partiti
 
 Result<tenancy::Partitioning> Programs::initial_partitioning(const plan::Plan& plan, tenancy::Partitioning requested) {
   VARPULIS_CHECK(tenancy::check_partition_counts(requested));
+  if (requested.is_independent) {
+    const Result<live::IndependentInput> input = live::independent_input(plan, requested.count);
+    if (!input) return as_client_error(input.error());
+    requested.has_stateful_tasks = true;
+    requested.is_hashed = input->is_hashed;
+    requested.readers = input->readers;
+    VARPULIS_CHECK(check_fits(plan, requested));
+    return requested;
+  }
   if (!may_have_tasks(requested)) return tenancy::Partitioning();
   const Result<bool> is_by_source = live::is_source_partitioned(plan);
   if (!is_by_source) return as_client_error(is_by_source.error());
@@ -84,7 +123,29 @@ Result<tenancy::Partitioning> Programs::check_partitioning(const std::string& te
   return initial_partitioning(*compiled.plan, requested);
 }
 
+void Programs::set_workers(const ProgramPtr& program, const tenancy::Partitioning& partitioning, std::string reason,
+                           Done done) {
+  turns_.take(
+      program->id, [this, program, partitioning, reason = std::move(reason), done = std::move(done)](const Turn& turn) {
+        const ProgramPtr now = directory_.program(program->id);
+        if (!now) return done(gone(program->id));
+        if (now->partitioning != program->partitioning) return done(modified_concurrently(*now));
+        if (now->partitioning == partitioning) return done({});
+        const auto finish = [this, now, to = partitioning.workers, reason, turn, done](const Result<void>& result) {
+          if (result && to != now->partitioning.workers)
+            log(log_, *now,
+                fmt::format("was scaled from {} to {} workers: {}", tenancy::workers_text(now->partitioning.workers),
+                            tenancy::workers_text(to), reason));
+          done(result);
+        };
+        directory_.apply(
+            tenancy::ChangeProgram{.id = now->id, .changed_at = now->changed_at, .partitioning = partitioning}, finish);
+      });
+}
+
 void Programs::scale(const ProgramPtr& program, tenancy::Partitioning partitioning, std::string reason, Done done) {
+  if (program->partitioning.is_independent)
+    return set_workers(program, partitioning, std::move(reason), std::move(done));
   partitioning.has_stateful_tasks = program->partitioning.has_stateful_tasks;
   if (partitioning.has_stateful_tasks)
     return done(partitioning == program->partitioning ? Result<void>() : fixed_task_count());
@@ -97,8 +158,7 @@ void Programs::scale(const ProgramPtr& program, tenancy::Partitioning partitioni
     const ProgramPtr now = directory_.program(program->id);
     if (!now) return done(gone(program->id));
     if (now->source != program->source || now->partitioning != program->partitioning)
-      return done(
-          Error(ErrorCode::already_exists, fmt::format("{} was modified concurrently. Hint: retry", now->name)));
+      return done(modified_concurrently(*now));
     const auto store = [this, now, partitioning](Done stored) {
       directory_.apply(
           tenancy::ChangeProgram{.id = now->id, .changed_at = now->changed_at, .partitioning = partitioning},

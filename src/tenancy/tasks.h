@@ -16,6 +16,10 @@ namespace varpulis::tenancy {
 /// A restored task must belong to a pipeline of the same tenant that is present or arriving.
 [[nodiscard]] Result<void> check_source_task(const Program& task, const Contents& now);
 
+/// Partitioning::workers, for messages.
+[[nodiscard]] inline std::string workers_text(std::uint32_t workers) {
+  return workers == 0 ? "all" : std::to_string(workers);
+}
 [[nodiscard]] std::uint32_t shuffle_task_count(const Program& pipeline);
 /// `number` is 0 for a shuffle task.
 [[nodiscard]] std::shared_ptr<const Program> task_record(const Program& pipeline, std::uint32_t index,

@@ -3,6 +3,18 @@
 #include "server/overview_json.h"
 
 namespace varpulis::server {
+namespace {
+
+std::string ingest_url_at(const Cluster& cluster, const cluster::MachineView& machine, std::string_view program) {
+  std::string address = machine.record->address;
+  if (address.ends_with('/')) address.pop_back();
+  // A worker with a cluster certificate registers an http:// address, and serves TLS on the same port.
+  const std::shared_ptr<net::MemberTls>& tls = cluster.parts().member_tls;
+  if (tls && tls->connects() && address.starts_with("http:")) address.insert(address.find(':'), "s");
+  return fmt::format("{}/api/v1/pipelines/{}/events", address, program);
+}
+
+}  // namespace
 
 WorkerCounts count_workers(const cluster::View& view) {
   WorkerCounts counts;
@@ -58,12 +70,16 @@ void add_placement(Cluster& cluster, std::string_view program, JsonObject& text)
 void add_ingest_url(Cluster& cluster, std::string_view program, JsonObject& text) {
   const std::optional<cluster::Located> located = cluster.coordinator().locate(program);
   if (!located || !located->machine) return;
-  std::string address = located->machine->record->address;
-  if (address.ends_with('/')) address.pop_back();
-  // A worker with a cluster certificate registers an http:// address, and serves TLS on the same port.
-  const std::shared_ptr<net::MemberTls>& tls = cluster.parts().member_tls;
-  if (tls && tls->connects() && address.starts_with("http:")) address.insert(address.find(':'), "s");
-  text.set("ingest_url", fmt::format("{}/api/v1/pipelines/{}/events", address, program));
+  text.set("ingest_url", ingest_url_at(cluster, *located->machine, program));
+}
+
+JsonList ingest_urls(Cluster& cluster, std::string_view program) {
+  JsonList urls;
+  const cluster::View view = cluster.coordinator().machines();
+  for (const cluster::MachineView& each : view.machines) {
+    if (!each.is_lost() && !each.record->is_draining) urls.add(ingest_url_at(cluster, each, program));
+  }
+  return urls;
 }
 
 telemetry::ClusterNumbers measure_cluster(Cluster& cluster) {

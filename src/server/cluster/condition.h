@@ -18,6 +18,8 @@ struct WorkerCounts {
 void add_placement(Cluster& cluster, std::string_view program, JsonObject& text);
 /// Adds the URL at which the pipeline's worker accepts its events, if it has a worker.
 void add_ingest_url(Cluster& cluster, std::string_view program, JsonObject& text);
+/// Of all available workers, for a pipeline whose requests any of them divides.
+[[nodiscard]] JsonList ingest_urls(Cluster& cluster, std::string_view program);
 [[nodiscard]] std::string_view survival_of(const tenancy::Placement& placement);
 [[nodiscard]] telemetry::ClusterNumbers measure_cluster(Cluster& cluster);
 

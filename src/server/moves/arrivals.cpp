@@ -25,7 +25,8 @@ Result<std::shared_ptr<const plan::Plan>> Arrivals::check(const tenancy::Program
                  "target server");
   if (program.partitioning.has_stateful_tasks)
     return Error(ErrorCode::invalid_argument,
-                 "pipelines with source tasks cannot be moved. Hint: use `varpulis backup` and `varpulis restore`");
+                 "pipelines with source or independent tasks cannot be moved. Hint: use `varpulis backup` and "
+                 "`varpulis restore`");
   if (parts_.directory.program(program.id) || !parts_.directory.programs_named(program.tenant, program.name).empty())
     return Error(
         ErrorCode::already_exists,

@@ -37,10 +37,11 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
                                                    "moves` for its new server, and repeat the request there",
                                                    program.name));
   if (now->partitioning.has_stateful_tasks)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("cannot move {}: its tasks read their own input partitions. Hint: pause it, then use "
-                             "`varpulis backup` and `varpulis restore`",
-                             now->name));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("cannot move {}: its tasks {}. Hint: pause it, then use `varpulis backup` and `varpulis restore`",
+                    now->name,
+                    now->partitioning.is_independent ? "are independent" : "read their own input partitions"));
   if (!cluster::routes_of_member(parts_.directory, now->tenant, now->id).empty())
     return Error(ErrorCode::invalid_argument,
                  fmt::format("cannot move {}: the pipeline has routes within its group. Hint: transfer the whole group "

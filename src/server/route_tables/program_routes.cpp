@@ -63,7 +63,9 @@ constexpr Route program_table[] = {
      .right = Right::deploy,
      .summary = "Deploy a program as a pipeline with the given name. The partition fields are those of `/scale`.",
      .takes = "{name: text, source: text, partitions?: count(64), partition_key?: text, min_partitions?: count(64), "
-              "max_partitions?: count(64), backfill?: bool}",
+              "max_partitions?: count(64), "
+              R"(partition_mode?: "shuffle" | "independent", workers?: count(64), min_workers?: count(64), )"
+              "max_workers?: count(64), backfill?: bool}",
      .status = 201,
      .gives = R"({id: text, name: text, status: "running"})",
      .handle = &deploy_program,
@@ -97,10 +99,14 @@ constexpr Route program_table[] = {
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/scale",
      .right = Right::deploy,
-     .summary = "Change the number of partitions, preserving all state. `max_partitions` turns on automatic scaling by "
-                "lag, and a request without it turns that off. With `partition_key`, the program must be partitioned "
-                "by that field.",
-     .takes = "{partitions?: count(64), partition_key?: text, min_partitions?: count(64), max_partitions?: count(64)}",
+     .summary =
+         "Change the number of partitions, preserving all state. `max_partitions` turns on automatic scaling by "
+         "lag, and a request without it turns that off. With `partition_key`, the program must be partitioned "
+         "by that field. `partition_mode` is fixed at deployment. In independent mode, so is `partitions`: `workers` "
+         "sets how many workers the tasks occupy (0: all), and `max_workers` turns on automatic scaling.",
+     .takes = "{partitions?: count(64), partition_key?: text, min_partitions?: count(64), max_partitions?: count(64), "
+              R"(partition_mode?: "shuffle" | "independent", workers?: count(64), min_workers?: count(64), )"
+              "max_workers?: count(64)}",
      .gives = "Scaling",
      .handle = &with<own_program_of, scale_program>,
      .action = "pipeline_scale"},

@@ -43,9 +43,6 @@ void refuse_for(const Call& call, const tenancy::Program& program, const Error& 
 
 // partitions.cpp
 ProgramHandler scale_program, show_program_scaling;
-/// `current` with the changes of a request. Automatic scaling is off unless the request has bounds.
-[[nodiscard]] Result<tenancy::Partitioning> requested_partitioning(const Body& body,
-                                                                   tenancy::Partitioning current = {});
 /// Of all tenants, with the reason for each count.
 [[nodiscard]] JsonList partitioned_pipelines(const Services& services);
 

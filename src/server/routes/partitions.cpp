@@ -2,32 +2,45 @@
 #include "server/body.h"
 #include "server/cluster/cluster.h"
 #include "server/overview_json.h"
+#include "server/partitions/partition_request.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 #include "telemetry/task_skew.h"
+#include "tenancy/tasks.h"
 
 namespace varpulis::server {
 namespace {
 
-Result<std::uint32_t> partition_count_in(const Body& body, std::string_view name, std::uint32_t fallback) {
-  VARPULIS_TRY(const std::optional<std::int64_t> count, body.number_if_given(name));
-  if (!count) return fallback;
-  if (*count >= 1 && *count <= tenancy::partitions_max) return static_cast<std::uint32_t>(*count);
-  return Error(ErrorCode::invalid_argument,
-               fmt::format("`{}` is out of range: {}. Hint: use 1 to {}", name, *count, tenancy::partitions_max));
+const char* partition_mode_of(const tenancy::Partitioning& partitioning) {
+  if (partitioning.is_independent) return "independent";
+  if (partitioning.has_stateful_tasks) return "source";
+  return partitioning.count > 1 ? "shuffle" : "none";
+}
+
+std::string scaling_audit_detail(const tenancy::Partitioning& from, const tenancy::Partitioning& to) {
+  std::string detail = to.is_independent ? fmt::format("from {} to {} workers", tenancy::workers_text(from.workers),
+                                                       tenancy::workers_text(to.workers))
+                                         : fmt::format("from {} to {} partitions", from.count, to.count);
+  if (to.is_automatic()) detail += fmt::format(", automatic from {} to {}", to.count_min, to.count_max);
+  if (to.workers_max > 0) detail += fmt::format(", automatic from {} to {}", to.workers_min, to.workers_max);
+  return detail;
 }
 
 JsonObject scaling_summary(const Services& services, const tenancy::Program& program) {
   const tenancy::Partitioning& partitioning = program.partitioning;
   JsonObject text;
   text.set("pipeline_id", program.id).set("name", program.name).set("partitions", partitioning.count);
-  text.set("mode", partitioning.has_stateful_tasks ? "source" : partitioning.count > 1 ? "shuffle" : "none");
+  text.set("mode", partition_mode_of(partitioning));
+  if (partitioning.is_independent) text.set("workers", partitioning.workers);
   if (!partitioning.key.empty()) text.set("partition_key", partitioning.key);
   if (const auto status = services.worker.status(program.id); status && !status->degradation.empty())
     text.set("degraded", status->degradation.message);
-  if (!partitioning.is_automatic()) return text.set("reason", "automatic scaling is off");
+  if (!partitioning.is_automatic() && partitioning.workers_max == 0)
+    return text.set("reason", "automatic scaling is off");
   const Autoscaler::Report report = services.autoscaler.report(program.id);
-  text.set("min_partitions", partitioning.count_min).set("max_partitions", partitioning.count_max);
+  if (partitioning.is_independent)
+    text.set("min_workers", partitioning.workers_min).set("max_workers", partitioning.workers_max);
+  else text.set("min_partitions", partitioning.count_min).set("max_partitions", partitioning.count_max);
   if (!report.last_change.empty())
     text.set("last_change", report.last_change).set("last_change_at", date_text(report.changed_at));
   return text.set("reason", report.reason.empty() ? "measuring the load" : report.reason);
@@ -37,18 +50,29 @@ JsonObject hot_key_json(const std::pair<std::string, std::uint64_t>& key) {
   return JsonObject().set("key", key.first).set("events", key.second);
 }
 
+JsonObject placed_task_json(const Services& services, const tenancy::Program& program, std::uint32_t index) {
+  const ProgramPtr record = tenancy::task_record(program, index, 0);
+  JsonObject task;
+  task.set("name", record->name);
+  const auto located = services.cluster == nullptr ? std::nullopt : services.cluster->coordinator().locate(record->id);
+  if (located && located->machine) task.set("worker_id", located->machine->id());
+  return task;
+}
+
+JsonList reader_list(const Services& services, const tenancy::Program& program) {
+  JsonList readers;
+  for (std::uint32_t i = program.partitioning.count; i < program.partitioning.stateful_tasks(); ++i)
+    readers.add(placed_task_json(services, program, i));
+  return readers;
+}
+
 /// `loads` is empty while they are unknown.
 void add_task_list(const Services& services, const tenancy::Program& program,
                    std::span<const engine::TaskStatistics> loads, JsonObject& text) {
   const telemetry::TaskSkew skew(loads);
   JsonList tasks;
   for (std::uint32_t i = 0; i < program.partitioning.count; ++i) {
-    JsonObject task;
-    task.set("name", hosting::task_id(program.name, i));
-    const auto located = services.cluster == nullptr
-                             ? std::nullopt
-                             : services.cluster->coordinator().locate(hosting::task_id(program.id, i));
-    if (located && located->machine) task.set("worker_id", located->machine->id());
+    JsonObject task = placed_task_json(services, program, i);
     if (!loads.empty()) {
       task.set("events", loads[i].events).set("share", skew.share(loads[i].events));
       task.set("state_bytes", loads[i].state_bytes).set("top_keys", JsonList::of(loads[i].top_keys, &hot_key_json));
@@ -63,33 +87,15 @@ void add_task_list(const Services& services, const tenancy::Program& program,
 
 }  // namespace
 
-Result<tenancy::Partitioning> requested_partitioning(const Body& body, tenancy::Partitioning current) {
-  VARPULIS_TRY(const std::optional<std::string> key, body.text_if_given("partition_key"));
-  if (key) current.key = *key;
-  VARPULIS_TRY(current.count_max, partition_count_in(body, "max_partitions", 0));
-  VARPULIS_TRY(current.count_min, partition_count_in(body, "min_partitions", current.is_automatic() ? 1 : 0));
-  if (current.is_automatic()) current.count = std::max(current.count_min, std::min(current.count, current.count_max));
-  VARPULIS_TRY(current.count, partition_count_in(body, "partitions", current.count));
-  if (current.is_automatic() || current.count_min == 0) return current;
-  return Error(
-      ErrorCode::invalid_argument,
-      "`min_partitions` requires `max_partitions`. Hint: set both for automatic scaling, or only `partitions`");
-}
-
 void scale_program(Services& services, const CallPtr& call, const ProgramPtr& program) {
   const Result<Body> body = Body::parse(call->body);
   if (!body) return call->refuse(body.error());
-  const Result<tenancy::Partitioning> wanted = requested_partitioning(*body, program->partitioning);
+  const Result<tenancy::Partitioning> wanted =
+      requested_scaling(*body, program->partitioning, services.cluster != nullptr);
   if (!wanted) return call->refuse(wanted.error());
-  if (!wanted->is_automatic() && *partition_count_in(*body, "partitions", 0) == 0)
-    return call->refuse(
-        400, "invalid_request",
-        "the number of partitions is missing. Hint: set `partitions`, or `max_partitions` for automatic scaling");
   if (const Result<void> upgraded = check_upgraded_for(services.cluster, *wanted); !upgraded)
     return call->refuse(upgraded.error());
-  call->entry->detail = fmt::format("from {} to {} partitions", program->partitioning.count, wanted->count);
-  if (wanted->is_automatic())
-    call->entry->detail += fmt::format(", automatic from {} to {}", wanted->count_min, wanted->count_max);
+  call->entry->detail = scaling_audit_detail(program->partitioning, *wanted);
   services.programs.scale(program, *wanted, "requested through the API",
                           [&services, call, program](const Result<void>& scaled) {
                             if (!scaled) return refuse_for(*call, *program, scaled.error());
@@ -100,12 +106,13 @@ void scale_program(Services& services, const CallPtr& call, const ProgramPtr& pr
 
 void show_program_scaling(Services& services, const CallPtr& call, const ProgramPtr& program) {
   JsonObject text = scaling_summary(services, *program);
-  if (program->partitioning.count > 1) {
+  if (program->partitioning.count > 1 || program->partitioning.is_independent) {
     const auto numbers = services.numbers.ask(std::span(&program, 1)).front().numbers;
     std::span<const engine::TaskStatistics> loads;
     if (numbers && numbers->engine.tasks.size() == program->partitioning.count) loads = numbers->engine.tasks;
     add_task_list(services, *program, loads, text);
   }
+  if (program->partitioning.is_independent) text.set("readers", reader_list(services, *program));
   call->answer(200, text);
 }
 

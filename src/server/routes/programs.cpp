@@ -5,6 +5,7 @@
 #include "server/cluster/condition.h"
 #include "server/list_answer.h"
 #include "server/overview_json.h"
+#include "server/partitions/partition_request.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 #include "server/shown_source.h"
@@ -19,7 +20,9 @@ JsonObject description(const Services& services, const Call& call, const tenancy
       .set("status", program_status(services, program))
       .set("source", shown_source(services, program.source, sees_secrets(call, program.id)));
   text.set("uptime_secs", (services.clock.date() - program.created_at) / ns_per_s);
-  if (program.partitioning.count > 1) text.set("partitions", program.partitioning.count);
+  const tenancy::Partitioning& partitioning = program.partitioning;
+  if (partitioning.count > 1 || partitioning.is_independent) text.set("partitions", partitioning.count);
+  if (partitioning.is_independent) text.set("partition_mode", "independent");
   const bool is_copy = tenancy::is_copy(program.id);
   text.set("scope_level", is_copy ? "global" : "own").set("read_only", is_copy);
   if (is_copy) text.set("global_template_id", GlobalPrograms::original_of(program.id));
@@ -30,7 +33,8 @@ JsonObject description(const Services& services, const Call& call, const tenancy
     add_cause(text, status && status->is_active() ? status->cause() : Programs::failure_of(program, status));
   if (services.cluster != nullptr) {
     add_placement(*services.cluster, program.id, text);
-    add_ingest_url(*services.cluster, program.id, text);
+    if (!partitioning.is_independent || partitioning.is_hashed) add_ingest_url(*services.cluster, program.id, text);
+    if (partitioning.is_hashed) text.set("ingest_urls", ingest_urls(*services.cluster, program.id));
   }
   return text;
 }
@@ -104,7 +108,7 @@ void deploy_program(Services& services, const CallPtr& call) {
   const Result<std::string> name = body->text("name"), source = body->text("source");
   if (!name) return call->refuse(name.error());
   if (!source) return call->refuse(source.error());
-  const Result<tenancy::Partitioning> partitioning = requested_partitioning(*body);
+  const Result<tenancy::Partitioning> partitioning = requested_partitioning(*body, services.cluster != nullptr);
   if (!partitioning) return call->refuse(partitioning.error());
   const Result<std::optional<bool>> backfill = body->truth_if_given("backfill");
   if (!backfill) return call->refuse(backfill.error());
