@@ -15,10 +15,15 @@ namespace {
 
 /// An earlier release ignores `settings`, and has no `/scaling`.
 Result<Deployed> deploy_new_pipeline(api_client::Client& server, const std::string& name, const RemoteText& text,
-                                     const JsonObject& settings, Session& session) {
+                                     const JsonObject& settings, const Invocation& invocation, Session& session) {
   VARPULIS_TRY(Deployed deployed, deploy_text(server, name, text, nullptr, session, settings));
   if (settings.empty()) return deployed;
   const auto scaling = server.ask("GET", deployed.program.path("/scaling"));
+  if (scaling && lacks_independent_mode(*scaling, invocation))
+    return Error(ErrorCode::unsupported,
+                 fmt::format("the server does not support independent tasks, so {} is running without them. Hint: "
+                             "undeploy it, upgrade the server, and deploy again",
+                             name));
   if (scaling || scaling.rejection().status != 404) return deployed;
   return Error(ErrorCode::unsupported,
                fmt::format("the server supports neither partitions nor backfill, so {} is running without them. Hint: "
@@ -32,11 +37,11 @@ Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, co
   if (name.empty()) name = std::filesystem::path(text.path()).stem().string();
   JsonObject settings = partition_settings(invocation);
   if (history != nullptr) settings.set("backfill", true);
-  if (invocation.has("new")) return deploy_new_pipeline(*remote.server, name, text, settings, session);
+  if (invocation.has("new")) return deploy_new_pipeline(*remote.server, name, text, settings, invocation, session);
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote.server));
   const Result<Pipeline> former = choose_pipeline(programs, name);
   if (!former && former.error().code() != ErrorCode::not_found) return former.error();
-  if (!former) return deploy_new_pipeline(*remote.server, name, text, settings, session);
+  if (!former) return deploy_new_pipeline(*remote.server, name, text, settings, invocation, session);
   if (history != nullptr) VARPULIS_CHECK(history->query(*remote.server, *former));
   VARPULIS_TRY(Deployed deployed, deploy_text(*remote.server, name, text, &*former, session));
   const Result<void> scaled = apply_partition_options(*remote.server, *former, invocation);
@@ -141,7 +146,10 @@ Command deploy_command() {
             .summary = "Program file, as an alternative to the argument"},
            text_option("name", "NAME", "Pipeline name. Default: the file name without .vpl").or_letter('n'),
            sigma_pipeline_option(),
-           {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"}}))),
+           {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"},
+           choice_option("partition-mode", "MODE", {"shuffle", "independent"},
+                         "Whether one task merges the results of all, or each has its own journal, state and sinks. "
+                         "Default: shuffle")}))),
       .failure = "the program has errors, or the server rejected it",
       .run = &run};
 }

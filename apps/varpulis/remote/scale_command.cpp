@@ -37,10 +37,28 @@ std::string task_load_table(const std::vector<data::Map>& tasks, const std::stri
   return text_table(columns) + skew;
 }
 
+std::string independent_workers_text(const data::Map& scaling) {
+  const std::int64_t workers = number_member(scaling, "workers"), most = number_member(scaling, "max_workers");
+  std::string text =
+      fmt::format("Its tasks are independent. Workers: {}.\n", workers == 0 ? "all" : std::to_string(workers));
+  if (most > 0)
+    text += fmt::format("Automatic scaling from {} to {} workers: {}\n", number_member(scaling, "min_workers"), most,
+                        one_line(text_member(scaling, "reason")));
+  return text;
+}
+
+std::string reader_table(const std::vector<data::Map>& readers) {
+  std::vector<TableColumn> columns{{.heading = "reader"}, {.heading = "worker", .is_optional = true}};
+  for (const data::Map& reader : readers)
+    add_row(columns, {one_line(text_member(reader, "name")), one_line(text_member(reader, "worker_id"))});
+  return text_table(columns);
+}
+
 std::string scaling_text(const data::Map& scaling) {
   const std::int64_t count = number_member(scaling, "partitions"), most = number_member(scaling, "max_partitions");
   std::string text = fmt::format("Pipeline {} has {} partition{}.\n", one_line(text_member(scaling, "name")), count,
                                  count == 1 ? "" : "s");
+  if (text_member(scaling, "mode") == "independent") text += independent_workers_text(scaling);
   if (const std::string cause = text_member(scaling, "degraded"); !cause.empty())
     text += fmt::format("Degraded: {}\n", one_line(cause));
   if (most > 0)
@@ -48,8 +66,10 @@ std::string scaling_text(const data::Map& scaling) {
                         one_line(text_member(scaling, "reason")));
   if (const std::string change = text_member(scaling, "last_change"); !change.empty())
     text += fmt::format("{}: {}\n", one_line(text_member(scaling, "last_change_at")), one_line(change));
-  return count == 1 ? text
-                    : text + task_load_table(objects_member(scaling, "tasks"), text_member(scaling, "busiest_task"));
+  if (const auto tasks = objects_member(scaling, "tasks"); !tasks.empty())
+    text += task_load_table(tasks, text_member(scaling, "busiest_task"));
+  if (const auto readers = objects_member(scaling, "readers"); !readers.empty()) text += reader_table(readers);
+  return text;
 }
 
 Result<std::string> scale_pipeline(const Invocation& invocation, const std::string& wanted, Session& session) {
@@ -67,9 +87,11 @@ Command scale_command() {
           .summary = "Show or change the number of partitions of a pipeline",
           .description =
               "The pipeline keeps running and preserves its state. Without options, shows the load and the top keys of "
-              "each task. --partitions without --max-partitions turns automatic scaling off.",
+              "each task. --partitions without --max-partitions turns automatic scaling off. The number of independent "
+              "tasks is fixed: --workers and --max-workers scale such a pipeline by moving its tasks.",
           .examples = {{"run a pipeline as eight tasks", "varpulis scale rules --partitions 8"},
                        {"scale automatically by lag", "varpulis scale rules --min-partitions 2 --max-partitions 16"},
+                       {"spread independent tasks over four workers", "varpulis scale rules --workers 4"},
                        {"check for skew", "varpulis scale rules"}},
           .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id"}},
           .options = with_pipeline_options(with_partition_options({{.name = "json", .summary = "Print JSON"}})),

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "live/source_partitions.h"
 #include "plan/partitioning.h"
 #include "plan/task_split.h"
 
@@ -48,6 +49,10 @@ std::string partitioning_report(const engine::Compilation& compilation) {
     }
     out += fmt::format("   Cause:      {}{}\n   Hint:       {}\n", location, obstacle.reason, obstacle.hint);
   }
+  if (const Result<live::IndependentInput> input = live::independent_input(*compilation.plan, 2))
+    out += "Can run as independent tasks\n";
+  else if (!split.regions.empty())
+    out += fmt::format("Cannot run as independent tasks\n   {}\n", input.error().message());
   return out;
 }
 
