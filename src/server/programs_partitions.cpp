@@ -46,10 +46,7 @@ Result<void> check_fits_independent(const plan::Plan& plan, const tenancy::Parti
                  fmt::format("this version {} `partitioned_by`, which would separate keys from their state. Hint: "
                              "deploy the program as a new pipeline",
                              input->is_hashed ? "removes" : "adds"));
-  if (input->readers > 0 && partitioning.readers == 0)
-    return Error(ErrorCode::invalid_argument,
-                 "this version reads from a connector, but the pipeline was deployed without one and has no readers. "
-                 "Hint: deploy the program as a new pipeline");
+  if (partitioning.is_hashed) VARPULIS_CHECK(live::check_readers(plan, partitioning.readers));
   return partitioning.key.empty() ? Result<void>() : plan::check_task_split(plan, partitioning.key);
 }
 

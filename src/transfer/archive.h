@@ -42,7 +42,7 @@ struct ClusterRecords {
   std::string id;
   std::uint64_t next_program = 1;
   std::vector<tenancy::Machine> machines = {};
-  std::vector<tenancy::Placement> placements = {};
+  std::vector<tenancy::Placement> placements = {};  // without their journal streams, which a restore chooses anew
   std::vector<tenancy::Group> groups = {};
   std::vector<tenancy::Connector> connectors = {};
   std::vector<tenancy::Model> models = {};
