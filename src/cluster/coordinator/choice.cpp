@@ -5,12 +5,6 @@
 namespace varpulis::cluster {
 namespace {
 
-/// `affinity` is the id of a machine, or one of its labels.
-bool suits(const tenancy::Machine& machine, const std::string& affinity) {
-  return affinity.empty() || machine.id == affinity ||
-         fmt::format(",{},", machine.labels).find(fmt::format(",{},", affinity)) != std::string::npos;
-}
-
 std::size_t count_in(const std::map<std::string, View::Counts>& all, const std::string& owner,
                      const std::string& machine) {
   const auto counts = all.find(owner);
@@ -28,6 +22,15 @@ double Choice::load_of(const MachineView& machine, std::size_t programs) {
 const MachineView* Choice::best_for(const tenancy::Placement& placement, Strategy strategy,
                                     const std::string& release) {
   const bool is_task = tenancy::is_task(placement.program);
+  if (const TaskSpread* const spread = is_task ? spread_of(tenancy::pipeline_of(placement.program)) : nullptr) {
+    if (const MachineView* const member = spread->best_for(placement, release)) return member;
+  }
+  return best_of_all(placement, strategy, release);
+}
+
+const MachineView* Choice::best_of_all(const tenancy::Placement& placement, Strategy strategy,
+                                       const std::string& release) {
+  const bool is_task = tenancy::is_task(placement.program);
   if (is_task) strategy = Strategy::least_loaded;
   Kind kind{.is_replicated = placement.is_replicated,
             .affinity = placement.affinity,
@@ -44,15 +47,23 @@ const MachineView* Choice::best_for(const tenancy::Placement& placement, Strateg
 void Choice::give(const tenancy::Placement& placement, const MachineView& target) {
   ++machines_[static_cast<std::size_t>(&target - machines_.data())].programs;
   if (view_.spread.contains(placement.owner)) ++given_[placement.owner][target.id()];
-  if (tenancy::is_task(placement.program))
-    ++given_tasks_[std::string(tenancy::pipeline_of(placement.program))][target.id()];
+  if (!tenancy::is_task(placement.program)) return;
+  const std::string pipeline(tenancy::pipeline_of(placement.program));
+  ++given_tasks_[pipeline][target.id()];
+  if (TaskSpread* const spread = spread_of(pipeline)) spread->assign(placement, target);
+}
+
+TaskSpread* Choice::spread_of(std::string_view pipeline) {
+  const auto tasks = view_.independent.find(pipeline);
+  if (tasks == view_.independent.end()) return nullptr;
+  return &spreads_.try_emplace(tasks->first, tasks->second, machines_).first->second;
 }
 
 Choice::Candidates& Choice::candidates_of(const Kind& kind) {
   const auto [found, is_new] = candidates_.try_emplace(kind);
   for (std::size_t i = 0; is_new && i < machines_.size(); ++i) {
     const tenancy::Machine& machine = *machines_[i].record;
-    if (!suits(machine, kind.affinity) || is_later_release(kind.release, machine.release)) continue;
+    if (!machines_[i].suits(kind.affinity) || is_later_release(kind.release, machine.release)) continue;
     if (!machines_[i].refusal(kind.is_replicated).empty()) continue;
     found->second.in_turn.push_back(i);
     found->second.lightest.push(burden_of(i, kind));

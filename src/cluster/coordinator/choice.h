@@ -4,6 +4,7 @@
 #include <queue>
 
 #include "cluster/coordinator/planner.h"
+#include "cluster/coordinator/task_spread.h"
 
 namespace varpulis::cluster {
 
@@ -16,10 +17,16 @@ class Choice {
 
   /// Another machine than its own; one that suits its affinity, while such a one can take it. `release`: it must not
   /// have an older one. Null: there is none. A task goes where its pipeline has the fewest, whatever the strategy.
+  /// An independent task goes to a member of its TaskSpread if one can take it.
   [[nodiscard]] const MachineView* best_for(const tenancy::Placement& placement, Strategy strategy,
                                             const std::string& release);
+  /// The same, without a preference for members.
+  [[nodiscard]] const MachineView* best_of_all(const tenancy::Placement& placement, Strategy strategy,
+                                               const std::string& release);
   /// From now on it counts on that machine.
   void give(const tenancy::Placement& placement, const MachineView& target);
+  /// Includes what has been given. Null: the pipeline is not in View::independent.
+  [[nodiscard]] TaskSpread* spread_of(std::string_view pipeline);
   /// Programs for each core.
   [[nodiscard]] static double load_of(const MachineView& machine, std::size_t programs);
 
@@ -51,6 +58,7 @@ class Choice {
   std::map<std::string, View::Counts> given_;        // by tenant
   std::map<std::string, View::Counts> given_tasks_;  // by pipeline
   std::map<Kind, Candidates> candidates_;
+  std::map<std::string, TaskSpread> spreads_;  // by pipeline
 };
 
 }  // namespace varpulis::cluster

@@ -1,20 +1,10 @@
 // The views of a coordinator: of all, of machines, of one program, and of what a round has to look at.
 #include "cluster/coordinator/coordinator.h"
+#include "cluster/coordinator/task_spread.h"
 #include "cluster/routes/member_routes.h"
 
 namespace varpulis::cluster {
 namespace {
-
-void count_tasks_by_machine(View& view, const tenancy::Contents& contents) {
-  for (const PlacementView& each : view.placements) {
-    if (!tenancy::is_task(each.record->program)) continue;
-    const auto [counts, is_new] = view.tasks.try_emplace(std::string(tenancy::pipeline_of(each.record->program)));
-    if (!is_new) continue;
-    for (const auto& task : contents.placements.beginning_with(counts->first + "#")) {
-      if (contents.program_of(*task)) ++counts->second[task->target.empty() ? task->machine : task->target];
-    }
-  }
-}
 
 /// Workers do not report shuffle tasks. Such a task is in the state of its merging task, which drives it.
 std::shared_ptr<const TaskReport> shuffle_task_report(const tenancy::Placement& task, const tenancy::Contents& contents,
@@ -60,6 +50,27 @@ MachineView Coordinator::view_of(std::shared_ptr<const tenancy::Machine> record)
   return view;
 }
 
+std::vector<PlacementView> Coordinator::task_views(const std::string& pipeline,
+                                                   const tenancy::Contents& contents) const {
+  std::vector<PlacementView> tasks;
+  for (const auto& task : contents.placements.beginning_with(pipeline + "#")) {
+    if (PlacementView each = view_of(task, contents); each.is_independent_task()) tasks.push_back(std::move(each));
+  }
+  return tasks;
+}
+
+void Coordinator::add_siblings(View& view, const tenancy::Contents& contents) const {
+  for (const PlacementView& each : view.placements) {
+    if (!each.program || !tenancy::is_task(each.record->program)) continue;
+    const auto [counts, is_new] = view.tasks.try_emplace(std::string(tenancy::pipeline_of(each.record->program)));
+    if (!is_new) continue;
+    for (const auto& task : contents.placements.beginning_with(counts->first + "#")) {
+      if (contents.program_of(*task)) ++counts->second[task->target.empty() ? task->machine : task->target];
+    }
+    if (each.is_independent_task()) view.independent[counts->first] = task_views(counts->first, contents);
+  }
+}
+
 View Coordinator::machines_in(const tenancy::Contents& contents) const {
   View view;
   for (auto& record : contents.machines.beginning_with({})) {
@@ -81,7 +92,7 @@ View Coordinator::view() const {
     view = machines_in(contents);
     view.placements.reserve(contents.placements.of({}).size());
     for (const auto& placement : contents.placements.of({})) view.placements.push_back(view_of(placement, contents));
-    count_tasks_by_machine(view, contents);
+    add_siblings(view, contents);
   });
   return view;
 }
@@ -94,7 +105,7 @@ std::vector<PlacementView> Coordinator::placements_at(std::string_view machine) 
   return all;
 }
 
-View Coordinator::agenda() const {
+View Coordinator::agenda() {
   View view;
   registry_.read([&](const tenancy::Contents& contents) {
     view = machines_in(contents);
@@ -108,8 +119,16 @@ View Coordinator::agenda() const {
       if (placement->generation == 0 && options_.policy.strategy == Strategy::spread)
         view.spread.try_emplace(placement->owner, contents.placed.machines_of(placement->owner));
     }
-    count_tasks_by_machine(view, contents);
+    add_siblings(view, contents);
+    view.uneven = balancing_.take_due(view, contents, scheduler_.now());
+    for (const std::string& id : view.uneven) {
+      if (!view.independent.contains(id)) view.independent[id] = task_views(id, contents);
+    }
   });
+  std::erase_if(view.uneven, [&view](const std::string& id) {
+    return TaskSpread(view.independent.at(id), view.machines).moves().empty();
+  });
+  for (const std::string& id : view.uneven) balancing_.check_again(id);
   return view;
 }
 

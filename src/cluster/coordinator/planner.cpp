@@ -12,6 +12,7 @@ using Phase = TaskReport::Phase;
 
 constexpr std::size_t departures_max = 2;       // from one machine at a time
 constexpr std::size_t failures_to_give_up = 3;  // a machine for a start, or a move for a takeover
+constexpr std::size_t balancing_moves_max = 4;  // at a time: of one pipeline, and to one machine
 
 tenancy::Place place_at(const PlacementView& placement, const std::string& machine) {
   return {.id = placement.record->id,
@@ -25,11 +26,18 @@ bool may_still_run(const PlacementView& placement, const MachineView* owner) {
   return owner != nullptr && !owner->is_silent && (placement.at_owner || (placement.has_routes && !owner->report));
 }
 
+bool awaits_first_reports(const View& view) {
+  return std::ranges::any_of(view.machines, [](const MachineView& each) { return !each.report && !each.is_lost(); });
+}
+
 class Planner {
  public:
   Planner(const View& view, const Policy& policy) : view_(view), policy_(policy), choice_(view) {
     for (const PlacementView& each : view.placements) {
-      if (!each.record->target.empty()) ++departures_[each.record->machine];
+      if (!each.record->target.empty()) {
+        ++departures_[each.record->machine];
+        ++arrivals_[each.record->target];
+      }
       if (!each.program && each.has_routes && may_still_run(each, view.machine(each.record->machine)))
         stopping_routes_.insert(each.record->owner);
     }
@@ -41,8 +49,7 @@ class Planner {
     if (!placement.program) return removal(placement, owner);
     if (owner == nullptr) {
       // A new leader would put all tasks on the first worker that reports. The merging task runs them meanwhile.
-      const auto is_expected = [](const MachineView& each) { return !each.report && !each.is_lost(); };
-      if (record.is_stateless() && std::ranges::any_of(view_.machines, is_expected)) return std::nullopt;
+      if (record.is_stateless() && awaits_first_reports(view_)) return std::nullopt;
       const bool is_new = record.generation == 0;
       // After a cluster restore, a replaced pipeline would exchange rows with a restored one under the same numbers.
       if (!is_new && placement.has_routes && stopping_routes_.contains(record.owner)) return std::nullopt;
@@ -73,7 +80,39 @@ class Planner {
     return action;
   }
 
+  /// Starts the next moves toward an even spread of an independent pipeline. Call it after next_for().
+  void balance(const std::string& pipeline, std::vector<Action>& actions) {
+    std::size_t moving = 0;
+    for (const PlacementView& each : view_.independent.at(pipeline)) moving += is_in_transit(each) ? 1U : 0U;
+    for (const auto& [task, target] : choice_.spread_of(pipeline)->moves()) {
+      const tenancy::Placement& record = *task->record;
+      if (moving >= balancing_moves_max) return;
+      if (!can_leave(*task) || arrivals_[target->id()] >= balancing_moves_max) continue;
+      choice_.give(record, *target);
+      ++moving;
+      ++departures_[record.machine];
+      ++arrivals_[target->id()];
+      actions.push_back(relocation(*task, target->id(), Reason::rebalance));
+    }
+  }
+
  private:
+  [[nodiscard]] bool is_in_transit(const PlacementView& task) const {
+    const MachineView* const owner = view_.machine(task.record->machine);
+    return !task.record->target.empty() ||
+           (owner != nullptr && status_of(task, owner).state == hosting::Status::State::starting);
+  }
+
+  /// Balancing never forces a takeover: after repeated failures, a task stays until the coordinator has forgotten them.
+  [[nodiscard]] bool can_leave(const PlacementView& task) {
+    const tenancy::Placement& record = *task.record;
+    const MachineView* const owner = view_.machine(record.machine);
+    if (owner == nullptr || !can_keep_tasks(*owner, record.is_replicated) || owner->path.is_interrupted) return false;
+    return task.wish == Task::Wish::run && task.runs() && task.at_owner->journal_wait < policy_.timeout &&
+           record.target.empty() && task.may_try && task.failures < failures_to_give_up &&
+           departures_[record.machine] < departures_max;
+  }
+
   /// The merging task rebuilds a shuffle task wherever it is placed, so nothing has to be fenced or copied.
   [[nodiscard]] std::optional<Action> reassignment(const PlacementView& task, const MachineView& owner) {
     if (!owner.is_lost() && !owner.record->is_draining) return std::nullopt;
@@ -134,7 +173,7 @@ class Planner {
   const View& view_;
   const Policy& policy_;
   Choice choice_;
-  std::map<std::string, std::size_t> departures_;
+  std::map<std::string, std::size_t> departures_, arrivals_;
   std::set<std::string> stopping_routes_;  // tenants with a removed route end that may still run
 };
 
@@ -147,12 +186,16 @@ std::string_view name(Reason reason) {
 }
 
 std::vector<Action> plan(const View& view, const Policy& policy) {
-  if (view.placements.empty()) return {};
+  if (view.placements.empty() && view.uneven.empty()) return {};
   Planner planner(view, policy);
   std::vector<Action> actions;
   for (const PlacementView& placement : view.placements) {
     if (std::optional<Action> action = planner.next_for(placement)) actions.push_back(std::move(*action));
     if (actions.size() == planned_actions_max) break;
+  }
+  if (view.uneven.empty() || awaits_first_reports(view)) return actions;
+  for (const std::string& pipeline : view.uneven) {
+    if (actions.size() + balancing_moves_max <= planned_actions_max) planner.balance(pipeline, actions);
   }
   return actions;
 }
@@ -189,11 +232,16 @@ std::vector<Action> plan_rebalance(const View& view) {
     const MachineView* const source = view.machine(placement->record->machine);
     if (source == nullptr || source->is_silent) continue;
     const MachineView* const target =
-        choice.best_for(*placement->record, Strategy::least_loaded, source->record->release);
+        choice.best_of_all(*placement->record, Strategy::least_loaded, source->record->release);
     const std::size_t left = source->programs + static_cast<std::size_t>(gains[source->id()]);
     if (target == nullptr) continue;
     const bool evens_load = Choice::load_of(*target, target->programs + 1) < Choice::load_of(*source, left);
-    if (const std::string& id = placement->record->program; tenancy::is_task(id)) {
+    if (const std::string& id = placement->record->program; placement->is_independent_task()) {
+      // Rounds keep these tasks even, and would answer any other move with a second one.
+      if (!evens_load ||
+          !choice.spread_of(tenancy::pipeline_of(id))->after(*placement->record, *target).moves().empty())
+        continue;
+    } else if (tenancy::is_task(id)) {
       // An even spread of a pipeline's tasks takes precedence over an even load.
       View::Counts& siblings = tasks[std::string(tenancy::pipeline_of(id))];
       if (siblings[source->id()] < siblings[target->id()] + (evens_load ? 1 : 2)) continue;

@@ -17,6 +17,11 @@ hosting::Cause stall_seen_by_leader(const PlacementView& placement, const Machin
 
 }  // namespace
 
+bool MachineView::suits(const std::string& affinity) const {
+  return affinity.empty() || id() == affinity ||
+         fmt::format(",{},", record->labels).find(fmt::format(",{},", affinity)) != std::string::npos;
+}
+
 hosting::Cause MachineView::refusal(bool is_replicated, const MachineView* source) const {
   if (is_silent) return {"worker_silent", "is not sending heartbeats"};
   if (path.is_interrupted) return {"worker_unreachable", "is unreachable from the leader at its --advertise-address"};

@@ -31,6 +31,8 @@ struct MachineView {
   [[nodiscard]] const std::string& id() const { return record->id; }
   [[nodiscard]] bool is_lost() const { return is_silent || path.is_unreachable; }
   [[nodiscard]] bool lacks_disk() const { return report && report->lacks_disk; }
+  /// `affinity` is empty, the id of a machine, or a label.
+  [[nodiscard]] bool suits(const std::string& affinity) const;
   /// Why it gets no further program; empty: it can. `source`: the machine from which that would move.
   [[nodiscard]] hosting::Cause refusal(bool is_replicated, const MachineView* source = nullptr) const;
 };
@@ -47,6 +49,10 @@ struct PlacementView {
   bool has_routes = false;   // set only if it was removed or has no machine
 
   [[nodiscard]] bool is_in(TaskReport::Phase phase) const { return at_owner && at_owner->phase == phase; }
+  /// Includes readers.
+  [[nodiscard]] bool is_independent_task() const {
+    return program && program->partitioning.is_independent && tenancy::is_task(record->program);
+  }
   /// It takes events, as far as its owner has said.
   [[nodiscard]] bool runs() const {
     return is_in(TaskReport::Phase::open) && at_owner->status &&
@@ -69,6 +75,9 @@ struct View {
   std::vector<PlacementView> placements;      // the oldest first
   std::map<std::string, Counts> spread = {};  // of the tenants whose new programs are to be spread
   std::map<std::string, Counts> tasks = {};   // of the pipelines that have a task in `placements`
+  /// All tasks and readers of the independent pipelines in `tasks` and `uneven`.
+  std::map<std::string, std::vector<PlacementView>, std::less<>> independent = {};
+  std::vector<std::string> uneven = {};  // the independent pipelines to balance now
 
   /// Null: there is none.
   [[nodiscard]] const MachineView* machine(std::string_view id) const;

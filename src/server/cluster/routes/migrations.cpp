@@ -1,6 +1,7 @@
 // Pipelines that change their machine: those that have, and asking for it.
 #include <nlohmann/json.hpp>
 
+#include "cluster/coordinator/task_spread.h"
 #include "net/credentials.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
@@ -117,6 +118,14 @@ void migrate_pipeline(Services& services, const CallPtr& call) {
   if (const std::string why = why_not_to(located->placement, *target, view); !why.empty())
     return call->refuse(409, target->record->is_draining ? "worker_draining" : "migration_refused",
                         fmt::format("cannot move {}: {}", located->placement.program->name, why));
+  if (located->placement.is_independent_task() &&
+      cluster::would_move_back(services.cluster->coordinator().view(), *located->placement.record, *target))
+    return call->refuse(
+        409, "migration_refused",
+        fmt::format(
+            "cannot move {}: worker {} is outside the pipeline's number of workers or its affinity, so the task would "
+            "move back. Hint: choose a worker that `varpulis scale PIPELINE` lists, or raise --workers",
+            located->placement.program->name, target_id));
   const Result<std::string> migration = services.cluster->coordinator().carry_out(
       cluster::relocation(located->placement, target_id, cluster::Reason::manual));
   if (!migration) return call->refuse(migration.error());
