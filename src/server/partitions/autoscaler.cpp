@@ -1,16 +1,23 @@
 #include "server/partitions/autoscaler.h"
 
+#include "cluster/coordinator/task_spread.h"
+#include "server/cluster/cluster.h"
 #include "server/services.h"
 #include "tenancy/tasks.h"
 
 namespace varpulis::server {
 namespace {
 
-LoadSample load_sample(const hosting::Numbers& numbers, std::int64_t at) {
+bool is_autoscaled(const tenancy::Program& pipeline) {
+  return pipeline.partitioning.is_automatic() || pipeline.partitioning.workers_max > 0;
+}
+
+LoadSample load_sample(const hosting::Numbers& numbers, std::int64_t at, std::uint64_t parallelism) {
   LoadSample sample{.at = at,
                     .events = numbers.engine.events,
                     .busy_seconds = numbers.measured.steps.sum(),
-                    .queued_ns = numbers.input.behind_ns};
+                    .queued_ns = numbers.input.behind_ns,
+                    .parallelism = parallelism};
   for (const auto& source : numbers.input.connectors) {
     for (const auto& [part, messages] : source.lags) sample.backlog += messages;
   }
@@ -19,6 +26,29 @@ LoadSample load_sample(const hosting::Numbers& numbers, std::int64_t at) {
 }
 
 }  // namespace
+
+/// What the workers offer to an independent pipeline.
+struct Autoscaler::Capacity {
+  std::uint32_t workers = 1;      // eligible ones
+  std::uint64_t parallelism = 1;  // as in LoadSample
+  bool is_changing = false;       // a task is moving
+
+  [[nodiscard]] static Capacity of(const tenancy::Program& pipeline, Cluster* nodes, const cluster::View& view) {
+    if (!pipeline.partitioning.is_independent) return {};
+    if (nodes == nullptr) return {.parallelism = pipeline.partitioning.count};
+    std::vector<cluster::PlacementView> tasks;
+    cluster::View::Counts by_worker;
+    std::uint64_t cores = 0;
+    for (std::uint32_t i = 0; i < pipeline.partitioning.count; ++i) {
+      const std::optional<cluster::Located> task = nodes->coordinator().locate(hosting::task_id(pipeline.id, i));
+      if (!task || !task->machine || !task->placement.record->target.empty()) return {.is_changing = true};
+      if (++by_worker[task->machine->id()] <= std::max<std::uint64_t>(task->machine->record->cores, 1)) ++cores;
+      tasks.push_back(task->placement);
+    }
+    return {.workers = static_cast<std::uint32_t>(cluster::TaskSpread(tasks, view.machines).eligible()),
+            .parallelism = cores};
+  }
+};
 
 void Autoscaler::poll() {
   std::vector<Pipeline> pipelines;
@@ -29,7 +59,7 @@ void Autoscaler::poll() {
     const MutexLock lock(mutex_);
     std::erase_if(histories_, [this](const auto& each) {
       const Pipeline pipeline = services_.directory.program(each.first);
-      return !pipeline || !pipeline->partitioning.is_automatic();
+      return !pipeline || !is_autoscaled(*pipeline);
     });
   }
   if (pipelines.empty() || is_polling_.exchange(true)) return;
@@ -47,10 +77,14 @@ Autoscaler::Report Autoscaler::report(const std::string& pipeline) const {
 
 void Autoscaler::run_round(std::vector<Pipeline> pipelines) {
   for (const Pipeline& each : pipelines) restore_task_placements(*each);
-  std::erase_if(pipelines, [](const Pipeline& each) { return !each->partitioning.is_automatic(); });
+  std::erase_if(pipelines, [](const Pipeline& each) { return !is_autoscaled(*each); });
   const std::vector<KnownNumbers::Known> known = services_.numbers.ask(pipelines);
+  Cluster* const nodes = services_.cluster;
+  const cluster::View view = nodes == nullptr || pipelines.empty() ? cluster::View() : nodes->coordinator().machines();
   for (std::size_t i = 0; i < pipelines.size(); ++i) {
-    if (const std::optional<ScalingAdvice> advice = advise(*pipelines[i], known[i])) apply(pipelines[i], *advice);
+    const Capacity capacity = Capacity::of(*pipelines[i], nodes, view);
+    if (const std::optional<ScalingAdvice> advice = advise(*pipelines[i], known[i], capacity))
+      apply(pipelines[i], *advice);
   }
 }
 
@@ -69,7 +103,8 @@ void Autoscaler::restore_task_placements(const tenancy::Program& pipeline) {
         fmt::format("cannot place the tasks of {}, will retry: {}", pipeline.name, placed.error().message()));
 }
 
-std::optional<ScalingAdvice> Autoscaler::advise(const tenancy::Program& pipeline, const KnownNumbers::Known& known) {
+std::optional<ScalingAdvice> Autoscaler::advise(const tenancy::Program& pipeline, const KnownNumbers::Known& known,
+                                                const Capacity& capacity) {
   const MutexLock lock(mutex_);
   History& history = histories_[pipeline.id];
   if (history.is_scaling) return std::nullopt;
@@ -78,23 +113,30 @@ std::optional<ScalingAdvice> Autoscaler::advise(const tenancy::Program& pipeline
     history.report.reason = "the pipeline is not processing live input";
     return std::nullopt;
   }
+  if (capacity.is_changing) {
+    history.policy = {};
+    history.report.reason = "tasks are moving between workers";
+    return std::nullopt;
+  }
   if (!known.numbers || std::exchange(history.sampled_at, known.told_at) == known.told_at) return std::nullopt;
+  const ScalingRange range = ScalingRange::of(pipeline.partitioning, capacity.workers);
   const ScalingAdvice advice =
-      history.policy.observe(load_sample(*known.numbers, known.told_at), pipeline.partitioning);
+      history.policy.observe(load_sample(*known.numbers, known.told_at, capacity.parallelism), range);
   history.report.reason = advice.reason;
-  history.is_scaling = advice.partitions != pipeline.partitioning.count;
+  history.is_scaling = advice.count != range.count;
   return history.is_scaling ? std::optional(advice) : std::nullopt;
 }
 
 void Autoscaler::apply(const Pipeline& pipeline, const ScalingAdvice& advice) {
   tenancy::Partitioning target = pipeline->partitioning;
-  target.count = advice.partitions;
-  services_.programs.scale(pipeline, target, advice.reason, [this, pipeline, advice](const Result<void>& scaled) {
+  const std::uint32_t from = std::exchange(target.is_independent ? target.workers : target.count, advice.count);
+  services_.programs.scale(pipeline, target, advice.reason, [this, pipeline, from, advice](const Result<void>& scaled) {
     using Outcome = tenancy::AuditEntry::Outcome;
     const std::int64_t date = services_.clock.date();
     const std::string change =
-        fmt::format("{} from {} to {} partitions: {}", scaled ? "scaled" : "failed to scale",
-                    pipeline->partitioning.count, advice.partitions, scaled ? advice.reason : scaled.error().message());
+        fmt::format("{} from {} to {} {}: {}", scaled ? "scaled" : "failed to scale", from, advice.count,
+                    pipeline->partitioning.is_independent ? "workers" : "partitions",
+                    scaled ? advice.reason : scaled.error().message());
     if (!scaled) services_.programs.note(*pipeline, change, telemetry::LogLevel::warn);
     services_.audit.add({.at = date,
                          .actor = "autoscaler",

@@ -33,10 +33,13 @@ class Autoscaler {
     Report report;
   };
 
+  struct Capacity;
+
   void run_round(std::vector<Pipeline> pipelines);
   void restore_task_placements(const tenancy::Program& pipeline);
   /// None: the count stays.
-  [[nodiscard]] std::optional<ScalingAdvice> advise(const tenancy::Program& pipeline, const KnownNumbers::Known& known);
+  [[nodiscard]] std::optional<ScalingAdvice> advise(const tenancy::Program& pipeline, const KnownNumbers::Known& known,
+                                                    const Capacity& capacity);
   void apply(const Pipeline& pipeline, const ScalingAdvice& advice);
 
   Services& services_;

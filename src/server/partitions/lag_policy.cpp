@@ -8,7 +8,8 @@ namespace {
 double sample_seconds(std::int64_t ns) { return static_cast<double>(ns) / 1e9; }
 
 double utilization_between(const LoadSample& from, const LoadSample& to) {
-  return std::min((to.busy_seconds - from.busy_seconds) / sample_seconds(to.at - from.at), 1.0);
+  const double capacity = sample_seconds(to.at - from.at) * static_cast<double>(to.parallelism);
+  return std::min((to.busy_seconds - from.busy_seconds) / capacity, 1.0);
 }
 
 /// The queueing delay, plus the time that the brokers' backlog takes at the recent rate.
@@ -29,7 +30,21 @@ double busiest_share_between(const LoadSample& from, const LoadSample& to) {
 
 }  // namespace
 
-ScalingAdvice LagPolicy::observe(const LoadSample& sample, const tenancy::Partitioning& current) {
+ScalingRange ScalingRange::of(const tenancy::Partitioning& partitioning, std::uint32_t workers_available) {
+  if (!partitioning.is_independent)
+    return {.count = partitioning.count, .count_min = partitioning.count_min, .count_max = partitioning.count_max};
+  const std::uint32_t most = std::min({partitioning.workers_max, partitioning.count, std::max(workers_available, 1U)});
+  ScalingRange range{.count = partitioning.workers == 0 ? most : std::min(partitioning.workers, most),
+                     .count_min = partitioning.workers_min,
+                     .count_max = most,
+                     .unit = most == 1 ? "worker" : "workers"};
+  if (most < partitioning.workers_max)
+    range.limited_by = most == partitioning.count ? ", one for each task. Hint: deploy with more --partitions"
+                                                  : ", because no other is available. Hint: add a worker";
+  return range;
+}
+
+ScalingAdvice LagPolicy::observe(const LoadSample& sample, const ScalingRange& current) {
   const std::optional<LoadSample> before = std::exchange(previous_, sample);
   const bool is_comparable = before && sample.at > before->at && sample.events >= before->events &&
                              sample.busy_seconds >= before->busy_seconds;
@@ -49,16 +64,16 @@ ScalingAdvice LagPolicy::observe(const LoadSample& sample, const tenancy::Partit
     return {current.count,
             fmt::format("a lag of {:.1f} s at {:.0f}% utilization is within the thresholds", lag, 100 * utilization)};
   ScalingAdvice advice = load == Load::idle ? while_idle(sample, current) : while_lagging(sample, lag, current);
-  if (advice.partitions != current.count) previous_.reset();
+  if (advice.count != current.count) previous_.reset();
   return advice;
 }
 
-ScalingAdvice LagPolicy::while_lagging(const LoadSample& sample, double lag,
-                                       const tenancy::Partitioning& current) const {
+ScalingAdvice LagPolicy::while_lagging(const LoadSample& sample, double lag, const ScalingRange& current) const {
   const auto stay = [&](const std::string& why) {
     return ScalingAdvice{current.count, fmt::format("the lag is {:.1f} s, but {}", lag, why)};
   };
-  if (current.count >= current.count_max) return stay(fmt::format("the maximum is {} partitions", current.count_max));
+  if (current.count >= current.count_max)
+    return stay(fmt::format("the maximum is {} {}{}", current.count_max, current.unit, current.limited_by));
   if (sample.at - period_start_.at < up_delay) return stay(fmt::format("has not lasted {} s", up_delay / ns_per_s));
   if (const double utilization = utilization_between(period_start_, sample); utilization < utilization_high)
     return stay(
@@ -71,7 +86,7 @@ ScalingAdvice LagPolicy::while_lagging(const LoadSample& sample, double lag,
                       up_delay / ns_per_s)};
 }
 
-ScalingAdvice LagPolicy::while_idle(const LoadSample& sample, const tenancy::Partitioning& current) const {
+ScalingAdvice LagPolicy::while_idle(const LoadSample& sample, const ScalingRange& current) const {
   const std::string low = fmt::format("utilization has been below {:.0f}% without lag for {} s", 100 * utilization_low,
                                       (sample.at - period_start_.at) / ns_per_s);
   if (current.count <= current.count_min) return {current.count, low + ", but the count is at its minimum"};

@@ -18,7 +18,7 @@ class LagScaling : public ::testing::Test {
       sample.task_events[0] += hot_events;
       sample.task_events[1] += 1000 - hot_events;
       advice = policy.observe(sample, current);
-      current.count = advice.partitions;
+      current.count = advice.count;
     }
     return current.count;
   }
@@ -26,7 +26,7 @@ class LagScaling : public ::testing::Test {
   LagPolicy policy;
   LoadSample sample{.task_events = {0, 0}};
   std::uint64_t hot_events = 500;
-  tenancy::Partitioning current{.count = 3, .count_min = 2, .count_max = 7};
+  ScalingRange current{.count = 3, .count_min = 2, .count_max = 7};
   ScalingAdvice advice;
 };
 
@@ -75,6 +75,19 @@ TEST_F(LagScaling, restarts_the_delay_when_the_pipeline_restarts) {
   run(25, 5, 1);
   sample.busy_seconds = 0;
   EXPECT_EQ(run(25, 5, 1), 3U);
+}
+
+TEST_F(LagScaling, scales_workers_by_the_utilization_of_all_tasks_within_what_is_available) {
+  const tenancy::Partitioning independent{
+      .count = 8, .is_independent = true, .workers = 2, .workers_min = 1, .workers_max = 16};
+  EXPECT_EQ(ScalingRange::of(independent, 20).count_max, 8U);
+  EXPECT_EQ(ScalingRange::of(independent, 0).count, 1U);
+  current = ScalingRange::of(independent, 3);
+  sample.parallelism = 8;
+  EXPECT_EQ(run(40, 5, 2), 2U);
+  EXPECT_EQ(run(200, 5, 8), 3U);
+  EXPECT_THAT(advice.reason, ::testing::HasSubstr("add a worker"));
+  EXPECT_EQ(run(310, 0, 1), 2U);
 }
 
 TEST_F(LagScaling, settles_under_any_steady_load) {
