@@ -127,6 +127,13 @@ constexpr catalog::LookupSupport changing = {
     .open = [](const catalog::ConnectorSettings&, const catalog::PermissionsPtr&)
         -> std::unique_ptr<catalog::LookupSource> { return std::make_unique<ChangingService>(); },
     .package = "none"};
+constexpr catalog::SourceSupport log_reading = {
+    .open = [](const std::vector<catalog::ConnectorSettings>& settings,
+               const catalog::SourceHost&) -> Result<std::unique_ptr<catalog::Source>> {
+      return open_log_source(current_sides->world(), current_sides->log(), settings.front());
+    },
+    .matches = nullptr,
+    .recurrence = [](const catalog::ConnectorSettings&) { return catalog::Recurrence::from_every_place; }};
 
 }  // namespace
 
@@ -142,6 +149,10 @@ void OtherSides::add_connector(catalog::Catalog& catalog) {
   both.sinks = &numbering;
   both.lookups = &changing;
   catalog.add(std::move(both));
+  catalog.add(catalog::ConnectorDescriptor{.name = "partitioned_log",
+                                           .summary = "Simulated.",
+                                           .example = "connector L = partitioned_log()",
+                                           .sources = &log_reading});
 }
 
 std::int64_t OtherSides::answer(std::int64_t event) {

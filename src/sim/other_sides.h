@@ -1,8 +1,10 @@
 #pragma once
 // What programs talk to: receivers of their rows, and a service whose answers change. The connector `other` leads there.
+// The connector `partitioned_log` reads log().
 #include <set>
 
 #include "catalog/catalog.h"
+#include "sim/log_source.h"
 #include "sim/process.h"
 
 namespace varpulis::sim {
@@ -31,6 +33,7 @@ class OtherSides {
   static void add_connector(catalog::Catalog& catalog);
 
   [[nodiscard]] World& world() const { return world_; }
+  [[nodiscard]] PartitionedLog& log() { return log_; }
   /// As in catalog::SinkHost.
   [[nodiscard]] Receiver& receiver_of(const std::string& identity) { return receivers_[identity]; }
   /// The field `weight` for an event: 1, 2 or 3.
@@ -41,6 +44,7 @@ class OtherSides {
 
  private:
   World& world_;
+  PartitionedLog log_;
   std::map<std::string, Receiver> receivers_;
   std::set<std::pair<std::int64_t, std::int64_t>> answers_;
 };

@@ -4,7 +4,9 @@
 #include "hosting/in_doubt.h"
 #include "hosting/replica.h"
 #include "hosting/transfer.h"
+#include "live/source_partitions.h"
 #include "os/file_system.h"
+#include "plan/time_marks.h"
 #include "sim/site.h"
 
 namespace varpulis::sim {
@@ -16,6 +18,14 @@ Result<live::Checkpoint> checkpoint_of(std::string_view bytes) {
   live::Checkpoint checkpoint{.inputs = {}, .engine = std::move(parts[2]), .outputs = {}};
   VARPULIS_CHECK(live::read_places(parts[0], parts[1], checkpoint));
   return checkpoint;
+}
+
+/// As hosting::LocalWorker::plan_of(), without readers.
+std::shared_ptr<const plan::Plan> assigned_plan(Plans& plans, const hosting::Assignment& program) {
+  if (!program.has_stateful_tasks) return plans.of(program.source);
+  plan::Plan own = *plans.of(program.source);
+  if (program.is_independent && program.task) plan::add_peer_marks(own);
+  return live::with_source_share(own, program.task, program.partitions);
 }
 
 }  // namespace
@@ -119,7 +129,8 @@ Result<void> ProgramRun::open() {
   alerts_.emplace(
       hosting::AlertSource{.id = program_.id, .name = program_.id, .tenant = Site::only_tenant},
       hosting::AlertCollector::Surroundings{.outlet = premises_.alerts, .clock = process_, .journal = journal_.get()});
-  alerts_->use(premises_.plans.of(program_.source));
+  const std::shared_ptr<const plan::Plan> plan = assigned_plan(premises_.plans, program_);
+  alerts_->use(plan);
   checkpoints_ = std::make_unique<Checkpoints>(*this);
   results_ = std::make_unique<AlertSink>(*alerts_);
   live::Instance::Options options{.opens_sinks = true, .is_standby = !takes_requests_};
@@ -148,7 +159,7 @@ Result<void> ProgramRun::open() {
                                             .identity = hosting::identity_for(program_.id),
                                             .generation = program_.generation,
                                             .alerts = &alerts_->outlets()};
-  VARPULIS_TRY(instance_, live::Instance::open(premises_.plans.of(program_.source), around, std::move(options)));
+  VARPULIS_TRY(instance_, live::Instance::open(plan, around, std::move(options)));
   if (!tasks_.group) return resume();
   // Loading waits for the tasks, which the caller must not.
   asked_.emplace_back([this] {
@@ -313,7 +324,7 @@ void ProgramRun::reload(const hosting::Assignment& version, hosting::Runner::Kee
 Result<void> ProgramRun::change_to(const hosting::Assignment& version, const hosting::Runner::Keep& keep) {
   if (!status_.is_active() || instance_->is_standby()) return Error(ErrorCode::unavailable, "it does not run");
   const hosting::TaskSet tasks = premises_.tasks.tasks_of(version);
-  VARPULIS_CHECK(instance_->prepare(premises_.plans.of(version.source),
+  VARPULIS_CHECK(instance_->prepare(assigned_plan(premises_.plans, version),
                                     live::Partitions{.count = tasks.count, .linker = tasks.group}));
   const auto kept = std::make_shared<std::optional<Result<void>>>();
   const Done<void> note = [kept, woken = woken_](Result<void> result) {

@@ -67,6 +67,7 @@ class Simulation {
   [[nodiscard]] World& world() const { return site_.world; }
   [[nodiscard]] Site& site() { return site_; }
   [[nodiscard]] Clients& clients() { return clients_; }
+  [[nodiscard]] PartitionedLog& log() { return others_.log(); }
   [[nodiscard]] Receiver& receiver_of(const std::string& program);
   [[nodiscard]] const std::vector<std::string>& workers() const { return workers_; }
   [[nodiscard]] const std::vector<std::string>& coordinators() const { return site_.coordinator_machines; }

@@ -29,6 +29,7 @@ WorkerTasks::WorkerTasks(Site& site, Process& process, cluster::Link& link, cons
            .run = [this](std::string_view /*tenant*/, std::function<void()> work) { run_delayed(std::move(work)); }}) {}
 
 hosting::TaskSet WorkerTasks::tasks_of(const hosting::Assignment& program) {
+  if (program.has_stateful_tasks) return {};
   return {.count = program.partitions, .group = program.partitions > 1 ? client_.group_for(program) : nullptr};
 }
 
