@@ -23,6 +23,10 @@ watch(
 );
 const isScaling = ref(false);
 type Row = NonNullable<NonNullable<typeof scaling.data>['tasks']>[number];
+const hasWorkers = computed(() => scaling.data?.mode === 'independent' && Boolean(props.program.worker_id));
+const isScalable = computed(() => hasWorkers.value || ['none', 'shuffle'].includes(scaling.data?.mode ?? ''));
+const rows = computed((): Row[] => [...(scaling.data?.tasks ?? []), ...(scaling.data?.readers ?? [])]);
+const occupied = computed(() => new Set(rows.value.flatMap((row) => row.worker_id ?? [])).size);
 const columns = computed((): Column<Row>[] => [
   { name: 'task', title: t('pipelines.partitions.task'), value: (row) => row.name },
   ...(props.program.worker_id
@@ -43,11 +47,7 @@ const ifKnown = (value: number | null | undefined, format: (known: number) => st
 <template>
   <Panel :title="t('pipelines.tabs.partitions')" :asked="scaling" flush>
     <template #actions>
-      <v-btn
-        v-if="scaling.data && scaling.data.mode !== 'source' && isOwn && session.may('deploy')"
-        variant="tonal"
-        @click="isScaling = true"
-      >
+      <v-btn v-if="isScalable && isOwn && session.may('deploy')" variant="tonal" @click="isScaling = true">
         {{ t('pipelines.scale.action') }}
       </v-btn>
       <AskAgain @click="scaling.reload" />
@@ -55,6 +55,14 @@ const ifKnown = (value: number | null | undefined, format: (known: number) => st
     <template v-if="scaling.data">
       <div class="px-4 pb-3">
         <p>{{ t(`pipelines.partitions.modes.${scaling.data.mode}`, { tasks: scaling.data.partitions }) }}</p>
+        <p v-if="hasWorkers">
+          {{
+            t('pipelines.partitions.workers', {
+              occupied,
+              wanted: scaling.data.workers || t('pipelines.partitions.all'),
+            })
+          }}
+        </p>
         <p v-if="scaling.data.busiest_task">
           {{
             t('pipelines.partitions.busiest', {
@@ -75,11 +83,20 @@ const ifKnown = (value: number | null | undefined, format: (known: number) => st
           }}
           <Words lang="en" :text="scaling.data.reason" />
         </p>
+        <p v-if="scaling.data.max_workers">
+          {{
+            t('pipelines.partitions.automaticWorkers', {
+              min: scaling.data.min_workers ?? 1,
+              max: scaling.data.max_workers,
+            })
+          }}
+          <Words lang="en" :text="scaling.data.reason" />
+        </p>
         <p v-if="scaling.data.last_change && scaling.data.last_change_at" class="muted">
           <Moment :time="scaling.data.last_change_at" />: <Words lang="en" :text="scaling.data.last_change" />
         </p>
       </div>
-      <DataTable v-if="scaling.data.tasks" name="partitions" :columns="columns" :rows="scaling.data.tasks">
+      <DataTable v-if="scaling.data.tasks" name="partitions" :columns="columns" :rows="rows">
         <template #task="{ row }">{{ row.name }}</template>
         <template #worker="{ row }">{{ row.worker_id ?? '–' }}</template>
         <template #events="{ row }">{{ ifKnown(row.events, formatNumber) }}</template>

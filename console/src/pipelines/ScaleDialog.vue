@@ -6,13 +6,21 @@ import FormDialog from '@/controls/FormDialog.vue';
 import { t } from '@/frame/texts';
 
 const props = defineProps<{ scaling: Shape<'Scaling'> }>();
-const count = ref(props.scaling.partitions);
-const min = ref(props.scaling.min_partitions);
-const max = ref(props.scaling.max_partitions);
+const byWorkers = props.scaling.mode === 'independent';
+const count = ref(byWorkers ? props.scaling.workers || undefined : props.scaling.partitions);
+const min = ref(byWorkers ? props.scaling.min_workers : props.scaling.min_partitions);
+const max = ref(byWorkers ? props.scaling.max_workers : props.scaling.max_partitions);
+const body = computed(() => {
+  const low = min.value || undefined;
+  const high = max.value || undefined;
+  return byWorkers
+    ? { workers: count.value || high || 0, min_workers: low, max_workers: high }
+    : { partitions: count.value, min_partitions: low, max_partitions: high };
+});
 const asked = computed(() =>
   request('post', '/api/v1/pipelines/{id}/scale', {
     path: { id: props.scaling.pipeline_id },
-    body: { partitions: count.value, min_partitions: min.value || undefined, max_partitions: max.value || undefined },
+    body: body.value,
   }),
 );
 </script>
@@ -20,11 +28,17 @@ const asked = computed(() =>
 <template>
   <FormDialog
     :title="t('pipelines.scale.title', { name: scaling.name })"
-    :effect="t('pipelines.scale.effect')"
+    :effect="byWorkers ? t('pipelines.scale.workersEffect') : t('pipelines.scale.effect')"
     :action="t('pipelines.scale.action')"
     :request="asked"
   >
-    <v-text-field v-model.number="count" type="number" min="1" :label="t('pipelines.scale.count')" required />
+    <v-text-field
+      v-model.number="count"
+      type="number"
+      min="1"
+      :label="byWorkers ? t('pipelines.scale.workers') : t('pipelines.scale.count')"
+      :required="!byWorkers"
+    />
     <v-text-field v-model.number="min" type="number" min="1" :label="t('pipelines.scale.min')" />
     <v-text-field v-model.number="max" type="number" min="2" :label="t('pipelines.scale.max')" />
   </FormDialog>
