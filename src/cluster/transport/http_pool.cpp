@@ -10,7 +10,8 @@
 namespace varpulis::cluster {
 namespace {
 
-constexpr std::size_t idle_connections_max = 16;  // to one machine
+// To one machine. A request to an independent pipeline calls all its tasks at once, and must not reconnect each time.
+constexpr std::size_t idle_connections_max = 128;
 constexpr std::size_t pool_answer_bytes_max = std::size_t{1} << 30U;
 
 }  // namespace

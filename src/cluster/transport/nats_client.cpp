@@ -132,6 +132,7 @@ void NatsClient::request(std::string_view subject, std::string_view headers, std
   std::string text = headers.empty() ? fmt::format("PUB {} {}{} {}\r\n", subject, inbox_, number, body.size())
                                      : fmt::format("HPUB {} {}{} {} {}\r\n{}", subject, inbox_, number, head.size(),
                                                    head.size() + body.size(), head);
+  text.reserve(text.size() + body.size() + 2);  // or the line end would copy the body again
   text.append(body).append("\r\n");
   Request& request = requests_[number] = {.unsent = {}, .hear = std::move(hear), .ends_at = ticks_ + patience_ticks};
   if (health_->is_connected) say(text);
