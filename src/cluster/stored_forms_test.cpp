@@ -5,6 +5,7 @@
 #include "cluster/etcd/directory_rows.h"
 #include "cluster/routing_snapshot.h"
 #include "cluster/storage/checkpoint_objects.h"
+#include "cluster/transport/jetstream.h"
 #include "cluster/worker/ledger.h"
 #include "transfer/record_bytes.h"
 
@@ -78,6 +79,11 @@ TEST(StoredForms, of_a_journal_message_open) {
   EXPECT_EQ(std::tuple(part.entry, part.kind, part.is_first, part.is_last, part.bytes),
             std::tuple(9U, 2, true, false, "ab"));
   EXPECT_EQ(entries_subject("p-1"), "journal.p-1.e");
+  EXPECT_EQ(JetStream::journal_stream(0).stream_name(), "VARPULIS_JOURNAL");
+  EXPECT_EQ(JetStream::journal_stream(0).stored_subject("journal.p-1.e"), "journal.p-1.e");
+  EXPECT_EQ(JetStream::journal_stream(12).stream_name(), "VARPULIS_JOURNAL_12");
+  EXPECT_EQ(JetStream::journal_stream(12).stored_subject("journal.p#0-2.e"), "journal.12.p#0-2.e");
+  EXPECT_EQ(JetStream::journal_stream(12).plain_subject("journal.12.p#0-2.e"), "journal.p#0-2.e");
 }
 
 TEST(StoredForms, of_a_journal_message_with_an_increment_open) {

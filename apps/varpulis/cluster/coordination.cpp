@@ -166,6 +166,7 @@ Result<void> Coordination::open_storage(server::Cluster::Options& options) {
   options.coordinator.welcome.storage = journals_->access();
   options.coordinator.storage = &journals_->storage();
   options.coordinator.lack_of_storage = [this] { return journals_->lack(); };
+  options.coordinator.choose_task_stream = std::bind_front(&node::JournalService::choose_task_stream, journals_.get());
   return {};
 }
 

@@ -152,23 +152,27 @@ void RemoteWorkers::ask(std::string_view id, const hosting::NumbersCall& request
       });
 }
 
+std::shared_ptr<const plan::Plan> RemoteWorkers::known_plan(const tenancy::Program& program) const {
+  const MutexLock lock(mutex_);
+  const auto known = plans_.find(tenancy::pipeline_of(program.id));
+  return known != plans_.end() && known->second.program->source == program.source ? known->second.plan : nullptr;
+}
+
 /// A plan cannot travel, so it is compiled here, once for each version.
 void RemoteWorkers::add_plan(const std::shared_ptr<const tenancy::Program>& program, hosting::Numbers numbers,
                              Done<hosting::Numbers> done) {
-  {
-    const MutexLock lock(mutex_);
-    const auto known = plans_.find(program->id);
-    if (known != plans_.end() && known->second.program->source == program->source) numbers.plan = known->second.plan;
-  }
+  numbers.plan = known_plan(*program);
   if (numbers.plan) return done(std::move(numbers));
   chores_.add(program->tenant, [this, program, numbers = std::move(numbers), done = std::move(done)]() mutable {
+    numbers.plan = known_plan(*program);  // all tasks answer at once
+    if (numbers.plan) return done(std::move(numbers));
     const Result<Compiled> compiled = options_.compile(
         {.id = program->id, .name = program->name, .owner = program->tenant, .source = program->source});
     if (!compiled) return done(compiled.error());
     numbers.plan = compiled->plan;
     {
       const MutexLock lock(mutex_);
-      plans_[program->id] = {.program = program, .plan = compiled->plan};
+      plans_[std::string(tenancy::pipeline_of(program->id))] = {.program = program, .plan = compiled->plan};
     }
     done(std::move(numbers));
   });

@@ -77,6 +77,10 @@ class RemoteWorkers final : public hosting::Worker {
     std::shared_ptr<const tenancy::Program> program;
     std::shared_ptr<const plan::Plan> plan;
   };
+  struct CompiledVersion {
+    std::string pipeline, source;
+    Compiled result;
+  };
 
   void wait_until(std::int64_t patience, Condition condition);
   /// Errors: why its machine cannot be asked.
@@ -88,12 +92,16 @@ class RemoteWorkers final : public hosting::Worker {
   void ask(std::string_view id, const hosting::RecentCall& request, Done<hosting::Recent> done);
   void ask(std::string_view id, const hosting::NumbersCall& request, Done<hosting::Numbers> done);
   [[nodiscard]] hosting::ResultFeed& feed_of(std::string_view owner);
+  /// Null: this version has not been compiled. Tasks share the plan of their pipeline.
+  [[nodiscard]] std::shared_ptr<const plan::Plan> known_plan(const tenancy::Program& program) const;
   void add_plan(const std::shared_ptr<const tenancy::Program>& program, hosting::Numbers numbers,
                 Done<hosting::Numbers> done);
 
   // remote_workers_life.cpp; on a thread of chores_.
   /// Errors: also that this version needs files, and the placement is not made for that.
-  [[nodiscard]] Result<Compiled> compile(const hosting::Assignment& program) const;
+  [[nodiscard]] Result<Compiled> compile(const hosting::Assignment& program);
+  /// Tasks start and reload right after their pipeline, and reuse its result.
+  [[nodiscard]] Result<Compiled> compile_once(const hosting::Assignment& program);
   [[nodiscard]] Result<void> add_placement(const hosting::Assignment& program, bool has_files);
   /// Gives the generation below that of the start.
   [[nodiscard]] Result<std::uint64_t> ask_for_start(const hosting::Assignment& program, Start how);
@@ -111,7 +119,8 @@ class RemoteWorkers final : public hosting::Worker {
   std::list<Wait> waits_ VARPULIS_GUARDED_BY(mutex_);
   bool is_closed_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::map<std::string, hosting::ResultFeed, std::less<>> feeds_ VARPULIS_GUARDED_BY(mutex_);  // by owner
-  std::map<std::string, KnownPlan, std::less<>> plans_ VARPULIS_GUARDED_BY(mutex_);            // by program
+  std::map<std::string, KnownPlan, std::less<>> plans_ VARPULIS_GUARDED_BY(mutex_);            // by pipeline
+  CompiledVersion last_compiled_ VARPULIS_GUARDED_BY(mutex_);
   std::uint64_t last_proposal_ VARPULIS_GUARDED_BY(mutex_) = 0;
   Durations deployments_ VARPULIS_GUARDED_BY(mutex_);
 

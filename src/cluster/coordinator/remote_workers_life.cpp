@@ -39,8 +39,21 @@ Error too_slow(const Located& located, std::string_view what) {
 
 }  // namespace
 
-Result<RemoteWorkers::Compiled> RemoteWorkers::compile(const hosting::Assignment& program) const {
+Result<RemoteWorkers::Compiled> RemoteWorkers::compile_once(const hosting::Assignment& program) {
+  if (!program.has_stateful_tasks) return options_.compile(program);
+  const std::string pipeline(tenancy::pipeline_of(program.id));
+  if (tenancy::is_task(program.id)) {
+    const MutexLock lock(mutex_);
+    if (last_compiled_.pipeline == pipeline && last_compiled_.source == program.source) return last_compiled_.result;
+  }
   VARPULIS_TRY(Compiled compiled, options_.compile(program));
+  const MutexLock lock(mutex_);
+  last_compiled_ = {.pipeline = pipeline, .source = program.source, .result = compiled};
+  return compiled;
+}
+
+Result<RemoteWorkers::Compiled> RemoteWorkers::compile(const hosting::Assignment& program) {
+  VARPULIS_TRY(Compiled compiled, compile_once(program));
   const std::optional<Located> located = coordinator_.locate(program.id);
   if (!located || located->placement.record->has_files || compiled.local_files.empty()) return compiled;
   return Error(ErrorCode::invalid_argument, fmt::format("the new version uses local files ({}), but the pipeline is "
@@ -53,7 +66,8 @@ void RemoteWorkers::check(hosting::Assignment program, Done<void> done) {
   const std::string owner = program.owner;
   chores_.add(owner, [this, program = std::move(program), done = std::move(done)] {
     Result<Compiled> compiled = compile(program);
-    if (compiled && program.has_stateful_tasks)
+    // With hashed input, readers have the sources and tasks the sinks, so only the whole plan has all connectors.
+    if (compiled && program.has_stateful_tasks && !program.is_hashed)
       compiled->plan = live::with_source_share(*compiled->plan, program.task, program.partitions);
     done(compiled ? options_.check_connectors(*compiled->plan) : compiled.error());
   });
@@ -77,8 +91,11 @@ Result<void> RemoteWorkers::add_placement(const hosting::Assignment& program, bo
     return Error(ErrorCode::unavailable, with_default_hint("JetStream is not ready for new pipelines: " + lack,
                                                            "retry when `varpulis cluster status` reports no problems"));
   if (const std::optional<Error> lack = await_usable_worker(coordinator_, is_replicated)) return *lack;
-  const tenancy::AddPlacement command{
-      .program = program.id, .is_replicated = is_replicated, .has_files = has_files, .affinity = program.affinity};
+  const tenancy::AddPlacement command{.program = program.id,
+                                      .is_replicated = is_replicated,
+                                      .has_files = has_files,
+                                      .affinity = program.affinity,
+                                      .journal_stream = is_replicated ? transfers_.choose_stream(program) : 0};
   return coordinator_.change(command);
 }
 
@@ -215,6 +232,7 @@ void RemoteWorkers::remove(const std::string& id, std::uint32_t number, Done<voi
   {
     const MutexLock lock(mutex_);
     plans_.erase(id);
+    if (last_compiled_.pipeline == id) last_compiled_ = {};
   }
   const std::optional<Located> located = coordinator_.locate_placement(tenancy::placement_id(id, number));
   // The state of a move is not running, and is removed with the move's record.

@@ -43,7 +43,8 @@ class Transfers::Export final : public hosting::StateExport {
       return mark_ != 0;
     }));
     VARPULIS_TRY(const Located owner, transfers_.await_owner(placement_));
-    if (owner.placement.record->is_replicated && !owner.placement.runs()) return read_stopped();
+    if (owner.placement.record->is_replicated && !owner.placement.runs())
+      return read_stopped(owner.placement.record->journal_stream);
     pull_.emplace(coordinator.scheduler(),
                   PullCall{.program = program_.id, .move = mark_, .version = data::fingerprint(program_.source)},
                   [this, owner](const PullCall& call) { return transfers_.ask(owner, call); });
@@ -67,8 +68,8 @@ class Transfers::Export final : public hosting::StateExport {
 
  private:
   /// The claim stops a former owner that is cut off from the leader and still appends.
-  [[nodiscard]] Result<void> read_stopped() {
-    VARPULIS_TRY(const StoredState state, transfers_.stored(placement_));
+  [[nodiscard]] Result<void> read_stopped(std::uint32_t stream) {
+    VARPULIS_TRY(const StoredState state, transfers_.stored(placement_, stream));
     VARPULIS_TRY(const Located fenced, transfers_.fence(placement_));
     const OwnerRecord owner{.generation = fenced.placement.record->generation - 1, .process = "export"};
     VARPULIS_CHECK(Takeover(state.storage, state.name, owner, state.is_wanted).claim());
@@ -152,7 +153,8 @@ class Transfers::Backup final : public hosting::StateExport {
     if (owner->machine && owner->placement.runs())
       static_cast<void>(transfers.ask(*owner, PullCall{.program = program.id, .step = PullCall::Step::save}));
     if (owner->placement.record->is_replicated) {
-      VARPULIS_TRY(const StoredState state, transfers.stored(owner->placement.record->id));
+      VARPULIS_TRY(const StoredState state,
+                   transfers.stored(owner->placement.record->id, owner->placement.record->journal_stream));
       VARPULIS_TRY(pieces_, read_state(replicated_.emplace(state), program.id, &copied_));
       return {};
     }
@@ -209,7 +211,7 @@ Result<std::unique_ptr<hosting::StateImport>> Transfers::import_state(const host
   const tenancy::Placement& record = *owner.placement.record;
   if (!record.is_replicated)
     return std::unique_ptr<hosting::StateImport>(std::make_unique<Push>(*this, owner, purpose));
-  VARPULIS_TRY(StoredState state, stored(record.id));
+  VARPULIS_TRY(StoredState state, stored(record.id, record.journal_stream));
   return open_stored_import(std::move(state), record.generation - 1, purpose);
 }
 
@@ -225,7 +227,7 @@ Result<void> Transfers::renew_row_numbers(const std::string& program) {
     VARPULIS_CHECK(ask(owner, RenewRowNumbersCall{.program = program}));
     return {};
   }
-  VARPULIS_TRY(const StoredState state, stored(record.id));
+  VARPULIS_TRY(const StoredState state, stored(record.id, record.journal_stream));
   VARPULIS_TRY(const std::deque<hosting::Piece> pieces, read_state(state, program));
   const auto renewed = open_stored_import(state, record.generation - 1, hosting::StateImport::Purpose::restore);
   for (const hosting::Piece& piece : pieces) VARPULIS_CHECK(renewed->add(piece.kind, piece.bytes));
@@ -237,8 +239,9 @@ Result<void> Transfers::replicate(const hosting::Assignment& program) {
   VARPULIS_TRY(const Located owner, await_owner(tenancy::placement_id(program.id, program.number)));
   const tenancy::Placement& record = *owner.placement.record;
   if (record.is_replicated || record.has_files) return {};
-  const tenancy::Replicate command{.id = record.id, .above = unused_generation(record)};
-  VARPULIS_TRY(const StoredState state, stored(record.id));
+  const tenancy::Replicate command{
+      .id = record.id, .above = unused_generation(record), .journal_stream = choose_stream(program)};
+  VARPULIS_TRY(const StoredState state, stored(record.id, command.journal_stream));
   const auto target = open_stored_import(state, command.above, hosting::StateImport::Purpose::takeover);
   Export source(*this, program, true);
   VARPULIS_CHECK(source.begin_move());
@@ -256,6 +259,11 @@ Result<void> Transfers::replicate(const hosting::Assignment& program) {
                                     .commit = commit,
                                     .abort = [&] { return written; }}));
   return source.call_back();
+}
+
+std::uint32_t Transfers::choose_stream(const hosting::Assignment& program) {
+  const auto& choose = coordinator_.options().choose_task_stream;
+  return program.is_independent && program.task && choose ? choose(coordinator_.registry(), program.number) : 0;
 }
 
 std::uint64_t Transfers::unused_generation(const tenancy::Placement& record) const {
@@ -296,14 +304,15 @@ Result<typename Call::Answer> Transfers::ask(const Located& owner, const Call& c
       });
 }
 
-Result<StoredState> Transfers::stored(const std::string& placement) {
+Result<StoredState> Transfers::stored(const std::string& placement, std::uint32_t stream) {
   const Storage* const storage = coordinator_.options().storage;
   if (storage == nullptr)
     return Error(ErrorCode::unavailable,
                  "the pipeline is replicated, but this coordinator runs without JetStream. Hint: start the coordinator "
                  "with --checkpoint-store");
-  return StoredState{
-      .storage = *storage, .name = placement, .is_wanted = [this] { return !coordinator_.workloads().is_closed(); }};
+  return StoredState{.storage = storage->with_stream(stream), .name = placement, .is_wanted = [this] {
+                       return !coordinator_.workloads().is_closed();
+                     }};
 }
 
 }  // namespace varpulis::cluster

@@ -23,6 +23,8 @@ class Transfers {
   [[nodiscard]] Result<void> renew_row_numbers(const std::string& program);
   /// Migrates a local state to the replicated storage. Events wait at the leader during the handover.
   [[nodiscard]] Result<void> replicate(const hosting::Assignment& program);
+  /// The journal stream for a state that is about to be replicated. It exists on return.
+  [[nodiscard]] std::uint32_t choose_stream(const hosting::Assignment& program);
 
  private:
   class Export;
@@ -39,7 +41,7 @@ class Transfers {
   /// Stops waiting when the worker is lost or is no longer the owner.
   template <typename Call>
   [[nodiscard]] Result<typename Call::Answer> ask(const Located& owner, const Call& call);
-  [[nodiscard]] Result<StoredState> stored(const std::string& placement);
+  [[nodiscard]] Result<StoredState> stored(const std::string& placement, std::uint32_t stream);
 
   Coordinator& coordinator_;
   Deliveries& deliveries_;

@@ -3,6 +3,8 @@
 //
 //   journal.<state>.own   an OwnerRecord for each takeover; the last one says who may append
 //   journal.<state>.e     JournalMessages: the entries, and which checkpoints count
+//
+// Task stream N stores them as journal.N.<state>.own and journal.N.<state>.e (transport/jetstream.h).
 #include <string>
 #include <vector>
 

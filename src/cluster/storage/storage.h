@@ -14,6 +14,13 @@ struct Storage {
   /// The checkpoints of one state, for one thread.
   std::function<Result<std::unique_ptr<journal::ObjectStore>>(const std::string& state)> open_store;
   Scheduler& scheduler;
+  /// Null: one stream serves all numbers, as in the simulator.
+  std::function<const Storage&(std::uint32_t number)> open_task_stream = nullptr;
+
+  /// The storage for a tenancy::Placement::journal_stream. Not on the network thread.
+  [[nodiscard]] const Storage& with_stream(std::uint32_t number) const {
+    return number == 0 || !open_task_stream ? *this : open_task_stream(number);
+  }
 };
 
 }  // namespace varpulis::cluster

@@ -1,5 +1,5 @@
 #pragma once
-// The replicated log that has the journals of all programs: a stream of JetStream, or that of the simulator.
+// A replicated log that has the journals of many programs: a stream of JetStream, or that of the simulator.
 #include <optional>
 #include <string>
 #include <vector>

@@ -57,14 +57,30 @@ std::vector<JetStream::Replica> followers_in(const JsonValue& group) {
 
 }  // namespace
 
+std::string JetStream::Kind::stream_name() const {
+  return number == 0 ? std::string(name) : fmt::format("{}_{}", name, number);
+}
+
+std::string JetStream::Kind::stored_subject(std::string_view subject) const {
+  if (number == 0) return std::string(subject);
+  const std::size_t second = subject.find('.') + 1;
+  return fmt::format("{}{}.{}", subject.substr(0, second), number, subject.substr(second));
+}
+
+std::string JetStream::Kind::plain_subject(std::string_view stored) const {
+  if (number == 0) return std::string(stored);
+  const std::size_t second = stored.find('.') + 1;
+  return std::string(stored.substr(0, second)).append(stored.substr(stored.find('.', second) + 1));
+}
+
 /// Of the network thread.
 struct JetStream::Work : std::enable_shared_from_this<Work> {
   explicit Work(net::Loop& given_loop) : loop(given_loop) {}
 
   void request(std::string subject, std::string headers, std::string body, NatsClient::Hear hear) {
     loop.post([own = shared_from_this(), subject = std::move(subject), headers = std::move(headers),
-               body = std::move(body), hear = std::move(hear)] {
-      if (own->client) own->client->request(subject, headers, body, hear);
+               body = std::move(body), hear = std::move(hear)]() mutable {
+      if (own->client) own->client->request(subject, headers, body, std::move(hear));
       else hear(Error(ErrorCode::cancelled, "this node is shutting down. Hint: retry after it has restarted"));
     });
   }
@@ -170,7 +186,9 @@ void JetStream::set_servers(std::vector<NatsServer> servers) {
   });
 }
 
-std::string JetStream::api(std::string_view what) const { return fmt::format("$JS.API.{}.{}", what, kind_.name); }
+std::string JetStream::api(std::string_view what) const {
+  return fmt::format("$JS.API.{}.{}", what, kind_.stream_name());
+}
 
 std::size_t JetStream::payload_bytes_max() const {
   return std::clamp<std::size_t>(health_->payload_bytes_max, 2 * message_overhead, published_bytes_max) -
@@ -182,7 +200,7 @@ void JetStream::publish(const Publication& publication, Done<std::uint64_t> done
   std::string headers = fmt::format(
       "Nats-Msg-Id: {}\r\nNats-Expected-Last-Subject-Sequence: {}\r\nNats-Expected-Last-Subject-Sequence-Subject: "
       "{}\r\n",
-      publication.id, publication.expected, publication.expected_subject);
+      publication.id, publication.expected, kind_.stored_subject(publication.expected_subject));
   const auto read = [](const Said& said) -> Result<std::uint64_t> {
     if (said.code == wrong_sequence) return Error(ErrorCode::already_exists, said.error().message());
     if (said.code == not_stored && said.error().message().find("maximum bytes") != std::string::npos)
@@ -190,7 +208,8 @@ void JetStream::publish(const Publication& publication, Done<std::uint64_t> done
     if (said.code != 0 || count_in(said.json, "seq") == 0) return said.error();
     return count_in(said.json, "seq");
   };
-  work_->ask<std::uint64_t>(publication.subject, std::move(headers), publication.bytes, read, std::move(done));
+  work_->ask<std::uint64_t>(kind_.stored_subject(publication.subject), std::move(headers), publication.bytes, read,
+                            std::move(done));
 }
 
 void JetStream::last(const std::string& subject, Done<std::optional<Message>> done) {
@@ -202,7 +221,8 @@ void JetStream::last(const std::string& subject, Done<std::optional<Message>> do
                                  .subject = subject,
                                  .bytes = from_base64(text_in(message, "data"), {}).value_or("")});
   };
-  work_->ask<std::optional<Message>>(api("STREAM.MSG.GET"), {}, JsonValue{{"last_by_subj", subject}}.dump(), read,
+  work_->ask<std::optional<Message>>(api("STREAM.MSG.GET"), {},
+                                     JsonValue{{"last_by_subj", kind_.stored_subject(subject)}}.dump(), read,
                                      std::move(done));
 }
 
@@ -212,16 +232,19 @@ void JetStream::read(const std::string& prefix, std::uint64_t from, Done<std::ve
 
 void JetStream::read_matching(const std::string& subjects, std::uint64_t from, Done<std::vector<Message>> done) {
   constexpr int end_of_batch = 204, none_found = 404;
-  const JsonValue asked{
-      {"seq", from}, {"next_by_subj", subjects}, {"batch", read_messages_max}, {"max_bytes", read_bytes_max}};
+  const JsonValue asked{{"seq", from},
+                        {"next_by_subj", kind_.stored_subject(subjects)},
+                        {"batch", read_messages_max},
+                        {"max_bytes", read_bytes_max}};
   const auto messages = std::make_shared<std::vector<Message>>();
   work_->queue_read(api("DIRECT.GET"), asked.dump(),
-                    [work = work_.get(), messages, done = std::move(done)](const Result<Reply>& reply) {
+                    [work = work_.get(), kind = kind_, messages, done = std::move(done)](const Result<Reply>& reply) {
                       if (!reply) return done(reply.error()), true;
                       if (reply->status == 0) {
                         const std::string_view digits = reply->header("Nats-Sequence");
-                        Message& message = messages->emplace_back(Message{
-                            .subject = std::string(reply->header("Nats-Subject")), .bytes = std::string(reply->body)});
+                        Message& message =
+                            messages->emplace_back(Message{.subject = kind.plain_subject(reply->header("Nats-Subject")),
+                                                           .bytes = std::string(reply->body)});
                         std::from_chars(digits.data(), digits.data() + digits.size(), message.sequence);
                         return false;
                       }
@@ -232,14 +255,14 @@ void JetStream::read_matching(const std::string& subjects, std::uint64_t from, D
 }
 
 void JetStream::purge(const std::string& subject, std::uint64_t below, Done<void> done) {
-  work_->ask<void>(api("STREAM.PURGE"), {}, JsonValue{{"filter", subject}, {"seq", below}}.dump(), &Said::outcome,
-                   std::move(done));
+  work_->ask<void>(api("STREAM.PURGE"), {}, JsonValue{{"filter", kind_.stored_subject(subject)}, {"seq", below}}.dump(),
+                   &Said::outcome, std::move(done));
 }
 
 void JetStream::set_up(const Settings& settings, Done<void> done) {
   const std::string stream = JsonValue{
-      {"name", kind_.name},
-      {"subjects", JsonValue::array({kind_.subjects})},
+      {"name", kind_.stream_name()},
+      {"subjects", JsonValue::array({kind_.stored_subject(kind_.subjects)})},
       {"storage", "file"},
       {"retention", "limits"},
       {"discard", "new"},
@@ -266,9 +289,20 @@ void JetStream::measure(Done<Measures> done) {
     if (!member_of(group, "replicas").empty() && text_in(group, "leader").empty())
       return Error(ErrorCode::unavailable,
                    "the JetStream servers have no leader. Hint: a majority of them must be running and connected");
-    return Measures{.bytes = count_in(member_of(said.json, "state"), "bytes"), .followers = followers_in(group)};
+    const JsonValue& config = member_of(said.json, "config");
+    return Measures{
+        .bytes = count_in(member_of(said.json, "state"), "bytes"),
+        .followers = followers_in(group),
+        .leader = text_in(group, "leader"),
+        .settings = {.bytes_max = count_in(config, "max_bytes"), .replicas = count_in(config, "num_replicas")}};
   };
   work_->ask<Measures>(api("STREAM.INFO"), {}, {}, read, std::move(done));
+}
+
+void JetStream::move_leader(const std::string& server, Done<void> done) {
+  JsonValue request;
+  request["placement"]["preferred"] = server;
+  work_->ask<void>(api("STREAM.LEADER.STEPDOWN"), {}, request.dump(), &Said::outcome, std::move(done));
 }
 
 void JetStream::list_followers(Done<std::vector<Replica>> done) {

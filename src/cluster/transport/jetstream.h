@@ -9,9 +9,20 @@ class JetStream final : public Stream {
  public:
   struct Kind {
     std::string_view name, subjects;
+    /// Of a task stream, or 0. Streams cannot share subjects, so the number becomes their second token in NATS. Callers
+    /// pass and receive subjects without it.
+    std::uint32_t number;
+
+    [[nodiscard]] std::string stream_name() const;
+    [[nodiscard]] std::string stored_subject(std::string_view subject) const;
+    [[nodiscard]] std::string plain_subject(std::string_view stored) const;
   };
-  static constexpr Kind journals{.name = "VARPULIS_JOURNAL", .subjects = "journal.*.*"};
-  static constexpr Kind checkpoints{.name = "VARPULIS_CHECKPOINTS", .subjects = "checkpoint.*.*.*"};
+  static constexpr Kind journals{.name = "VARPULIS_JOURNAL", .subjects = "journal.*.*", .number = 0};
+  static constexpr Kind checkpoints{.name = "VARPULIS_CHECKPOINTS", .subjects = "checkpoint.*.*.*", .number = 0};
+  /// For a tenancy::Placement::journal_stream.
+  [[nodiscard]] static Kind journal_stream(std::uint32_t number) {
+    return {.name = journals.name, .subjects = journals.subjects, .number = number};
+  }
 
   /// `loop` outlives it. `inbox` as for NatsClient.
   JetStream(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox, Kind kind = journals);
@@ -36,7 +47,10 @@ class JetStream final : public Stream {
 
   // For the coordinator.
   struct Settings {
-    std::uint64_t bytes_max = 0, replicas = 1;
+    std::uint64_t bytes_max = 0;  // 0: no limit, and no reservation
+    std::uint64_t replicas = 1;
+
+    bool operator==(const Settings&) const = default;
   };
   /// Makes the stream, or changes the one that is there.
   void set_up(const Settings& settings, Done<void> done);
@@ -50,9 +64,13 @@ class JetStream final : public Stream {
   struct Measures {
     std::uint64_t bytes = 0;
     std::vector<Replica> followers = {};
+    std::string leader = {};  // the name of a server
+    Settings settings = {};
   };
   /// Further errors: `not_found`, there is no such stream.
   void measure(Done<Measures> done);
+  /// Asks the leader to step down in favor of the follower with this name.
+  void move_leader(const std::string& server, Done<void> done);
 
   // For a user of the system's account.
   /// The servers of the cluster, but for their leader.

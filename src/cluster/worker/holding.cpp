@@ -242,15 +242,16 @@ Result<void> Holding::note_in_ledger(const Task& task) {
 }
 
 void Holding::make_journal(const Task& task) {
-  auto made = std::make_shared<StreamJournal>(*parts_.storage, task.state, changed_);
+  auto made = std::make_shared<StreamJournal>(parts_.storage->with_stream(task.journal_stream), task.state, changed_);
   const MutexLock lock(mutex_);
   journal_ = std::move(made);
 }
 
 Takeover Holding::takeover_of(const Task& task) const {
-  return {*parts_.storage, task.state, {.generation = task.generation, .process = parts_.process}, [this, task] {
-            return is_wanted(task);
-          }};
+  return {parts_.storage->with_stream(task.journal_stream),
+          task.state,
+          {.generation = task.generation, .process = parts_.process},
+          [this, task] { return is_wanted(task); }};
 }
 
 void Holding::start(const Task& task) {

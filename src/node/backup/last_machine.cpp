@@ -12,6 +12,7 @@
 #include "node/etcd/etcd_process.h"
 #include "node/history/shared_log.h"
 #include "node/nats/cluster_storage.h"
+#include "node/nats/task_streams.h"
 #include "node/random.h"
 #include "node/security/certificate_files.h"
 #include "os/file_system.h"
@@ -22,7 +23,6 @@ namespace {
 
 constexpr const char* lone_host = "127.0.0.1";
 constexpr std::int64_t lone_start_patience = 5 * ns_per_minute;  // they read all of their data first
-constexpr std::uint64_t lone_stream_bytes_max = std::uint64_t{1} << 48U;
 constexpr unsigned lone_ports_first = 12'000,
                    lone_ports_step = 20;  // away from those of a cluster that starts meanwhile
 
@@ -57,7 +57,7 @@ Result<cluster::OfferedCopy> LastMachine::open() {
   VARPULIS_TRY(const tenancy::Contents contents, cluster::contents_in(offer.copy));
   if (std::ranges::none_of(contents.placements.all(), [](const auto& each) { return each->is_replicated; }))
     return offer;
-  VARPULIS_CHECK(start_nats(offer.storage.emplace(context_.checkpoints)));
+  VARPULIS_CHECK(start_nats(offer.storage.emplace(context_.checkpoints), contents));
   return offer;
 }
 
@@ -180,10 +180,10 @@ transfer::ArchiveSource::OpenAlerts LastMachine::stored_alerts() {
   return [source](const std::string& tenant) { return alerts::encoded_batches(source, tenant); };
 }
 
-Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {
+Result<void> LastMachine::start_nats(cluster::StorageAccess& access, const tenancy::Contents& contents) {
   const std::string folder = scratch_ + "/nats";
   const auto messages_of = [](const std::string& root, const cluster::JetStream::Kind& kind) {
-    return fmt::format("{}/data/jetstream/$G/streams/{}/msgs", root, kind.name);
+    return fmt::format("{}/data/jetstream/$G/streams/{}/msgs", root, kind.stream_name());
   };
   std::vector kinds{cluster::JetStream::journals};
   if (!os::exists(messages_of(source_ + "/nats", kinds.front())))
@@ -202,6 +202,19 @@ Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {
   // Only the messages: a server alone refuses a stream that has replicas, and takes them into a new one of the same name.
   for (const cluster::JetStream::Kind& kind : kinds)
     VARPULIS_CHECK(copy_engine_data(messages_of(source_ + "/nats", kind), messages_of(folder, kind)));
+  for (const std::uint32_t number : placed_task_streams(contents)) {
+    const cluster::JetStream::Kind kind = kinds.emplace_back(cluster::JetStream::journal_stream(number));
+    const std::string messages = messages_of(source_ + "/nats", kind);
+    if (os::exists(messages)) {
+      VARPULIS_CHECK(copy_engine_data(messages, messages_of(folder, kind)));
+    } else if (const std::vector<std::string> tasks = tasks_in_stream(contents, number); !tasks.empty()) {
+      // Possible with more than three coordinators. The other states are still worth saving.
+      context_.note(one_line(
+          fmt::format("the backup has empty state for {}: this node has no replica of their journals. Hint: copy "
+                      "{} from another coordinator, then repeat the backup",
+                      fmt::join(tasks, ", "), messages)));
+    }
+  }
   const auto port = static_cast<std::uint16_t>(ports_ + 2U);
   VARPULIS_TRY(const std::string program, find_nats_server(context_.nats_program));
   nats_.emplace(context_.clock, NatsProcess::Options{program, folder, lone_host, port});
@@ -214,10 +227,7 @@ Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {
   for (const cluster::JetStream::Kind& kind : kinds) {
     cluster::JetStream stream(loop_, servers, random_digits(8), kind);
     VARPULIS_CHECK(await([this] { return nats_->look_after(); },
-                         [&] {
-                           return threads_.awaited<void>(
-                               [&](const auto& done) { stream.set_up({.bytes_max = lone_stream_bytes_max}, done); });
-                         }));
+                         [&] { return threads_.awaited<void>([&](const auto& done) { stream.set_up({}, done); }); }));
   }
   return {};
 }

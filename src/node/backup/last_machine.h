@@ -27,7 +27,7 @@ class LastMachine {
   [[nodiscard]] Result<void> copy_alerts();
   /// Applies the records that etcd has but the node had not applied yet. False: some are unavailable.
   [[nodiscard]] Result<bool> update_alerts();
-  [[nodiscard]] Result<void> start_nats(cluster::StorageAccess& access);
+  [[nodiscard]] Result<void> start_nats(cluster::StorageAccess& access, const tenancy::Contents& contents);
   /// Until `attempt` succeeds. `look_after` says why its engine has ended.
   [[nodiscard]] Result<void> await(const std::function<std::string()>& look_after,
                                    const std::function<Result<void>()>& attempt);

@@ -3,11 +3,13 @@
 #include "cluster/backup/cluster_archive.h"
 #include "cluster/backup/restoration.h"
 #include "cluster/backup/route_cut.h"
+#include "cluster/etcd/etcd_store.h"
 #include "cluster/releases.h"
 #include "cluster/storage/takeover.h"
 #include "node/backup/cluster_backup.h"
 #include "node/backup/state_access.h"
 #include "node/backup/stored_alerts.h"
+#include "node/nats/task_streams.h"
 #include "node/random.h"
 
 namespace varpulis::node {
@@ -25,9 +27,25 @@ Result<transfer::ArchiveContents> index_of(const transfer::ArchiveInput& archive
   return Error(read.error().code(), before_hint(read.error().message(), "; nothing was restored"));
 }
 
+/// The streams that the backup names are those of another cluster, which may have had other servers.
+Result<void> assign_journal_streams(cluster::RestorePlan& plan, const tenancy::Contents& now, TaskStreams& streams) {
+  VARPULIS_TRY(tenancy::Contents restored, cluster::contents_in(plan.restoration.copy));
+  const auto is_used = [&now](std::uint32_t stream) { return !tasks_in_stream(now, stream).empty(); };
+  for (const auto& [saved_name, name] : plan.states) {
+    tenancy::Placement placement = *restored.placements.find(name);
+    const auto program = restored.program_of(placement);
+    const bool is_spread = program && program->partitioning.is_independent && tenancy::is_task(program->id);
+    placement.journal_stream = is_spread ? streams.choose(program->number, is_used) : 0;
+    restored.take(std::make_shared<const tenancy::Placement>(std::move(placement)));
+  }
+  plan.restoration.copy.rows = cluster::rows_of(cluster::changes_that_make(restored));
+  return {};
+}
+
 Result<void> write_states(const cluster::RestorePlan& plan, const cluster::RestoredRoutes& routes,
                           const transfer::ArchiveInput& archive, StateAccess& access) {
   using Purpose = hosting::StateImport::Purpose;
+  VARPULIS_TRY(const tenancy::Contents restored, cluster::contents_in(plan.restoration.copy));
   std::unique_ptr<hosting::StateImport> state;  // null: the pipeline is skipped
   std::size_t complete = 0;
   const auto take = [&](const journal::Frame& frame) -> Result<void> {
@@ -43,7 +61,7 @@ Result<void> write_states(const cluster::RestorePlan& plan, const cluster::Resto
     VARPULIS_CHECK(transfer::read_records(frame.bytes, record));
     if (const auto name = plan.states.find(tenancy::placement_id(record.id, record.number)); name != plan.states.end())
       state = cluster::open_stored_import(
-          access.state(name->second), plan.restoration.generation,
+          access.state(*restored.placements.find(name->second)), plan.restoration.generation,
           routes.continued.contains(record.id) ? Purpose::restore_with_receivers : Purpose::restore);
     return {};
   };
@@ -66,9 +84,12 @@ std::vector<std::string> omitted_files(const transfer::ArchiveContents& index, c
 /// Gives `cause`, with what has become of the states.
 Error give_up_restore(const cluster::RestorePlan& plan, StateAccess& access, const Error& cause) {
   const cluster::OwnerRecord tombstone{.generation = cluster::OwnerRecord::retired, .process = "restore"};
-  const bool are_removed = std::ranges::all_of(plan.states, [&](const auto& each) {
-    return cluster::Takeover(access.storage(), each.second, tombstone, [] { return true; }).retire().ok();
-  });
+  const Result<tenancy::Contents> restored = cluster::contents_in(plan.restoration.copy);
+  const bool are_removed =
+      restored && std::ranges::all_of(plan.states, [&](const auto& each) {
+        const cluster::StoredState state = access.state(*restored->placements.find(each.second));
+        return cluster::Takeover(state.storage, state.name, tombstone, [] { return true; }).retire().ok();
+      });
   return {cause.code(),
           before_hint(before_hint(cause.message(), "; nothing was restored"),
                       are_removed ? "" : ", but the pipeline state already written still occupies space in JetStream")};
@@ -122,11 +143,14 @@ Result<RestoredCluster> restore_cluster(const BackupContext& context, api_client
   VARPULIS_TRY(const tenancy::Contents now, cluster::contents_in(offer.copy));
   StateAccess access(context);
   const auto chance = static_cast<std::uint16_t>(std::stoul(random_digits(2), nullptr, 16));
-  VARPULIS_TRY(const cluster::RestorePlan plan,
-               cluster::plan_restore(std::move(backup), now, context.clock.date(), chance));
+  VARPULIS_TRY(cluster::RestorePlan plan, cluster::plan_restore(std::move(backup), now, context.clock.date(), chance));
   VARPULIS_TRY(const std::vector<tenancy::Change> changes, cluster::restoring_changes(plan.restoration, now));
   VARPULIS_CHECK(check_confirmed(changes, may_replace));
-  if (!plan.states.empty()) VARPULIS_CHECK(access.open(offer, coordinator.url()));
+  if (!plan.states.empty()) {
+    VARPULIS_CHECK(access.open(offer, coordinator.url()));
+    TaskStreams streams(access.storage(), context.note);
+    VARPULIS_CHECK(assign_journal_streams(plan, now, streams));
+  }
   const cluster::RestoredRoutes routes = cluster::restored_routes(index, [&plan](const auto& each) {
     return plan.states.contains(tenancy::placement_id(each.record.id, each.record.number));
   });

@@ -20,9 +20,11 @@ class StateAccess {
   [[nodiscard]] Result<void> open(const cluster::OfferedCopy& offer, const std::string& server);
   [[nodiscard]] bool is_open() const { return storage_ != nullptr; }
 
-  [[nodiscard]] const cluster::Storage& storage() const { return storage_->storage(); }
-  [[nodiscard]] cluster::StoredState state(const std::string& name) const {
-    return {.storage = storage(), .name = name, .is_wanted = [this] { return !context_.interrupted; }};
+  [[nodiscard]] ClusterStorage& storage() { return *storage_; }
+  [[nodiscard]] cluster::StoredState state(const tenancy::Placement& placement) const {
+    return {.storage = storage_->storage().with_stream(placement.journal_stream),
+            .name = placement.id,
+            .is_wanted = [this] { return !context_.interrupted; }};
   }
 
  private:

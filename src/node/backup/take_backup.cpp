@@ -57,7 +57,7 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
       if (coordinator != nullptr)
         static_cast<void>(
             coordinator->call("POST", "/api/v1/cluster/backup/" + api_client::path_part(placement.program)));
-      auto pieces = cluster::read_state(access.state(placement.id), placement.program, &copied[placement.id]);
+      auto pieces = cluster::read_state(access.state(placement), placement.program, &copied[placement.id]);
       if (pieces) return pieces;
       const std::string name = one_line(saved.program_of(placement)->name);
       return Error(pieces.error().code(),
@@ -66,7 +66,7 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
                        "check `varpulis cluster status` and that this host can read the checkpoint store, then retry"));
     };
     const auto extend = [&](const tenancy::Placement& placement, std::deque<hosting::Piece>& state) -> Result<void> {
-      Result<void> extended = cluster::extend_state(access.state(placement.id), copied.at(placement.id), state);
+      Result<void> extended = cluster::extend_state(access.state(placement), copied.at(placement.id), state);
       if (extended) return extended;
       return std::move(extended).error().during("reading the state of " + one_line(saved.program_of(placement)->name));
     };

@@ -51,8 +51,10 @@ ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler,
                                const std::vector<cluster::NatsServer>& servers, cluster::StorageAccess access,
                                const std::string& cluster_id, std::string folder, std::string coordinator,
                                StoreOpener open_store)
-    : folder_(std::move(folder)),
+    : loop_(loop),
+      folder_(std::move(folder)),
       coordinator_(std::move(coordinator)),
+      is_external_(access.authority.empty()),
       access_(std::move(access)),
       servers_(servers),
       stream_(loop, servers, random_digits(8)),
@@ -69,7 +71,29 @@ ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler,
                  VARPULIS_CHECK(check_store(first, cluster_id, open_store, is_closed));
                  return open_store(fmt::format("{}/{}", first.checkpoints, state), first.s3_url, is_closed);
                },
-               .scheduler = scheduler} {}
+               .scheduler = scheduler,
+               .open_task_stream = [this](std::uint32_t number) -> const cluster::Storage& {
+                 return connect(number).storage;
+               }} {}
+
+const ClusterStorage::TaskConnection& ClusterStorage::connect(std::uint32_t number) {
+  const MutexLock lock(mutex_);
+  if (const auto found = task_connections_.find(number); found != task_connections_.end()) return found->second;
+  // Otherwise the first server would relay the messages of all streams.
+  std::vector<cluster::NatsServer> servers = servers_;
+  std::ranges::rotate(servers, servers.begin() + static_cast<std::ptrdiff_t>(number % servers.size()));
+  auto stream = std::make_unique<cluster::JetStream>(loop_, std::move(servers), random_digits(8),
+                                                     cluster::JetStream::journal_stream(number));
+  if (is_closed_) stream->close();
+  cluster::Storage view{.stream = *stream, .open_store = storage_.open_store, .scheduler = storage_.scheduler};
+  return task_connections_.emplace(number, TaskConnection{.stream = std::move(stream), .storage = std::move(view)})
+      .first->second;
+}
+
+std::size_t ClusterStorage::server_count() const {
+  const MutexLock lock(mutex_);
+  return servers_.size();
+}
 
 Result<std::unique_ptr<ClusterStorage>> ClusterStorage::open(net::Loop& loop, cluster::Scheduler& scheduler,
                                                              const cluster::StorageAccess& access,
@@ -86,7 +110,9 @@ Result<void> ClusterStorage::renew(const cluster::StorageAccess& access) {
   stream_.set_servers(servers);
   if (checkpoints_) checkpoints_->set_servers(servers);
   access_ = access;
+  const MutexLock lock(mutex_);
   servers_ = servers;
+  for (const auto& [number, each] : task_connections_) each.stream->set_servers(servers);
   return {};
 }
 
@@ -94,6 +120,8 @@ void ClusterStorage::close() {
   is_closed_ = true;
   stream_.close();
   if (checkpoints_) checkpoints_->close();
+  const MutexLock lock(mutex_);
+  for (const auto& [number, each] : task_connections_) each.stream->close();
 }
 
 }  // namespace varpulis::node

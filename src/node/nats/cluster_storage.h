@@ -1,5 +1,6 @@
 #pragma once
 // A machine's connection to JetStream and to the store of checkpoints.
+#include "base/mutex.h"
 #include "cluster/protocol.h"
 #include "cluster/storage/storage.h"
 #include "cluster/transport/jetstream.h"
@@ -49,22 +50,38 @@ class ClusterStorage {
   /// On the thread that calls renew().
   [[nodiscard]] const std::vector<cluster::NatsServer>& nats_servers() const { return servers_; }
   [[nodiscard]] cluster::JetStream& stream() { return stream_; }
+  /// Connects on first use, and does not create the stream. `number` is from 1. Any thread but the network thread.
+  [[nodiscard]] cluster::JetStream& task_stream(std::uint32_t number) { return *connect(number).stream; }
+  /// Thread-safe.
+  [[nodiscard]] std::size_t server_count() const;
+  /// True with --nats.
+  [[nodiscard]] bool is_external() const { return is_external_; }
   /// Null: they are in a folder, or in S3.
   [[nodiscard]] cluster::JetStream* checkpoints() { return checkpoints_.get(); }
   [[nodiscard]] const cluster::Storage& storage() const { return storage_; }
 
  private:
+  struct TaskConnection {
+    std::unique_ptr<cluster::JetStream> stream;
+    cluster::Storage storage;
+  };
+
   ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler, const std::vector<cluster::NatsServer>& servers,
                  cluster::StorageAccess access, const std::string& cluster_id, std::string folder,
                  std::string coordinator, StoreOpener open_store);
+  [[nodiscard]] const TaskConnection& connect(std::uint32_t number);
 
+  net::Loop& loop_;
   const std::string folder_, coordinator_;
+  const bool is_external_;
   std::atomic<bool> is_closed_ = false;
   cluster::StorageAccess access_;
-  std::vector<cluster::NatsServer> servers_;
+  std::vector<cluster::NatsServer> servers_;  // changed under mutex_
   cluster::JetStream stream_;
   const std::unique_ptr<cluster::JetStream> checkpoints_;
   cluster::Storage storage_;
+  mutable Mutex mutex_;  // never taken on the network thread
+  std::map<std::uint32_t, TaskConnection> task_connections_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::node

@@ -5,6 +5,7 @@
 #include "journal/small_objects.h"
 #include "node/directory.h"
 #include "node/health/round_trips.h"
+#include "node/nats/task_stream_watch.h"
 #include "node/random.h"
 #include "node/security/certificate_files.h"
 
@@ -39,6 +40,7 @@ Result<std::unique_ptr<JournalService>> JournalService::open(Context context, St
   const std::string host = bind == "0.0.0.0" || bind == "::" ? "127.0.0.1" : bind;
   VARPULIS_TRY(own->storage_, ClusterStorage::open(own->context_.loop, own->context_.scheduler, own->access_,
                                                    cluster_id, own->context_.folder, host, own->settings_.open_store));
+  own->task_streams_ = std::make_unique<TaskStreams>(*own->storage_, std::bind_front(own->context_.tell, true));
   if (!own->nats_) return own;
   VARPULIS_TRY(std::vector<cluster::NatsServer> servers, servers_of(own->access_, own->context_.folder, host));
   own->system_ = std::make_unique<cluster::JetStream>(own->context_.loop,
@@ -95,6 +97,14 @@ Result<void> JournalService::find_servers() {
   found.s3_url = access_.s3_url;
   access_ = std::move(found);
   return {};
+}
+
+std::uint32_t JournalService::choose_task_stream(const cluster::Registry& registry, std::uint32_t program_number) {
+  return task_streams_->choose(program_number, [&registry](std::uint32_t stream) {
+    bool is_used = false;
+    registry.read([&](const tenancy::Contents& contents) { is_used = !tasks_in_stream(contents, stream).empty(); });
+    return is_used;
+  });
 }
 
 std::string JournalService::lack() const {
@@ -210,12 +220,18 @@ void JournalService::renew_access(cluster::Coordinator& coordinator) {
 void JournalService::watch(cluster::Coordinator& coordinator) {
   cluster::Workloads& workloads = coordinator.workloads();
   EngineStatus status{.bytes_max = settings_.journal_bytes_max};
+  TaskStreamWatch task_watch(*storage_, coordinator.registry());
+  std::uint64_t first_stream_bytes = 0;
   bool has_told = false;
   do {
     if (parts_.member != nullptr) renew_access(coordinator);
     status.trouble = parts_.member != nullptr ? parts_.member->condition().trouble : std::string();
     std::string trouble;
     const Result<Measures> fill = look_at_streams(trouble);
+    task_watch.add(task_streams_->chosen());
+    const TaskStreamWatch::Summary tasks =
+        task_watch.poll({.bytes_max = settings_.journal_bytes_max + stream_reserve, .replicas = replicas()});
+    if (trouble.empty() || tasks.replicas_missing >= replicas()) trouble = tasks.trouble;
     if (is_closed_) return;
     if (std::exchange(has_told, !fill) != !fill)
       context_.tell(
@@ -229,9 +245,12 @@ void JournalService::watch(cluster::Coordinator& coordinator) {
     if (status.trouble.empty()) status.trouble = fill ? trouble : fill.error().message();
     status.replicas = replicas();
     status.replicas_in_sync = fill ? replicas_in_sync() : 0;
+    if (tasks.replicas_missing > 0)
+      status.replicas_in_sync = std::min(status.replicas_in_sync, status.replicas - tasks.replicas_missing);
     status.pid = nats_pid_;
     status.restarts = nats_restarts_;
-    if (fill) status.bytes = fill->bytes;
+    if (fill) first_stream_bytes = fill->bytes;
+    status.bytes = first_stream_bytes + tasks.bytes;
     const bool was_full = workloads.is_stream_full();
     const bool is_full = static_cast<double>(status.bytes) >=
                          (was_full ? stream_free_from : stream_full_from) * static_cast<double>(status.bytes_max);

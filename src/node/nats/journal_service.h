@@ -3,6 +3,7 @@
 #include "cluster/coordinator/coordinator.h"
 #include "cluster/transport/in_sync_replicas.h"
 #include "node/members/peer_watch.h"
+#include "node/nats/task_streams.h"
 
 namespace varpulis::node {
 
@@ -32,6 +33,8 @@ class JournalService {
   /// As it was at the start.
   [[nodiscard]] const cluster::StorageAccess& access() const { return access_; }
   [[nodiscard]] const cluster::Storage& storage() const { return storage_->storage(); }
+  /// As cluster::Coordinator::Options::choose_task_stream. Any thread.
+  [[nodiscard]] std::uint32_t choose_task_stream(const cluster::Registry& registry, std::uint32_t program_number);
   /// Why no pipeline can be deployed yet; empty: there is no such cause. Any thread.
   [[nodiscard]] std::string lack() const;
   /// Thread-safe after start().
@@ -71,6 +74,7 @@ class JournalService {
   cluster::StorageAccess access_;
   std::optional<NatsProcess> nats_;  // of a single coordinator without --nats
   std::unique_ptr<ClusterStorage> storage_;
+  std::unique_ptr<TaskStreams> task_streams_;
   std::unique_ptr<cluster::JetStream> system_;                      // the system account of nats_
   std::optional<PeriodicProbe> probe_;                              // coordinators with peers have MemberProbes instead
   std::set<std::string> set_up_;                                    // the marks of streams; of the thread that watches
