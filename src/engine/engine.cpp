@@ -5,6 +5,7 @@
 #include "base/hinted_message.h"
 #include "catalog/alert_envelope.h"
 #include "engine/linked_tasks.h"
+#include "engine/output_time_probe.h"
 #include "plan/shown_operator.h"
 #include "runtime/graph.h"
 #include "runtime/shared_resources.h"
@@ -135,6 +136,7 @@ struct Engine::Implementation final : runtime::EffectSink {
 
   std::shared_ptr<const plan::Plan> plan;
   OutputSink& sink;
+  OutputTimeProbe* probe = dynamic_cast<OutputTimeProbe*>(&sink);
   EngineOptions options;
   std::uint64_t given_out = 0;
   HandedOut handed_out;
@@ -160,7 +162,11 @@ void Engine::observe_stages(runtime::StageObserver* observer) { implementation_-
 
 std::uint64_t Engine::given_out() const { return implementation_->given_out; }
 
-void Engine::drain() const { implementation_->graph->drain(*implementation_); }
+void Engine::drain() const {
+  implementation_->graph->drain(*implementation_);
+  if (OutputTimeProbe* const probe = implementation_->probe; probe != nullptr && probe->asked_)
+    probe->answer_ = implementation_->graph->output_time(*probe->asked_);
+}
 
 std::span<const std::string> Engine::notes() const { return implementation_->graph->notes(); }
 std::size_t Engine::threads() const { return implementation_->graph->threads(); }

@@ -12,6 +12,7 @@
 #include "runtime/field_checker.h"
 #include "runtime/graph_state.h"
 #include "runtime/notices.h"
+#include "runtime/output_time.h"
 #include "runtime/resharding.h"
 #include "runtime/stage_group.h"
 #include "runtime/state_peaks.h"
@@ -55,6 +56,8 @@ class Graph {
   [[nodiscard]] std::uint64_t events() const { return next_position_ - ticks_; }
   /// The engine clock at which something may happen by itself, later than now; none: nothing does. While nothing is on its way.
   [[nodiscard]] std::optional<EventTime> wakes_at();
+  /// Of these streams and all that feed them. No epoch may be in flight.
+  [[nodiscard]] OutputTime output_time(std::span<const std::string> streams);
   /// What threads could not have, such as cores that this machine lacks.
   [[nodiscard]] std::span<const std::string> notes() const;
   /// That run stages.
