@@ -185,7 +185,7 @@ Result<bool> Intake::note_tick(EventTime clock) {
   if (!batches_.empty() || !kept_.empty() || open_records_.has_event()) return false;
   // A replay has the ticks of then, and no others.
   if (options_.is_replay) return false;
-  if (holds_clock() || is_merging()) return false;
+  if (holds_clock() || (is_merging() && !merge_->horizon_admits(clock.ns))) return false;
   if (const MutexLock lock(mutex_); queue_wait_list() || !waiting_.empty() || splits_->is_waiting()) return false;
   return enter_tick(clock);
 }

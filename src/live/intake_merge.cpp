@@ -10,7 +10,7 @@
 namespace varpulis::live {
 
 bool Intake::is_merging() const {
-  return !merge_->empty() || merge_->is_waiting() || passed_time_ || probation_ends_at_;
+  return !merge_->empty() || merge_->is_waiting() || passed_time_ || probation_ends_at_ || merge_->horizon();
 }
 
 /// One time for each line.
@@ -45,25 +45,31 @@ void Intake::admit(Origin& origin, std::string_view part, std::deque<Lines> line
     batch->times = scan_times(lines, batch->split);
     preview_clocks(origin, lines, batch->times);
   }
-  if (origin.type == nullptr || !(is_merging() && merge_->must_queue(batch->split))) {
+  const bool is_from_task = merge_->horizon() && origin.type == &route_descriptor() &&
+                            route_in(origin.subscriptions.front().parameters).is_awaited;
+  if (origin.type == nullptr || !(is_from_task || (is_merging() && merge_->must_queue(batch->split)))) {
     std::ranges::move(lines, std::back_inserter(lines_));
     return;
   }
   if (!is_previewed) batch->times = scan_times(lines, batch->split);
   batch->lines = std::move(lines);
   set_merge_times(*batch, merge_->last_time(batch->split).value_or(TimeScanner::no_event));
+  if (is_from_task) batch->sort();
   enqueue(std::move(batch));
 }
 
 void Intake::enqueue(std::unique_ptr<QueuedBatch> batch) {
   constexpr std::size_t line_overhead_bytes = 32;  // so that tiny messages cannot queue in the millions
+  constexpr std::size_t split_overhead_bytes = 1024;
   if (batch->times.empty()) return;
   std::size_t bytes = batch->lines.front().parsed ? batch->lines.front().parsed->size() : 0;
   for (const Lines& lines : batch->lines) bytes += lines.text.size();
+  const bool is_sorted = SplitMerge::is_sorted(batch->split);
+  if (is_sorted) bytes += split_overhead_bytes;
   batch->bytes_per_line = bytes / batch->left() + line_overhead_bytes;
   {
     const MutexLock lock(mutex_);
-    batch->meter = splits_->meter_of(batch->split);
+    batch->meter = splits_->meter_of(is_sorted ? SplitKey{batch->split.connector, {}} : batch->split);
   }
   batch->meter->queued += batch->left();
   batch->meter->queued_bytes += batch->left() * batch->bytes_per_line;
@@ -145,7 +151,7 @@ Result<void> Intake::release_held(data::EpochBuilder& builder, std::size_t posit
   source_runs_.clear();
   outliers_.clear();
   end_probations();
-  if (merge_->is_waiting()) {
+  if (merge_->is_waiting() || merge_->horizon()) {
     warnings_.emplace_back(
         "the run ends while events wait for input that is behind or unreachable; they are processed without it, so "
         "absences may be false. Hint: use --state-dir to keep them for the next run");

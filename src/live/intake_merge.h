@@ -11,6 +11,9 @@ inline constexpr std::string_view guard_line = "\tguard ";
 
 /// The lines of one journal entry, one for each time.
 struct Intake::QueuedBatch final : SplitMerge::Batch {
+  /// Orders the rows of a task by time.
+  void sort();
+
   std::deque<Lines> lines;
   std::shared_ptr<SplitMeter> meter;
   std::size_t bytes_per_line = 0;

@@ -79,6 +79,12 @@ void Intake::Port::set_lag(std::string_view part, std::uint64_t messages) {
   else lags.emplace(part, messages);
 }
 
+void Intake::Port::set_progress(const Report& report) {
+  const MutexLock lock(intake_.mutex_);
+  tracker().set_progress(origin_, report, intake_.clock_.now());
+  publish();
+}
+
 void Intake::Port::note_started() {
   const MutexLock lock(intake_.mutex_);
   intake_.splits_->note_started(origin_);

@@ -1,11 +1,12 @@
 #pragma once
 #include "catalog/split_port.h"
 #include "live/intake.h"
+#include "live/task_progress.h"
 
 namespace varpulis::live {
 
 /// Receives the messages and split states of one source, on that source's threads.
-class Intake::Port final : public catalog::SourcePort, catalog::SplitPort {
+class Intake::Port final : public catalog::SourcePort, public TaskProgressPort, catalog::SplitPort {
  public:
   Port(Intake& intake, std::size_t origin) : intake_(intake), origin_(origin) {}
 
@@ -19,6 +20,7 @@ class Intake::Port final : public catalog::SourcePort, catalog::SplitPort {
   void tell(std::string_view text) override;
   void set_connected(bool is_connected) override;
   void set_lag(std::string_view part, std::uint64_t messages) override;
+  void set_progress(const Report& report) override;
   [[nodiscard]] catalog::SplitPort& splits() override { return *this; }
 
  private:

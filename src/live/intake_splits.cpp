@@ -26,8 +26,9 @@ void Intake::review_splits() {
     const bool has_connectors = !origins_.empty() && origins_.front()->type != nullptr;
     if (!has_connectors) return;
     splits_->review(clock_.now(), lacks_room_ || waiting_bytes_ >= options_.waiting_bytes_max / 2, warnings_);
+    limit_task_rows();
     queue_wait_list();
-    if (lines_.empty() && merge_->empty() && kept_.empty() && batches_.empty() && waiting_.empty())
+    if (lines_.empty() && merge_->is_drained() && kept_.empty() && batches_.empty() && waiting_.empty())
       splits_->note_drained();
     for (std::size_t i = 0; i < origins_.size(); ++i) {
       const Origin& origin = *origins_[i];
@@ -56,6 +57,7 @@ void Intake::add_split_statistics(Statistics& statistics) {
     connector.overflows = status.overflows;
   }
   for (const SplitMerge::Batch* const batch : merge_->batches()) {
+    if (merge_->horizon() && batch->times[batch->next] > merge_->horizon()->limit) continue;  // not a backlog
     const auto connector =
         std::ranges::find(statistics.connectors, batch->split.connector, &Statistics::Connector::name);
     if (connector != statistics.connectors.end()) connector->waiting += batch->left();

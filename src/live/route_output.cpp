@@ -16,10 +16,13 @@ constexpr std::int64_t time_mark_interval = 5 * ns_per_s;
 class RoutePort final : public SinkPort {
  public:
   RoutePort(std::string connector, RouteSink& route, std::unique_ptr<catalog::Sink> owned, Clock& clock,
-            const catalog::SinkHost& host, std::function<bool()> has_backlog)
+            const catalog::SinkHost& host, std::function<bool()> has_backlog,
+            std::unique_ptr<ProgressReporter> reporter)
       : SinkPort(std::move(connector), std::move(owned), route_descriptor().sinks->batch_bytes, clock, host),
         route_(route),
-        has_backlog_(std::move(has_backlog)) {}
+        route_clock_(clock),
+        has_backlog_(std::move(has_backlog)),
+        reporter_(std::move(reporter)) {}
 
   void add(const data::Rows& rows, std::size_t begin, std::size_t count) override {
     rows_ += count;
@@ -32,9 +35,14 @@ class RoutePort final : public SinkPort {
   }
   [[nodiscard]] Result<void> flush() override {
     VARPULIS_CHECK(route_.start());
+    if (const auto progress = reporter_ ? reporter_->poll(route_clock_.now()) : std::nullopt)
+      take_up(progress->encode() + '\n');
     VARPULIS_CHECK(SinkPort::flush());
     route_.end_step(has_backlog_());
     return {};
+  }
+  [[nodiscard]] std::optional<std::int64_t> flushes_at() const override {
+    return reporter_ ? reporter_->due_at() : std::nullopt;
   }
   [[nodiscard]] SinkStatistics statistics() override {
     SinkStatistics all = SinkPort::statistics();
@@ -45,7 +53,9 @@ class RoutePort final : public SinkPort {
 
  private:
   RouteSink& route_;
+  Clock& route_clock_;
   std::function<bool()> has_backlog_;
+  std::unique_ptr<ProgressReporter> reporter_;
   std::uint64_t rows_ = 0;
 };
 
@@ -61,16 +71,19 @@ bool delays_rows(const plan::Plan& plan, const plan::Stage& stage) {
 }  // namespace
 
 std::unique_ptr<Port> open_route_port(std::string connector, std::unique_ptr<RouteSink> sink, Clock& clock,
-                                      const catalog::SinkHost& host, std::function<bool()> has_backlog) {
+                                      const catalog::SinkHost& host, std::function<bool()> has_backlog,
+                                      std::unique_ptr<ProgressReporter> reporter) {
   RouteSink& route = *sink;
-  return std::make_unique<RoutePort>(std::move(connector), route, std::move(sink), clock, host, std::move(has_backlog));
+  return std::make_unique<RoutePort>(std::move(connector), route, std::move(sink), clock, host, std::move(has_backlog),
+                                     std::move(reporter));
 }
 
 std::unique_ptr<RouteOutput> RouteOutput::of(const plan::Plan& plan) {
   auto output = std::make_unique<RouteOutput>();
   for (std::size_t i = 0; i < plan.sinks.size(); ++i) {
-    if (plan.sinks[i].type == route_type)
-      output->routes_.push_back({.sink = i, .patterns = route_in(plan.sinks[i].parameters).event_types});
+    if (plan.sinks[i].type != route_type) continue;
+    const RouteSpec route = route_in(plan.sinks[i].parameters);
+    output->routes_.push_back({.sink = i, .patterns = route.event_types, .is_awaited = route.is_awaited});
   }
   if (output->routes_.empty()) return nullptr;
   output->find_timed_types(plan);
@@ -84,7 +97,7 @@ void RouteOutput::find_timed_types(const plan::Plan& plan) {
   }
   for (const auto& [type, stages] : producers) {
     const Route* const route = route_of(type);
-    if (route == nullptr ||
+    if (route == nullptr || route->is_awaited ||
         std::ranges::any_of(stages, [&plan](const plan::Stage* stage) { return delays_rows(plan, *stage); }))
       continue;
     Timed& timed = timed_.emplace_back(Timed{.type = type, .sink = route->sink});

@@ -4,15 +4,18 @@
 #include <map>
 #include <set>
 
+#include "live/progress_reporter.h"
 #include "live/route_connector.h"
 #include "live/sink_ports.h"
 
 namespace varpulis::live {
 
 /// `has_backlog` is called between steps. On another thread it could turn false before the last rows are written.
+/// `reporter` is null unless the route is awaited.
 [[nodiscard]] std::unique_ptr<Port> open_route_port(std::string connector, std::unique_ptr<RouteSink> sink,
                                                     Clock& clock, const catalog::SinkHost& host,
-                                                    std::function<bool()> has_backlog);
+                                                    std::function<bool()> has_backlog,
+                                                    std::unique_ptr<ProgressReporter> reporter);
 
 /// Holds nothing between epochs that a checkpoint needs: a repeated time mark has no effect on stream time.
 class RouteOutput {
@@ -28,6 +31,7 @@ class RouteOutput {
   struct Route {
     std::size_t sink = 0;
     std::vector<std::string> patterns;
+    bool is_awaited = false;  // its port reports progress in place of time marks
   };
   /// An output type that no operator delays, so that its stream time is the greatest time of its inputs.
   struct Timed {

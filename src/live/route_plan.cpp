@@ -14,6 +14,7 @@ constexpr std::array<std::pair<std::string_view, std::string RouteSpec::*>, 4> r
      {"route_transport", &RouteSpec::transport},
      {"route_topic", &RouteSpec::topic}}};
 constexpr std::string_view route_pattern_setting = "route_event_type";
+constexpr std::string_view route_awaited_setting = "route_awaited";
 
 Result<std::vector<data::Map::Entry>> route_parameters(const RouteSpec& route, const CompileBroker& compile) {
   std::vector<data::Map::Entry> parameters;
@@ -25,6 +26,7 @@ Result<std::vector<data::Map::Entry>> route_parameters(const RouteSpec& route, c
   for (const auto& [name, member] : route_settings) parameters.emplace_back(name, data::Value::text(route.*member));
   for (const std::string& pattern : route.event_types)
     parameters.emplace_back(route_pattern_setting, data::Value::text(pattern));
+  if (route.is_awaited) parameters.emplace_back(route_awaited_setting, data::Value::text("true"));
   return parameters;
 }
 
@@ -75,6 +77,7 @@ RouteSpec route_in(const std::vector<data::Map::Entry>& parameters) {
   RouteSpec route;
   for (const auto& [name, value] : parameters) {
     if (name == route_pattern_setting) route.event_types.emplace_back(value.as_text());
+    if (name == route_awaited_setting) route.is_awaited = true;
     for (const auto& [known, member] : route_settings) {
       if (name == known) route.*member = value.as_text();
     }

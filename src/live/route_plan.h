@@ -20,7 +20,7 @@ using CompileBroker = std::function<Result<std::shared_ptr<const plan::Plan>>(co
 [[nodiscard]] Result<std::shared_ptr<const plan::Plan>> with_routes(const plan::Plan& plan,
                                                                     const std::vector<RouteSpec>& routes,
                                                                     const CompileBroker& compile);
-/// The id, peer, event types, transport and topic in the parameters of such a source or sink.
+/// The id, peer, event types, transport, topic and `is_awaited` in the parameters of such a source or sink.
 [[nodiscard]] RouteSpec route_in(const std::vector<data::Map::Entry>& parameters);
 
 [[nodiscard]] bool matches_event_type(const std::vector<std::string>& patterns, std::string_view type);

@@ -17,9 +17,11 @@ struct RouteSpec {
   std::string transport = {};                 // `direct`, `nats` or `mqtt`
   std::string topic = {};                     // the NATS subject or MQTT topic
   std::string broker = {};                    // for MQTT: a program whose only source has the broker's settings
+  bool is_awaited = false;                    // the sender is an independent task; the receiver follows the slowest one
 
   static auto wire_members(auto& of) {
-    return std::tie(of.is_outgoing, of.id, of.peer, of.peer_name, of.event_types, of.transport, of.topic, of.broker);
+    return std::tie(of.is_outgoing, of.id, of.peer, of.peer_name, of.event_types, of.transport, of.topic, of.broker,
+                    of.is_awaited);
   }
 };
 

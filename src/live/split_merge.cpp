@@ -11,10 +11,10 @@ void SplitMerge::wait_for(WaitList list) {
   for (const WaitList::Connector& connector : list_.connectors) {
     for (const WaitList::Split& split : connector.awaited) queues_[{connector.name, split.name}].awaited = &split;
   }
-  groups_.assign(list_.connectors.size() + 1, {});
+  groups_.assign(list_.connectors.size() + fixed_groups, {});
   empty_awaited_ = empty_behind_ = 0;
   for (auto& [key, queue] : queues_) {
-    queue.group = group_of(key.connector);
+    queue.group = group_of(key);
     if (queue.batches.empty()) count_empty(queue, 1);
     else add_head(queue);
   }
@@ -28,7 +28,7 @@ SplitKey SplitMerge::split_of(std::string_view connector, std::string_view part)
 bool SplitMerge::must_queue(const SplitKey& split) const {
   if (is_suspended_) return true;
   if (list_.find(split.connector) == nullptr) return !groups_[unlisted_group].heads.empty();
-  return !empty() || queues_.size() > queues_.count(split);
+  return list_.horizon || !empty() || queues_.size() > queues_.count(split);
 }
 
 void SplitMerge::retime(const std::function<void(Batch&)>& change) {
@@ -39,9 +39,10 @@ void SplitMerge::retime(const std::function<void(Batch&)>& change) {
 }
 
 void SplitMerge::push(std::unique_ptr<Batch> batch) {
-  Queue& queue = queues_[batch->split];
-  queue.group = group_of(batch->split.connector);
   batch->serial = ++serials_;
+  if (is_sorted(batch->split)) batch->split.split = std::string(sorted_split) + std::to_string(batch->serial);
+  Queue& queue = queues_[batch->split];
+  queue.group = group_of(batch->split);
   queue.batches.push_back(std::move(batch));
   ++batch_count_;
   if (queue.batches.size() > 1) return;
@@ -55,6 +56,8 @@ SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
   for (std::size_t i = 0; i < groups_.size(); ++i) {
     const Group& group = groups_[i];
     if (i != unlisted_group && (empty_behind_ > 0 || group.empty_unreachable > 0)) continue;
+    if (group.heads.empty() || group.heads.front().time > time_limit(i) || (i == sorted_group && is_waiting()))
+      continue;
     // The two earliest heads of a heap are among its root and the root's children.
     for (std::size_t k = 0; k < std::min<std::size_t>(group.heads.size(), 3); ++k) {
       if (first > group.heads[k]) second = std::exchange(first, group.heads[k]);
@@ -62,6 +65,7 @@ SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
     }
   }
   if (first.queue == nullptr) return {};
+  if (const Head last{.time = time_limit(first.queue->group), .serial = UINT64_MAX}; second > last) second = last;
   Batch& batch = *first.queue->batches.front();
   const std::size_t limit = std::min(count_max, batch.left());
   std::size_t count = 1;
@@ -82,6 +86,19 @@ void SplitMerge::pop(const Run& run, std::size_t count) {
   heads.pop_back();
   if (queue.awaited != nullptr) count_empty(queue, 1);
   else queues_.erase(split);
+}
+
+bool SplitMerge::is_drained() const {
+  return empty() || (list_.horizon && !is_suspended_ && !is_waiting() && peek(1).batch == nullptr);
+}
+
+bool SplitMerge::horizon_admits(std::int64_t clock) const {
+  if (!list_.horizon || is_suspended_ || is_waiting()) return false;
+  return list_.horizon->is_idle && clock <= list_.horizon->limit && is_drained();
+}
+
+std::int64_t SplitMerge::time_limit(std::size_t group) const {
+  return list_.horizon && group != unlisted_group ? list_.horizon->limit : INT64_MAX;
 }
 
 std::optional<std::int64_t> SplitMerge::last_time(const SplitKey& split) const {
@@ -116,11 +133,12 @@ void SplitMerge::replace_top(std::vector<Head>& heads, Head head) {
 }
 
 /// A group's index follows from the position of its first connector.
-std::size_t SplitMerge::group_of(std::string_view connector) const {
-  const WaitList::Connector* const listed = list_.find(connector);
+std::size_t SplitMerge::group_of(const SplitKey& split) const {
+  if (is_sorted(split)) return sorted_group;
+  const WaitList::Connector* const listed = list_.find(split.connector);
   if (listed == nullptr) return unlisted_group;
   const auto first = std::ranges::find(list_.connectors, listed->group, &WaitList::Connector::group);
-  return static_cast<std::size_t>(first - list_.connectors.begin()) + 1;
+  return static_cast<std::size_t>(first - list_.connectors.begin()) + fixed_groups;
 }
 
 void SplitMerge::add_head(Queue& queue) {

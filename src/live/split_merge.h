@@ -14,6 +14,10 @@ namespace varpulis::live {
 /// An event costs O(log splits).
 class SplitMerge {
  public:
+  /// The split name of a sorted batch from an independent task. Its batches overlap in time, so each becomes a split.
+  static constexpr std::string_view sorted_split = "\nsorted ";
+  [[nodiscard]] static bool is_sorted(const SplitKey& split) { return split.split.starts_with(sorted_split); }
+
   /// Consecutive events of one split. The caller's subclass holds their contents.
   struct Batch {
     virtual ~Batch() = default;
@@ -50,6 +54,11 @@ class SplitMerge {
   [[nodiscard]] bool empty() const { return batch_count_ == 0; }
   /// Whether an awaited split is empty. Events that are released meanwhile may be ahead of those to come.
   [[nodiscard]] bool is_waiting() const { return empty_awaited_ > 0; }
+  [[nodiscard]] const std::optional<Horizon>& horizon() const { return list_.horizon; }
+  /// Whether any queued events wait only for the horizon, which is their normal state.
+  [[nodiscard]] bool is_drained() const;
+  /// Whether there is a horizon, and idle time may advance to `clock`.
+  [[nodiscard]] bool horizon_admits(std::int64_t clock) const;
   /// The time of the split's last queued event.
   [[nodiscard]] std::optional<std::int64_t> last_time(const SplitKey& split) const;
   /// In the order of push().
@@ -74,17 +83,18 @@ class SplitMerge {
     std::vector<Head> heads;  // a binary min-heap
     int empty_unreachable = 0;
   };
-  static constexpr std::size_t unlisted_group = 0;
+  static constexpr std::size_t unlisted_group = 0, sorted_group = 1, fixed_groups = 2;
 
   [[nodiscard]] static Head head_of(Queue& queue);
   static void replace_top(std::vector<Head>& heads, Head head);
-  [[nodiscard]] std::size_t group_of(std::string_view connector) const;
+  [[nodiscard]] std::size_t group_of(const SplitKey& split) const;
+  [[nodiscard]] std::int64_t time_limit(std::size_t group) const;
   void add_head(Queue& queue);
   void count_empty(const Queue& queue, int change);
 
   WaitList list_;
   std::map<SplitKey, Queue> queues_;  // awaited or not empty
-  std::vector<Group> groups_ = std::vector<Group>(1);
+  std::vector<Group> groups_ = std::vector<Group>(fixed_groups);
   int empty_awaited_ = 0, empty_behind_ = 0;
   bool is_suspended_ = false;
   std::size_t batch_count_ = 0;

@@ -45,7 +45,8 @@ void SplitTracker::start(std::string journaled, std::int64_t now) {
               .is_unknown = true,
               .called_at = now,
               .waits_expired = source.waits_expired,
-              .overflows = source.overflows};
+              .overflows = source.overflows,
+              .task_of = source.task_of};
   }
   journaled_ = std::move(journaled);
   reviewed_at_ = now;
@@ -105,7 +106,7 @@ bool SplitTracker::is_paused(std::size_t source, std::string_view split) {
   Split& asked = split_named(own, split);
   drop_drained(own.closed);
   const bool is_ahead = own.closed.size() >= closed_splits_max && asked.meter->bytes() > 0;
-  asked.is_paused = own.policy.is_merged && (is_ahead || (is_full(asked) && !own.may_exceed_share));
+  asked.is_paused = own.policy.is_merged && (is_ahead || (is_full(own, asked) && !own.may_exceed_share));
   if (!asked.is_paused) return false;
   own.has_paused = true;
   change(asked.state, SplitState::behind);
@@ -161,9 +162,10 @@ std::size_t SplitTracker::merged_splits() const {
 }
 
 /// An empty split is never full, so the merge cannot wait for one that it has paused.
-bool SplitTracker::is_full(const Split& split) const {
+bool SplitTracker::is_full(const Source& source, const Split& split) const {
   const std::size_t splits = merged_splits();
-  return splits > 1 && split.meter->bytes() > budget_bytes_ / splits;
+  return splits > 1 && split.meter->bytes() > budget_bytes_ / splits &&
+         (!source.is_task() || is_ahead_of_lagging_input(source));
 }
 
 std::vector<WaitList::Split> SplitTracker::awaited_splits(const Source& source) {
@@ -184,7 +186,7 @@ WaitList SplitTracker::make_list() {
   WaitList list;
   is_waiting_ = false;
   for (const Source& source : sources_) {
-    if (!source.policy.is_merged || source.is_overflowing) continue;
+    if (!source.policy.is_merged || source.is_overflowing || source.is_task()) continue;
     list.connectors.push_back({.name = source.policy.connector,
                                .group = source.policy.group,
                                .selected = source.splits_by_part() ? std::nullopt : std::optional(source.selected),
@@ -193,10 +195,13 @@ WaitList SplitTracker::make_list() {
     is_waiting_ = true;
     has_backlog_ = has_backlog_ || !source.is_round_held || source.is_unknown;
   }
+  update_horizon();
+  list.horizon = horizon_;
   if (!is_waiting_) {
     for (Source& source : sources_) change(source.is_overflowing, false);
-    return {};
   }
+  if (horizon_) return list;
+  if (!is_waiting_) return {};
   // A single split needs no merge, except with the queued events of splits that have closed or are not announced yet.
   return merged_splits() > 1 || is_holding() ? list : WaitList();
 }
@@ -218,7 +223,7 @@ std::optional<std::string> SplitTracker::take_wait_list(std::int64_t now) {
 
 void SplitTracker::review(std::int64_t now, bool is_throttled, std::vector<std::string>& warnings) {
   const std::int64_t gap = now - std::exchange(reviewed_at_, now);
-  if (!is_running_ || !is_waiting_) return;
+  if (!is_running_ || (!is_waiting_ && !horizon_)) return;
   for (Source& source : sources_) {
     if (!source.policy.is_merged) continue;
     if (!is_throttled) review_waits(source, std::min(gap, review_gap_max), warnings);
@@ -228,7 +233,7 @@ void SplitTracker::review(std::int64_t now, bool is_throttled, std::vector<std::
 
 /// Whether any other input can be waiting for a source or split in this state.
 bool SplitTracker::holds_others(const Source& source, SplitState state) const {
-  if (state != SplitState::unreachable) return merged_splits() > 1;
+  if (state != SplitState::unreachable || source.is_task()) return merged_splits() > 1;
   const auto is_in_group = [&](const Source& other) { return other.policy.group == source.policy.group; };
   return source.policy.is_needed && (source.splits.size() > 1 || std::ranges::count_if(sources_, is_in_group) > 1);
 }
@@ -273,7 +278,7 @@ bool SplitTracker::take_resumable(std::size_t source) {
   bool has_space = false;
   for (auto& [name, split] : own.splits) {
     if (!split.is_paused) continue;
-    split.is_paused = own.policy.is_merged && is_full(split);
+    split.is_paused = own.policy.is_merged && is_full(own, split);
     (split.is_paused ? own.has_paused : has_space) = true;
   }
   return has_space;

@@ -7,6 +7,7 @@
 
 #include "live/merge_policy.h"
 #include "live/split_status.h"
+#include "live/task_progress.h"
 #include "live/wait_list.h"
 
 namespace varpulis::live {
@@ -31,6 +32,8 @@ class SplitTracker {
   /// Splits are paused above an equal share of `budget_bytes`.
   explicit SplitTracker(std::size_t budget_bytes) : budget_bytes_(budget_bytes) {}
   void configure(std::vector<MergePolicy> policies);
+  /// After configure(): the source is an awaited route from a task of this pipeline.
+  void expect_task(std::size_t source, std::string pipeline) { sources_[source].task_of = std::move(pipeline); }
 
   /// Nothing is known of any source until note_started(). `journaled` is the last list in the journal.
   void start(std::string journaled, std::int64_t now);
@@ -50,6 +53,7 @@ class SplitTracker {
   void select(std::size_t source, std::string_view split);
   void set_connected(std::size_t source, bool is_connected);
   void end(std::size_t source);
+  void set_progress(std::size_t source, const TaskProgressPort::Report& report, std::int64_t now);
   /// Adds a batch with messages to SplitMeter::arriving_bytes.
   [[nodiscard]] std::shared_ptr<SplitMeter> add_batch(std::size_t source, std::string_view part, std::size_t bytes);
 
@@ -69,6 +73,13 @@ class SplitTracker {
   /// Whether a paused split has had space again since the last call.
   [[nodiscard]] bool take_resumable(std::size_t source);
   [[nodiscard]] std::shared_ptr<SplitMeter> meter_of(const SplitKey& split);
+
+  /// Of the last list that was made.
+  [[nodiscard]] const std::optional<Horizon>& horizon() const { return horizon_; }
+  /// The rows of tasks that wait in the merge.
+  [[nodiscard]] std::size_t task_bytes() const;
+  /// Releases the rows up to `time` without waiting for all tasks, and counts an overflow.
+  void force_horizon(std::int64_t time);
 
   struct Status {
     std::vector<SplitStatus> splits;
@@ -101,7 +112,13 @@ class SplitTracker {
     std::int64_t called_at = 0;
     Wait wait = {};  // while it is unknown or unreachable
     std::uint64_t waits_expired = 0, overflows = 0;
+    // Of an awaited route.
+    std::string task_of = {};
+    TaskProgressPort::Report report = {};
+    std::optional<std::int64_t> input_at = {};       // when any task of its pipeline last reported new input
+    std::optional<std::int64_t> doubted_since = {};  // input has resumed, so it may only seem idle
 
+    [[nodiscard]] bool is_task() const { return policy.is_merged && !task_of.empty(); }
     /// The parts of a source without rounds are only offsets, such as the idempotency keys of a webhook.
     [[nodiscard]] bool splits_by_part() const { return has_rounds && selected.empty(); }
   };
@@ -116,7 +133,11 @@ class SplitTracker {
   [[nodiscard]] Split& split_named(Source& source, std::string_view name);
   void check_stale(Source& source, std::int64_t now);
   [[nodiscard]] std::size_t merged_splits() const;
-  [[nodiscard]] bool is_full(const Split& split) const;
+  [[nodiscard]] bool is_full(const Source& source, const Split& split) const;
+  [[nodiscard]] static bool is_lagging(const Source& task);
+  [[nodiscard]] static bool is_abandoned(const Source& task);
+  [[nodiscard]] bool is_ahead_of_lagging_input(const Source& task) const;
+  void update_horizon();
   [[nodiscard]] bool holds_others(const Source& source, catalog::SplitState state) const;
   [[nodiscard]] static std::vector<WaitList::Split> awaited_splits(const Source& source);
   [[nodiscard]] WaitList make_list();
@@ -127,6 +148,8 @@ class SplitTracker {
   std::vector<Source> sources_;
   std::map<SplitKey, std::weak_ptr<SplitMeter>> meters_;  // also of splits that only queued events refer to
   std::string journaled_;
+  std::optional<Horizon> horizon_;
+  std::int64_t forced_limit_ = INT64_MIN;
   std::size_t bytes_since_list_ = 0;
   std::int64_t reviewed_at_ = 0;
   bool is_running_ = false, has_changed_ = false, is_waiting_ = false, has_backlog_ = false;

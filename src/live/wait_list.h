@@ -18,6 +18,13 @@ struct SplitKey {
   friend auto operator<=>(const SplitKey&, const SplitKey&) = default;
 };
 
+/// How far all independent tasks that feed a pipeline have come.
+struct Horizon {
+  std::int64_t limit = INT64_MAX;  // later events wait
+  std::int64_t time = INT64_MIN;   // the stream time of the routed types; at most `limit`
+  bool is_idle = true;             // all tasks are, so the idle clock may run up to `limit`
+};
+
 struct WaitList {
   /// Never has events, so waiting for it holds the merge unconditionally.
   static constexpr std::string_view unknown_split = "\n";
@@ -34,6 +41,7 @@ struct WaitList {
   };
   /// Empty if nothing is awaited. The events of other connectors are not held.
   std::vector<Connector> connectors;
+  std::optional<Horizon> horizon = std::nullopt;  // holds the rows of tasks, and the events of `connectors`
 
   [[nodiscard]] const Connector* find(std::string_view connector) const;
   /// Empty for the empty list.

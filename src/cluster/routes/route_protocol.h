@@ -29,10 +29,11 @@ struct RouteMessage {
   bool has_backlog = false;                  // more records are queued, or the sending pipeline is catching up
   bool wants_frame = false;                  // in an acknowledgment: a pause has ended, so repeat the frame now
   std::vector<std::string> blocked_by = {};  // as RouteWaits::blocking()
+  std::string progress = {};  // the last live::TaskProgress so far; heartbeats repeat it for a restarted receiver
 
   static auto wire_members(auto& of) {
     return std::tie(of.route, of.is_acknowledgment, of.session, of.frame, of.series, of.first_row, of.is_current,
-                    of.records, of.has_backlog, of.wants_frame, of.blocked_by);
+                    of.records, of.has_backlog, of.wants_frame, of.blocked_by, of.progress);
   }
 };
 

@@ -8,6 +8,7 @@
 #include "catalog/split_port.h"
 #include "cluster/routes/route_protocol.h"
 #include "live/route_records.h"
+#include "live/task_progress.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -76,6 +77,7 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     const bool is_repeated = message->session == durable_.session && message->frame <= durable_.number;
     if (message->records.empty()) note_heartbeat(*message);
     if (message->records.empty() || is_repeated || pending_) acknowledge(message->session);
+    else if (has_only_progress(*message)) accept_progress(*message);
     else if (port_->splits().is_paused({})) decline(*message);
     else accept(*message);
   }
@@ -89,6 +91,7 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     });
     waits_.report(*this, pipeline, heartbeat.blocked_by);
     is_declined_ = false;
+    report_progress(heartbeat);
     if (!waits_for_us && !heartbeat.is_current) return set_flowing(false);
     set_behind(!waits_for_us && heartbeat.has_backlog);
     set_flowing(true);
@@ -115,6 +118,31 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     acknowledge(newest_.session, true);
   }
 
+  void report_progress(const RouteMessage& message) VARPULIS_REQUIRES(mutex_) {
+    const std::optional<live::TaskProgress> progress = live::TaskProgress::decode(message.progress);
+    if (!progress) return;
+    const bool is_blocked = std::ranges::any_of(message.blocked_by, [this](const auto& id) { return id != route_; });
+    if (auto* const tasks = dynamic_cast<live::TaskProgressPort*>(port_))
+      tasks->set_progress({.progress = *progress, .is_repeated = message.records.empty(), .is_blocked = is_blocked});
+  }
+
+  [[nodiscard]] bool has_only_progress(const RouteMessage& frame) VARPULIS_REQUIRES(mutex_) {
+    return std::ranges::all_of(frame.records, live::TaskProgress::is_record) &&
+           frame.first_row <= series_named(frame.series).next_row;
+  }
+
+  /// Bypasses the journal, which records only the minimum over all tasks.
+  void accept_progress(const RouteMessage& frame) VARPULIS_REQUIRES(mutex_) {
+    note_frame(frame, false);
+    durable_ = newest_;
+    const bool is_behind = frame.has_backlog || !frame.is_current;
+    if (is_behind) set_behind(true);
+    report_progress(frame);
+    set_behind(is_behind);
+    set_flowing(frame.is_current);
+    acknowledge(frame.session);
+  }
+
   void accept(const RouteMessage& frame) VARPULIS_REQUIRES(mutex_) {
     Series& series = series_named(frame.series);
     std::vector<catalog::SourceMessage> fresh;
@@ -123,6 +151,7 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     if (!gap.empty()) fresh.push_back({.payload = gap, .topic = {}});
     std::uint64_t row = frame.first_row;
     for (const std::string& record : frame.records) {
+      if (live::TaskProgress::is_record(record)) continue;
       if (row >= series.next_row) fresh.push_back({.payload = record, .topic = {}});
       if (live::is_route_row(record)) ++row;
     }
@@ -135,8 +164,9 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     ++calls_;
     // The merge must never see the route as empty and caught up before its last rows.
     const bool is_behind = frame.has_backlog || !frame.is_current;
-    if (is_behind) set_behind(true);
+    if (is_behind || !frame.progress.empty()) set_behind(true);  // the task may count as idle
     static_cast<void>(port_->take(fresh, {.part = {}, .text = std::move(offsets)}));
+    report_progress(frame);
     set_behind(is_behind);
     set_flowing(has_new_rows || frame.is_current);
   }

@@ -7,6 +7,7 @@
 #include "base/mutex.h"
 #include "cluster/routes/route_protocol.h"
 #include "live/route_records.h"
+#include "live/task_progress.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -144,6 +145,7 @@ class RouteSender final : public live::RouteSink, RouteEnd {
     for (std::size_t bytes = 0; !queue_.empty(); queue_.pop_front()) {
       bytes += queue_.front().size();
       if (bytes > frame_bytes_max && !frame_.records.empty()) break;
+      if (live::TaskProgress::is_record(queue_.front())) frame_.progress = queue_.front();
       frame_.records.push_back(std::move(queue_.front()));
     }
     ++frame_.frame;
