@@ -39,7 +39,8 @@ class GroupFile {
   [[nodiscard]] Result<std::string> request(const std::string& group, Session& session) const {
     JsonList pipelines, routes;
     for (const YAML::Node& each : root_["pipelines"]) {
-      VARPULIS_CHECK(check_fields(each, {"name", "file", "source", "worker_affinity", "replicas", "partition_key"}));
+      VARPULIS_CHECK(check_fields(
+          each, {"name", "file", "source", "worker_affinity", "replicas", "partition_key", "partition_mode"}));
       if (each["file"].IsDefined() == each["source"].IsDefined())
         return wrong(each, "a pipeline needs one program. Hint: set either `file` or `source`");
       VARPULIS_TRY(const JsonObject pipeline, object_of(each, session));

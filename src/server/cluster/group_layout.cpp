@@ -55,7 +55,8 @@ GroupLayout GroupLayout::stored(std::string_view json) {
                               .partition_key = text_member(each, "partition_key"),
                               .replicas = count_member(each, "replicas", 1),
                               .program = text_member(each, "pipeline_id"),
-                              .failure = text_member(each, "error")});
+                              .failure = text_member(each, "error"),
+                              .partition_mode = text_member(each, "partition_mode")});
   }
   for (const Json& each : list_member(all, "routes")) {
     Route route{.from = text_member(each, "from_pipeline"),
@@ -117,6 +118,7 @@ std::string GroupLayout::json() const {
                                 {"replicas", each.replicas},
                                 {"pipeline_id", each.program},
                                 {"error", each.failure}});
+    if (each.is_independent()) all["pipelines"].back()["partition_mode"] = each.partition_mode;
   }
   for (const Route& each : routes)
     all["routes"].push_back({{"from_pipeline", each.from},

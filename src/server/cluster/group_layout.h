@@ -17,6 +17,9 @@ struct GroupLayout {
     std::uint64_t replicas = 1;
     std::string program = {};  // its id; empty: it was not deployed
     std::string failure = {};  // why
+    std::string partition_mode = {};
+
+    [[nodiscard]] bool is_independent() const { return partition_mode == "independent"; }
   };
   struct Route {
     std::string from, to;

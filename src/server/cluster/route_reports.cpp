@@ -6,6 +6,7 @@
 #include "server/cluster/group_transports.h"
 #include "server/cluster/handlers.h"
 #include "telemetry/topology.h"
+#include "tenancy/tasks.h"
 
 namespace varpulis::server {
 namespace {
@@ -44,9 +45,41 @@ void judge_route(RouteReport& report, const KnownNumbers::Known& sender) {
   }
 }
 
+/// The pipeline itself, or its independent tasks without the readers.
+std::vector<ProgramPtr> route_senders(const Services& services, const std::string& id) {
+  const ProgramPtr pipeline = services.directory.program(id);
+  if (!pipeline) return {};
+  if (!pipeline->partitioning.is_independent) return {pipeline};
+  std::vector<ProgramPtr> tasks;
+  services.directory.read([&](const tenancy::Contents& contents) { tasks = tenancy::tasks_in(contents.programs, id); });
+  tasks.resize(std::min<std::size_t>(tasks.size(), pipeline->partitioning.count));
+  return tasks;
+}
+
+/// The route has the worst status of its senders, and the sum of their rows if all are known.
+void judge_senders(RouteReport& report, std::span<const KnownNumbers::Known> senders) {
+  const RouteReport unjudged = report;
+  for (std::size_t i = 0; i < senders.size(); ++i) {
+    RouteReport own = unjudged;
+    judge_route(own, senders[i]);
+    if (i == 0 || report.status == "up" || (own.status == "down" && report.status != "down")) {
+      report.status = own.status;
+      report.error = senders.size() == 1 || own.error.empty() ? own.error : fmt::format("task {}: {}", i, own.error);
+    }
+    if (i == 0 || !own.rows) {
+      report.rows = own.rows;
+    } else if (report.rows) {
+      report.rows->sent += own.rows->sent;
+      report.rows->waiting += own.rows->waiting;
+    }
+  }
+}
+
 /// Returns the id of the route's node, which it adds unless an earlier route to the same peer has.
 std::size_t route_node(nlohmann::ordered_json& graph, const live::RouteSpec& route) {
-  const std::string name = live::route_connector_name(route.peer_name);
+  // The tasks of one sender share a node.
+  const std::size_t end = route.is_awaited && !route.is_outgoing ? route.peer_name.rfind('#') : std::string::npos;
+  const std::string name = live::route_connector_name(route.peer_name.substr(0, end));
   nlohmann::ordered_json& nodes = graph["nodes"];
   for (std::size_t id = 0; id < nodes.size(); ++id) {
     if (nodes[id]["name"] == name) return id;
@@ -69,16 +102,15 @@ std::vector<RouteReport> route_reports(Services& services, const std::vector<Gro
   std::vector<RouteReport> reports;
   for (const GroupPtr& group : groups) list_routes(*group, reports);
   std::vector<ProgramPtr> senders;
-  std::vector<RouteReport*> asked;
+  std::vector<std::size_t> offsets{0};  // in `senders`, by report
   for (RouteReport& report : reports) {
     if (report.route.transport == "nats" && !has_nats(services)) report.route.transport = "direct";
-    ProgramPtr sender = services.directory.program(report.sender);
-    if (!sender) continue;
-    senders.push_back(std::move(sender));
-    asked.push_back(&report);
+    std::ranges::move(route_senders(services, report.sender), std::back_inserter(senders));
+    offsets.push_back(senders.size());
   }
   const std::vector<KnownNumbers::Known> known = services.numbers.ask(senders);
-  for (std::size_t i = 0; i < known.size(); ++i) judge_route(*asked[i], known[i]);
+  for (std::size_t i = 0; i < reports.size(); ++i)
+    judge_senders(reports[i], std::span(known).subspan(offsets[i], offsets[i + 1] - offsets[i]));
   return reports;
 }
 
@@ -105,6 +137,7 @@ std::string routed_topology(const hosting::Numbers& numbers, const std::vector<l
   };
   const auto inputs = graph["sources"].get<std::vector<std::size_t>>();
   for (const live::RouteSpec& route : routes) {
+    if (route.is_awaited && !route.is_outgoing && !route.peer_name.ends_with("#0")) continue;
     const std::size_t node = route_node(graph, route);
     for (const std::size_t input : inputs) {
       const auto type = graph["nodes"][input]["name"].get<std::string>();

@@ -70,9 +70,10 @@ class GroupDeployment {
   }
 
   [[nodiscard]] static tenancy::Partitioning partitioning_of(const GroupLayout::Member& each) {
-    if (each.replicas == 1) return {};
+    if (each.replicas == 1 && !each.is_independent()) return {};
     return {.count = static_cast<std::uint32_t>(std::min<std::uint64_t>(each.replicas, UINT32_MAX)),
-            .key = each.partition_key};
+            .key = each.partition_key,
+            .is_independent = each.is_independent()};
   }
 
   [[nodiscard]] static Error refused(const GroupLayout::Member& each, const Error& cause) {
@@ -87,13 +88,33 @@ class GroupDeployment {
         const tenancy::Partitioning chosen,
         services_.programs.check_partitioning(group_.tenant, each.name, source_of(each), partitioning_of(each)));
     VARPULIS_CHECK(check_upgraded_for(services_.cluster, chosen));
+    if (chosen.is_independent) return check_routes_into_tasks(each, chosen);
     const auto is_end = [&each](const GroupLayout::Route& route) {
       return route.from == each.name || route.to == each.name;
     };
     if (!chosen.has_stateful_tasks || std::ranges::none_of(layout_.routes, is_end)) return {};
-    return Error(
-        ErrorCode::invalid_argument,
-        "a pipeline whose tasks read their own input partitions cannot have routes. Hint: remove `partitioned_by`");
+    return Error(ErrorCode::invalid_argument,
+                 "a pipeline whose tasks read their own input partitions cannot have routes. Hint: remove "
+                 "`partitioned_by`, or set `partition_mode: independent` to route its output");
+  }
+
+  [[nodiscard]] Result<void> check_routes_into_tasks(const GroupLayout::Member& each,
+                                                     const tenancy::Partitioning& chosen) const {
+    for (const GroupLayout::Route& route : layout_.routes) {
+      if (route.to != each.name) continue;
+      if (!layout_.is_external(route))
+        return Error(
+            ErrorCode::invalid_argument,
+            fmt::format("independent tasks cannot receive the route from `{}`. Hint: move that pipeline's "
+                        "streams into this program, or connect the two through a broker with `.to` and `.from`",
+                        route.from));
+      if (!chosen.is_hashed)
+        return Error(ErrorCode::invalid_argument,
+                     fmt::format("its tasks read their own input partitions, so they cannot receive events from `{}`. "
+                                 "Hint: remove that route, or `partitioned_by`",
+                                 route.from));
+    }
+    return {};
   }
 
   [[nodiscard]] Result<void> start() {

@@ -86,7 +86,7 @@ void give_to(Services& services, const Call& call, const GroupLayout::Member& re
   if (receiver.program.empty()) return done(Error(ErrorCode::unavailable, receiver.failure));
   const Result<live::RequestKeys> keys = keys_of(call, list);
   if (!keys) return done(keys.error());
-  services.worker.take(receiver.program, list.events, *keys, std::move(done), nullptr);
+  services.gateway.take(receiver.program, list.events, *keys, std::move(done), nullptr);
 }
 
 std::string outputs_json(std::string_view results) {

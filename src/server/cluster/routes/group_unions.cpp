@@ -68,7 +68,9 @@ void show_group_topology(Services& services, const CallPtr& call) {
   Json all{{"nodes", Json::array()}, {"edges", Json::array()}, {"sources", Json::array()}, {"sinks", Json::array()}};
   const Visit add = [&](const GroupLayout::Member& each) -> Result<void> {
     VARPULIS_TRY(const hosting::Numbers numbers, ask_worker(services, hosting::NumbersCall{each.program}));
-    const auto routes = cluster::routes_of_member(services.directory, call->caller.tenant, each.program);
+    const std::string sender = each.is_independent() ? hosting::task_id(each.program, 0) : each.program;
+    auto routes = cluster::routes_of_member(services.directory, call->caller.tenant, sender);
+    if (each.is_independent()) std::erase_if(routes, [](const live::RouteSpec& route) { return !route.is_outgoing; });
     add_graph(all, json_in(routed_topology(numbers, routes)), each.name);
     return {};
   };

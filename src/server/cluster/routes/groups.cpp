@@ -33,11 +33,12 @@ void add_member_placements(Services& services, const GroupLayout::Member& member
   const MemberState whole = state_of(services, member);
   const ProgramPtr program = services.directory.program(member.program);
   const std::uint32_t tasks = program ? program->partitioning.count : 1;
+  const bool has_tasks = tasks > 1 || member.is_independent();
   for (std::uint32_t i = 0; i < tasks; ++i) {
-    const bool is_placed = tasks > 1 && services.cluster != nullptr && whole.status == "Running";
+    const bool is_placed = has_tasks && services.cluster != nullptr && whole.status == "Running";
     const MemberState state = is_placed ? member_state(services, hosting::task_id(member.program, i)) : whole;
     JsonObject text;
-    text.set("pipeline_name", tasks > 1 ? hosting::task_id(member.name, i) : member.name)
+    text.set("pipeline_name", has_tasks ? hosting::task_id(member.name, i) : member.name)
         .set("worker_id", state.machine)
         .set("worker_address", state.address)
         .set("pipeline_id", member.program)
