@@ -4,6 +4,7 @@
 #include <map>
 
 #include "catalog/key_fields.h"
+#include "catalog/pattern.h"
 #include "plan/key_routing.h"
 #include "plan/shard_timing.h"
 #include "plan/task_proof.h"
@@ -22,13 +23,26 @@ bool uses_model(const catalog::BoundOperator& op) {
   return op.name == "score" || (op.name == "fork" && op.spec->describe().find("score(") != std::string::npos);
 }
 
+/// Whether the declaration of a negated type says that its events can lack the key.
+bool declares_keyless_negation(const Plan& plan, const catalog::PatternDescription& pattern) {
+  const std::string key = catalog::field_named_by(*pattern.partition);
+  const auto is_required_key = [&](const auto& field) { return field.first == key && !field.second.ends_with('?'); };
+  return std::ranges::any_of(pattern.negations, [&](const catalog::PatternNegation& negation) {
+    const auto declared = std::ranges::find(plan.events, negation.type, &sema::DeclaredEvent::name);
+    return declared != plan.events.end() && std::ranges::none_of(declared->fields, is_required_key);
+  });
+}
+
 }  // namespace
 
 class Proof {
  public:
   using Obstacle = std::optional<PartitionObstacle>;
 
-  explicit Proof(const Plan& plan, bool is_for_engines = false) : plan_(plan), is_for_engines_(is_for_engines) {}
+  enum class Shards : std::uint8_t { threads, engines, independent_tasks };
+
+  explicit Proof(const Plan& plan, Shards shards = Shards::threads)
+      : plan_(plan), is_for_engines_(shards != Shards::threads), is_independent_(shards == Shards::independent_tasks) {}
 
   Division run(std::span<const Component> components) {
     Obstacle obstacle;
@@ -66,6 +80,8 @@ class Proof {
     }
   }
 
+  ShardTiming& timing_of(std::uint32_t rank) { return timings_.try_emplace(rank, is_independent_).first->second; }
+
   Obstacle check_stage(const Component& component, const Stage& stage, std::size_t operators) {
     for (const std::uint32_t timer : component.timers) {
       if (is_for_tasks_ && plan_.timers[timer].stage != stage.rank) continue;
@@ -82,15 +98,18 @@ class Proof {
     std::vector<const ShardTiming*> producers;
     for (const std::uint32_t rank : stage.upstream) {
       const auto is_fed = [&](const Input& input) { return produces(plan_.stages[rank], input.type); };
-      if (std::ranges::any_of(stage.inputs, is_fed)) producers.push_back(&timings_[rank]);
+      if (std::ranges::any_of(stage.inputs, is_fed)) producers.push_back(&timing_of(rank));
     }
-    Obstacle obstacle = timings_[stage.rank].enter(stage, producers);
+    Obstacle obstacle = timing_of(stage.rank).enter(stage, producers);
     for (std::size_t op = 0; op < operators && !obstacle; ++op) obstacle = check_operator(component, stage, op);
     return obstacle;
   }
 
   Obstacle check_operator(const Component& component, const Stage& stage, std::size_t op) {
-    const StateScope scope = stage.operators[op].spec->state_scope();
+    const catalog::BoundOperator& bound = stage.operators[op];
+    // An independent task has its own lookups and metrics.
+    const bool is_local = is_independent_ && (bound.name == "enrich" || bound.name == "tap");
+    const StateScope scope = is_local ? StateScope::nothing() : bound.spec->state_scope();
     if (scope.rows == StateScope::Rows::all) {
       return operator_obstacle(stage, op, "needs all rows",
                                scope.hint.empty() ? "move the operator to a separate program" : scope.hint);
@@ -100,13 +119,15 @@ class Proof {
       if (Obstacle obstacle = add_key(stage, op, scope)) return obstacle;
     }
     if (Obstacle obstacle = check_cross_key(component, stage, op, scope)) return obstacle;
-    return timings_[stage.rank].pass(stage, op, scope);
+    return timing_of(stage.rank).pass(stage, op, scope);
   }
 
   /// Where threads and tasks differ.
   [[nodiscard]] Obstacle check_placement(const Stage& stage, std::size_t op) const {
     const catalog::OperatorSpec& spec = *stage.operators[op].spec;
     if (spec.closes_keys_together() && cut_ != op + 1) {
+      if (is_independent_)
+        return operator_obstacle(stage, op, "needs all rows", "emit the results of each key without `.top`");
       return operator_obstacle(stage, op, "needs all rows",
                                "`.top` combines all keys; in a partitioned pipeline, connect its stream to no other "
                                "window or timeout, and emit nothing before it");
@@ -120,11 +141,12 @@ class Proof {
   }
 
   Obstacle check_cross_key(const Component& component, const Stage& stage, std::size_t op, const StateScope& scope) {
-    const ShardTiming& timing = timings_[stage.rank];
+    const ShardTiming& timing = timing_of(stage.rank);
     const bool expires = scope.cross_key == StateScope::CrossKey::expiry;
     if (scope.cross_key == StateScope::CrossKey::none || (expires && timing.is_in_time_order())) return std::nullopt;
     // Of a pattern, only the counter `out_of_order` observes the expiry of other keys.
     if (expires && is_for_tasks_ && stage.operators[op].spec->pattern()) return std::nullopt;
+    if (is_independent_) return check_independence(stage, op, scope);
     if (scope.cross_key == StateScope::CrossKey::closing) {
       if (std::ranges::binary_search(division_.exchanging, stage.rank))
         return operator_obstacle(stage, op, "follows a join, a negation or `.distinct(within:)`",
@@ -146,6 +168,19 @@ class Proof {
             ? scope.hint
             : "use `.watermark` without `.allowed_lateness`, in a stream that reads input events and has no "
               "window or timeout before the operator, or move the operator to a separate program");
+  }
+
+  /// Independent tasks exchange no rows, so ordered events that have their key must not affect other keys.
+  Obstacle check_independence(const Stage& stage, std::size_t op, const StateScope& scope) {
+    const catalog::PatternPtr pattern = stage.operators[op].spec->pattern();
+    if (scope.cross_key == StateScope::CrossKey::cancellation) {
+      if (pattern && !declares_keyless_negation(plan_, *pattern)) return std::nullopt;
+      return operator_obstacle(stage, op, "lets a negated event without the key cancel the matches of all keys",
+                               scope.hint);
+    }
+    if (pattern || timing_of(stage.rank).preserves_time_order()) return std::nullopt;
+    return operator_obstacle(stage, op, "expires state by the timestamps of all keys, and reads delayed rows",
+                             "apply the operator before any window or timeout");
   }
 
   /// Keeps the routings that can be extended by some key of the operator.
@@ -175,6 +210,7 @@ class Proof {
 
   const Plan& plan_;
   bool is_for_engines_;  // each shard has an engine of its own
+  bool is_independent_;
   Division division_;
   std::vector<KeyRouting> routings_ = {KeyRouting()};
   std::map<std::uint32_t, ShardTiming> timings_;  // by rank
@@ -199,7 +235,11 @@ Division TaskProof::division() const { return proof_->result(std::nullopt); }
 Division division(const Plan& plan, std::span<const Component> components) { return Proof(plan).run(components); }
 
 Division division_among_engines(const Plan& plan, std::span<const Component> components) {
-  return Proof(plan, true).run(components);
+  return Proof(plan, Proof::Shards::engines).run(components);
+}
+
+Division division_among_independent_tasks(const Plan& plan, std::span<const Component> components) {
+  return Proof(plan, Proof::Shards::independent_tasks).run(components);
 }
 
 std::size_t workers_kept_busy(const Plan& plan) { return plan.components.size() / 8; }

@@ -13,6 +13,8 @@ namespace varpulis::plan {
 [[nodiscard]] Division division(const Plan& plan, std::span<const Component> components);
 /// The same for shards that each run in their own engine, and can therefore record matches.
 [[nodiscard]] Division division_among_engines(const Plan& plan, std::span<const Component> components);
+/// The same for engines that share only time marks. Each key has exact results if the input is in time order.
+[[nodiscard]] Division division_among_independent_tasks(const Plan& plan, std::span<const Component> components);
 
 /// The largest number of workers that the groups of connected streams keep busy as they are, eight each: then the groups are divided among them and
 /// not the rows of each, where every stream would be visited once for each worker.

@@ -7,19 +7,16 @@
 #include "plan/division.h"
 
 namespace varpulis::plan {
+namespace {
 
-std::string ShardKey::text() const {
-  return fields.size() == 1 ? fields.front() : fmt::format("[{}]", fmt::join(fields, ", "));
-}
-
-Partitioning partitioning(const Plan& plan) {
+Partitioning partitioning_by(const Plan& plan, Division (&divide)(const Plan&, std::span<const Component>)) {
   Partitioning result;
   for (const Component& component : plan.components) {
-    Division own = division_among_engines(plan, {&component, 1});
+    Division own = divide(plan, {&component, 1});
     if (!own.possible) result.obstacles.push_back(std::move(own.obstacle));
   }
   if (!result.possible()) return result;
-  Division whole = division_among_engines(plan, plan.components);
+  Division whole = divide(plan, plan.components);
   if (!whole.possible) {
     result.obstacles.push_back(std::move(whole.obstacle));
     return result;
@@ -28,6 +25,18 @@ Partitioning partitioning(const Plan& plan) {
   result.as_missing = std::move(whole.as_missing);
   for (const std::uint32_t rank : whole.exchanging) result.exchanging_streams.push_back(plan.stages[rank].name);
   return result;
+}
+
+}  // namespace
+
+std::string ShardKey::text() const {
+  return fields.size() == 1 ? fields.front() : fmt::format("[{}]", fmt::join(fields, ", "));
+}
+
+Partitioning partitioning(const Plan& plan) { return partitioning_by(plan, division_among_engines); }
+
+Partitioning independent_partitioning(const Plan& plan) {
+  return partitioning_by(plan, division_among_independent_tasks);
 }
 
 std::string input_keys_text(const Plan& plan, const std::vector<ShardKey>& keys) {

@@ -22,6 +22,8 @@ struct Partitioning {
 /// Unlike in Component::division, unconnected streams must agree on the key of each event type, and patterns may record
 /// their matches.
 [[nodiscard]] Partitioning partitioning(const Plan& plan);
+/// For independent tasks, which promise only the results of each key, for ordered input. No stream is exchanging.
+[[nodiscard]] Partitioning independent_partitioning(const Plan& plan);
 
 /// The keys of the input types: "Bid by item, Sold by item".
 [[nodiscard]] std::string input_keys_text(const Plan& plan, const std::vector<ShardKey>& keys);

@@ -13,6 +13,12 @@ bool is_reordering(const Stage& stage, std::size_t op) {
   return stage.settings.event_time && stage.operators[op].spec == stage.settings.event_time->reorder;
 }
 
+bool has_no_state(const Stage& stage) {
+  return std::ranges::all_of(stage.operators, [](const catalog::BoundOperator& each) {
+    return each.spec->state_scope().rows == catalog::StateScope::Rows::none;
+  });
+}
+
 }  // namespace
 
 std::optional<PartitionObstacle> ShardTiming::enter(const Stage& stage,
@@ -25,7 +31,9 @@ std::optional<PartitionObstacle> ShardTiming::enter(const Stage& stage,
   }
   has_one_input_ = stage.inputs.size() == 1 && producers.size() <= 1;
   for (const ShardTiming* producer : producers) {
-    if (has_turns_ && producer->has_turns_) {
+    has_reordered_producer_ = has_reordered_producer_ || producer->has_reordered_producer_ ||
+                              (producer->is_reordered_ && (stage.inputs.size() > 1 || producers.size() > 1));
+    if (has_turns_ && producer->has_turns_ && !(is_independent_ && has_no_state(stage))) {
       return PartitionObstacle{
           .stream = stage.name,
           .reason = fmt::format("{} reads several streams with windows or timeouts", stage.name),
@@ -49,7 +57,7 @@ std::optional<PartitionObstacle> ShardTiming::pass(const Stage& stage, std::size
   }
   // A pattern that waits for the end of input orders its matches by position alone.
   const bool waits = spec.holds_rows() && spec.pattern() != nullptr;
-  if (has_turns_ && (waits || !(scope.keeps_lists || scope.inherits_turns))) {
+  if (!is_independent_ && has_turns_ && (waits || !(scope.keeps_lists || scope.inherits_turns))) {
     return operator_obstacle(
         stage, op, "follows a window, a timeout or `.watermark`, so the order of its results depends on all keys",
         "apply the operator to input events without `.watermark`, or move it to a separate program");
@@ -74,7 +82,7 @@ std::optional<PartitionObstacle> ShardTiming::check_deadlines(const Stage& stage
   }
   const bool under_watermark = stage.settings.event_time.has_value();
   if (under_watermark && window_sizes_.empty()) {
-    if (scope.orders_by_key || !stage.operators[op].spec->holds_rows()) return std::nullopt;
+    if (is_independent_ || scope.orders_by_key || !stage.operators[op].spec->holds_rows()) return std::nullopt;
     return operator_obstacle(stage, op, "emits timeouts under `.watermark` in an order that depends on all keys",
                              "remove `.watermark` if events arrive in order");
   }

@@ -10,6 +10,9 @@ namespace varpulis::plan {
 /// unsharded run does and that catalog::ShardNotes can restore the order of the results.
 class ShardTiming {
  public:
+  /// `is_independent`: only the order of each key's results matters.
+  explicit ShardTiming(bool is_independent) : is_independent_(is_independent) {}
+
   /// Starts a stream. `producers`: the state after the last operator of each stream that it reads.
   [[nodiscard]] std::optional<PartitionObstacle> enter(const Stage& stage,
                                                        const std::vector<const ShardTiming*>& producers);
@@ -22,11 +25,15 @@ class ShardTiming {
   [[nodiscard]] bool is_in_time_order() const { return is_in_time_order_; }
   /// Some operator so far buffers rows.
   [[nodiscard]] bool is_buffered() const { return is_reordered_ || !window_sizes_.empty(); }
+  /// No operator so far can put ordered input out of time order.
+  [[nodiscard]] bool preserves_time_order() const { return window_sizes_.empty() && !has_reordered_producer_; }
 
  private:
   [[nodiscard]] std::optional<PartitionObstacle> check_deadlines(const Stage& stage, std::size_t op,
                                                                  const catalog::StateScope& scope) const;
 
+  bool is_independent_;
+  bool has_reordered_producer_ = false;  // beside another input
   bool has_turns_ = false;
   bool is_in_time_order_ = false;
   bool is_reordered_ = false;
