@@ -210,6 +210,7 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
   std::vector<Partition> found;
   std::vector<const Topic*> recovered;
   std::string missing;
+  bool has_topic = false;
   for (const std::unique_ptr<Topic>& topic : topics_) {
     const auto answer = std::find_if(answers.begin(), answers.end(), [&](const rd_kafka_metadata_topic& each) { return topic->name == each.topic; });
     const rd_kafka_resp_err_t error = answer == answers.end() ? RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART : answer->err;
@@ -242,6 +243,12 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
     }
     topic->trouble.clear();
     if (const std::string fault = share_.mismatch("topic " + topic->name, count); !fault.empty()) return never(fault);
+    has_topic = true;
+    // Without a partition of its own, a task must still remember that those added later have only new messages.
+    if (count <= share_.index && places_.emplace(topic->name + "/", 0).second) {
+      topic->is_known = true;
+      taker.take({}, topic->name + "/", "0");
+    }
     for (std::int32_t id = 0; id < count; ++id) {
       if (!share_.includes(id)) continue;
       if ((topic->only != RD_KAFKA_PARTITION_UA && topic->only != id) || partitions_.contains({topic.get(), id})) continue;
@@ -251,7 +258,7 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
   if (Outcome resumed = resume_topics(taker); resumed.result != varpulis_fine) return resumed;
   for (const Partition& each : found) taker.set_state(each.name, varpulis_behind);
   for (const Topic* const topic : recovered) taker.set_state(topic->name, varpulis_closed);
-  if (found.empty() && partitions_.empty() && !missing.empty()) return not_now(missing);
+  if (!has_topic && partitions_.empty() && !missing.empty()) return not_now(missing);
   const bool is_first = partitions_.empty();
   const std::string reads =
       (is_first ? "connected to " + std::string(known->orig_broker_name) + ", reading " : "reading ") +

@@ -12,6 +12,7 @@ struct TaskShare {
   static constexpr std::string_view setting = "(task)";
 
   std::int64_t index = 0, count = 1;
+  bool is_repartitioned = false;  // the task passes the events on by key, so any number of partitions works
 
   /// Empty text means the whole input.
   [[nodiscard]] static TaskShare parse(std::string_view text) {
@@ -20,16 +21,19 @@ struct TaskShare {
       std::from_chars(text.data(), text.data() + text.size(), share.index);
       std::from_chars(text.data() + slash + 1, text.data() + text.size(), share.count);
     }
+    share.is_repartitioned = text.ends_with('*');
     return share;
   }
-  [[nodiscard]] std::string text() const { return std::to_string(index) + "/" + std::to_string(count); }
+  [[nodiscard]] std::string text() const {
+    return std::to_string(index) + "/" + std::to_string(count) + (is_repartitioned ? "*" : "");
+  }
 
   [[nodiscard]] bool includes(std::int64_t partition) const { return partition % count == index; }
 
   /// Empty if `input` can be divided. Producers choose `hash % partitions`, so a key has the same task in all inputs,
   /// and after partitions are added, only if each number of partitions is a multiple of the number of tasks.
   [[nodiscard]] std::string mismatch(const std::string& input, std::int64_t partitions) const {
-    if (partitions % count == 0) return {};
+    if (is_repartitioned || partitions % count == 0) return {};
     return "the partition count of " + input + " is " + std::to_string(partitions) +
            ", which is not a multiple of the pipeline's " + std::to_string(count) +
            " tasks. Hint: deploy with a --partitions that divides " + std::to_string(partitions) +
