@@ -6,6 +6,8 @@
 #include "hosting/local_transfer.h"
 #include "live/route_plan.h"
 #include "live/source_partitions.h"
+#include "live/task_plans.h"
+#include "plan/time_marks.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -20,6 +22,18 @@ std::shared_ptr<const std::vector<std::string>> stream_names_of(const plan::Plan
 
 Error paused_error(const Program& program) {
   return {ErrorCode::cancelled, fmt::format("{} is paused. Hint: start it with `varpulis resume`", program.who().name)};
+}
+
+/// Replaces the program's sources by the input of one part of the pipeline.
+Result<std::shared_ptr<const plan::Plan>> with_input_of(const Assignment& part,
+                                                        std::shared_ptr<const plan::Plan> plan) {
+  if (!part.has_stateful_tasks) return plan;
+  if (!part.is_hashed || !part.task) return live::with_source_share(*plan, part.task, part.partitions);
+  const live::HashedPart hashed{.pipeline = part.id.substr(0, part.id.find('#')),
+                                .tasks = part.partitions,
+                                .readers = part.readers,
+                                .index = *part.task};
+  return live::hashed_part_plan(std::move(plan), hashed);
 }
 
 }  // namespace
@@ -171,14 +185,17 @@ WorkerNumbers LocalWorker::own_numbers() const {
 
 Result<std::shared_ptr<const plan::Plan>> LocalWorker::plan_of(const Assignment& program) const {
   Result<std::shared_ptr<const plan::Plan>> plan = program.plan ? program.plan : options_.compile(program);
+  if (plan) plan = with_input_of(program, *plan);
   const std::vector<live::RouteSpec> routes = options_.routes_of ? options_.routes_of(program) : program.routes;
   if (plan && !routes.empty()) {
-    return live::with_routes(**plan, routes, [&](const std::string& source) {
+    plan = live::with_routes(**plan, routes, [&](const std::string& source) {
       return options_.compile({.id = {}, .name = program.name, .owner = program.owner, .source = source});
     });
   }
-  if (!plan || !program.has_stateful_tasks) return plan;
-  return live::with_source_share(**plan, program.task, program.partitions);
+  if (!plan || !program.is_independent || !program.task || *program.task >= program.partitions) return plan;
+  auto marked = std::make_shared<plan::Plan>(**plan);
+  plan::add_peer_marks(*marked);
+  return std::shared_ptr<const plan::Plan>(std::move(marked));
 }
 
 void LocalWorker::start(Assignment program, Start how, Done<void> opened, Done<Recovery> started) {
@@ -266,6 +283,7 @@ void LocalWorker::check(Assignment program, Done<void> done) {
   // Routes are not part of a version, and are opened only by a running pipeline.
   program.id.clear();
   program.routes.clear();
+  if (program.is_hashed) program.has_stateful_tasks = false;  // no single part has all connectors
   const auto try_out = [this](const Assignment& version) -> Result<void> {
     VARPULIS_TRY(const std::shared_ptr<const plan::Plan> plan, plan_of(version));
     return check_connectors(*plan, host_.catalog(), clock_, host_.options().permissions);

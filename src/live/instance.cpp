@@ -6,6 +6,7 @@
 #include "live/instance_exit.h"
 #include "live/kept_events.h"
 #include "live/source_monitor.h"
+#include "live/task_plans.h"
 
 namespace varpulis::live {
 
@@ -59,7 +60,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   if (around.tell) how.engine.late_observer = &made->late_events_;
   if (how.intake && how.steps.is_live) made->start_monitor();
   if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();
-  if (how.intake) { VARPULIS_TRY(made->intake_, made->open_intake(*made->plan_)); }
+  if (how.intake) { VARPULIS_TRY(made->intake_, made->open_intake(made->plan_)); }
   how.backfill->forward_to(made->intake_ ? made->intake_.get() : how.reader.get());
   VARPULIS_TRY(made->ports_, made->open_ports(*made->plan_));
   made->deployment_.emplace(
@@ -92,9 +93,10 @@ std::vector<SourceQuality> Instance::source_quality() const {
   return monitor_ ? monitor_->statistics() : std::vector<SourceQuality>();
 }
 
-Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
+Result<std::unique_ptr<Intake>> Instance::open_intake(const std::shared_ptr<const plan::Plan>& plan) {
   Intake::Options options = *options_.intake;
-  use_declarations(options.input, plan);
+  const ReaderRole* const reader = reader_role(plan);
+  use_declarations(options.input, reader == nullptr ? *plan : *reader->program);
   options.input.bad_records = options.dead_letters = is_standby() ? nullptr : surroundings_.dead_letters;
   options.is_replay = options.is_replay || is_standby();
   options.journal = surroundings_.journal;
@@ -104,7 +106,7 @@ Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
   options.routes = surroundings_.routes;
   options.taking = &taking_;
   options.backfill = options_.backfill.get();
-  return Intake::open(plan, *surroundings_.catalog, *surroundings_.clock, std::move(options));
+  return Intake::open(*plan, *surroundings_.catalog, *surroundings_.clock, std::move(options));
 }
 
 Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {

@@ -181,7 +181,7 @@ class Instance {
   };
 
   Instance(std::shared_ptr<const plan::Plan> plan, Surroundings surroundings, Options options);
-  [[nodiscard]] Result<std::unique_ptr<Intake>> open_intake(const plan::Plan& plan);
+  [[nodiscard]] Result<std::unique_ptr<Intake>> open_intake(const std::shared_ptr<const plan::Plan>& plan);
   [[nodiscard]] Result<std::optional<SinkPorts>> open_ports(const plan::Plan& plan);
   [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan,
                                                             bool owns_saved_state,

@@ -24,7 +24,7 @@ Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::opti
   update_monitor(true);
   if (!partitions) partitions = options_.partitions;
   Successor next{.plan = std::move(plan), .partitions = std::move(partitions)};
-  if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(*next.plan)); }
+  if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(next.plan)); }
   VARPULIS_TRY(next.ports, open_ports(*next.plan));
   next.engine = make_engine(next.plan, true, next.partitions);
   Result<Changes> loaded = next.engine->load(engine().save());

@@ -82,7 +82,10 @@ void Instance::Exit::begin_epoch(const data::Epoch& epoch) {
   if (routed_plan_ != instance_.plan_) {
     routed_plan_ = instance_.plan_;
     routes_ = RouteOutput::of(*routed_plan_);
+    keyed_ = KeyedOutput::of(routed_plan_);
+    if (keyed_) routes_.reset();
   }
+  if (keyed_ && instance_.ports_) keyed_->write(epoch, *instance_.ports_);
   if (routes_ && instance_.ports_) routes_->begin_epoch(epoch);
 }
 

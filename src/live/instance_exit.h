@@ -4,6 +4,7 @@
 #include "engine/silent_sink.h"
 #include "live/backfill.h"
 #include "live/instance.h"
+#include "live/keyed_output.h"
 #include "live/route_output.h"
 
 namespace varpulis::live {
@@ -71,6 +72,7 @@ class Instance::Exit final : public engine::OutputSink, public catalog::AlertLif
 
   std::shared_ptr<const plan::Plan> routed_plan_;
   std::unique_ptr<RouteOutput> routes_;  // of that plan; null if it has none
+  std::unique_ptr<KeyedOutput> keyed_;   // in its place for a reader
   engine::SilentSink discarded_;         // for a standby
   bool withholds_ = false;               // rows from sinks, because answers behind them are not safe
 };

@@ -26,7 +26,7 @@ Result<bool> Instance::follow(std::uint64_t position) {
 }
 
 Result<void> Instance::renew_intake(const std::vector<codec::InputPlace>& places) {
-  VARPULIS_TRY(std::unique_ptr<Intake> next, open_intake(*plan_));
+  VARPULIS_TRY(std::unique_ptr<Intake> next, open_intake(plan_));
   VARPULIS_CHECK(next->take_over_from(*intake_, places));
   intake_ = std::move(next);
   backfill().forward_to(intake_.get());

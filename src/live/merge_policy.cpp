@@ -55,6 +55,9 @@ std::set<ConnectorNames> ordered_inputs(const plan::Plan& plan) {
     for (const plan::Stage& stage : plan.stages) {
       if (std::ranges::any_of(output_types(stage), is_routed)) names.merge(connectors_feeding(plan, stage));
     }
+    if (plan.stages.empty()) {  // a reader routes all of its input
+      for (const sema::BoundSource& source : plan.sources) names.insert(source.connector);
+    }
     inputs.insert(std::move(names));
   }
   return inputs;
@@ -91,6 +94,13 @@ std::vector<MergePolicy> merge_policies(const plan::Plan& plan) {
   }
   for (const ConnectorNames& names : inputs) unite_groups(policies, names);
   return policies;
+}
+
+const plan::Stage* first_sensitive_to_disorder(const plan::Plan& plan, std::uint64_t delay) {
+  const auto found = std::ranges::find_if(plan.stages, [delay](const plan::Stage& stage) {
+    return stage.settings.event_time ? stage.settings.event_time->out_of_order < delay : depends_on_order(stage);
+  });
+  return found == plan.stages.end() ? nullptr : &*found;
 }
 
 }  // namespace varpulis::live

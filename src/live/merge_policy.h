@@ -18,5 +18,7 @@ struct MergePolicy {
 
 /// One for each connector, in the order of their first `.from`.
 [[nodiscard]] std::vector<MergePolicy> merge_policies(const plan::Plan& plan);
+/// The first order-dependent stream whose `.watermark` does not cover a disorder of `delay` ns; null: there is none.
+[[nodiscard]] const plan::Stage* first_sensitive_to_disorder(const plan::Plan& plan, std::uint64_t delay);
 
 }  // namespace varpulis::live

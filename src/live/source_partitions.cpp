@@ -4,10 +4,15 @@
 
 #include "client/task_share.h"
 #include "data/text.h"
+#include "live/merge_policy.h"
 #include "plan/partitioning.h"
 
 namespace varpulis::live {
 namespace {
+
+constexpr std::uint32_t readers_max = 4;
+/// A task notices a failed reader after about 2 s, and processes the events of the other readers meanwhile.
+constexpr std::uint64_t reader_skew_seconds = 5;
 
 std::string source_setting(const sema::BoundSource& source, std::string_view name) {
   for (const auto& [known, value] : source.parameters) {
@@ -57,7 +62,54 @@ Result<void> check_declared_keys(const plan::Plan& plan, const std::vector<plan:
   return {};
 }
 
+Error not_independent(std::string_view cause, std::string_view remedy) {
+  return {ErrorCode::invalid_argument,
+          fmt::format("the program cannot run as independent tasks: {}. Hint: {}", cause, remedy)};
+}
+
+std::uint32_t initial_readers(const plan::Plan& plan, std::uint32_t tasks) {
+  if (plan.sources.empty()) return 0;
+  const bool has_partitions = std::ranges::any_of(plan.sources, [](const sema::BoundSource& source) {
+    return source.type == "kafka" && source_setting(source, "partition").empty();
+  });
+  // A mere filter without a sink is likely to feed the rules of another pipeline, which may depend on order.
+  const bool is_filter = plan.sinks.empty() && first_sensitive_to_disorder(plan, UINT64_MAX) == nullptr;
+  return has_partitions && !is_filter && check_readers(plan, readers_max) ? std::min(tasks, readers_max) : 1;
+}
+
 }  // namespace
+
+Result<IndependentInput> independent_input(const plan::Plan& plan, std::uint32_t tasks) {
+  const plan::Partitioning partitioning = plan::independent_partitioning(plan);
+  if (!partitioning.possible()) {
+    const plan::PartitionObstacle& obstacle = partitioning.obstacles.front();
+    return not_independent(
+        obstacle.reason, obstacle.hint + "; if the stream combines keys, move it to a downstream pipeline of a group");
+  }
+  if (const auto file = std::ranges::find(plan.sinks, "file", &sema::BoundSink::type); file != plan.sinks.end())
+    return not_independent(fmt::format("every task would write the file of connector {}", file->connector),
+                           "send the rows to a broker, a database or a downstream pipeline of a group");
+  if (std::ranges::all_of(plan.sources, &std::string::empty, declared_key))
+    return IndependentInput{.is_hashed = true, .readers = initial_readers(plan, tasks)};
+  for (const sema::BoundSource& source : plan.sources) VARPULIS_CHECK(check_divisible(source, plan.sources.front()));
+  VARPULIS_CHECK(check_declared_keys(plan, partitioning.keys));
+  return IndependentInput();
+}
+
+Result<void> check_readers(const plan::Plan& plan, std::uint32_t readers) {
+  if (plan.sources.empty() || readers == 1) return {};
+  if (readers == 0)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the pipeline has no reader for connector {}, because it was deployed without sources. "
+                             "Hint: deploy the program as a new pipeline",
+                             plan.sources.front().connector));
+  const plan::Stage* const stage = first_sensitive_to_disorder(plan, reader_skew_seconds * std::uint64_t{ns_per_s});
+  if (stage == nullptr) return {};
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("stream {} depends on the order of its events, which arrive through {} readers. Hint: give "
+                           "it `.watermark(out_of_order: {}s)` or more, or deploy the program as a new pipeline",
+                           stage->name, readers, reader_skew_seconds));
+}
 
 Result<bool> is_source_partitioned(const plan::Plan& plan) {
   if (std::ranges::all_of(plan.sources, &std::string::empty, declared_key)) return false;
