@@ -16,7 +16,28 @@ std::map<std::string, std::string> member_ids_by_name(const nlohmann::json& layo
   return ids;
 }
 
-void add_member_routes(const nlohmann::json& layout, const std::string& pipeline,
+/// 0: the member sends by itself. The layout decides, because a receiver can start before its sender is stored.
+std::uint32_t independent_tasks_of(const nlohmann::json& layout, const std::string& name) {
+  for (const nlohmann::json& each : member_of(layout, "pipelines")) {
+    if (text_in(each, "name") != name || text_in(each, "partition_mode") != "independent") continue;
+    const nlohmann::json& replicas = member_of(each, "replicas");
+    return replicas.is_number_unsigned() ? std::min(replicas.get<std::uint32_t>(), tenancy::partitions_max) : 1;
+  }
+  return 0;
+}
+
+live::RouteSpec route_from_task(live::RouteSpec route, std::uint32_t task) {
+  const std::string sender = fmt::format("{}#{}", sender_of_route(route.id), task);
+  route.id = route_id(sender, receiver_of_route(route.id));
+  route.is_awaited = true;
+  if (!route.topic.empty()) route.topic += fmt::format("{}{}", route.transport == "mqtt" ? '/' : '.', task);
+  if (route.is_outgoing) return route;
+  route.peer = sender;
+  route.peer_name += fmt::format("#{}", task);
+  return route;
+}
+
+void add_member_routes(const nlohmann::json& layout, std::string_view pipeline, std::optional<std::uint32_t> task,
                        std::vector<live::RouteSpec>& routes) {
   std::map<std::string, std::string> ids = member_ids_by_name(layout);
   for (const nlohmann::json& each : member_of(layout, "routes")) {
@@ -35,7 +56,11 @@ void add_member_routes(const nlohmann::json& layout, const std::string& pipeline
     for (const nlohmann::json& type : member_of(each, "event_types")) {
       if (type.is_string()) route.event_types.push_back(type.get<std::string>());
     }
-    routes.push_back(std::move(route));
+    const std::uint32_t senders = independent_tasks_of(layout, from);
+    for (std::uint32_t i = 0; i < senders; ++i) {
+      if (is_outgoing ? task == i : !task) routes.push_back(route_from_task(route, i));
+    }
+    if (senders == 0 && !task) routes.push_back(std::move(route));
   }
 }
 
@@ -44,9 +69,11 @@ void add_member_routes(const nlohmann::json& layout, const std::string& pipeline
 std::vector<live::RouteSpec> routes_of_member(const tenancy::Contents& contents, const std::string& tenant,
                                               const std::string& pipeline) {
   std::vector<live::RouteSpec> routes;
+  const std::string_view member = tenancy::pipeline_of(pipeline);
   for (const auto& group : contents.groups.of(tenant)) {
-    if (!pipeline.empty() && group->layout.find(pipeline) != std::string::npos)
-      add_member_routes(nlohmann::json::parse(group->layout, nullptr, false), pipeline, routes);
+    if (!member.empty() && group->layout.find(member) != std::string::npos)
+      add_member_routes(nlohmann::json::parse(group->layout, nullptr, false), member, tenancy::task_index(pipeline),
+                        routes);
   }
   return routes;
 }

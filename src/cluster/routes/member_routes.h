@@ -9,7 +9,8 @@
 
 namespace varpulis::cluster {
 
-/// In the order of their declaration. Empty if the pipeline is in no group.
+/// In the order of their declaration. Empty if the pipeline is in no group. Independent tasks send in place of their
+/// pipeline, each on its own route.
 [[nodiscard]] std::vector<live::RouteSpec> routes_of_member(const tenancy::Contents& contents,
                                                             const std::string& tenant, const std::string& pipeline);
 [[nodiscard]] std::vector<live::RouteSpec> routes_of_member(const tenancy::Directory& directory,
