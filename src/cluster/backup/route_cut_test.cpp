@@ -78,5 +78,38 @@ TEST(RouteCut, a_backup_captures_all_checkpoints_and_then_the_journals_receivers
   EXPECT_EQ(calls, "+c+b+a-c-b+c+b+a-c-b-a+x-x");
 }
 
+TEST(RouteCut, tasks_follow_their_receivers_and_precede_their_reader) {
+  tenancy::Contents records;
+  records.take(std::make_shared<const tenancy::Tenant>(tenancy::Tenant{.id = "t"}));
+  records.take(std::make_shared<const tenancy::Group>(chained_group()));
+  for (const std::string_view id : {"a", "a#0", "a#1", "b", "c", "x", "x#0", "x#1"}) {
+    tenancy::Program record = chained_member(id[0]);
+    record.id = id;
+    if (id[0] == 'a' || id[0] == 'x')
+      record.partitioning = {.has_stateful_tasks = true, .is_independent = true, .readers = 1};
+    records.take(std::make_shared<const tenancy::Program>(record));
+  }
+  std::string calls;
+  transfer::ArchiveContents archive;
+  archive.cluster.groups.push_back(chained_group());
+  transfer::ArchiveSource source;
+  source.routed_pipelines = &routed_pipelines;
+  source.open_files = [](const std::string& /*tenant*/) { return std::string(); };
+  source.open_pipeline = [&](transfer::ArchiveSource::Pipeline& pipeline) {
+    calls += "+";
+    archive.programs.push_back({.record = *pipeline.record, .versions = {}, .bytes = 1});
+    pipeline.catch_up = [&calls, id = pipeline.record->id] {
+      calls += "-" + id;
+      return Result<void>();
+    };
+    return true;
+  };
+  transfer::ArchiveWriter writer(source, records, "t");
+  while (!writer.has_ended()) ASSERT_TRUE(writer.next([] { return true; }).ok());
+  EXPECT_EQ(calls, "+++++-c-b-a-a#0-a#1+++-x-x#0-x#1");
+  EXPECT_EQ(restored_routes(archive, [](const auto& /*program*/) { return true; }).continued,
+            (std::set<std::string>{"a#0", "a#1", "b", "x#1"}));
+}
+
 }  // namespace
 }  // namespace varpulis::cluster

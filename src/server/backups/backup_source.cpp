@@ -15,11 +15,22 @@ namespace {
 
 constexpr std::size_t snapshot_output_bytes_max = std::size_t{256} << 10U;
 
-Result<bool> export_pipeline(const BackupParts& parts, transfer::ArchiveSource::Pipeline& pipeline) {
+/// By pipeline. Its tasks share its turn, because a cut holds them all at once.
+using BackupTurns = std::map<std::string, Turns::Turn::weak_type>;
+
+Result<Turns::Turn> shared_turn_of(const MoveParts& server, const tenancy::Program& pipeline, BackupTurns& turns) {
+  if (Turns::Turn held = turns[pipeline.id].lock()) return held;
+  VARPULIS_TRY(Turns::Turn turn, server.turn_of(pipeline, ns_per_s));
+  turns[pipeline.id] = turn;
+  return turn;
+}
+
+Result<bool> export_pipeline(const BackupParts& parts, BackupTurns& turns,
+                             transfer::ArchiveSource::Pipeline& pipeline) {
   const MoveParts& server = parts.moves;
   // So that text and checkpoint are of one version.
   const Programs::ProgramPtr whole = server.directory.program(tenancy::pipeline_of(pipeline.record->id));
-  const Result<Turns::Turn> turn = server.turn_of(whole ? *whole : *pipeline.record, ns_per_s);
+  const Result<Turns::Turn> turn = shared_turn_of(server, whole ? *whole : *pipeline.record, turns);
   if (!turn) return false;
   pipeline.record = server.directory.program(pipeline.record->id);
   if (!pipeline.record) return true;
@@ -85,9 +96,10 @@ class TenantSnapshot {
 transfer::ArchiveSource backup_source(const BackupParts& parts, const std::string& id) {
   const MoveParts& server = parts.moves;
   const auto snapshot = std::make_shared<TenantSnapshot>(parts, id);
+  const auto turns = std::make_shared<BackupTurns>();
   return {.head = {.release = server.release, .created_at = server.clock.date(), .own_tenant = server.own_tenant},
           .cluster = parts.cluster == nullptr ? "" : parts.cluster->coordinator().options().welcome.cluster,
-          .open_pipeline = [&parts](auto& pipeline) { return export_pipeline(parts, pipeline); },
+          .open_pipeline = [&parts, turns](auto& pipeline) { return export_pipeline(parts, *turns, pipeline); },
           .routed_pipelines = &cluster::routed_pipelines,
           .read_model = [&parts](const tenancy::Model& model) { return verified_bytes_of(*parts.cluster, model); },
           .open_files = [&parts, snapshot](const std::string& tenant) -> Result<std::string> {
