@@ -4,6 +4,7 @@ usage: cluster_upgrade_trial.py PROGRAM
 
 Those commits are built below build/older, once. VARPULIS_FIRST_CLUSTER names a program that was built from the first, and VARPULIS_PLAINTEXT_RELEASE
 one that was built from 11c6489b, the last release without mutual TLS.
+VARPULIS_SHUFFLE_RELEASE names one from 83bb4f1d, the last without independent tasks, with varpulis_nats.so beside it.
 """
 import json
 import os
@@ -16,25 +17,38 @@ import urllib.request
 from typing import Any
 
 from adoption_test import Adopting
-from clusters import Cluster
+from clusters import Cluster, Member
 from connectors import wait_until
 from direct_ingestion import STEPS, await_route, is_direct, producers, served
 from durable_letters_test import Letters
+from keyed_load import (
+    RULES,
+    WINDOWS,
+    KeyedLoad,
+    Producer,
+    Sink,
+    assert_results,
+    await_spread,
+    deploy_independent,
+    request_deployment,
+    results_of_run,
+)
 from machine_test import Host
+from nats_server import Nats
 from port_blocks import is_free
-from program import main
+from program import Program, Row, assert_names, main
 from secure_nodes import ALLOW_HOOK, HEARTBEAT, request
 from upgrades import KEY, OLDER, TO_HOOK
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-FIRST_CLUSTER, PLAINTEXT_RELEASE = "23becbde", "11c6489b"
+FIRST_CLUSTER, PLAINTEXT_RELEASE, SHUFFLE_RELEASE = "23becbde", "11c6489b", "83bb4f1d"
 # Unoptimized, to shorten the build. A timestamp in the precompiled header would defeat the compiler cache.
 FAST_BUILD = [f"-DCMAKE_CXX_COMPILER=clang++-{os.environ.get('VARPULIS_CLANG', '19')}", "-DCMAKE_CXX_FLAGS=-O0 -w -Xclang -fno-pch-timestamp",
               "-DVARPULIS_WERROR=OFF", "-DVARPULIS_TESTS=OFF"]
 
 
 class UpgradeTrial(Adopting):
-    def built_from(self, commit: str, version: str | None = None) -> str:
+    def built_from(self, commit: str, version: str | None = None, plugins: tuple[str, ...] = ()) -> str:
         folder = ROOT / "build/older" / commit
         lists = folder / "CMakeLists.txt"
         if not lists.exists():
@@ -45,7 +59,7 @@ class UpgradeTrial(Adopting):
             subprocess.run(["tar", "-x"], input=archive.stdout, cwd=folder, check=True)
             if version:
                 lists.write_text(re.sub(r"(?<=varpulis VERSION )\S+", version, lists.read_text()))
-        for command in (["cmake", "--preset", "dev", *FAST_BUILD], ["ninja", "-C", "build/dev", "varpulis"]):
+        for command in (["cmake", "--preset", "dev", *FAST_BUILD], ["ninja", "-C", "build/dev", "varpulis", *plugins]):
             done = subprocess.run(command, cwd=folder, env=os.environ | {"CCACHE_DEPEND": "1"}, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 0, done.stdout[-3000:] + done.stderr)
         return str(folder / "build/dev/apps/varpulis/varpulis")
@@ -170,6 +184,61 @@ class MixedReleases(Letters):
         self.fail_over(cluster)
         # The older worker's checkpoint may contain its own untagged copies.
         self.assertEqual([each for each in self.letters() if each in added], added)
+
+
+class PartitionModes(Program):
+    built_from = UpgradeTrial.built_from
+
+    def test_the_released_modes_upgrade_under_load_and_independent_mode_follows(self) -> None:
+        newest, self.program = self.program, os.environ.get("VARPULIS_SHUFFLE_RELEASE") or self.built_from(SHUFFLE_RELEASE, plugins=("varpulis_client_nats",))
+        cluster = Cluster(self, *TO_HOOK, key=KEY, workers=3, timeout=30, worker_options=(*TO_HOOK, "--checkpoint-interval", "2s"))
+        first, second, last = cluster.workers.values()
+        nodes, nats = [first, second, cluster, last], Nats()
+        self.addCleanup(nats.close)
+        nats.add_stream("IN", "in.*")
+
+        def publish(events: list[Row]) -> None:
+            with nats.client() as client:
+                client.ask_all([(f"in.{each['k'] % 4}", json.dumps(each)) for each in events])
+
+        # Each pipeline is named after its mode.
+        rules = {"shuffle": RULES, "source": WINDOWS, "independent": RULES}
+        sinks = {mode: Sink(self) for mode in rules}
+        loads = {mode: KeyedLoad(publish if mode == "source" else Producer(nodes, mode).send) for mode in rules}
+        programs = {mode: sinks[mode].attach(rules[mode]) for mode in rules}
+        programs["source"] += f"""connector Bus = nats(url: "nats://127.0.0.1:{nats.port}")
+stream Input = T.from(Bus, stream: "IN", topic: "in.*", partitioned_by: "k", partitions: 4)
+"""
+        for mode in ("shuffle", "source"):
+            answer = cluster.call("POST", "/api/v1/pipelines", {"name": mode, "source": programs[mode], "partitions": 4})
+            self.assertEqual(answer.status, 201, answer)
+
+        def restart(node: Member) -> None:
+            node.stop()
+            node.start()
+            wait_until(lambda: [each["takes_no_pipelines"] for each in cluster.status()["workers"]] == [""] * 3, "all workers")
+            wait_until(lambda: set(cluster.pipelines().values()) == {"running"}, "all pipelines")
+            loads["shuffle"].await_progress()
+
+        self.program = newest
+        with loads["shuffle"].running(), loads["source"].running():
+            # One worker follows the coordinator, because only a new coordinator knows the mode that it has to refuse.
+            for node in (first, second, cluster):
+                restart(node)
+            refusal = request_deployment(cluster, programs["independent"], 6, "independent")
+            self.assertGreaterEqual(refusal.status, 400, refusal)
+            assert_names(refusal.json["error"], "upgrade")
+            self.assertNotIn("independent", cluster.pipelines())
+            restart(last)
+            deploy_independent(cluster, programs["independent"], 6, "independent")
+            await_spread(cluster, [2, 2, 2], "independent")
+            with loads["independent"].running():
+                restart(cluster)
+        for mode, load in loads.items():
+            with self.subTest(mode):
+                self.assertEqual(cluster.call("GET", f"/api/v1/pipelines/{mode}/scaling").json["mode"], mode)
+                load.finish(4)
+                assert_results(self, sinks[mode].rows, results_of_run(self, rules[mode], load.events))
 
 
 if __name__ == "__main__":
