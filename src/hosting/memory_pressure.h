@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 
 namespace varpulis::engine {
@@ -11,6 +12,10 @@ struct Statistics;
 }
 
 namespace varpulis::hosting {
+
+/// For a shuffle pipeline, whose merging task needs memory for the state of all tasks.
+inline constexpr std::string_view shuffle_memory_remedy =
+    "deploy a new pipeline with `--partition-mode independent`, where each task has its own memory limit";
 
 struct LargestStream {
   std::string name = {};
@@ -26,9 +31,13 @@ struct MemoryPressure {
   Scope scope = Scope::pipeline;
   std::uint64_t used_bytes = 0, limit_bytes = 0;  // of the scope; above the limit, the pipeline is stopped
   LargestStream stream = {};
+  bool is_shuffled = false;
+  std::string task = {};  // the name of the stateful task that is measured; empty: the whole pipeline
 
   [[nodiscard]] double ratio() const { return static_cast<double>(used_bytes) / static_cast<double>(limit_bytes); }
-  static auto wire_members(auto& of) { return std::tie(of.scope, of.used_bytes, of.limit_bytes, of.stream); }
+  static auto wire_members(auto& of) {
+    return std::tie(of.scope, of.used_bytes, of.limit_bytes, of.stream, of.is_shuffled, of.task);
+  }
 };
 
 /// Measures growth against an observation that is at least a minute old, or else the first one.

@@ -314,10 +314,14 @@ Program::Next Program::step_or_stop() {
   return {};
 }
 
-void Program::fail(const Error& cause) {
+void Program::fail(const Error& error) {
+  const Cause verdict = account_ && error.code() == ErrorCode::limit_exceeded ? account_->cause() : Cause();
+  const Error cause = tasks_ && !verdict.empty()
+                          ? Error(error.code(), fmt::format("{}; or {}", error.message(), shuffle_memory_remedy))
+                          : error;
   // Clients are to try again: the program is started anew when the disk has room.
   if (os::mentions_full_disk(cause.message())) stop(Error(ErrorCode::unavailable, cause.message()));
-  else stop(cause, account_ && cause.code() == ErrorCode::limit_exceeded ? account_->cause() : Cause());
+  else stop(cause, verdict);
   if (surroundings_.stopped) surroundings_.stopped(who_.id, cause);
 }
 
@@ -472,6 +476,10 @@ Numbers Program::numbers() {
                   .measured = meter_.measured(),
                   .plan = plan_};
   if (account_ && has_state) numbers.memory = account_->pressure(numbers.engine, surroundings_.clock.now());
+  if (numbers.memory) {
+    numbers.memory->is_shuffled = tasks_ != nullptr;
+    if (role().reads_partitions || role().is_hashed) numbers.memory->task = who_.name;
+  }
   if (checkpoints_ && has_state)
     numbers.checkpoint_age =
         surroundings_.clock.now() - instance_->deployment().unsaved_since().value_or(surroundings_.clock.now());

@@ -24,6 +24,7 @@
 #include "hosting/state_scale.h"
 #include "hosting/stream_samples.h"
 #include "hosting/task_group.h"
+#include "hosting/task_role.h"
 #include "hosting/worker_values.h"
 #include "journal/shared_journal.h"
 #include "letters/letter_journal.h"
@@ -58,6 +59,7 @@ struct Tenure {
   std::shared_ptr<Replica> replica = nullptr;
   bool awaits_backfill = false;
   TaskSet tasks = {};  // of its first version
+  TaskRole role = {};
 };
 
 /// What one program may use, beside memory.
@@ -231,6 +233,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] live::Instance::Options instance_options();
   [[nodiscard]] Result<void> resume();
   [[nodiscard]] Result<void> judge(const live::Past& past);
+  [[nodiscard]] const TaskRole& role() const { return surroundings_.tenure.role; }
   // program_room.cpp
   [[nodiscard]] std::optional<Error> lack_of_room() const;
   [[nodiscard]] bool may_save();
@@ -292,7 +295,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// `known`: the code and parameters of the cause, if the caller knows them.
   void stop(const Error& cause, Cause known = {});
   /// Stops it, and says so to Surroundings::stopped.
-  void fail(const Error& cause);
+  void fail(const Error& error);
   void tell_start(const Result<void>& result);
   void use(std::shared_ptr<const plan::Plan> plan);
   void give(Results results);

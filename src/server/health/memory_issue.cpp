@@ -26,10 +26,12 @@ HealthIssue memory_issue(const hosting::MemoryPressure& pressure) {
   const std::int64_t rate = pressure.stream.growth_bytes_per_minute;
   const std::string growth =
       rate > 0 ? fmt::format("grows by {} per minute", bytes_text(static_cast<std::uint64_t>(rate))) : "is not growing";
-  const std::string message =
+  std::string message =
       fmt::format("{} {} of memory, and the pipeline stops above {} ({}); its largest stream, `{}`, uses {} and {}",
                   scope.subject, bytes_text(pressure.used_bytes), bytes_text(pressure.limit_bytes), scope.option,
                   pressure.stream.name, bytes_text(pressure.stream.bytes), growth);
+  if (!pressure.task.empty()) message = fmt::format("task {}: {}", pressure.task, message);
+  if (pressure.is_shuffled) message += fmt::format(". Hint: bound the state, or {}", hosting::shuffle_memory_remedy);
   return {.cause = {.code = "memory_near_limit",
                     .message = message,
                     .limit_bytes = pressure.limit_bytes,
