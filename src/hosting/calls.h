@@ -44,6 +44,14 @@ struct NumbersCall {
   std::string program;
   static auto wire_members(auto& of) { return std::tie(of.program); }
 };
+/// To an independent task. Each call renews or ends the hold on its idle clock.
+struct TaskProgressCall {
+  static constexpr std::string_view name = "task-progress";
+  using Answer = TaskProgress;
+  std::string program;
+  bool holds_clock = false;
+  static auto wire_members(auto& of) { return std::tie(of.program, of.holds_clock); }
+};
 struct RecentCall {
   static constexpr std::string_view name = "recent";
   using Answer = Recent;
@@ -103,7 +111,8 @@ struct CallList {
   /// One of the calls, with the callback for its answer.
   using Pending = std::variant<std::pair<Each, Runner::Done<typename Each::Answer>>...>;
 };
-using Calls = CallList<SnapshotCall, RestoreCall, ReplayLettersCall, NumbersCall, RecentCall, RecentEventsCall,
-                       SampleCall, ListCheckpointsCall, ReadLettersCall, RemoveLettersCall, RecordedInputCall>;
+using Calls =
+    CallList<SnapshotCall, RestoreCall, ReplayLettersCall, NumbersCall, RecentCall, RecentEventsCall, SampleCall,
+             ListCheckpointsCall, ReadLettersCall, RemoveLettersCall, RecordedInputCall, TaskProgressCall>;
 
 }  // namespace varpulis::hosting

@@ -102,6 +102,7 @@ class LocalWorker final : public Worker {
   // local_worker_looks.cpp
   void answer(const RecentEventsCall& request, Done<live::RecentEvents> done);
   void answer(const RecordedInputCall& request, Done<live::RecordedInput> done);
+  void answer(const TaskProgressCall& request, Done<TaskProgress> done);
   void answer(const SampleCall& request, Done<Sample> done);
   void answer(const ListCheckpointsCall& request, Done<std::vector<CheckpointFile>> done);
   // local_worker_letters.cpp

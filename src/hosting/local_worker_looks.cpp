@@ -55,6 +55,15 @@ void LocalWorker::answer(const RecentEventsCall& request, Done<live::RecentEvent
   });
 }
 
+void LocalWorker::answer(const TaskProgressCall& request, Done<TaskProgress> done) {
+  const Result<Run> run = unpaused(request.program);
+  if (!run) return done(run.error());
+  run->program->between_steps([own = run->program.get(), holds = request.holds_clock, done = std::move(done)] {
+    own->await_peers(holds);
+    done(own->progress());
+  });
+}
+
 void LocalWorker::answer(const SampleCall& request, Done<Sample> done) {
   const Run run = run_of(request.program);
   if (!run.program) return done(not_here(request.program));

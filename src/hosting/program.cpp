@@ -15,6 +15,7 @@
 #include "os/file_system.h"
 #include "os/signals.h"
 #include "runtime/tasks/task_failure.h"
+#include "sema/input_settings.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -55,6 +56,10 @@ void Program::use(std::shared_ptr<const plan::Plan> plan) {
   if (plan->sources.empty()) expects_requests_ = true;
   plan_ = std::move(plan);
   if (alerts_) alerts_->use(plan_);
+  trusts_clocks_ =
+      role().reports_times() && std::ranges::all_of(plan_->sources, [this](const sema::BoundSource& source) {
+        return sema::input_settings_of(source.connector, plan_->sources, plan_->input).trust_clocks;
+      });
   has_connectors_ = !plan_->sources.empty() || !plan_->sinks.empty() || live::asks_others(*plan_);
 }
 
@@ -202,6 +207,8 @@ live::Instance::Options Program::instance_options() {
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
             samples_.look_at(epoch);
+            if (role().reports_times()) observe_times(epoch);
+            if (role().gets_marks() && epoch.ticks > 0) count_requested_marks(epoch);
             if (alerts_) alerts_->begin_epoch(epoch, *instance_);
           },
       .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
@@ -215,6 +222,7 @@ live::Instance::Options Program::instance_options() {
   intake.kept_bytes_max = unsafe_bytes_max;
   intake.wake = [this] { wake(); };
   intake.holds_clock = [this] { return holds_clock(); };
+  if (role().has_peers) intake.awaits_peers = [this] { return surroundings_.clock.now() < awaits_peers_until_; };
   return options;
 }
 
@@ -365,9 +373,12 @@ Result<Program::Next> Program::step() {
   // The requests of a discarded epoch must not be answered as if it had no results.
   if (!has_gone_on) VARPULIS_CHECK(engine.check());
   note_time(surroundings_.clock.now() - begun, engine.next_position() - before);
-  if (has_gone_on) meter_.add_step(static_cast<double>(surroundings_.clock.now() - begun) / static_cast<double>(ns_per_s));
+  const std::uint64_t events = engine.events() - events_before;
+  if (role().gets_marks() ? events > 0 : has_gone_on)
+    meter_.add_step(static_cast<double>(surroundings_.clock.now() - begun) / static_cast<double>(ns_per_s));
   // What the journal gives again was counted when it came, and events that were handed over are counted by their route.
-  if (intake.has_started()) brought_ += engine.events() - events_before - guest_events();
+  const std::uint64_t requested = guest_events() - std::exchange(requested_marks_, 0);
+  if (intake.has_started()) brought_ += events - requested;
   bad_records_ += intake.counts().bad_records - bad_before;
   give_results();
   if (!step) return step.error();
@@ -377,6 +388,7 @@ Result<Program::Next> Program::step() {
                   .journalled_events = deployment.events(),
                   .damaged = deployment.resumed().damaged};
     hold_clock_after_failover();
+    await_peers(true);  // until the time keeper knows their state
     tell_start({});
   }
   if (has_gone_on) {
@@ -491,6 +503,7 @@ Numbers Program::numbers() {
   if (intake == nullptr) return numbers;
   numbers.read = intake->counts();
   numbers.input = intake->statistics();
+  if (role().gets_marks()) omit_marks(numbers.input);
   numbers.quality = instance_->source_quality();
   return numbers;
 }

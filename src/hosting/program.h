@@ -151,6 +151,11 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void write_dead_letters();
   [[nodiscard]] std::shared_ptr<const plan::Plan> plan() const { return plan_; }
 
+  // program_peers.cpp. For `work` of between_steps().
+  [[nodiscard]] TaskProgress progress();
+  /// Holds the idle clock for a limited time, or releases it.
+  void await_peers(bool is_waiting);
+
   // program_move.cpp. For `work` of between_steps(), up to take_over(); errors: also that it does not run.
   /// The next one of its engine.
   [[nodiscard]] Result<std::uint64_t> position();
@@ -261,6 +266,11 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] bool holds_clock() const;
   [[nodiscard]] bool is_current() const;
   void hold_clock_after_failover();
+  // program_peers.cpp
+  void observe_times(const data::Epoch& epoch);
+  void count_requested(const std::vector<std::string_view>& elements) VARPULIS_REQUIRES(mutex_);
+  void count_requested_marks(const data::Epoch& epoch);
+  void omit_marks(live::Intake::Statistics& input) const;
   // program_tasks.cpp
   /// Returns `due`, or the time of the next check if that is earlier.
   [[nodiscard]] Next check_tasks(Next due);
@@ -352,7 +362,10 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::int64_t worked_at_ = 0;            // when it last took something
   std::uint64_t brought_ = 0;             // events of connectors that `allow` has not heard of
   std::int64_t throttled_until_ = INT64_MIN;
-  std::string told_throttle_;  // why
+  std::string told_throttle_;                    // why
+  std::int64_t awaits_peers_until_ = INT64_MAX;  // only if it has peers
+  std::uint64_t requested_marks_ = 0;            // among the guest_events() of this step
+  bool trusts_clocks_ = false;                   // of all its sources
 
   std::recursive_mutex
       after_end_;  // held by the thread that does what was asked once the program has ended; taken before mutex_
@@ -366,6 +379,9 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   Cause degradation_ VARPULIS_GUARDED_BY(mutex_);
   bool is_replaced_ VARPULIS_GUARDED_BY(mutex_) = false;  // the intake, at the moment
   std::vector<std::string> undelivered_ VARPULIS_GUARDED_BY(mutex_);
+  // The API input without peer marks.
+  std::uint64_t requested_events_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::int64_t requested_at_ VARPULIS_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace varpulis::hosting

@@ -27,7 +27,7 @@ std::optional<Error> Program::refusal() const {
 
 void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done,
                    const Lend& lend, const live::RequestKeys& keys) {
-  expects_requests_.store(true, std::memory_order_relaxed);
+  if (!role().reports_times()) expects_requests_.store(true, std::memory_order_relaxed);
   {
     MutexLock lock(mutex_);
     if (const std::optional<Error> refused = refusal()) {
@@ -40,6 +40,7 @@ void Program::take(const std::vector<std::string_view>& events, std::function<vo
           Error(ErrorCode::unavailable,
                 fmt::format("pipeline {} accepts live events only after its backfill. Hint: retry later", who_.name)));
     }
+    if (role().gets_marks()) count_requested(events);
     requests_.push_back({.last = instance_->intake()->take(events, keys), .answer = {}, .done = std::move(done)});
   }
   if (!lend) return wake();

@@ -190,7 +190,8 @@ class LocalImport final : public StateImport {
                                                {.generation = program_.generation,
                                                 .replica = program_.replica,
                                                 .awaits_backfill = program_.awaits_backfill,
-                                                .tasks = place_.host.tasks_of(program_)}));
+                                                .tasks = place_.host.tasks_of(program_),
+                                                .role = TaskRole::of(program_)}));
     }
     standby_->follow(position_ = position);
     return {};

@@ -117,6 +117,15 @@ struct Numbers {
   std::optional<MemoryPressure> memory = {};  // none: it is not near a limit
 };
 
+/// What an independent task reports to the time keeper of its pipeline.
+struct TaskProgress {
+  bool accepts_input = false;
+  bool is_caught_up = false;  // this and the next: only if it reads its own partitions
+  live::InputTimes times = {};
+
+  static auto wire_members(auto& of) { return std::tie(of.accepts_input, of.is_caught_up, of.times); }
+};
+
 /// The last lines that a program has given out, the oldest first.
 struct Recent {
   std::deque<std::string> results, alerts, notes;

@@ -23,6 +23,7 @@
 #include "live/answer_journal.h"
 #include "live/arrival_clock.h"
 #include "live/clock_guard.h"
+#include "live/input_times.h"
 #include "live/input_watch.h"
 #include "live/message_batch.h"
 #include "live/message_reading.h"
@@ -96,6 +97,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     RouteConnector* routes = nullptr;              // required if the plan has routes, except for a replay
     Backfill* backfill = nullptr;                  // holds the sources and the clock until the history is complete
     std::vector<std::string> protected_inputs = {};  // of a replay without its start: see protected_inputs()
+    /// True: other tasks may still advance time. Suppresses ticks, but unlike `holds_clock` it is not an outage.
+    std::function<bool()> awaits_peers = nullptr;
   };
 
   /// Opens the sources of the plan; they start with the first read(). All arguments outlive the reader.
@@ -151,6 +154,10 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
 
   /// Whether a merged split is behind or unreachable, or the events of such a period are not all processed. Any thread.
   [[nodiscard]] bool has_backlog();
+  /// Whether every split was read to its end, all input is processed, and no outage holds the clock.
+  [[nodiscard]] bool is_caught_up();
+  /// The driver of an independent task updates them, and places() preserves them.
+  [[nodiscard]] InputTimes& input_times() { return input_times_; }
   /// Whether the merge holds events that only places() can preserve.
   [[nodiscard]] bool holds_unjournaled_events() const;
   /// For a run that ends without a checkpoint: stops waiting, and adds some of those events to the empty builder.
@@ -487,6 +494,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
 
   std::vector<SourceRun> source_runs_;
   std::vector<Outlier> outliers_;
+  InputTimes input_times_;
   ClockGuard stray_guard_;  // only its limit is used, for lines of unknown origin
   std::optional<std::int64_t>
       probation_ends_at_;                  // as Clock::now(); INT64_MAX: the end is on its way through the journal

@@ -183,6 +183,7 @@ Result<void> Intake::note_end() { return record(end_entry, {}); }
 Result<bool> Intake::note_tick(EventTime clock) {
   // Messages on their way may say that it was not silent.
   if (!batches_.empty() || !kept_.empty() || open_records_.has_event()) return false;
+  if (options_.awaits_peers && options_.awaits_peers()) return false;
   // A replay has the ticks of then, and no others.
   if (options_.is_replay) return false;
   if (holds_clock() || (is_merging() && !merge_->horizon_admits(clock.ns))) return false;

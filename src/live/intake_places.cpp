@@ -72,6 +72,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
         verdicts.remove_prefix(std::min(verdicts.size(), verdict.size() + 1));
         read_number(verdict, arrival_line, last_arrival_);
         read_number(verdict, answers_line, first_answers_);
+        input_times_.load(verdict);
         if (verdict.starts_with(guard_line)) VARPULIS_CHECK(load_guard(verdict));
         if (verdict.starts_with(merge_line)) merge_index = verdict.substr(merge_line.size());
         const std::size_t end = verdict.find(' ');
@@ -130,7 +131,7 @@ std::vector<codec::InputPlace> Intake::places() const {
   if (last_arrival_ != INT64_MIN) verdicts += fmt::format("{}{}\n", arrival_line, last_arrival_);
   if (options_.answers != nullptr && has_begun_)
     verdicts += fmt::format("{}{}\n", answers_line, options_.answers->first_needed());
-  if (last_arrival_ != INT64_MIN) verdicts += save_guards();
+  if (last_arrival_ != INT64_MIN) verdicts += save_guards() + input_times_.save();
   if (is_merging()) {
     append_base64(verdicts += merge_line, save_merge_index());
     verdicts += '\n';

@@ -206,6 +206,19 @@ bool Intake::holds_clock() {
   return !unreachable_source(0).empty() || outages_.holds_clock(clock_.now());
 }
 
+bool Intake::is_caught_up() {
+  if (!has_started_ || !lines_.empty() || !batches_.empty() || !kept_.empty() || open_records_.has_event())
+    return false;
+  if (holds_clock() || is_merging()) return false;
+  const MutexLock lock(mutex_);
+  if (queue_wait_list() || !waiting_.empty()) return false;
+  const auto is_open = [](const SplitStatus& split) { return split.state != catalog::SplitState::caught_up; };
+  for (std::size_t i = 0; i < origins_.size() && origins_[i]->type != nullptr; ++i) {
+    if (std::ranges::any_of(splits_->status(i).splits, is_open)) return false;
+  }
+  return true;
+}
+
 std::string Intake::unreachable_source(std::int64_t duration_min) {
   const MutexLock lock(mutex_);
   for (const std::unique_ptr<Origin>& origin : origins_) {

@@ -98,7 +98,9 @@ void SourceMonitor::find_unread(Source& source, const data::Epoch& epoch, const 
     if (type == data::Epoch::no_type) continue;
     if (type != previous) {
       const std::string& name = *epoch.types[type].type;
-      if (name.starts_with(plan::time_mark_prefix)) continue;
+      // A peer mark shows that another task has read an event of this input.
+      if (name.starts_with(plan::time_mark_prefix) && name[plan::time_mark_prefix.size()] != plan::peer_prefix)
+        continue;
       if (plan.projection.find(name) != nullptr || name == Backfill::covered_type) {
         quality.is_read = true;
         quality.unread = 0;
