@@ -8,13 +8,35 @@ namespace varpulis::server {
 namespace {
 
 /// A partial total would look like a complete one, so any error fails the request.
+template <typename Answer, typename Combine>
+auto gather_total(std::size_t count, hosting::Runner::Done<Answer> done, Combine combine) {
+  return gather<Result<Answer>>(
+      count, [done = std::move(done), combine = std::move(combine)](std::vector<Result<Answer>> answers) {
+        if (const Result<void> all = first_error(answers); !all) return done(all.error());
+        std::vector<Answer> parts;
+        parts.reserve(answers.size());
+        for (Result<Answer>& each : answers) parts.push_back(std::move(*each));
+        done(combine(std::move(parts)));
+      });
+}
+
 template <typename Answer>
-auto gather_total(std::size_t count, hosting::Runner::Done<Answer> done) {
-  return gather<Result<Answer>>(count, [done = std::move(done)](std::vector<Result<Answer>> answers) {
-    if (const Result<void> all = first_error(answers); !all) return done(all.error());
-    for (std::size_t i = 1; i < answers.size(); ++i) add_task_answer(*answers.front(), *answers[i]);
-    done(std::move(answers.front()));
-  });
+Answer sum_of_parts(std::vector<Answer> parts) {
+  for (std::size_t i = 1; i < parts.size(); ++i) add_task_answer(parts.front(), parts[i]);
+  return std::move(parts.front());
+}
+
+/// For messages about what a mode lacks.
+struct TaskModeText {
+  std::string_view pipeline, setting;
+};
+
+TaskModeText task_mode_text(const tenancy::Program& pipeline) {
+  if (!pipeline.partitioning.is_independent)
+    return {"a pipeline whose tasks read their own input partitions", "`partitioned_by`"};
+  return {"a pipeline with independent tasks", pipeline.partitioning.is_hashed
+                                                   ? "`--partition-mode independent`"
+                                                   : "`--partition-mode independent` and `partitioned_by`"};
 }
 
 class SourceTasks final : public hosting::Worker {
@@ -24,10 +46,17 @@ class SourceTasks final : public hosting::Worker {
   [[nodiscard]] std::optional<hosting::Status> status(std::string_view id) const override {
     std::optional<hosting::Status> total = inner_.status(id);
     if (!total) return total;
-    for (const auto& task : directory_.source_tasks(id))
-      add_task_status(*total,
-                      inner_.status(task->id).value_or(hosting::Status{.state = hosting::Status::State::stopped}),
-                      task->name);
+    auto tasks = directory_.source_tasks(id);
+    if (tasks.empty()) return total;
+    // Readers come first, because their trouble explains that of the tasks.
+    const std::size_t readers = tasks.size() - std::min<std::size_t>(tasks.front()->partitioning.count, tasks.size());
+    std::ranges::rotate(tasks, tasks.end() - static_cast<std::ptrdiff_t>(readers));
+    for (std::size_t i = 0; i < tasks.size(); ++i) {
+      hosting::Status own =
+          inner_.status(tasks[i]->id).value_or(hosting::Status{.state = hosting::Status::State::stopped});
+      if (readers > 0) omit_internal_status(own, i < readers);
+      add_task_status(*total, own, tasks[i]->name);
+    }
     return total;
   }
 
@@ -138,6 +167,16 @@ class SourceTasks final : public hosting::Worker {
   Result<void> renew_row_numbers(const std::string& id) override { return inner_.renew_row_numbers(id); }
 
  private:
+  struct Parts {
+    std::shared_ptr<const tenancy::Program> pipeline;
+    std::vector<std::string> ids;  // as ids_of()
+
+    /// For calls about events, which pass through a reader and then a task.
+    [[nodiscard]] std::span<const std::string> without_readers() const {
+      return std::span(ids).first(std::min(ids.size(), std::size_t{1} + pipeline->partitioning.count));
+    }
+  };
+
   [[nodiscard]] static bool has_tasks(const hosting::Assignment& program) {
     return program.has_stateful_tasks && !program.task;
   }
@@ -150,7 +189,7 @@ class SourceTasks final : public hosting::Worker {
     return is_placed;
   }
 
-  /// The pipeline, then its tasks.
+  /// The pipeline, then its tasks, then its readers.
   [[nodiscard]] std::vector<std::string> ids_of(const std::string& id) const {
     std::vector<std::string> ids{id};
     for (const auto& task : directory_.source_tasks(id)) ids.push_back(task->id);
@@ -174,16 +213,21 @@ class SourceTasks final : public hosting::Worker {
   void start_all(const hosting::Assignment& program, Start how, Done<void> opened, Done<hosting::Recovery> started) {
     const std::vector<hosting::Assignment> parts = parts_of(program);
     const auto each_opened = gather_errors(parts.size(), std::move(opened));
-    const auto each_started = gather_total<hosting::Recovery>(parts.size(), std::move(started));
+    const auto each_started = gather_total<hosting::Recovery>(
+        parts.size(), std::move(started), [tasks = program.partitions](std::vector<hosting::Recovery> all) {
+          for (std::size_t reader = std::size_t{1} + tasks; reader < all.size(); ++reader)
+            all[reader].saved_events = all[reader].journalled_events = 0;
+          return sum_of_parts(std::move(all));
+        });
     for (std::size_t i = 0; i < parts.size(); ++i) inner_.start(parts[i], how, each_opened[i], each_started[i]);
   }
 
   void dispatch(hosting::Calls::Pending pending) override {
     std::visit(
         [this](auto& each) {
-          const std::vector<std::string> ids = ids_of(each.first.program);
-          if (ids.size() == 1) inner_.call(std::move(each.first), std::move(each.second));
-          else this->call_all(ids, each.first, each.second);
+          const Parts parts{.pipeline = directory_.program(each.first.program), .ids = ids_of(each.first.program)};
+          if (!parts.pipeline || parts.ids.size() == 1) inner_.call(std::move(each.first), std::move(each.second));
+          else this->call_all(parts, each.first, each.second);
         },
         pending);
   }
@@ -191,47 +235,77 @@ class SourceTasks final : public hosting::Worker {
   template <typename Request, typename... Supported>
   static constexpr bool is_one_of = (std::same_as<Request, Supported> || ...);
 
-  template <typename Request>
-  void call_all(const std::vector<std::string>& ids, const Request& request,
-                const Done<typename Request::Answer>& done) {
-    if constexpr (is_one_of<Request, hosting::NumbersCall, hosting::RecentCall, hosting::RecentEventsCall,
-                            hosting::SampleCall, hosting::ListCheckpointsCall, hosting::ReadLettersCall,
-                            hosting::RemoveLettersCall, hosting::ReplayLettersCall>) {
-      const auto answered = gather_total<typename Request::Answer>(ids.size(), done);
-      for (std::size_t i = 0; i < ids.size(); ++i) {
-        Request own = request;
-        own.program = ids[i];
-        inner_.call(std::move(own), answered[i]);
-      }
-    } else {
-      done(Error(ErrorCode::invalid_argument,
-                 fmt::format("`{}` is not available for a pipeline whose tasks read their own input partitions. Hint: "
-                             "use `varpulis backup` and `varpulis restore`, or deploy without `partitioned_by`",
-                             Request::name)));
+  template <typename Request, typename Combine>
+  void call_each(std::span<const std::string> ids, const Request& request, const Done<typename Request::Answer>& done,
+                 Combine combine) {
+    const auto answered = gather_total<typename Request::Answer>(ids.size(), done, std::move(combine));
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      Request own = request;
+      own.program = ids[i];
+      inner_.call(std::move(own), answered[i]);
     }
   }
 
-  void call_all(const std::vector<std::string>& ids, hosting::RecentEventsCall request,
-                const Done<live::RecentEvents>& done) {
-    request.stretch.events_max /= ids.size() - 1;
-    request.stretch.bytes_max /= ids.size() - 1;
-    call_all<hosting::RecentEventsCall>(ids, request, done);
+  template <typename Request>
+  void call_all(const Parts& parts, const Request& request, const Done<typename Request::Answer>& done) {
+    if constexpr (is_one_of<Request, hosting::RecentCall, hosting::ListCheckpointsCall, hosting::ReadLettersCall,
+                            hosting::RemoveLettersCall, hosting::ReplayLettersCall>) {
+      call_each(parts.ids, request, done, &sum_of_parts<typename Request::Answer>);
+    } else {
+      const TaskModeText mode = task_mode_text(*parts.pipeline);
+      done(Error(
+          ErrorCode::invalid_argument,
+          fmt::format(
+              "`{}` is not available for {}. Hint: use `varpulis backup` and `varpulis restore`, or deploy without {}",
+              Request::name, mode.pipeline, mode.setting)));
+    }
   }
 
-  static void call_all(const std::vector<std::string>& /*ids*/, const hosting::RecordedInputCall& /*request*/,
+  void call_all(const Parts& parts, const hosting::NumbersCall& request, const Done<hosting::Numbers>& done) {
+    call_each(parts.ids, request, done, [pipeline = parts.pipeline](std::vector<hosting::Numbers> all) {
+      return total_numbers(*pipeline, std::move(all));
+    });
+  }
+
+  void call_all(const Parts& parts, const hosting::SampleCall& request, const Done<hosting::Sample>& done) {
+    call_each(parts.without_readers(), request, done, &sum_of_parts<hosting::Sample>);
+  }
+
+  void call_all(const Parts& parts, hosting::RecentEventsCall request, const Done<live::RecentEvents>& done) {
+    const live::Stretch whole = request.stretch;
+    const std::size_t tasks = parts.pipeline->partitioning.count;
+    if (parts.pipeline->partitioning.is_independent) {
+      // With many tasks, equal shares would cut off a busy key long before the limit is reached.
+      constexpr std::size_t shares_max = 4;
+      request.stretch.bytes_max /= (tasks + shares_max - 1) / shares_max;
+    } else {
+      request.stretch.events_max /= tasks;
+      request.stretch.bytes_max /= tasks;
+    }
+    call_each(parts.without_readers(), request, done, [whole](const std::vector<live::RecentEvents>& all) {
+      live::RecentEvents total = all.front();
+      for (const live::RecentEvents& task : std::span(all).subspan(1)) {
+        add_task_answer(total, task);
+        keep_latest(total, whole);
+      }
+      return total;
+    });
+  }
+
+  static void call_all(const Parts& parts, const hosting::RecordedInputCall& /*request*/,
                        const Done<live::RecordedInput>& done) {
-    done(Error(ErrorCode::invalid_argument,
-               "a pipeline whose tasks read their own input partitions has no single recording. Hint: verify a "
-               "deployment without `partitioned_by`, or a recording of `varpulis run --record`"));
+    const TaskModeText mode = task_mode_text(*parts.pipeline);
+    done(Error(ErrorCode::invalid_argument, fmt::format("{} has no single recording. Hint: verify a deployment without "
+                                                        "{}, or a recording of `varpulis run --record`",
+                                                        mode.pipeline, mode.setting)));
   }
 
   /// Any task may hold the whole page and all that precedes it.
-  void call_all(const std::vector<std::string>& ids, hosting::ReadLettersCall request,
-                const Done<letters::Letters::Page>& done) {
+  void call_all(const Parts& parts, hosting::ReadLettersCall request, const Done<letters::Letters::Page>& done) {
     const std::size_t first = std::exchange(request.offset, 0);
     request.letters_max += std::min(first, SIZE_MAX - request.letters_max);
     call_all<hosting::ReadLettersCall>(
-        ids, request, [first, last = request.letters_max, done](Result<letters::Letters::Page> page) {
+        parts, request, [first, last = request.letters_max, done](Result<letters::Letters::Page> page) {
           if (page) {
             std::vector<letters::Letter>& all = page->letters;
             all.resize(std::min(all.size(), last));

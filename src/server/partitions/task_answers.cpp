@@ -1,6 +1,7 @@
 #include "server/partitions/task_answers.h"
 
 #include "hosting/results.h"
+#include "live/route_plan.h"
 
 namespace varpulis::server {
 namespace {
@@ -102,6 +103,70 @@ void add_task_sink(live::SinkStatistics& total, const live::SinkStatistics& task
   total.state = task.state;
 }
 
+/// What tasks and readers have in common.
+void add_task_input(hosting::Numbers& total, const hosting::Numbers& task) {
+  total.read += task.read;
+  add_by_name(total.input.connectors, task.input.connectors, &live::Intake::Statistics::Connector::name,
+              &add_task_source);
+  total.input.waiting_bytes += task.input.waiting_bytes;
+  total.input.behind_ns = std::max(total.input.behind_ns, task.input.behind_ns);
+  add_by_name(total.quality, task.quality, &live::SourceQuality::connector, &live::add_task_quality);
+  total.measured.checkpoints.add(task.measured.checkpoints);
+  total.checkpoint_age = std::max(total.checkpoint_age, task.checkpoint_age);
+  if (task.memory && (!total.memory || task.memory->ratio() > total.memory->ratio())) total.memory = task.memory;
+}
+
+bool is_route_name(const std::string& connector) { return connector.starts_with(live::route_connector_name({})); }
+
+/// The sources of the program, which the readers have in place of the tasks.
+std::vector<sema::BoundSource> sources_of_readers(std::span<const hosting::Numbers> readers) {
+  std::vector<sema::BoundSource> all;
+  for (const hosting::Numbers& reader : readers) {
+    if (!reader.plan) continue;
+    const std::size_t known = all.size();
+    for (const sema::BoundSource& source : reader.plan->sources) {
+      if (std::ranges::count(std::span(all).first(known), source.connector, &sema::BoundSource::connector) == 0)
+        all.push_back(source);
+    }
+  }
+  return all;
+}
+
+/// Adds the readers to the total of the tasks, and hides the routes between them.
+void add_readers(hosting::Numbers& total, std::span<hosting::Numbers> readers) {
+  std::uint64_t in_transit = 0;
+  std::erase_if(total.input.connectors, [&in_transit](const auto& each) {
+    if (!is_route_name(each.name)) return false;
+    in_transit += each.waiting;
+    return true;
+  });
+  // Only the tasks know which events missed a deadline. The readers report fast clocks and unread types.
+  live::SourceQuality disorder;
+  std::erase_if(total.quality, [&disorder](const live::SourceQuality& each) {
+    if (!is_route_name(each.connector)) return false;
+    live::add_task_quality(disorder, {.connector = {}, .out_of_order = each.out_of_order, .recent = each.recent});
+    return true;
+  });
+  for (hosting::Numbers& reader : readers) {
+    reader.read.events = 0;
+    add_task_input(total, reader);
+    for (const live::SinkStatistics& route : reader.sinks) in_transit += route.waiting;
+  }
+  // A routed row does not name its connector.
+  for (live::Intake::Statistics::Connector& source : total.input.connectors) {
+    if (source.name.empty()) continue;
+    source.waiting += std::exchange(in_transit, 0);
+    disorder.connector += (disorder.connector.empty() ? "" : ", ") + source.name;
+  }
+  if (disorder.out_of_order > 0)
+    add_by_name(total.quality, {disorder}, &live::SourceQuality::connector, &live::add_task_quality);
+  // A coordinator has the plan of the whole program already.
+  if (!total.plan || std::ranges::none_of(total.plan->sources, &is_route_name, &sema::BoundSource::connector)) return;
+  auto whole = std::make_shared<plan::Plan>(*total.plan);
+  whole->sources = sources_of_readers(readers);
+  total.plan = std::move(whole);
+}
+
 }  // namespace
 
 void add_task_status(hosting::Status& total, const hosting::Status& task, std::string_view name) {
@@ -116,6 +181,33 @@ void add_task_status(hosting::Status& total, const hosting::Status& task, std::s
   }
 }
 
+void omit_internal_status(hosting::Status& status, bool is_reader) {
+  if (is_reader) status.events = status.outputs = 0;
+  else if (is_route_name(status.stall.connector))
+    status.stall = {"task_unavailable",
+                    "a reader does not deliver its input. Hint: check the pipeline's sources, and its readers with "
+                    "`varpulis scale`"};
+}
+
+hosting::Numbers total_numbers(const tenancy::Program& pipeline, std::vector<hosting::Numbers> parts) {
+  hosting::Numbers total = std::move(parts.front());
+  const std::span tasks =
+      std::span(parts).subspan(1, std::min<std::size_t>(pipeline.partitioning.count, parts.size() - 1));
+  for (const hosting::Numbers& task : tasks) add_task_answer(total, task);
+  if (pipeline.partitioning.readers > 0) add_readers(total, std::span(parts).subspan(1 + tasks.size()));
+  return total;
+}
+
+void keep_latest(live::RecentEvents& events, const live::Stretch& stretch) {
+  std::string_view rest = events.lines;
+  for (; events.count > 0 && (events.count > stretch.events_max || rest.size() > stretch.bytes_max); --events.count)
+    rest.remove_prefix(rest.find('\n') + 1);
+  if (rest.size() == events.lines.size()) return;
+  events.is_cut = true;
+  events.first = line_timestamp(rest);
+  events.lines.erase(0, events.lines.size() - rest.size());
+}
+
 void add_task_answer(hosting::Recovery& total, const hosting::Recovery& task) {
   add_members(total, task, &hosting::Recovery::saved_events, &hosting::Recovery::journalled_events);
   std::ranges::copy(task.damaged, std::back_inserter(total.damaged));
@@ -128,20 +220,13 @@ void add_task_answer(hosting::Numbers& total, const hosting::Numbers& task) {
   load.events = task.engine.events;
   for (const engine::StreamStatistics& stream : task.engine.streams) load.state_bytes += stream.state.bytes;
 
-  total.read += task.read;
-  add_by_name(total.input.connectors, task.input.connectors, &live::Intake::Statistics::Connector::name,
-              &add_task_source);
-  total.input.waiting_bytes += task.input.waiting_bytes;
-  total.input.behind_ns = std::max(total.input.behind_ns, task.input.behind_ns);
-  add_by_name(total.quality, task.quality, &live::SourceQuality::connector, &live::add_task_quality);
+  add_task_input(total, task);
   add_by_name(total.sinks, task.sinks, &live::SinkStatistics::connector, &add_task_sink);
 
   for (const auto& [type, count] : task.measured.events) total.measured.events[type] += count;
   for (const auto& [type, count] : task.measured.outputs) total.measured.outputs[type] += count;
   total.measured.steps.add(task.measured.steps);
-  total.measured.checkpoints.add(task.measured.checkpoints);
-  total.checkpoint_age = std::max(total.checkpoint_age, task.checkpoint_age);
-  if (task.memory && (!total.memory || task.memory->ratio() > total.memory->ratio())) total.memory = task.memory;
+  total.queue_pressure = std::max(total.queue_pressure, task.queue_pressure);
   total.plan = task.plan;  // with the sources
 }
 
