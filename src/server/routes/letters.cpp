@@ -3,6 +3,7 @@
 #include "codec/bad_record.h"
 #include "server/body.h"
 #include "server/list_answer.h"
+#include "server/partitions/task_letters.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 
@@ -112,8 +113,8 @@ void replay_letters(Services& services, const CallPtr& call, const ProgramPtr& r
   const std::optional<letters::Filter> filter = filter_in(*call);
   if (!filter) return;
   if (!services.worker.keeps_state()) return refuse_unkept_letters(*call);
-  services.worker.call(hosting::ReplayLettersCall{running->id, {.filter = *filter, .all_to_input = !to.empty()}},
-                       [call, running](const Result<letters::Replayed>& done) { answer_replay(call, *running, done); });
+  replay_by_key(services, running, {.filter = *filter, .all_to_input = !to.empty()},
+                [call, running](const Result<letters::Replayed>& done) { answer_replay(call, *running, done); });
 }
 
 void mend_letter(Services& services, const CallPtr& call) {
@@ -131,10 +132,9 @@ void mend_letter(Services& services, const CallPtr& call) {
                         "`record` is empty. Hint: pass the edited record, or use DELETE to discard the "
                         "dead letter");
   if (!services.worker.keeps_state()) return refuse_unkept_letters(*call);
-  hosting::ReplayLettersCall request{
-      running->id, {.filter = {}, .all_to_input = body->json("to") == R"("input")", .mended = *record}};
-  request.replay.filter.ids = {*letter};
-  services.worker.call(request, [call, running, letter = *letter](const Result<letters::Replayed>& done) {
+  hosting::Replay replay{.filter = {}, .all_to_input = body->json("to") == R"("input")", .mended = *record};
+  replay.filter.ids = {*letter};
+  replay_by_key(services, running, replay, [call, running, letter = *letter](const Result<letters::Replayed>& done) {
     if (done) answer_mended(*call, letter, *done);
     else refuse_replay(*call, *running, done.error());
   });
