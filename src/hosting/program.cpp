@@ -56,6 +56,7 @@ void Program::use(std::shared_ptr<const plan::Plan> plan) {
   if (plan->sources.empty()) expects_requests_ = true;
   plan_ = std::move(plan);
   if (alerts_) alerts_->use(plan_);
+  if (role().reads_partitions) key_sampler_.emplace(*plan_, surroundings_.clock.now());
   trusts_clocks_ =
       role().reports_times() && std::ranges::all_of(plan_->sources, [this](const sema::BoundSource& source) {
         return sema::input_settings_of(source.connector, plan_->sources, plan_->input).trust_clocks;
@@ -207,6 +208,7 @@ live::Instance::Options Program::instance_options() {
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
             samples_.look_at(epoch);
+            if (key_sampler_) key_sampler_->observe(epoch, surroundings_.clock.now());
             if (role().reports_times()) observe_times(epoch);
             if (role().gets_marks() && epoch.ticks > 0) count_requested_marks(epoch);
             if (alerts_) alerts_->begin_epoch(epoch, *instance_);
@@ -504,6 +506,7 @@ Numbers Program::numbers() {
   numbers.read = intake->counts();
   numbers.input = intake->statistics();
   if (role().gets_marks()) omit_marks(numbers.input);
+  if (key_sampler_) numbers.key_samples = key_sampler_->samples(surroundings_.clock.now());
   numbers.quality = instance_->source_quality();
   return numbers;
 }

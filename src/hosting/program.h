@@ -335,6 +335,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   live::Meter meter_;
   std::optional<AlertCollector> alerts_;  // none: they are not stored
   StreamSamples samples_;
+  std::optional<live::KeySampler> key_sampler_;
   std::shared_ptr<journal::ProgramJournal> journal_;  // null: nothing is kept
   std::unique_ptr<Sink> sink_;
   std::unique_ptr<Saver> saver_;

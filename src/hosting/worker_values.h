@@ -15,6 +15,7 @@
 #include "journal/journal.h"
 #include "letters/filter.h"
 #include "live/intake.h"
+#include "live/key_sampler.h"
 #include "live/meter.h"
 #include "live/port.h"
 #include "live/source_quality.h"
@@ -114,7 +115,9 @@ struct Numbers {
   double queue_pressure = 0;                    // how full the queue of events that clients hand over is, 0 to 1
   std::shared_ptr<const plan::Plan> plan = {};  // of the version that these numbers are of
   std::vector<live::SourceQuality> quality = {};
-  std::optional<MemoryPressure> memory = {};  // none: it is not near a limit
+  std::optional<MemoryPressure> memory = {};      // none: it is not near a limit
+  std::vector<live::KeySample> key_samples = {};  // of a task that reads its own partitions
+  std::vector<Cause> key_conflicts = {};          // between those samples; only in the total of a pipeline
 };
 
 /// What an independent task reports to the time keeper of its pipeline.

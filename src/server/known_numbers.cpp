@@ -142,7 +142,9 @@ KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {
   entry.history.silence.add_issues(known.input_issues, entry.date);
   entry.history.evictions.add_issues(known.input_issues, entry.date);
   entry.losses.add_issues(known.input_issues, entry.date);
-  if (entry.numbers) entry.order.add_issues(known.input_issues, *entry.numbers, entry.date);
+  if (!entry.numbers) return known;
+  for (const hosting::Cause& conflict : entry.numbers->key_conflicts) known.input_issues.push_back({.cause = conflict});
+  entry.order.add_issues(known.input_issues, *entry.numbers, entry.date);
   return known;
 }
 

@@ -2,6 +2,7 @@
 
 #include "hosting/results.h"
 #include "live/route_plan.h"
+#include "server/health/key_conflicts.h"
 
 namespace varpulis::server {
 namespace {
@@ -194,6 +195,7 @@ hosting::Numbers total_numbers(const tenancy::Program& pipeline, std::vector<hos
   const std::span tasks =
       std::span(parts).subspan(1, std::min<std::size_t>(pipeline.partitioning.count, parts.size() - 1));
   for (const hosting::Numbers& task : tasks) add_task_answer(total, task);
+  total.key_conflicts = key_conflicts(pipeline.name, tasks);
   if (pipeline.partitioning.readers > 0) add_readers(total, std::span(parts).subspan(1 + tasks.size()));
   return total;
 }
