@@ -243,7 +243,8 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
                            {.generation = program.generation,
                             .replica = program.replica,
                             .awaits_backfill = program.awaits_backfill,
-                            .tasks = host_.tasks_of(program)}));
+                            .tasks = host_.tasks_of(program),
+                            .role = TaskRole::of(program)}));
   add_run(program, **plan, started);
   return started;
 }

@@ -12,6 +12,7 @@
 #include "live/identity.h"
 #include "live/kept_events.h"
 #include "live/recorded_checkpoints.h"
+#include "live/task_plans.h"
 #include "os/file_system.h"
 #include "os/signals.h"
 #include "runtime/tasks/task_failure.h"
@@ -405,6 +406,7 @@ Result<Program::Next> Program::step() {
 /// Until when its quota lets it take nothing; none: it goes on. Time stands still for it, so that nothing seems to be missing that only waits.
 Program::Next Program::throttle() {
   if (!surroundings_.allow || plan_->sources.empty()) return {};
+  if (live::reader_role(plan_) != nullptr) return {};  // its tasks count the events, and apply backpressure
   const std::int64_t now = surroundings_.clock.now();
   if (now >= throttled_until_) {
     const Allowance allowance = surroundings_.allow(std::exchange(brought_, 0));

@@ -16,7 +16,8 @@ class TaskInputTest : public testing::Test {
   TaskInputTest() {
     ops::register_operators(catalog_);
     const engine::Compilation compiled = engine::compile(
-        "main.vpl", "stream Lost = Start -> NOT Done .partition_by(k) .within(1m) .emit()", catalog_, {});
+        "main.vpl", "stream Lost = Start as s -> NOT Done where k == s.k .partition_by(k) .within(1m) .emit()",
+        catalog_, {});
     input = *TaskInput::open(*compiled.plan, tasks,
                              [this](std::uint32_t task, const auto& elements, const auto& /*keys*/, const auto& done) {
                                if (refusing.contains(task)) return done(Error(ErrorCode::limit_exceeded, "full"));

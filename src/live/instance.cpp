@@ -5,6 +5,7 @@
 #include "live/input_declarations.h"
 #include "live/instance_exit.h"
 #include "live/kept_events.h"
+#include "live/route_plan.h"
 #include "live/source_monitor.h"
 #include "live/task_plans.h"
 
@@ -117,10 +118,19 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
                                .identity = surroundings_.identity,
                                .generation = surroundings_.generation,
                                .permissions = surroundings_.permissions};
+  const auto as_task = [this]() -> ProgressReporter::Task {
+    if (!has_state() || !intake_ || !intake_->has_started()) return {};
+    return {.engine = &engine(),
+            .probe = exit_.get(),
+            .bytes_read = intake_->bytes_read(),
+            .max_delay = options_.engine.max_delay};
+  };
   const auto open_route = [&](const catalog::ConnectorSettings& settings) {
-    return open_route_port(settings.connector, surroundings_.routes->open_sink(settings, surroundings_.is_current),
-                           *surroundings_.clock, host,
-                           [this] { return !intake_ || !intake_->has_started() || intake_->has_backlog(); });
+    const RouteSpec route = route_in(settings.parameters);
+    return open_route_port(
+        settings.connector, surroundings_.routes->open_sink(settings, surroundings_.is_current), *surroundings_.clock,
+        host, [this] { return !intake_ || !intake_->has_started() || intake_->has_backlog(); },
+        route.is_awaited ? std::make_unique<ProgressReporter>(route.id, as_task) : nullptr);
   };
   VARPULIS_TRY(SinkPorts ports, SinkPorts::open(plan, *surroundings_.catalog, host, *surroundings_.clock,
                                                 receipts_ ? &*receipts_ : nullptr, open_route, options_.alert_gate));

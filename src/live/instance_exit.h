@@ -1,6 +1,7 @@
 #pragma once
 // All that leaves an instance passes here: to its driver, to sinks, to the file of dead letters, into checkpoints.
 #include "catalog/alert_lifecycle.h"
+#include "engine/output_time_probe.h"
 #include "engine/silent_sink.h"
 #include "live/backfill.h"
 #include "live/instance.h"
@@ -9,7 +10,10 @@
 
 namespace varpulis::live {
 
-class Instance::Exit final : public engine::OutputSink, public catalog::AlertLifecycleObserver, public Outlets {
+class Instance::Exit final : public engine::OutputSink,
+                             public engine::OutputTimeProbe,
+                             public catalog::AlertLifecycleObserver,
+                             public Outlets {
  public:
   explicit Exit(Instance& instance) : instance_(instance) {}
 

@@ -149,6 +149,7 @@ void Intake::use(const plan::Plan& plan) {
   {
     const MutexLock lock(mutex_);
     splits_->configure(policies);
+    expect_tasks(plan);
   }
   stray_guard_.configure(plan.input, false);
   for (const std::unique_ptr<Origin>& origin : origins_) {

@@ -40,6 +40,7 @@ namespace varpulis::live {
 class Backfill;
 struct HistoryPart;
 class SplitMerge;
+struct WaitList;
 struct SplitKey;
 class SplitTracker;
 class TimeScanner;
@@ -400,6 +401,9 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::vector<std::int64_t> scan_times(const std::deque<Lines>& batch, const SplitKey& split);
   void admit(Origin& origin, std::string_view part, std::deque<Lines> lines);
   void enqueue(std::unique_ptr<QueuedBatch> batch);
+  void open_wait_list(WaitList list, std::uint64_t entry, EventTime arrival);
+  void expect_tasks(const plan::Plan& plan) VARPULIS_REQUIRES(mutex_);
+  void limit_task_rows() VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] std::optional<std::uint64_t> next_entry() const;
   [[nodiscard]] Result<void> decode_merged(data::EpochBuilder& builder, std::size_t positions_max);
   [[nodiscard]] Result<std::size_t> decode_queued(QueuedBatch& batch, std::size_t count_max,
@@ -498,6 +502,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   ClockGuard stray_guard_;  // only its limit is used, for lines of unknown origin
   std::optional<std::int64_t>
       probation_ends_at_;                  // as Clock::now(); INT64_MAX: the end is on its way through the journal
+  std::vector<std::string> task_types_;    // that awaited routes deliver
   std::unique_ptr<SplitMerge> merge_;      // its events follow lines_
   QueuedBatch* decoding_batch_ = nullptr;  // null: the first of lines_ is being decoded
   std::optional<EventTime> passed_time_;   // the latest event that was kept from advancing the engine clock

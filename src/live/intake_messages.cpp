@@ -69,7 +69,7 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   if (batch.connector == wait_list_connector) {
     std::optional<WaitList> list = WaitList::decode(batch.place);
     VARPULIS_ASSERT(list.has_value());  // checked like every batch: see is_well_formed()
-    merge_->wait_for(std::move(*list));
+    open_wait_list(std::move(*list), number, {batch.arrival});
     return {};
   }
   // Guests have no connector, and their keys where others have a place.

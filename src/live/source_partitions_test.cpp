@@ -15,9 +15,10 @@ std::shared_ptr<const plan::Plan> reading_from(const std::string& type, const st
   return own;
 }
 
-constexpr const char* keyed_absence = "stream S = A as a -> NOT B .partition_by(k) .within(1m) .emit(k: a.k)";
+constexpr const char* keyed_absence =
+    "stream S = A as a -> NOT B where k == a.k .partition_by(k) .within(1m) .emit(k: a.k)";
 constexpr const char* patient_absence =
-    "stream S = A as a -> NOT B .partition_by(k) .within(1m) .watermark(out_of_order: 5s) .emit(k: a.k)";
+    "stream S = A as a -> NOT B where k == a.k .partition_by(k) .within(1m) .watermark(out_of_order: 5s) .emit(k: a.k)";
 
 TEST(IndependentTasks, run_keyed_rules) {
   for (const char* const rules :
@@ -31,6 +32,7 @@ TEST(IndependentTasks, leave_rules_that_combine_keys_to_a_downstream_pipeline) {
   for (const char* const rules :
        {"stream S = A .window(1m) .aggregate(n: count()) .emit(n: n)",
         "stream S = A .partition_by(k) .window(1m, align: true) .aggregate(n: count()) .top(3, by: n desc) .emit()",
+        "stream S = A as a -> NOT B .partition_by(k) .within(1m) .emit(k: a.k)",
         "event B:\n    k: int?\nstream S = A as a -> NOT B .partition_by(k) .within(1m) .emit(k: a.k)"}) {
     const auto input = independent_input(*reading_from("kafka", rules), 8);
     ASSERT_FALSE(input.ok()) << rules;

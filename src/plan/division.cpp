@@ -23,13 +23,13 @@ bool uses_model(const catalog::BoundOperator& op) {
   return op.name == "score" || (op.name == "fork" && op.spec->describe().find("score(") != std::string::npos);
 }
 
-/// Whether the declaration of a negated type says that its events can lack the key.
-bool declares_keyless_negation(const Plan& plan, const catalog::PatternDescription& pattern) {
+/// Whether all negated types declare the key as a required field.
+bool negated_types_require_key(const Plan& plan, const catalog::PatternDescription& pattern) {
   const std::string key = catalog::field_named_by(*pattern.partition);
   const auto is_required_key = [&](const auto& field) { return field.first == key && !field.second.ends_with('?'); };
-  return std::ranges::any_of(pattern.negations, [&](const catalog::PatternNegation& negation) {
+  return std::ranges::all_of(pattern.negations, [&](const catalog::PatternNegation& negation) {
     const auto declared = std::ranges::find(plan.events, negation.type, &sema::DeclaredEvent::name);
-    return declared != plan.events.end() && std::ranges::none_of(declared->fields, is_required_key);
+    return declared != plan.events.end() && std::ranges::any_of(declared->fields, is_required_key);
   });
 }
 
@@ -174,7 +174,7 @@ class Proof {
   Obstacle check_independence(const Stage& stage, std::size_t op, const StateScope& scope) {
     const catalog::PatternPtr pattern = stage.operators[op].spec->pattern();
     if (scope.cross_key == StateScope::CrossKey::cancellation) {
-      if (pattern && !declares_keyless_negation(plan_, *pattern)) return std::nullopt;
+      if (pattern && negated_types_require_key(plan_, *pattern)) return std::nullopt;
       return operator_obstacle(stage, op, "lets a negated event without the key cancel the matches of all keys",
                                scope.hint);
     }

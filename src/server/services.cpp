@@ -74,6 +74,7 @@ std::vector<std::string> Services::look_after() {
   backups.look_after();
   restores.look_after();
   live.look_after();
+  if (is_ready) time_keeper.poll();
   gateway.poll();
   const std::int64_t now = clock.now();
   if (now - looked_at_ < look_interval) return news;

@@ -23,6 +23,7 @@
 #include "server/partitions/autoscaler.h"
 #include "server/partitions/source_tasks.h"
 #include "server/partitions/task_gateway.h"
+#include "server/partitions/time_keeper.h"
 #include "server/programs.h"
 #include "server/quota.h"
 #include "server/request_reports.h"
@@ -114,6 +115,7 @@ class Services {
   HealthSampler health_sampler{directory, numbers};
   HealthHistoryStore health_history{directory, numbers, clock};
   Autoscaler autoscaler{*this};
+  TimeKeeper time_keeper{worker, directory, clock};
   ComponentHealth health;
   ConsoleFiles console;
   LiveOverviews live{*this};

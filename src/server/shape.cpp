@@ -150,7 +150,10 @@ const std::vector<NamedShape>& named_shapes() {
   static const std::vector<NamedShape> shapes = {
       {"Cause", cause, "Why a pipeline or node is not healthy, as a stable code. Later releases may add codes."},
       {"Pipeline",
-       R"({id: text, name: text, status: text, source: text, uptime_secs: int, partitions?: int, partition_mode?: "independent", scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, ingest_url?: text, ingest_urls?: [text], survives?: "its machine" | "its process", waits_for?: text, stalled?: text, degraded?: text, cause?: Cause})",
+       R"({id: text, name: text, status: text, source: text, uptime_secs: int, partitions?: int, )"
+       R"(partition_mode?: "independent", scope_level: "own" | "global", read_only: bool, global_template_id?: text, )"
+       R"(worker_id?: text, ingest_url?: text, ingest_urls?: [text], survives?: "its machine" | "its process", )"
+       R"(waits_for?: text, stalled?: text, degraded?: text, cause?: Cause})",
        "A running program with a name and an id. `status` is running, paused, stopped, or `error: ` followed by the "
        "reason. A pipeline that runs "
        "for all tenants has the scope `global`. In a cluster, `waits_for` explains why the pipeline is not accepting "
@@ -158,7 +161,8 @@ const std::vector<NamedShape>& named_shapes() {
        "why it is cut off from its input or journal and has suspended its timers. `degraded` explains why a task does "
        "not run on its assigned worker."},
       {"Scaling",
-       R"({pipeline_id: text, name: text, partitions: int, mode: "none" | "shuffle" | "source" | "independent", partition_key?: text, degraded?: text, )"
+       R"({pipeline_id: text, name: text, partitions: int, mode: "none" | "shuffle" | "source" | "independent", )"
+       "partition_key?: text, degraded?: text, "
        "workers?: int, min_workers?: int, max_workers?: int, readers?: [{name: text, worker_id?: text}], "
        "min_partitions?: int, max_partitions?: int, reason: text, last_change?: text, last_change_at?: time, "
        "busiest_task?: text, busiest_task_share?: number, tasks?: [{name: text, worker_id?: text, events?: int, "

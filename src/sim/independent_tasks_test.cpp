@@ -67,7 +67,7 @@ class IndependentRun {
   // The first field of a row names its rule and its key.
   static constexpr const char* rules = R"(connector O = other()
 stream Pairs = A as a -> B as b .within(3s) .partition_by(k) .emit(pair: a.k, opened: a.v, closed: b.v) .to(O)
-stream Lost = A as a -> NOT B .within(3s) .partition_by(k) .emit(lost: a.k, opened: a.v) .to(O)
+stream Lost = A as a -> NOT B where k == a.k .within(3s) .partition_by(k) .emit(lost: a.k, opened: a.v) .to(O)
 stream Sums = A .partition_by(k) .window(5s) .aggregate(key: last(k), total: sum(v)) .emit(summed: key, total: total) .to(O)
 )";
 

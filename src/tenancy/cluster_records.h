@@ -35,7 +35,7 @@ struct Placement {
   std::uint32_t number = 0;  // of its state in the journal of that machine; never that of another state
   std::string target = {};   // to which it moves; empty: it stays
   std::uint32_t target_number = 0;
-  std::uint32_t journal_stream = 0;  // the JetStream stream with its owner record and entries; it never changes
+  std::uint32_t journal_stream = 0;  // the JetStream stream with its owner record and entries; fixed once replicated
 
   /// True for a shuffle task, which stores nothing and therefore has the program number 0.
   [[nodiscard]] bool is_stateless() const { return id.ends_with("-0") && id.find('#') != std::string::npos; }

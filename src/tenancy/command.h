@@ -153,6 +153,7 @@ struct EndMove {
 struct Replicate {
   std::string id;
   std::uint64_t above = 0;
+  std::uint32_t journal_stream = 0;
 };
 struct RemovePlacement {
   std::string id;

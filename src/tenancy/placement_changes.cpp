@@ -134,6 +134,7 @@ Result<std::vector<Change>> placement_changes(const Replicate& command, const Co
   std::vector<Change> changes;
   VARPULIS_TRY(placement.number, take_state_number(now, changes));
   placement.is_replicated = true;
+  placement.journal_stream = command.journal_stream;
   placement.generation = std::max(placement.generation, command.above) + 1;
   end_move(placement);
   changes.emplace_back(std::make_shared<const Placement>(std::move(placement)));

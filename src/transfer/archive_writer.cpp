@@ -3,6 +3,8 @@
 #include <filesystem>
 #include <set>
 
+#include "tenancy/tasks.h"
+
 namespace varpulis::transfer {
 namespace {
 
@@ -65,17 +67,30 @@ void ArchiveWriter::add_pipelines(const tenancy::Contents& records, const std::s
     return pipeline;
   };
   std::set<std::string> routed;
+  // Readers have the highest indexes, so they follow the tasks that they send to.
+  const auto add_with_tasks = [&](Cut& cut, const std::shared_ptr<const tenancy::Program>& program) {
+    cut.push_back(listed(program));
+    if (!program->partitioning.is_independent) return;
+    for (const auto& task : tenancy::tasks_in(records.programs, program->id)) {
+      routed.insert(task->id);
+      cut.push_back(listed(task));
+    }
+  };
   for (const auto& group : records.groups.of(tenant)) {
     if (!source_.routed_pipelines || group->tenant != tenant) continue;
     Cut cut;
     for (const std::string& id : source_.routed_pipelines(*group)) {
       const auto program = records.programs.find(id);
-      if (program && program->tenant == tenant && routed.insert(id).second) cut.push_back(listed(program));
+      if (program && program->tenant == tenant && routed.insert(id).second) add_with_tasks(cut, program);
     }
     add_cut(std::move(cut));
   }
   for (const auto& program : records.programs.of(tenant)) {
-    if (!routed.contains(program->id)) add_cut(Cut(1, listed(program)));
+    if (routed.contains(program->id)) continue;
+    Cut cut;
+    if (program->partitioning.readers == 0) cut.push_back(listed(program));
+    else if (!tenancy::is_task(program->id)) add_with_tasks(cut, program);
+    add_cut(std::move(cut));
   }
 }
 

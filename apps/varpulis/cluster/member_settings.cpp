@@ -3,6 +3,7 @@
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/member_options.h"
 #include "apps/varpulis/server/server_settings.h"
+#include "cluster/releases.h"
 #include "net/http_client.h"
 #include "net/listener.h"
 #include "os/text_file.h"
@@ -66,7 +67,7 @@ Result<node::Member> own_member(const Invocation& invocation, const std::string&
   const std::string given = url.empty() || invocation.has("advertise-address")
                                 ? advertised_url(invocation, static_cast<std::uint16_t>(invocation.integer("port")))
                                 : url;
-  node::Member own{.release = std::string(version())};
+  node::Member own{.release = std::string(version()), .feature_level = cluster::own_feature_level};
   VARPULIS_TRY(own.url, coordinator_url(invocation, "advertise-address", given));
   VARPULIS_TRY(const net::HttpUrl parsed, net::HttpUrl::parse(own.url));
   own.host = parsed.server.host;

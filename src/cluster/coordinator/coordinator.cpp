@@ -253,10 +253,12 @@ void Coordinator::remove(const tenancy::Placement& placement) {
     const MutexLock lock(mutex_);
     if (removing_.size() >= removals_max || !removing_.insert(placement.id).second) return;
   }
-  scheduler_.spawn([this, id = placement.id, is_stored = placement.is_replicated && options_.storage != nullptr] {
+  scheduler_.spawn([this, id = placement.id, stream = placement.journal_stream,
+                    is_stored = placement.is_replicated && options_.storage != nullptr] {
     const OwnerRecord tombstone{.generation = OwnerRecord::retired, .process = "coordinator"};
     Result<void> removed =
-        is_stored ? Takeover(*options_.storage, id, tombstone, [this] { return !ends_; }).retire() : Result<void>();
+        is_stored ? Takeover(options_.storage->with_stream(stream), id, tombstone, [this] { return !ends_; }).retire()
+                  : Result<void>();
     if (removed) removed = change(tenancy::RemovePlacement{.id = id});
     if (!removed && removed.error().code() != ErrorCode::not_found && !ends_) {
       note_failure(id, removed.error().message(), false);

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <set>
 
+#include "cluster/coordinator/balance_schedule.h"
 #include "cluster/coordinator/migrations.h"
 #include "cluster/coordinator/roster.h"
 #include "cluster/coordinator/worker_paths.h"
@@ -26,6 +27,8 @@ class Coordinator {
     /// Why JetStream takes no pipeline yet; empty, or null: there is no such cause. Must not wait.
     std::function<std::string()> lack_of_storage = nullptr;
     std::int64_t vacancy = 0;  // as Election::vacancy()
+    /// The journal stream of an independent task, which it creates if necessary. Blocks. Null: always stream 0.
+    std::function<std::uint32_t(const Registry& registry, std::uint32_t program_number)> choose_task_stream = nullptr;
     /// The name of a coordinator below this feature level; empty, or null: there is none. Must not wait.
     std::function<std::string(std::uint64_t level)> coordinator_below = nullptr;
   };
@@ -107,8 +110,12 @@ class Coordinator {
   [[nodiscard]] Result<void> check_feature_level(const Registration& registration) const;
   // coordinator_views.cpp
   /// With only those placements for which something may have to be planned.
-  [[nodiscard]] View agenda() const;
+  [[nodiscard]] View agenda();
   [[nodiscard]] MachineView view_of(std::shared_ptr<const tenancy::Machine> record) const;
+  /// Fills View::tasks and View::independent for the tasks in View::placements.
+  void add_siblings(View& view, const tenancy::Contents& contents) const;
+  [[nodiscard]] std::vector<PlacementView> task_views(const std::string& pipeline,
+                                                      const tenancy::Contents& contents) const;
   [[nodiscard]] View machines_in(const tenancy::Contents& contents) const;
   [[nodiscard]] PlacementView view_of(const std::shared_ptr<const tenancy::Placement>& record,
                                       const tenancy::Contents& contents) const;
@@ -123,6 +130,7 @@ class Coordinator {
   Workloads workloads_;
   Migrations migrations_;
   std::set<std::string> silent_;            // machines, as told; of the thread of the rounds
+  BalanceSchedule balancing_;               // likewise
   std::int64_t failures_forgotten_at_ = 0;  // likewise
 
   mutable Mutex mutex_;

@@ -31,8 +31,12 @@ PlacementView Coordinator::view_of(const std::shared_ptr<const tenancy::Placemen
   view.wish = wish_for(view.program.get(), contents, scheduler_.date());
   view.at_owner = roster_.task(record->machine, record->number, record->generation);
   if (record->is_stateless() && view.program) view.at_owner = shuffle_task_report(*record, contents, roster_);
-  if (!view.program || record->machine.empty())
-    view.has_routes = !routes_of_member(contents, record->owner, record->program).empty();
+  if (!view.program || record->machine.empty()) {
+    // A replaced task conflicts only with the restored one of the same id.
+    const auto current = contents.programs.find(record->program);
+    view.has_routes = (current && current->partitioning.readers > 0) ||
+                      !routes_of_member(contents, record->owner, record->program).empty();
+  }
   if (!record->target.empty())
     view.at_target = roster_.task(record->target, record->target_number, record->generation + 1);
   const MutexLock lock(mutex_);

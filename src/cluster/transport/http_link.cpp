@@ -121,6 +121,7 @@ void HttpUplink::enrol(const Registration& registration, Done<Welcome> done) {
                   {"disk", registration.disk},
                   {"cluster", registration.cluster},
                   {"release", registration.release},
+                  {"feature_level", registration.feature_level},
                   {"labels", registration.labels},
                   {"restarted", registration.is_new_process}};
   ask("/api/v1/cluster/workers/register", body.dump(-1, ' ', false, Json::error_handler_t::replace), uplink_patience,

@@ -217,6 +217,10 @@ Result<RestorePlan> RestorePlan::of(const transfer::ArchiveContents& contents, c
                                     const BackupParts& parts) {
   RestorePlanner planner(contents, request, parts);
   VARPULIS_CHECK(planner.choose());
+  for (const auto& [id, program] : planner.plan.programs) {
+    if (program.record.partitioning.is_independent && !tenancy::is_task(id))
+      VARPULIS_CHECK(check_upgraded_for(parts.cluster, program.record.partitioning));
+  }
   if (const auto disk = parts.moves.worker.own_numbers().disk; disk && disk->free_bytes < planner.bytes) {
     return Error(ErrorCode::unavailable, fmt::format("the restore may need {} MB of disk space, but the server has {} "
                                                      "MB free. Hint: free up space, or narrow the restore "

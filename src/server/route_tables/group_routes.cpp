@@ -13,7 +13,7 @@ constexpr Route group_table[] = {
          "Deploy a pipeline group, with the tenant's connectors declared automatically. The request returns when all "
          "pipelines run and all routes are connected. Otherwise it fails with the cause, and nothing stays deployed.",
      .takes =
-         R"({name: text, pipelines: [{name: text, source: text, worker_affinity?: text, replicas?: count, partition_key?: text}], routes?: [{from_pipeline: text, to_pipeline: text, event_types: [text], transport?: "direct" | "nats" | "mqtt", nats_subject?: text, mqtt_topic?: text, mqtt_broker?: text, mqtt_profile?: text}]})",
+         R"({name: text, pipelines: [{name: text, source: text, worker_affinity?: text, replicas?: count, partition_key?: text, partition_mode?: "shuffle" | "independent"}], routes?: [{from_pipeline: text, to_pipeline: text, event_types: [text], transport?: "direct" | "nats" | "mqtt", nats_subject?: text, mqtt_topic?: text, mqtt_broker?: text, mqtt_profile?: text}]})",
      .status = 201,
      .gives = "Group",
      .handle = &waiting<deploy_group>,

@@ -63,7 +63,7 @@ class Pushed(Readers):
     def test_whole_events_and_the_time_of_other_keys_reach_each_task(self):
         server = Machine(self, "server")
         self.deploy(server, """stream In = T.from(Bus, topic: "in")
-stream Last = T as a -> NOT T .partition_by(user) .within(5m) .emit(user: a.user, tags: a.more.tags, subject: a._topic)""")
+stream Last = T as a -> NOT T where user == a.user .partition_by(user) .within(5m) .emit(user: a.user, tags: a.more.tags, subject: a._topic)""")
 
         def letters():
             return json.dumps(server.call("GET", "/api/v1/pipelines/rules/dlq").json)

@@ -10,6 +10,11 @@
 namespace varpulis::server {
 namespace {
 
+const char* task_kind_of(const tenancy::Program& task) {
+  if (!task.partitioning.is_independent) return task.partitioning.has_stateful_tasks ? "source" : "shuffle";
+  return tenancy::task_index(task.id) < task.partitioning.count ? "independent" : "reader";
+}
+
 JsonObject placement_json(const cluster::PlacementView& placement, const cluster::View& view) {
   constexpr std::array<std::string_view, 4> states{"starting", "running", "stopped", "paused"};
   const tenancy::Placement& record = *placement.record;
@@ -22,7 +27,7 @@ JsonObject placement_json(const cluster::PlacementView& placement, const cluster
   text.set("status",
            placement.wish == cluster::Task::Wish::rest ? "stopped" : states[static_cast<std::size_t>(status.state)]);
   text.set("survives", survival_of(record)).set("generation", record.generation).set("events_processed", status.events);
-  if (tenancy::is_task(record.program)) text.set("task", record.is_stateless() ? "shuffle" : "source");
+  if (tenancy::is_task(record.program)) text.set("task", task_kind_of(*placement.program));
   if (!record.target.empty()) text.set("moves_to", record.target);
   if (!status.trouble().empty()) text.set("trouble", status.trouble().message);
   if (!status.stall.empty()) text.set("stalled", status.stall.message);

@@ -7,6 +7,7 @@
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
 #include "server/cluster/route_reports.h"
+#include "server/partitions/task_letters.h"
 
 namespace varpulis::server {
 namespace {
@@ -105,7 +106,9 @@ void list_group_letters(Services& services, const CallPtr& call) {
 void replay_group_letters(Services& services, const CallPtr& call) {
   letters::Replayed all;
   const Visit replay = [&](const GroupLayout::Member& each) -> Result<void> {
-    VARPULIS_TRY(const letters::Replayed own, ask_worker(services, hosting::ReplayLettersCall{each.program}));
+    const auto program = services.directory.program(each.program);
+    if (!program) return {};
+    VARPULIS_TRY(const letters::Replayed own, replay_by_key_and_wait(services, *program, {}));
     all.accepted += own.accepted;
     all.failed += own.failed;
     all.left += own.left;

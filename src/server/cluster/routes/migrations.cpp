@@ -33,6 +33,10 @@ std::string task_to_migrate(Services& services, const std::string& name) {
   const std::size_t mark = std::min(name.rfind('#'), name.size());
   const auto named = services.directory.programs_named(services.own_tenant, name.substr(0, mark));
   const std::string id = named.size() == 1 ? named.front()->id + name.substr(mark) : name;
+  // The suffix of a reader's name is not that of its id.
+  for (const auto& task : services.directory.source_tasks(tenancy::pipeline_of(id))) {
+    if (task->name == name) return task->id;
+  }
   return services.cluster->coordinator().locate(id) ? id : std::string();
 }
 
