@@ -109,7 +109,7 @@ stream Input = T.from(Log, topic: "in", group_id: "{name}", auto_offset_reset: "
         load.add(5000)
         live = deploy("rules", PARTITIONS, workers=2)
         self.kill_and_rescale(cluster, load)
-        load.finish(PARTITIONS)
+        load.finish()  # the other partitions stay quiet
         # Each of these tasks merges four partitions. Without a watermark, that is exact only for a backlog.
         merged = deploy("merged", 3, workers=3)
         expected = self.expected(load)
