@@ -68,7 +68,8 @@ def deployed(source: str, tasks: int, *worker_options: str) -> Iterator[Any]:
     fixture, network = Program(), ("--allow-network", "127.0.0.1")
     fixture.setUp()
     try:
-        cluster = Cluster(fixture, *network, workers=WORKERS, timeout=30, key=KEY, worker_options=(*network, *worker_options))
+        quotas = fixture.path("quotas.yaml", "tiers:\n  enterprise: {max_events_per_second: 0}\n")
+        cluster = Cluster(fixture, *network, "--quotas", quotas, workers=WORKERS, timeout=30, key=KEY, worker_options=(*network, *worker_options))
         mode = {"partitions": tasks, "partition_mode": "independent"} if tasks else {}
         answer = cluster.call("POST", "/api/v1/pipelines", {"name": "rules", "source": source} | mode)
         assert answer.status == 201, answer

@@ -74,7 +74,7 @@ stream Last = T as a -> NOT T where user == a.user .partition_by(user) .within(5
 
         wait_until(is_subscribed, "the subscription")
         self.push([event(user, 0, more={"tags": [user, 0.5, None]}) for user in range(USERS)])
-        self.push([event(USERS, 1, padding="x" * 800_000), event(USERS, 10)])
+        self.push([event(USERS, 1, padding=["x" * 200_000] * 4), event(USERS, 10)])
         self.expect([{"user": user, "tags": [user, 0.5, None], "subject": "in"} for user in range(USERS)])
         wait_until(lambda: "route's limit" in letters(), "the dead letter of the large event")
 
