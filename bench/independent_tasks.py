@@ -2,7 +2,7 @@
 """CPU time, journal bytes and memory of independent tasks on four workers, beside an unpartitioned pipeline.
 
 usage: bench/independent_tasks.py [--program build/release/varpulis] [--parts http kafka leader memory] [--tasks 1 4 16]
-                                  [--batches 100 5000] [--seconds 3] [--rates 1000 10000 100000] [--events 500000] [--keys 400000]
+                                  [--batches 100 5000 50000] [--seconds 3] [--rates 1000 10000 100000] [--events 500000] [--keys 400000]
 
 Journals are replicated to one JetStream server. Their size is what that process writes, including its acknowledgments.
 Needs Linux, and the nats-server and Kafka that `./dev test` installs."""
@@ -10,6 +10,7 @@ import argparse
 import concurrent.futures
 import contextlib
 import dataclasses
+import itertools
 import json
 import os
 import pathlib
@@ -28,6 +29,8 @@ from program import Program  # type: ignore[import-not-found, unused-ignore]
 
 WORKERS, CLIENTS, USERS, PARTITIONS = 4, 16, 10_000, 16
 UNPARTITIONED = 0  # in place of a number of tasks
+FIRST_TENTH = 16_000_000_000  # of a second; each request gets the next one, so that it carries time marks
+TENTHS = itertools.count(FIRST_TENTH)
 PIPELINE = "/api/v1/pipelines/rules"
 TOTALS = "stream Totals = Payment{source} .partition_by(user) .window(100) .aggregate(total: sum(amount)) .emit(user: user, total: total)"
 OPEN_SEQUENCES = "stream Refunded = Payment as p -> Refund .partition_by(user) .within(1d) .emit(amount: p.amount)"
@@ -48,8 +51,10 @@ def payment(user: int) -> dict[str, object]:
 
 
 def encoded_batches(users: int, size: int) -> list[bytes]:
-    return [request("POST", f"{PIPELINE}/events-batch", {"events": [{"event_type": "Payment", "fields": payment(n % users)} for n in range(first, first + size)]})
-            for first in range(0, users, size)]
+    def event(n: int) -> dict[str, object]:
+        return {"event_type": "Payment", "timestamp": FIRST_TENTH * 100_000 + n % size, "fields": payment(n % users)}
+
+    return [request("POST", f"{PIPELINE}/events-batch", {"events": [event(n) for n in range(first, first + size)]}) for first in range(0, users, size)]
 
 
 def proc_number(pid: int, file: str, name: str) -> int:
@@ -92,7 +97,7 @@ def measure(cluster: Any, work: Callable[[], int]) -> Cost:
 
 
 def post(connection: Connection, batch: bytes, size: int) -> None:
-    response = connection.call(batch)
+    response = connection.call(batch.replace(b"%d" % FIRST_TENTH, b"%d" % next(TENTHS)))
     assert response.startswith(b'{"accepted": %d,' % size), response[:300]
 
 
@@ -116,7 +121,7 @@ def http_cost(cluster: Any, size: int, seconds: float, rate: float = float("inf"
         time.sleep(max(0, start + duration - time.monotonic()))
         return events
 
-    send(0.5)
+    send(seconds)  # fills the buffers and recordings
     return measure(cluster, lambda: send(seconds))
 
 
@@ -214,7 +219,7 @@ def main() -> None:
     parser.add_argument("--program", default="build/release/varpulis")
     parser.add_argument("--parts", nargs="+", choices=parts, default=list(parts))
     parser.add_argument("--tasks", type=int, nargs="+", default=[1, 4, 16], help=f"for Kafka, divisors of {PARTITIONS}")
-    parser.add_argument("--batches", type=int, nargs="+", default=[100, 5000], help="events per HTTP request")
+    parser.add_argument("--batches", type=int, nargs="+", default=[100, 5000, 50_000], help="events per HTTP request")
     parser.add_argument("--seconds", type=float, default=3, help="of each HTTP measurement")
     parser.add_argument("--rates", type=int, nargs="+", default=[1000, 10_000, 100_000], help="events per second at which the leader is measured")
     parser.add_argument("--events", type=int, default=500_000, help="in the Kafka backlog")

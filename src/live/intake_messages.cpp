@@ -102,6 +102,13 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
     // Only the messages of connectors are searched again, for the origin of a record.
     lines.of(origin, types_[origin->types.front()].get(), batch.arrival).swap(whole->bytes);
     batch.messages = {};
+    if (!lines.text.empty() && !lines.text.ends_with("}\n")) {
+      const std::size_t last = lines.text.rfind('}'), marks = type_named(std::string(route_input));
+      lines.pieces.push_back({.origin = origin,
+                              .type = types_[marks].get(),
+                              .time = batch.arrival,
+                              .begin = last == std::string::npos ? 0 : last + 2});
+    }
   } else {
     lines.text.reserve(whole->bytes.size() + codec::Input::padding);
   }

@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "codec/byte_block.h"
 #include "codec/input.h"
+#include "live/peer_marks.h"
 #include "live/request_batch.h"
 #include "live/wait_list.h"
 
@@ -179,16 +180,20 @@ MessageBatch request_batch(const catalog::SourcePlace& place, std::span<const st
 [[gnu::flatten]] bool convert_to_lines(std::uint8_t kind, std::string& bytes) {
   if (kind != messages_entry) return false;
   const std::string_view messages = MessageBatchView::of(kind, bytes).messages;
+  bool has_marks = false;
   for (std::string_view rest = messages; !rest.empty();) {
     if ((get<std::uint8_t>(rest) & ~current_rules) != 0) return false;
     const std::string_view payload = get_text(rest);
-    if (!payload.starts_with('{') || !payload.ends_with('}')) return false;
+    if (!has_marks && payload.starts_with('{') && payload.ends_with('}')) continue;
+    has_marks = is_request_mark(payload);
+    if (!has_marks) return false;
   }
   // The head of the batch is longer than a block, and each line is shorter than its message.
   char* to = bytes.data();
   for (std::string_view rest = messages; !rest.empty();) {
     rest.remove_prefix(1);
-    const std::string_view payload = get_text(rest);
+    std::string_view payload = get_text(rest);
+    if (has_marks && is_request_mark(payload)) payload.remove_prefix(1);
     copy_as_line(payload, to);
     to += payload.size();
     *to++ = '\n';

@@ -56,6 +56,7 @@ std::size_t PeerMarks::index_of(std::string_view type) const {
 }
 
 void PeerMarks::observe(std::size_t type, EventTime time, std::uint32_t task, const Send& send) {
+  if (time == reached_[type]) known_[task * reached_.size() + type] = time;
   if (time <= reached_[type]) return;
   can_seem_idle_ = can_seem_idle_ || type == unread_types;
   // Tasks must see the same pauses as one process, so each type advances in steps far below the idle timeout.

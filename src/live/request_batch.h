@@ -12,7 +12,8 @@ namespace varpulis::live {
 [[nodiscard]] MessageBatch request_batch(const catalog::SourcePlace& place, std::span<const std::string_view> events);
 
 /// Replaces the bytes of a batch, in place, by the lines that append_message() makes of its messages. Returns false and
-/// changes nothing unless all messages are JSON objects without topic, time or members.
+/// changes nothing unless all messages are JSON objects without topic, time or members. Marks (peer_marks.h) may follow
+/// them, and become route records.
 [[nodiscard]] bool convert_to_lines(std::uint8_t kind, std::string& bytes);
 
 }  // namespace varpulis::live

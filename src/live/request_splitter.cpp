@@ -133,6 +133,7 @@ Result<void> RequestSplitter::divide(std::span<const std::string_view> events, c
   preview_clocks(arrival);
 
   split.parts.resize(tasks_, {.elements = {}, .keys = {.request = keys.request}});
+  for (SplitRequest::Part& part : split.parts) part.elements.reserve(events.size() * 5 / 4 / tasks_);
   const PeerMarks::Send add_mark = [&split](std::uint32_t task, std::string_view record) {
     split.parts[task].elements.emplace_back(split.marks.emplace_back(request_mark(record)));
   };

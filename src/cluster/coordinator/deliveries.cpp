@@ -59,20 +59,25 @@ void Deliveries::pass_on(const std::string& program) {
   const auto found = queues_.find(program);
   if (found == queues_.end() || found->second.sent > 0 || found->second.waiting.empty()) return;
   Queue& queue = found->second;
-  for (std::size_t bytes = 0; const Waiting& each : queue.waiting) {
+  for (std::size_t bytes = 0; Waiting & each : queue.waiting) {
     if (bytes += each.request.size(); bytes > call_bytes_max && !call.requests.empty()) break;
-    call.requests.push_back(each.request);
+    call.requests.push_back(std::move(each.request));
     call.deliveries.push_back(each.delivery);
   }
   call.followed = queue.followed;
   queue.sent = call.requests.size();
+  // The call only borrows the requests, because a copy would allocate for each event.
+  std::string message = wire_bytes(call);
+  for (std::size_t i = 0; i < queue.sent; ++i) queue.waiting[i].request = std::move(call.requests[i]);
   queue.generation = located->placement.record->generation;
   queue.path = located->machine->path.version;
   const std::uint64_t number = queue.call = ++numbers_;
   lock.unlock();
-  parts_.link.call(located->machine->endpoint, call, [this, program, number](Result<TakeCall::Answer> answer) {
-    take_answer(program, number, std::move(answer));
-  });
+  const auto respond = [this, program, number](const Result<std::string>& bytes) {
+    auto outcome = bytes ? wire_value<Outcome<TakeCall::Answer>>(*bytes) : bytes.error();
+    take_answer(program, number, outcome ? std::move(*outcome).result() : outcome.error());
+  };
+  parts_.link.send(located->machine->endpoint, TakeCall::name, std::move(message), respond);
 }
 
 void Deliveries::take_answer(const std::string& program, std::uint64_t call, Result<TakeCall::Answer> answer) {
