@@ -4,9 +4,11 @@ usage: task_routes_test.py PROGRAM
 """
 import json
 import random
+import tarfile
 
 from clusters import Cluster
 from connectors import wait_until
+from independent_api_test import STORED
 from machines import Machine
 from pipeline_routes_test import GROUPS, HOT, KEEP, NEVER_IDLE, OUT, Routes, event, request, route, routes_of
 from program import assert_names, main
@@ -72,6 +74,15 @@ class Downstream(Routes):
             end()
             server.start()
         self.send(server, "keys", events[300:])
+        self.assert_results_of(events[:400])
+
+    def test_stored_marks_and_waiting_rows_are_recovered(self):
+        """The checkpoints cover 150 of these events, and the journals 100 more."""
+        with tarfile.open(STORED / "1fdee733/task-totals.tar.gz") as archive:
+            archive.extractall(self.folder.name, **({"filter": "data"} if hasattr(tarfile, "data_filter") else {}))
+        events = keyed_events(401, keys=9)
+        self.requests = 2  # the tasks remember the keys of these
+        self.send(Machine(self, "killed", *NEVER_IDLE, key="secret"), "keys", events[250:])
         self.assert_results_of(events[:400])
 
     def test_the_idle_timeout_closes_the_last_window(self):
