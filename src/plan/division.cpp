@@ -23,7 +23,7 @@ bool uses_model(const catalog::BoundOperator& op) {
   return op.name == "score" || (op.name == "fork" && op.spec->describe().find("score(") != std::string::npos);
 }
 
-/// Whether all negated types declare the key as a required field.
+/// Whether every negated type declares the key as a required field.
 bool negated_types_require_key(const Plan& plan, const catalog::PatternDescription& pattern) {
   const std::string key = catalog::field_named_by(*pattern.partition);
   const auto is_required_key = [&](const auto& field) { return field.first == key && !field.second.ends_with('?'); };

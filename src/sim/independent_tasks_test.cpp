@@ -58,6 +58,7 @@ class IndependentRun {
     is_closing_ = true;
     begin_to_send();
     compare_rows();
+    cluster_.insist(tenancy::RemoveProgram{.id = program_.id});
     return cluster_.finish();
   }
 

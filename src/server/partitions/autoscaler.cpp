@@ -42,7 +42,8 @@ struct Autoscaler::Capacity {
     for (std::uint32_t i = 0; i < pipeline.partitioning.count; ++i) {
       const std::optional<cluster::Located> task = nodes->coordinator().locate(hosting::task_id(pipeline.id, i));
       if (!task || !task->machine || !task->placement.record->target.empty()) return {.is_changing = true};
-      if (++by_worker[task->machine->id()] <= std::max<std::uint64_t>(task->machine->record->cores, 1)) ++cores;
+      // A worker reserves one of its threads for other tenants.
+      if (++by_worker[task->machine->id()] < std::max<std::uint64_t>(task->machine->record->cores, 2)) ++cores;
       tasks.push_back(task->placement);
     }
     return {.workers = static_cast<std::uint32_t>(cluster::TaskSpread(tasks, view.machines).eligible()),

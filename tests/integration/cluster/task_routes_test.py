@@ -10,7 +10,18 @@ from clusters import Cluster
 from connectors import wait_until
 from independent_api_test import STORED
 from machines import Machine
-from pipeline_routes_test import GROUPS, HOT, KEEP, NEVER_IDLE, OUT, Routes, event, request, route, routes_of
+from pipeline_routes_test import (
+    GROUPS,
+    HOT,
+    KEEP,
+    NEVER_IDLE,
+    OUT,
+    Routes,
+    event,
+    request,
+    route,
+    routes_of,
+)
 from program import assert_names, main
 
 PER_KEY = """
