@@ -18,12 +18,12 @@ class TaskInputTest : public testing::Test {
     const engine::Compilation compiled = engine::compile(
         "main.vpl", "stream Lost = Start as s -> NOT Done where k == s.k .partition_by(k) .within(1m) .emit()",
         catalog_, {});
-    input = *TaskInput::open(*compiled.plan, tasks,
-                             [this](std::uint32_t task, const auto& elements, const auto& /*keys*/, const auto& done) {
-                               if (refusing.contains(task)) return done(Error(ErrorCode::limit_exceeded, "full"));
-                               got[task].insert(got[task].end(), elements.begin(), elements.end());
-                               done(Taken());
-                             });
+    input_ = *TaskInput::open(*compiled.plan, tasks,
+                              [this](std::uint32_t task, const auto& elements, const auto& /*keys*/, const auto& done) {
+                                if (refusing_.contains(task)) return done(Error(ErrorCode::limit_exceeded, "full"));
+                                got_[task].insert(got_[task].end(), elements.begin(), elements.end());
+                                done(Taken());
+                              });
   }
 
   static std::string start(int key, std::int64_t second) {
@@ -38,49 +38,50 @@ class TaskInputTest : public testing::Test {
   }
   Result<Taken> take(const std::vector<std::string>& events) {
     Result<Taken> response = Error(ErrorCode::internal, "no response");
-    input->take({events.begin(), events.end()}, {}, {now * ns_per_s}, [&](auto given) { response = std::move(given); });
+    input_->take({events.begin(), events.end()}, {}, {now * ns_per_s},
+                 [&](auto given) { response = std::move(given); });
     return response;
   }
   std::size_t marks_at(std::int64_t second) const {
-    return std::ranges::count_if(got, [&](const auto& each) {
+    return std::ranges::count_if(got_, [&](const auto& each) {
       return std::ranges::count(each, live::request_mark("Start", {second * ns_per_s})) > 0;
     });
   }
 
-  std::shared_ptr<TaskInput> input;
-  std::set<std::uint32_t> refusing;
-  std::array<std::vector<std::string>, tasks> got;
+  std::shared_ptr<TaskInput> input_;
+  std::set<std::uint32_t> refusing_;
+  std::array<std::vector<std::string>, tasks> got_;
 
  private:
   catalog::Catalog catalog_;
 };
 
 TEST_F(TaskInputTest, a_task_that_missed_its_part_gets_no_time_before_the_retry) {
-  refusing = {2};
+  refusing_ = {2};
   EXPECT_EQ(take(starts()).error().code(), ErrorCode::unavailable);
-  refusing.clear();
-  input->send_marks();
-  EXPECT_TRUE(got[2].empty());
+  refusing_.clear();
+  input_->send_marks();
+  EXPECT_TRUE(got_[2].empty());
   ASSERT_TRUE(take(starts()));
-  ASSERT_GT(got[2].size(), 1U);
-  EXPECT_TRUE(std::none_of(got[2].begin(), got[2].end() - 1, live::is_request_mark));
+  ASSERT_GT(got_[2].size(), 1U);
+  EXPECT_TRUE(std::none_of(got_[2].begin(), got_[2].end() - 1, live::is_request_mark));
 }
 
 TEST_F(TaskInputTest, a_request_that_all_tasks_reject_keeps_its_error) {
-  refusing = {0, 1, 2, 3};
+  refusing_ = {0, 1, 2, 3};
   EXPECT_EQ(take(starts()).error().code(), ErrorCode::limit_exceeded);
 }
 
 TEST_F(TaskInputTest, quiet_tasks_get_their_marks_later_and_after_a_failure) {
   ASSERT_TRUE(take({start(1, now)}));
-  refusing = {0, 1, 2, 3};
-  input->send_marks();
+  refusing_ = {0, 1, 2, 3};
+  input_->send_marks();
   EXPECT_EQ(marks_at(now), 0U);
-  refusing.clear();
-  input->send_marks();
+  refusing_.clear();
+  input_->send_marks();
   EXPECT_EQ(marks_at(now), tasks - 1);
-  got = {};
-  input->send_marks();
+  got_ = {};
+  input_->send_marks();
   EXPECT_EQ(marks_at(now), 0U);
 }
 
@@ -88,7 +89,7 @@ TEST_F(TaskInputTest, a_clock_that_is_ahead_advances_no_task) {
   std::vector<std::string> events = starts();
   events.push_back(start(7, now + 600));
   ASSERT_TRUE(take(events));
-  input->send_marks();
+  input_->send_marks();
   EXPECT_EQ(marks_at(now), tasks - 1);
   EXPECT_EQ(marks_at(now + 600), 0U);
 }
@@ -96,17 +97,17 @@ TEST_F(TaskInputTest, a_clock_that_is_ahead_advances_no_task) {
 TEST_F(TaskInputTest, bad_records_do_not_shift_the_other_events) {
   std::vector<std::string> events = starts();
   ASSERT_TRUE(take(events));
-  auto expected = std::exchange(got, {});
+  auto expected = std::exchange(got_, {});
   const std::string bad = R"({"event_type": "Start", "k": })";
   for (const int at : {201, 100, 100, 0}) events.insert(events.begin() + at, bad);
   ASSERT_TRUE(take(events));
   std::size_t bad_count = 0;
   for (std::uint32_t task = 0; task < tasks; ++task) {
-    bad_count += std::erase(got[task], bad);
+    bad_count += std::erase(got_[task], bad);
     std::erase_if(expected[task], live::is_request_mark);
   }
   EXPECT_EQ(bad_count, 4U);
-  EXPECT_EQ(got, expected);
+  EXPECT_EQ(got_, expected);
 }
 
 }  // namespace

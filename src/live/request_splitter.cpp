@@ -73,7 +73,7 @@ bool RequestSplitter::learn_types(const data::Epoch& epoch) {
 
 void RequestSplitter::decode(const codec::Chunk& lines, const RequestKeys& keys, const PeerMarks& marks) {
   constexpr std::size_t positions_max = 4096;
-  codec::ScanCursor cursor{.scanned = keys.scanned, .text = lines.bytes.data()};
+  codec::ScanCursor cursor{.scanned = keys.scanned, .text = std::to_address(lines.bytes.begin())};
   std::vector<Event> by_position;
   data::Buffer<std::uint32_t> tasks;
   events_.clear();
