@@ -122,7 +122,14 @@ stream Input = T.from(Log, topic: "in", auto_offset_reset: "earliest"{options})
         deploy_independent(self.cluster, source + SLOW, 2, max_workers=2)
         await_spread(self.cluster, [2])
         wait_until(lambda: self.cluster.call("GET", "/api/v1/pipelines/rules/scaling").json["workers"] == 2, "a decision", 100)
-        await_spread(self.cluster, [1, 1])
+
+        def tasks(member):
+            return [task.get(member, 0) for task in self.cluster.call("GET", "/api/v1/pipelines/rules/scaling").json["tasks"]]
+
+        # The moved task is `starting` until it has processed the backlog in its journal.
+        wait_until(lambda: len(set(tasks("worker_id")) - {0}) == 2 and all(tasks("events")), "the move")
+        before = tasks("events")
+        wait_until(lambda: all(now > then + 1000 for now, then in zip(tasks("events"), before, strict=True)), "progress in both tasks")
 
 
 if __name__ == "__main__":
