@@ -129,6 +129,9 @@ class Commands(Program):
                 second.call("DELETE", "/api/v1/pipelines/rules")
                 line = command.replace("https://second:9000", second.url) + (f" --server {second.url}" if "varpulis restore" in command else "")
                 line += f" --server {cluster.url}" if "varpulis cluster" in command else ""
+                if "scale rules --workers" in command:
+                    cluster.command("deploy", self.path("rules.vpl", RULES.splitlines()[0]), "--partitions", "4", "--partition-mode", "independent")
+                    line += f" --server {cluster.url}; status=$?; varpulis undeploy rules --server {cluster.url} && exit $status"
                 if command == "varpulis status --check":  # on a slow host, the earlier pipelines have been silent for too long
                     fresh = Api(self, "--state-dir", "fresh")
                     fresh.deploy(RULES)
