@@ -16,6 +16,7 @@ import urllib.request
 from typing import Any
 
 from api import Answer
+from changing_files import read_files
 from clusters import Cluster, seconds_since
 from connectors import wait_until
 from machines import BAD_EVENT, SUMS
@@ -237,7 +238,7 @@ class Groups(Program):
         cluster.ask("POST", f"pipeline-groups/{made['id']}/inject", {"event_type": "Temperature", "fields": {"value": 40}})
         path, _, headers = hook.wait_for(1)[0]
         self.assertEqual((path, headers["Authorization"]), ('/a"b', "Bearer the-secret-word"))
-        self.assertFalse(any(b"the-secret-word" in file.read_bytes() for file in pathlib.Path(self.path("coordinator")).rglob("*") if file.is_file()))
+        self.assertFalse(any(b"the-secret-word" in content for content in read_files(self.path("coordinator")).values()))
         tenant = Tenant(cluster, "other")
         self.assertEqual(tenant.call("GET", "/cluster/connectors").json["connectors"], [])
         self.assertIn("only the tenant `default`", tenant.call("POST", "/pipelines", {"name": "p", "source": f'connector C = http(url: "http://127.0.0.1:1/", profile: "crm")\n{HOT} .to(C)'}).json["error"])

@@ -1,9 +1,9 @@
 """The journals of independent tasks in several JetStream streams.   usage: journal_streams_test.py PROGRAM"""
 import collections
 import contextlib
-import pathlib
 from typing import Any
 
+from changing_files import read_files
 from clusters import NATS_SERVER, Cluster, Member
 from connectors import wait_until
 from coordinators import ETCD, Coordinators
@@ -122,7 +122,7 @@ class JournalStreams(Program):
         self.send(last, 1000003)
 
         def has_all_events() -> bool:
-            stored = b"".join(each.read_bytes() for each in pathlib.Path(self.path(last.name)).glob(f"coordinator/nats/data/jetstream/$G/streams/{FIRST}_*/msgs/*.blk"))
+            stored = b"".join(read_files(self.path(last.name), f"coordinator/nats/data/jetstream/$G/streams/{FIRST}_*/msgs/*.blk").values())
             return all(str(k * 1000003).encode() in stored for k in KEYS)
 
         old.wait(has_all_events, "the replicas of the last node")

@@ -6,6 +6,7 @@ import re
 
 import backlog
 from brokers import Mosquitto
+from changing_files import read_files
 from connectors import Run, wait_until
 from machines import Machine
 from program import Program, assert_names, main
@@ -48,7 +49,7 @@ class LiveOrder(Program):
         run = self.begin(self.with_outage(), *options, "--record", "recording")
         size = sum(pathlib.Path(self.path(f"{kind}.log")).stat().st_size for kind in ("Order", "Payment"))
         journal = pathlib.Path(self.path("recording/journal"))
-        wait_until(lambda: sum(len(file.read_bytes().rstrip(b"\0")) for file in journal.glob("*")) > size, "both files in the recording")
+        wait_until(lambda: sum(len(content.rstrip(b"\0")) for content in read_files(journal).values()) > size, "both files in the recording")
         self.assertEqual(self.rows(), [])
         return run
 

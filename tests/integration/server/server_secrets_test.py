@@ -6,6 +6,7 @@ import pathlib
 import shutil
 
 from api import Api
+from changing_files import read_files
 from clusters import Cluster
 from connectors import wait_until
 from console_routes_test import Listener
@@ -33,7 +34,7 @@ class Repeated(Program):
         return f'connector Far = http(url: "http://127.0.0.1:{server.server_port}/", {credentials})\n'
 
     def stored(self) -> dict[str, str]:
-        return {str(path): path.read_text(encoding="latin-1") for path in pathlib.Path(self.path("state")).rglob("*") if path.is_file()}
+        return {path: content.decode("latin-1") for path, content in read_files(self.path("state")).items()}
 
     def check(self, places: dict[str, str]) -> None:
         self.assertEqual([place for place, text in places.items() if any(form in text for form in FORMS)], [])

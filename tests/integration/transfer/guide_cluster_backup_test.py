@@ -8,6 +8,7 @@ import re
 import shutil
 import subprocess
 
+from changing_files import read_files
 from clusters import NATS_SERVER
 from coordinators import ETCD, Coordinators
 from program import Program, main
@@ -55,7 +56,7 @@ class Guide(Program):
         self.cluster.wait_until_whole()
         last = self.cluster.standby()
         # Its replica has that event.
-        self.cluster.wait(lambda: any(b"after-the-backup" in each.read_bytes() for each in pathlib.Path(self.path(last.name)).glob("**/VARPULIS_JOURNAL/msgs/*.blk")), "the replica")
+        self.cluster.wait(lambda: any(b"after-the-backup" in content for content in read_files(self.path(last.name), "**/VARPULIS_JOURNAL/msgs/*.blk").values()), "the replica")
         machines = [*self.cluster.all, *self.cluster.workers.values()]
         for each in machines:
             if each is not last:

@@ -6,6 +6,7 @@ import pathlib
 import threading
 from collections.abc import Callable
 
+from changing_files import list_paths
 from clusters import PAIRS, Cluster, Member
 from connectors import wait_until
 from coordinators import Coordinators
@@ -82,7 +83,7 @@ class Directions(Base):
             cluster.command("moves", "--forget", "rules")
             self.assertEqual(cluster.post("events", {"event_type": "T"}).status, 404)
             states = pathlib.Path(cluster.test.folder.name)
-            wait_until(lambda states=states: not [*states.glob("w1/programs/*"), *states.glob("store/*/*")], "the removal of the copy")
+            wait_until(lambda states=states: not [*states.glob("w1/programs/*"), *list_paths(states, "store/*/*")], "the removal of the copy")
 
     def test_a_paused_pipeline_stays_paused(self) -> None:
         deploy_with_open_matches(self.server)
