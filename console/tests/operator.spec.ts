@@ -279,3 +279,25 @@ test('operator: scales a pipeline and finds its hot key', async ({ page, north, 
   await check();
   await picture('operator-partitions');
 });
+
+inCluster('operator: scales independent tasks by workers', async ({ page, server, signIn, check }) => {
+  const patient = expect.configure({ timeout: 60_000 });
+  const status = () => server.administrator.call('GET', '/api/v1/cluster/status');
+  await patient
+    .poll(async () => (await status()).workers.map((worker: any) => worker.takes_no_pipelines))
+    .toEqual(['', '']);
+  const { id } = await server.administrator.call('POST', '/api/v1/pipelines', {
+    name: 'pairs',
+    source: 'stream Pairs = Reading .partition_by(machine) .window(2) .aggregate(n: count()) .emit(n: n)',
+    partition_mode: 'independent',
+    partitions: 2,
+    workers: 2,
+  });
+  await signIn(server.key, `/pipelines/${id}/partitions`);
+  await patient(panel(page, 'Partitions')).toContainText('Workers in use: 2 (requested: 2).');
+  await button(page, 'Scale').click();
+  await page.getByLabel('Number of workers').fill('1');
+  await page.getByRole('dialog').getByRole('button', { name: 'Scale' }).click();
+  await patient(panel(page, 'Partitions')).toContainText('Workers in use: 1 (requested: 1).');
+  await check();
+});
