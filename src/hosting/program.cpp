@@ -369,6 +369,7 @@ Result<Program::Next> Program::step() {
                       events_before = engine.events();
   const std::int64_t begun = surroundings_.clock.now();
   deployment.engine().observe_stages(samples_.is_wanted(begun) ? &samples_ : nullptr);
+  sink_->timer().start();
   const Result<live::Deployment::Step> step = instance_->step();
   is_held_up_ = step && *step == live::Deployment::Step::held_up;
   if (is_held_up_) return deployment.wakes_at();
@@ -422,6 +423,9 @@ Program::Next Program::throttle() {
 /// Smaller epochs where they take long, larger ones where they do not. They begin small: what an event costs is not known yet.
 void Program::note_time(std::int64_t used, std::uint64_t positions) {
   const std::int64_t slice = tasks_ ? partitioned_time_slice : time_slice;
+  // Only the elapsed time includes the work of tasks, lookups and other threads.
+  if (used >= slice / 2 && !tasks_ && instance_->engine().threads() == 1 && !live::asks_others(*plan_))
+    used = sink_->timer().used().value_or(used);
   if (used > slice && positions > 0)
     positions_max_ =
         std::max<std::size_t>(positions * static_cast<std::uint64_t>(slice) / static_cast<std::uint64_t>(used), 1);

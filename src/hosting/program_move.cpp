@@ -1,5 +1,6 @@
 // A program whose state is copied, and a standby that takes its place. The procedure is that of live::Instance.
 #include "hosting/program.h"
+#include "hosting/program_sink.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -84,6 +85,7 @@ void Program::follow(std::uint64_t position) {
 Result<Program::Next> Program::step_as_standby() {
   const std::uint64_t goal = to_follow_, before = instance_->engine().next_position();
   const std::int64_t begun = surroundings_.clock.now();
+  sink_->timer().start();
   VARPULIS_TRY(const bool is_there, instance_->follow(goal));
   note_time(surroundings_.clock.now() - begun, instance_->engine().next_position() - before);
   VARPULIS_CHECK(check_limits());

@@ -46,6 +46,7 @@ void Program::Sink::match(const catalog::MatchRecord& record) {
 
 void Program::Sink::end_epoch(const engine::HandedOut& /*so_far*/) {
   if (program_.alerts_) program_.alerts_->end_epoch();
+  timer_.stop();
 }
 
 void Program::Sink::alert_lifecycle(std::string_view stream, const catalog::AlertLifecycle& lifecycle,

@@ -1,6 +1,7 @@
 #pragma once
 // What leaves the engine of a hosted program.
 #include "formats/json/json_writer.h"
+#include "hosting/epoch_timer.h"
 #include "hosting/program.h"
 
 namespace varpulis::hosting {
@@ -31,6 +32,8 @@ class Program::Sink final : public engine::OutputSink, public catalog::AlertLife
 
   /// What has come out since the last call, in its order.
   [[nodiscard]] std::vector<Piece> take() { return std::exchange(pieces_, {}); }
+  /// The end of an epoch stops it.
+  [[nodiscard]] EpochTimer& timer() { return timer_; }
 
  private:
   /// Positions of the epoch that belong to one request, or to none.
@@ -43,6 +46,7 @@ class Program::Sink final : public engine::OutputSink, public catalog::AlertLife
   Program& program_;
   std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
   std::vector<Piece> pieces_;
+  EpochTimer timer_;
   catalog::AlertOrigin next_alert_;
   catalog::AlertLifecycle next_lifecycle_;
 };

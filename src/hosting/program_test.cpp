@@ -146,6 +146,16 @@ std::uint64_t steps_of(Program& program) {
   return steps.get_future().get();
 }
 
+TEST(Program, keeps_its_epochs_large_while_it_waits_for_a_processor) {
+  SteadyClock clock(ns_per_s);  // every step takes seconds, as on an overloaded host
+  const std::unique_ptr<Host> host = Host::open(extensions(), clock, {}).value();
+  const auto program = host->start("owner", "a", "none", 1, plan_of("stream S = T .where(v < 0) .emit(v: v)")).value();
+  for (const std::size_t count : {1U, 5000U})
+    EXPECT_EQ(outcome(*program, std::vector<std::string_view>(count, R"({"event_type": "T", "v": 1})")), "");
+  EXPECT_EQ(program->events(), 5001U);
+  EXPECT_LT(steps_of(*program), 1000U);
+}
+
 TEST(Program, tells_apart_what_comes_of_requests_that_share_an_epoch) {
   SteadyClock clock;
   const std::unique_ptr<Host> host = Host::open(extensions(), clock, {}).value();

@@ -1,7 +1,10 @@
 #include "os/resources.h"
 
+#include <ctime>
 #include <filesystem>
 
+#include "base/time.h"
+#include "os/cpu_time.h"
 #include "os/posix/system.h"
 
 namespace varpulis::os {
@@ -19,6 +22,12 @@ ProcessUsage process_usage() {
   const std::filesystem::directory_iterator files(descriptor_directory, error);
   if (!error) usage.open_files = static_cast<std::uint64_t>(std::distance(files, {}));
   return usage;
+}
+
+std::optional<std::int64_t> thread_cpu_time() {
+  timespec time{};
+  if (::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time) != 0) return std::nullopt;
+  return time.tv_sec * ns_per_s + time.tv_nsec;
 }
 
 std::uint64_t physical_memory() {

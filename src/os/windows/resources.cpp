@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 
+#include "os/cpu_time.h"
 #include "os/memory.h"
 #include "os/processors.h"
 #include "os/thread.h"
@@ -30,6 +31,9 @@ ProcessUsage process_usage() {
   if (DWORD handles = 0; ::GetProcessHandleCount(::GetCurrentProcess(), &handles)) usage.open_files = handles;
   return usage;
 }
+
+// GetThreadTimes() advances only at timer interrupts.
+std::optional<std::int64_t> thread_cpu_time() { return std::nullopt; }
 
 // Committed memory, resident or not, is what Windows runs out of.
 std::optional<std::uint64_t> private_memory_bytes() {
