@@ -2,14 +2,15 @@
 #include "sim/fleet/fleet.h"
 
 #include <cstdio>
-#include <ctime>
+
+#include "os/cpu_time.h"
 
 int main() {
-  const auto processor_time = [] {
-    timespec time{};
-    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-    return time.tv_sec * varpulis::ns_per_s + time.tv_nsec;
-  };
+  if (!varpulis::os::thread_cpu_time()) {
+    fmt::print(stderr, "this system cannot measure the CPU time of a thread. Hint: run the simulation on Linux\n");
+    return 1;
+  }
+  const auto processor_time = [] { return varpulis::os::thread_cpu_time().value_or(0); };
   const auto note = [](std::string_view what, double value, std::string_view unit) {
     fmt::print("{:>12.2f} {:<3} {}\n", value, unit, what);
     static_cast<void>(std::fflush(stdout));
