@@ -112,7 +112,8 @@ class SeveralCoordinators(Program):
         self.addCleanup(nats.wait)
         self.addCleanup(nats.kill)
         # The long lease keeps the leader in office while etcd rejects writes.
-        cluster = Coordinators(self, "--nats", f"nats://127.0.0.1:{port}", "--checkpoint-store", "jetstream", count=2, workers=1, etcd=etcd, key=KEY, lease=60)
+        cluster = Coordinators(self, "--nats", f"nats://127.0.0.1:{port}", "--checkpoint-store", "jetstream", "--checkpoint-store-size", "64",
+                               "--journal-size", "64", count=2, workers=1, etcd=etcd, key=KEY, lease=60)
         cluster.deploy(SUMS)
         leader = cluster.leader()
 

@@ -314,7 +314,7 @@ class SettingUp(Program):
             self.addCleanup(engines[-1].wait)
             self.addCleanup(engines[-1].kill)
         cluster = Cluster(self, "--checkpoint-store", "store", "--nats", ",".join(f"nats://127.0.0.1:{port}" for port, _ in ports), "--nats-replicas", "3",
-                          "--allow-listen", survives=False, timeout=4, worker_options=("--allow-listen",))
+                          "--journal-size", "64", "--allow-listen", survives=False, timeout=4, worker_options=("--allow-listen",))
         wait_until(lambda: cluster.status()["jetstream"]["up"], "the stream")
         cluster.deploy(SUMS)
         cluster.sums(1, 2)

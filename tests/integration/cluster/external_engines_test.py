@@ -82,7 +82,8 @@ class ExternalNats(Program):
 
     def cluster(self, *addresses: str, workers: int = 0, **options: Any) -> Cluster:
         urls = ",".join(f"nats://{each}" for each in addresses)
-        return Cluster(self, "--checkpoint-store", "store", "--nats", urls, survives=False, workers=workers, **options)
+        # NATS reserves the whole size, so the default would need 6 GB of free disk space.
+        return Cluster(self, "--checkpoint-store", "store", "--nats", urls, "--journal-size", "256", survives=False, workers=workers, **options)
 
     def secure_link(self) -> tuple[Link, str]:
         authority = Authority(self.folder.name, "own")
