@@ -22,8 +22,8 @@ constexpr std::size_t reads_in_flight_max = 4;
 constexpr std::size_t published_bytes_max = std::size_t{512} << 10U, message_overhead = 1024;
 
 // What JetStream says in `err_code`.
-constexpr std::uint64_t no_leader = 10'008, no_message = 10'037, name_in_use = 10'058, no_stream = 10'059,
-                        wrong_sequence = 10'071, not_stored = 10'077;
+constexpr std::uint64_t no_placement = 10'005, no_leader = 10'008, no_message = 10'037, no_storage = 10'047,
+                        name_in_use = 10'058, no_stream = 10'059, wrong_sequence = 10'071, not_stored = 10'077;
 
 std::uint64_t count_in(const JsonValue& object, const char* name) {
   const JsonValue& value = member_of(object, name);
@@ -270,7 +270,12 @@ void JetStream::set_up(const Settings& settings, Done<void> done) {
       {"num_replicas", settings.replicas},
       {"duplicate_window", duplicate_window},
       {"allow_direct", true}}.dump();
-  const auto read = [](const Said& said) {
+  const auto read = [](const Said& said) -> Result<void> {
+    const std::string message = said.error().message();
+    // A cluster uses one code for all reasons why it cannot place the replicas.
+    if (said.code == no_storage ||
+        (said.code == no_placement && message.find("insufficient storage") != std::string::npos))
+      return Error(ErrorCode::limit_exceeded, message);
     return said.code == name_in_use ? Error(ErrorCode::already_exists, {}) : said.outcome();
   };
   work_->ask<void>(api("STREAM.CREATE"), {}, stream, read,

@@ -52,7 +52,7 @@ class JetStream final : public Stream {
 
     bool operator==(const Settings&) const = default;
   };
-  /// Makes the stream, or changes the one that is there.
+  /// Makes the stream, or changes the one that is there. Further errors: `limit_exceeded`, the servers lack the space.
   void set_up(const Settings& settings, Done<void> done);
   struct Replica {
     std::string name, id;

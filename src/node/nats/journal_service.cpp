@@ -21,6 +21,15 @@ constexpr const char *journals_mark = "stream-was-made", *checkpoints_mark = "ch
 
 Error wrong_storage(std::string message) { return {ErrorCode::invalid_argument, std::move(message)}; }
 
+Error refused_reservation(const Error& cause, std::uint64_t bytes, bool is_for_journals) {
+  return {
+      ErrorCode::limit_exceeded,
+      fmt::format("NATS cannot reserve {} MB for the {}: {}. Hint: lower {}, or raise the NATS limits max_file_store "
+                  "(default: 75% of the free disk space) and max_file of the account",
+                  bytes >> 20U, is_for_journals ? "journals" : "checkpoints", cause.message(),
+                  is_for_journals ? "--journal-size" : "--checkpoint-store-size")};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<JournalService>> JournalService::open(Context context, StorageSettings settings,
@@ -108,7 +117,9 @@ std::uint32_t JournalService::choose_task_stream(const cluster::Registry& regist
 }
 
 std::string JournalService::lack() const {
-  return parts_.member == nullptr ? std::string() : parts_.member->condition().lack;
+  if (parts_.member != nullptr) return parts_.member->condition().lack;
+  const MutexLock lock(mutex_);
+  return shortage_;
 }
 
 CoordinatorHealth JournalService::health_of(const JournalService* journals, const std::string& directory) {
@@ -149,7 +160,8 @@ Result<void> JournalService::start(cluster::Coordinator& coordinator) {
 }
 
 Result<JournalService::Measures> JournalService::look_at(cluster::JetStream& stream, std::uint64_t bytes_max,
-                                                         const std::string& mark) {
+                                                         const std::string& mark, std::string& trouble) {
+  const bool is_for_journals = &stream == &storage_->stream();
   const auto measure = [&] {
     return context_.scheduler.awaited<Measures>([&](const auto& done) { stream.measure(done); });
   };
@@ -165,10 +177,14 @@ Result<JournalService::Measures> JournalService::look_at(cluster::JetStream& str
                                                parts_.marks.place_of(mark));
     return Error(ErrorCode::not_found,
                  fmt::format("the stream that stores the {} is missing. Hint: recover the JetStream data, or {}",
-                             &stream == &storage_->stream() ? "journals" : "checkpoints", remedy));
+                             is_for_journals ? "journals" : "checkpoints", remedy));
   }
   const cluster::JetStream::Settings settings{.bytes_max = bytes_max, .replicas = replicas()};
-  const Result<void> made = context_.scheduler.awaited<void>([&](const auto& done) { stream.set_up(settings, done); });
+  Result<void> made = context_.scheduler.awaited<void>([&](const auto& done) { stream.set_up(settings, done); });
+  if (!made && made.error().code() == ErrorCode::limit_exceeded) {
+    made = refused_reservation(made.error(), bytes_max, is_for_journals);
+    trouble = made.error().message();
+  }
   // While a server is away JetStream may refuse a change, and works all the same.
   if (!made) return measures && was_made ? measures : made.error();
   if (!was_made) VARPULIS_CHECK(write_object(parts_.marks, mark, "JetStream has this stream of the cluster.\n"));
@@ -177,21 +193,24 @@ Result<JournalService::Measures> JournalService::look_at(cluster::JetStream& str
 }
 
 Result<JournalService::Measures> JournalService::look_at_streams(std::string& trouble) {
-  if (std::string lacking = lack(); !lacking.empty()) return Error(ErrorCode::unavailable, std::move(lacking));
+  if (std::string lacking = lack(); parts_.member != nullptr && !lacking.empty())
+    return Error(ErrorCode::unavailable, std::move(lacking));
   // First: by the two marks a later start knows where the checkpoints are.
   if (cluster::JetStream* const checkpoints = storage_->checkpoints()) {
     const std::uint64_t most = settings_.checkpoint_bytes_max;
-    VARPULIS_TRY(const Measures measures, look_at(*checkpoints, most, checkpoints_mark));
-    trouble = static_cast<double>(measures.bytes) < stream_full_from * static_cast<double>(most)
-                  ? checkpoint_replicas_.trouble(measures.followers, replicas())
-                  : fmt::format(
-                        "checkpoints use {} of {} MB, and a pipeline stops if its next checkpoint does not fit. Hint: "
-                        "increase "
-                        "--checkpoint-store-size",
-                        measures.bytes >> 20U, most >> 20U);
+    VARPULIS_TRY(const Measures measures, look_at(*checkpoints, most, checkpoints_mark, trouble));
+    std::string of_checkpoints =
+        static_cast<double>(measures.bytes) < stream_full_from * static_cast<double>(most)
+            ? checkpoint_replicas_.trouble(measures.followers, replicas())
+            : fmt::format(
+                  "checkpoints use {} of {} MB, and a pipeline stops if its next checkpoint does not fit. Hint: "
+                  "increase "
+                  "--checkpoint-store-size",
+                  measures.bytes >> 20U, most >> 20U);
+    if (trouble.empty()) trouble = std::move(of_checkpoints);
   }
   VARPULIS_TRY(Measures journals,
-               look_at(storage_->stream(), settings_.journal_bytes_max + stream_reserve, journals_mark));
+               look_at(storage_->stream(), settings_.journal_bytes_max + stream_reserve, journals_mark, trouble));
   std::string of_journals = journal_replicas_.trouble(journals.followers, replicas());
   if (trouble.empty()) trouble = std::move(of_journals);
   return journals;
@@ -265,6 +284,7 @@ void JournalService::watch(cluster::Coordinator& coordinator) {
     }
     const MutexLock lock(mutex_);
     status_ = status;
+    shortage_ = !fill && fill.error().code() == ErrorCode::limit_exceeded ? fill.error().message() : std::string();
   } while (!closed_->wait(stream_look_interval));
 }
 

@@ -57,8 +57,9 @@ class JournalService {
 
   [[nodiscard]] Result<void> find_store(const std::string& cluster_id);
   [[nodiscard]] Result<void> find_servers();
-  /// Sets it up first.
-  [[nodiscard]] Result<Measures> look_at(cluster::JetStream& stream, std::uint64_t bytes_max, const std::string& mark);
+  /// Sets it up first. `trouble` gets the reason why a working stream cannot grow to `bytes_max`.
+  [[nodiscard]] Result<Measures> look_at(cluster::JetStream& stream, std::uint64_t bytes_max, const std::string& mark,
+                                         std::string& trouble);
   /// Gives the journals; `trouble` gets what is wrong although they work.
   [[nodiscard]] Result<Measures> look_at_streams(std::string& trouble);
   [[nodiscard]] std::uint64_t replicas_in_sync() const;
@@ -83,6 +84,7 @@ class JournalService {
   std::atomic<std::uint64_t> nats_restarts_ = 0;
   mutable Mutex mutex_;
   EngineStatus status_ VARPULIS_GUARDED_BY(mutex_);
+  std::string shortage_ VARPULIS_GUARDED_BY(mutex_);  // set while NATS lacks the space to create a stream
   std::atomic<bool> is_closed_ = false;
   const std::shared_ptr<cluster::Signal> closed_ = context_.scheduler.signal();
 };

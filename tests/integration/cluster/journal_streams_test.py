@@ -41,10 +41,10 @@ def wait_for_tasks(cluster: Cluster, worker: str) -> None:
 
 
 class JournalStreams(Program):
-    def nats(self, *settings: str) -> Nats:
+    def nats(self, *settings: str, **options: Any) -> Nats:
         if not NATS_SERVER.exists():
             self.skipTest("nats-server is missing")
-        server = JournalNats(*settings)
+        server = JournalNats(*settings, **options)
         self.addCleanup(server.close)
         return server
 
@@ -91,6 +91,53 @@ class JournalStreams(Program):
 
         cluster.call("DELETE", "/api/v1/pipelines/rules")
         wait_until(lambda: not any(journals(server, number) for number in (1, 2, 3)), "the purge")
+
+    def limited_nats(self, count: int) -> list[Nats]:
+        """Each server can reserve 330 MB."""
+        ports = [free_port() for _ in range(count)]
+        routes = ", ".join(f'"nats://127.0.0.1:{port}"' for port in ports)
+        peers = [f'server_name: n{port}\ncluster {{name: small, listen: "127.0.0.1:{port}", routes: [{routes}]}}' if count > 1 else "" for port in ports]
+        return [self.nats(f'jetstream {{store_dir: "{self.path(f"n{i}")}", max_file_store: 330MB}}', each, has_streams=False)
+                for i, each in enumerate(peers)]
+
+    def expect_shortage(self, cluster: Cluster, megabytes: int, option: str) -> None:
+        wait_until(lambda: f"cannot reserve {megabytes} MB" in cluster.status()["jetstream"].get("trouble", ""), "the report")
+        self.assertIn(f"Hint: lower {option},", cluster.status()["jetstream"]["trouble"])
+
+    def restart_with_journal_size(self, cluster: Cluster, megabytes: int) -> None:
+        cluster.kill()
+        cluster.arguments[cluster.arguments.index("--journal-size") + 1] = str(megabytes)
+        cluster.start()
+
+    def check_journal_reservations(self, count: int) -> None:
+        urls = ",".join(f"nats://127.0.0.1:{each.port}" for each in self.limited_nats(count))
+        cluster = Cluster(self, "--checkpoint-store", "store", "--nats", urls, "--nats-replicas", str(count), "--journal-size", "100", survives=False, workers=1)
+        self.expect_shortage(cluster, 100 + 256, "--journal-size")
+        answer = cluster.call("POST", "/api/v1/pipelines", {"name": "rules", "source": SUMS})
+        self.assertEqual(answer.status, 503)
+        self.assertIn("cannot reserve 356 MB", answer.json["error"])
+
+        self.restart_with_journal_size(cluster, 64)
+        wait_until(lambda: cluster.status()["jetstream"]["up"], "JetStream", 90)
+        wait_until(lambda: cluster.ask("GET", "workers/w1").json["takes_no_pipelines"] == "", "the worker")
+        cluster.deploy(SUMS)
+        self.assertEqual(cluster.sums(1, 2, 3), [6])
+
+        # The stream keeps working at its previous size.
+        self.restart_with_journal_size(cluster, 200)
+        self.expect_shortage(cluster, 200 + 256, "--journal-size")
+        wait_until(lambda: cluster.status()["jetstream"]["up"], "JetStream")
+
+    def test_a_refused_reservation_names_the_journal_size(self) -> None:
+        self.check_journal_reservations(1)
+
+    def test_replicas_that_cannot_be_placed_name_the_journal_size(self) -> None:
+        self.check_journal_reservations(3)
+
+    def test_a_refused_reservation_names_the_checkpoint_store_size(self) -> None:
+        (server,) = self.limited_nats(1)
+        cluster = Cluster(self, "--checkpoint-store", "jetstream", "--nats", f"nats://127.0.0.1:{server.port}", survives=False, workers=0)
+        self.expect_shortage(cluster, 16384, "--checkpoint-store-size")
 
     def test_replicas_and_leaders_spread_over_five_servers(self) -> None:
         ports = [free_port() for _ in range(5)]
