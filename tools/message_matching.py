@@ -16,6 +16,7 @@ MATCHES = [re.compile(each) for each in (
 )]
 # Texts that we cannot reword, and who sends them. clients/ is not checked: it reads the errors of third-party libraries.
 FOREIGN = {
+    "insufficient storage": "nats-server",
     "maximum bytes": "nats-server",
     "there is no such path": "releases without moves",
     "it uses local files": "release 11c6489b",
