@@ -159,6 +159,7 @@ class Operator {
 
 class OperatorSpec;
 class OperatorGroup;
+struct RuleNeeds;
 using OperatorSpecPtr = std::shared_ptr<const OperatorSpec>;
 
 /// What `.partition_by` says: operators behind it are kept apart by the value of `key`.
@@ -251,6 +252,8 @@ class OperatorSpec {
   [[nodiscard]] virtual bool may_accept_unmerged_inputs() const { return false; }
   /// True: its results depend on the order of rows, so under `.watermark` it gets them in (timestamp, arrival) order.
   [[nodiscard]] virtual bool needs_order() const { return false; }
+  /// Of `.coverage`; else null.
+  [[nodiscard]] virtual const RuleNeeds* rule_needs() const { return nullptr; }
   /// Of a `.window` with `align: true`; else null.
   [[nodiscard]] virtual const AlignedWindows* aligned_windows() const { return nullptr; }
   /// True for a window that emits empty results, or all keys as one list. It is fused with its aggregate even without fast paths, and its rows are not

@@ -55,6 +55,7 @@ struct DecodeOptions {
   bool is_event_type_explicit = false;  // the user specified it: records with another type are reported
   bool ignores_type_members = false;    // `event_type`, `type` and `EventID` are ordinary fields
   bool reads_sigma_events = false;      // see sigma_input.h
+  bool detects_layouts = false;         // also unwraps the events of log shippers, and keeps raw lines
   bool is_message = false;              // the input is one message of a connector
   bool is_multiline = false;            // a log line without a time continues the record before it
   std::string time_field;  // what holds the event time, see TimePlace; empty: the format's own rule

@@ -31,6 +31,7 @@ void use_declarations(codec::ReaderOptions& options, const plan::Plan& plan) {
   if (options.decode.time_use.empty()) options.decode.time_use = plan::first_use_of_time(plan);
   options.decode.fast_paths = options.decode.fast_paths && plan.fast_paths;
   options.decode.reads_sigma_events |= plan.reads_sigma_events;
+  options.decode.detects_layouts |= plan.input.sigma_layouts;
   std::vector<std::string>& names = options.decode.names_read;
   for (const std::string& type : plan.projection.types()) {
     const data::Projection::Type& read = *plan.projection.find(type);

@@ -77,12 +77,13 @@ struct BoundContext {
   std::vector<std::int64_t> cores;  // that its thread may run on; empty: any
 };
 
-/// The time settings of `config input { ... }`, which apply to all input of a program. Durations are in ns.
+/// The settings of `config input { ... }`, which apply to all input of a program. Durations are in ns.
 struct InputSettings {
   std::optional<std::int64_t> idle_timeout;
   std::optional<std::int64_t> max_ahead;
   std::int64_t max_delay = 0;
   bool trust_clocks = false;
+  bool sigma_layouts = false;  // see codec::DecodeOptions::detects_layouts
 };
 
 /// The fields that a program treats as durations, by the event type or stream that it reads them from.

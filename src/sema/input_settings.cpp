@@ -9,11 +9,14 @@
 namespace varpulis::sema {
 namespace {
 
+bool is_input_switch(std::string_view name) { return name == "trust_clocks" || name == "sigma_layouts"; }
+
 /// False: the value has another type than the setting. Other names are ignored.
 bool set_input_setting(InputSettings& settings, std::string_view name, const data::Value& value) {
-  if (name == "trust_clocks") {
-    if (value.kind() == data::Kind::boolean) settings.trust_clocks = value.as_boolean();
-    return value.kind() == data::Kind::boolean;
+  if (is_input_switch(name)) {
+    if (value.kind() != data::Kind::boolean) return false;
+    (name == "trust_clocks" ? settings.trust_clocks : settings.sigma_layouts) = value.as_boolean();
+    return true;
   }
   if (name != "idle_timeout" && name != "max_ahead" && name != "max_delay") return true;
   if (value.kind() != data::Kind::duration) return false;
@@ -26,7 +29,8 @@ bool set_input_setting(InputSettings& settings, std::string_view name, const dat
 }  // namespace
 
 void bind_input_settings(Analysis& analysis) {
-  static constexpr std::string_view names[] = {"idle_timeout", "max_ahead", "max_delay", "trust_clocks"};
+  static constexpr std::string_view names[] = {"idle_timeout", "max_ahead", "max_delay", "trust_clocks",
+                                               "sigma_layouts"};
   for (const vpl::Statement& statement : analysis.program.statements) {
     const auto* const config = std::get_if<vpl::ConfigDeclaration>(&statement.node);
     if (config == nullptr || config->name.text != "input") continue;
@@ -35,7 +39,7 @@ void bind_input_settings(Analysis& analysis) {
       const std::string& name = entry.name->text;
       const data::Value value = constant_value(analysis, *entry.value);
       if (set_input_setting(analysis.bound.input, name, value)) continue;
-      const bool is_switch = name == "trust_clocks";
+      const bool is_switch = is_input_switch(name);
       Diagnostic& found = analysis.error(
           code::operator_argument, entry.at,
           fmt::format("input setting `{}` must be {}", name, is_switch ? "`true` or `false`" : "a duration"));

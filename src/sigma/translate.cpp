@@ -97,8 +97,9 @@ Result<Rule> translate_document(const Document& document, ProgramText program) {
                                                       : correlation_stream(document, {}, program, 0);
   if (!stream) return std::move(stream).error();
   rule.metadata.author = fmt::format("{}", fmt::join(program.authors, ", "));
-  rule.vpl = fmt::format("{}\nconfig input {{ sigma_events: true }}\n\n{}stream {} = {}{}", heading_text(document),
-                         rule.vpl, rule.stream, stream->definition, emit_text(rule.metadata, stream->shown));
+  rule.vpl = fmt::format("{}\nconfig input {{ sigma_events: true{} }}\n\n{}stream {} = {}{}", heading_text(document),
+                         program.options.uses_mappings ? ", sigma_layouts: true" : "", rule.vpl, rule.stream,
+                         stream->definition, emit_text(rule.metadata, stream->shown));
   VARPULIS_CHECK(Budget().charge(rule.vpl.size()));
   return std::move(rule);
 }

@@ -22,6 +22,8 @@ struct Options {
   std::vector<SourceFile> pipelines;          // pySigma processing pipelines
   std::string event_type = "SigmaEvent";      // the type that every rule reads
   ParallelFor parallel_for = sequential_for;  // the result does not depend on it
+  bool uses_mappings = true;                  // the built-in ones, after `pipelines`
+  bool alerts_once = false;                   // a correlation raises one alert per burst
 };
 
 struct Metadata {

@@ -5,7 +5,8 @@ namespace varpulis::tenancy {
 
 inline constexpr std::size_t id_bytes_max = 64;
 inline constexpr std::size_t name_bytes_max = 256;         // names, tiers, addresses
-inline constexpr std::size_t text_bytes_max = 1024 * 1024; // sources, reasons
+inline constexpr std::size_t text_bytes_max = 1024 * 1024;   // reasons
+inline constexpr std::size_t source_bytes_max = 16U << 20U;  // of one version of a program
 inline constexpr std::size_t keys_max = 1'000;             // of one tenant; the ones that ended first make room for new ones
 inline constexpr std::size_t sub_tenants_max = 100;        // of one tenant
 inline constexpr std::size_t users_max = 10'000;           // of one tenant
