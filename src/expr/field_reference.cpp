@@ -3,6 +3,7 @@
 #include "catalog/notice.h"
 #include "data/member_paths.h"
 #include "expr/arithmetic.h"
+#include "expr/event_field.h"
 #include "expr/event_text.h"
 
 namespace varpulis::expr {
@@ -10,6 +11,7 @@ namespace varpulis::expr {
 using data::Value;
 
 void FieldReference::collect_fields(catalog::FieldUse& use) const {
+  if (name.starts_with(first_of)) return collect_event_fields(name.substr(first_of.size()), use);
   if (name == all_values) use.everything = true;
   if (name.empty() || name == event_time || name == all_values) return;
   use.fields.insert(global ? catalog::Notice{.kind = catalog::Notice::Kind::hidden, .field = name, .stream = {}}.as_field() : name);
@@ -18,6 +20,8 @@ void FieldReference::collect_fields(catalog::FieldUse& use) const {
 Value BoundField::value(std::size_t row) const {
   if (global != nullptr) return *global;
   if (column != nullptr && !column->is_missing(row)) return column->value(row);
+  if (first_of != nullptr)
+    return event_field_value(std::string_view(*first_of).substr(FieldReference::first_of.size()), *whole, row);
   if (whole != nullptr) return event_text_value(*whole, row);
   return keys != nullptr ? Value::timestamp({keys->time[row]}) : Value();
 }
@@ -26,6 +30,9 @@ BoundField bind(const FieldReference& reference, const data::Rows& rows, const c
   BoundField bound;
   if (reference.name == FieldReference::all_values) {
     bound.whole = rows.batch.get();
+  } else if (reference.name.starts_with(FieldReference::first_of)) {
+    bound.whole = rows.batch.get();
+    bound.first_of = &reference.name;
   } else if (!reference.global) {
     bound.column = rows.batch->find(reference.name);
     if (reference.is_time()) bound.keys = rows.keys.get();

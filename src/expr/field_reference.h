@@ -15,6 +15,8 @@ struct FieldReference {
   static constexpr std::string_view event_time = "#time";
   /// Names the value of `event_text()`.
   static constexpr std::string_view all_values = "#values";
+  /// Precedes the names of an `event_field()`.
+  static constexpr std::string_view first_of = "#first ";
   std::string name;
   std::optional<std::size_t> global;
 
@@ -27,7 +29,8 @@ struct BoundField {
   const data::Column* column = nullptr;
   const data::Value* global = nullptr;
   const data::Keys* keys = nullptr;  // whose time it is where there is no field
-  const data::Batch* whole = nullptr;  // set for FieldReference::all_values
+  const data::Batch* whole = nullptr;     // set for FieldReference::all_values and first_of
+  const std::string* first_of = nullptr;  // FieldReference::name
   /// `row` counts in the batch.
   [[nodiscard]] data::Value value(std::size_t row) const;
 };

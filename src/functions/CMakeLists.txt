@@ -7,7 +7,7 @@ varpulis_extensions(functions function NAMES
   all any avg contains count filter first flatten get keys last len map pop push range reverse set sliding_pairs sort sum unique values variance zip
   base64_decode coalesce if_null is_array is_bool is_float is_int is_map is_null is_string parse_json to_float to_int to_json to_string try_float try_int type_of
   date_trunc day day_of_week duration_between format_time hour minute month parse_time second timestamp year
-  event_text event_time event_type now random uuid)
+  event_field event_text event_time event_type now random uuid)
 
 varpulis_extensions(functions aggregate NAMES
   avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank stddev sum variance)

@@ -2,6 +2,7 @@
 // names of aggregates come before those of builtins.
 #include <algorithm>
 
+#include "expr/event_field.h"
 #include "expr/event_text.h"
 #include "sema/lower_expression.h"
 #include "sema/lower_function.h"
@@ -170,8 +171,26 @@ class CallLowering {
       return {expr::call_lambda(function, std::move(arguments), std::move(*lambda), call_site()), type};
     }
     if (function.name == "event_text") return {expr::event_text(), type};
+    if (function.name == "event_field") return {lower_event_field(arguments), type};
     check_domain(function, arguments);
     return {expr::call(function, std::move(arguments), call_site()), type};
+  }
+
+  catalog::ExpressionPtr lower_event_field(const std::vector<catalog::ExpressionPtr>& arguments) {
+    std::vector<std::string> names;
+    for (const catalog::ExpressionPtr& argument : arguments) {
+      const data::Value* const value = argument->constant();
+      const std::string_view name = value != nullptr && value->kind() == data::Kind::text ? value->as_text() : "";
+      if (name.empty() || std::ranges::any_of(name, [](unsigned char c) { return c < ' '; })) {
+        analysis_
+            .error(code::argument_out_of_domain, at_,
+                   fmt::format("invalid argument of event_field(): expected a field name, found {}", argument->text()))
+            .help = "write the name as a string literal";
+        return no_value().expression;
+      }
+      names.emplace_back(name);
+    }
+    return expr::event_field(names);
   }
 
   /// `forgiven`: programs with surplus or missing arguments of their own functions run, so only `check` refuses them.

@@ -42,6 +42,26 @@ FunctionDescriptor event_time_function() {
   };
 }
 
+FunctionDescriptor event_field_function() {
+  return {
+      .name = "event_field",
+      .parameters = {{.name = "name",
+                      .repeated = true,
+                      .summary = "A field name or a dotted path, as a string literal."}},
+      .result = "the type of the selected value",
+      .summary = "The first of several fields of the current event that is neither null nor missing.",
+      .details =
+          "A path leads through maps, JSON strings and arrays. Below an array, the result is an array of the values in "
+          "all elements. Null if only null fields exist, and no value if none exists.",
+      .example = R"(coalesce(event_field("user", "actor.name"), "unknown"))",
+      .example_result = "unknown",
+      .category = "event",
+      .pure = false,
+      // Programs use expr::event_field(), which sees the row.
+      .call = [](Arguments, const CallContext&) { return Value(); },
+  };
+}
+
 FunctionDescriptor event_text_function() {
   return {
       .name = "event_text",

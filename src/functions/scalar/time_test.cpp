@@ -78,7 +78,8 @@ TEST(Event, only_what_depends_on_more_than_its_arguments_is_impure) {
   for (const FunctionDescriptor* function : builtins().functions()) {
     if (!function->pure) impure.insert(function->name);
   }
-  EXPECT_EQ(impure, (std::set<std::string_view>{"event_text", "event_time", "event_type", "now", "random", "uuid"}));
+  EXPECT_EQ(impure, (std::set<std::string_view>{"event_field", "event_text", "event_time", "event_type", "now",
+                                                "random", "uuid"}));
 }
 
 TEST(Event, uuid_has_the_form_of_version_4) {
