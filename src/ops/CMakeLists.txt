@@ -2,4 +2,5 @@ varpulis_library(ops DEPS client catalog regex pattern trend forecast TEST_DEPS 
 varpulis_extensions(ops operator NAMES
   aggregate alert all allowed_lateness any collect concurrent context distinct each emit enrich episode extract filter first forecast fork from
   having limit log longest map match not on on_error on_timeout order_by partition_by pattern previous print process score select selection skip
-  stam step_within stnm strict subsets tap throttle to top trend_aggregate watermark where window within)
+  stam step_within stnm strict subsets tap throttle to top trend_aggregate watermark where window within
+  coverage)
