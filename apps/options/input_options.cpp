@@ -100,8 +100,8 @@ std::vector<Option> input_options(std::string_view format_name) {
                   "cause and text. With none, bad "
                   "records are only counted"},
       {.name = "strict",
-       .summary =
-           "Stop at the first bad or misread record. By default, such records are counted and the first is reported"},
+       .summary = "Stop at the first bad or misread record. By default, such records are counted and the first is "
+                  "reported. Also fail if no Sigma rule could apply to the input"},
   };
 }
 

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "base/digits.h"
-#include "detect/log_sources.h"
 #include "live/program_text.h"
 #include "os/path.h"
 
@@ -40,8 +39,7 @@ Result<void> add_sigma_program(RuleFiles& rules, const catalog::Catalog& catalog
   if (settings.translated) settings.translated(rules.sigma);
   if (rules.sigma.rules.empty()) return {};
   RuleFile file{.path = "<sigma>", .plan = nullptr, .rules = {}};
-  const engine::Compilation compilation =
-      engine::compile(file.path, rules.sigma.program() + log_source_counters(rules.sigma.rules), catalog, options);
+  const engine::Compilation compilation = engine::compile(file.path, rules.sigma.program(), catalog, options);
   if (settings.compiled) settings.compiled(file.path, compilation);
   if (!compilation.plan)
     return Error(ErrorCode::invalid_data,

@@ -25,7 +25,7 @@ bool looks_like_sigma(std::string_view text) {
 std::string SigmaRules::program() const {
   std::string text;
   for (const sigma::Rule& rule : rules) text.append(rule.vpl).append("\n");
-  return text;
+  return text + sigma::coverage_streams(*this, codec::sigma_event_type);
 }
 
 Result<std::vector<std::string>> yaml_files_at(const std::vector<std::string>& paths) {

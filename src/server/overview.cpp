@@ -4,6 +4,7 @@
 
 #include "base/digits.h"
 #include "report/number_text.h"
+#include "server/health/coverage_issue.h"
 #include "server/health/order_watch.h"
 #include "server/health/silence_watch.h"
 
@@ -147,6 +148,8 @@ void add_running_issues(const ProgramFacts& facts, std::vector<HealthIssue>& iss
   if (facts.numbers == nullptr || facts.has_request_failed)
     issues.push_back({HealthLevel::unknown, {"metrics_unavailable", "the pipeline has not reported its metrics"}});
   else if (facts.unanswered < told_after) add_input_issues(facts, issues);
+  if (facts.numbers == nullptr) return;
+  if (std::optional<HealthIssue> issue = coverage_issue(*facts.numbers)) issues.push_back(std::move(*issue));
 }
 
 /// These wait for a person, whether or not the pipeline runs.

@@ -308,10 +308,15 @@ const std::vector<NamedShape>& named_shapes() {
        "`event_types` have at most six names. For `clock_ahead`, `key` and `ahead_ms` describe the event that was "
        "furthest ahead. For `memory_near_limit`, `used_bytes` counts toward the limit, and "
        "`growth_bytes_per_minute` describes `stream`, the largest one."},
+      {"RuleCoverage",
+       R"({rules: int, applicable: int, gaps: [{reason: "log_source" | "tested_fields" | "grouping_fields", rules: int, )"
+       "missing: [{name: text, rules: int}], missing_count: int}], unused_mappings: [text], summary: [text]}",
+       "How many Sigma rules could apply to the events so far, and why the others could not. `missing` lists the 100 "
+       "log sources or fields that the most rules lack."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, level: HealthLevel, issues: [HealthIssue], issue_count: int, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "
-       "results: [any]}",
+       "results: [any], coverage?: RuleCoverage}",
        "The status and metrics of a pipeline. `numbers_of` is when the metrics were collected, which lags while the "
        "pipeline is busy. "
        "`event_time` is the event time reached. `held_back` identifies the stream that lags most and the input that "

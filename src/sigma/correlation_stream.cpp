@@ -130,7 +130,7 @@ Result<StreamText> correlation_stream(const Document& document, const Strings& f
   }
   StreamText stream{.definition = measurement_text(correlation, inputs) + threshold_text(correlation)};
   for (const std::string& field : correlation.group_by) {
-    VARPULIS_CHECK(field_spellings(field, ""));
+    VARPULIS_CHECK(check_field_name(field));
     stream.shown.push_back({.name = field, .expression = fmt::format("key{}", stream.shown.size() + 1)});
   }
   stream.shown.push_back({.name = correlation.is_temporal() ? "rule_count" : document.yaml["correlation"]["type"].text,

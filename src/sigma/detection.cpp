@@ -24,6 +24,12 @@ void collect_items(const Detection& detection, std::vector<const Item*>& items) 
 
 }  // namespace
 
+bool Item::holds_without_field() const {
+  return std::ranges::any_of(values, [&](const ItemValue& value) {
+    return value.is_null || (kind == Kind::exists && value.variants == Strings{"false"});
+  });
+}
+
 Result<Detection> parse_search(const Yaml& search, Budget& budget) {
   if (!search.is_scalar() && search.items.empty())
     return refusal("the search `{}` is empty", search.key, "add fields or keywords");

@@ -28,6 +28,17 @@ struct Item {
   std::string_view relation = "==";            // for numbers; a literal
   std::string time_part;                       // for numbers
   Strings applied;                             // the ids of the transformations that changed it
+  std::size_t origin = 0;                      // identifies the item while a built-in mapping changes a copy
+
+  /// Events whose layout lacks the field. For them, the item has the value that prevents a match.
+  struct Unknown {
+    std::string layout, condition;  // the name of the mapping, and VPL
+    bool value = false;
+  };
+  std::vector<Unknown> unknown;
+
+  /// Whether it is true for an event without the field.
+  [[nodiscard]] bool holds_without_field() const;
 };
 
 /// A node that is not a leaf and has no operands is empty: it is left out of its parent.

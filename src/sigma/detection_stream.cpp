@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "sigma/coverage.h"
 #include "sigma/log_sources.h"
+#include "sigma/mappings.h"
 #include "sigma/predicate.h"
 #include "sigma/program.h"
 
@@ -25,12 +27,21 @@ Result<Draft> filtered_draft(const Document& document, const Strings& fields) {
   return draft;
 }
 
+Result<Detection> default_source_condition(const Draft& rule, const Detection& detection, bool uses_mappings) {
+  VARPULIS_TRY(Detection built_in, built_in_condition(rule.source, detection));
+  if (!uses_mappings) return built_in;
+  Detection all;
+  VARPULIS_TRY(all.operands.emplace_back(), mapped_source_condition(rule, std::move(built_in)));
+  all.operands.push_back(registry_condition(rule.source, detection));
+  return all;
+}
+
 /// Pipelines decide which built-in condition applies, and also rename its fields. They therefore run twice.
-Result<void> map_draft(Draft& draft, const Pipeline& pipeline) {
-  Draft trial = pipeline.empty() ? Draft{.source = draft.source} : draft;
+Result<void> map_draft(Draft& draft, const Pipeline& pipeline, bool uses_mappings) {
+  Draft trial = pipeline.empty() ? Draft{.document = draft.document, .source = draft.source} : draft;
   VARPULIS_CHECK(pipeline.apply(trial));
   if (!trial.is_source_mapped) {
-    VARPULIS_TRY(draft.source_condition, built_in_condition(trial.source, draft.detection));
+    VARPULIS_TRY(draft.source_condition, default_source_condition(trial, draft.detection, uses_mappings));
   }
   VARPULIS_CHECK(pipeline.apply(draft));
   simplify(draft.source_condition);
@@ -45,7 +56,7 @@ Result<void> map_draft(Draft& draft, const Pipeline& pipeline) {
   });
 }
 
-Result<std::vector<ShownField>> fields_to_show(const Draft& draft, std::string_view event_type) {
+Result<std::vector<ShownField>> fields_to_show(const Draft& draft, const FieldAccess& access) {
   Strings names = draft.shown_fields;
   for (const Item* item : items_of(draft.detection))
     names.push_back(item->prefers_event_data ? "EventData_" + item->field : item->field);
@@ -53,8 +64,7 @@ Result<std::vector<ShownField>> fields_to_show(const Draft& draft, std::string_v
   std::set<std::string_view> seen;
   for (const std::string& field : names) {
     if (!seen.insert(field).second) continue;
-    VARPULIS_TRY(std::string text,
-                 field.empty() ? std::string("event_text()") : nullable_field_text(field, event_type));
+    VARPULIS_TRY(std::string text, field.empty() ? std::string("event_text()") : access.nullable_text(field));
     shown.push_back({.name = field.empty() ? "event_text" : field, .expression = std::move(text)});
   }
   return shown;
@@ -70,32 +80,46 @@ bool relies_on_event_id(const Draft& draft) {
          std::ranges::count(items_of(draft.detection), std::string_view("EventID"), &Item::field) > 0;
 }
 
+/// `selects` is the condition of the log source, and `matches` that of the whole rule.
+Result<void> add_requirements(Rule& rule, const Draft& draft, const FieldAccess& access, std::string selects,
+                              const std::string& matches) {
+  if (relies_on_event_id(draft)) selects = fmt::format("({}) and (coalesce(Channel, EventID) is not null)", selects);
+  const std::string source = draft.document->source.text();
+  const std::size_t input = rule.requirements.empty() ? 1 : rule.requirements.back().input + 1;
+  rule.requirements.push_back({.log_source = source, .condition = std::move(selects), .input = input});
+  VARPULIS_CHECK(require_tested_fields(rule.requirements.back(), draft.detection, access));
+  if (draft.correlated_fields.empty()) return {};
+  rule.requirements.push_back({.log_source = source, .condition = matches, .input = input, .is_grouping = true});
+  return require_all_fields(rule.requirements.back(), draft.correlated_fields, access);
+}
+
 }  // namespace
 
 Result<StreamText> detection_stream(const Document& document, const Strings& fields, ProgramText& program) {
   const std::string& type = program.options.event_type;
   VARPULIS_TRY(Draft draft, filtered_draft(document, fields));
-  VARPULIS_CHECK(map_draft(draft, program.pipeline));
+  VARPULIS_CHECK(map_draft(draft, program.pipeline, program.options.uses_mappings));
+  FieldAccess access{.event_type = type};
+  if (program.options.uses_mappings) VARPULIS_CHECK(add_mapped_fields(draft, access));
 
   Expression condition{.logic = Logic::all};
-  LogSource source{.name = document.source.text()};
+  std::string source_text;
   if (!draft.source_condition.is_empty()) {
-    VARPULIS_TRY(Expression selects, predicate(draft.source_condition, type));
-    VARPULIS_TRY(source.condition, expression_text(selects));
-    if (relies_on_event_id(draft))
-      source.condition = fmt::format("({}) and (coalesce(Channel, EventID) is not null)", source.condition);
+    // Layouts are recognized by their own field names.
+    VARPULIS_TRY(Expression selects, predicate(draft.source_condition, {.event_type = type}));
+    VARPULIS_TRY(source_text, expression_text(selects));
     condition.add(std::move(selects));
   }
-  if (std::ranges::count(program.rule.log_sources, source) == 0) program.rule.log_sources.push_back(std::move(source));
-  VARPULIS_TRY(Expression detects, predicate(draft.detection, type));
+  VARPULIS_TRY(Expression detects, predicate(draft.detection, access));
   condition.add(std::move(detects));
   VARPULIS_TRY(const std::string text, expression_text(condition));
+  VARPULIS_CHECK(add_requirements(program.rule, draft, access, std::move(source_text), text));
 
   StreamText stream{.definition = fmt::format("{}\n{}", name_text(type), operator_text("where", {text}))};
   for (const std::string& field : draft.correlated_fields) {
-    VARPULIS_TRY(stream.fields.emplace_back(), nullable_field_text(field, type));
+    VARPULIS_TRY(stream.fields.emplace_back(), access.nullable_text(field));
   }
-  VARPULIS_TRY(stream.shown, fields_to_show(draft, type));
+  VARPULIS_TRY(stream.shown, fields_to_show(draft, access));
   return stream;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/edit_distance.h"
 #include "sigma/pattern.h"
 
 namespace varpulis::sigma {
@@ -23,6 +24,19 @@ Result<void> read_metadata(const Yaml& yaml, Metadata& metadata) {
     return refusal("`{}` is not a level", level, "use informational, low, medium, high or critical");
   metadata.severity = level == "informational" ? "info" : level;
   if (metadata.title.empty()) metadata.title = yaml["name"].text;
+  return {};
+}
+
+/// The specification allows further keys. A misspelled one would widen the log source without notice.
+Result<void> check_log_source(const Yaml& source) {
+  if (!source.is_map()) return source.allow_keys("product category service");
+  for (const std::string_view key : {"product", "category", "service"}) {
+    if (!source[key].items.empty()) return refusal("`{}` of the log source is not a string", key, "write one name");
+    if (!source[key].key.empty()) continue;
+    for (const Yaml& part : source.items)
+      if (edit_distance(ascii_lower(part.key), key) <= 1)
+        return refusal("the key `{}` of the log source is unknown", part.key, fmt::format("write `{}`", key));
+  }
   return {};
 }
 
@@ -47,10 +61,7 @@ Result<void> read_document(Document& document) {
     VARPULIS_TRY(document.generates, (section["generate"].is_null() ? yaml : section)["generate"].flag());
     return {};
   }
-  VARPULIS_CHECK(yaml["logsource"].allow_keys("product category service definition"));
-  for (const Yaml& part : yaml["logsource"].items)
-    if (!part.items.empty() && part.key != "definition")
-      return refusal("`{}` of the log source is not a string", part.key, "write one name");
+  VARPULIS_CHECK(check_log_source(yaml["logsource"]));
   document.source = SourceName::of(yaml["logsource"]);
   Budget budget;
   VARPULIS_TRY(document.detection, parse_detection(section, budget));

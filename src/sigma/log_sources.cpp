@@ -165,6 +165,15 @@ Result<Detection> built_in_condition(const SourceName& source, const Detection& 
   return any;
 }
 
+Detection registry_condition(const SourceName& source, const Detection& detection) {
+  const bool is_addition = source.category == "registry_add";
+  if (source.product != "windows" || (!is_addition && source.category != "registry_delete") ||
+      tests_field(detection, "EventType"))
+    return {};
+  // Excludes the other types, because NXLog overwrites EventType with the level.
+  return negated(field_among("EventType", is_addition ? "DeleteKey,DeleteValue" : "CreateKey,CreateValue"));
+}
+
 Strings context_fields(const SourceName& source) {
   Strings fields;
   if (source.product == "windows") fields = {"Computer", "EventID", "EventRecordID"};

@@ -6,6 +6,8 @@ namespace varpulis::sigma {
 
 /// Selects the events of a log source for a rule with this detection; empty if all events qualify. Fails for an unknown Windows log source.
 [[nodiscard]] Result<Detection> built_in_condition(const SourceName& source, const Detection& detection);
+/// Separates the categories that share Sysmon's event 12; empty for other log sources.
+[[nodiscard]] Detection registry_condition(const SourceName& source, const Detection& detection);
 /// The fields that every alert of a log source carries.
 [[nodiscard]] Strings context_fields(const SourceName& source);
 

@@ -75,6 +75,10 @@ Result<void> Pipeline::apply(Draft& rule) const {
   return {};
 }
 
+bool Pipeline::applies_to(const Draft& rule) const {
+  return std::ranges::any_of(steps_, [&](const auto& step) { return step.first.rule({.rule = rule}); });
+}
+
 Result<void> check_parameters(const Yaml& map, std::string_view required, std::string_view optional) {
   std::string names = "type";
   for (const std::string_view more : {required, optional})

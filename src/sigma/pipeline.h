@@ -15,8 +15,9 @@ struct Draft {
   SourceName source;
   bool is_source_mapped = false;  // a pipeline has replaced the built-in condition
   Detection source_condition, detection;
-  Strings shown_fields;       // for the alert
-  Strings correlated_fields;  // for a correlation
+  Detection* claims = nullptr;  // if set, receives the added conditions in place of `source_condition`
+  Strings shown_fields;         // for the alert
+  Strings correlated_fields;    // for a correlation
   std::map<std::string, std::string> state;
   std::set<std::string> applied;                                  // ids of transformations
   std::map<std::string, std::set<std::string>> applied_by_field;  // those that led to each field name
@@ -48,6 +49,7 @@ class Pipeline {
 
   Result<void> append(const Yaml& transformations, const Variables& variables, bool names_source);
   Result<void> apply(Draft& rule) const;
+  [[nodiscard]] bool applies_to(const Draft& rule) const;
   [[nodiscard]] bool empty() const { return steps_.empty(); }
 
  private:

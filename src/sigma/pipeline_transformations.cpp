@@ -54,7 +54,10 @@ Result<Transformation> set_values(const Yaml& step, const Variables&) {
   Budget parsing;
   VARPULIS_TRY(const Detection replacement, parse_item("", step["value"], parsing));
   return changing_items([replacement](Detection& leaf, Budget& budget) {
-    leaf.item = {.field = leaf.item.field, .values = replacement.item.values, .applied = leaf.item.applied};
+    leaf.item = {.field = leaf.item.field,
+                 .values = replacement.item.values,
+                 .applied = leaf.item.applied,
+                 .origin = leaf.item.origin};
     return budget.charge(size_bytes(leaf));
   });
 }
@@ -156,9 +159,14 @@ Result<Transformation> add_condition(const Yaml& step, const Variables&) {
     if (is_template) VARPULIS_CHECK(fill_template(conditions, rule));
     VARPULIS_TRY(Detection added, parse_search(conditions, rule.budget));
     rule.is_source_mapped |= scope.names_source && !negates;
+    if (negates) added = negated(std::move(added));
+    if (rule.claims != nullptr) {
+      rule.claims->operands.push_back(std::move(added));
+      return {};
+    }
     Detection both;
     both.operands.push_back(std::move(rule.source_condition));
-    both.operands.push_back(negates ? negated(std::move(added)) : std::move(added));
+    both.operands.push_back(std::move(added));
     simplify(both);
     rule.source_condition = std::move(both);
     return {};

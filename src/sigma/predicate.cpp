@@ -48,8 +48,8 @@ std::string number_text(const std::string& subject, const std::string& time_part
 /// Collects alternative values of an item, and writes one call per function.
 class Alternatives {
  public:
-  Alternatives(const Item& item, const std::string& subject, std::string_view event_type)
-      : item_(item), subject_(subject), event_type_(event_type) {}
+  Alternatives(const Item& item, const std::string& subject, const FieldAccess& access)
+      : item_(item), subject_(subject), access_(access) {}
 
   Result<void> add(const ItemValue& value) {
     if (value.is_null) tests_.push_back(fmt::format("({} is null)", subject_));
@@ -87,12 +87,16 @@ class Alternatives {
           return refusal("`{}` is not a network", variant, "write it like 10.0.0.0/8 or fe80::/10");
         lists_["in_cidr"].push_back(variant);
         break;
-      case Item::Kind::number:
-        tests_.push_back(
-            fmt::format("coalesce({} {} {}, false)", number_text(subject_, item_.time_part), item_.relation, variant));
-        break;
+      case Item::Kind::number: add_comparison(variant); break;
     }
     return {};
+  }
+
+  void add_comparison(const std::string& number) {
+    const bool is_path = item_.field.find('.') != std::string::npos;  // which can lead through an array
+    const std::string test = fmt::format(
+        "coalesce({} {} {}, false)", number_text(is_path ? "x" : subject_, item_.time_part), item_.relation, number);
+    tests_.push_back(is_path ? fmt::format("any(flatten([coalesce({}, null)]), x => {})", subject_, test) : test);
   }
 
   Result<void> add_pattern(std::string pattern) {
@@ -115,7 +119,7 @@ class Alternatives {
   }
 
   Result<void> add_reference(const std::string& field) {
-    VARPULIS_TRY(const std::string other, field_text(field, event_type_));
+    VARPULIS_TRY(const std::string other, access_.text(field));
     const std::string_view function = literal_function(item_.open_front, item_.open_back);
     tests_.push_back(item_.is_cased ? fmt::format("{}({}, {})", function, subject_, other)
                                     : fmt::format("{}(casefold({}), casefold({}))", function, subject_, other));
@@ -123,41 +127,30 @@ class Alternatives {
   }
 
   Result<void> add_existence(bool exists) {
-    VARPULIS_TRY(const Strings spellings, field_spellings(item_.field, event_type_));
+    VARPULIS_TRY(const std::string value, access_.text(item_.field));
     // Null equals itself, but a missing field does not.
-    std::string text = "coalesce(";
-    for (const std::string& spelling : spellings) text += fmt::format("{0} {1} {0}, ", spelling, exists ? "==" : "!=");
-    tests_.push_back(text.append(exists ? "false)" : "true)"));
+    tests_.push_back(fmt::format("coalesce({0} {1} {0}, {2})", value, exists ? "==" : "!=", !exists));
     return {};
   }
 
   const Item& item_;
   const std::string& subject_;
-  std::string_view event_type_;                // the caller's
+  const FieldAccess& access_;                  // the caller's
   std::map<std::string_view, Strings> lists_;  // by function
   Strings tests_;
 };
 
-Result<std::string> subject_text(const Item& item, std::string_view event_type) {
-  if (item.prefers_event_data) return fmt::format("coalesce(EventData_{0}, {0})", item.field);
-  if (!item.field.empty()) return field_text(item.field, event_type);
-  const bool is_search = item.kind == Item::Kind::pattern || item.kind == Item::Kind::regex;
-  if (!is_search || item.open_front != item.open_back || std::ranges::any_of(item.values, &ItemValue::is_null))
-    return refusal("a keyword is neither a substring nor a regular expression", "", "name the field to test");
-  return std::string("event_text()");
-}
-
-Result<Expression> item_predicate(const Item& item, std::string_view event_type) {
-  VARPULIS_TRY(const std::string subject, subject_text(item, event_type));
+Result<Expression> item_predicate(const Item& item, const FieldAccess& access) {
+  VARPULIS_TRY(const std::string subject, subject_text(item, access));
   if (!item.needs_all) {
-    Alternatives alternatives(item, subject, event_type);
+    Alternatives alternatives(item, subject, access);
     for (const ItemValue& value : item.values) VARPULIS_CHECK(alternatives.add(value));
     return alternatives.expression();
   }
   Expression all{.logic = Logic::all};
   Strings substrings;
   for (const ItemValue& value : item.values) {
-    Alternatives alternatives(item, subject, event_type);
+    Alternatives alternatives(item, subject, access);
     VARPULIS_CHECK(alternatives.add(value));
     if (const std::string* substring = alternatives.only_substring()) substrings.push_back(*substring);
     else all.add(alternatives.expression());
@@ -166,20 +159,45 @@ Result<Expression> item_predicate(const Item& item, std::string_view event_type)
   return all;
 }
 
+Result<Expression> leaf_predicate(const Item& item, const FieldAccess& access) {
+  VARPULIS_TRY(Expression test, item_predicate(item, access));
+  for (const Item::Unknown& unknown : item.unknown) {
+    Expression guarded{.logic = unknown.value ? Logic::any : Logic::all};
+    guarded.add(std::move(test));
+    guarded.add({.text = fmt::format("{}({})", unknown.value ? "" : "not ", unknown.condition)});
+    test = std::move(guarded);
+  }
+  return test;
+}
+
 }  // namespace
 
-Result<Expression> predicate(const Detection& detection, std::string_view event_type) {
-  if (detection.logic == Logic::leaf) return item_predicate(detection.item, event_type);
+Result<std::string> subject_text(const Item& item, const FieldAccess& access) {
+  if (item.prefers_event_data) return fmt::format("coalesce(EventData_{0}, {0})", item.field);
+  if (!item.field.empty()) return access.text(item.field);
+  const bool is_search = item.kind == Item::Kind::pattern || item.kind == Item::Kind::regex;
+  if (!is_search || item.open_front != item.open_back || std::ranges::any_of(item.values, &ItemValue::is_null))
+    return refusal("a keyword is neither a substring nor a regular expression", "", "name the field to test");
+  return std::string("event_text()");
+}
+
+Result<Expression> predicate(const Detection& detection, const FieldAccess& access) {
+  if (detection.logic == Logic::leaf) return leaf_predicate(detection.item, access);
   Expression expression{.logic = detection.logic};
   // Regular expressions cost the most, so they come last.
   for (const bool is_regex : {false, true}) {
     for (const Detection& operand : detection.operands) {
       if ((operand.item.kind == Item::Kind::regex) != is_regex) continue;
-      VARPULIS_TRY(Expression translated, predicate(operand, event_type));
+      VARPULIS_TRY(Expression translated, predicate(operand, access));
       expression.add(std::move(translated));
     }
   }
   return expression;
+}
+
+Result<std::string> predicate_text(const Detection& detection, const FieldAccess& access) {
+  VARPULIS_TRY(const Expression expression, predicate(detection, access));
+  return expression_text(expression);
 }
 
 }  // namespace varpulis::sigma

@@ -7,6 +7,9 @@
 namespace varpulis::sigma {
 
 /// The VPL condition for a simplified detection. It is true or false for every event, so that `not` holds for missing fields.
-[[nodiscard]] Result<Expression> predicate(const Detection& detection, std::string_view event_type);
+[[nodiscard]] Result<Expression> predicate(const Detection& detection, const FieldAccess& access);
+[[nodiscard]] Result<std::string> predicate_text(const Detection& detection, const FieldAccess& access);
+/// The value that an item tests.
+[[nodiscard]] Result<std::string> subject_text(const Item& item, const FieldAccess& access);
 
 }  // namespace varpulis::sigma

@@ -8,6 +8,12 @@
 namespace varpulis::sigma {
 namespace {
 
+void check_syntax(const std::string& program) {
+  Diagnostics diagnostics;
+  std::ignore = vpl::parse(program, {.is_operator = [](std::string_view) { return true; }}, diagnostics);
+  VARPULIS_ASSERT(!diagnostics.has_errors());
+}
+
 void check_translation(const std::string& text) {
   const std::size_t cut = text.find("\n%%\n");
   const SourceFile files[] = {{.name = "rules.yml", .text = text.substr(0, cut)}};
@@ -16,11 +22,8 @@ void check_translation(const std::string& text) {
   const auto translation = translate(files, options);
   if (!translation) return;
   VARPULIS_ASSERT(!translation->rules.empty() || !translation->rejections.empty());
-  for (const Rule& rule : translation->rules) {
-    Diagnostics diagnostics;
-    std::ignore = vpl::parse(rule.vpl, {.is_operator = [](std::string_view) { return true; }}, diagnostics);
-    VARPULIS_ASSERT(!diagnostics.has_errors());
-  }
+  for (const Rule& rule : translation->rules) check_syntax(rule.vpl);
+  check_syntax(coverage_streams(*translation, options.event_type));
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "base/split.h"
+#include "sigma/coverage.h"
+#include "sigma/mappings.h"
 #include "sigma/pattern.h"
 #include "sigma/program.h"
 #include "sigma/vpl_text.h"
@@ -96,12 +98,21 @@ Result<Rule> translate_document(const Document& document, ProgramText program) {
   auto stream = document.kind == Document::Kind::rule ? detection_stream(document, {}, program)
                                                       : correlation_stream(document, {}, program, 0);
   if (!stream) return std::move(stream).error();
+  rule.inputs_needed = inputs_needed(document);
   rule.metadata.author = fmt::format("{}", fmt::join(program.authors, ", "));
   rule.vpl = fmt::format("{}\nconfig input {{ sigma_events: true{} }}\n\n{}stream {} = {}{}", heading_text(document),
                          program.options.uses_mappings ? ", sigma_layouts: true" : "", rule.vpl, rule.stream,
                          stream->definition, emit_text(rule.metadata, stream->shown));
   VARPULIS_CHECK(Budget().charge(rule.vpl.size()));
   return std::move(rule);
+}
+
+/// Includes the parts of the coverage streams that rules do not share.
+std::size_t program_bytes(const Rule& rule) {
+  std::size_t bytes = rule.vpl.size();
+  for (const Requirement& each : rule.requirements)
+    bytes += rule.stream.size() + each.needed.size() + (each.is_grouping ? each.condition.size() : 0);
+  return bytes;
 }
 
 /// One result for each document.
@@ -129,7 +140,7 @@ std::vector<Result<Rule>> translate_documents(const std::vector<const Document*>
       rules[begin + i] = translate_document(document, std::move(program));
     });
     for (std::size_t i = begin; i < begin + count; ++i) {
-      if (rules[i]) total_bytes += rules[i]->vpl.size();
+      if (rules[i]) total_bytes += program_bytes(*rules[i]);
       if (total_bytes > translation_bytes_max && !documents[i]->fault) rules[i] = too_large;
     }
   }
@@ -144,12 +155,14 @@ bool is_rule_stream(std::string_view name) {
 
 Result<Translation> translate(std::span<const SourceFile> files, const Options& options) {
   VARPULIS_TRY(const Pipeline pipeline, Pipeline::read(options.pipelines));
+  if (!built_in_mappings()) return built_in_mappings().error();
   const std::vector<Document> documents = read_documents(files, options.parallel_for);
   std::vector<const Document*> reported;  // a valid filter is only a part of its rules
   for (const Document& document : documents)
     if (document.kind != Document::Kind::filter || document.fault) reported.push_back(&document);
   std::vector<Result<Rule>> rules = translate_documents(reported, pipeline, options);
   Translation translation;
+  if (!options.uses_mappings) { VARPULIS_TRY(translation.mapping_probes, mapping_probes(options.event_type)); }
   std::vector<std::pair<const Document*, Rule>> translated;
   std::map<const Document*, bool> is_generated;  // for the rules that a correlation uses
   for (std::size_t i = 0; i < reported.size(); ++i) {

@@ -1,6 +1,7 @@
 #pragma once
 // Translates Sigma rules, correlations and filters to VPL text. docs/reference/sigma.md defines the semantics.
 #include <cstddef>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -32,19 +33,24 @@ struct Metadata {
   std::vector<std::string> tags;
 };
 
-struct LogSource {
-  std::string name;       // product/category/service, without the parts that the rule omits
-  std::string condition;  // a VPL condition; empty if every event belongs to it
-  bool operator==(const LogSource&) const = default;
+/// What must occur in the input for a rule to apply.
+struct Requirement {
+  std::string log_source;                     // product/category/service, without the parts that the rule omits
+  std::string condition;                      // VPL that selects the events; empty for all
+  std::map<std::string, std::string> fields;  // VPL expressions, by name
+  std::string needed;                         // their names, as `.coverage` takes them
+  std::size_t input = 1;                      // of a correlation
+  bool is_grouping = false;
 };
 
 /// A rule or correlation that raises alerts.
 struct Rule {
   std::string file;
   Metadata metadata;
-  std::vector<LogSource> log_sources;  // a correlation can have several
-  std::string stream;                  // the only stream that emits: ASCII, and unique even if case is ignored
-  std::string vpl;  // a program that ends with `stream`; those of one translation can be concatenated
+  std::vector<Requirement> requirements;
+  std::size_t inputs_needed = 1;
+  std::string stream;  // the only stream that emits: ASCII, and unique even if case is ignored
+  std::string vpl;     // a program that ends with `stream`; those of one translation can be concatenated
 };
 
 /// A file or document that was not translated.
@@ -57,10 +63,14 @@ struct Rejection {
 struct Translation {
   std::vector<Rule> rules;  // in input order
   std::vector<Rejection> rejections;
+  std::string mapping_probes;  // VPL streams that detect the layouts of the mappings, if those are switched off
 };
 
 /// Correlations and filters can refer to rules in any of the files. Fails only if a pipeline is invalid.
 [[nodiscard]] Result<Translation> translate(std::span<const SourceFile> files, const Options& options = {});
+
+/// Streams without output that tell which of the rules could apply. They belong in the program of the rules.
+[[nodiscard]] std::string coverage_streams(const Translation& translation, std::string_view event_type);
 
 /// Whether the name has the form of a Rule::stream. The input streams of a correlation do not.
 [[nodiscard]] bool is_rule_stream(std::string_view name);

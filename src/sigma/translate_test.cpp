@@ -10,7 +10,8 @@ namespace {
 /// The programs and reasons, with white space reduced to what one line would have.
 std::string outcome(const std::string& rules, const std::string& pipeline = "name: empty") {
   const SourceFile files[] = {{.name = "rules.yml", .text = rules}};
-  const auto translation = translate(files, {.pipelines = {{.name = "p.yml", .text = pipeline}}});
+  const auto translation =
+      translate(files, {.pipelines = {{.name = "p.yml", .text = pipeline}}, .uses_mappings = false});
   if (!translation) return translation.error().message();
   std::string text, line;
   for (const Rule& rule : translation->rules) text += rule.vpl;
@@ -66,7 +67,7 @@ TEST(Sigma, translates_values_and_modifiers) {
            {"a|utf16be|base64|cased: 😀", "2D3eAA=="},
            {"a|re|i|s: x.", R"(regex_match_any(a, ["(?is)x."]))"},
            {"a|neq: [1, 2]", R"(not equals_any(a, ["1", "2"]))"},
-           {"a.in: null", "coalesce(`a.in`, a.`in`) is null"},
+           {"a.in: null", R"(event_field("a.in") is null)"},
            {"id: 1", "field_id: coalesce(id, null)"},
            {"<<: {a: 1, b: &x 2}, a: *x", R"(equals_any(a, ["2"]) and equals_any(b, ["2"]))"},
        })

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/name.h"
-#include "base/split.h"
 #include "vpl/literals.h"
 
 namespace varpulis::sigma {
@@ -97,28 +96,27 @@ std::string name_text(std::string_view name) {
   return std::ranges::count(keywords, name) > 0 ? fmt::format("`{}`", name) : written_name(name);
 }
 
-Result<Strings> field_spellings(std::string_view field, std::string_view event_type) {
+Result<void> check_field_name(std::string_view field) {
   if (field.empty() || field.size() > field_bytes_max || single_line(field) != field)
     return refusal("`{}` is not a valid name", field,
                    fmt::format("use 1 to {} bytes without control characters", field_bytes_max));
-  const auto parts = split_at(field, '.');
-  // A leading type name would mean the event itself.
-  std::string path = parts[0] == event_type ? name_text(event_type) : "";
-  for (const std::string_view part : parts) {
-    if (part.empty() || field.ends_with('.')) return Strings{name_text(field)};
-    path.append(path.empty() ? "" : ".").append(name_text(part));
-  }
-  return parts.size() == 1 ? Strings{path} : Strings{name_text(field), path};
+  return {};
 }
 
-Result<std::string> field_text(std::string_view field, std::string_view event_type) {
-  VARPULIS_TRY(const Strings spellings, field_spellings(field, event_type));
-  return spellings.size() == 1 ? spellings[0] : fmt::format("coalesce({}, {})", spellings[0], spellings[1]);
+Result<std::string> FieldAccess::text(const std::string& field) const {
+  VARPULIS_CHECK(check_field_name(field));
+  const auto found = fallbacks.find(field);
+  // The name of the type would mean the event itself.
+  if (found == fallbacks.end() && field != event_type && field.find('.') == std::string::npos) return name_text(field);
+  std::string call = "event_field(" + string_text(field);
+  if (found != fallbacks.end())
+    for (const std::string& name : found->second) call.append(", ").append(string_text(name));
+  return call + ")";
 }
 
-Result<std::string> nullable_field_text(std::string_view field, std::string_view event_type) {
-  VARPULIS_TRY(const Strings spellings, field_spellings(field, event_type));
-  return fmt::format("coalesce({}, {})", spellings[0], spellings.size() == 1 ? "null" : spellings[1]);
+Result<std::string> FieldAccess::nullable_text(const std::string& field) const {
+  VARPULIS_TRY(const std::string value, text(field));
+  return fmt::format("coalesce({}, null)", value);
 }
 
 }  // namespace varpulis::sigma

@@ -1,5 +1,6 @@
 #pragma once
 // Writes the parts of a VPL program.
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,11 +28,17 @@ struct Expression {
 /// `.name(arguments)` as a line of a stream.
 [[nodiscard]] std::string operator_text(std::string_view name, const Strings& arguments);
 [[nodiscard]] std::string name_text(std::string_view name);
-/// The ways to read a field: by its whole name and, if that has dots, as a path.
-[[nodiscard]] Result<Strings> field_spellings(std::string_view field, std::string_view event_type);
-/// The first of the spellings that has a value.
-[[nodiscard]] Result<std::string> field_text(std::string_view field, std::string_view event_type);
-/// The same, but null instead of no value.
-[[nodiscard]] Result<std::string> nullable_field_text(std::string_view field, std::string_view event_type);
+Result<void> check_field_name(std::string_view field);
+
+/// How a rule reads its fields.
+struct FieldAccess {
+  std::string event_type;
+  std::map<std::string, Strings> fallbacks;  // the names to try if an event lacks the field
+
+  /// An expression that has no value if the field is missing.
+  [[nodiscard]] Result<std::string> text(const std::string& field) const;
+  /// The same, but null instead of no value.
+  [[nodiscard]] Result<std::string> nullable_text(const std::string& field) const;
+};
 
 }  // namespace varpulis::sigma

@@ -149,7 +149,8 @@ Command detect_command() {
                        .repeated = true}},
       .options = with_detection_options(std::move(options)),
       .failure =
-          "a rule file is invalid, no rules were found, a file cannot be read, or --strict found a malformed record",
+          "a rule file is invalid, no rules were found, a file cannot be read, or --strict found a malformed record or "
+          "no applicable Sigma rule",
       .found = "an alert was raised and --fail-on-alert is set",
       .run = &run};
 }

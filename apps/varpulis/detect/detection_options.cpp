@@ -6,29 +6,10 @@
 #include "apps/varpulis/input/input_findings.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/input/rule_source.h"
-#include "base/display_width.h"
-#include "detect/log_sources.h"
+#include "apps/varpulis/run/coverage_report.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::app {
-namespace {
-
-/// The log sources with the most rules come first.
-std::string idle_rules_summary(const detect::LogSourceReport& report, bool lists_all) {
-  if (report.idle_rules == 0) return {};
-  std::vector<std::pair<std::string, std::size_t>> sources(report.absent.begin(), report.absent.end());
-  std::ranges::sort(
-      sources, [](const auto& a, const auto& b) { return std::tie(b.second, a.first) < std::tie(a.second, b.first); });
-  std::vector<std::string> shown;
-  for (const auto& [name, rules] : sources) {
-    if (lists_all || shown.size() < 5) shown.push_back(fmt::format("{} ({})", one_line(name), grouped(rules)));
-  }
-  if (shown.size() < sources.size()) shown.push_back(fmt::format("and {} more", sources.size() - shown.size()));
-  return fmt::format("Sigma: {} whose log source never occurred: {}\n", counted(report.idle_rules, "rule"),
-                     fmt::join(shown, ", "));
-}
-
-}  // namespace
 
 std::vector<Option> with_detection_options(std::vector<Option> own) {
   std::vector<Option> options = {
@@ -95,6 +76,7 @@ Result<std::unique_ptr<DetectionPass>> DetectionPass::open(const RuleFiles& rule
   VARPULIS_TRY(pass->input_,
                open_detection_input(rules, paths, invocation, pass->dead_letters_.get(), parallel, session));
   pass->is_verbose_ = invocation.has("verbose");
+  pass->is_strict_ = invocation.has("strict");
   return pass;
 }
 
@@ -121,7 +103,11 @@ Result<void> DetectionPass::run(const Detection::AlertUse& use, Session& session
   if (pass->interrupted)
     session.error.write(
         "Interrupted: the remaining input was skipped, and open windows and partial matches were closed\n");
-  return closed;
+  VARPULIS_CHECK(closed);
+  if (rules_.sigma.rules.empty()) return {};
+  coverage_ = engine::rule_coverage(*rules_.files.back().plan, detection_.statistics(rules_.files.size() - 1));
+  // VPL rules beside the Sigma rules may have applied.
+  return coverage_ ? check_coverage(*coverage_, is_strict_ && rules_.files.size() == 1, session) : Result<void>();
 }
 
 std::uint64_t DetectionPass::sigma_events() const {
@@ -146,9 +132,7 @@ void DetectionPass::write_summary(std::vector<std::string> losses, Session& sess
     session.error.write(
         "note: Sigma rules and VPL rules decode the input separately, and bad records count for each\n");
   if (!rules_.sigma.empty()) session.error.write(translation_summary(rules_.sigma));
-  if (rules_.sigma.rules.empty()) return;
-  const auto report = detect::report_log_sources(rules_.sigma.rules, detection_.statistics(rules_.files.size() - 1));
-  session.error.write(idle_rules_summary(report, is_verbose_));
+  if (coverage_) session.error.write(coverage_text(*coverage_, is_verbose_));
 }
 
 }  // namespace varpulis::app

@@ -3,6 +3,7 @@
 #include "apps/varpulis/detect/detection_input.h"
 #include "apps/varpulis/run/run_options.h"
 #include "detect/detection.h"
+#include "engine/rule_coverage.h"
 
 namespace varpulis::app {
 
@@ -34,7 +35,8 @@ class DetectionPass {
   [[nodiscard]] std::uint64_t sigma_events() const;
 
   const RuleFiles& rules_;
-  bool is_verbose_ = false;
+  bool is_verbose_ = false, is_strict_ = false;
+  std::optional<engine::RuleCoverage> coverage_;         // of the Sigma rules, after a complete run
   std::unique_ptr<codec::DeadLetterFile> dead_letters_;  // null: none is asked for
   DetectionInput input_;
   Detection detection_;

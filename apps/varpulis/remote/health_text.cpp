@@ -20,6 +20,9 @@ std::string health_text(std::string_view heading, const data::Map& response) {
   }
   if (const std::int64_t omitted = number_member(response, "issue_count") - std::ssize(issues); omitted > 0)
     out += fmt::format("  and {} more\n", omitted);
+  for (const data::Map& each : objects_member(response, "coverage"))
+    out += fmt::format("Sigma rules of {}: {}\n", one_line(text_member(each, "pipeline")),
+                       one_line(text_member(each, "summary")));
   return out;
 }
 

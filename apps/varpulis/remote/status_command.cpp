@@ -33,7 +33,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
   VARPULIS_TRY(const api_client::Client::Answer overview, remote.server->call("GET", "/api/v1/overview?limit=1", {}));
   // A server without the route still has a usage to show.
   if (overview.is_refusal() && overview.status != 404) return overview.refusal();
-  for (const std::string_view member : {"level", "issues", "issue_count"}) {
+  for (const std::string_view member : {"level", "issues", "issue_count", "coverage"}) {
     if (const Value* const value = overview.body.find(member)) usage.set(member, *value);
   }
   session.out.write(invocation.has("json") ? data::json_lines_of({usage})

@@ -2,6 +2,7 @@
 
 #include "apps/options/absent_types.h"
 #include "apps/options/program_changes.h"
+#include "apps/varpulis/run/coverage_report.h"
 #include "apps/varpulis/text/listing.h"
 
 namespace varpulis::app {
@@ -42,6 +43,7 @@ Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& re
   using Step = live::Deployment::Step;
   Step step = Step::went_on;
   WarningReader warning_reader(reader, session);
+  EarlyCoverageReport coverage(deployment.engine().plan());
   while (step == Step::went_on && !session.interrupted && session.out.is_open()) {
     Result<Step> taken = deployment.step(warning_reader);
     if (taken && *taken == Step::held_up) {
@@ -57,6 +59,7 @@ Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& re
     else if (options.draws_progress) progress.update(deployment.events(), reader.progress());
     if (options.findings != nullptr) options.findings->tell(reader, session, false);
     if (!options.between_steps || step != Step::went_on) continue;
+    if (options.findings != nullptr && deployment.events() > 0) coverage.after_events(deployment.engine(), session);
     if (const Result<void> done = options.between_steps(); !done) {
       progress.clear();
       return done.error();

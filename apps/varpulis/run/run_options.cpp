@@ -3,6 +3,7 @@
 #include "apps/options/input_options.h"
 #include "apps/varpulis/cli/credentials.h"
 #include "apps/varpulis/input/written_files.h"
+#include "apps/varpulis/run/coverage_report.h"
 #include "apps/varpulis/run/table_output.h"
 #include "apps/varpulis/text/forecast_table.h"
 #include "apps/varpulis/text/statistics_table.h"
@@ -257,12 +258,17 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
                                            alerts - report::AlertLog::alerts_max, alerts,
                                            report::AlertLog::alerts_max));
   }
+  const auto coverage = engine::rule_coverage(run.instance.engine().plan(), statistics);
+  const Result<void> covered =
+      coverage && result ? check_coverage(*coverage, run.invocation.has("strict"), session) : Result<void>();
   if (run.invocation.text("stats") == "json") {
     std::string object = summary_json(summary, statistics);
+    if (coverage) object.insert(object.size() - 1, R"(, "coverage": )" + coverage->json().text());
     if (live) object.replace(object.size() - 1, 1, fmt::format(R"(, "live": {}}})", live_statistics_json(*live)));
     session.error.write(object + "\n");
   } else {
     session.error.write(summary_text(summary));
+    if (coverage) session.error.write(coverage_text(*coverage, run.invocation.has("stats")));
     const std::string forecasts = forecast_table(statistics);
     if (!forecasts.empty()) session.error.write("\n" + forecasts);
     if (run.invocation.has("stats")) session.error.write("\n" + statistics_table(statistics));
@@ -273,7 +279,7 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
                              reported ? nullptr : &reported.error(), drawn ? nullptr : &drawn.error()}) {
     if (error != nullptr) return fail(session, *error);
   }
-  return exit_fine;
+  return covered ? exit_fine : fail(session, covered.error());
 }
 
 }  // namespace varpulis::app

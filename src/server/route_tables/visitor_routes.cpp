@@ -58,7 +58,7 @@ constexpr Route visitor_table[] = {
      .query = paged,
      .gives = "{summary: text, level: HealthLevel, issues: [HealthIssue], issue_count: int, alerts_revision: int, "
               "time: time, sums: Sums, newest_alert?: text, programs: [ProgramOverview], total: int, "
-              "pagination: Pagination}",
+              "pagination: Pagination, coverage?: [{pipeline: text, summary: text}]}",
      .handle = &show_overview},
     {.method = "GET",
      .path = "/api/v1/overview/{id}",

@@ -6,6 +6,7 @@
 #include "engine/statistics_json.h"
 #include "server/awaited.h"
 #include "server/cluster/condition.h"
+#include "server/health/coverage_issue.h"
 #include "server/health/issue_list.h"
 #include "server/overview.h"
 #include "server/overview_json.h"
@@ -35,9 +36,25 @@ JsonObject description(const Services& services, const AssessedProgram& view, co
   if (view.known.numbers) {
     text.set("numbers_of", date_text(view.known.date));
     add_time(text, time_reached(view.known.numbers->engine));
+    if (const auto coverage = coverage_of(*view.known.numbers)) text.set("coverage", coverage->json());
   }
   return text.set_json("alerts", alerts_json(recent.alerts, recent.results, shown))
       .set_json("results", results_json(recent.results, shown));
+}
+
+/// Of all pipelines, not only those of the page.
+void add_coverage_summaries(JsonObject& to, std::span<const AssessedProgram> views) {
+  JsonList list;
+  bool has_any = false;
+  for (const AssessedProgram& view : views) {
+    const auto coverage = view.known.numbers ? coverage_of(*view.known.numbers) : std::nullopt;
+    if (!coverage) continue;
+    list.add(JsonObject()
+                 .set("pipeline", view.program->name)
+                 .set("summary", fmt::format("{}", fmt::join(coverage->lines(), "; "))));
+    has_any = true;
+  }
+  if (has_any) to.set("coverage", list);
 }
 
 }  // namespace
@@ -64,6 +81,7 @@ std::string overview_text(Services& services, const std::string& tenant, const P
       .set("time", date_text(services.clock.date()))
       .set("sums", json_of(sums));
   issues.write(text).set("alerts_revision", services.alerts->revision(tenant));
+  add_coverage_summaries(text, views);
   if (const std::int64_t newest = services.alerts->newest(tenant); newest > 0)
     text.set("newest_alert", alerts::alert_id(tenant, newest));
   return text.set_json("programs", list.text())
