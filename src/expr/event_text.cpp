@@ -1,5 +1,6 @@
 #include "expr/event_text.h"
 
+#include "data/raw_line.h"
 #include "data/text.h"
 #include "expr/code_writer.h"
 #include "expr/node.h"
@@ -18,15 +19,32 @@ void append_value_lines(std::string& out, const data::Value& value) {
   }
 }
 
+std::string_view raw_line_of(const data::Batch& batch, std::size_t row) {
+  const data::Column* const column = batch.find(data::raw_line_field);
+  const bool has_line =
+      column != nullptr && column->kind == data::ColumnKind::text && !column->is_missing(row) && !column->is_null(row);
+  return has_line ? column->texts[row].view() : std::string_view();
+}
+
+/// Removes the value from `begin` on if the line contains it. Repeated text would let `a*b` match the line `b a`.
+void drop_if_in_line(std::string& out, std::size_t begin, std::string_view line) {
+  static constexpr std::size_t searched_bytes_max = 16U << 10U;  // the search can take quadratic time
+  const std::string_view value = std::string_view(out).substr(begin, out.size() - begin - 1);
+  if (line.substr(0, searched_bytes_max).find(value) != std::string_view::npos) out.resize(begin);
+}
+
 void append_event_text(std::string& out, const data::Batch& batch, std::size_t row) {
   const std::size_t before = out.size();
+  const std::string_view line = raw_line_of(batch, row);
+  if (!line.empty()) out.append(line) += '\n';
   batch.for_each_field(row, [&](std::size_t index) {
     const data::Column& column = *batch.columns[index];
     const std::string_view name = batch.schema->name(index);
     if (column.is_null(row) || name.starts_with('#') || name.starts_with("prev(")) return;  // internal columns
-    if (column.kind != data::ColumnKind::text) return append_value_lines(out, column.value(row));
-    out += column.texts[row].view();
-    out += '\n';
+    const std::size_t begin = out.size();
+    if (column.kind == data::ColumnKind::text) out.append(column.texts[row].view()) += '\n';
+    else append_value_lines(out, column.value(row));
+    if (!line.empty()) drop_if_in_line(out, begin, line);
   });
   if (out.size() > before) out.pop_back();
 }

@@ -1,5 +1,6 @@
-// W3C logs, line protocol and XML: files do not depend on chunks, and messages yield valid UTF-8 on one line.
+// Text formats: files do not depend on chunks, and messages yield valid UTF-8 on one line.
 #include "codec/utf8.h"
+#include "formats/shared/message/log_messages.h"
 #include "formats/shared/message/message_format.h"
 #include "formats/shared/message/parsed_message.h"
 #include "formats/testing/check_any_chunks.h"
@@ -18,10 +19,10 @@ struct CheckedRecords final : MessageRecords {
 
 void check_format(std::string_view name, const std::string& text) {
   const FormatDescriptor* const format = testing::file_format(name);
-  format->detection.matches(text);
+  if (format->detection.matches != nullptr) format->detection.matches(text);
   testing::check_any_chunks(text, format);
   CheckedRecords records;
-  make_message_format(*format, {})->read(text, records);
+  make_message_format(*format, {}, {.detects_layouts = true})->read(text, records);
 }
 
 }  // namespace
@@ -32,5 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
   varpulis::codec::check_format("w3c", "#Fields: time a\n" + text);
   varpulis::codec::check_format("influx", text);
   varpulis::codec::check_format("xml", text);
+  varpulis::codec::check_format("auditd", text);
+  varpulis::codec::check_format("syslog", text);
   return 0;
 }

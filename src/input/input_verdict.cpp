@@ -2,6 +2,7 @@
 // front, and a line feed; the decoder's verdict. The words: `log`, `turned`, `found`; `field` with the field, `type` with type and field, `line`
 // with five digits for the members of LogTimeForm. From rules 5 on also `cri`, `multiline`, and `end` with an offset.
 // `delta` is followed by the ID of a table and a path in it. `typed` marks the conversion of a workbook or Avro file.
+// `layouts` marks an input whose format was detected for the built-in Sigma mappings.
 #include "input/input_verdict.h"
 
 #include <charconv>
@@ -41,6 +42,7 @@ void take_words(std::string_view& text, InputVerdict& verdict) {
     verdict.is_turned |= word == "turned";
     verdict.is_container_log |= word == "cri";
     verdict.is_multiline |= word == "multiline";
+    verdict.detects_layouts |= word == "layouts";
     verdict.is_typed |= word == "typed";
     if (word == "end") {
       const std::string_view offset = take_sized(text);
@@ -70,6 +72,7 @@ std::string to_text(const InputVerdict& verdict) {
   if (verdict.is_turned) append_sized(text, {"turned"});
   if (verdict.is_container_log) append_sized(text, {"cri"});
   if (verdict.is_multiline) append_sized(text, {"multiline"});
+  if (verdict.detects_layouts) append_sized(text, {"layouts"});
   if (verdict.is_typed) append_sized(text, {"typed"});
   for (const std::uint64_t offset : verdict.record_ends) append_sized(text, {"end", std::to_string(offset)});
   if (!verdict.path_in_table.empty()) append_sized(text, {"delta", verdict.table_id, verdict.path_in_table});

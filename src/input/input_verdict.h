@@ -25,6 +25,7 @@ struct InputVerdict {
   bool is_turned = false;           // it was sorted with equal times in reverse order
   bool is_container_log = false;    // `lines` that turned out to be CRI
   bool is_typed = false;            // it was read with Conversion::typed
+  bool detects_layouts = false;     // log_layout.h applies
   bool is_multiline = false;        // as in DecodeOptions
   std::vector<std::uint64_t>
       record_ends;                  // of multiline input, ascending: offsets at which earlier runs ended a record

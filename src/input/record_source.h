@@ -119,6 +119,8 @@ class RecordSource {
   [[nodiscard]] Result<void> look_for_list();
   /// Decides that for the document at the front, by the current options.
   [[nodiscard]] Result<void> choose_list();
+  /// Applies log_layout.h.
+  void look_for_log_layout();
   /// Selects the format `windows` if the input is an export of Windows events.
   [[nodiscard]] Result<void> look_for_windows_export();
   /// All bytes at hand.
@@ -150,6 +152,8 @@ class RecordSource {
   // What the stages of detection have found; null: nothing, or they were not needed.
   const FormatDescriptor* format_by_name_ = nullptr;  // or by magic bytes
   const FormatDescriptor* format_by_text_ = nullptr;
+  const FormatDescriptor* format_by_layout_ = nullptr;
+  std::optional<RecordPath> records_by_layout_;
   const FormatDescriptor* format_by_first_line_ = nullptr;
   const FormatDescriptor* format_of_plain_log_ = nullptr;
   const FormatDescriptor* converted_from_ = nullptr;  // of a regular file that is converted to text

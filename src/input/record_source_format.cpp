@@ -6,6 +6,7 @@
 #include "formats/shared/schema/row_source.h"
 #include "input/file_set.h"
 #include "input/format_guess.h"
+#include "input/log_layout.h"
 #include "input/record_source.h"
 #include "input/sigma_input.h"
 
@@ -13,7 +14,7 @@ namespace varpulis::codec {
 namespace {
 
 constexpr std::string_view records_topic = "records", log_topic = "log";
-constexpr std::size_t table_lines_judged = 200;
+constexpr std::size_t table_lines_judged = 200, export_lines_judged = 1000;
 
 /// Whether the first member of the object that is no plain value is a list of objects, as far as the text goes.
 bool may_have_list(std::string_view object) {
@@ -60,11 +61,20 @@ Result<void> RecordSource::begin() {
   const bool may_be_export = !is_told && (format_by_name_ == nullptr || format_by_name_ == &json_lines_format());
   if (may_be_export && !options_.decode.records && options_.decode.reads_sigma_events)
     VARPULIS_CHECK(look_for_windows_export());
+  if (may_be_export && options_.decode.reads_sigma_events) look_for_log_layout();
   return renew_decoder();
 }
 
+void RecordSource::look_for_log_layout() {
+  // The search also runs without the option, because the verdict of an earlier run can replace this one.
+  verdict_.detects_layouts = options_.decode.detects_layouts;
+  if (options_.decode.records) return;
+  if (options_.format == &json_lines_format()) records_by_layout_ = detect_cloud_batch(input_.bytes(), options_.decode);
+  else format_by_layout_ = detect_linux_log(front_lines(input_.bytes(), export_lines_judged, true), *options_.formats);
+  if (records_by_layout_ || format_by_layout_ != nullptr) use_guess();
+}
+
 Result<void> RecordSource::look_for_windows_export() {
-  static constexpr std::size_t export_lines_judged = 1000;
   // An indented event may still be arriving.
   if (front_lines(input_.bytes(), 1, true).find('}') == std::string_view::npos)
     VARPULIS_CHECK(read_front(2 * log_lines_judged, pause_ms));
@@ -140,6 +150,8 @@ void RecordSource::use_guess() {
   faults_.take_back(log_topic);
   // Earlier releases had no such stage, and a resumed run must skip the same records.
   options_.format = format_by_text_ != nullptr && !options_.decode.has_legacy_rules ? format_by_text_ : format_by_name_;
+  if (format_by_layout_ != nullptr && verdict_.detects_layouts) options_.format = format_by_layout_;
+  if (records_by_layout_) options_.decode.records = verdict_.detects_layouts ? records_by_layout_ : std::nullopt;
   if (options_.format == nullptr && verdict_.is_container_log) options_.format = format_of_plain_log_;
   if (options_.format != nullptr) return;
   options_.format = verdict_.is_log ? &lines_format() : format_by_first_line_;

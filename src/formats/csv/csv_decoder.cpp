@@ -22,6 +22,7 @@ namespace {
 constexpr std::size_t rows_sampled = 1000;
 constexpr std::size_t sample_bytes_max = 16u << 20;  // the sample ends here even if it has fewer rows
 constexpr std::ptrdiff_t deferred_columns_min = 4;   // with fewer, testing a row costs more than converting it
+constexpr std::string_view zeek_path_field = "_path";
 
 class CsvDecoder final : public SplittableDecoder {
  public:
@@ -104,6 +105,7 @@ class CsvDecoder final : public SplittableDecoder {
     auto copy = std::make_unique<CsvDecoder>(options_, csv_, faults, filters_);
     copy->records_.copy_context(records_);
     copy->layout_ = layout_;
+    copy->zeek_path_ = zeek_path_;
     copy->columns_ = columns_;
     copy->time_columns_ = time_columns_;
     copy->type_column_ = type_column_;
@@ -150,6 +152,8 @@ class CsvDecoder final : public SplittableDecoder {
     const std::string header = records_.header();
     records_.set_header({});
     if (!is_judged) return false;
+    if (options_.detects_layouts && std::ranges::count(columns_, zeek_path_field, &CsvColumn::name) == 0)
+      zeek_path_ = zeek_path(chunk.bytes, layout_);
     place_.pass(chunk.bytes.substr(used, layout_.header_offset - used));
     used = layout_.header_offset;
     CsvSpan record;
@@ -529,6 +533,7 @@ class CsvDecoder final : public SplittableDecoder {
     if (type.wanted()) {
       if (is_bound_to(type)) write_outputs(owner, type.row(), line);
       else bind_and_write(owner, type, line);
+      if (zeek_paths_ != nullptr) zeek_paths_->text(type.row(), zeek_path_);
       if (faults_.stop()) [[unlikely]] {
         type.abandon_row();
         return;
@@ -565,6 +570,7 @@ class CsvDecoder final : public SplittableDecoder {
         write_cell(owner, type.row(), *values, i, line);
       }
     }
+    zeek_paths_ = zeek_path_.empty() ? nullptr : type.field(zeek_path_field);
     if (filter_.is_active() && std::ranges::count(outputs_, true, &Output::is_deferred) < deferred_columns_min)
       filter_ = {};
   }
@@ -627,9 +633,11 @@ class CsvDecoder final : public SplittableDecoder {
   CsvPlace place_;
   CsvLayout layout_;
   std::vector<CsvColumn> columns_;
-  data::TypeBuilder* bound_type_ = nullptr;  // which the next two refer to
+  data::TypeBuilder* bound_type_ = nullptr;  // which the next three refer to
   std::vector<Output> outputs_;
   std::vector<std::size_t> absent_columns_;
+  data::ColumnBuilder* zeek_paths_ = nullptr;
+  std::string zeek_path_;
   CsvRowFilter filter_;
   std::vector<std::size_t> time_columns_;
   std::optional<std::size_t> type_column_, asked_time_column_;

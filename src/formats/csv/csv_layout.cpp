@@ -339,6 +339,16 @@ CsvLayout find_table_begin(std::string_view sample, char delimiter, std::uint64_
 
 }  // namespace
 
+std::string_view zeek_path(std::string_view sample, const CsvLayout& layout) {
+  const std::string directive = std::string("\n#path") + layout.delimiter;
+  const std::size_t at = sample.substr(0, layout.header_offset).find(directive);
+  if (!layout.has_name_in_front || at == std::string_view::npos) return {};
+  sample.remove_prefix(at + directive.size());
+  const std::string_view path = sample.substr(0, sample.find_first_of("\r\n"));
+  static constexpr std::size_t path_bytes_max = 255;  // it names a file
+  return path.size() <= path_bytes_max && is_utf8(path) ? path : std::string_view();
+}
+
 CsvLayout find_csv_layout(std::string_view sample, char delimiter, std::uint64_t header_line) {
   CsvLayout layout = find_table_begin(sample, delimiter, header_line);
   layout.has_units = !layout.has_comments && !layout.has_name_in_front && has_units(sample, layout);

@@ -26,6 +26,9 @@ struct CsvLayout {
 /// the next one agrees with is the header.
 [[nodiscard]] CsvLayout find_csv_layout(std::string_view sample, char delimiter, std::uint64_t header_line);
 
+/// The name of a Zeek log, such as `dns`, from the lines above its header; empty if there is none.
+[[nodiscard]] std::string_view zeek_path(std::string_view sample, const CsvLayout& layout);
+
 /// The most frequent of `,` `;` tab and `|`, or a comma.
 [[nodiscard]] char guess_csv_delimiter(std::string_view header);
 

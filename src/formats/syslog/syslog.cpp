@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <charconv>
 
+#include "codec/decoder.h"
 #include "formats/shared/log/log_format.h"
+#include "formats/windows/event_xml.h"
 
 namespace varpulis::formats {
 namespace {
@@ -55,6 +57,7 @@ bool take_structured_data(std::string_view& rest, data::Map& data) {
 
 class SyslogFormat final : public codec::LogFormat {
  public:
+  explicit SyslogFormat(const codec::DecodeOptions& options) : reads_events_(options.detects_layouts) {}
   [[nodiscard]] std::string_view name() const override { return "syslog"; }
 
   bool read(std::string_view line, codec::LogRecord& record) override {
@@ -64,6 +67,7 @@ class SyslogFormat final : public codec::LogFormat {
     const bool is_new = priority >= 0 && rest.starts_with(version);
     if (is_new) rest.remove_prefix(version.size());
     if (!(is_new ? read_5424(rest, record) : read_3164(rest, priority >= 0, record))) return false;
+    if (reads_events_ && !add_event_fields(record.fields().back().text, record)) return false;
     if (priority < 0) return true;
     record.add_integer("severity", priority % 8);
     record.add_integer("facility", priority / 8);
@@ -71,6 +75,23 @@ class SyslogFormat final : public codec::LogFormat {
   }
 
  private:
+  /// Sysmon for Linux logs the XML of a Windows event. False: the message is such an event, but damaged.
+  bool add_event_fields(std::string_view message, codec::LogRecord& record) {
+    message.remove_prefix(std::min(message.find_first_not_of(' '), message.size()));
+    if (!message.starts_with("<Event>") && !message.starts_with("<Event ")) return true;
+    event_.begin(record, false);
+    if (!windows::read_event_xml(message, event_, record).empty()) {
+      if (message.find("Linux-Sysmon") == std::string_view::npos) return true;
+      record.error =
+          "the Sysmon event is malformed or truncated. Hint: raise the message size limit of the syslog daemon";
+      return false;
+    }
+    const std::string_view logged = record.time;
+    event_.finish();
+    if (record.time.empty()) record.time = logged;
+    return true;
+  }
+
   static bool read_5424(std::string_view rest, codec::LogRecord& record) {
     const std::string_view time = codec::next_log_word(rest);
     if (time != "-") record.time = time;
@@ -111,6 +132,9 @@ class SyslogFormat final : public codec::LogFormat {
     record.add_text("message", rest);
     return true;
   }
+
+  bool reads_events_;
+  windows::FlatEvent event_;
 };
 
 bool is_syslog_line(std::string_view line) {

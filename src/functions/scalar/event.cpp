@@ -70,7 +70,8 @@ FunctionDescriptor event_text_function() {
       .details =
           "Includes the values in arrays and maps, in display form. Omits field names, nulls and fields whose names "
           "start "
-          "with `#`. A program that calls it decodes every field of the event type.",
+          "with `#`. A program that calls it decodes every field of the event type. With `sigma_layouts`, the "
+          "text of a log line is the line itself, followed by the values that it does not contain.",
       .example = "type_of(event_text())",
       .example_result = "string",
       .category = "event",

@@ -327,6 +327,7 @@ void LogDecoder::write(std::string_view line, const std::shared_ptr<const void>&
                        EventTime time) {
   data::TypeBuilder& type = builder.type(name());
   const std::shared_ptr<const void>& text_owner = text_.data() == line.data() ? owner : characters_.owner();
+  if (options_.detects_layouts && framing_ == LogFormat::Framing::lines) record_.add_raw_line(text_, options_.limits);
   std::size_t fields = 0;
   for (const LogRecord::Field& field : record_.fields()) {
     if (!type.wanted()) break;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/raw_line.h"
 #include "data/text.h"
 #include "formats/csv/csv_number.h"
 
@@ -29,6 +30,11 @@ void LogRecord::clear() {
 
 void LogRecord::add_json(std::string_view name, std::string_view json, data::Value value) {
   fields_.push_back({.name = name, .kind = data::Kind::map, .text = json, .nested = std::move(value)});
+}
+
+void LogRecord::add_raw_line(std::string_view line, const EventLimits& limits) {
+  if (line.size() > limits.text_bytes_max || (!fields_.empty() && fields_.front().text == line)) return;
+  add_text(data::raw_line_field, line);
 }
 
 void LogRecord::remove(std::string_view name) {

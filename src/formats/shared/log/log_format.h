@@ -38,6 +38,8 @@ class LogRecord {
   void add_value(std::string_view name, std::string_view text) { add(inferred(name, text)); }
   /// A value of any kind, and how the line writes it in JSON, if it does.
   void add_json(std::string_view name, std::string_view json, data::Value value);
+  /// Keeps the parsed line for keyword searches, unless it is a field already or longer than a string can be.
+  void add_raw_line(std::string_view line, const EventLimits& limits);
   void remove(std::string_view name);
   /// Puts a text field in front, in place of any field of that name.
   void set_first(std::string_view name, std::string_view text);

@@ -122,6 +122,8 @@ class LogMessages final : public MessageFormat {
       return records.bad(record_.error.empty() ? fmt::format("the line does not match format {}", format_->name())
                                                : std::string(record_.error),
                          line);
+    if (decoding_.detects_layouts && format_->framing() == LogFormat::Framing::lines)
+      record_.add_raw_line(line, decoding_.limits);
     fields_.clear();
     for (const LogRecord::Field& field : record_.fields()) {
       switch (field.kind) {

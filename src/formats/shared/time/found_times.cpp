@@ -84,7 +84,8 @@ bool has_time_place(const SampledEvents& events, const std::string& place) {
 
 FoundTimes find_time_fields(const EventSample& sample, const DecodeOptions& options, Faults& faults) {
   const SampledEvents events = undeclared_events(sample, options);
-  const std::optional<TimeField> field = find_time_field(events, options.time_spelling(), faults.times);
+  const std::optional<TimeField> field =
+      find_time_field(events, options.time_spelling(), faults.times, options.detects_layouts);
   if (!field) return {};
   FoundTimes found{.field = field->place, .by_type = {}, .in_line = {}};
   std::string text = fmt::format("{}: reading event time from `{}` (equivalent to --time-field {})", faults.source(),

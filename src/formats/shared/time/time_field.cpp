@@ -10,6 +10,18 @@
 namespace varpulis::codec {
 namespace {
 
+/// Where security logs have their time, in order of preference. Their events are often unordered.
+constexpr std::string_view layout_time_fields[] = {
+    "published",                                     // Okta
+    "stageTimestamp",   "requestReceivedTimestamp",  // Kubernetes
+    "activityDateTime", "createdDateTime",
+    "eventTimestamp",  // Microsoft Graph, Azure
+    "ActivityDateTime", "CreatedDateTime",
+    "TimeGenerated",                   // Log Analytics
+    "time_iso8601",     "time_local",  // nginx
+    "id.time",                         // Google Workspace
+};
+
 struct TimeCandidate {
   std::string place;
   TimeName name = TimeName::none;
@@ -140,11 +152,22 @@ class TimeFieldSearch {
   const InputTimes& times_;
 };
 
+void prefer_layout_time(std::vector<TimeCandidate>& candidates) {
+  if (std::ranges::count(candidates, TimeName::usual, &TimeCandidate::name) > 0) return;
+  for (const std::string_view place : layout_time_fields) {
+    const auto known = std::ranges::find(candidates, place, &TimeCandidate::place);
+    if (known == candidates.end()) continue;
+    known->name = TimeName::usual;
+    return;
+  }
+}
+
 }  // namespace
 
 std::optional<TimeField> find_time_field(std::span<const SampledEvent* const> events, const TimeSpelling& spelling,
-                                         const InputTimes& times) {
-  const std::vector<TimeCandidate> candidates = TimeFieldSearch(fields_of(events), spelling, times).candidates();
+                                         const InputTimes& times, bool detects_layouts) {
+  std::vector<TimeCandidate> candidates = TimeFieldSearch(fields_of(events), spelling, times).candidates();
+  if (detects_layouts) prefer_layout_time(candidates);
   const auto best = std::ranges::max_element(candidates, {}, &TimeCandidate::rank);
   if (best == candidates.end() || std::get<0>(best->rank()) == 0) return std::nullopt;
   TimeField field{.place = best->place, .others = {}};

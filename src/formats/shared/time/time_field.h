@@ -20,6 +20,7 @@ struct TimeField {
 
 /// `times` has what is known of the input, such as when it was written.
 [[nodiscard]] std::optional<TimeField> find_time_field(std::span<const SampledEvent* const> events,
-                                                       const TimeSpelling& spelling, const InputTimes& times);
+                                                       const TimeSpelling& spelling, const InputTimes& times,
+                                                       bool detects_layouts = false);
 
 }  // namespace varpulis::codec
