@@ -58,7 +58,9 @@ Result<void> RecordSource::begin() {
                              options_.decode.records->text()));
   }
   if (options_.format == &json_lines_format() && !is_told && !options_.decode.records) VARPULIS_CHECK(look_for_list());
-  const bool may_be_export = !is_told && (format_by_name_ == nullptr || format_by_name_ == &json_lines_format());
+  const bool may_be_csv_export = options_.decode.detects_layouts && format_by_name_ == &csv_format();
+  const bool may_be_export =
+      !is_told && (may_be_csv_export || format_by_name_ == nullptr || format_by_name_ == &json_lines_format());
   if (may_be_export && !options_.decode.records && options_.decode.reads_sigma_events)
     VARPULIS_CHECK(look_for_windows_export());
   if (may_be_export && options_.decode.reads_sigma_events) look_for_log_layout();
@@ -80,7 +82,11 @@ Result<void> RecordSource::look_for_windows_export() {
     VARPULIS_CHECK(read_front(2 * log_lines_judged, pause_ms));
   VARPULIS_CHECK(read_front(export_lines_judged, 0));
   const std::string_view front = front_lines(input_.bytes(), export_lines_judged, true);
-  if (const FormatDescriptor* const windows = detect_windows_export(front, *options_.formats)) {
+  const FormatDescriptor* windows = nullptr;
+  if (options_.decode.detects_layouts) windows = detect_windows_export(front, *options_.formats, ExportSyntax::csv);
+  if (windows == nullptr && format_by_name_ != &csv_format())
+    windows = detect_windows_export(front, *options_.formats, ExportSyntax::json_or_xml);
+  if (windows != nullptr) {
     format_by_text_ = windows;
     use_guess();
   }

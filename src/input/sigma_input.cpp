@@ -14,17 +14,21 @@ void use_sigma_type(DecodeOptions& options, Faults& faults) {
   options.ignores_type_members = true;
 }
 
-const FormatDescriptor* detect_windows_export(std::string_view front, const FormatRegistry& formats) {
+const FormatDescriptor* detect_windows_export(std::string_view front, const FormatRegistry& formats,
+                                              ExportSyntax syntax) {
   const FormatDescriptor* const format = formats.find("windows", FormatUse::file);
   if (format == nullptr) return nullptr;
   std::string ascii(without_leading(front, " \t\r\n"));  // the encoding is not known yet
   std::ranges::replace_if(ascii, [](char c) { return static_cast<unsigned char>(c) >= 0x80; }, '?');
-  const DecodeOptions options{};
+  // The JSON decoder unwraps the other layouts record by record, which leaves the rest of a mixed file as it is.
+  const DecodeOptions options{.detects_layouts = syntax == ExportSyntax::csv};
   const std::unique_ptr<LogFormat> parser = format->make_parser(options);
   ParserState state;
   for (std::string_view rest = ascii; !rest.empty();) {
     const Frame frame = parser->frame(rest, true, state);
+    if (syntax == ExportSyntax::csv && !state.header) return nullptr;
     LogRecord record;
+    record.header = state.header.get();
     if (frame.is_record && parser->read(rest.substr(0, frame.bytes), record) && record.find("EventID") != nullptr)
       return format;
     rest.remove_prefix(frame.bytes);

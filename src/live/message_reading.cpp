@@ -11,6 +11,7 @@
 #include "formats/core_formats.h"
 #include "formats/json/type_member.h"
 #include "formats/shared/log/log_format.h"
+#include "formats/shared/message/log_messages.h"
 #include "formats/shared/schema/framing.h"
 #include "formats/shared/text/encoding.h"
 #include "input/record_source.h"
@@ -202,6 +203,8 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   if (reading->format->message_as_json == nullptr || reading->format == &codec::nested_json_format() ||
       !reading->format->supports(codec::FormatOption::records) || reading->schemas)
     reading->decoding.ignores_type_members = false;
+  // The JSON that stands for a parsed record must not be flattened again.
+  if (reading->format->message_as_json == nullptr) reading->decoding.reads_sigma_events = false;
   return std::shared_ptr<const MessageReading>(std::move(reading));
 }
 
@@ -212,7 +215,7 @@ MessageReader::MessageReader(MessageReadingPtr reading, std::string type, const 
   codec::MessageOptions options = reading_->words;
   options.is_utf8 = !reading_->encoding.empty();
   if (declared != decoding.declared.end()) options.declared = &*declared;
-  format_ = codec::make_message_format(*reading_->format, options);
+  format_ = codec::make_message_format(*reading_->format, options, decoding);
   if (options.records)
     lists_.emplace(*reading_->words.records, codec::RecordLists::Options{.reads_parent = decoding.reads_parent});
 }

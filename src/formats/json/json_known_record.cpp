@@ -6,6 +6,7 @@
 #include "formats/json/json_indexed_record.h"
 #include "formats/json/json_layouts.h"
 #include "formats/json/json_record.h"
+#include "formats/windows/sigma_record.h"
 
 namespace varpulis::codec {
 
@@ -55,6 +56,7 @@ bool JsonRecordDecoder::checks_others(bool takes_utf8) {
   for (std::size_t i = 0; i < known_->layout.members.size(); ++i) {
     const ValueSpan& span = layouts_->values().spans[i];
     if (span.shape != ValueSpan::Shape::other) continue;
+    if (formats::windows::SigmaRecord::may_be(options_, span.view())) return false;
     scanner_.at = span.begin;
     const bool is_text = is_ascii(span.view()) || (takes_utf8 && is_utf8(span.view()));
     if (!is_text || !scanner_.skip_value() || scanner_.at != span.begin + span.size) return false;
@@ -143,6 +145,7 @@ void JsonRecordDecoder::learn(std::string_view line) {
     return;
   }
   if (!options_.fast_paths || !asked_times_.empty() || (layouts_ && !layouts_->wants_more())) return;
+  if (formats::windows::SigmaRecord::may_be(options_, line)) return;
   if (!layouts_) layouts_ = std::make_unique<JsonLayouts>();
   KnownJsonLayout known;
   LineValues values;

@@ -11,6 +11,7 @@
 #include "formats/json/json_indexed_record.h"
 #include "formats/json/type_member.h"
 #include "formats/shared/text/value_span.h"
+#include "formats/windows/sigma_record.h"
 
 namespace varpulis::codec {
 namespace {
@@ -72,6 +73,19 @@ bool JsonRecordDecoder::read(const char* begin, const char* end, const std::shar
     return scanner_.fail(record_fault::long_payload);
   owner_ = owner;
   end_ = end;
+  using formats::windows::SigmaRecord;
+  if (SigmaRecord::may_be(options_, {begin, end})) [[unlikely]] {
+    if (const auto flat = SigmaRecord::read(options_, {begin, end})) {
+      if (!flat->error().empty()) return scanner_.fail(flat->error());
+      counts_before_ = faults_.counts;
+      start(begin, builder);
+      begin_type(options_.ignores_type_members ? Form::option : Form::envelope, SigmaRecord::event_type);
+      flat->write(type_, faults_);
+      time_ = flat->time(time_reader_, time_text_);
+      if (!asked_times_.empty()) find_asked_time(begin);
+      return true;
+    }
+  }
   is_indexed_ = build_index({begin, end});
   const bool is_event = read_record(begin, builder);
   if (std::exchange(is_indexed_, false)) indexed_->finish();

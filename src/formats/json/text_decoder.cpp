@@ -6,6 +6,7 @@
 #include "formats/evt/evt_text.h"
 #include "formats/json/scanned_lines.h"
 #include "formats/shared/time/time_sample.h"
+#include "formats/windows/sigma_record.h"
 
 namespace varpulis::codec {
 namespace {
@@ -212,8 +213,9 @@ TextDecoder::Event TextDecoder::read_time(Line& line, const std::shared_ptr<cons
   std::optional<EventTime> time;
   const bool is_plain = options_.time_field.empty() && options_.declared_times.empty() && line.begin < line.end;
   // A live message without a time gets that of its arrival, but only if it is well-formed.
-  if (is_plain && *line.begin == '{' && !batch_time_ && json_time_.find(line.begin, line.end, time) &&
-      (time || !faults_.times.arrival)) {
+  if (is_plain && *line.begin == '{' && !batch_time_ &&
+      !formats::windows::SigmaRecord::may_be(options_, {line.begin, line.end}) &&
+      json_time_.find(line.begin, line.end, time) && (time || !faults_.times.arrival)) {
     time_ = time ? time_keeper_.keep(*time) : EventTime{0};
     return Event::json;
   }

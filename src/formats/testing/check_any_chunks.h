@@ -6,12 +6,14 @@
 
 namespace varpulis::codec::testing {
 
-inline void check_any_chunks(std::string text, const FormatDescriptor* format, bool is_multiline = false) {
+inline void check_any_chunks(std::string text, const FormatDescriptor* format, bool is_multiline = false,
+                             bool detects_layouts = false) {
   const auto read = [&](std::size_t chunk_bytes, std::size_t positions_max) {
     ReaderOptions options = text_options(text);
     options.path = "fuzz";
     options.format = format;
     options.decode.is_multiline = is_multiline;
+    options.decode.detects_layouts = options.decode.reads_sigma_events = detects_layouts;
     options.chunk_bytes = chunk_bytes;
     options.decode.limits.line_bytes_max = 4096;
     BadRecordLog log;
@@ -31,6 +33,7 @@ inline void check_any_chunks(std::string text, const FormatDescriptor* format, b
   options.path = "fuzz";
   options.format = format;
   options.decode.is_multiline = is_multiline;
+  options.decode.detects_layouts = options.decode.reads_sigma_events = detects_layouts;
   auto plain = open_reader(options);
   auto ordered = open_ordered_reader(options);
   // The ordered reader scans when it opens, so it may fail earlier than the plain one.

@@ -85,6 +85,13 @@ void FlatEvent::begin(codec::LogRecord& record, bool needs_only_time) {
   guids_used_ = 0;
 }
 
+void FlatEvent::add_member(std::string_view name, std::string_view text) {
+  if (const SystemField field = flat_field(name); field != SystemField::none) return set(field, text);
+  // The member stays, because it may be an item that only has the same name.
+  if (const SystemField field = nxlog_field(name); get(field).empty()) set(field, text);
+  add_item(name, text);
+}
+
 std::string_view FlatEvent::canonical_guid(std::string_view text) {
   const bool has_braces = text.size() == guid_bytes && text.starts_with('{') && text.ends_with('}');
   const std::string_view digits = has_braces ? text.substr(1, guid_bytes - 2) : text;

@@ -1,6 +1,7 @@
 #pragma once
 // The flat shape of a Windows event, whichever program exported it. docs/guide/windows-events.md defines it.
 #include <array>
+#include <span>
 
 #include "formats/shared/log/log_format.h"
 
@@ -41,6 +42,8 @@ enum class SystemField : std::uint8_t {
 /// Collects the parts of one event, in any order. All views must stay valid as long as the record is used.
 class FlatEvent {
  public:
+  using Item = std::pair<std::string_view, std::string_view>;
+
   void begin(codec::LogRecord& record, bool needs_only_time);
   void set(SystemField field, std::string_view text) {
     // The first time counts, because a search for times stops there.
@@ -57,6 +60,15 @@ class FlatEvent {
   }
   /// A member that an exporter added.
   void add_value(std::string_view name, data::Value value) { values_.emplace_back(name, std::move(value)); }
+  /// A top-level scalar of an export: a system field or an item, depending on its name.
+  void add_member(std::string_view name, std::string_view text);
+  void replace_time(std::string_view text) { system_[static_cast<std::size_t>(SystemField::time)] = text; }
+  /// Of fields with the same name the last one counts, and values come after items.
+  [[nodiscard]] std::span<const Item> items() const { return items_; }
+  [[nodiscard]] std::span<Item> items() { return items_; }
+  [[nodiscard]] std::span<const std::pair<std::string_view, data::Value>> values() const { return values_; }
+  /// Stores a text in the record.
+  [[nodiscard]] std::string_view keep(std::string text) { return record_->keep(std::move(text)); }
   /// Whether the caller may skip the rest of the record.
   [[nodiscard]] bool is_satisfied() const { return needs_only_time_ && !get(SystemField::time).empty(); }
   /// Writes the fields and the time to the record.
@@ -71,7 +83,7 @@ class FlatEvent {
   codec::LogRecord* record_ = nullptr;
   bool needs_only_time_ = false;
   std::array<std::string_view, static_cast<std::size_t>(SystemField::none) + 1> system_;
-  std::vector<std::pair<std::string_view, std::string_view>> items_;
+  std::vector<Item> items_;
   std::vector<std::pair<std::string_view, data::Value>> values_;
   static constexpr std::size_t guid_bytes = 38;
   std::array<std::array<char, guid_bytes>, 16> guids_{};  // avoids an allocation for each GUID

@@ -1,6 +1,7 @@
 #include "formats/windows/event_json.h"
 
 #include "codec/padding.h"
+#include "formats/windows/layouts/members.h"
 
 namespace varpulis::formats::windows {
 namespace {
@@ -15,9 +16,6 @@ bool is_number_or_boolean(std::string_view word) {
 EventJsonReader::EventJsonReader(const codec::DecodeOptions& options, FlatEvent& event)
     : options_(options), event_(event), scanner_(options.limits, counts_) {
   scanner_.accepts_not_finite = true;  // pandas writes gaps as NaN
-  for (const std::string_view name : {"Event", "System", "EventData", "UserData", "winlog", "_source"}) {
-    if (std::ranges::count(options.names_read, name) > 0) kept_sections_.push_back(name);
-  }
 }
 
 std::string_view EventJsonReader::read(std::string_view json, codec::ReadCounts& counts) {
@@ -26,6 +24,7 @@ std::string_view EventJsonReader::read(std::string_view json, codec::ReadCounts&
   codec::pad(buffer_);
   scanner_.at = buffer_.data();
   counts_ = {};
+  found_ = {};
   scanner_.restart_count();
   if (!take('{')) return "expected a JSON object or an Event element";
   if (!object(Section::top, {}, 0)) return scanner_.error();
@@ -109,7 +108,7 @@ bool EventJsonReader::array(Section section, std::string_view name, std::size_t 
 
 bool EventJsonReader::member(Section section, std::string_view name, std::size_t depth) {
   scanner_.skip_space();
-  if (section == Section::top) return top_member(name, depth);
+  if (section == Section::top) return has_envelope_ && depth == 0 ? envelope_member(name) : top_member(name, depth);
   if (name.starts_with('@')) name.remove_prefix(1);
   if (section == Section::data) {
     if (name.starts_with("xmlns")) return scanner_.skip_value();
@@ -120,6 +119,25 @@ bool EventJsonReader::member(Section section, std::string_view name, std::size_t
     if (*scanner_.at == '{' && name != "process" && name != "thread" && name != "user") return scanner_.skip_value();
   }
   return value(section, name, depth);
+}
+
+bool EventJsonReader::envelope_member(std::string_view name) {
+  if (name == "event_type" || name == "_event_type") return scanner_.skip_value();
+  if (name != "data" || *scanner_.at != '{') return top_member(name, 0);
+  const std::string_view time = item_text(event_, "timestamp");
+  if (!value(Section::top, {}, 0)) return false;
+  // Wazuh's own `data` and `timestamp` only look like an envelope.
+  if (!time.empty() && value_at(event_, "win").is_missing()) event_.replace_time(time);
+  return true;
+}
+
+bool EventJsonReader::is_kept(std::string_view section) {
+  const auto index =
+      static_cast<std::size_t>(std::ranges::find(flattened_members, section) - flattened_members.begin());
+  if (index == flattened_members.size()) return false;
+  std::optional<bool>& is_read = is_kept_[index];
+  if (!is_read) is_read = std::ranges::count(options_.names_read, section) > 0;
+  return *is_read;
 }
 
 bool EventJsonReader::top_member(std::string_view name, std::size_t depth) {
@@ -133,9 +151,13 @@ bool EventJsonReader::top_member(std::string_view name, std::size_t depth) {
       {"_source", Section::top},         {"EventData_attributes", Section::ignored}};
   const auto* const found = std::ranges::find(sections, name, &std::pair<std::string_view, Section>::first);
   if (found == std::end(sections) || (*begin == '[' && found->second != Section::data)) return keep_value(name);
-  if (std::ranges::count(kept_sections_, name) > 0 && !keep_value(name)) return false;
+  if (is_kept(name) && !keep_value(name)) return false;
   scanner_.at = begin;
-  return value(found->second, {}, depth);
+  const std::size_t items_before = event_.item_count();
+  const bool is_valid = value(found->second, {}, depth);
+  found_.winlog |= found->second == Section::winlog;
+  found_.items |= found->second == Section::data && event_.item_count() > items_before;
+  return is_valid;
 }
 
 bool EventJsonReader::keep_value(std::string_view name) {
@@ -157,10 +179,8 @@ void EventJsonReader::add_scalar(Section section, std::string_view name, std::st
     case Section::ignored: return;
     case Section::top: break;
   }
-  if (const SystemField field = flat_field(name); field != SystemField::none) return event_.set(field, text);
-  // The member stays, because it may be an item that only has the same name.
-  if (const SystemField field = nxlog_field(name); event_.get(field).empty()) event_.set(field, text);
-  event_.add_item(name, text);
+  found_.underscore |= name.starts_with('_');
+  event_.add_member(name, text);
 }
 
 }  // namespace varpulis::formats::windows

@@ -79,7 +79,7 @@ class EventXmlReader {
       if (!rest_.starts_with('"') && !rest_.starts_with('\'')) return false;
       const std::size_t end = rest_.find(rest_[0], 1);
       if (end == std::string_view::npos) return false;
-      const std::string_view value = unescaped(rest_.substr(1, end - 1));
+      const std::string_view value = without_references(rest_.substr(1, end - 1), event_);
       rest_.remove_prefix(end + 1);
       if (section == "System") event_.set(system_field(key), value);
       else if (section == "EventData" && key == "Name") item = value;
@@ -91,7 +91,7 @@ class EventXmlReader {
   /// The text up to the next tag.
   std::string_view characters() {
     const std::string_view plain = take_before("<");
-    if (!rest_.starts_with("<!")) return unescaped(plain);
+    if (!rest_.starts_with("<!")) return without_references(plain, event_);
     std::string text;
     append_unescaped_xml(text, plain);
     for (;;) {
@@ -101,13 +101,6 @@ class EventXmlReader {
       if (take(end) && !is_comment) text += content;
       append_unescaped_xml(text, take_before("<"));
     }
-  }
-
-  std::string_view unescaped(std::string_view raw) {
-    if (raw.find('&') == std::string_view::npos) return raw;
-    std::string text;
-    append_unescaped_xml(text, raw);
-    return record_.keep(std::move(text));
   }
 
   static bool is_blank(char c) { return static_cast<unsigned char>(c) <= ' '; }
@@ -139,6 +132,13 @@ class EventXmlReader {
 };
 
 }  // namespace
+
+std::string_view without_references(std::string_view raw, FlatEvent& event) {
+  if (raw.find('&') == std::string_view::npos) return raw;
+  std::string text;
+  append_unescaped_xml(text, raw);
+  return event.keep(std::move(text));
+}
 
 std::string_view read_event_xml(std::string_view xml, FlatEvent& event, codec::LogRecord& record) {
   if (!EventXmlReader(xml, event, record).element({}, 0)) return "the XML of the event is malformed or incomplete";

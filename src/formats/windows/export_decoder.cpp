@@ -2,9 +2,10 @@
 
 #include "codec/utf8.h"
 #include "formats/shared/log/log_decoder.h"
-#include "formats/windows/event_json.h"
+#include "formats/windows/event_csv.h"
 #include "formats/windows/event_xml.h"
 #include "formats/windows/frames.h"
+#include "formats/windows/layouts/layout_reader.h"
 
 namespace varpulis::formats::windows {
 namespace {
@@ -13,11 +14,14 @@ class ExportParser final : public codec::LogFormat {
  public:
   /// Messages have no `faults`.
   ExportParser(const codec::DecodeOptions& options, codec::Faults* faults)
-      : options_(options), faults_(faults), json_(options, event_) {}
+      : options_(options), faults_(faults), json_(options, event_), layouts_(options, event_) {}
 
   [[nodiscard]] std::string_view name() const override { return "WindowsEvent"; }
   [[nodiscard]] Framing framing() const override { return Framing::text; }
   codec::Frame frame(std::string_view bytes, bool is_last, codec::ParserState& state) override {
+    if (options_.detects_layouts) {
+      if (auto row = next_table_frame(bytes, is_last, options_.limits.payload_bytes_max, state)) return std::move(*row);
+    }
     return next_event_frame(bytes, is_last, options_.limits.payload_bytes_max, state);
   }
 
@@ -25,7 +29,7 @@ class ExportParser final : public codec::LogFormat {
     event_.begin(record, needs_only_time_);
     if (!needs_only_time_ && !codec::is_utf8(text) && !convert(text, record))
       record.error = "not valid UTF-8. Hint: specify the encoding of the input";
-    else record.error = text.starts_with('<') ? read_event_xml(text, event_, record) : json_.read(text, record.counts);
+    else record.error = read_event(text, record);
     if (record.error.empty()) event_.finish();
     return record.error.empty();
   }
@@ -35,6 +39,14 @@ class ExportParser final : public codec::LogFormat {
   }
 
  private:
+  std::string_view read_event(std::string_view text, codec::LogRecord& record) {
+    const bool is_row = record.header != nullptr;
+    if (!is_row && text.starts_with('<')) return read_event_xml(text, event_, record);
+    const auto error = is_row ? read_event_row(text, record.header, cells_, event_) : json_.read(text, record.counts);
+    if (!error.empty() || !options_.detects_layouts) return error;
+    return layouts_.read(is_row ? EventJsonReader::Found{.underscore = true} : json_.found(), record);
+  }
+
   /// wevtutil writes the ANSI code page unless it is asked for Unicode.
   bool convert(std::string_view& text, codec::LogRecord& record) {
     std::string converted;
@@ -53,6 +65,8 @@ class ExportParser final : public codec::LogFormat {
   codec::Faults* faults_;
   FlatEvent event_;
   EventJsonReader json_;
+  LayoutReader layouts_;
+  codec::CsvSplitter cells_;
   bool needs_only_time_ = false;
 };
 

@@ -1,4 +1,4 @@
-"""SigmaHQ's rules load, match their regression cases, and raise the alerts that pySigma finds.
+"""SigmaHQ's rules load, match their regression cases in every layout, and raise the alerts that pySigma finds.
 
 usage: VARPULIS_SIGMA_RULES=CHECKOUT run.py sigma_public_trial.py PROGRAM
 """
@@ -10,8 +10,23 @@ import re
 
 from program import main
 from sigma_oracle_test import Oracle
+from windows_layouts import SYSMON, Logged, exports, security_4688, xml
 
 HINT = "Hint: set VARPULIS_SIGMA_RULES to a complete, recent checkout of SigmaHQ/sigma"
+
+
+def regression_events(checkout):
+    events = []
+    for file in sorted(checkout.glob("regression_data/**/*.json")):
+        rest = file.read_text().strip()
+        while rest:
+            record, end = json.JSONDecoder().raw_decode(rest)
+            rest, system = rest[end:].lstrip(), record["Event"]["System"]
+            data = record["Event"].get("EventData") or next(iter(record["Event"]["UserData"].values()))
+            items = {name: value if isinstance(value, str) else json.dumps(value) for name, value in data.items() if name != "#attributes"}
+            event_id = system["EventID"]["#text"] if isinstance(system["EventID"], dict) else system["EventID"]
+            events.append(Logged(len(events), event_id, items, system["Provider"]["#attributes"]["Name"], system["Channel"]))
+    return events
 
 
 class Public(Oracle):
@@ -51,6 +66,35 @@ class Public(Oracle):
                     self.assertEqual({json.loads(line)["id"] for line in done.stdout.split("\n")[:-1]}, {members["id"]}, done.stderr)
         print(cases)
         self.assertGreater(min(cases.values()), 100)
+
+    def alerts_by_file(self, files):
+        """Pairs of a rule's file and the time of an event."""
+        found = {}
+        for name, content in files.items():
+            done = self.run_program("detect", "-r", str(self.checkout / "rules/windows"), "-f", "json", self.path(name, content.encode()))
+            found[name] = {(row["file"], row["timestamp"]) for row in map(json.loads, done.stdout.split("\n")[:-1])}
+        return found
+
+    def test_layouts_raise_the_alerts_of_the_originals(self):
+        events = regression_events(self.checkout)
+        found = self.alerts_by_file(exports(events) | {"original.xml": "\n".join(map(xml, events))})
+        wanted = found.pop("original.xml")
+        print(f"{len(events)} events, {len(wanted)} alerts, {len(found)} layouts")
+        self.assertGreater(len(wanted), 200)
+        for name, alerts in found.items():
+            with self.subTest(name):
+                self.assertEqual(alerts, wanted)
+
+    def test_4688_raises_the_alerts_of_sysmon(self):
+        events = [event for event in regression_events(self.checkout) if (event.provider, event.event_id) == (SYSMON, 1)]
+        files = {"sysmon.xml": "\n".join(map(xml, events)), "4688.xml": "\n".join(xml(security_4688(event)) for event in events)}
+        wanted, found = ({alert for alert in alerts if "process_creation" in alert[0]} for alerts in self.alerts_by_file(files).values())
+        print(f"4688: {len(found)} of {len(wanted)} alerts")
+        self.assertEqual(found - wanted, set())
+        self.assertGreater(len(found), 100)
+        lacking = "|".join(events[0].items.keys() - {"Image", "CommandLine", "ParentImage", "IntegrityLevel"})
+        for rule, _ in wanted - found:
+            self.assertRegex(pathlib.Path(rule).read_text(), rf"\n[ -]+({lacking})[|:]")
 
     def test_alerts_equal_those_of_pysigma(self):
         from sigma.pipelines.sysmon import sysmon_pipeline

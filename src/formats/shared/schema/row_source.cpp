@@ -20,6 +20,7 @@ std::string_view first_sized_row(std::string_view bytes) {
 
 codec::DecodeOptions for_single_lines(codec::DecodeOptions options) {
   options.fast_paths = false;
+  options.detects_layouts = false;  // as for the rows that are written directly
   return options;
 }
 
