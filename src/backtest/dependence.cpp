@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/correlation.h"
 #include "catalog/row_limit.h"
 
 namespace varpulis::backtest {
@@ -123,6 +124,9 @@ std::size_t Dependence::operator_of(const plan::Stage& stage, const vpl::Call& c
   if (descriptor == nullptr || descriptor->traits.setting) return 0;
   std::size_t before = 0;
   for (std::size_t op = 0; op < stage.operators.size(); ++op) {
+    // A correlation applies the condition that follows it.
+    if (stage.operators[op].at == call.at && op > 0 && stage.operators[op - 1].name == catalog::correlate_name)
+      return op - 1;
     if (stage.operators[op].at == call.at) return first_limited_operator(stage, op);
     if (stage.operators[op].at < call.at) before = op;
   }

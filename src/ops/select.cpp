@@ -1,5 +1,6 @@
 // .select(a: e, b): replaces every event by one with just these fields. Type, time and identity stay. Stateless.
 #include "ops/rows/derived_rows.h"
+#include "ops/rows/original_events.h"
 #include "ops/rows/projection.h"
 
 namespace varpulis::ops {
@@ -7,33 +8,55 @@ namespace {
 
 using namespace catalog;
 
+constexpr std::string_view clock_row_fields = "tick: true";
+
 class Select final : public Operator {
  public:
-  explicit Select(std::shared_ptr<const Projection> projection) : projection_(std::move(projection)) {}
+  Select(std::shared_ptr<const Projection> projection, bool keeps_originals)
+      : projection_(std::move(projection)), keeps_originals_(keeps_originals) {}
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    out.emit(with_events(rows, projection_->apply(rows, context)));
+    data::BatchPtr batch = projection_->apply(rows, context);
+    if (keeps_originals_) batch = with_original_events(*batch, rows);
+    out.emit(with_events(rows, std::move(batch)));
   }
 
  private:
   std::shared_ptr<const Projection> projection_;
+  bool keeps_originals_;
 };
 
 class SelectSpec final : public OperatorSpec {
  public:
-  explicit SelectSpec(std::vector<OutputField> fields) : projection_(std::make_shared<Projection>(".select", std::move(fields))) {}
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Select>(projection_); }
+  SelectSpec(std::shared_ptr<const Projection> projection, bool keeps_originals)
+      : projection_(std::move(projection)), keeps_originals_(keeps_originals) {}
+  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+    return std::make_unique<Select>(projection_, keeps_originals_);
+  }
   [[nodiscard]] std::string describe() const override { return fmt::format("select({})", projection_->describe()); }
-  void collect_fields(FieldUse& use) const override { projection_->collect_fields(use); }
+  void collect_fields(FieldUse& use) const override {
+    projection_->collect_fields(use);
+    if (!keeps_originals_) return;
+    use.everything = true;
+    use.fields.emplace(original_events_column);
+  }
+  /// Copying every event of the input into the clock rows of a correlation would be wasted.
+  [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
+    if (!of_output.fields.contains(original_events_column) || projection_->describe() == clock_row_fields)
+      return nullptr;
+    return std::make_shared<SelectSpec>(projection_, true);
+  }
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override { return projection_->carried(field); }
 
  private:
   std::shared_ptr<const Projection> projection_;
+  bool keeps_originals_;
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
-  return std::make_shared<SelectSpec>(output_fields(call.arguments, call.name, diagnostics));
+  return std::make_shared<SelectSpec>(
+      std::make_shared<Projection>(".select", output_fields(call.arguments, call.name, diagnostics)), false);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "catalog/correlation.h"
 #include "catalog/row_limit.h"
 #include "data/duration_text.h"
 
@@ -23,6 +24,8 @@ std::string source_key(const Stage& stage) {
 
 /// `distinct 2` is the second of its word.
 std::string word_of(std::string_view part) { return std::string(part.substr(0, part.find(' '))); }
+
+bool is_always_empty(const BlobName& name) { return name.key.starts_with("window(1)"); }
 
 /// The stored parts of a stream.
 struct StoredStream {
@@ -48,13 +51,20 @@ class StreamMatch {
  public:
   StreamMatch(const Stage& stage, const StoredStream& stored) : stage_(stage), stored_(stored), names_(state_parts(stage)) {}
 
-  [[nodiscard]] bool has_same_sources() const { return stored_.own->key == names_.front().key; }
+  [[nodiscard]] bool has_same_sources() const {
+    return stored_.own->key == names_.front().key || replaced_part() != nullptr;
+  }
 
   StreamChange run(std::vector<std::string>& operators) {
     change_.stream = stage_.name;
     const BlobName& own = names_.front();
     if (!has_same_sources()) {
       begin_anew(fmt::format("the stream now reads {} instead of {}", own.key, stored_.own->key));
+      return std::move(change_);
+    }
+    if (const BlobName* const replaced = replaced_part()) {
+      operators.front() = replaced->part;
+      change_.fate = Fate::goes_on;
       return std::move(change_);
     }
     const bool is_same = !own.fingerprint.empty() && stored_.own->fingerprint == own.fingerprint;
@@ -74,12 +84,26 @@ class StreamMatch {
     }
     for (std::size_t op = 0; op < operators.size(); ++op) tell_missing(op, operators, taken);
     for (const BlobName* each : stored_.operators) {
-      if (!taken.contains(each)) begin_anew(fmt::format("no operator uses the saved state of {}", each->key));
+      if (!taken.contains(each) && !is_always_empty(*each))
+        begin_anew(fmt::format("no operator uses the saved state of {}", each->key));
     }
     return std::move(change_);
   }
 
  private:
+  /// The state that an earlier release stored for the stream's Sigma correlation, or null.
+  [[nodiscard]] const BlobName* replaced_part() const {
+    if (stage_.operators.empty() || stored_.operators.empty()) return nullptr;
+    const auto* const spec = dynamic_cast<const catalog::CorrelationSpec*>(stage_.operators.front().spec.get());
+    if (spec == nullptr || !spec->replaces(*stored_.operators.front())) return nullptr;
+    std::string sources;  // a clock may follow the earlier ones
+    for (const Input& input : stage_.inputs) {
+      sources += (sources.empty() ? "" : ", ") + input.type;
+      if (sources == stored_.own->key) return stored_.operators.front();
+    }
+    return nullptr;
+  }
+
   /// An operator that keeps something and finds nothing.
   void tell_missing(std::size_t op, const std::vector<std::string>& operators, std::set<const BlobName*>& taken) {
     if (!operators[op].empty() || stage_.operators[op].spec->state_bound() == "none") return;

@@ -2,6 +2,7 @@
 
 #include "catalog/explained_pattern.h"
 #include "sema/bind_connector.h"
+#include "sema/bind_correlation.h"
 #include "sema/bind_pattern.h"
 #include "sema/bind_trend.h"
 #include "sema/check_forecast.h"
@@ -51,6 +52,7 @@ class StreamBinding {
     if (is_join_) std::erase_if(calls_, [](const vpl::Call* call) { return is_join_setting(*call); });
     std::vector<catalog::BoundOperator> operators = bind_operators(analysis_, pipeline_, calls_);
     std::ranges::move(operators, std::back_inserter(bound_.operators));
+    bind_correlations(analysis_, bound_);
     check_skip(analysis_, stream_, bound_);
     decide_outputs();
     for (const auto& [name, type] : std::exchange(analysis_.stream_shapes[stream_.name.text + "#timeouts"], Shape()).fields) {

@@ -50,6 +50,7 @@ Result<void> read_bounds(const Yaml& section, std::size_t rules, Correlation& co
     if (relation_operator(entry.key).empty()) continue;
     const auto number = canonical_number(entry.text);
     if (!number) return refusal("the bound `{}` is not a number", entry.text, "write a decimal number");
+    correlation.has_upper_bound |= entry.key == "lt" || entry.key == "lte" || entry.key == "neq";
     correlation.bounds.push_back(fmt::format("{} {}", relation_operator(entry.key), *number));
   }
   const Strings all_rules{fmt::format(">= {}", rules)};

@@ -18,6 +18,7 @@ struct Correlation {
   std::string timespan;  // a VPL duration
   Strings bounds;        // such as ">= 3"; all must hold
   std::string percentile = "50";
+  bool has_upper_bound = false;  // further events could still violate the condition
 
   [[nodiscard]] bool is_temporal() const { return type == Type::temporal || type == Type::temporal_ordered; }
 };

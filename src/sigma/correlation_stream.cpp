@@ -1,4 +1,4 @@
-// From a correlation to a pattern. Each input stream is reduced to the fields key1, key2, ... and `value`.
+// From a correlation to `.correlate`. Each input stream is reduced to the fields key1, key2, ... and `value`.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -32,13 +32,11 @@ Result<std::string> declare_stream(ProgramText& program, std::string_view commen
 }
 
 /// The operators that reduce the input with this index. Rows that lack one of the fields take no part.
-std::string reduction_text(const Correlation& correlation, const Strings& fields, std::size_t index, bool is_event) {
-  // A pattern counts an event once, but `temporal` counts each rule that it matches. An aggregate is a new event.
-  const bool renews = is_event && correlation.type == Correlation::Type::temporal;
+std::string reduction_text(const Correlation& correlation, const Strings& fields, std::size_t index) {
   const bool is_numeric = correlation.type != Correlation::Type::value_count;
   Strings present, columns, values;
   const auto add_column = [&](const std::string& column, const std::string& text) {
-    columns.push_back(renews ? fmt::format("{}: first({})", column, text) : fmt::format("{}: {}", column, text));
+    columns.push_back(fmt::format("{}: {}", column, text));
   };
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const bool is_key = i < correlation.group_by.size();
@@ -48,9 +46,9 @@ std::string reduction_text(const Correlation& correlation, const Strings& fields
   }
   if (values.empty()) values.push_back(std::to_string(index + 1));
   add_column("value", values.size() == 1 ? values[0] : list_text("[", values, "]"));
-  std::string text = present.empty() ? "" : operator_text("where", {fmt::format("{}", fmt::join(present, "\nand "))});
-  if (renews) text += operator_text("window", {"1"});
-  return text + operator_text(renews ? "aggregate" : "select", columns);
+  const std::string text =
+      present.empty() ? "" : operator_text("where", {fmt::format("{}", fmt::join(present, "\nand "))});
+  return text + operator_text("select", columns);
 }
 
 Result<Strings> declare_inputs(const Document& document, const Correlation& correlation, ProgramText& program,
@@ -68,50 +66,54 @@ Result<Strings> declare_inputs(const Document& document, const Correlation& corr
                    fmt::format("in `{}`: {}", single_line(document.references[i]), stream.error().message()));
     const std::string& author = input.metadata.author;
     if (!author.empty() && std::ranges::count(program.authors, author) == 0) program.authors.push_back(author);
-    const std::string definition = stream->definition + reduction_text(correlation, stream->fields, i, is_event);
+    const std::string definition = stream->definition + reduction_text(correlation, stream->fields, i);
     VARPULIS_TRY(streams.emplace_back(), declare_stream(program, input.metadata.title, definition));
   }
   return streams;
 }
 
-std::string metric_text(const Correlation& correlation) {
-  switch (correlation.type) {
-    case Correlation::Type::event_count: return "count(hit)";
-    case Correlation::Type::value_sum: return "sum(hit.value)";
-    case Correlation::Type::value_avg: return "avg(hit.value)";
-    case Correlation::Type::value_percentile:
-      return fmt::format("percentile(value, {} / 100.0)", correlation.percentile);
-    case Correlation::Type::temporal_ordered: return "hit.value";  // the number of the last rule
-    case Correlation::Type::value_count:
-    case Correlation::Type::temporal: break;
+std::string_view measure_name(Correlation::Type type) {
+  switch (type) {
+    case Correlation::Type::event_count: return "count";
+    case Correlation::Type::value_count: return "distinct";
+    case Correlation::Type::value_sum: return "sum";
+    case Correlation::Type::value_avg: return "avg";
+    case Correlation::Type::value_percentile: return "percentile";
+    case Correlation::Type::temporal: return "rules";
+    case Correlation::Type::temporal_ordered: break;
   }
-  return "distinct_count(hit.value)";
+  return "sequence";
 }
 
-/// A stream with the keys and the `metric` of the timespan that ends at each input row.
-std::string measurement_text(const Correlation& correlation, const Strings& inputs) {
-  const Strings keys = for_keys(correlation, "casefold(key{})");
-  const std::string partition = keys.empty() ? "" : operator_text("partition_by", keys);
-  const bool is_window = correlation.type == Correlation::Type::value_percentile;
-  Strings columns = for_keys(correlation, is_window ? "key{0}: last(key{0})" : "key{0}: hit.key{0}");
-  columns.push_back(fmt::format("metric: {}", metric_text(correlation)));
-  // Patterns have no percentiles. A window excludes its start, and reports simultaneous events one step later.
-  if (is_window)
-    return fmt::format("{}\n{}    .window({} + 2ns, sliding: 1ns)\n{}", inputs[0], partition, correlation.timespan,
-                       operator_text("aggregate", columns));
-  const bool is_sequence = correlation.type == Correlation::Type::temporal_ordered;
-  return fmt::format("{}{} as hit\n{}    .within({})\n{}{}", is_sequence ? "" : "all ", fmt::join(inputs, "\n    -> "),
-                     partition, correlation.timespan, is_sequence ? "    .selection(last)\n" : "",
-                     operator_text("select", columns));
+Strings correlate_arguments(const Correlation& correlation) {
+  Strings arguments{string_text(measure_name(correlation.type))};
+  if (correlation.type != Correlation::Type::event_count) arguments.emplace_back("value");
+  arguments.push_back("within: " + correlation.timespan);
+  if (const Strings keys = for_keys(correlation, "casefold(key{})"); !keys.empty()) {
+    arguments.push_back(keys.size() == 1 ? "per: " + keys[0] : list_text("per: [", keys, "]"));
+    arguments.push_back(list_text("keep: [", for_keys(correlation, "key{}"), "]"));
+  }
+  if (correlation.type == Correlation::Type::value_percentile)
+    arguments.push_back(fmt::format("quantile: {} / 100.0", correlation.percentile));
+  if (correlation.has_upper_bound) arguments.emplace_back("at_end: true");
+  return arguments;
 }
 
-/// Passes the rows within the bounds, at most one per group and timestamp.
-std::string threshold_text(const Correlation& correlation) {
-  Strings once{"event_time()", "within: 1s"};
-  if (!correlation.group_by.empty()) once.push_back(list_text("per: [", for_keys(correlation, "casefold(key{})"), "]"));
-  const std::string bounds = fmt::format("metric {}", fmt::join(correlation.bounds, " and metric "));
-  return (correlation.type == Correlation::Type::temporal_ordered ? "" : operator_text("where", {bounds})) +
-         operator_text("distinct", once);
+/// Whether its results depend on the end of a timespan. Requires that its inputs were translated.
+bool is_delayed(const Document& document) {
+  if (document.kind == Document::Kind::rule) return false;
+  const Result<Correlation> correlation = read_correlation(document);
+  return (correlation && correlation->has_upper_bound) ||
+         std::ranges::any_of(document.inputs, [](const Document* input) { return is_delayed(*input); });
+}
+
+/// Returns the name of the stream. Its number is 0, because stored state refers to the numbers of the others.
+std::string declare_clock(ProgramText& program) {
+  std::string stream = program.rule.stream + "_0";
+  const std::string text = fmt::format("# Every event advances time\nstream {} = {}\n{}\n", stream,
+                                       name_text(program.options.event_type), operator_text("select", {"tick: true"}));
+  if (!program.rule.vpl.starts_with(text)) program.rule.vpl.insert(0, text);
+  return stream;
 }
 
 }  // namespace
@@ -128,7 +130,16 @@ Result<StreamText> correlation_stream(const Document& document, const Strings& f
                  declare_stream(program, "Any of these rules", list_text("merge(", inputs, ")\n")));
     inputs = {merged};
   }
-  StreamText stream{.definition = measurement_text(correlation, inputs) + threshold_text(correlation)};
+  Strings arguments = correlate_arguments(correlation);
+  if (is_delayed(document)) {
+    inputs.push_back(declare_clock(program));
+    arguments.emplace_back("clock: tick");
+  }
+  // An outer correlation needs every result of an inner one.
+  if (program.options.alerts_once && depth == 0) arguments.emplace_back("once: true");
+  const std::string source = inputs.size() == 1 ? inputs[0] + "\n" : list_text("merge(", inputs, ")\n");
+  const std::string bounds = fmt::format("metric {}", fmt::join(correlation.bounds, " and metric "));
+  StreamText stream{.definition = source + operator_text("correlate", arguments) + operator_text("where", {bounds})};
   for (const std::string& field : correlation.group_by) {
     VARPULIS_CHECK(check_field_name(field));
     stream.shown.push_back({.name = field, .expression = fmt::format("key{}", stream.shown.size() + 1)});

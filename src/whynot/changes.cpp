@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "catalog/correlation.h"
 #include "data/duration_text.h"
 #include "whynot/distance.h"
 #include "whynot/firings.h"
@@ -24,7 +25,7 @@ class Search {
          const std::vector<SurveyedMatch>& matches, Answer& answer)
       : of_(of), program_(program), rule_(rule), setting_(setting), slack_(slack), answer_(answer) {
     for (const catalog::BoundOperator& each : rule.operators) {
-      if (each.name == "->") pattern_ = each.spec->pattern();
+      if (catalog::makes_matches(each)) pattern_ = each.spec->pattern();
     }
     for (const FoundMatch& match : answer.matches) {
       if (match.came_out) known_.insert(match.positions);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/correlation.h"
 #include "whynot/distance.h"
 #include "whynot/survey.h"
 #include "whynot/wording.h"
@@ -25,7 +26,7 @@ Inspection::Inspection(const plan::Plan& plan, const plan::Stage& rule, const Se
     : plan_(plan), rule_(rule), setting_(setting), slack_(slack), choice_(choice), streams_{rule.name} {
   for (const std::uint32_t rank : rule.upstream) streams_.insert(plan.stages[rank].name);
   for (std::size_t op = 0; op < rule.operators.size(); ++op) {
-    if (rule.operators[op].name != "->") continue;
+    if (!catalog::makes_matches(rule.operators[op])) continue;
     pattern_ = rule.operators[op].spec->pattern();
     match_op_ = op;
   }
@@ -131,7 +132,7 @@ void Inspection::rows_passed(std::string_view stream, std::size_t op, const data
   if (in.empty() || !streams_.contains(stream)) return;
   const auto stage = std::ranges::find(plan_.stages, stream, &plan::Stage::name);
   const catalog::BoundOperator& by = stage->operators[op];
-  if (by.name == "->") return;
+  if (catalog::makes_matches(by)) return;
   std::unordered_set<std::uint64_t> passed;
   for (std::size_t i = 0; i < out.size(); ++i) passed.insert(out.root(i));
   const bool behind_match = &*stage == &rule_ && pattern_ && op > match_op_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/edit_distance.h"
+#include "catalog/correlation.h"
 #include "sema/bind_condition.h"
 #include "vpl/parser.h"
 #include "whynot/changes.h"
@@ -157,7 +158,7 @@ Result<Answer> investigate(const Case& of, const Question& question) {
   Answer answer{.rule = question.rule, .where = question.where};
   const catalog::PatternPtr pattern = pattern_of(*rule);
   for (const catalog::BoundOperator& each : rule->operators) {
-    if (each.name != "->") continue;
+    if (!catalog::makes_matches(each)) continue;
     // Plans write it as "match(...)".
     const std::string text = each.spec->describe();
     answer.pattern = text.substr(text.find('(') + 1, text.size() - text.find('(') - 2);

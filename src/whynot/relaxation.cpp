@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "catalog/correlation.h"
 #include "catalog/pattern_forms.h"
 #include "whynot/wording.h"
 
@@ -24,7 +25,7 @@ class Collector {
  public:
   Collector(const engine::Compilation& program, const plan::Stage& rule, const Answer& seen) : program_(program), rule_(rule), seen_(seen) {
     for (const catalog::BoundOperator& each : rule.operators) {
-      if (each.name == "->") pattern_ = each.spec->pattern();
+      if (catalog::makes_matches(each)) pattern_ = each.spec->pattern();
     }
     for (const vpl::Statement& statement : program.program.statements) {
       if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node); stream != nullptr && stream->name.text == rule.name) stream_ = stream;
@@ -54,8 +55,16 @@ class Collector {
     for (const vpl::Link& link : stream_->links) {
       const auto* call = std::get_if<vpl::Call>(&link);
       if (call != nullptr && call->name.text == "within" && is_simple(*call)) whole.edits.push_back({.at = call->arguments[0].value->at, .text = std::string(endless)});
+      if (call != nullptr && call->name.text == catalog::correlate_name) add_timespan(*call, whole);
     }
     if (pattern_->within && !whole.edits.empty()) found_.push_back(std::move(whole));
+  }
+
+  static void add_timespan(const vpl::Call& call, Relaxation& to) {
+    for (const vpl::Argument& argument : call.arguments) {
+      if (argument.name && argument.name->text == "within")
+        to.edits.push_back({.at = argument.value->at, .text = std::string(endless)});
+    }
   }
 
   static bool is_simple(const vpl::Call& call) { return call.arguments.size() == 1 && call.arguments[0].value; }

@@ -118,7 +118,7 @@ class Commands(Program):
     def test_an_imported_correlation_accepts_a_watermark(self) -> None:
         self.run_program("import", "sigma", "rules", "--output", "out")
         rule = pathlib.Path(self.path("out/password_guessing.vpl"))
-        rule.write_text(rule.read_text().replace(".within(1m)", ".within(1m) .watermark(out_of_order: 5m)"))
+        rule.write_text(rule.read_text().replace(".correlate(", ".watermark(out_of_order: 5m) .correlate("))
         log = self.path("a.xml", process(200, "calc").xml() + "".join(failed_logon(second, "ann").xml() for second in (1, 2, 3)))
         self.assertIn(TIMELINE[0], self.run_program("run", str(rule), log).stdout)
 

@@ -198,7 +198,7 @@ class Generated(Oracle):
         bases = [document(i, name=kind, logsource={"product": "shop"}, detection={"s": {"kind|contains": kind}, "condition": "s"}) for i, kind in enumerate("abc")]
         bases.append(document(3, name="many", correlation=common | {"type": "event_count", "rules": ["a"], "condition": {"gte": 3}}))
         for section in [
-            *({"type": "event_count", "rules": ["a", "b"], "condition": {relation: 3}} for relation in ("gt", "lte", "eq")),
+            *({"type": "event_count", "rules": ["a", "b"], "condition": {relation: 3}} for relation in ("gt", "eq")),  # upper bounds: sigma_correlations_test.py
             *({"type": "event_count", "rules": ["a"], "condition": {"gte": 3}, "group-by": keys} for keys in (None, ["user", "peer"])),
             *({"type": f"value_{kind}", "rules": ["a"], "condition": {"field": "number", "gt": 3}} for kind in ("count", "sum", "avg", "median")),
             {"type": "value_percentile", "rules": ["a"], "condition": {"field": "number", "percentile": 75, "gt": 4}},
