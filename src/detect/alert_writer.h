@@ -25,4 +25,8 @@ class AlertWriter {
 /// technique, `rt` the time in milliseconds; then the other fields. Characters that no key may have are `_`.
 [[nodiscard]] std::unique_ptr<AlertWriter> make_cef_alert_writer();
 
+/// A timeline for spreadsheets, with fixed columns; `details` has the other fields as JSON. The header is written even
+/// without alerts. Text that a spreadsheet could evaluate as a formula gets an apostrophe.
+[[nodiscard]] std::unique_ptr<AlertWriter> make_csv_alert_writer();
+
 }  // namespace varpulis::detect

@@ -130,7 +130,7 @@ Result<RuleFiles> load_rule_files(const std::vector<std::string>& paths, const c
                              "valid files",
                              result.invalid, counted(found, "rule file"), result.invalid == 1 ? "is" : "are"));
   }
-  VARPULIS_TRY(result.sigma, read_sigma_rules(paths, settings.pipelines, settings.pool.get()));
+  VARPULIS_TRY(result.sigma, read_sigma_rules(paths, settings.sigma, settings.pool.get()));
   VARPULIS_CHECK(add_sigma_program(result, catalog, options, settings));
   if (result.files.empty()) {
     const std::string where = fmt::format("{}", fmt::join(paths, ", "));

@@ -43,7 +43,7 @@ struct LoadSettings {
   sema::Outside outside = {};
   /// Receives each file's diagnostics, valid or not. May be null.
   std::function<void(const std::string& path, const engine::Compilation&)> compiled = nullptr;
-  std::vector<std::string> pipelines = {};  // paths, for Sigma rules
+  SigmaSettings sigma = {};
   /// Receives the Sigma rules before they are compiled. Untranslated ones are not an error. May be null.
   std::function<void(const SigmaRules&)> translated = nullptr;
   std::shared_ptr<os::ThreadPool> pool = nullptr;  // translates Sigma files if there are many; may be null

@@ -42,7 +42,7 @@ Result<std::vector<std::string>> yaml_files_at(const std::vector<std::string>& p
   return found;
 }
 
-Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths, const std::vector<std::string>& pipelines,
+Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths, const SigmaSettings& settings,
                                     os::ThreadPool* pool) {
   SigmaRules result;
   std::vector<sigma::SourceFile> sources;
@@ -52,21 +52,27 @@ Result<SigmaRules> read_sigma_rules(const std::vector<std::string>& paths, const
     if (looks_like_sigma(text) || std::ranges::count(paths, file) > 0) sources.push_back({file, std::move(text)});
     else result.other_files.push_back(file);
   }
-  if (sources.empty() && pipelines.empty()) return result;
+  if (sources.empty() && settings.given_option.empty()) return result;
   if (sources.empty())
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("--pipeline applies to Sigma rules, and there are none in {}. Hint: remove the option",
-                             fmt::join(paths, ", ")));
+                 fmt::format("--{} applies to Sigma rules, and there are none in {}. Hint: remove the option",
+                             settings.given_option, fmt::join(paths, ", ")));
   sigma::Options options;
   options.event_type = codec::sigma_event_type;
+  options.uses_mappings = settings.uses_mappings;
+  options.alerts_once = settings.alerts_once;
   constexpr std::size_t parallel_files_min = 128;
   if (pool != nullptr && sources.size() >= parallel_files_min)
     options.parallel_for = std::bind_front(&os::ThreadPool::for_each, pool);
-  for (const std::string& pipeline : pipelines) {
+  for (const std::string& pipeline : settings.pipelines) {
     VARPULIS_TRY(std::string text, live::read_program(pipeline));
     options.pipelines.push_back({pipeline, std::move(text)});
   }
   VARPULIS_TRY(static_cast<sigma::Translation&>(result), sigma::translate(sources, options));
+  for (const sigma::SourceFile& source : sources) result.supporting_files.insert(source.name);
+  for (const sigma::Rule& rule : result.rules) result.supporting_files.erase(rule.file);
+  for (const sigma::Rejection& each : result.rejections) result.supporting_files.erase(each.file);
+  VARPULIS_TRY(result.deselected, select_rules(result, settings.selection));
   return result;
 }
 

@@ -107,13 +107,13 @@ Command check_command() {
                        {"write diagnostics for a code scanning service",
                         "varpulis check --format sarif rules.vpl > findings.sarif"}},
           .positionals = {program_argument()},
-          .options = {format_option("Output format", {"text", "json", "sarif"}),
-                      {.name = "short", .summary = "Print one line per diagnostic, without the source excerpt"},
-                      {.name = "partitioning",
-                       .summary = "Report the key by which the program can be partitioned, or the operator that "
-                                  "prevents it and a rewrite"},
-                      sigma_pipeline_option(),
-                      {.name = "fix", .summary = "Apply safe fixes to the file in place"}},
+          .options = with_sigma_options(
+              {format_option("Output format", {"text", "json", "sarif"}),
+               {.name = "short", .summary = "Print one line per diagnostic, without the source excerpt"},
+               {.name = "partitioning",
+                .summary = "Report the key by which the program can be partitioned, or the operator that "
+                           "prevents it and a rewrite"},
+               {.name = "fix", .summary = "Apply safe fixes to the file in place"}}),
           .failure = "the program has errors, or cannot be read",
           .run = &run};
 }

@@ -60,6 +60,7 @@ class TableAlertWriter final : public detect::AlertWriter {
 std::unique_ptr<detect::AlertWriter> writer_of(const Invocation& invocation) {
   const std::string format = invocation.text("format");
   if (format == "json") return detect::make_json_alert_writer();
+  if (format == "csv") return detect::make_csv_alert_writer();
   if (format == "cef") return detect::make_cef_alert_writer();
   return std::make_unique<TableAlertWriter>(format == "markdown", invocation.has("verbose"));
 }
@@ -115,8 +116,8 @@ Command detect_command() {
        .kind = ValueKind::file,
        .summary = "Event file, as an alternative to the EVENTS arguments; may be repeated",
        .repeated = true},
-      choice_option("format", "FORMAT", {"table", "json", "cef", "markdown"},
-                    "Output format; json and cef print one line per alert")
+      choice_option("format", "FORMAT", {"table", "json", "cef", "csv", "markdown"},
+                    "Output format; json and cef print one line per alert, and csv a timeline for spreadsheets")
           .or_letter('f')
           .or_default("table"),
       {.name = "fail-on-alert", .summary = "Exit with status 3 if any alert is raised"},

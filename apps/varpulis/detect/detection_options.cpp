@@ -21,7 +21,7 @@ std::vector<Option> with_detection_options(std::vector<Option> own) {
        .required = true,
        .repeated = true}};
   const Option skip = {.name = "skip-invalid", .summary = "Skip invalid rule files with a warning instead of failing"};
-  own.push_back(sigma_pipeline_option());
+  own = with_sigma_options(std::move(own));
   own.push_back(skip);
   own.push_back(credentials_option());
   own.push_back(equal_times_option());
@@ -50,7 +50,7 @@ Result<RuleFiles> rules_of(const Invocation& invocation, Session& session) {
                                     counted(compilation.diagnostics.count(Severity::error), "error"), path));
   };
   settings.pool = std::make_shared<os::ThreadPool>(threads_of(invocation));
-  settings.pipelines = invocation.all("pipeline");
+  VARPULIS_TRY(settings.sigma, sigma_settings_of(invocation));
   settings.translated = [&](const detect::SigmaRules& sigma) {
     report_untranslated(sigma, invocation.has("verbose"), session);
   };

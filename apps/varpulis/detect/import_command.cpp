@@ -68,7 +68,8 @@ Result<int> run_import(const Invocation& invocation, Session& session) {
   if (!std::filesystem::is_empty(output, missing) && !missing && !invocation.has("force"))
     return fail(session, fmt::format("{} is not empty. Hint: choose a new directory, or overwrite files with --force",
                                      output.string()));
-  VARPULIS_TRY(const detect::SigmaRules sigma, detect::read_sigma_rules({source}, invocation.all("pipeline")));
+  VARPULIS_TRY(const detect::SigmaSettings settings, sigma_settings_of(invocation));
+  VARPULIS_TRY(const detect::SigmaRules sigma, detect::read_sigma_rules({source}, settings));
   if (sigma.empty())
     return fail(session,
                 fmt::format("no Sigma rules found in {}. Hint: pass a .yml file or a directory of such files", source));
@@ -83,32 +84,32 @@ Result<int> run_import(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command import_command() {
-  return {.name = "import",
-          .summary = "Translate Sigma rules to VPL files",
-          .description =
-              "Writes one program per rule, in the directory layout of the source, and report.md, which lists each "
-              "rule that could not be translated with the reason. To run Sigma rules unchanged, pass them to detect, "
-              "run or deploy instead.",
-          .examples = {{"translate a directory of rules", "varpulis import sigma sigma/ --output vpl/"}},
-          .positionals = {{.name = "LANGUAGE",
-                           .kind = ValueKind::choice,
-                           .summary = "Language of the rules",
-                           .required = true,
-                           .choices = {"sigma"}},
-                          {.name = "RULES",
-                           .summary = "Rule file, or a directory to search recursively",
-                           .required = true}},
-          .options = {{.name = "output",
-                       .letter = 'o',
-                       .kind = ValueKind::directory,
-                       .value_name = "DIR",
-                       .summary = "Directory for the programs and the report",
-                       .required = true},
-                      sigma_pipeline_option(),
-                      {.name = "force",
-                       .summary = "Write to a directory that is not empty, replacing files of the same name"}},
-          .failure = "no rule could be translated, a pipeline is invalid, or a file cannot be read or written",
-          .run = &run_import};
+  return {
+      .name = "import",
+      .summary = "Translate Sigma rules to VPL files",
+      .description =
+          "Writes one program per rule, in the directory layout of the source, and report.md, which lists each "
+          "rule that could not be translated with the reason. To run Sigma rules unchanged, pass them to detect, "
+          "run or deploy instead.",
+      .examples = {{"translate a directory of rules", "varpulis import sigma sigma/ --output vpl/"}},
+      .positionals = {{.name = "LANGUAGE",
+                       .kind = ValueKind::choice,
+                       .summary = "Language of the rules",
+                       .required = true,
+                       .choices = {"sigma"}},
+                      {.name = "RULES",
+                       .summary = "Rule file, or a directory to search recursively",
+                       .required = true}},
+      .options = with_sigma_options(
+          {{.name = "output",
+            .letter = 'o',
+            .kind = ValueKind::directory,
+            .value_name = "DIR",
+            .summary = "Directory for the programs and the report",
+            .required = true},
+           {.name = "force", .summary = "Write to a directory that is not empty, replacing files of the same name"}}),
+      .failure = "no rule could be translated, a pipeline is invalid, or a file cannot be read or written",
+      .run = &run_import};
 }
 
 }  // namespace varpulis::app

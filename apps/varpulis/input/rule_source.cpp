@@ -5,18 +5,12 @@
 #include "base/display_width.h"
 #include "data/to_json.h"
 #include "detect/rule_files.h"
+#include "detect/rule_manifest.h"
 #include "detect/sigma_rules.h"
 #include "os/file_system.h"
 #include "os/path.h"
 
 namespace varpulis::app {
-
-Option sigma_pipeline_option() {
-  return {.name = "pipeline",
-          .kind = ValueKind::file,
-          .summary = "pySigma processing pipeline that maps the log sources and fields of Sigma rules; may be repeated",
-          .repeated = true};
-}
 
 bool names_rules(const std::string& path) {
   return path.ends_with(".vpl") || detect::is_yaml_path(path) || has_sigma_rules(path);
@@ -27,7 +21,7 @@ bool names_rules(const std::string& path) {
 bool has_sigma_rules(const std::string& /*path*/) { return false; }
 
 Result<ProgramText> read_rules(const std::string& path, const Invocation& invocation, Session& /*session*/) {
-  if (invocation.has("pipeline") || detect::is_yaml_path(path))
+  if (!given_sigma_option(invocation).empty() || detect::is_yaml_path(path))
     return Error(ErrorCode::unsupported, "the demo build cannot run Sigma rules. Hint: use `./dev build --release`");
   VARPULIS_TRY(std::string text, read_program(path));
   return ProgramText{.name = path, .text = std::move(text)};
@@ -62,6 +56,51 @@ Result<std::string> vpl_imports(const std::filesystem::path& directory) {
   return text;
 }
 
+/// Tries the operator on one stream, so that a mistake is not reported for each rule.
+Result<void> check_destination(ProgramText imports, const std::string& call, const std::string& option,
+                               const Session& session) {
+  const std::size_t begin = imports.text.size();
+  imports.text += "stream SigmaDestination_0 = SigmaEvent\n" + call;
+  const engine::Compilation compilation = compile(imports, sema::Purpose::check, session);
+  for (const Diagnostic& each : compilation.diagnostics.all()) {
+    if (each.severity != Severity::error || each.at.file != 0 || each.at.begin < begin) continue;
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{}: {}. Hint: declare the connector, with all its parameters, in a .vpl file in the "
+                             "directory of rules",
+                             option, each.message));
+  }
+  return {};
+}
+
+/// The operators that follow each rule.
+Result<std::string> delivery_operators(const ProgramText& imports, const Invocation& invocation,
+                                       const Session& session) {
+  // A server stores the results of a stream without a pattern only if they pass `.alert`.
+  std::string text = is_invocation_of(invocation, "deploy") ? "    .alert(message: \"{title}\")\n" : "";
+  for (const std::string_view option : {"alert-to", "rows-to"}) {
+    for (const std::string& connector : invocation.items(option)) {
+      const std::string call = fmt::format("    .{}{})\n", option == "rows-to" ? "to(" : "alert(to: ", connector);
+      VARPULIS_CHECK(check_destination(imports, call, fmt::format("--{} {}", option, connector), session));
+      if (text.find(call) == std::string::npos) text += call;
+    }
+  }
+  return text;
+}
+
+Result<ProgramText> sigma_program(detect::SigmaRules sigma, const std::string& path, const Invocation& invocation,
+                                  const Session& session) {
+  std::filesystem::path name(path);
+  if (!name.has_filename()) name = name.parent_path();
+  ProgramText program{.name = os::with_slashes(name.string()), .text = {}};
+  VARPULIS_TRY(program.text, vpl_imports(name));
+  VARPULIS_TRY(const std::string delivery, delivery_operators(program, invocation, session));
+  for (sigma::Rule& rule : sigma.rules) rule.vpl += delivery;
+  program.text += sigma.program();
+  if (is_invocation_of(invocation, "deploy") || invocation.has("watch"))
+    program.text += detect::rule_manifest(sigma, program.name);
+  return program;
+}
+
 }  // namespace
 
 bool has_sigma_rules(const std::string& path) {
@@ -74,8 +113,9 @@ bool has_sigma_rules(const std::string& path) {
 
 Result<ProgramText> read_rules(const std::string& path, const Invocation& invocation, Session& session) {
   detect::SigmaRules sigma;
-  if (may_hold_sigma(path) || invocation.has("pipeline")) {
-    VARPULIS_TRY(sigma, detect::read_sigma_rules({path}, invocation.all("pipeline")));
+  if (may_hold_sigma(path) || !given_sigma_option(invocation).empty()) {
+    VARPULIS_TRY(const detect::SigmaSettings settings, sigma_settings_of(invocation));
+    VARPULIS_TRY(sigma, detect::read_sigma_rules({path}, settings));
   }
   if (sigma.empty()) {
     VARPULIS_TRY(std::string text, read_program(path));
@@ -90,20 +130,13 @@ Result<ProgramText> read_rules(const std::string& path, const Invocation& invoca
     return Error(ErrorCode::invalid_data,
                  fmt::format("no Sigma rule in {} could be translated. Hint: see the warnings above", path));
   session.error.write(translation_summary(sigma));
-  // A server stores the results of a stream without a pattern only if they pass `.alert`.
-  if (is_invocation_of(invocation, "deploy")) {
-    for (sigma::Rule& rule : sigma.rules) rule.vpl += "    .alert(message: \"{title}\")\n";
-  }
-  std::filesystem::path name(path);
-  if (!name.has_filename()) name = name.parent_path();
-  VARPULIS_TRY(const std::string imports, vpl_imports(name));
-  return ProgramText{.name = os::with_slashes(name.string()), .text = imports + sigma.program()};
+  return sigma_program(std::move(sigma), path, invocation, session);
 }
 
 std::vector<std::string> watched_files(const ProgramText& program, const Invocation& invocation,
                                        const Session& session) {
   std::vector<std::string> files = files_of(program, session);
-  std::ranges::copy(invocation.all("pipeline"), std::back_inserter(files));
+  std::ranges::copy(sigma_pipeline_files(invocation), std::back_inserter(files));
   // If the rules have become unreadable, the next reload reports it.
   if (const auto rules = detect::yaml_files_at({program.name})) std::ranges::copy(*rules, std::back_inserter(files));
   return files;
@@ -127,6 +160,7 @@ void report_untranslated(const detect::SigmaRules& sigma, bool lists_all, Sessio
 std::string translation_summary(const detect::SigmaRules& sigma) {
   std::string text = fmt::format("Sigma: {} translated, {} not translated", counted(sigma.rules.size(), "rule"),
                                  grouped(sigma.rejections.size()));
+  if (sigma.deselected > 0) text += fmt::format(", {} not selected", grouped(sigma.deselected));
   if (!sigma.other_files.empty())
     text += fmt::format(", {} ignored", counted(sigma.other_files.size(), "other YAML file"));
   return text + "\n";

@@ -2,14 +2,13 @@
 // Where a command takes a program, it also takes a Sigma file or a directory of rules.
 #include "apps/varpulis/cli/command_line.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/input/sigma_options.h"
 
 namespace varpulis::detect {
 struct SigmaRules;
 }
 
 namespace varpulis::app {
-
-[[nodiscard]] Option sigma_pipeline_option();
 
 /// Whether the path is a Sigma file, or a directory that contains one.
 [[nodiscard]] bool has_sigma_rules(const std::string& path);
@@ -27,7 +26,7 @@ namespace varpulis::app {
 
 /// Warns of the first rules that were not translated, or of all.
 void report_untranslated(const detect::SigmaRules& sigma, bool lists_all, Session& session);
-/// One line with the numbers of translated and untranslated rules.
+/// One line with the numbers of translated, untranslated and deselected rules.
 [[nodiscard]] std::string translation_summary(const detect::SigmaRules& sigma);
 
 }  // namespace varpulis::app

@@ -9,6 +9,8 @@
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_text.h"
 #include "base/hinted_message.h"
+#include "data/members.h"
+#include "detect/rule_manifest.h"
 
 namespace varpulis::app {
 namespace {
@@ -31,6 +33,18 @@ Result<Deployed> deploy_new_pipeline(api_client::Client& server, const std::stri
                            name));
 }
 
+Result<void> check_running_rules(api_client::Client& server, const Pipeline& running, const RemoteText& next) {
+  data::Map description = running.all;
+  if (description.find("source_omitted") != nullptr) { VARPULIS_TRY(description, server.ask("GET", running.path())); }
+  const std::string source = text_member(description, "source");
+  const std::string reason = detect::lost_rule_reason({.running = source, .next = next.text()});
+  if (reason.empty()) return {};
+  return Error(ErrorCode::invalid_data,
+               fmt::format("{}, so nothing was changed on the server. Hint: correct the file, or use --skip-invalid to "
+                           "deploy only the valid rules",
+                           one_line(reason)));
+}
+
 Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, const Remote& remote,
                         HistoryUpload* history, Session& session) {
   std::string name = invocation.has("name") ? invocation.text("name") : remote.program;
@@ -42,6 +56,7 @@ Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, co
   const Result<Pipeline> former = choose_pipeline(programs, name);
   if (!former && former.error().code() != ErrorCode::not_found) return former.error();
   if (!former) return deploy_new_pipeline(*remote.server, name, text, settings, invocation, session);
+  if (!invocation.has("skip-invalid")) VARPULIS_CHECK(check_running_rules(*remote.server, *former, text));
   if (history != nullptr) VARPULIS_CHECK(history->query(*remote.server, *former));
   VARPULIS_TRY(Deployed deployed, deploy_text(*remote.server, name, text, &*former, session));
   const Result<void> scaled = apply_partition_options(*remote.server, *former, invocation);
@@ -89,8 +104,8 @@ int deploy_as_group(const Invocation& invocation, const std::string& path, Sessi
         session,
         "--backfill does not apply to a group. Hint: deploy without --backfill, then send the history to POST "
         "/api/v1/cluster/pipeline-groups/ID/inject-batch; or deploy each pipeline separately with --backfill");
-  if (invocation.gave("pipeline"))
-    return usage_error(session, "--pipeline does not apply to a group. Hint: remove the option");
+  if (const std::string_view option = given_sigma_option(invocation); !option.empty())
+    return usage_error(session, fmt::format("--{} does not apply to a group. Hint: remove the option", option));
   if (!partition_settings(invocation).empty())
     return usage_error(session, "partition options do not apply to a group. Hint: set `replicas` in the group file");
   const Result<std::string> report = deploy_group_file(invocation, path, session);
@@ -139,18 +154,19 @@ Command deploy_command() {
       .examples = {{"deploy or update a program", "varpulis deploy rules.vpl"},
                    {"deploy under a different name", "varpulis deploy -f rules.vpl -n plant"}},
       .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "Program file, or - for standard input"}},
-      .options = with_history_options(with_remote_options(with_partition_options(
+      .options = with_history_options(with_remote_options(with_partition_options(with_live_sigma_options(
           {{.name = "file",
             .letter = 'f',
             .kind = ValueKind::file,
             .summary = "Program file, as an alternative to the argument"},
            text_option("name", "NAME", "Pipeline name. Default: the file name without .vpl").or_letter('n'),
-           sigma_pipeline_option(),
+           {.name = "skip-invalid",
+            .summary = "Deploy even if this removes running Sigma rules or filters that have become invalid"},
            {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"},
            choice_option("partition-mode", "MODE", {"shuffle", "independent"},
                          "Whether one task merges the results of all, or each has its own journal, state and sinks. "
-                         "Default: shuffle")}))),
-      .failure = "the program has errors, or the server rejected it",
+                         "Default: shuffle")})))),
+      .failure = "the program has errors, a running Sigma rule has become invalid, or the server rejected the program",
       .run = &run};
 }
 

@@ -59,8 +59,8 @@ Result<int> run(const Invocation& given, Session& session) {
         : path.empty() ? "no events specified. Hint: add --events FILE, or pass a recording instead of the program"
                        : "--events cannot be standard input, because the events are read several times. Hint: save "
                          "them to a file first");
-  if (is_recorded && invocation.gave("pipeline"))
-    return usage_error(session, "--pipeline does not apply to a recording. Hint: remove the option");
+  if (const std::string_view option = given_sigma_option(invocation); is_recorded && !option.empty())
+    return usage_error(session, fmt::format("--{} does not apply to a recording. Hint: remove the option", option));
   std::unique_ptr<replay::Recording> recording;
   ProgramText program{.name = invocation.positionals[0], .text = {}};
   if (is_recorded) {
@@ -105,7 +105,6 @@ Command whynot_command() {
        .value_name = "STREAM",
        .summary = "The stream that was expected to match",
        .required = true},
-      sigma_pipeline_option(),
       {.name = "events",
        .letter = 'e',
        .kind = ValueKind::file,
@@ -124,6 +123,7 @@ Command whynot_command() {
           .within(1, INT64_MAX),
       {.name = "json", .summary = "Print the result as one JSON object"},
   };
+  options = with_sigma_options(std::move(options));
   options.push_back(equal_times_option());
   for (Option& each : input_options()) {
     if (each.name != "dead-letter" && each.name != "strict") options.push_back(std::move(each));

@@ -3,26 +3,15 @@
 #include "apps/varpulis/input/rule_source.h"
 #include "apps/varpulis/run/program_run.h"
 #include "base/digits.h"
-#include "detect/sigma_rules.h"
+#include "detect/rule_manifest.h"
 
 namespace varpulis::app {
 namespace {
 
-/// Untranslated Sigma rules are skipped, so a typo in a watched file would unload its rule and discard the state.
-Result<void> check_no_rule_is_lost([[maybe_unused]] const plan::Plan& running, [[maybe_unused]] const ProgramText& next,
-                                   [[maybe_unused]] const Invocation& invocation) {
+Result<void> check_no_rule_is_lost([[maybe_unused]] const detect::ProgramVersions& versions) {
 #ifndef VARPULIS_DEMO
-  if (!has_sigma_rules(next.name)) return {};
-  VARPULIS_TRY(const detect::SigmaRules sigma, detect::read_sigma_rules({next.name}, invocation.all("pipeline")));
-  if (sigma.rejections.empty()) return {};
-  for (const plan::Stage& stage : running.stages) {
-    if (!sigma::is_rule_stream(stage.name) || std::ranges::count(sigma.rules, stage.name, &sigma::Rule::stream) > 0)
-      continue;
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("{} would be removed, and {} could not be translated. Hint: correct the files "
-                             "that the warnings above name",
-                             stage.name, counted(sigma.rejections.size(), "rule")));
-  }
+  if (const std::string reason = detect::lost_rule_reason(versions); !reason.empty())
+    return Error(ErrorCode::invalid_data, reason + ". Hint: correct the file");
 #endif
   return {};
 }
@@ -41,7 +30,7 @@ Result<void> ProgramRun::take_over_changes() {
     return {};
   }
   if (watch_) watch_->watch(watched_files(*next, invocation_, session_));
-  Result<void> done = is_asked ? Result<void>() : check_no_rule_is_lost(*instance_->plan(), *next, invocation_);
+  Result<void> done = is_asked ? Result<void>() : check_no_rule_is_lost({.running = running_text_, .next = next->text});
   if (done) done = take_over(*next);
   VARPULIS_CHECK(instance_->check());
   if (!done) {
@@ -66,6 +55,7 @@ Result<void> ProgramRun::take_over(const ProgramText& next) {
   // The sink and the pages know the plan that runs until they are told another.
   const std::shared_ptr<const plan::Plan> before = instance_->plan();
   VARPULIS_TRY(const live::Instance::Changes changes, instance_->reload(plan, keep));
+  running_text_ = next.text;
   sink_->use(*plan);
   if (pages_->alerts() != nullptr) pages_->alerts()->use(*plan);
   watch_crashes();

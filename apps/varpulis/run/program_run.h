@@ -61,7 +61,8 @@ class ProgramRun {
   Session& session_;
   LiveScreen* screen_;
   ProgramText program_;
-  std::shared_ptr<const plan::Plan> plan_;  // the first one
+  std::string running_text_ = program_.text;  // differs after a reload
+  std::shared_ptr<const plan::Plan> plan_;    // the first one
   std::string findings_;
   bool has_sources_;                                             // the events come from connectors
   std::atomic<bool>*hung_up_ = nullptr, *questioned_ = nullptr;  // signals; null: they mean what they always do

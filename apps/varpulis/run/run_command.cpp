@@ -17,8 +17,8 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     return exit_usage;
   };
   if (invocation.has("expr") && invocation.gave("file")) return misused("--file and --expr cannot be used together");
-  if (invocation.has("expr") && invocation.gave("pipeline"))
-    return misused("--pipeline and --expr cannot be used together");
+  if (const std::string_view option = given_sigma_option(invocation); invocation.has("expr") && !option.empty())
+    return misused(fmt::format("--{} and --expr cannot be used together", option));
   for (const std::string_view other : {"expr", "report"}) {
     if (invocation.has("watch") && invocation.has(other))
       return misused(fmt::format("--watch and --{} cannot be used together", other));
@@ -91,7 +91,6 @@ Command run_command() {
        .kind = ValueKind::file,
        .value_name = "FILE",
        .summary = "Program file, or a file or directory of Sigma rules"},
-      sigma_pipeline_option(),
       {.name = "expr",
        .aliases = {"code"},
        .letter = 'e',
@@ -120,6 +119,7 @@ Command run_command() {
       {.name = "watch",
        .summary = "Reload the program whenever its file changes, preserving all compatible state; see plan"},
   };
+  options = with_live_sigma_options(std::move(options));
   options.push_back(
       {.name = "record",
        .kind = ValueKind::directory,

@@ -58,7 +58,6 @@ Result<int> run_compare(const Invocation& invocation, Session& session) {
 Command compare_command() {
   std::vector<Option> options = {
       format_option("Output format", {"text", "json"}),
-      sigma_pipeline_option(),
       {.name = "html", .kind = ValueKind::file, .summary = "Also write a self-contained HTML report"},
       {.name = "fail-on",
        .kind = ValueKind::choice,
@@ -68,6 +67,7 @@ Command compare_command() {
        .choices = {"any", "gained", "lost", "changed", "never"},
        .repeated = true},
   };
+  options = with_sigma_options(std::move(options));
   return {
       .name = "compare",
       .summary = "Compare the alerts of two program versions on the same events",
