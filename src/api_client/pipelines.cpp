@@ -63,6 +63,12 @@ Result<Pipeline> find_pipeline(Client& server, const std::string& wanted) {
   return choose_pipeline(programs, wanted);
 }
 
+Result<std::string> pipeline_source(Client& server, const Pipeline& program) {
+  if (program.all.find("source_omitted") == nullptr) return text_member(program.all, "source");
+  VARPULIS_TRY(const data::Map whole, server.ask("GET", program.path()));
+  return text_member(whole, "source");
+}
+
 ApiResult<Client::Answer> deploy_source(Client& server, std::string_view name, std::string_view source,
                                         const Pipeline* former, JsonObject settings) {
   const std::string body = settings.set("name", name).set("source", source).text();

@@ -26,6 +26,8 @@ struct Pipeline {
 [[nodiscard]] Result<Pipeline> choose_pipeline(const std::vector<Pipeline>& programs, const std::string& wanted);
 /// The same among all that the server has.
 [[nodiscard]] Result<Pipeline> find_pipeline(Client& server, const std::string& wanted);
+/// The text of the program. A large one is not part of a list, and is requested.
+[[nodiscard]] Result<std::string> pipeline_source(Client& server, const Pipeline& program);
 
 /// Deploys a program, or a new version of `former`. The answer to an invalid program has `diagnostics`.
 /// `settings` are further members of the request.

@@ -5,8 +5,8 @@
 #include "base/hinted_message.h"
 #include "catalog/alert_envelope.h"
 #include "engine/linked_tasks.h"
+#include "engine/operator_labels.h"
 #include "engine/output_time_probe.h"
-#include "plan/shown_operator.h"
 #include "runtime/graph.h"
 #include "runtime/shared_resources.h"
 
@@ -140,6 +140,7 @@ struct Engine::Implementation final : runtime::EffectSink {
   EngineOptions options;
   std::uint64_t given_out = 0;
   HandedOut handed_out;
+  std::vector<std::vector<std::string>> labels;  // operator_labels() of the graph, once statistics() has run
   std::unique_ptr<runtime::Graph> graph;
 };
 
@@ -194,6 +195,7 @@ Statistics Engine::statistics() const {
   Statistics statistics;
   statistics.events = events();
   const runtime::Graph& graph = *implementation_->graph;
+  if (implementation_->labels.empty()) implementation_->labels = operator_labels(graph.plan());
   statistics.streams.resize(graph.plan().stages.size());
   for (const plan::Stage& stage : graph.plan().stages) {
     const runtime::StageRunner::Counts counts = graph.counts(stage.rank);
@@ -216,7 +218,7 @@ Statistics Engine::statistics() const {
     }
     const std::vector<catalog::StateUsage> usage = graph.usage(stage.rank);
     for (std::size_t op = 0; op < usage.size(); ++op) {
-      stream.operators.push_back({.text = plan::shown_operator(stage.operators[op]),
+      stream.operators.push_back({.text = implementation_->labels[stage.rank][op],
                                   .rows_in = counts.operators[op].first,
                                   .rows_out = counts.operators[op].second,
                                   .state = usage[op]});
@@ -288,6 +290,7 @@ Result<std::vector<plan::StreamChange>> Engine::reload(std::shared_ptr<const pla
   VARPULIS_TRY(std::vector<plan::StreamChange> changes, next->load(from));
   implementation_->plan = std::move(plan);
   implementation_->graph = std::move(next);
+  implementation_->labels.clear();
   return changes;
 }
 

@@ -133,7 +133,7 @@ Result<Json> models(McpServer& server, const Json& /*arguments*/) {
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote));
   Json models = Json::array();
   for (const Pipeline& program : programs) {
-    const std::string source = text_member(program.all, "source");
+    VARPULIS_TRY(const std::string source, pipeline_source(*remote, program));
     Diagnostics ignored;
     for (const vpl::Statement& each : vpl::parse(source, sema::parser_options(server.catalog()), ignored).statements) {
       if (const auto* const stream = std::get_if<vpl::StreamDeclaration>(&each.node))

@@ -153,7 +153,8 @@ const std::vector<NamedShape>& named_shapes() {
        R"({id: text, name: text, status: text, source: text, uptime_secs: int, partitions?: int, )"
        R"(partition_mode?: "independent", scope_level: "own" | "global", read_only: bool, global_template_id?: text, )"
        R"(worker_id?: text, ingest_url?: text, ingest_urls?: [text], survives?: "its machine" | "its process", )"
-       R"(waits_for?: text, stalled?: text, degraded?: text, cause?: Cause})",
+       R"(waits_for?: text, stalled?: text, degraded?: text, cause?: Cause, )"
+       R"(source_omitted?: {bytes: int, changed_at: time}})",
        "A running program with a name and an id. `status` is running, paused, stopped, or `error: ` followed by the "
        "reason. A pipeline that runs "
        "for all tenants has the scope `global`. In a cluster, `waits_for` explains why the pipeline is not accepting "

@@ -12,4 +12,14 @@ std::string shown_source(const Services& services, std::string_view source, bool
   return with_secrets ? std::string(source) : sema::without_secrets(source, services.move_parts.compiler.catalog());
 }
 
+JsonObject& add_listed_source(JsonObject& to, const Services& services, const tenancy::Program& program,
+                              bool with_secrets) {
+  constexpr std::size_t listed_bytes_max = std::size_t{1} << 20U;
+  if (program.source.size() <= listed_bytes_max)
+    return to.set("source", shown_source(services, program.source, with_secrets));
+  JsonObject omitted;
+  omitted.set("bytes", program.source.size()).set("changed_at", format_time(EventTime{program.changed_at}));
+  return to.set("source", std::string_view()).set("source_omitted", omitted);
+}
+
 }  // namespace varpulis::server

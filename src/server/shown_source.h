@@ -14,4 +14,9 @@ namespace varpulis::server {
 /// Unless `with_secrets`, there is `***` in their place.
 [[nodiscard]] std::string shown_source(const Services& services, std::string_view source, bool with_secrets);
 
+/// Sets `source` in a response that is polled, or lists many pipelines. For a program above 1 MiB it is empty, and
+/// `source_omitted` identifies the version.
+JsonObject& add_listed_source(JsonObject& to, const Services& services, const tenancy::Program& program,
+                              bool with_secrets);
+
 }  // namespace varpulis::server

@@ -53,11 +53,11 @@ Result<void> check_name(std::string_view what, std::string_view text) {
   return check_line(what, text);
 }
 
-Result<void> check_text(std::string_view what, std::string_view text) {
-  if (text.size() <= text_bytes_max) return {};
+Result<void> check_text(std::string_view what, std::string_view text, std::size_t bytes_max = text_bytes_max) {
+  if (text.size() <= bytes_max) return {};
   return Error(ErrorCode::limit_exceeded, fmt::format("{} is too long: {} bytes, but the limit is {}. Hint: shorten "
                                                       "it; a long program can be split into several pipelines",
-                                                      what, text.size(), text_bytes_max));
+                                                      what, text.size(), bytes_max));
 }
 
 template <typename Record>
@@ -211,7 +211,8 @@ struct Decision {
                    fmt::format("the incoming pipeline has {} versions, but the limit is {}. Hint: start the move "
                                "again, with both servers on the same release",
                                command.versions.size(), versions_kept));
-    for (const Version& version : command.versions) VARPULIS_CHECK(check_text("a program version", version.source));
+    for (const Version& version : command.versions)
+      VARPULIS_CHECK(check_text("a program version", version.source, source_bytes_max));
     Move move = command.move;
     VARPULIS_TRY(move.program, admitted(move.program));
     return arrival_changes(std::move(move), command.versions, now);
@@ -393,6 +394,18 @@ struct Decision {
     return *task_record(*now.program_with_state(pipeline_of(program.id)), *task_index(program.id), program.number);
   }
 
+  /// How many earlier versions to store once `replaced` is one of them. A move sends them in one request.
+  [[nodiscard]] std::size_t versions_that_fit(const Program& replaced) const {
+    constexpr std::size_t versions_bytes_max = 2 * source_bytes_max;
+    const auto& earlier = now.versions_of(replaced.id);
+    std::size_t bytes = replaced.source.size();
+    for (std::size_t count = 1; count <= earlier.size() && count < versions_kept; ++count) {
+      bytes += earlier[earlier.size() - count]->source.size();
+      if (bytes > versions_bytes_max) return count;
+    }
+    return versions_kept;
+  }
+
   /// One more is stored than is shown, so that a version that is taken back has cost no other.
   [[nodiscard]] Changes version_changes(const Program& before, const Program& after) const {
     const auto& earlier = now.versions_of(before.id);
@@ -401,8 +414,8 @@ struct Decision {
       return {ForgottenVersions{.program = before.id, .first = number - 1}};
     Changes changes{std::make_shared<const Version>(
         Version{.program = before.id, .number = number, .source = before.source, .created_at = before.changed_at})};
-    if (number > versions_kept)
-      changes.emplace_back(ForgottenVersions{.program = before.id, .last = number - versions_kept});
+    if (const std::uint64_t kept = versions_that_fit(before); number > kept)
+      changes.emplace_back(ForgottenVersions{.program = before.id, .last = number - kept});
     return changes;
   }
 
@@ -476,7 +489,7 @@ struct Decision {
     VARPULIS_CHECK(check_name("the pipeline name", program.name.substr(0, task_suffix)));
     VARPULIS_CHECK(check_line("the partition key", program.partitioning.key));
     VARPULIS_CHECK(check_partition_counts(program.partitioning));
-    VARPULIS_CHECK(check_text("the program", program.source));
+    VARPULIS_CHECK(check_text("the program", program.source, source_bytes_max));
     return check_text("the reason why the pipeline stopped", program.reason);
   }
 

@@ -119,7 +119,7 @@ class Bodies(Program):
     def test_they_are_refused_while_they_come(self) -> None:
         api = Api(self)
         program = api.deploy("stream S = T .emit(v: v)")
-        for path, limit in (("/api/v1/pipelines", MIB), (f"/api/v1/pipelines/{program}/events", MIB), (f"/api/v1/pipelines/{program}/events-batch", 16 * MIB),
+        for path, limit in (("/api/v1/pipelines", 16 * MIB), (f"/api/v1/pipelines/{program}/events", MIB), (f"/api/v1/pipelines/{program}/events-batch", 16 * MIB),
                             (f"/api/v1/pipelines/{program}/restore", 256 * MIB)):
             if limit < 256 * MIB:
                 for chunked in (False, True):

@@ -9,6 +9,7 @@
 #include "detect/sigma_rules.h"
 #include "os/file_system.h"
 #include "os/path.h"
+#include "sema/codes.h"
 
 namespace varpulis::app {
 
@@ -63,6 +64,9 @@ Result<void> check_destination(ProgramText imports, const std::string& call, con
   imports.text += "stream SigmaDestination_0 = SigmaEvent\n" + call;
   const engine::Compilation compilation = compile(imports, sema::Purpose::check, session);
   for (const Diagnostic& each : compilation.diagnostics.all()) {
+    if (each.at.file == 0 && each.code == sema::code::topic_of_stream)
+      return Error(ErrorCode::invalid_argument,
+                   option + ": the connector has no `topic`. Hint: add one to its declaration");
     if (each.severity != Severity::error || each.at.file != 0 || each.at.begin < begin) continue;
     return Error(ErrorCode::invalid_argument,
                  fmt::format("{}: {}. Hint: declare the connector, with all its parameters, in a .vpl file in the "

@@ -9,7 +9,6 @@
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_text.h"
 #include "base/hinted_message.h"
-#include "data/members.h"
 #include "detect/rule_manifest.h"
 
 namespace varpulis::app {
@@ -34,9 +33,7 @@ Result<Deployed> deploy_new_pipeline(api_client::Client& server, const std::stri
 }
 
 Result<void> check_running_rules(api_client::Client& server, const Pipeline& running, const RemoteText& next) {
-  data::Map description = running.all;
-  if (description.find("source_omitted") != nullptr) { VARPULIS_TRY(description, server.ask("GET", running.path())); }
-  const std::string source = text_member(description, "source");
+  VARPULIS_TRY(const std::string source, pipeline_source(server, running));
   const std::string reason = detect::lost_rule_reason({.running = source, .next = next.text()});
   if (reason.empty()) return {};
   return Error(ErrorCode::invalid_data,

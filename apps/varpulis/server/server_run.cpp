@@ -347,14 +347,19 @@ Result<void> ServerRun::make_own_tenant() {
   const tenancy::Quota of_tier = quotas_->tiers.quota_of("enterprise");
   tenancy::Quota quota = of_tier;
   if (role_ != Role::coordinator && !invocation_.has("quotas")) quota.events_per_second_max = 0;
+  constexpr std::uint64_t own_streams_max = 10'000;  // each Sigma rule is a stream
+  if (!invocation_.has("quotas")) quota.streams_max = own_streams_max;
   if (!tenant) {
     const tenancy::Made made = tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quota, now,
                                                     &fill_by_chance, administrator_key_.reveal());
     VARPULIS_CHECK(directory_->apply_and_wait(made.command));
     tenant = directory_->tenant(made.id);
-  } else if (tenant->quota == of_tier && quota != of_tier && directory_->tenants().size() == 1) {
-    // Earlier releases stored the rate limit of the tier.
-    VARPULIS_CHECK(directory_->apply_and_wait(tenancy::ChangeTenant{.id = tenant->id, .quota = quota}));
+  } else {
+    // Earlier releases stored the limits of the tier.
+    tenancy::Quota raised = tenant->quota == of_tier && directory_->tenants().size() == 1 ? quota : tenant->quota;
+    if (raised.streams_max == of_tier.streams_max) raised.streams_max = quota.streams_max;
+    if (raised != tenant->quota)
+      VARPULIS_CHECK(directory_->apply_and_wait(tenancy::ChangeTenant{.id = tenant->id, .quota = raised}));
   }
   own_tenant_ = tenant->id;
   return {};

@@ -1,6 +1,6 @@
 #include "cluster/etcd/etcd_store.h"
 
-#include "cluster/etcd/directory_rows.h"
+#include "cluster/etcd/row_parts.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -8,7 +8,8 @@ namespace {
 using Operations = std::vector<KeyValues::Operation>;
 
 constexpr std::int64_t etcd_retry_pause = 50 * ns_per_ms;
-constexpr std::size_t page_rows_first = 16, page_rows_max = 20'000, page_bytes = std::size_t{4} << 20U;
+constexpr std::size_t page_rows_first = 16, page_parts_first = 4, page_rows_max = 20'000,
+                      page_bytes = std::size_t{4} << 20U;
 
 Error superseded() {
   return {ErrorCode::unavailable,
@@ -45,30 +46,30 @@ class EtcdStore final : public tenancy::Store {
   /// The pages fit together if the head is the same at their end, and need no revision that could be compacted meanwhile.
   [[nodiscard]] Result<tenancy::Contents> read() override {
     std::vector<tenancy::Change> changes;
-    KeyValues::Range range = keys_below(std::string(directory_prefix));
-    range.rows_max = page_rows_first;
-    for (bool has_more = true; has_more;) {
-      VARPULIS_TRY(const KeyValues::Page page, read_page(range));
-      std::size_t bytes = 1;
-      for (const KeyValues::Row& row : page.rows) {
-        bytes += row.key.size() + row.value.size();
-        if (row.key == head_key || row.key.starts_with(staged_prefix)) continue;
+    std::vector<KeyValues::Row> parts;
+    const auto add = [&](KeyValues::Row& row) -> Result<void> {
+      if (row.key.starts_with(parts_prefix)) {
+        parts.push_back(std::move(row));
+      } else if (row.key != head_key && !row.key.starts_with(staged_prefix)) {
         VARPULIS_TRY(tenancy::Change change, writer_.change_of(row));
         changes.push_back(std::move(change));
       }
-      has_more = page.has_more && !page.rows.empty();
-      if (has_more) range.begin = page.rows.back().key + '\0';
-      range.rows_max = std::clamp<std::size_t>(page.rows.size() * page_bytes / bytes, 1, page_rows_max);
-    }
+      return {};
+    };
+    // A page that is sized for ordinary rows would contain all parts at once.
+    const KeyValues::Range all = keys_below(std::string(directory_prefix));
+    VARPULIS_CHECK(read_rows({.begin = all.begin, .end = std::string(parts_prefix), .rows_max = page_rows_first}, add));
+    VARPULIS_CHECK(read_rows({.begin = std::string(parts_prefix), .end = all.end, .rows_max = page_parts_first}, add));
     VARPULIS_TRY(const StoredHead now, read_head());
     if (now.revision != stored_.revision) return superseded();
+    for (KeyValues::Row& row : parts_.join(std::exchange(parts, {}))) VARPULIS_CHECK(add(row));
     return contents_of(std::move(changes));
   }
 
   /// Even after a refusal an earlier attempt may arrive, so every failure ends the term: the next one reads what is there.
   [[nodiscard]] Result<void> write(const std::vector<tenancy::Change>& changes) override {
     if (broken_) return *broken_;
-    const RowChanges rows = writer_.rows_of(changes);
+    const RowChanges rows = parts_.split(writer_.rows_of(changes));
     const Result<void> written = rows.empty() ? Result<void>() : write_rows(rows);
     if (written) return {};
     broken_ = Error(ErrorCode::unavailable, written.error().message());
@@ -94,6 +95,22 @@ class EtcdStore final : public tenancy::Store {
       Result<KeyValues::Page> page = keys_.read_and_wait(scheduler_, range);
       if (page || page.error().code() != ErrorCode::unavailable || !pause()) return page;
     }
+  }
+
+  [[nodiscard]] Result<void> read_rows(KeyValues::Range range,
+                                       const std::function<Result<void>(KeyValues::Row&)>& use) {
+    for (bool has_more = true; has_more;) {
+      VARPULIS_TRY(KeyValues::Page page, read_page(range));
+      has_more = page.has_more && !page.rows.empty();
+      if (has_more) range.begin = page.rows.back().key + '\0';
+      std::size_t bytes = 1;
+      for (KeyValues::Row& row : page.rows) {
+        bytes += row.key.size() + row.value.size();
+        VARPULIS_CHECK(use(row));
+      }
+      range.rows_max = std::clamp<std::size_t>(page.rows.size() * page_bytes / bytes, 1, page_rows_max);
+    }
+    return {};
   }
 
   [[nodiscard]] Result<StoredHead> read_head() {
@@ -182,6 +199,7 @@ class EtcdStore final : public tenancy::Store {
   const EtcdStoreOptions options_;
   StoredHead stored_;
   RowWriter writer_;
+  RowParts parts_;
   std::optional<Error> broken_;
 };
 

@@ -220,6 +220,9 @@ Result<RestorePlan> RestorePlan::of(const transfer::ArchiveContents& contents, c
   for (const auto& [id, program] : planner.plan.programs) {
     if (program.record.partitioning.is_independent && !tenancy::is_task(id))
       VARPULIS_CHECK(check_upgraded_for(parts.cluster, program.record.partitioning));
+    VARPULIS_CHECK(check_upgraded_for_source(parts.cluster, program.record.source));
+    for (const tenancy::Version& version : program.versions)
+      VARPULIS_CHECK(check_upgraded_for_source(parts.cluster, version.source));
   }
   if (const auto disk = parts.moves.worker.own_numbers().disk; disk && disk->free_bytes < planner.bytes) {
     return Error(ErrorCode::unavailable, fmt::format("the restore may need {} MB of disk space, but the server has {} "

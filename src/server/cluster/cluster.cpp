@@ -2,6 +2,7 @@
 
 #include "cluster/releases.h"
 #include "server/cluster/peers.h"
+#include "tenancy/limits.h"
 
 namespace varpulis::server {
 namespace {
@@ -22,6 +23,15 @@ bool needs_task_features(const tenancy::Change& change) {
     return (*program)->partitioning.is_independent;
   const auto* const placement = std::get_if<std::shared_ptr<const tenancy::Placement>>(&change);
   return placement != nullptr && (*placement)->journal_stream != 0;
+}
+
+Result<void> check_upgraded_for_sources(Cluster& nodes, const std::vector<tenancy::Change>& changes) {
+  const auto check = [&nodes](const auto& record) -> Result<void> {
+    if constexpr (requires { record->source; }) return check_upgraded_for_source(&nodes, record->source);
+    else return {};
+  };
+  for (const tenancy::Change& each : changes) VARPULIS_CHECK(std::visit(check, each));
+  return {};
 }
 
 }  // namespace
@@ -69,6 +79,7 @@ Result<void> Cluster::replace_directory(const std::string& origin,
   return parts_.store->replace(parts_.directory,
                                [&](const tenancy::Contents& now) -> Result<std::vector<tenancy::Change>> {
                                  VARPULIS_TRY(std::vector<tenancy::Change> changes, replacement(now));
+                                 VARPULIS_CHECK(check_upgraded_for_sources(*this, changes));
                                  if (!upgraded && std::ranges::any_of(changes, needs_task_features))
                                    return Error(ErrorCode::invalid_argument, upgraded.error().message());
                                  if (!origin.empty() && origin != coordinator_.options().welcome.cluster)
@@ -122,6 +133,17 @@ Result<void> check_upgraded(Cluster* nodes, std::string_view feature) {
     VARPULIS_CHECK(check_node("coordinator " + each.name, each.release));
   }
   return {};
+}
+
+Result<void> check_upgraded_for_source(Cluster* nodes, std::string_view source) {
+  if (nodes == nullptr || source.size() <= tenancy::text_bytes_max) return {};
+  const auto& coordinator_below = nodes->coordinator().options().coordinator_below;
+  const std::string older = coordinator_below ? coordinator_below(cluster::row_parts_feature_level) : "";
+  if (older.empty()) return {};
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("coordinator {} runs an older build, which does not support programs above 1 MiB. Hint: "
+                           "finish the upgrade of all nodes, or remove this node if it is permanently down",
+                           older));
 }
 
 Result<void> check_upgraded_for(Cluster* nodes, const tenancy::Partitioning& partitioning) {

@@ -144,5 +144,7 @@ class Cluster {
 [[nodiscard]] Result<void> check_upgraded(Cluster* nodes, std::string_view feature);
 /// Fails if a node does not support the mode of `partitioning`.
 [[nodiscard]] Result<void> check_upgraded_for(Cluster* nodes, const tenancy::Partitioning& partitioning);
+/// Fails if the program is so large that one of the coordinators could not read it from etcd.
+[[nodiscard]] Result<void> check_upgraded_for_source(Cluster* nodes, std::string_view source);
 
 }  // namespace varpulis::server

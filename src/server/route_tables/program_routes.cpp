@@ -61,6 +61,7 @@ constexpr Route program_table[] = {
     {.method = "POST",
      .path = "/api/v1/pipelines",
      .right = Right::deploy,
+     .body_bytes_max = Route::large_body,
      .summary = "Deploy a program as a pipeline with the given name. The partition fields are those of `/scale`.",
      .takes = "{name: text, source: text, partitions?: count(64), partition_key?: text, min_partitions?: count(64), "
               "max_partitions?: count(64), "
@@ -72,7 +73,8 @@ constexpr Route program_table[] = {
      .action = "pipeline_deploy"},
     {.method = "GET",
      .path = "/api/v1/pipelines",
-     .summary = "List the tenant's pipelines, oldest first.",
+     .summary = "List the tenant's pipelines, oldest first. A `source` above 1 MiB is empty here; get the pipeline to "
+                "read it.",
      .query = paged,
      .gives = "{pipelines: [Pipeline], total: int, pagination: Pagination}",
      .handle = &list_programs},
@@ -91,6 +93,7 @@ constexpr Route program_table[] = {
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/reload",
      .right = Right::deploy,
+     .body_bytes_max = Route::large_body,
      .summary = "Hot-reload a pipeline with a new version of its program, preserving all compatible state.",
      .takes = "{source: text}",
      .gives = "{reloaded: bool}",

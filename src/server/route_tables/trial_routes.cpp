@@ -88,6 +88,7 @@ constexpr Route trial_table[] = {
      .handle = &run_tenant_trial},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/plan",
+     .body_bytes_max = Route::large_body,
      .summary = "Preview how reloading the pipeline with this program would affect the state of each stream. Nothing "
                 "is changed.",
      .takes = "{source: text}",

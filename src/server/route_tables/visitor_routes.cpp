@@ -64,10 +64,11 @@ constexpr Route visitor_table[] = {
      .path = "/api/v1/overview/{id}",
      .summary = "Get the status and metrics of one pipeline, with its connectors, notes and a paginated list of "
                 "streams in the format of "
-                "`--stats=json`.",
+                "`--stats=json`. A `source` above 1 MiB is empty.",
      .query = paged,
-     .gives = "{program: ProgramOverview, source: text, streams: [StreamNumbers], pagination: Pagination, "
-              "sources: [SourceState], sinks: [SinkState], notes: [text]}",
+     .gives =
+         "{program: ProgramOverview, source: text, streams: [StreamNumbers], pagination: Pagination, "
+         "sources: [SourceState], sinks: [SinkState], notes: [text], source_omitted?: {bytes: int, changed_at: time}}",
      .handle = &show_program_overview},
     {.method = "GET",
      .path = "/",

@@ -1,6 +1,7 @@
 // `/api/v1/arrivals`: what another server says while it moves a pipeline here, and afterwards.
 #include "server/body.h"
 #include "server/callers.h"
+#include "server/cluster/cluster.h"
 #include "server/origin.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
@@ -26,6 +27,12 @@ std::string as_seen_from_here(std::string url, const std::string& peer) {
   return url.replace(scheme + 3, port - scheme - 3, host);
 }
 
+Result<void> check_upgraded_for_offer(Cluster* nodes, const Offer& offer) {
+  for (const tenancy::Version& version : offer.versions)
+    VARPULIS_CHECK(check_upgraded_for_source(nodes, version.source));
+  return check_upgraded_for_source(nodes, offer.program.source);
+}
+
 }  // namespace
 
 void take_offer(Services& services, const CallPtr& call) {
@@ -33,6 +40,8 @@ void take_offer(Services& services, const CallPtr& call) {
   if (!offer) return call->refuse(offer.error());
   if (!offer->accounts.empty() && !administers_server(services, *call)) return refuse_tenant_key(*call);
   if (!check_state_is_kept(services, *call)) return;
+  if (const Result<void> fits = check_upgraded_for_offer(services.cluster, *offer); !fits)
+    return call->refuse(fits.error());
   offer->source = as_seen_from_here(offer->source, call->peer);
   if (call->entry) call->entry->target = offer->program.id;
   work_for_arrival(services, call, call->caller.tenant, [&services, call, message = *offer]() -> Result<JsonObject> {

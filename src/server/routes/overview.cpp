@@ -96,8 +96,8 @@ std::string program_overview_text(Services& services, const std::shared_ptr<cons
   constexpr Shown all{.lines_max = hosting::ResultFeed::lines_kept_max, .bytes_max = hosting::ResultFeed::lines_kept_max * hosting::ResultFeed::line_bytes_max};
   JsonObject text;
   const hosting::Recent recent = recent_of(services, view);
-  text.set("program", description(services, view, recent, all))
-      .set("source", shown_source(services, program->source, with_secrets));
+  text.set("program", description(services, view, recent, all));
+  add_listed_source(text, services, *program, with_secrets);
   const hosting::Numbers none{};
   const hosting::Numbers& numbers = view.known.numbers ? *view.known.numbers : none;
   const engine::Statistics streams{.streams = page.cut(numbers.engine.streams)};

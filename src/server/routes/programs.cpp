@@ -13,12 +13,11 @@
 namespace varpulis::server {
 namespace {
 
-JsonObject description(const Services& services, const Call& call, const tenancy::Program& program) {
+JsonObject description(const Services& services, const Call& call, const tenancy::Program& program, bool is_listed) {
   JsonObject text;
-  text.set("id", program.id)
-      .set("name", program.name)
-      .set("status", program_status(services, program))
-      .set("source", shown_source(services, program.source, sees_secrets(call, program.id)));
+  text.set("id", program.id).set("name", program.name).set("status", program_status(services, program));
+  if (is_listed) add_listed_source(text, services, program, sees_secrets(call, program.id));
+  else text.set("source", shown_source(services, program.source, sees_secrets(call, program.id)));
   text.set("uptime_secs", (services.clock.date() - program.created_at) / ns_per_s);
   const tenancy::Partitioning& partitioning = program.partitioning;
   if (partitioning.count > 1 || partitioning.is_independent) text.set("partitions", partitioning.count);
@@ -108,6 +107,8 @@ void deploy_program(Services& services, const CallPtr& call) {
   const Result<std::string> name = body->text("name"), source = body->text("source");
   if (!name) return call->refuse(name.error());
   if (!source) return call->refuse(source.error());
+  if (const Result<void> fits = check_upgraded_for_source(services.cluster, *source); !fits)
+    return call->refuse(fits.error());
   const Result<tenancy::Partitioning> partitioning = requested_partitioning(*body, services.cluster != nullptr);
   if (!partitioning) return call->refuse(partitioning.error());
   const Result<std::optional<bool>> backfill = body->truth_if_given("backfill");
@@ -130,13 +131,13 @@ void deploy_program(Services& services, const CallPtr& call) {
 
 void list_programs_of(const Services& services, const Call& call, const std::string& tenant) {
   answer_list(call, "pipelines", services.directory.programs(tenant),
-              [&](const tenancy::Program& program) { return description(services, call, program); });
+              [&](const tenancy::Program& program) { return description(services, call, program, true); });
 }
 
 void list_programs(Services& services, const CallPtr& call) { list_programs_of(services, *call, call->caller.tenant); }
 
 void show_program(Services& services, const CallPtr& call, const ProgramPtr& program) {
-  call->answer(200, description(services, *call, *program).text());
+  call->answer(200, description(services, *call, *program, false).text());
 }
 
 void remove_program(Services& services, const CallPtr& call, const ProgramPtr& program) {
@@ -150,6 +151,8 @@ void reload_program(Services& services, const CallPtr& call, const ProgramPtr& p
   const Result<Body> body = Body::parse(call->body);
   const Result<std::string> source = body ? body->text("source") : Result<std::string>(body.error());
   if (!source) return call->refuse(source.error());
+  if (const Result<void> fits = check_upgraded_for_source(services.cluster, *source); !fits)
+    return call->refuse(fits.error());
   services.programs.reload(*program, *source, [call](const Programs::Deployed& deployed) { answer_deployed(call, deployed, 200, R"({"reloaded": true})"); });
 }
 

@@ -82,10 +82,10 @@ class Commands(Program):
         assert_names(self.run_program("deploy-rules", "-d", "rules", code=1).stderr, "Sigma", "varpulis deploy rules")
 
     def test_deploy_names_the_size_of_a_rule_set_that_is_too_large(self) -> None:
-        self.path("rules/many.yml", "---\n".join(WEB_RULE.replace("/admin", f"/{number}{'a' * 2000}") for number in range(600)))
+        self.path("rules/long.vpl", "const a = 1\n" + ("# " + '"' * 1000 + "\n") * 9000)  # twice as long in JSON
         api = Api(self, key="a-key-for-the-sigma-tests")
         done = self.run_program("deploy", "rules", "--server", api.url, "--api-key", api.key, code=1)
-        assert_names(done.stderr, "rules has 1,", "1 MiB", "several pipelines")
+        assert_names(done.stderr, "rules has 9,", "16 MiB", "several pipelines")
 
     def test_extensions_ignore_case(self) -> None:
         os.rename(self.path("rules/privileges.yml"), self.path("rules/other.YML"))

@@ -35,7 +35,7 @@ stage_sigma() {
   require build clients test
   sigma_converter
   build ci product
-  suite ci --kinds trials '^sigma_public_trial$'
+  suite ci --kinds trials '^sigma_.*_trial$'
 }
 
 stage_python() {

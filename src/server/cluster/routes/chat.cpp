@@ -25,11 +25,10 @@ std::vector<ChatTool> tools_for(Services& services, const std::string& tenant) {
   };
   const auto pipelines = [&services, tenant](const std::string& /*none*/) {
     JsonList list;
-    for (const auto& each : services.directory.programs(tenant))
-      list.add(JsonObject()
-                   .set("name", each->name)
-                   .set("status", program_status(services, *each))
-                   .set("source", shown_source(services, each->source, false)));
+    for (const auto& each : services.directory.programs(tenant)) {
+      JsonObject pipeline = JsonObject().set("name", each->name).set("status", program_status(services, *each));
+      list.add(add_listed_source(pipeline, services, *each, false));
+    }
     return list.text();
   };
   return {
