@@ -2,13 +2,18 @@
 """Startup time and throughput of SigmaHQ's Windows rules on one core, beside rsigma.
 
 usage: ./dev bench sigma CHECKOUT [--events 100000] [--rounds 3]
+       ./dev bench sigma --evtx-only [--evtx-file LOG]
 
 CHECKOUT is a checkout of SigmaHQ/sigma. Both engines read the same generated process creation events as JSON Lines, and write JSON alerts.
 Times are CPU times, the best of alternating runs. Startup is a run with one event, and is subtracted for the rate.
 rsigma gets the log source as an option, and runs without and with each of its optional prefilters. Varpulis derives the log source from each event.
-Varpulis also reads the first fifth of the events from an .evtx file."""
+
+The second part reads such events from .evtx files, beside records_json() of the Python package evtx, which is written in Rust.
+Both use one thread and discard their compact JSON. The times of Varpulis include its startup, the checksums and the order check, and sorting where needed.
+The package does none of these, and the startup of Python is not counted."""
 import argparse
 import json
+import math
 import os
 import pathlib
 import random
@@ -43,6 +48,16 @@ SUSPICIOUS = [
     (SYSTEM + "net.exe", "user guest{} /add"),
     (SYSTEM + "certutil.exe", "-urlcache -f http://example.com/{}.txt"),
 ]
+READ_WITH_PACKAGE = """
+import sys, time
+sys.path.insert(0, sys.argv[1])
+from evtx import PyEvtxParser
+begin = time.process_time()
+count = sum(1 for _ in PyEvtxParser(sys.argv[2], number_of_threads=1, indent=False).records_json())
+print(count, time.process_time() - begin)
+"""
+# Emitting whole events makes the reader decode every field, even if no event passes the filter.
+READINGS = {"Varpulis, all fields": "stream S = WindowsEvent .where(EventID < 0) .emit()", "Varpulis, to JSON": "stream S = WindowsEvent .emit()"}
 
 
 def process_event(chance: random.Random, number: int) -> dict[str, str | int]:
@@ -67,12 +82,17 @@ def write_events(path: pathlib.Path, count: int, seed: int = 1) -> pathlib.Path:
     return path
 
 
-def write_event_log(path: pathlib.Path, count: int) -> pathlib.Path:
-    chance, per_chunk = random.Random(1), 30
+def write_event_log(path: pathlib.Path, count: int, is_ordered: bool = True) -> pathlib.Path:
+    """Writes at least `count` events. Generating chunks is slow, so they repeat; an ordered log therefore has only one time."""
+    chance, per_chunk = random.Random(1), 40
     system = ("TimeCreated", "EventID", "EventRecordID", "Channel", "Provider_Name", "Computer")
-    events = [windows_logs.Event(number, {name: value for name, value in process_event(chance, number).items() if name not in system})
-              for number in range(count)]
-    path.write_bytes(windows_logs.evtx(*(events[begin:begin + per_chunk] for begin in range(0, count, per_chunk))))
+    events = [windows_logs.Event(0 if is_ordered else number, {name: value for name, value in process_event(chance, number).items() if name not in system})
+              for number in range(50 * per_chunk)]
+    chunks = [windows_logs.chunk(events[begin:begin + per_chunk], begin + 1) for begin in range(0, len(events), per_chunk)]
+    needed = math.ceil(count / per_chunk)
+    with path.open("wb") as file:
+        file.write(windows_logs.file_header(needed, needed * per_chunk))
+        file.writelines(chunks[number % len(chunks)] for number in range(needed))
     return path
 
 
@@ -112,31 +132,62 @@ def report(engines: list[Engine], events: int) -> None:
             print(f"Rule {rule}: {ours.alerts[rule]} alerts, but {peer.alerts[rule]} from {peer.name}")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("checkout", type=pathlib.Path)
-    parser.add_argument("--program", required=True)
-    parser.add_argument("--rsigma", help="its executable; without it, only Varpulis is measured")
-    parser.add_argument("--events", type=int, default=100_000)
-    parser.add_argument("--rounds", type=int, default=3)
-    options = parser.parse_args()
+def compare_readers(options: argparse.Namespace, log: pathlib.Path) -> None:
+    best = dict.fromkeys(["evtx package", *READINGS], math.inf)
+    for _ in range(options.rounds):
+        answer = subprocess.check_output([sys.executable, "-c", READ_WITH_PACKAGE, options.evtx_package, log]).split()
+        count, best["evtx package"] = int(answer[0]), min(best["evtx package"], float(answer[1]))
+        for name, program in READINGS.items():
+            before = child_seconds()
+            done = subprocess.run([options.program, "run", "--workers", "1", "--order", "time", "-e", program, log],
+                                  stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, encoding="utf-8", check=False)
+            best[name] = min(best[name], child_seconds() - before)
+            if done.returncode != 0 or f"\n{count} events" not in "\n" + done.stderr.replace(",", ""):
+                sys.exit(f"Varpulis did not read the {count} events that the package found: {done.stderr}")
+    for name, seconds in best.items():
+        print(f"| {log.name} | {name} | {count / seconds:,.0f} | {seconds / best['evtx package']:.2f} |")
+
+
+def compare_engines(options: argparse.Namespace, folder: pathlib.Path) -> None:
     rules = str(options.checkout / "rules/windows")
     engines = [Engine("Varpulis", [options.program, "detect", "-r", rules, "-f", "json", "--workers", "1"], "", "id")]
     if options.rsigma:
         command = [options.rsigma, "engine", "eval", "--rules", rules, "--output-format", "ndjson", "--logsource-routing",
                    "--event-logsource", "product=windows,category=process_creation,service=sysmon"]
         engines += [Engine(" ".join(["rsigma", *flags]), [*command, *flags], "--event=@", "rule_id") for flags in ((), ("--cross-rule-ac",), ("--bloom-prefilter",))]
+    one, many = write_events(folder / "one.jsonl", 1), write_events(folder / "many.jsonl", options.events)
+    for engine in engines * options.rounds:
+        engine.startup = min(engine.startup, engine.run(one))
+        engine.total = min(engine.total, engine.run(many))
+    report(engines, options.events)
+    log = write_event_log(folder / "ordered.evtx", options.events)
+    seconds = min(engines[0].run(log) for _ in range(options.rounds)) - engines[0].startup
+    print(f"\nVarpulis on .evtx: {options.events / seconds:,.0f} events/s, {engines[0].alerts.total():,} alerts\n")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parts = parser.add_mutually_exclusive_group(required=True)
+    parts.add_argument("checkout", type=pathlib.Path, nargs="?")
+    parts.add_argument("--evtx-only", action="store_true", help="run only the second part")
+    parser.add_argument("--program", required=True)
+    parser.add_argument("--rsigma", help="its executable; without it, only Varpulis is measured")
+    parser.add_argument("--evtx-package", help="the directory that contains it; without it, the second part is omitted")
+    parser.add_argument("--evtx-file", type=pathlib.Path, action="append", help="a log for the second part, instead of the generated ones")
+    parser.add_argument("--events", type=int, default=100_000)
+    parser.add_argument("--rounds", type=int, default=3)
+    options = parser.parse_args()
+    if options.evtx_only and not options.evtx_package:
+        parser.error("--evtx-only requires --evtx-package")
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
-    with tempfile.TemporaryDirectory() as folder:
-        one, many = write_events(pathlib.Path(folder, "one.jsonl"), 1), write_events(pathlib.Path(folder, "many.jsonl"), options.events)
-        for engine in engines * options.rounds:
-            engine.startup = min(engine.startup, engine.run(one))
-            engine.total = min(engine.total, engine.run(many))
-        report(engines, options.events)
-        logged = options.events // 5
-        log = write_event_log(pathlib.Path(folder, "many.evtx"), logged)
-        seconds = min(engines[0].run(log) for _ in range(options.rounds)) - engines[0].startup
-        print(f"\nVarpulis on .evtx: {logged / seconds:,.0f} events/s, {engines[0].alerts.total():,} alerts")
+    with tempfile.TemporaryDirectory() as name:
+        folder = pathlib.Path(name)
+        if options.checkout:
+            compare_engines(options, folder)
+        if options.evtx_package:
+            print("| Log | Reader | Events/s | Relative CPU time |\n|---|---|---|---|")
+            for log in options.evtx_file or [write_event_log(folder / f"{kind}.evtx", options.events, kind == "ordered") for kind in ("ordered", "unordered")]:
+                compare_readers(options, log)
 
 
 if __name__ == "__main__":

@@ -41,5 +41,5 @@ if(CPACK_GENERATOR STREQUAL "DEB")
     endif()
   endforeach()
   # Loaded at run time, so dpkg-shlibdeps does not find it.
-  string(JOIN ", " CPACK_DEBIAN_PROGRAM_PACKAGE_RECOMMENDS ${CPACK_DEBIAN_PROGRAM_PACKAGE_RECOMMENDS} libisal2 libevtx1)
+  string(JOIN ", " CPACK_DEBIAN_PROGRAM_PACKAGE_RECOMMENDS ${CPACK_DEBIAN_PROGRAM_PACKAGE_RECOMMENDS} libisal2)
 endif()

@@ -21,12 +21,6 @@ bool can_be_read_twice(const ReaderOptions& options) {
   return options.path != "-" && os::status(options.path).value.is_regular;
 }
 
-/// Sorting an event log costs less than decoding it a second time.
-bool is_costly_to_scan(const ReaderOptions& options) {
-  const FormatDescriptor* const format = options.format ? options.format : options.formats->find_by_path(options.path);
-  return format != nullptr && format->name == "evtx";
-}
-
 /// Keeps a copy of what is read.
 class SpoolingSource final : public ByteSource {
  public:
@@ -111,7 +105,7 @@ std::vector<Order> orders_of(std::span<const ReaderOptions> files, const Orderin
   std::vector<TimeSpan> spans(files.size());
   const auto check = [&](std::size_t i) {
     ReaderOptions file = files[i];
-    if (file.strict || file.equal_times == EqualTimes::reverse || is_costly_to_scan(file)) return;
+    if (file.strict || file.equal_times == EqualTimes::reverse) return;
     if (is_by_file) file.parallel = nullptr;
     const Result<Order> order = order_of(file, nullptr, {.span = &spans[i], .not_after = ordering.not_after});
     if (order) orders[i] = *order;
@@ -228,9 +222,7 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
   if (is_file_set(options)) return open_ordered_reader(std::span(&options, 1), ordering);
   std::unique_ptr<ByteSource> again;
   Order order = Order::unsorted;
-  if (is_costly_to_scan(options)) {
-    order = Order::unknown;
-  } else if (can_be_read_twice(options)) {
+  if (can_be_read_twice(options)) {
     VARPULIS_TRY(order, order_of(options, nullptr, ordering));
   } else {
     std::unique_ptr<ByteSource> live;

@@ -62,12 +62,13 @@ fi
 
 if [ "${1:-}" = sigma ]; then
   shift
-  [ $# -gt 0 ] || fail "no rules specified. Hint: pass a checkout of SigmaHQ/sigma"
+  [ $# -gt 0 ] || fail "no rules specified. Hint: pass a checkout of SigmaHQ/sigma, or --evtx-only"
   require build
   . tools/dev/shared/test_tools.sh
-  sigma_engine
+  event_log_parser
+  [[ " $* " = *" --evtx-only "* ]] || sigma_engine
   build release varpulis
-  exec "$python" bench/sigma_rules.py --program "$(program release)" --rsigma build/rsigma/bin/rsigma "$@"
+  exec "$python" bench/sigma_rules.py --program "$(program release)" --rsigma build/rsigma/bin/rsigma --evtx-package build/evtx "$@"
 fi
 
 if [ "${1:-}" = cluster ]; then

@@ -63,13 +63,24 @@ bool names_hex_number(std::string_view name) {
   return std::ranges::any_of(ends, [name](std::string_view end) { return name.ends_with(end); });
 }
 
-}  // namespace
-
+/// The leading zeros of a number that is padded to 8 or 16 hexadecimal digits, or 0. Some exporters pad numbers.
+/// Windows does not, and rules follow Windows.
 std::size_t hex_padding(std::string_view text) {
   const bool is_padded = (text.size() == 10 || text.size() == 18) && text.starts_with("0x0") &&
                          text.find_first_not_of("0123456789abcdef", 2) == std::string_view::npos;
   return is_padded ? std::min(text.find_first_not_of('0', 2), text.size() - 1) - 2 : 0;
 }
+
+[[gnu::noinline]] std::string_view keep_joined(codec::LogRecord& record, std::string_view front,
+                                               std::string_view back) {
+  return record.keep(std::string(front).append(back));
+}
+
+[[gnu::noinline]] std::string_view keep_as_hex(codec::LogRecord& record, std::int64_t mask) {
+  return record.keep(fmt::format("{:#x}", static_cast<std::uint64_t>(mask)));
+}
+
+}  // namespace
 
 SystemField system_field(std::string_view name) { return find_system_name<&SystemNames::xml>(name); }
 SystemField flat_field(std::string_view name) { return find_system_name<&SystemNames::flat>(name); }
@@ -114,8 +125,7 @@ void FlatEvent::write_system(SystemField field) {
           {.name = name, .kind = data::Kind::integer, .text = text, .number = codec::Number::integer(*number)});
   } else if (field == SystemField::keywords) {
     // NXLog writes the mask as a signed decimal number.
-    if (const auto mask = whole_integer(text))
-      text = record_->keep(fmt::format("{:#x}", static_cast<std::uint64_t>(*mask)));
+    if (const auto mask = whole_integer(text)) text = keep_as_hex(*record_, *mask);
   } else if (field == SystemField::activity_id || field == SystemField::related_activity_id) {
     text = canonical_guid(text);
   }
@@ -125,8 +135,8 @@ void FlatEvent::write_system(SystemField field) {
 void FlatEvent::write_item(std::string_view name, std::string_view text) {
   if (name.ends_with("Guid") || name.ends_with("GUID")) text = canonical_guid(text);
   else if (const std::size_t zeros = hex_padding(text); zeros > 0 && names_hex_number(name))
-    text = record_->keep(fmt::format("0x{}", text.substr(2 + zeros)));
-  record_->add({.name = name, .text = text, .in_line = false});
+    text = keep_joined(*record_, "0x", text.substr(2 + zeros));
+  record_->add({.name = name, .text = text, .in_line = begins_within(text, shared_)});
 }
 
 std::string_view FlatEvent::time() const {
@@ -140,15 +150,17 @@ std::string_view FlatEvent::time() const {
   return {};
 }
 
-void FlatEvent::finish() {
+// Inlining turns the comparisons of names into a few instructions each.
+[[gnu::flatten]] void FlatEvent::finish(std::string_view shared) {
+  shared_ = shared;
   record_->time = time();
   if (needs_only_time_) return;
   for (std::size_t i = 0; i < static_cast<std::size_t>(SystemField::time); ++i)
     write_system(static_cast<SystemField>(i));
-  std::optional<std::string> unnamed;
+  unnamed_.clear();
   for (auto [name, text] : items_) {
     if (name.empty() || name == "Data") {
-      (unnamed ? unnamed->append("\n") : unnamed.emplace()).append(text);
+      unnamed_.append("\n").append(text);
       continue;
     }
     if (name.find(' ') != std::string_view::npos) {
@@ -156,9 +168,9 @@ void FlatEvent::finish() {
       std::erase(joined, ' ');
       name = record_->keep(std::move(joined));
     }
-    write_item(is_reserved_field(name) ? record_->keep(fmt::format("EventData_{}", name)) : name, text);
+    write_item(is_reserved_field(name) ? keep_joined(*record_, "EventData_", name) : name, text);
   }
-  if (unnamed) record_->add_decoded("Data", std::move(*unnamed));
+  if (!unnamed_.empty()) record_->add({.name = "Data", .text = std::string_view(unnamed_).substr(1), .in_line = false});
   for (auto& [name, value] : values_) record_->add_json(name, {}, std::move(value));
 }
 

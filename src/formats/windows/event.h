@@ -71,8 +71,8 @@ class FlatEvent {
   [[nodiscard]] std::string_view keep(std::string text) { return record_->keep(std::move(text)); }
   /// Whether the caller may skip the rest of the record.
   [[nodiscard]] bool is_satisfied() const { return needs_only_time_ && !get(SystemField::time).empty(); }
-  /// Writes the fields and the time to the record.
-  void finish();
+  /// Writes the fields and the time to the record. Columns refer to texts within `shared` instead of copying them.
+  void finish(std::string_view shared = {});
 
  private:
   void write_system(SystemField field);
@@ -88,10 +88,12 @@ class FlatEvent {
   static constexpr std::size_t guid_bytes = 38;
   std::array<std::array<char, guid_bytes>, 16> guids_{};  // avoids an allocation for each GUID
   std::size_t guids_used_ = 0;
+  std::string unnamed_;
+  std::string_view shared_;  // kept by the owner of the input
 };
 
-/// The leading zeros of a number that is padded to 8 or 16 hexadecimal digits, or 0. libevtx and some exporters pad
-/// numbers. Windows does not, and rules follow Windows.
-[[nodiscard]] std::size_t hex_padding(std::string_view text);
+[[nodiscard]] inline bool begins_within(std::string_view text, std::string_view whole) {
+  return reinterpret_cast<std::uintptr_t>(text.data()) - reinterpret_cast<std::uintptr_t>(whole.data()) < whole.size();
+}
 
 }  // namespace varpulis::formats::windows

@@ -1,8 +1,6 @@
 #pragma once
-// Record boundaries and checksums of `.evtx` files. libevtx skips damage without saying what was lost, and rejects a
-// whole file for one invalid chunk header, so it gets one repaired chunk at a time.
+// Record boundaries and checksums of `.evtx` files. A file is a header and independent chunks.
 #include <cstdint>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -19,16 +17,15 @@ struct EvtxHeader {
 [[nodiscard]] EvtxHeader read_evtx_header(std::string_view bytes);
 
 struct EvtxChunk {
-  struct Span {
-    std::size_t offset = 0, size = 0;
-    bool is_record = true;  // false: damaged bytes between records
+  struct Record {
+    std::size_t offset = 0;
+    std::string_view binary_xml;  // in the chunk
   };
-  std::vector<Span> spans;
+  std::vector<Record> records;
   std::size_t lost = 0;  // records that should be there and are not
-  bool has_valid_checksums = false;
-  std::string file;  // an `.evtx` file with one record for each span
 };
-/// `bytes` is at most one chunk, and may be truncated.
-[[nodiscard]] EvtxChunk read_evtx_chunk(std::string_view bytes);
+/// Both require evtx_chunk_bytes.
+[[nodiscard]] EvtxChunk read_evtx_chunk(std::string_view chunk);
+[[nodiscard]] bool has_valid_evtx_checksums(std::string_view chunk);
 
 }  // namespace varpulis::formats::windows

@@ -48,6 +48,9 @@ sigma_engine() {
   install_once build/rsigma 0.23.0 cargo install --quiet --locked --root build/rsigma --features daachorse-index rsigma@0.23.0
 }
 
+# The peer of the benchmark of .evtx files.
+event_log_parser() { from_pypi build/evtx evtx==0.14.0; }
+
 # A peer of the benchmarks.
 dataframe_engine() { from_pypi build/polars polars==2.2.0; }
 
