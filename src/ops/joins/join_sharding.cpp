@@ -9,11 +9,11 @@ namespace varpulis::ops {
 namespace {
 
 std::vector<catalog::SourceField> fields_of_equality(const JoinPlan& plan, std::size_t equality) {
-  std::vector<catalog::SourceField> fields;
-  fields.reserve(plan.width());
+  std::vector<catalog::SourceField> equal;
+  equal.reserve(plan.width());
   for (const catalog::JoinSource& source : plan.sources)
-    fields.push_back({.type = source.type, .field = source.key[equality]});
-  return fields;
+    equal.push_back({.type = source.type, .field = source.key[equality]});
+  return equal;
 }
 
 bool is_in_every_result(const JoinPlan& plan, std::size_t source) {
