@@ -5,7 +5,18 @@ import random
 import re
 from struct import pack
 
-from binary_xml import ARRAY, NESTED, Element, Entity, Instance, Node, Slot, Value, counted, utf16
+from binary_xml import (
+    ARRAY,
+    NESTED,
+    Element,
+    Entity,
+    Instance,
+    Node,
+    Slot,
+    Value,
+    counted,
+    utf16,
+)
 from libevtx import records_as_xml
 from program import Program, Row, main
 from windows_logs import Event, chunk, evtx, file_header
