@@ -14,7 +14,7 @@ transformations:
     conditions: &graph_risk {riskEventType|exists: true}
 
   # Rules for other services, or for none, see all of these logs.
-  - type: add_condition
+  - type: nest
     rule_cond_expr: azure and not (signin or audit or risk or pim or activity)
     rule_conditions:
       azure: {type: logsource, product: azure}
@@ -23,13 +23,19 @@ transformations:
       risk: &risk_rules {type: logsource, product: azure, service: riskdetection}
       pim: &pim_rules {type: logsource, product: azure, service: pim}
       activity: &activity_rules {type: logsource, product: azure, service: activitylogs}
-    conditions: [*diagnostic, *table, *graph_sign_in, *graph_audit, *graph_risk]
+    items:
+      - {type: add_condition, conditions: *diagnostic}
+      - {type: add_condition, conditions: *table}
+      - {type: add_condition, conditions: *graph_sign_in}
+      - {type: add_condition, conditions: *graph_audit}
+      - {type: add_condition, conditions: *graph_risk}
 
   - type: nest
     rule_conditions: [*sign_in_rules]
     items:
-      - type: add_condition
-        conditions: [{category: '*SignInLogs'}, {Type: '*SignInLogs'}, *graph_sign_in]
+      - {type: add_condition, conditions: {category: '*SignInLogs'}}
+      - {type: add_condition, conditions: {Type: '*SignInLogs'}}
+      - {type: add_condition, conditions: *graph_sign_in}
       # The status is an object with an error code.
       - type: map_string
         field_name_conditions: [{type: include_fields, fields: [Status, properties.message, ClientApp]}]
@@ -65,8 +71,10 @@ transformations:
     rule_conditions: [*audit_rules]
     items:
       # One SigmaHQ rule of this service tests an operation of the activity log.
-      - type: add_condition
-        conditions: [{category: AuditLogs}, {Type: AuditLogs}, *graph_audit, {OperationName: Assigns the caller to user access admin}]
+      - {type: add_condition, conditions: {category: AuditLogs}}
+      - {type: add_condition, conditions: {Type: AuditLogs}}
+      - {type: add_condition, conditions: *graph_audit}
+      - {type: add_condition, conditions: {OperationName: Assigns the caller to user access admin}}
       - type: field_name_mapping
         mapping:
           properties.message: &activity [operationName, OperationName, activityDisplayName]
@@ -105,8 +113,9 @@ transformations:
     rule_cond_op: or
     rule_conditions: [*risk_rules, *pim_rules]
     items:
-      - type: add_condition
-        conditions: [{category: '*RiskEvents'}, {Type: 'AAD*RiskEvents'}, *graph_risk]
+      - {type: add_condition, conditions: {category: '*RiskEvents'}}
+      - {type: add_condition, conditions: {Type: 'AAD*RiskEvents'}}
+      - {type: add_condition, conditions: *graph_risk}
       - type: field_name_mapping
         mapping:
           riskEventType: [properties.riskEventType, RiskEventType]
@@ -114,8 +123,8 @@ transformations:
   - type: nest
     rule_conditions: [*activity_rules]
     items:
-      - type: add_condition
-        conditions: [{resourceId|exists: true, category: Administrative}, {Type: AzureActivity}]
+      - {type: add_condition, conditions: {resourceId|exists: true, category: Administrative}}
+      - {type: add_condition, conditions: {Type: AzureActivity}}
       # Diagnostic settings name the provider only within the resource ID.
       - type: replace_string
         field_name_conditions: [{type: include_fields, fields: [ResourceProviderValue]}]

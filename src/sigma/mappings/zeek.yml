@@ -21,18 +21,26 @@ transformations:
       - type: add_condition
         rule_conditions: [{type: logsource, service: dce_rpc}]
         conditions: {_path: null, id.orig_h|exists: true, operation|exists: true}
-      - type: add_condition
+      - type: nest
         rule_conditions: [{type: logsource, service: dns}]
-        conditions: &dns [{_path: null, id.orig_h|exists: true, query|exists: true}, {_path: null, rejected|exists: true, Z|exists: true}]
-      - type: add_condition
+        items: &dns
+          - {type: add_condition, conditions: {_path: null, id.orig_h|exists: true, query|exists: true}}
+          - {type: add_condition, conditions: {_path: null, rejected|exists: true, Z|exists: true}}
+      - type: nest
         rule_conditions: [{type: logsource, service: http}]
-        conditions: &http [{_path: null, id.orig_h|exists: true, uri|startswith: /}, {_path: null, trans_depth|exists: true, tags|exists: true}]
-      - type: add_condition
+        items: &http
+          - {type: add_condition, conditions: {_path: null, id.orig_h|exists: true, uri|startswith: /}}
+          - {type: add_condition, conditions: {_path: null, trans_depth|exists: true, tags|exists: true}}
+      - type: nest
         rule_conditions: [{type: logsource, service: kerberos}]
-        conditions: [{_path: null, id.orig_h|exists: true, request_type|exists: true}, {_path: null, error_msg|startswith: [KDC_, KRB_]}]
-      - type: add_condition
+        items:
+          - {type: add_condition, conditions: {_path: null, id.orig_h|exists: true, request_type|exists: true}}
+          - {type: add_condition, conditions: {_path: null, error_msg|startswith: [KDC_, KRB_]}}
+      - type: nest
         rule_conditions: [{type: logsource, service: rdp}]
-        conditions: [{_path: null, cert_count|exists: true}, {_path: null, security_protocol|exists: true}]
+        items:
+          - {type: add_condition, conditions: {_path: null, cert_count|exists: true}}
+          - {type: add_condition, conditions: {_path: null, security_protocol|exists: true}}
       - type: add_condition
         rule_conditions: [{type: logsource, service: smb_files}]
         conditions: {_path: null, action|startswith: 'SMB::'}
@@ -40,7 +48,7 @@ transformations:
         rule_conditions: [{type: logsource, service: x509}]
         conditions: {_path: null, certificate.serial|exists: true}
       # Rules for other logs see every record without `_path`.
-      - type: add_condition
+      - type: nest
         rule_cond_not: true
         rule_cond_op: or
         rule_conditions:
@@ -52,7 +60,9 @@ transformations:
           - {type: logsource, service: rdp}
           - {type: logsource, service: smb_files}
           - {type: logsource, service: x509}
-        conditions: [{_path: null, id.orig_h|exists: true}, {_path: null, certificate.serial|exists: true}]
+        items:
+          - {type: add_condition, conditions: {_path: null, id.orig_h|exists: true}}
+          - {type: add_condition, conditions: {_path: null, certificate.serial|exists: true}}
       # The Booleans of tab-separated logs.
       - type: map_string
         mapping: {'true': T, 'false': F}
@@ -63,7 +73,7 @@ transformations:
     rule_conditions: [{type: logsource, category: dns}]
     items:
       - {type: add_condition, conditions: {_path: dns*}}
-      - {type: add_condition, conditions: *dns}
+      - {type: nest, items: *dns}
       - type: field_name_mapping
         mapping: {record_type: qtype_name, answer: answers, src_ip: id.orig_h, dst_ip: id.resp_h}
 
@@ -81,7 +91,7 @@ transformations:
     rule_conditions: [{type: logsource, category: proxy}, {type: logsource, category: webserver}]
     items:
       - {type: add_condition, conditions: {_path: http*}}
-      - {type: add_condition, conditions: *http}
+      - {type: nest, items: *http}
       - type: field_name_mapping
         mapping:
           c-uri: uri
