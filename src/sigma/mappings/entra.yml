@@ -3,7 +3,9 @@
 name: entra
 transformations:
   - type: add_condition
-    conditions: &diagnostic {resourceId|exists: true, category: ['*SignInLogs', AuditLogs, '*RiskEvents', Administrative]}
+    conditions: &diagnostic
+      resourceId|exists: true
+      category: ['*SignInLogs', AuditLogs, '*RiskEvents', Administrative, Alert, Policy, Security]
   - type: add_condition
     conditions: &table {Type: ['*SignInLogs', AuditLogs, 'AAD*RiskEvents', AzureActivity]}
   - type: add_condition
@@ -123,7 +125,7 @@ transformations:
   - type: nest
     rule_conditions: [*activity_rules]
     items:
-      - {type: add_condition, conditions: {resourceId|exists: true, category: Administrative}}
+      - {type: add_condition, conditions: {resourceId|exists: true, category: [Administrative, Alert, Policy, Security]}}
       - {type: add_condition, conditions: {Type: AzureActivity}}
       # Diagnostic settings name the provider only within the resource ID.
       - type: replace_string

@@ -58,7 +58,7 @@ transformations:
           cs-uri: [c-uri, request_uri, path, request]
           c-uri-query: [cs-uri-query, request_uri, path, request]
           cs-uri-query: [request_uri, path, request]
-          cs-uri-stem: [request_uri, path, uri, request]
+          cs-uri-stem: [cs-uri-stem, request_uri, path, uri, request]  # the previous step can produce this name
           cs-version: [server_protocol, protocol]
           cs-username: [remote_user, user]
           cs-user-agent: &agent [cs(User-Agent), http_user_agent, user_agent, agent]

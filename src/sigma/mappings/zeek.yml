@@ -7,6 +7,8 @@ transformations:
     conditions: {uid|exists: true, id.orig_h|exists: true}
   - type: add_condition
     conditions: {ts|exists: true, certificate.serial|exists: true}
+  - type: add_condition
+    conditions: {ts|exists: true, fuid|exists: true}
 
   - type: nest
     rule_conditions: [{type: logsource, product: zeek}]
@@ -63,6 +65,7 @@ transformations:
         items:
           - {type: add_condition, conditions: {_path: null, id.orig_h|exists: true}}
           - {type: add_condition, conditions: {_path: null, certificate.serial|exists: true}}
+          - {type: add_condition, conditions: {_path: null, fuid|exists: true}}
       # The Booleans of tab-separated logs.
       - type: map_string
         mapping: {'true': T, 'false': F}

@@ -64,7 +64,7 @@ SEARCHES = {
     "/proxy/": {"c-useragent|startswith": "crawl"},
     "/dns/": {"record_type": "TXT"},
     "/firewall/": {"dst_port": 53},
-    "zeek//": {"uid": "C1"},
+    "zeek//": {"ts|exists": True},
     "zeek//dns": {"query": "marked.example", "rejected": "false"},
     "zeek//http": {"c-uri|contains": "admin"},
     "zeek//rdp": {"id.orig_h|cidr": "198.51.100.0/24"},
@@ -85,10 +85,11 @@ LAYOUTS = {
     "sysmon": (SYSMON, "linux/process_creation/"),
     "clf": (CLF, "/webserver/ //nginx"),
     "squid": (CLF.replace("/admin", "http://a.example/admin"), "/webserver/ //nginx /proxy/"),
-    "iis": ("#Fields: date time c-ip cs-method cs-uri-stem cs-uri-query cs(User-Agent) cs(Referer) sc-status\n"
-            "2026-03-02 09:00:10 198.51.100.7 GET /admin a=1 crawl+bot - 200\n", "/webserver/ //nginx /proxy/"),
+    "iis": (("#Fields: date time c-ip cs-method cs-uri-stem cs-uri-query cs(User-Agent) cs(Referer) sc-status\n"
+             "2026-03-02 09:00:10 198.51.100.7 GET /admin a=1 crawl+bot - 200\n"), "/webserver/ //nginx /proxy/"),
     "nginx": ({"time_local": "02/Mar/2026:09:00:10 +0000", "remote_addr": "198.51.100.7", "request": "GET /admin?a=1 HTTP/1.1",
                "request_uri": "/admin?a=1", "status": "200", "http_user_agent": "crawl bot"}, "/webserver/ //nginx"),
+    "zeek files": ({"ts": 1772442010.0, "fuid": "F1"}, "zeek//"),
     "cloudtrail": ({"Records": [CLOUDTRAIL]}, "aws//cloudtrail"),
     "okta": ([OKTA], "okta//okta"),
     "sign-in diagnostic": (diagnostic("NonInteractiveUserSignInLogs", SIGN_IN, resultType="0"), "azure//signinlogs"),
@@ -192,6 +193,14 @@ class Input(Logs):
         rules = [self.LINUX[0], rule("/webserver/", ["GET /admin"]), rule("zeek//", {"_path": "dns"}), rule("linux//auditd", ["secret"])]
         for log in (SYSLOG + SYSMON, CLF, zeek("dns", DNS), LAYOUTS["auditd"][0]):
             self.assertEqual(self.detect(rules, log, "--pipeline", "none"), [])
+
+    def test_a_resumed_input_keeps_its_format(self):
+        """Without the mappings, the ordinary lines are not events, and do not count toward the offset."""
+        for first in [("--pipeline", "none"), ()]:
+            command = ("run", self.rules(self.LINUX[1:]), "--checkpoint-dir", f"state{len(first)}", "--dead-letter", "none")
+            self.run_program(*command, *first, self.path("syslog", (SYSLOG + SYSMON) * 2))
+            done = self.run_program(*command, self.path("syslog", (SYSLOG + SYSMON) * 3))
+            self.assertEqual(len(done.stdout.splitlines()), 1, done.stderr)
 
     def test_connectors(self):
         program = 'config input { sigma_events: true, sigma_layouts: true }\nconnector Out = file(path: "out.jsonl")\n'
