@@ -5,7 +5,7 @@
 #include <cstring>
 
 #ifdef __x86_64__
-#include <wmmintrin.h>
+#include <immintrin.h>
 #endif
 
 namespace varpulis::formats::windows {
