@@ -182,6 +182,10 @@ void Inspection::ended(const engine::Statistics& statistics, std::uint64_t of_co
   const auto rule = std::ranges::find(statistics.streams, rule_.name, &engine::StreamStatistics::name);
   const bool has_more = rule != statistics.streams.end() && rule->counters[static_cast<std::size_t>(catalog::Counter::matches_not_produced)] > 0;
   if (has_more && of_completion_max < engine::EngineOptions().matches_max) subsets_looked_at_ = of_completion_max;
+  if (rule != statistics.streams.end() && pattern_ && catalog::is_correlation(*pattern_) &&
+      rule->counters[static_cast<std::size_t>(catalog::Counter::left_open)] > 0)
+    seen_.notes.emplace_back(
+        "the examined input ended within a timespan, and an upper bound is tested only at its end");
 }
 
 void Inspection::match(const catalog::MatchRecord& record) {
@@ -394,6 +398,7 @@ void Inspection::not_opened(std::uint32_t /*alternative*/, std::uint32_t step, s
 }
 
 void Inspection::conclude(Answer& answer) {
+  answer.notes.insert(answer.notes.end(), seen_.notes.begin(), seen_.notes.end());
   at_end();
   for (const RunId id : followed_) close(std::move(open_.at(id)), End::finished);
   open_.clear();

@@ -1,7 +1,7 @@
 #include "ops/correlations/earlier_state.h"
 
 #include "ops/patterns/stored_events.h"
-#include "state/closed_ends.h"
+#include "pattern/expired_runs.h"
 
 namespace varpulis::ops::correlations {
 namespace {
@@ -64,7 +64,7 @@ class EarlierPattern final : public pattern::SavedEvents {
   }
 
   Result<void> read_runs() {
-    VARPULIS_CHECK(state::ClosedEnds().load(from_));
+    VARPULIS_CHECK(pattern::ExpiredRuns(settings_.key != nullptr).load(from_));
     pattern::Program program;
     program.steps.resize(1);
     program.sequences.resize(1);
@@ -96,7 +96,7 @@ class EarlierPattern final : public pattern::SavedEvents {
 
   Result<void> read_candidates(std::uint64_t steps) {
     VARPULIS_CHECK(skip_numbers(from_, 1));
-    VARPULIS_CHECK(state::ClosedEnds().load(from_));
+    VARPULIS_CHECK(pattern::ExpiredRuns(settings_.key != nullptr).load(from_));
     VARPULIS_CHECK(skip_numbers(from_, 1));
     std::string_view key_name;
     std::uint64_t captured = 0;

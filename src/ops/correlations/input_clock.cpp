@@ -21,6 +21,7 @@ std::int64_t InputClock::observe(std::int64_t time, std::uint64_t position) {
     return now_;
   }
   behind_ = 0;
+  support_ = std::min(support_ + 1, confirming_events_max);
   // An older event supports a jump only up to its own time.
   for (auto each = ahead_.rbegin(); each != ahead_.rend() && each->time > time; ++each) each->time = time;
   ahead_.push_back({.time = time, .position = position});
@@ -33,7 +34,9 @@ std::int64_t InputClock::observe(std::int64_t time, std::uint64_t position) {
 
 void InputClock::observe_behind(std::int64_t time) {
   if (behind_++ == 0) first_behind_ = time;
-  if (!confirms_jump(behind_, time_apart(first_behind_, time))) return;
+  if (support_ > 0) --support_;
+  // A time that is too early only delays decisions, so a tie suffices to return to it.
+  if (support_ > 0 && !confirms_jump(behind_, time_apart(first_behind_, time))) return;
   now_ = time;
   behind_ = 0;
   ahead_.clear();
@@ -57,12 +60,12 @@ void InputClock::idle(std::uint64_t ns) {
 }
 
 void InputClock::save(state::SnapshotWriter& to) const {
-  put_items(to, now_, latest_, elapsed_, behind_, first_behind_, std::uint64_t{ahead_.size()});
+  put_items(to, now_, latest_, elapsed_, behind_, first_behind_, support_, std::uint64_t{ahead_.size()});
   for (const Jump& jump : ahead_) put_items(to, jump.time, jump.position);
 }
 
 Result<void> InputClock::load(state::SnapshotReader& from) {
-  VARPULIS_CHECK(get_items(from, now_, latest_, elapsed_, behind_, first_behind_));
+  VARPULIS_CHECK(get_items(from, now_, latest_, elapsed_, behind_, first_behind_, support_));
   return get_each(from, [&] {
     Jump& jump = ahead_.emplace_back();
     return get_items(from, jump.time, jump.position);

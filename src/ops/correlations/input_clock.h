@@ -40,6 +40,7 @@ class InputClock {
   std::deque<Jump> ahead_;    // ascending in both members
   std::uint64_t behind_ = 0;  // consecutive events
   std::int64_t first_behind_ = 0;
+  std::uint64_t support_ = 0;  // by how many the other events outnumber those behind
 };
 
 }  // namespace varpulis::ops::correlations

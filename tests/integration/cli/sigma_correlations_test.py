@@ -11,7 +11,7 @@ import subprocess
 
 from api import Api
 from connectors import wait_until
-from program import Program, assert_names, main, read_until
+from program import Program, assert_names, main, read_until, terminate
 
 START = datetime.datetime(2026, 3, 2, 9, tzinfo=datetime.UTC)
 HOUR, YEAR = 3600, 365 * 86400
@@ -56,6 +56,7 @@ DELAYED = UPPER | {
 }
 GUESSING = {"guessing": section("event_count", "a", 60, gte=3)}
 FEW = {"few": section("event_count", "a", 300, lt=3)}
+UPGRADED = {name: each | {"timespan": "40s"} for name, each in LOWER.items()} | {"open": section("event_count", "a", 150, lt=99)}
 
 
 def event(at, kind="a", user="ann", **more):
@@ -159,8 +160,6 @@ class Correlations(Program):
             self.assert_same(self.alerts(DELAYED, events), expected(DELAYED, events))
             output = self.run_program("detect", "-f", "json", "-r", *self.files(DELAYED, events)).stdout
             self.assert_same(parsed(DELAYED, output), expected(DELAYED, events))
-            times = [json.loads(line)["timestamp"] for line in output.splitlines()]
-            self.assertEqual(times, sorted(times))
 
     def test_a_wrong_clock_changes_no_other_group(self):
         sections, events = MONOTONE | DELAYED, random_events(5, count=200)
@@ -211,9 +210,9 @@ class Correlations(Program):
         for at in (1, HOUR, 2, 3):
             fields = json.loads(lines([event(at, address=f"198.51.100.{at}")]))
             api.call("POST", "/api/v1/pipelines/rules/events", {"event_type": "SigmaEvent", "timestamp": fields.pop("timestamp"), "fields": fields})
-        wait_until(lambda: api.call("GET", "/api/v1/alerts").body["alerts"], "the alert is stored")
-        alert, = api.call("GET", "/api/v1/alerts").body["alerts"]
-        events = api.call("GET", f"/api/v1/alerts/{alert['id']}").body["events"]
+        wait_until(lambda: api.call("GET", "/api/v1/alerts").json["alerts"], "the alert is stored")
+        alert, = api.call("GET", "/api/v1/alerts").json["alerts"]
+        events = api.call("GET", f"/api/v1/alerts/{alert['id']}").json["events"]
         self.assertEqual([each["fields"]["address"] for each in events], [f"198.51.100.{at}" for at in (1, 2, 3)])
 
     def test_whynot_and_compare_name_the_bound(self):
@@ -225,7 +224,7 @@ class Correlations(Program):
 
     def test_eviction_is_counted_and_spares_active_groups(self):
         events = [event(i // 500, user=f"user{i}" if i % 500 else "ann") for i in range(5000)]
-        done = self.piped(GUESSING, events, "--max-state-memory", "1MB")
+        done = self.piped(GUESSING, events, "--max-state-memory", "1")
         self.assertEqual(len(done.stdout.splitlines()), 8)
         assert_names(done.stderr, "evicted at the memory limit")
 
@@ -236,6 +235,27 @@ class Correlations(Program):
         os.replace(self.path("edited", rules_text(FEW | GUESSING)), rules)
         read_until(live.process.stderr, "reloaded")
         self.assertEqual(json.loads(live.ask(lines([event(4)]).strip()))["event_count"], 4)
+
+    def test_the_state_of_patterns_and_windows_continues(self):
+        self.resume("sigma-patterns")
+
+    def test_stored_state_continues(self):
+        self.resume("sigma-correlate")
+
+    def resume(self, name):
+        """The fixture has processed the first 60 events."""
+        fixture, = pathlib.Path(__file__).resolve().parents[2].glob(f"stored/*/{name}.tar.gz")
+        subprocess.run(["tar", "xzf", fixture, "-C", self.folder.name], check=True)
+        events = random_events(7, count=120)
+        events += [event(events[-1]["at"] + 1, user="last", peer="last", n=6)]
+        with open(self.path("events.jsonl"), "a", encoding="utf-8") as log:
+            log.write(lines(events[60:]))
+        live = self.start("run", "rules", "--state-dir", "state")
+        output = read_until(live.output, '"last"')
+        terminate(live.process)
+        rest, messages = live.process.communicate(timeout=60)
+        self.assertNotIn("saved state of", messages)
+        self.assert_same(parsed(UPGRADED, output + rest), [alert for alert in expected(UPGRADED, events) if alert[1] > events[59]["at"]])
 
 
 if __name__ == "__main__":
