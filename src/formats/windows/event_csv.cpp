@@ -56,7 +56,10 @@ std::string_view read_event_row(std::string_view row, const void* header, codec:
   if (cells.cells().size() != columns.size())
     return "the record does not have one cell for each column. Hint: check that the export is complete";
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    if (!cells.cells()[i].text.empty()) event.add_member(columns[i], cells.cells()[i].text);
+    std::string_view text = cells.cells()[i].text;
+    // pandas writes the integers of a column with gaps as floats.
+    if (columns[i].starts_with("Event") && text.ends_with(".0")) text.remove_suffix(2);
+    if (!text.empty()) event.add_member(columns[i], text);
   }
   return {};
 }

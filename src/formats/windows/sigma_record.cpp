@@ -19,7 +19,7 @@ struct TypeMarkers {
   bool event_id = false, event_type = false;
 };
 
-/// `text` follows a quote.
+/// `text` follows a quote. next_marker_quote() lists the same initials.
 bool begins_with_marker(std::string_view text, TypeMarkers types) {
   switch (text[0]) {
     case 'E':
@@ -33,6 +33,23 @@ bool begins_with_marker(std::string_view text, TypeMarkers types) {
     case 'e': return types.event_type && text.starts_with("event_type\"");
     default: return false;
   }
+}
+
+/// The next quote that a marker may follow, or a position at or after `end`. Reads into the padding.
+const char* next_marker_quote(const char* at, const char* end) {
+#if VARPULIS_HAS_BLOCKS
+  namespace block = codec::block;
+  for (; at < end; at += block::size) {
+    const block::Bytes next = block::load(at + 1), lower = next | block::all(' ');
+    const block::Bytes is_initial = block::is(lower, 'e') | block::is(lower, 'p') | block::is(next, 'S') |
+                                    block::is(next, 'w') | block::is(next, '_');
+    const block::Places found = block::places(block::is(block::load(at), '"') & is_initial);
+    if (found != 0) return at + block::first(found);
+  }
+  return at;
+#else
+  return std::find(at, end, '"');
+#endif
 }
 
 /// Empty: the object names none.
@@ -63,8 +80,8 @@ bool SigmaRecord::has_marker(const codec::DecodeOptions& options, std::string_vi
       .event_id = needs_type,
       .event_type = needs_type && !options.ignores_type_members && options.event_type == event_type};
   const char* const end = json.data() + json.size();
-  for (const char* at = codec::find_text_end(&json.front()); at + 1 < end; at = codec::find_text_end(at + 1)) {
-    if (*at == '"' && begins_with_marker({at + 1, end}, types)) return true;
+  for (const char* at = next_marker_quote(&json.front(), end); at + 1 < end; at = next_marker_quote(at + 1, end)) {
+    if (begins_with_marker({at + 1, end}, types)) return true;
   }
   return false;
 }

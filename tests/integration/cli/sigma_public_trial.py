@@ -10,7 +10,7 @@ import re
 
 from program import main
 from sigma_oracle_test import Oracle
-from windows_layouts import SYSMON, Logged, exports, security_4688, xml
+from windows_layouts import SECURITY, SYSMON, Logged, exports, security_4688, xml
 
 HINT = "Hint: set VARPULIS_SIGMA_RULES to a complete, recent checkout of SigmaHQ/sigma"
 
@@ -81,6 +81,9 @@ class Public(Oracle):
         wanted = found.pop("original.xml")
         print(f"{len(events)} events, {len(wanted)} alerts, {len(found)} layouts")
         self.assertGreater(len(wanted), 200)
+        # StringInserts has no names, and those of other providers are not built in.
+        named = {event.time for event in events if event.provider in (SYSMON, SECURITY)}
+        self.assertEqual(*({alert for alert in alerts if alert[1] in named} for alerts in (found.pop("fluent_bit.json"), wanted)))
         for name, alerts in found.items():
             with self.subTest(name):
                 self.assertEqual(alerts, wanted)

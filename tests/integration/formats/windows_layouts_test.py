@@ -6,7 +6,21 @@ import urllib.request
 from api import Api
 from connectors import wait_until
 from program import Program, Row, main, read_until
-from windows_layouts import LAYOUTS, SECURITY, Logged, ecs, evtxecmd, exports, lines, security_4688, splunk_raw, table, wazuh, winlogbeat, xml
+from windows_layouts import (
+    LAYOUTS,
+    SECURITY,
+    Logged,
+    ecs,
+    evtxecmd,
+    exports,
+    lines,
+    security_4688,
+    splunk_raw,
+    table,
+    wazuh,
+    winlogbeat,
+    xml,
+)
 
 from server import free_port
 
@@ -91,7 +105,7 @@ class Rules(Program):
 class Fields(Program):
     def read(self, content: str, fields: str = "", config: str = CONFIG, name: str = "in.json") -> list[Row]:
         program = f"{config}stream S = SigmaEvent.emit({fields})"
-        return rows(self.run_program("run", "--dead-letter", self.path("bad", ""), "-e", program, self.path(name, content.encode())).stdout)
+        return rows(self.run_program("run", "--order", "time", "--dead-letter", self.path("bad", ""), "-e", program, self.path(name, content.encode())).stdout)
 
     def test_original_members_stay_readable(self) -> None:
         for layout, path in (("wazuh", "data.win.system.computer"), ("splunk", "result.host"), ("ecs", "winlog.computer_name")):

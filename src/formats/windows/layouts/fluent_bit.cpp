@@ -11,6 +11,10 @@ struct InsertNames {
   std::string_view provider, event_id, names;
 };
 
+constexpr std::string_view task_inserts =
+    "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId TaskName TaskContent ClientProcessStartKey "
+    "ClientProcessId ParentProcessId RpcCallClientLocality FQDN";
+
 constexpr InsertNames insert_names[] = {
     {sysmon_provider, "1",
      "RuleName UtcTime ProcessGuid ProcessId Image FileVersion Description Product Company OriginalFileName "
@@ -53,10 +57,17 @@ constexpr InsertNames insert_names[] = {
      "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId TargetUserSid TargetUserName TargetDomainName "
      "Status FailureReason SubStatus LogonType LogonProcessName AuthenticationPackageName WorkstationName "
      "TransmittedServices LmPackageName KeyLength ProcessId ProcessName IpAddress IpPort"},
+    {security_provider, "4648",
+     "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId LogonGuid TargetUserName TargetDomainName "
+     "TargetLogonGuid TargetServerName TargetInfo ProcessId ProcessName IpAddress IpPort"},
     {security_provider, "4688",
      "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId NewProcessId NewProcessName TokenElevationType "
      "ProcessId CommandLine TargetUserSid TargetUserName TargetDomainName TargetLogonId ParentProcessName "
      "MandatoryLabel"},
+    {security_provider, "4698", task_inserts},
+    {security_provider, "4699", task_inserts},
+    {security_provider, "4700", task_inserts},
+    {security_provider, "4701", task_inserts},
     {powershell_provider, "4103", "ContextInfo UserData Payload"},
     {powershell_provider, "4104", "MessageNumber MessageTotal ScriptBlockText ScriptBlockId Path"},
     {"Service Control Manager", "7045", "ServiceName ImagePath ServiceType StartType AccountName"},
@@ -65,9 +76,10 @@ constexpr InsertNames insert_names[] = {
 /// Empty unless the count fits: other versions of an event have other items, and forwarding omits empty ones.
 std::string_view names_of_inserts(const FlatEvent& event, std::ptrdiff_t count) {
   for (const auto& [provider, id, names] : insert_names) {
-    if (id == event.get(SystemField::event_id) && provider == event.get(SystemField::provider) &&
-        std::ranges::count(names, ' ') + 1 == count)
-      return names;
+    if (id != event.get(SystemField::event_id) || provider != event.get(SystemField::provider)) continue;
+    std::string_view older = names;  // older versions of Sysmon lack the users at the end
+    while (older.ends_with("User")) older = older.substr(0, older.rfind(' '));
+    if (std::ranges::count(names, ' ') + 1 == count || std::ranges::count(older, ' ') + 1 == count) return names;
   }
   return {};
 }
