@@ -49,8 +49,7 @@ std::string coverage_hint(const RuleCoverage& coverage) {
 }  // namespace
 
 std::vector<std::string> RuleCoverage::lines(bool lists_all) const {
-  std::vector<std::string> all{
-      fmt::format("{} of {} could apply to the input", grouped(applicable), counted(rules, "rule"))};
+  std::vector<std::string> all{fmt::format("{} of {} could apply to the input", applicable, counted(rules, "rule"))};
   for (const GapKind& kind : gap_kinds)
     if ((this->*kind.gap).rules > 0) all.push_back(gap_text(*this, kind, lists_all));
   if (applicable > 0 && applicable < rules && !unused_mappings.empty())

@@ -46,6 +46,7 @@ struct Detection {
   Logic logic = Logic::all;
   Item item;  // of a leaf
   std::vector<Detection> operands;
+  bool is_boilerplate = false;  // of a negation that many rules repeat: written on one line
 
   [[nodiscard]] bool is_empty() const { return logic != Logic::leaf && operands.empty(); }
 };

@@ -123,7 +123,7 @@ Result<Detection> mapped_source_condition(const Draft& rule, Detection built_in)
     Draft blank{.document = rule.document, .source = rule.source, .claims = &any};
     VARPULIS_CHECK(mapping.pipeline.apply(blank));
   }
-  any.operands.front().operands.push_back(negated(std::move(recognized)));
+  any.operands.front().operands.emplace_back(negated(std::move(recognized))).is_boilerplate = true;
   simplify(any);
   return any;
 }

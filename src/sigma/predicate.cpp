@@ -7,6 +7,7 @@
 
 #include "base/code_point.h"
 #include "base/ip_network.h"
+#include "base/split.h"
 #include "codec/utf8.h"
 #include "sigma/pattern.h"
 
@@ -159,6 +160,14 @@ Result<Expression> item_predicate(const Item& item, const FieldAccess& access) {
   return all;
 }
 
+Result<Expression> on_one_line(const Expression& expression) {
+  VARPULIS_TRY(const std::string text, expression_text(expression));
+  Expression joined;
+  for (const std::string_view line : split_at(text, '\n'))
+    joined.text.append(joined.text.empty() ? "" : " ").append(line.substr(line.find_first_not_of(' ')));
+  return joined;
+}
+
 Result<Expression> leaf_predicate(const Item& item, const FieldAccess& access) {
   VARPULIS_TRY(Expression test, item_predicate(item, access));
   for (const Item::Unknown& unknown : item.unknown) {
@@ -192,6 +201,7 @@ Result<Expression> predicate(const Detection& detection, const FieldAccess& acce
       expression.add(std::move(translated));
     }
   }
+  if (detection.is_boilerplate) return on_one_line(expression);
   return expression;
 }
 

@@ -107,17 +107,23 @@ Result<Rule> translate_document(const Document& document, ProgramText program) {
   return std::move(rule);
 }
 
-/// Includes the parts of the coverage streams that rules do not share.
-std::size_t program_bytes(const Rule& rule) {
+/// Includes its share of the coverage streams. `sources` are those of the rules before it.
+std::size_t program_bytes(const Rule& rule, std::set<std::string>& sources) {
   std::size_t bytes = rule.vpl.size();
-  for (const Requirement& each : rule.requirements)
-    bytes += rule.stream.size() + each.needed.size() + (each.is_grouping ? each.condition.size() : 0);
+  for (const Requirement& each : rule.requirements) {
+    bytes += rule.stream.size() + each.needed.size();
+    if (each.is_grouping || sources.insert(each.log_source).second) bytes += each.condition.size();
+  }
   return bytes;
 }
 
-/// One result for each document.
-std::vector<Result<Rule>> translate_documents(const std::vector<const Document*>& documents, const Pipeline& pipeline,
-                                              const Options& options) {
+struct TranslatedDocuments {
+  std::vector<Result<Rule>> rules;  // one for each document
+  bool is_too_large = false;
+};
+
+TranslatedDocuments translate_documents(const std::vector<const Document*>& documents, const Pipeline& pipeline,
+                                        const Options& options) {
   const Error too_large = refusal("all rules together exceed {} MiB of VPL",
                                   std::to_string(translation_bytes_max >> 20U), "load fewer rules at once");
   StreamNames names(options.event_type);
@@ -128,6 +134,7 @@ std::vector<Result<Rule>> translate_documents(const std::vector<const Document*>
     rules.emplace_back(document->fault.value_or(too_large));
   }
   std::size_t total_bytes = 0;
+  std::set<std::string> sources;
   for (std::size_t begin = 0; begin < rules.size() && total_bytes <= translation_bytes_max;
        begin += documents_at_once_max) {
     const std::size_t count = std::min(documents_at_once_max, rules.size() - begin);
@@ -140,11 +147,19 @@ std::vector<Result<Rule>> translate_documents(const std::vector<const Document*>
       rules[begin + i] = translate_document(document, std::move(program));
     });
     for (std::size_t i = begin; i < begin + count; ++i) {
-      if (rules[i]) total_bytes += program_bytes(*rules[i]);
+      if (rules[i]) total_bytes += program_bytes(*rules[i], sources);
       if (total_bytes > translation_bytes_max && !documents[i]->fault) rules[i] = too_large;
     }
   }
-  return rules;
+  return {.rules = std::move(rules), .is_too_large = total_bytes > translation_bytes_max};
+}
+
+/// Mappings enlarge the rules, and must not displace any.
+Result<Translation> translate_without_mappings(std::span<const SourceFile> files, Options options) {
+  options.uses_mappings = false;
+  VARPULIS_TRY(Translation translation, translate(files, options));
+  translation.omits_mappings = true;
+  return translation;
 }
 
 }  // namespace
@@ -160,7 +175,8 @@ Result<Translation> translate(std::span<const SourceFile> files, const Options& 
   std::vector<const Document*> reported;  // a valid filter is only a part of its rules
   for (const Document& document : documents)
     if (document.kind != Document::Kind::filter || document.fault) reported.push_back(&document);
-  std::vector<Result<Rule>> rules = translate_documents(reported, pipeline, options);
+  auto [rules, is_too_large] = translate_documents(reported, pipeline, options);
+  if (is_too_large && options.uses_mappings) return translate_without_mappings(files, options);
   Translation translation;
   if (!options.uses_mappings) { VARPULIS_TRY(translation.mapping_probes, mapping_probes(options.event_type)); }
   std::vector<std::pair<const Document*, Rule>> translated;

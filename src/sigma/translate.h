@@ -63,7 +63,8 @@ struct Rejection {
 struct Translation {
   std::vector<Rule> rules;  // in input order
   std::vector<Rejection> rejections;
-  std::string mapping_probes;  // VPL streams that detect the layouts of the mappings, if those are switched off
+  bool omits_mappings = false;  // against the options, because the program would be too large
+  std::string mapping_probes;   // VPL streams that detect the layouts of the mappings, if those are switched off
 };
 
 /// Correlations and filters can refer to rules in any of the files. Fails only if a pipeline is invalid.

@@ -52,6 +52,16 @@ TEST(SigmaParallelTranslation, keeps_the_order_and_the_names) {
     EXPECT_EQ(translation->rules[i].stream, fmt::format("SigmaA_v{}", i + 1));
 }
 
+TEST(Sigma, mappings_do_not_displace_rules) {
+  const std::string rule = rule_with("a: 1", "s", "logsource: {product: linux}");
+  for (const std::size_t count : {1U, 8000U}) {
+    const auto translation = translate(std::vector<SourceFile>(count, {.name = "r.yml", .text = rule}));
+    ASSERT_TRUE(translation);
+    EXPECT_EQ(translation->rules.size(), count);
+    EXPECT_EQ(translation->omits_mappings, count > 1);
+  }
+}
+
 TEST(Sigma, translates_values_and_modifiers) {
   for (const auto& [search, expected] : Cases{
            {R"(a|endswith: '\Cmd.exe')", R"(ends_with_any(casefold(a), [r"\cmd.exe"]))"},

@@ -147,6 +147,10 @@ std::vector<std::string> watched_files(const ProgramText& program, const Invocat
 }
 
 void report_untranslated(const detect::SigmaRules& sigma, bool lists_all, Session& session) {
+  if (sigma.omits_mappings)
+    session.error.write(
+        "warning: the built-in mappings are not applied, because the rules would exceed the size limit of a program. "
+        "Hint: load fewer rule files at once\n");
   const std::size_t total = sigma.rejections.size(), shown = lists_all ? total : std::min<std::size_t>(total, 10);
   for (const sigma::Rejection& each : std::span(sigma.rejections).first(shown)) {
     const std::string title = each.title.empty() ? "" : fmt::format(" ({})", each.title);
