@@ -18,7 +18,7 @@ const emit = defineEmits<{ toggle: [] }>();
 const live = useLive();
 const status = computed(() => statusOf(props.pipeline));
 const facts = computed(() => {
-  const { sums, event_time, held_back, worker_id, survives } = props.pipeline;
+  const { sums, event_time, held_back, worker_id, survives, coverage } = props.pipeline;
   const flow = (name: keyof Rates) =>
     t(`shift.facts.${name}`, { count: sums[name] }) +
     (props.rates?.[name] ? t('shift.facts.rate', { rate: props.rates[name] }) : '');
@@ -26,6 +26,7 @@ const facts = computed(() => {
   return [
     flow('events'),
     flow('results'),
+    coverage && t('shift.facts.coverage', { applicable: coverage.applicable, rules: coverage.rules }),
     counted('open_matches'),
     counted('waiting_events'),
     counted('waiting_rows'),
