@@ -12,6 +12,11 @@ Result<void> SortedRecords::add(const Record& record) {
                       .offset = record.offset,
                       .begin = bodies_.size(),
                       .size = record.body.size()});
+  // Each doubling would copy the bodies into fresh pages. Reserved pages cost nothing until they are used.
+  constexpr std::size_t large_bytes = 1U << 20U, growth = 16;
+  if (const std::size_t needed = bodies_.size() + record.body.size();
+      needed > std::max(bodies_.capacity(), large_bytes))
+    bodies_.reserve(std::max(needed, std::min(needed * growth, memory_bytes_max_)));
   bodies_ += record.body;
   return {};
 }
