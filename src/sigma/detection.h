@@ -28,6 +28,7 @@ struct Item {
   std::string_view relation = "==";            // for numbers; a literal
   std::string time_part;                       // for numbers
   Strings applied;                             // the ids of the transformations that changed it
+  Strings also_in;                             // the first of these fields that exists is tested too
   std::size_t origin = 0;                      // identifies the item while a built-in mapping changes a copy
 
   /// Events whose layout lacks the field. For them, the item has the value that prevents a match.

@@ -31,7 +31,7 @@ Result<Detection> default_source_condition(const Draft& rule, const Detection& d
   VARPULIS_TRY(Detection built_in, built_in_condition(rule.source, detection));
   if (!uses_mappings) return built_in;
   Detection all;
-  VARPULIS_TRY(all.operands.emplace_back(), mapped_source_condition(rule, std::move(built_in)));
+  VARPULIS_TRY(all.operands.emplace_back(), mapped_source_condition(rule, detection, std::move(built_in)));
   all.operands.push_back(registry_condition(rule.source, detection));
   return all;
 }

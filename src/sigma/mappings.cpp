@@ -81,6 +81,34 @@ void add_alternatives(Item& item, const Item& changed, FieldAccess& access) {
   }
 }
 
+/// A list of names that begins with the item's own applies even if the event has that field.
+void add_second_field(Item& item, const Strings& names) {
+  if (names.empty() || names[0] != item.field || item.kind != Item::Kind::pattern || item.holds_without_field()) return;
+  for (const std::string& name : std::span(names).subspan(1)) add_once(item.also_in, name);
+}
+
+/// Assumes that each item is false.
+bool holds_by_default(const Detection& detection) {
+  if (detection.logic == Logic::leaf) return false;
+  if (detection.logic == Logic::all) return std::ranges::all_of(detection.operands, holds_by_default);
+  return std::ranges::any_of(detection.operands, holds_by_default) == (detection.logic == Logic::any);
+}
+
+/// A rule that only excludes values would match every event of an unrelated log, so it needs one of its fields.
+Detection relevance_condition(const Detection& detection) {
+  if (!holds_by_default(detection)) return {};
+  Detection any{.logic = Logic::any};
+  std::set<std::string_view> seen;
+  for (const Item* item : items_of(detection)) {
+    if (item->field.empty() || item->holds_without_field()) return {};
+    if (!seen.insert(item->field).second) continue;
+    any.operands.push_back(
+        {.logic = Logic::leaf,
+         .item = {.kind = Item::Kind::exists, .field = item->field, .values = {{.variants = {"true"}}}}});
+  }
+  return any;
+}
+
 /// Runs the pipeline on a copy of the items, and merges the differences into the originals.
 Result<void> merge_mapping(const Mapping& mapping, const Draft& rule, const std::vector<MappedItem>& items,
                            FieldAccess& access) {
@@ -91,15 +119,16 @@ Result<void> merge_mapping(const Mapping& mapping, const Draft& rule, const std:
     copy.detection.operands.push_back({.logic = Logic::leaf, .item = *items[i].item});
   }
   VARPULIS_CHECK(mapping.pipeline.apply(copy));
-  std::vector<bool> is_kept(items.size());
+  std::vector<Strings> names(items.size());
   for (const Item* changed : items_of(copy.detection)) {
-    is_kept[changed->origin] = true;
+    add_once(names[changed->origin], changed->field);
     add_alternatives(*items[changed->origin].item, *changed, access);
   }
+  for (std::size_t i = 0; i < items.size(); ++i) add_second_field(*items[i].item, names[i]);
   for (std::size_t i = 0; i < items.size() && !claims.is_empty(); ++i) {
     const auto [item, is_negated] = items[i];
     // Usually the missing field already prevents a match.
-    if (is_kept[i] || item->holds_without_field() == is_negated) continue;
+    if (!names[i].empty() || item->holds_without_field() == is_negated) continue;
     VARPULIS_TRY(std::string condition, predicate_text(claims, {.event_type = access.event_type}));
     item->unknown.push_back({.layout = mapping.name, .condition = std::move(condition), .value = is_negated});
   }
@@ -113,7 +142,7 @@ const Result<std::vector<Mapping>>& built_in_mappings() {
   return mappings;
 }
 
-Result<Detection> mapped_source_condition(const Draft& rule, Detection built_in) {
+Result<Detection> mapped_source_condition(const Draft& rule, const Detection& detection, Detection built_in) {
   if (rule.source.text().empty()) return built_in;
   const bool has_channel = rule.source.product == "windows" && !built_in.is_empty();
   Detection recognized{.logic = Logic::any}, any{.logic = Logic::any};
@@ -124,6 +153,8 @@ Result<Detection> mapped_source_condition(const Draft& rule, Detection built_in)
     VARPULIS_CHECK(mapping.pipeline.apply(blank));
   }
   any.operands.front().operands.emplace_back(negated(std::move(recognized))).is_boilerplate = true;
+  const bool has_known_layout = !has_channel && !rule.source.product.empty() && any.operands.size() > 1;
+  if (has_known_layout) any.operands.front().operands.push_back(relevance_condition(detection));
   simplify(any);
   return any;
 }

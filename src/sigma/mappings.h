@@ -18,7 +18,8 @@ struct Mapping {
 [[nodiscard]] const Result<std::vector<Mapping>>& built_in_mappings();
 
 /// `built_in` without the recognized events of other log sources, and with the events that the rule claims.
-[[nodiscard]] Result<Detection> mapped_source_condition(const Draft& rule, Detection built_in);
+[[nodiscard]] Result<Detection> mapped_source_condition(const Draft& rule, const Detection& detection,
+                                                        Detection built_in);
 /// Adds the other names of the rule's fields to `access`, and other values and missing fields to its items.
 Result<void> add_mapped_fields(Draft& rule, FieldAccess& access);
 

@@ -168,8 +168,22 @@ Result<Expression> on_one_line(const Expression& expression) {
   return joined;
 }
 
+Result<Expression> either_field_predicate(const Item& item, const FieldAccess& access) {
+  VARPULIS_TRY(Expression first, item_predicate(item, access));
+  if (item.also_in.empty()) return first;
+  Item other = item;
+  other.field = item.also_in[0];
+  FieldAccess other_access{.event_type = access.event_type};
+  other_access.fallbacks[other.field].assign(item.also_in.begin() + 1, item.also_in.end());
+  VARPULIS_TRY(Expression second, item_predicate(other, other_access));
+  Expression any{.logic = Logic::any};
+  any.add(std::move(first));
+  any.add(std::move(second));
+  return any;
+}
+
 Result<Expression> leaf_predicate(const Item& item, const FieldAccess& access) {
-  VARPULIS_TRY(Expression test, item_predicate(item, access));
+  VARPULIS_TRY(Expression test, either_field_predicate(item, access));
   for (const Item::Unknown& unknown : item.unknown) {
     Expression guarded{.logic = unknown.value ? Logic::any : Logic::all};
     guarded.add(std::move(test));

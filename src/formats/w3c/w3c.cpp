@@ -1,6 +1,7 @@
 // `w3c`: the W3C Extended Log File Format, including the variants of IIS and CloudFront.
 #include <algorithm>
 
+#include "codec/decoder.h"
 #include "codec/utf8.h"
 #include "formats/shared/log/log_format.h"
 
@@ -57,6 +58,8 @@ std::size_t w3c_quoted_size(std::string_view text) {
 
 class W3cParser final : public codec::LogFormat {
  public:
+  explicit W3cParser(const codec::DecodeOptions& options) : adds_uri_(options.detects_layouts) {}
+
   [[nodiscard]] std::string_view name() const override { return "w3c"; }
 
   [[nodiscard]] std::shared_ptr<const void> header_of(std::string_view columns) const override {
@@ -92,6 +95,7 @@ class W3cParser final : public codec::LogFormat {
       return false;
     }
     for (std::size_t i = 0; i < values_.size(); ++i) add(header->names[i], values_[i], record);
+    if (adds_uri_) add_uri(record);
     const codec::LogRecord::Field* const date = record.find("date");
     const codec::LogRecord::Field* const time = record.find("time");
     const std::string_view day = date != nullptr ? date->text : std::string_view(header->date);
@@ -135,6 +139,17 @@ class W3cParser final : public codec::LogFormat {
     record.add_decoded(field, std::move(text));
   }
 
+  /// Sigma rules test the path and the query together.
+  static void add_uri(codec::LogRecord& record) {
+    const codec::LogRecord::Field* const stem = record.find("cs-uri-stem");
+    const codec::LogRecord::Field* const query = record.find("cs-uri-query");
+    if (stem == nullptr || stem->text.empty() || record.find("cs-uri") != nullptr) return;
+    std::string uri(stem->text);
+    if (query != nullptr && !query->text.empty()) uri.append("?").append(query->text);
+    record.add_decoded("cs-uri", std::move(uri));
+  }
+
+  bool adds_uri_;
   std::vector<std::string_view> values_;  // of the current line
 };
 

@@ -85,7 +85,7 @@ transformations:
           ActivityDisplayName: *activity
           activityType: *activity
           ActivityType: *activity
-          category: Category
+          category: [category, properties.category, Category]
           Category: [properties.category, category]
           LoggedByService: [properties.loggedByService, loggedByService]
           Status: [properties.result, result, Result]

@@ -43,10 +43,6 @@ transformations:
         field_name_conditions: [{type: include_fields, fields: [cs-user-agent, c-useragent]}]
         regex: ' '
         replacement: +
-      # Many rules look for a path in the query.
-      - type: field_name_mapping
-        detection_item_conditions: [{type: match_string, cond: any, pattern: '.*/'}]
-        mapping: {cs-uri-query: [request_uri, path, request, cs-uri-stem]}
       - &names
         type: field_name_mapping
         mapping:
@@ -57,8 +53,8 @@ transformations:
           c-uri: [cs-uri, request_uri, path, request]
           cs-uri: [c-uri, request_uri, path, request]
           c-uri-query: [cs-uri-query, request_uri, path, request]
-          cs-uri-query: [request_uri, path, request]
-          cs-uri-stem: [cs-uri-stem, request_uri, path, uri, request]  # the previous step can produce this name
+          cs-uri-query: [cs-uri-query, request_uri, path, request]
+          cs-uri-stem: [request_uri, path, uri, request]
           cs-version: [server_protocol, protocol]
           cs-username: [remote_user, user]
           cs-user-agent: &agent [cs(User-Agent), http_user_agent, user_agent, agent]
@@ -69,6 +65,10 @@ transformations:
           cs-content-type: [cs(Content-Type), content_type]
           sc-status: [status, response_status]
           sc-bytes: [body_bytes_sent, size]
+      # Many rules look for a path in the query.
+      - type: field_name_mapping
+        detection_item_conditions: [{type: match_string, cond: any, pattern: '.*/'}]
+        mapping: {cs-uri-query: [cs-uri-query, cs-uri]}
 
   # Proxies write the same formats. Their requests name a host, but W3C logs do not show the difference.
   - type: nest

@@ -154,6 +154,15 @@ class Mappings(Logs):
         event = google(serviceName="admin.googleapis.com", methodName="m", metadata={"event": [{"eventName": "DELETE_ROLE"}]})
         self.assertEqual(self.detect([rule(*each) for each in SEARCHES.items()], event), [("gcp//google_workspace.admin", TIME)])
 
+    def test_a_path_and_its_query_in_iis(self):
+        for search, alerts in (({"cs-uri-query|contains": "/admin?a=1"}, 1), ({"cs-uri-query|contains|all": ["/admin", "a=1"]}, 1),
+                               ({"cs-uri-query": "a=1"}, 1), ({"c-uri|endswith": "n?a=1"}, 1), ({"cs-uri-query|contains": "admin"}, 0)):
+            self.assertEqual(len(self.detect([rule("/webserver/", search)], LAYOUTS["iis"][0])), alerts, search)
+
+    def test_an_exclusion_alone_does_not_match_unrelated_logs(self):
+        outside = [rule("zeek//rdp", {"id.orig_h|neq": "10.0.0.1"})]
+        self.assertEqual([len(self.detect(outside, log)) for log in (SYSLOG, {"a": 1}, {"id.orig_h": "198.51.100.7"})], [0, 0, 1])
+
     def test_an_iis_request_without_a_query(self):
         for search in ({"cs-uri-query": None}, {"cs-uri-query|contains": "/admin"}):
             self.assertEqual(len(self.detect([rule("/webserver/", search)], LAYOUTS["iis"][0].replace("a=1", "-"))), 1, search)
