@@ -258,7 +258,10 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
                                            alerts - report::AlertLog::alerts_max, alerts,
                                            report::AlertLog::alerts_max));
   }
-  const auto coverage = engine::rule_coverage(run.instance.engine().plan(), statistics);
+  auto coverage = engine::rule_coverage(run.instance.engine().plan(), statistics);
+  // The checkpoint of an earlier release has no such counts.
+  if (coverage && !coverage->has_input && summary.resumed_after > 0 && summary.resumed_after == summary.events)
+    coverage.reset();
   const Result<void> covered =
       coverage && result ? check_coverage(*coverage, run.invocation.has("strict"), session) : Result<void>();
   if (run.invocation.text("stats") == "json") {
