@@ -36,7 +36,7 @@ std::vector<Option> plain_engine_options() {
        .value_name = "MB",
        .summary =
            "Approximate memory limit for the partial matches of each pattern (default: none), and for the joins, "
-           ".distinct and .throttle "
+           ".correlate, .distinct and .throttle "
            "of the program together (default: 1000). Above it, the oldest entries are evicted, counted and reported",
        .minimum = 1,
        .maximum = 1'000'000'000},
