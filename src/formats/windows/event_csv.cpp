@@ -26,7 +26,7 @@ std::shared_ptr<const ExportColumns> export_columns(std::string_view line) {
 codec::Frame next_row_frame(std::string_view window, bool is_last, bool is_full) {
   bool is_open = false;
   if (const char* const end = codec::csv_record_end(window.data(), window.data() + window.size(), ',', is_open))
-    window = {window.data(), end + 1};
+    window = window.substr(0, static_cast<std::size_t>(end + 1 - window.data()));
   else if (is_full) return {.bytes = window.size(), .is_record = false, .fault = codec::record_fault::long_record};
   else if (!is_last) return {};
   if (is_open) return {.bytes = window.size(), .is_record = false, .fault = codec::record_fault::open_quote};

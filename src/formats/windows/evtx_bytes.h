@@ -25,7 +25,7 @@ class EvtxCursor {
       fail();
       return rest_;
     }
-    const std::string_view taken(rest_.data(), size);
+    const std::string_view taken = rest_.substr(0, size);
     rest_.remove_prefix(size);
     return taken;
   }

@@ -7,17 +7,15 @@ namespace varpulis::ops {
 namespace correlations {
 namespace {
 
-using namespace catalog;
-
 constexpr auto measure_names =
     std::to_array<std::string_view>({"count", "distinct", "sum", "avg", "percentile", "rules", "sequence"});
 constexpr std::uint64_t correlated_span_max = 36'500 * ns_per_day;
 
-class CorrelateSpec final : public CorrelationSpec {
+class CorrelateSpec final : public catalog::CorrelationSpec {
  public:
   CorrelateSpec(Settings settings, RootNumbers roots) : settings_(std::move(settings)), roots_(roots) {}
 
-  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+  [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override {
     return std::make_unique<Correlator>(settings_, roots_);
   }
   [[nodiscard]] std::string describe() const override {
@@ -26,27 +24,27 @@ class CorrelateSpec final : public CorrelationSpec {
                        has_quantile ? fmt::format(", quantile: {}", settings_.quantile) : "",
                        settings_.once ? ", once: true" : "");
   }
-  void collect_fields(FieldUse& use) const override {
-    for (const ExpressionPtr& each : {settings_.value, settings_.key, settings_.clock}) {
+  void collect_fields(catalog::FieldUse& use) const override {
+    for (const catalog::ExpressionPtr& each : {settings_.value, settings_.key, settings_.clock}) {
       if (each) each->collect_fields(use);
     }
     use.fields.insert(settings_.kept.begin(), settings_.kept.end());
     if (!settings_.keeps_evidence()) return;
     use.everything = true;
-    use.fields.emplace(original_events_column);
+    use.fields.emplace(catalog::original_events_column);
   }
-  [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
+  [[nodiscard]] catalog::OperatorSpecPtr with_projection(const catalog::FieldUse& of_output) const override {
     Settings settings = settings_;
-    settings.passes_evidence = of_output.fields.contains(original_events_column);
+    settings.passes_evidence = of_output.fields.contains(catalog::original_events_column);
     return std::make_shared<CorrelateSpec>(std::move(settings), roots_);
   }
-  [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& partition) const override {
+  [[nodiscard]] catalog::OperatorSpecPtr partitioned(const catalog::PartitionKey& partition) const override {
     if (settings_.key) return nullptr;
     Settings settings = settings_;
     settings.key = partition.key;
     return std::make_shared<CorrelateSpec>(std::move(settings), roots_);
   }
-  [[nodiscard]] OperatorSpecPtr in_setting(CorrelationSetting setting) const override {
+  [[nodiscard]] catalog::OperatorSpecPtr in_setting(catalog::CorrelationSetting setting) const override {
     setting.pattern->within = settings_.span;
     setting.pattern->partition = settings_.key;
     Settings settings = settings_;
@@ -56,9 +54,9 @@ class CorrelateSpec final : public CorrelationSpec {
   [[nodiscard]] bool replaces(const state::BlobName& stored) const override {
     return is_earlier_state(settings_, stored);
   }
-  [[nodiscard]] PatternPtr pattern() const override { return settings_.stream.pattern; }
+  [[nodiscard]] catalog::PatternPtr pattern() const override { return settings_.stream.pattern; }
   [[nodiscard]] bool passes_event() const override { return false; }
-  [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
+  [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] bool needs_order() const override { return true; }
   [[nodiscard]] bool needs_time() const override { return settings_.has_clock(); }
   [[nodiscard]] bool holds_rows() const override { return settings_.has_clock(); }
@@ -87,10 +85,10 @@ class CorrelateSpec final : public CorrelationSpec {
   RootNumbers roots_;
 };
 
-Settings correlate_settings(const BoundCall& call, Measure measure) {
-  const BoundArgument absent;
+Settings correlate_settings(const catalog::BoundCall& call, Measure measure) {
+  const catalog::BoundArgument absent;
   const auto argument = [&](std::string_view name) {
-    const BoundArgument* const found = call.find(name);
+    const catalog::BoundArgument* const found = call.find(name);
     return found == nullptr ? &absent : found;
   };
   Settings settings{.measure = measure,
@@ -103,12 +101,12 @@ Settings correlate_settings(const BoundCall& call, Measure measure) {
   if (const data::Value& quantile = argument("quantile")->constant; quantile.is_number())
     settings.quantile = quantile.as_double();
   for (const std::string& field : argument("keep")->names) {
-    if (field != metric_field && std::ranges::count(settings.kept, field) == 0) settings.kept.push_back(field);
+    if (field != catalog::metric_field && std::ranges::count(settings.kept, field) == 0) settings.kept.push_back(field);
   }
   return settings;
 }
 
-OperatorSpecPtr bind_correlate(const BoundCall& call, Diagnostics& diagnostics) {
+catalog::OperatorSpecPtr bind_correlate(const catalog::BoundCall& call, Diagnostics& diagnostics) {
   const auto reject = [&](std::string message, std::string hint) {
     diagnostics.error("E154", call.at, std::move(message)).help = std::move(hint);
     return nullptr;
@@ -131,26 +129,27 @@ OperatorSpecPtr bind_correlate(const BoundCall& call, Diagnostics& diagnostics) 
   return std::make_shared<CorrelateSpec>(std::move(settings), RootNumbers(call));
 }
 
-std::vector<Parameter> correlate_parameters() {
-  const auto option = [](std::string_view name, ParameterKind kind, std::string_view summary) {
-    return Parameter{.name = name, .kind = kind, .required = false, .named = true, .summary = summary};
+std::vector<catalog::Parameter> correlate_parameters() {
+  const auto option = [](std::string_view name, catalog::ParameterKind kind, std::string_view summary) {
+    return catalog::Parameter{.name = name, .kind = kind, .required = false, .named = true, .summary = summary};
   };
   return {
       {.name = "measure",
-       .kind = ParameterKind::text,
+       .kind = catalog::ParameterKind::text,
        .summary = "One of `count`, `distinct`, `sum`, `avg`, `percentile`, `rules` (distinct rule numbers) and "
                   "`sequence` (consecutive rule numbers in order, up to this event)."},
       {.name = "value", .required = false, .summary = "The measured value or rule number. Not for `count`."},
       {.name = "within",
-       .kind = ParameterKind::duration,
+       .kind = catalog::ParameterKind::duration,
        .named = true,
        .summary = "The timespan, including both ends."},
-      option("per", ParameterKind::expression, "The key. Default: that of `.partition_by`, if any."),
-      option("keep", ParameterKind::names, "The fields to copy from the key's last event."),
-      option("quantile", ParameterKind::number, "For `percentile`: from 0 to 1. Default: 0.5."),
-      option("at_end", ParameterKind::boolean, "Measures consecutive timespans when they end. Default: false."),
-      option("once", ParameterKind::boolean, "Emits only the first result of a burst. Default: false."),
-      option("clock", ParameterKind::expression,
+      option("per", catalog::ParameterKind::expression, "The key. Default: that of `.partition_by`, if any."),
+      option("keep", catalog::ParameterKind::names, "The fields to copy from the key's last event."),
+      option("quantile", catalog::ParameterKind::number, "For `percentile`: from 0 to 1. Default: 0.5."),
+      option("at_end", catalog::ParameterKind::boolean,
+             "Measures consecutive timespans when they end. Default: false."),
+      option("once", catalog::ParameterKind::boolean, "Emits only the first result of a burst. Default: false."),
+      option("clock", catalog::ParameterKind::expression,
              "True for rows that only advance time. Default: all rows advance time and are measured."),
   };
 }
