@@ -25,7 +25,10 @@ const stream = useQuery('stream');
 const topology = useAnswer(() =>
   runs(program.value) ? request('get', '/api/v1/pipelines/{id}/topology', parts.value) : null,
 );
-watch([() => props.details.source, () => program.value.health === 'starting'], topology.reload);
+watch(
+  [() => props.details.source_omitted?.changed_at ?? props.details.source, () => program.value.health === 'starting'],
+  topology.reload,
+);
 
 const rates = useRates(() => {
   const { sums, numbers_of: time } = program.value;

@@ -13,7 +13,7 @@ const props = defineProps<{ details: PipelineOverview }>();
 const versions = useAnswer(() =>
   request('get', '/api/v1/pipelines/{id}/versions', { path: { id: props.details.program.id } }),
 );
-watch(() => props.details.source, versions.reload);
+watch(() => props.details.source_omitted?.changed_at ?? props.details.source, versions.reload);
 type Row = NonNullable<typeof versions.data>['versions'][number];
 const columns = computed((): Column<Row>[] => [
   { name: 'version', title: t('pipelines.versions.version') },

@@ -90,7 +90,8 @@ const firstEvent = computed(() =>
       </div>
       <div>
         <h4>{{ t('shift.details.source') }}</h4>
-        <pre class="block" tabindex="0">{{ all.source }}</pre>
+        <router-link v-if="all.source_omitted" :to="`/rules/${id}`">{{ t('shift.details.openSource') }}</router-link>
+        <pre v-else class="block" tabindex="0">{{ all.source }}</pre>
       </div>
     </template>
   </div>

@@ -1,11 +1,12 @@
 <!-- The model is the stream at whose edges the reader looks. -->
 <script setup lang="ts">
 import { mdiEyeOutline } from '@mdi/js';
-import { computed, useId } from 'vue';
+import { computed, ref, useId } from 'vue';
 import type { PipelineOverview } from '@/api/types';
 import { t } from '@/frame/texts';
 import { formatRate } from '../rates';
 import { connected, type Topology } from './connected';
+import { excerpt, isStream, streamsMax } from './excerpt';
 import GraphNode from './GraphNode.vue';
 import { layOut, stemWidth } from './layout';
 
@@ -13,7 +14,10 @@ const props = defineProps<{ topology: Topology; details: PipelineOverview; rates
 const chosen = defineModel<string>({ required: true });
 const arrow = useId();
 
-const graph = computed(() => connected(props.topology, props.details));
+const search = ref('');
+const isLarge = computed(() => props.topology.nodes.filter(isStream).length > streamsMax);
+const drawn = computed(() => (isLarge.value ? excerpt(props.topology, search.value) : props.topology));
+const graph = computed(() => connected(drawn.value, props.details));
 const byId = computed(() => new Map(graph.value.nodes.map((node) => [node.id, node])));
 const layout = computed(() =>
   layOut([...byId.value.keys()], graph.value.edges, (id) => byId.value.get(id)!.node_type === 'Source'),
@@ -22,7 +26,7 @@ const nodes = computed(() =>
   [...layout.value.places].map(([id, place]) => {
     const node = byId.value.get(id)!;
     const reads = graph.value.edges.filter(({ to }) => to === id).map(({ from }) => byId.value.get(from)!.name);
-    return { node, reads, isStream: node.node_type !== 'Source' && node.node_type !== 'Sink', ...place };
+    return { node, reads, isStream: isStream(node), ...place };
   }),
 );
 const edges = computed(() =>
@@ -44,6 +48,14 @@ const edges = computed(() =>
       {{ t('pipelines.graph.cut', { shown: details.streams.length, total: details.pagination.total }) }}
     </template>
   </p>
+  <v-text-field
+    v-if="isLarge"
+    v-model="search"
+    class="mx-4 mt-3"
+    :label="t('pipelines.graph.search', { limit: streamsMax })"
+    spellcheck="false"
+    autocapitalize="off"
+  />
   <div class="scroller" tabindex="0" role="group" :aria-label="t('pipelines.graph.title')">
     <div class="graph" :style="{ width: `${layout.width}px`, height: `${layout.height}px` }">
       <svg :width="layout.width" :height="layout.height" aria-hidden="true">

@@ -21,7 +21,7 @@ const model = monaco.editor.createModel(source.value, language);
 model.updateOptions({ tabSize: 4, insertSpaces: true });
 const client = new LanguageClient(model);
 const features = offerFeatures(client);
-const { state, findings, message } = client;
+const { state, findings, message, isTooLarge } = client;
 const listed = computed(() => findings.value?.slice(0, listedMax) ?? []);
 let editor: monaco.editor.IStandaloneCodeEditor | undefined;
 let pause: number | undefined;
@@ -81,7 +81,13 @@ onBeforeUnmount(() => {
 <template>
   <Panel :title="t('rules.editor.program')" flush>
     <template #actions>
-      <v-btn v-if="state === 'open'" variant="text" size="small" :prepend-icon="mdiFormatAlignLeft" @click="format">
+      <v-btn
+        v-if="state === 'open' && !isTooLarge"
+        variant="text"
+        size="small"
+        :prepend-icon="mdiFormatAlignLeft"
+        @click="format"
+      >
         {{ t('rules.editor.format') }}
       </v-btn>
     </template>
@@ -89,6 +95,7 @@ onBeforeUnmount(() => {
     <div class="below stack">
       <p role="status" :class="{ muted: !findings?.length }">
         <template v-if="state === 'lost'">{{ t('rules.editor.lost') }}</template>
+        <template v-else-if="isTooLarge">{{ t('rules.editor.tooLarge') }}</template>
         <span v-else-if="message" lang="en">{{ message }}</span>
         <template v-else-if="!findings">{{ t('frame.loading') }}</template>
         <template v-else-if="findings.length">{{ t('rules.editor.findings', { count: findings.length }) }}</template>

@@ -28,6 +28,8 @@ export interface Text {
 export const uri = 'file:///program.vpl';
 const retryMsMin = 1000;
 const retryMsMax = 15_000;
+/** The server closes the connection on a message above 1 MiB. */
+const textBytesMax = (1 << 20) - 1024;
 
 export class LanguageClient {
   readonly state = ref<'connecting' | 'open' | 'lost'>('connecting');
@@ -35,6 +37,7 @@ export class LanguageClient {
   readonly findings = shallowRef<Finding[]>();
   /** What the server wants the author to know, such as that the text is too long. */
   readonly message = ref('');
+  readonly isTooLarge = ref(false);
   private socket!: WebSocket;
   private readonly waiting = new Map<number, (result: unknown) => void>();
   private lastId = 0;
@@ -50,6 +53,11 @@ export class LanguageClient {
   tellText(): void {
     if (this.state.value !== 'open' || this.toldVersion === this.text.getVersionId()) return;
     const [text, version] = [this.text.getValue(), (this.toldVersion = this.text.getVersionId())];
+    this.isTooLarge.value = new Blob([JSON.stringify(text)]).size > textBytesMax;
+    if (this.isTooLarge.value) {
+      this.findings.value = undefined;
+      return;
+    }
     // Opening it anew is a change of all of it, and also brings back a text that was too long.
     this.send({ method: 'textDocument/didOpen', params: { textDocument: { uri, languageId: 'vpl', version, text } } });
   }
@@ -58,6 +66,7 @@ export class LanguageClient {
   async ask<T>(method: string, params: object = {}): Promise<T | null> {
     if (this.state.value !== 'open') return null;
     this.tellText();
+    if (this.isTooLarge.value) return null;
     return (await this.request(`textDocument/${method}`, { textDocument: { uri }, ...params })) as T | null;
   }
 

@@ -1,6 +1,6 @@
 <!-- What would become of each stream's state if a text took over from the version that runs. -->
 <script setup lang="ts">
-import { watch } from 'vue';
+import { computed, watch } from 'vue';
 import { request } from '@/api/client';
 import Badge from '@/frame/components/Badge.vue';
 import Panel from '@/frame/components/Panel.vue';
@@ -14,6 +14,11 @@ const plan = useTrial(() =>
   request('post', '/api/v1/pipelines/{id}/plan', { path: { id: props.pipeline }, body: { source: props.source } }),
 );
 watch(() => props.running.version, plan.reload);
+const listedMax = 50;
+const all = computed(() => plan.data?.changes ?? []);
+const listed = computed(() =>
+  all.value.length > listedMax ? all.value.filter(({ state }) => state !== 'unchanged') : all.value,
+);
 const tones = {
   unchanged: 'secondary',
   goes_on: 'success',
@@ -27,7 +32,7 @@ const tones = {
   <Panel :title="title" :asked="plan" :aria-busy="plan.loading">
     <div class="stack">
       <ul>
-        <li v-for="{ stream, state, reasons } in plan.data?.changes" :key="stream" data-test="fate">
+        <li v-for="{ stream, state, reasons } in listed" :key="stream" data-test="fate">
           <div class="row">
             <strong>{{ stream }}</strong>
             <Badge :tone="tones[state]">{{ t(`rules.plan.fates.${state}`) }}</Badge>
@@ -35,6 +40,9 @@ const tones = {
           <p v-for="reason in reasons" :key="reason" class="muted"><Words lang="en" :text="reason" /></p>
         </li>
       </ul>
+      <p v-if="listed.length < all.length" class="muted">
+        {{ t('rules.versions.unchanged', { count: all.length - listed.length }) }}
+      </p>
       <slot />
     </div>
   </Panel>
