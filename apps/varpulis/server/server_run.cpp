@@ -356,8 +356,10 @@ Result<void> ServerRun::make_own_tenant() {
     tenant = directory_->tenant(made.id);
   } else {
     // Earlier releases stored the limits of the tier.
-    tenancy::Quota raised = tenant->quota == of_tier && directory_->tenants().size() == 1 ? quota : tenant->quota;
+    tenancy::Quota raised = tenant->quota, rate_limited = quota;
+    rate_limited.events_per_second_max = of_tier.events_per_second_max;
     if (raised.streams_max == of_tier.streams_max) raised.streams_max = quota.streams_max;
+    if (raised == rate_limited && directory_->tenants().size() == 1) raised = quota;
     if (raised != tenant->quota)
       VARPULIS_CHECK(directory_->apply_and_wait(tenancy::ChangeTenant{.id = tenant->id, .quota = raised}));
   }
