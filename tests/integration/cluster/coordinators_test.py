@@ -5,6 +5,7 @@ usage: coordinators_test.py PROGRAM
 import base64
 import contextlib
 import json
+import lzma
 import pathlib
 import signal
 import threading
@@ -179,6 +180,22 @@ class EtcdThatRunsAlready(Program):
         self.assertEqual((cluster.placement()["worker_id"], cluster.placement()["generation"]), ("w1", 1))
         self.assertEqual(len(cluster.call("GET", "/api/v1/pipelines/rules/versions").json["versions"]), 2)
         self.assertEqual(cluster.call("POST", "/auth/login", {"username": "admin", "password": "the password of the example"}, x_api_key="").status, 200)
+
+    def test_large_programs_are_stored_in_parts(self) -> None:
+        etcd = Etcd(self)
+        (example,) = (pathlib.Path(__file__).resolve().parents[2] / "stored").glob("*/row-parts.json.xz")
+        for name, value in json.loads(lzma.decompress(example.read_bytes())).items():
+            ask_etcd(etcd, "kv/put", key=f"varpulis/{name}".encode(), value=base64.b64decode(value))
+        cluster = Coordinators(self, count=1, workers=0, etcd=etcd)
+        sources = [f"stream S = T .emit()\n# {'a' * size}\n" for size in (2_000_000, 3_500_000, 1_500_000, 1)]
+        for count, source in enumerate(sources[1:], 2):
+            self.assertEqual(cluster.call("POST", "/api/v1/pipelines/rules/reload", {"source": source}).status, 200)
+            cluster.all[0].stop()
+            cluster.all[0].start()
+            stored = cluster.call("GET", "/api/v1/pipelines/rules/versions").json["versions"]
+            self.assertTrue([each["source"] for each in stored] == sources[:count], count)
+        self.assertEqual(cluster.call("DELETE", "/api/v1/pipelines/rules").status, 200)
+        self.assertFalse("kvs" in ask_etcd(etcd, "kv/range", key=b"varpulis/d/~parts/", range_end=b"varpulis/d0"))
 
     def test_a_directory_of_a_later_release_is_left_alone(self) -> None:
         etcd = Etcd(self)

@@ -18,7 +18,7 @@ class Deploy(SigmaSite):
         return [each["version"] for each in self.api.call("GET", "/api/v1/pipelines/rules/versions").json["versions"]]
 
     def test_a_large_set_keeps_its_state(self) -> None:
-        self.path("rules/many.yml", "---\n".join(rule(f"Rule {number}", f"author: {'a' * 400}") for number in range(2500)))
+        self.path("rules/many.yml", "---\n".join(rule(f"Rule {number}", f"author: {'a' * 1800}") for number in range(600)))
         self.deploy_and_change(self.api)
         self.check_responses_are_small(self.api)
         self.assertIn("emit(...)", str(self.api.call("GET", "/api/v1/overview/rules").json["streams"]))

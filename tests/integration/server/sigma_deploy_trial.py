@@ -8,6 +8,7 @@ import shutil
 
 from api import Api
 from clusters import DEFAULT_TIMEOUT, Cluster
+from connectors import wait_until
 from coordinators import Coordinators
 from program import main
 from sigma_site import SigmaSite
@@ -51,6 +52,7 @@ class Windows(SigmaSite):
         cluster.kill()
         cluster.start()
         cluster.wait_until_running()
+        wait_until(lambda: not cluster.ask("GET", f"workers/{owner.name}").json["takes_no_pipelines"], "a heartbeat")
         self.command(cluster, "cluster", "drain", other.name)
         cluster.wait_until_running(away_from=other)
         self.count_logon(cluster)
