@@ -17,7 +17,9 @@
 namespace varpulis::codec {
 namespace {
 
-std::string_view without_end(std::string_view line, std::string_view end = " \t\r\n") { return line.substr(0, line.find_last_not_of(end) + 1); }
+std::string_view without_end(std::string_view line, std::string_view end = " \t\r\n") {
+  return line.substr(0, line.find_last_not_of(end) + 1);
+}
 
 /// Packs the fields of one record.
 class FieldWriter {
@@ -37,7 +39,8 @@ class FieldWriter {
   }
   void add_number(std::string_view name, Number number, std::string_view text) {
     const double real = number.is_integer ? 0 : number.as_real();
-    if (declared(name) == DeclaredKind::text || real - real != 0) return add_text(name, text);  // infinity is no number of JSON
+    if (declared(name) == DeclaredKind::text || real - real != 0)
+      return add_text(name, text);  // infinity is no number of JSON
     ParsedField{.kind = ParsedField::Kind::number, .name = name, .number = number}.append_to(packed_);
   }
   void add_json(std::string_view name, std::string_view json) {
@@ -86,7 +89,8 @@ class LogMessages final : public MessageFormat {
     const bool is_sent = payload.starts_with('<');
     while (!payload.empty()) {
       std::size_t end = payload.find('\n');
-      while (is_sent && end < payload.size() && end + 1 < payload.size() && payload[end + 1] != '<') end = payload.find('\n', end + 1);
+      while (is_sent && end < payload.size() && end + 1 < payload.size() && payload[end + 1] != '<')
+        end = payload.find('\n', end + 1);
       end = std::min(end, payload.size());
       const std::string_view line = without_end(payload.substr(0, end));
       payload.remove_prefix(std::min(payload.size(), end + 1));
@@ -134,7 +138,9 @@ class LogMessages final : public MessageFormat {
       switch (field.kind) {
         case data::Kind::integer:
         case data::Kind::real: fields_.add_number(field.name, field.number, field.text); break;
-        case data::Kind::boolean: fields_.add_json(field.name, field.number.as_integer() != 0 ? "true" : "false"); break;
+        case data::Kind::boolean:
+          fields_.add_json(field.name, field.number.as_integer() != 0 ? "true" : "false");
+          break;
         case data::Kind::map:
           // JSON is passed on as it is written, so that the decoder counts what it cuts or replaces.
           fields_.add_json(field.name, field.text.empty() ? data::to_json(field.nested) : std::string(field.text));
@@ -173,7 +179,8 @@ class CsvMessages final : public MessageFormat {
       bool is_open = false;
       const char delimiter = has_header ? splitter_.delimiter() : guess_csv_delimiter(rest.substr(0, rest.find('\n')));
       const char* const end = csv_record_end(begin, end_of_text, delimiter, is_open);
-      const std::string_view record = without_end(rest.substr(0, end == nullptr ? rest.size() : static_cast<std::size_t>(end - begin)), "\r");
+      const std::string_view record =
+          without_end(rest.substr(0, end == nullptr ? rest.size() : static_cast<std::size_t>(end - begin)), "\r");
       rest.remove_prefix(end == nullptr ? rest.size() : static_cast<std::size_t>(end - begin) + 1);
       if (record.empty()) continue;
       if (end == nullptr && is_open) return records.bad(record_fault::open_quote, record);
@@ -215,7 +222,8 @@ class CsvMessages final : public MessageFormat {
         continue;
       }
       add(columns_[i], cells[i]);
-      const auto rank = static_cast<std::size_t>(std::ranges::find(own_time_fields, columns_[i]) - std::begin(own_time_fields));
+      const auto rank =
+          static_cast<std::size_t>(std::ranges::find(own_time_fields, columns_[i]) - std::begin(own_time_fields));
       if (rank >= time_rank || cells[i].is_null()) continue;
       time = cells[i].text;
       time_rank = rank;
@@ -226,12 +234,15 @@ class CsvMessages final : public MessageFormat {
   void add(const std::string& name, const CsvCell& cell) {
     const std::optional<DeclaredKind> declared = fields_.declared(name);
     const bool is_declared_number = declared == DeclaredKind::integer || declared == DeclaredKind::real;
-    if (cell.is_null() || (is_declared_number && !cell.is_quoted && is_no_value(cell.text))) return fields_.add_json(name, "null");
+    if (cell.is_null() || (is_declared_number && !cell.is_quoted && is_no_value(cell.text)))
+      return fields_.add_json(name, "null");
     if (cell.is_quoted && !is_declared_number) return fields_.add_text(name, cell.text);
-    const std::optional<Number> number = decimal_ == '.' ? plain_cell_number(cell.text) : local_cell_number(cell.text, decimal_);
+    const std::optional<Number> number =
+        decimal_ == '.' ? plain_cell_number(cell.text) : local_cell_number(cell.text, decimal_);
     const bool is_number = number && is_digit(cell.text.back()) && !is_bare_exponent(cell.text);  // not `inf`
     if (is_number) return fields_.add_number(name, *number, cell.text);
-    if (declared != DeclaredKind::text && (cell.text == "true" || cell.text == "false")) return fields_.add_json(name, cell.text);
+    if (declared != DeclaredKind::text && (cell.text == "true" || cell.text == "false"))
+      return fields_.add_json(name, cell.text);
     fields_.add_text(name, cell.text);
   }
 
