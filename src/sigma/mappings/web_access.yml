@@ -1,5 +1,7 @@
 # Web access logs: the formats `clf` and `w3c`, and JSON with the names of nginx's variables.
 name: web_access
+vars:
+  signature: [{status|exists: true, size|exists: true, method|exists: true}, {cs-uri-stem|exists: true}, {remote_addr|exists: true, http_user_agent|exists: true}]
 transformations:
   # The names of `clf` are too common to identify it.
   - type: add_condition

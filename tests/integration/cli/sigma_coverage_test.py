@@ -80,7 +80,8 @@ class Files(Rules):
         self.assertEqual(self.summary(alerting, events)["coverage"]["applicable"], len(alerting))
 
     def test_the_matching_mapping_is_suggested(self):
-        for event, name in ((SECURITY, "4688"), ({"decoder": {"name": "windows_eventchannel"}}, "Wazuh")):
+        for event, name in ((SECURITY, "4688"), ({"decoder": {"name": "windows_eventchannel"}}, "Wazuh"),
+                            ({"method": "GET", "status": 200, "size": 1}, "web_access")):
             self.write([rule({"Image": "a.exe"}, **PROCESS)], [event])
             assert_names(self.run_program("detect", "-r", "rules.yml", "events.jsonl", "--pipeline", "none").stderr, "warning", "--pipeline auto", name)
 
