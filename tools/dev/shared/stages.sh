@@ -34,6 +34,7 @@ stage_sigma() {
   [ -n "${VARPULIS_SIGMA_RULES:-}" ] || fail "no rules specified. Hint: set VARPULIS_SIGMA_RULES to a checkout of SigmaHQ/sigma"
   require build clients test
   sigma_converter
+  cluster_servers
   build ci product
   suite ci --kinds trials '^sigma_.*_trial$'
 }
