@@ -153,7 +153,8 @@ Result<Detection> mapped_source_condition(const Draft& rule, const Detection& de
     VARPULIS_CHECK(mapping.pipeline.apply(blank));
   }
   any.operands.front().operands.emplace_back(negated(std::move(recognized))).is_boilerplate = true;
-  const bool has_known_layout = !has_channel && !rule.source.product.empty() && any.operands.size() > 1;
+  const bool has_known_layout =
+      !has_channel && !rule.source.product.empty() && !rule.source.service.empty() && any.operands.size() > 1;
   if (has_known_layout) any.operands.front().operands.push_back(relevance_condition(detection));
   simplify(any);
   return any;

@@ -32,8 +32,12 @@ transformations:
         replacement: '*/logs/\1'
       - type: replace_string
         field_name_conditions: [{type: include_fields, fields: [gcp.audit.method_name]}]
-        regex: '^(?:v\*\.)?([Cc]ompute\.)'
+        regex: '^([Cc]ompute\.)'
         replacement: '*.\1'
+      - type: replace_string
+        field_name_conditions: [{type: include_fields, fields: [gcp.audit.method_name]}]
+        regex: '^v\*\.([Cc]ompute\.)'
+        replacement: 'beta.\1'
       # The Reports API names the application, not its service.
       - type: map_string
         field_name_conditions: [{type: include_fields, fields: [eventService, protoPayload.serviceName, protoPayload.Servicename]}]

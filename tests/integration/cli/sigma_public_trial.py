@@ -105,10 +105,13 @@ class Public(Oracle):
 
         texts = [file.read_text() for file in self.rules]
         chance, counts = random.Random(4), []
+        # This rule only excludes addresses. pySigma reports every unrelated event, which the mappings prevent.
+        (exclusion,) = (text for text in texts if "title: Publicly Accessible RDP Service" in text)
         for is_windows in (True, False):
-            group = [text for text in texts if ("product: windows" in text) == is_windows]
+            group = [text for text in texts if ("product: windows" in text) == is_windows and text != exclusion]
             for begin in range(0, len(group), 100):
                 counts += self.compare(chance, group[begin:begin + 100], sysmon_pipeline() + windows_logsource_pipeline())
+        counts += self.compare(chance, [exclusion], sysmon_pipeline(), "--pipeline", "none")
         print(f"{len(counts)} of {len(texts)} rules compared; {sum(map(bool, counts))} raised {sum(counts)} alerts")
         self.assertGreater(sum(map(bool, counts)), 0.85 * len(texts))
 
