@@ -44,6 +44,7 @@ struct TaskInput::Request {
       : marks(std::move(before)), responses(tasks), done(std::move(then)) {}
 
   live::PeerMarks marks;
+  std::vector<std::uint32_t> addressed;  // the tasks that have a part
   PartResponses responses;
   Done done;
   std::atomic<std::size_t> pending = 1;  // the parts, and take() itself
@@ -77,6 +78,7 @@ void TaskInput::take(const std::vector<std::string_view>& events, const live::Re
     const MutexLock again(mutex_);
     marks_.retract_after(limit);
   }
+  begin(*request, split);
   for (std::uint32_t task = 0; task < tasks_; ++task) {
     const live::SplitRequest::Part& part = split.parts[task];
     if (!part.has_events) {
@@ -92,13 +94,22 @@ void TaskInput::take(const std::vector<std::string_view>& events, const live::Re
   finish(*request);
 }
 
+void TaskInput::begin(Request& request, const live::SplitRequest& split) {
+  const MutexLock lock(mutex_);
+  for (std::uint32_t task = 0; task < tasks_; ++task) {
+    if (split.parts[task].elements.empty()) continue;
+    request.addressed.push_back(task);
+    ++mark_calls_[task].open_requests;
+  }
+}
+
 void TaskInput::finish(Request& request) {
   if (--request.pending > 0) return;
   Result<Taken> response = combined_response(request.responses);
-  if (response && !response->is_conflict) {
-    const MutexLock lock(mutex_);
-    marks_.merge(request.marks);
-  }
+  MutexLock lock(mutex_);
+  if (response && !response->is_conflict) marks_.merge(request.marks);
+  for (const std::uint32_t task : request.addressed) --mark_calls_[task].open_requests;
+  lock.unlock();
   std::exchange(request.done, nullptr)(std::move(response));
 }
 
@@ -107,6 +118,8 @@ void TaskInput::send_marks() {
     std::vector<std::string> marks;
     MutexLock lock(mutex_);
     if (mark_calls_[task].pending > 0) continue;
+    // The part has carried these marks. Repeated after its events, they would restart the idle timeout of their types.
+    if (mark_calls_[task].open_requests > 0 && !mark_calls_[task].has_failed) continue;
     if (std::exchange(mark_calls_[task].has_failed, false)) marks_.forget(task);
     marks_.flush(task, [&marks](std::uint32_t /*task*/, std::string_view record) {
       marks.push_back(live::request_mark(record));

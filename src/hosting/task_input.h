@@ -6,7 +6,8 @@
 
 namespace varpulis::live {
 class RequestSplitter;
-}
+struct SplitRequest;
+}  // namespace varpulis::live
 
 namespace varpulis::hosting {
 
@@ -31,11 +32,13 @@ class TaskInput : public std::enable_shared_from_this<TaskInput> {
   /// The calls to one task that carry only marks. No client waits for them.
   struct MarkCalls {
     std::uint32_t pending = 0;
+    std::uint32_t open_requests = 0;  // with a part for the task
     bool has_failed = false;
   };
 
   TaskInput(const plan::Plan& plan, std::uint32_t tasks, std::unique_ptr<live::RequestSplitter> splitter, Send send);
   void send_marks(std::uint32_t task, const std::vector<std::string_view>& marks);
+  void begin(Request& request, const live::SplitRequest& split);
   void finish(Request& request);
 
   const std::uint32_t tasks_;

@@ -22,7 +22,8 @@ class TaskInputTest : public testing::Test {
                               [this](std::uint32_t task, const auto& elements, const auto& /*keys*/, const auto& done) {
                                 if (refusing_.contains(task)) return done(Error(ErrorCode::limit_exceeded, "full"));
                                 got_[task].insert(got_[task].end(), elements.begin(), elements.end());
-                                done(Taken());
+                                if (holds_responses_) held_.emplace_back(done);
+                                else done(Taken());
                               });
   }
 
@@ -50,6 +51,8 @@ class TaskInputTest : public testing::Test {
 
   std::shared_ptr<TaskInput> input_;
   std::set<std::uint32_t> refusing_;
+  bool holds_responses_ = false;
+  std::vector<TaskInput::Done> held_;
   std::array<std::vector<std::string>, tasks> got_;
 
  private:
@@ -83,6 +86,21 @@ TEST_F(TaskInputTest, quiet_tasks_get_their_marks_later_and_after_a_failure) {
   got_ = {};
   input_->send_marks();
   EXPECT_EQ(marks_at(now), 0U);
+}
+
+TEST_F(TaskInputTest, no_earlier_mark_follows_an_unanswered_request) {
+  ASSERT_TRUE(take({start(1, now - 300)}));
+  holds_responses_ = true;
+  const std::vector<std::string> events = starts();
+  input_->take({events.begin(), events.end()}, {}, {now * ns_per_s}, [](const auto& /*response*/) {});
+  holds_responses_ = false;
+  got_ = {};
+  input_->send_marks();
+  EXPECT_EQ(marks_at(now - 300), 0U);
+  for (const TaskInput::Done& done : held_) done(Taken());
+  ASSERT_TRUE(take({start(1, now + 1)}));
+  input_->send_marks();
+  EXPECT_EQ(marks_at(now + 1), tasks - 1);
 }
 
 TEST_F(TaskInputTest, a_clock_that_is_ahead_advances_no_task) {
