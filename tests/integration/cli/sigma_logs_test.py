@@ -149,6 +149,11 @@ class Mappings(Logs):
     def test_other_events_reach_all_rules(self):
         event = {"timestamp": TIME, "host": "a", "path": "/", "status": 1, "size": 2, "category": "Administrative", "eventType": "x", "uid": 0}
         self.assertEqual(len(self.detect([rule(source, {"absent": None}) for source in SEARCHES], event)), len(SEARCHES))
+        # An exclusion for a mapped product and service also needs its field.
+        exclusions = [rule(source, {"absent": 1}, "not s") for source in SEARCHES]
+        general = [source for source in SEARCHES if source.startswith("/") or source.endswith("/") or source == "linux//sshd"]
+        self.assertCountEqual([source for source, _ in self.detect(exclusions, event)], general)
+        self.assertEqual(len(self.detect(exclusions, event | {"absent": 2})), len(SEARCHES))
 
     def test_workspace_events_in_cloud_logging(self):
         event = google(serviceName="admin.googleapis.com", methodName="m", metadata={"event": [{"eventName": "DELETE_ROLE"}]})
