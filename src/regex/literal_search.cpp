@@ -10,6 +10,7 @@ constexpr char16_t start_symbol = 1, end_symbol = 2;
 
 // Each transition waits for the previous one, so a long text is searched in several lanes at once.
 constexpr std::size_t search_lanes = 4, lane_bytes_min = 16;
+constexpr std::size_t search_block_bytes = 2048;
 
 }  // namespace
 
@@ -19,6 +20,7 @@ LiteralSearch::LiteralSearch(const std::vector<Literals>& sets, bool ignores_asc
   build_trie(words);
   table_states_ = std::clamp<std::size_t>(table_states, 1, label_.size());
   link_failures();
+  for (std::size_t byte = 0; byte < row_of_.size(); ++byte) row_of_[byte] = symbol_of_[byte] * table_states_;
 }
 
 std::vector<LiteralSearch::Word> LiteralSearch::encode(const std::vector<Literals>& sets, bool ignores_ascii_case) {
@@ -94,29 +96,31 @@ std::uint32_t LiteralSearch::step(std::uint32_t state, char16_t symbol) const {
   return table_[symbol * table_states_ + state];
 }
 
-void LiteralSearch::report(std::uint32_t output, Matches& matches) const {
-  for (; output != 0 && !matches.is_reported[output]; output = outputs_[output].suffix) {
-    matches.is_reported[output] = true;
+inline void LiteralSearch::report(std::uint32_t output, Matches& matches) const {
+  for (; output != 0 && matches.is_reported[output] == 0; output = outputs_[output].suffix) {
+    matches.is_reported[output] = 1;
     matches.outputs.push_back(output);
     for (std::uint32_t i = outputs_[output].begin; i < outputs_[output].end; ++i) matches.sets.push_back(sets_[i]);
   }
 }
 
-void LiteralSearch::find(std::string_view text, Matches& matches) const {
-  for (const std::uint32_t output : matches.outputs) matches.is_reported[output] = false;
-  matches.is_reported.resize(outputs_.size());
-  matches.outputs.clear();
-  matches.sets.clear();
-  std::uint32_t state = step(0, start_symbol);
-  report(output_of_[state], matches);
+template <bool IsAllInTable>
+std::uint32_t LiteralSearch::search_block(std::uint32_t state, std::string_view text, Matches& matches) const {
+  // Where short literals end is unpredictable, so they are collected without a branch. A byte adds at most two.
+  std::array<std::uint32_t, 2 * search_block_bytes> found;
+  std::size_t count = 0;
   const std::uint32_t* const table = table_.data();
   const std::uint32_t* const output_of = output_of_.data();
   const std::size_t table_states = table_states_;
+  const auto next = [&](std::uint32_t at, char c) {
+    const auto byte = static_cast<unsigned char>(c);
+    return IsAllInTable || at < table_states ? table[row_of_[byte] + at] : step(at, symbol_of_[byte]);
+  };
   const auto advance = [&](std::uint32_t& at, char c) {
-    const char16_t symbol = symbol_of_[static_cast<unsigned char>(c)];
-    const std::uint32_t* const row = table + symbol * table_states;
-    at = at < table_states ? row[at] : step(at, symbol);
-    if (output_of[at] != 0) report(output_of[at], matches);
+    at = next(at, c);
+    const std::uint32_t output = output_of[at];
+    found[count] = output;
+    count += output != 0 ? 1U : 0U;
   };
   if (const std::size_t length = text.size() / search_lanes; length >= lane_bytes_min) {
     std::array<std::uint32_t, search_lanes> ends{state};
@@ -130,13 +134,29 @@ void LiteralSearch::find(std::string_view text, Matches& matches) const {
       std::uint32_t from_root = 0;
       for (std::size_t i = 0; i < length && state != from_root; ++i) {
         advance(state, text[lane * length + i]);
-        advance(from_root, text[lane * length + i]);
+        from_root = next(from_root, text[lane * length + i]);
       }
       if (state == from_root) state = ends[lane];
     }
     text.remove_prefix(search_lanes * length);
   }
   for (const char c : text) advance(state, c);
+  for (std::size_t i = 0; i < count; ++i) report(found[i], matches);
+  return state;
+}
+
+void LiteralSearch::find(std::string_view text, Matches& matches) const {
+  for (const std::uint32_t output : matches.outputs) matches.is_reported[output] = 0;
+  matches.is_reported.resize(outputs_.size());
+  matches.outputs.clear();
+  matches.sets.clear();
+  std::uint32_t state = step(0, start_symbol);
+  report(output_of_[state], matches);
+  for (std::size_t at = 0; at < text.size(); at += search_block_bytes) {
+    const std::string_view block = text.substr(at, search_block_bytes);
+    state = table_states_ == label_.size() ? search_block<true>(state, block, matches)
+                                           : search_block<false>(state, block, matches);
+  }
   report(output_of_[step(state, end_symbol)], matches);
 }
 

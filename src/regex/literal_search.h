@@ -26,7 +26,7 @@ class LiteralSearch {
   struct Matches {
     std::vector<std::uint32_t> sets;  // indexes of the sets with a literal in the text; may repeat
     std::vector<std::uint32_t> outputs;
-    std::vector<bool> is_reported;  // by output
+    std::vector<std::uint8_t> is_reported;  // by output
   };
 
   LiteralSearch(const std::vector<Literals>& sets, bool ignores_ascii_case,
@@ -46,6 +46,9 @@ class LiteralSearch {
   void build_trie(const std::vector<Word>& words);
   void link_failures();
   [[nodiscard]] std::uint32_t step(std::uint32_t state, char16_t symbol) const;
+  /// Continues from `state` through a text of at most one block, and returns the state at its end.
+  template <bool IsAllInTable>
+  [[nodiscard]] std::uint32_t search_block(std::uint32_t state, std::string_view text, Matches& matches) const;
   void report(std::uint32_t output, Matches& matches) const;
 
   std::array<char16_t, 256> symbol_of_{};  // 0: no literal contains the byte
@@ -55,6 +58,7 @@ class LiteralSearch {
   std::vector<std::uint32_t> first_child_, failure_, output_of_;
   std::size_t table_states_ = 0;
   std::vector<std::uint32_t> table_;  // by symbol, then state: frequent states share cache lines
+  std::array<std::size_t, 256> row_of_{};  // by byte: where its symbol begins in table_
   std::vector<Output> outputs_;       // index 0 means none
   std::vector<std::uint32_t> sets_;
 };

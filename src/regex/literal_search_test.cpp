@@ -57,7 +57,7 @@ TEST(LiteralSearch, finds_literals_of_any_length_anywhere_in_long_texts) {
   std::mt19937 random(4);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   LiteralSearch::Matches matches;
   for (std::uint32_t round = 0; round < 1000; ++round) {
-    const std::string text = "a" + random_word(random, {"a", "b", "aaaa", "c"}, 200);
+    const std::string text = "a" + random_word(random, {"a", "b", "aaaa", "c"}, round % 4 == 0 ? 5000 : 200);
     std::vector<Literals> sets(1 + random() % 12);
     std::set<std::uint32_t> expected;
     for (std::uint32_t set = 0; set < sets.size(); ++set) {
