@@ -1,6 +1,7 @@
 #include "runtime/prefilter_batch.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "data/text.h"
 
@@ -19,6 +20,13 @@ bool has_only_ascii(std::string_view text) {
   unsigned char all = 0;
   for (const char c : text) all |= static_cast<unsigned char>(c);
   return all < 0x80;
+}
+
+/// Paths and command lines differ mostly at their ends.
+std::size_t hash_of_end(std::string_view text) {
+  constexpr std::size_t hashed_bytes_max = 16;
+  const std::string_view end = text.substr(text.size() - std::min(text.size(), hashed_bytes_max));
+  return std::hash<std::string_view>()(end) + text.size();
 }
 
 bool is_within(const data::Bitmap& part, const data::Bitmap& whole) {
@@ -73,8 +81,8 @@ class PrefilterBatch::Values {
       const data::ColumnPtr column = shared_.expression->evaluate(rows, context);
       for (const catalog::Suspect& suspect : suspects) add_hit(0, rows.row(suspect.row));
       if (shared_.role == Role::test) add_truth(*column, rows);
-      else if (shared_.search && column->is_coded()) search_dictionary(*column, rows);
-      else if (shared_.search) search_rows(*column, rows);
+      else if (shared_.search && column->kind == data::ColumnKind::text) search_texts(*column, rows);
+      else if (shared_.search) search_values(*column, rows);
     }
     if (shared_.role == Role::remarks) known_ |= mask;
   }
@@ -100,27 +108,41 @@ class PrefilterBatch::Values {
     return true;
   }
 
-  void add_matches(const std::vector<std::uint32_t>& sets, std::uint32_t row, bool is_string) {
+  void add_matches(std::span<const std::uint32_t> sets, std::uint32_t row, bool is_string) {
     known_.set(row);
     if (is_string) strings_.set(row);
     for (const std::uint32_t set : sets) add_hit(set, row);
   }
 
-  void search_dictionary(const data::Column& column, const data::Rows& rows) {
-    std::vector<std::optional<std::vector<std::uint32_t>>> by_code(column.different->rows);
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-      auto& sets = by_code[column.codes[i]];
-      if (!sets && search(column.texts[i].view())) sets = matches_.sets;
-      if (sets) add_matches(*sets, rows.row(i), true);
-    }
-  }
-
-  void search_rows(const data::Column& column, const data::Rows& rows) {
+  /// Most fields of a log repeat a few values, so a small table remembers the results of earlier rows.
+  void search_texts(const data::Column& column, const data::Rows& rows) {
+    struct Searched {
+      const data::TextView* text = nullptr;
+      std::size_t begin = 0, count = 0;  // in `sets`
+    };
+    std::vector<Searched> table(std::bit_ceil(rows.size()));
+    std::vector<std::uint32_t> sets;
+    const bool is_coded = column.is_coded();
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (column.is_absent(i)) {
         known_.set(rows.row(i));
-      } else if (column.kind == data::ColumnKind::text) {
-        if (search(column.texts[i].view())) add_matches(matches_.sets, rows.row(i), true);
+        continue;
+      }
+      const data::TextView& text = column.texts[i];
+      Searched& entry = table[(is_coded ? column.codes[i] : hash_of_end(text.view())) & (table.size() - 1)];
+      if (entry.text == nullptr || *entry.text != text) {
+        if (!search(text.view())) continue;
+        entry = {.text = &text, .begin = sets.size(), .count = matches_.sets.size()};
+        sets.insert(sets.end(), matches_.sets.begin(), matches_.sets.end());
+      }
+      add_matches(std::span(sets).subspan(entry.begin, entry.count), rows.row(i), true);
+    }
+  }
+
+  void search_values(const data::Column& column, const data::Rows& rows) {
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (column.is_absent(i)) {
+        known_.set(rows.row(i));
       } else {
         const data::Value value = column.value(i);
         if (value.kind() == data::Kind::array || value.kind() == data::Kind::map) continue;
