@@ -19,8 +19,7 @@ void append_value_lines(std::string& out, const data::Value& value) {
   }
 }
 
-std::string_view raw_line_of(const data::Batch& batch, std::size_t row) {
-  const data::Column* const column = batch.find(data::raw_line_field);
+std::string_view raw_line_of(const data::Column* column, std::size_t row) {
   const bool has_line =
       column != nullptr && column->kind == data::ColumnKind::text && !column->is_missing(row) && !column->is_null(row);
   return has_line ? column->texts[row].view() : std::string_view();
@@ -33,21 +32,37 @@ void drop_if_in_line(std::string& out, std::size_t begin, std::string_view line)
   if (line.substr(0, searched_bytes_max).find(value) != std::string_view::npos) out.resize(begin);
 }
 
-void append_event_text(std::string& out, const data::Batch& batch, std::size_t row) {
-  const std::size_t before = out.size();
-  const std::string_view line = raw_line_of(batch, row);
-  if (!line.empty()) out.append(line) += '\n';
-  batch.for_each_field(row, [&](std::size_t index) {
-    const data::Column& column = *batch.columns[index];
-    const std::string_view name = batch.schema->name(index);
-    if (column.is_null(row) || name.starts_with('#') || name.starts_with("prev(")) return;  // internal columns
-    const std::size_t begin = out.size();
-    if (column.kind == data::ColumnKind::text) out.append(column.texts[row].view()) += '\n';
-    else append_value_lines(out, column.value(row));
-    if (!line.empty()) drop_if_in_line(out, begin, line);
-  });
-  if (out.size() > before) out.pop_back();
-}
+/// Looks up the columns of a batch once for all its rows.
+class EventTextWriter {
+ public:
+  explicit EventTextWriter(const data::Batch& batch) : batch_(batch), raw_lines_(batch.find(data::raw_line_field)) {
+    columns_.reserve(batch.columns.size());
+    for (std::size_t i = 0; i < batch.columns.size(); ++i) {
+      const std::string_view name = batch.schema->name(i);
+      columns_.push_back(name.starts_with('#') || name.starts_with("prev(") ? nullptr : batch.columns[i].get());
+    }
+  }
+
+  [[gnu::flatten]] void append(std::string& out, std::size_t row) const {
+    const std::size_t before = out.size();
+    const std::string_view line = raw_line_of(raw_lines_, row);
+    if (!line.empty()) out.append(line) += '\n';
+    batch_.for_each_field(row, [&](std::size_t index) {
+      const data::Column* const column = columns_[index];
+      if (column == nullptr || column->is_null(row)) return;
+      const std::size_t begin = out.size();
+      if (column->kind == data::ColumnKind::text) out.append(column->texts[row].view()) += '\n';
+      else append_value_lines(out, column->value(row));
+      if (!line.empty()) drop_if_in_line(out, begin, line);
+    });
+    if (out.size() > before) out.pop_back();
+  }
+
+ private:
+  const data::Batch& batch_;
+  const data::Column* raw_lines_;
+  std::vector<const data::Column*> columns_;  // null for internal ones
+};
 
 class EventText final : public Node {
  public:
@@ -57,10 +72,11 @@ class EventText final : public Node {
     column->kind = data::ColumnKind::text;
     column->rows = static_cast<std::uint32_t>(scope.size());
     column->texts.resize(scope.size());
+    const EventTextWriter writer(*scope.rows.batch);
     std::string lines;
     for (std::size_t i = 0; i < scope.size(); ++i) {
       lines.clear();
-      append_event_text(lines, *scope.rows.batch, scope.rows.row(i));
+      writer.append(lines, scope.rows.row(i));
       column->texts[i] = arena->add(lines);
     }
     column->owners.push_back(std::move(arena));
@@ -85,7 +101,7 @@ ExpressionPtr event_text() { return std::make_shared<EventText>(); }
 
 data::Value event_text_value(const data::Batch& batch, std::size_t row) {
   std::string lines;
-  append_event_text(lines, batch, row);
+  EventTextWriter(batch).append(lines, row);
   return data::Value::text(lines);
 }
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <span>
 
 namespace varpulis::functions {
@@ -65,13 +67,29 @@ void append_utf8(std::string& out, std::uint32_t character) {
 
 bool is_letter(char c, char first) { return static_cast<unsigned char>(c - first) < 26; }
 
-// Both loops run on vectors.
 bool map_ascii(char* to, std::string_view text, char first) {
-  unsigned char all = 0;
-  for (const char c : text) all |= static_cast<unsigned char>(c);
-  if (all >= 0x80) return false;
-  for (std::size_t i = 0; i < text.size(); ++i) to[i] = static_cast<char>(text[i] ^ (is_letter(text[i], first) ? 0x20 : 0));
-  return true;
+  using Block [[gnu::vector_size(16)]] = unsigned char;
+  if (text.size() < sizeof(Block)) {
+    unsigned char all = 0;
+    for (const char c : text) {
+      all |= static_cast<unsigned char>(c);
+      *to++ = static_cast<char>(c ^ (is_letter(c, first) ? 0x20 : 0));
+    }
+    return all < 0x80;
+  }
+  Block all{};
+  const auto convert = [&](std::size_t at) {
+    Block block;
+    std::memcpy(&block, text.data() + at, sizeof block);
+    all |= block;
+    block ^= std::bit_cast<Block>(block - static_cast<unsigned char>(first) < 26) & 0x20;
+    std::memcpy(to + at, &block, sizeof block);
+  };
+  const std::size_t last = text.size() - sizeof(Block);  // may overlap the block before it
+  for (std::size_t at = 0; at < last; at += sizeof(Block)) convert(at);
+  convert(last);
+  const auto halves = std::bit_cast<std::array<std::uint64_t, 2>>(all);
+  return ((halves[0] | halves[1]) & 0x8080'8080'8080'8080U) == 0;
 }
 
 void append_mapped(std::string& out, std::string_view text, char ascii_first, std::span<const Run> runs) {

@@ -18,8 +18,8 @@ std::vector<Value> pool(Kind kind) {
     case Kind::integer: return values({0, 7, -3, 2, INT64_MAX, INT64_MIN, std::int64_t{9007199254740993}});
     case Kind::real: return values({0.0, -0.0, 2.5, -2.5, 0.49999999999999994, 1e300, -9.3e18, std::nan(""), HUGE_VAL, -HUGE_VAL, 7.0});
     case Kind::text:
-      return values({"", "a", "Ab", "pump", "ump", "ÀÉ straße", "a text that does not fit inline", "does", "2024-02-29T10:30:15Z", "1969-12-31 23:59:59",
-                     "2024-13-01"});
+      return values({"", "a", "Ab", "pump", "ump", "ÀÉ straße", "a text that does not fit inline", "does",
+                     "İSTANBUL ıſ ÀÉ STRAẞE", "2024-02-29T10:30:15Z", "1969-12-31 23:59:59", "2024-13-01"});
     case Kind::boolean: return values({true, false});
     case Kind::timestamp: return {Value::timestamp({0}), Value::timestamp({-1}), Value::timestamp({1709202615'000000000}), Value::timestamp(EventTime::min())};
     case Kind::duration: return {Value::duration(0), Value::duration(90'000'000'000)};

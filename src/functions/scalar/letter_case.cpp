@@ -45,12 +45,16 @@ ColumnPtr columns(ColumnArguments arguments, std::size_t rows) {
   std::string mapped;
   for (std::size_t row = 0; row < rows; ++row) {
     const std::string_view from = text.texts[row].view();
-    mapped.resize(from.size());
-    if (!Case::ascii(mapped.data(), from)) {
-      mapped.clear();
-      Case::append(mapped, from);
+    std::array<char, data::TextView::inline_max> inline_text{};
+    char* const to = from.size() <= inline_text.size() ? inline_text.data() : arena->allocate(from.size());
+    if (Case::ascii(to, from)) {
+      result->texts[row] = data::TextView({to, from.size()});
+      continue;
     }
-    result->texts[row] = arena->add(mapped);
+    mapped.clear();
+    Case::append(mapped, from);
+    if (mapped.size() > from.size()) result->texts[row] = arena->add(mapped);
+    else result->texts[row] = data::TextView({to, mapped.copy(to, mapped.size())});
   }
   if (!arena->empty()) result->owners.push_back(std::move(arena));
   return finish(std::move(result));

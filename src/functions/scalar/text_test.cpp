@@ -49,6 +49,20 @@ TEST(Text, case_mapping_leaves_what_is_not_utf8) {
   EXPECT_EQ(out, "A\xC3\xE1\xBA" "B\xFF\x80");
 }
 
+TEST(Text, ascii_case_mapping_handles_every_byte_at_every_position) {
+  for (std::size_t size = 1; size < 36; ++size) {
+    for (std::size_t i = 0; i < size * 256; ++i) {
+      const std::size_t at = i / 256, byte = i % 256;
+      std::string text(size, 'q'), lower = text, upper(size, 'Q'), out(size, '?');
+      text[at] = static_cast<char>(byte);
+      lower[at] = static_cast<char>(byte >= 'A' && byte <= 'Z' ? byte + 32 : byte);
+      upper[at] = static_cast<char>(byte >= 'a' && byte <= 'z' ? byte - 32 : byte);
+      ASSERT_EQ(lower_ascii(out.data(), text) ? out : "", byte < 128 ? lower : "");
+      ASSERT_EQ(upper_ascii(out.data(), text) ? out : "", byte < 128 ? upper : "");
+    }
+  }
+}
+
 TEST(Text, split_and_join) {
   check({{"split", {"a,b,,c", ","}, "[Str(\"a\"), Str(\"b\"), Str(\"\"), Str(\"c\")]"},
          {"split", {"", ","}, "[Str(\"\")]"},
