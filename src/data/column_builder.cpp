@@ -130,10 +130,9 @@ void ColumnBuilder::duration(std::size_t row, std::uint64_t ns) { store_word(row
 
 void ColumnBuilder::text(std::size_t row, std::string_view text) {
   if (text.size() <= TextView::inline_max) return text_view(row, text);
-  if (!prepare(row, ColumnKind::text)) return append_dynamic(row, Value::text(text));
+  if (regular_ != Regular::texts && !prepare(row, ColumnKind::text)) return append_dynamic(row, Value::text(text));
   if (!arena_) arena_ = std::make_shared<TextArena>();
-  texts_.push_back(arena_->add(text));
-  mark_present();
+  text_view(row, arena_->store(text));
 }
 
 void ColumnBuilder::irregular_text_view(std::size_t row, std::string_view text) {

@@ -10,7 +10,9 @@ std::string fingerprint(std::string_view bytes) {
 }
 
 void append_bytes(std::string& bytes, std::uint64_t number) {
-  for (unsigned shift = 0; shift < 64; shift += 8) bytes.push_back(static_cast<char>(number >> shift & 0xff));
+  char encoded[sizeof number];
+  for (std::size_t i = 0; i < sizeof number; ++i) encoded[i] = static_cast<char>(number >> 8 * i & 0xff);
+  bytes.append(encoded, sizeof encoded);
 }
 
 void append_bytes(std::string& bytes, std::string_view text) {
