@@ -35,6 +35,31 @@ bool is_plain(const char* text, std::size_t size) {
   return (found | is_special(word)) == 0;
 }
 
+#if VARPULIS_HAS_BLOCKS
+/// The longest text that write_with_backslashes() accepts.
+constexpr std::size_t backslashed_bytes_max = 1024;
+
+/// Escapes quotes and backslashes, which fill Windows paths. Requires room for twice the text and a block.
+/// Returns the end, or null if the text has a control character.
+char* write_with_backslashes(char* at, std::string_view text) {
+  std::array<char, backslashed_bytes_max + block::size> padded;
+  char* const end = padded.data() + text.copy(padded.data(), text.size());
+  block::store(end, block::all(' '));
+  const char* from = padded.data();
+  for (; from < end; from += block::size, at += block::size) {
+    const block::Bytes bytes = block::load(from);
+    if (block::places(block::is_control(bytes)) != 0) return nullptr;
+    block::store(at, bytes);
+    for (auto left = block::places(block::is_quote_or_backslash(bytes)); left != 0; left = block::but_first(left)) {
+      const std::uint32_t i = block::first(left);
+      at[i] = '\\';
+      block::store(++at + i, block::load(from + i));
+    }
+  }
+  return at - (from - end);
+}
+#endif
+
 /// A text that is written again and again: copied by blocks of a fixed size, as a call for each few bytes would cost more than they do.
 class Phrase {
  public:
@@ -258,6 +283,12 @@ class JsonLinesWriter final : public OutputWriter {
   }
   [[gnu::noinline]] char* write_any_text(char* at, std::string_view text) {
     if (is_plain(text.data(), text.size())) return put(put(put(with_room(at, text.size()), "\""), text), "\"");
+#if VARPULIS_HAS_BLOCKS
+    if (text.size() <= backslashed_bytes_max) {
+      at = with_room(at, 2 * text.size() + block::size);
+      if (char* const end = write_with_backslashes(put(at, "\""), text)) return put(end, "\"");
+    }
+#endif
     scratch_.clear();
     data::append_json_text(scratch_, text);
     return put(with_room(at, scratch_.size()), scratch_);

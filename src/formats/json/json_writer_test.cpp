@@ -40,6 +40,20 @@ TEST(JsonWriter, writes_one_object_per_line) {
       "\n");
 }
 
+TEST(JsonWriter, escapes_strings_of_every_length) {
+  const std::vector<std::vector<std::string_view>> cycles = {
+      {R"(\\)"}, {"a", R"(\")", "é", "b", R"(\\)", R"(\\)"}, {"0123456789abcdefgh", R"(\\)"}};
+  for (const auto& cycle : cycles) {
+    std::string escaped, lines;
+    for (std::size_t i = 0; escaped.size() < 2200; ++i) {
+      escaped += cycle[i % cycle.size()];
+      lines += R"({"event_type": "T", "timestamp": "1970-01-01T00:00:00Z", )";
+      lines += fmt::format(R"("a": "{0}", "b": "{0}\u001f"}})", escaped) + '\n';
+    }
+    EXPECT_TRUE(write_all(testing::text_options(lines)) == lines) << cycle.front();
+  }
+}
+
 TEST(JsonWriter, copies_numbers_that_are_dear_to_write) {
   std::string text = "price,place\n";
   for (int i = 0; i < 20; ++i) text += fmt::format("{}.25,{}.5200066\n", i, i);
