@@ -35,7 +35,7 @@ static_assert(std::size(system_names) == static_cast<std::size_t>(SystemField::n
 
 /// Unrolled, so that each comparison is with a constant.
 template <std::string_view SystemNames::* Spelling, std::size_t Index = 0>
-SystemField find_system_name(std::string_view name) {
+[[gnu::flatten]] SystemField find_system_name(std::string_view name) {
   if constexpr (Index == std::size(system_names)) {
     return SystemField::none;
   } else {
@@ -96,7 +96,7 @@ void FlatEvent::begin(codec::LogRecord& record, bool needs_only_time) {
   guids_used_ = 0;
 }
 
-void FlatEvent::add_member(std::string_view name, std::string_view text) {
+[[gnu::flatten]] void FlatEvent::add_member(std::string_view name, std::string_view text) {
   if (const SystemField field = flat_field(name); field != SystemField::none) return set(field, text);
   // The member stays, because it may be an item that only has the same name.
   if (const SystemField field = nxlog_field(name); get(field).empty()) set(field, text);
@@ -136,7 +136,7 @@ void FlatEvent::write_item(std::string_view name, std::string_view text) {
   if (name.ends_with("Guid") || name.ends_with("GUID")) text = canonical_guid(text);
   else if (const std::size_t zeros = hex_padding(text); zeros > 0 && names_hex_number(name))
     text = keep_joined(*record_, "0x", text.substr(2 + zeros));
-  record_->add({.name = name, .text = text, .in_line = begins_within(text, shared_)});
+  record_->add_text(name, text, begins_within(text, shared_));
 }
 
 std::string_view FlatEvent::time() const {
@@ -170,7 +170,7 @@ std::string_view FlatEvent::time() const {
     }
     write_item(is_reserved_field(name) ? keep_joined(*record_, "EventData_", name) : name, text);
   }
-  if (!unnamed_.empty()) record_->add({.name = "Data", .text = std::string_view(unnamed_).substr(1), .in_line = false});
+  if (!unnamed_.empty()) record_->add_text("Data", std::string_view(unnamed_).substr(1), false);
   for (auto& [name, value] : values_) record_->add_json(name, {}, std::move(value));
 }
 

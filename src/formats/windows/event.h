@@ -51,7 +51,11 @@ class FlatEvent {
   }
   [[nodiscard]] std::string_view get(SystemField field) const { return system_[static_cast<std::size_t>(field)]; }
   /// An item of `EventData` or `UserData`. Items without a name are joined.
-  void add_item(std::string_view name, std::string_view text) { items_.emplace_back(name, text); }
+  [[gnu::flatten]] void add_item(std::string_view name, std::string_view text) {
+    Item& item = items_.emplace_back();  // in place, as in LogRecord::add_text()
+    item.first = name;
+    item.second = text;
+  }
   [[nodiscard]] std::size_t item_count() const { return items_.size(); }
   /// Renames an item; at item_count(), adds an empty one.
   void name_item(std::size_t index, std::string_view name) {

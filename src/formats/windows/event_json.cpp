@@ -33,14 +33,14 @@ std::string_view EventJsonReader::read(std::string_view json, codec::ReadCounts&
   return event_.is_satisfied() || take('\n') ? "" : "invalid JSON: unexpected text after the object";
 }
 
-bool EventJsonReader::take(char c) {
+inline bool EventJsonReader::take(char c) {
   scanner_.skip_space();
   if (*scanner_.at != c) return false;
   ++scanner_.at;
   return true;
 }
 
-bool EventJsonReader::string(std::string_view& text) {
+inline bool EventJsonReader::string(std::string_view& text) {
   char* const begin = buffer_.data() + (scanner_.at - buffer_.data());
   codec::JsonScanner::Text scanned;
   if (!scanner_.text(scanned)) return false;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "codec/same_bytes.h"
 #include "formats/windows/evtx_bytes.h"
 
 namespace varpulis::formats::windows {
@@ -19,7 +20,7 @@ char* pack_number(char* out, auto number) {
 char* pack_text(char* out, std::string_view text) {
   out = pack_number(out, static_cast<std::uint8_t>(std::min(text.size(), packed_long_size)));
   if (text.size() >= packed_long_size) out = pack_number(out, static_cast<std::uint32_t>(text.size()));
-  return std::ranges::copy(text, out).out;
+  return out + text.copy(out, text.size());
 }
 
 std::string_view unpack_text(EvtxCursor& cursor) {
@@ -29,7 +30,7 @@ std::string_view unpack_text(EvtxCursor& cursor) {
 
 }  // namespace
 
-std::uint16_t EvtxPacker::number_of(std::string_view name) {
+[[gnu::noinline]] std::uint16_t EvtxPacker::number_of(std::string_view name) {
   if (name.size() > packed_name_bytes_max) return 0;
   if (const auto found = numbers_.find(key_.assign(name)); found != numbers_.end()) return found->second;
   if (names_.size() == packed_names_max) return 0;
@@ -38,7 +39,7 @@ std::uint16_t EvtxPacker::number_of(std::string_view name) {
   return number;
 }
 
-void EvtxPacker::pack(const codec::LogRecord& record, std::string& out) {
+[[gnu::flatten]] void EvtxPacker::pack(const codec::LogRecord& record, std::string& out) {
   std::size_t size_max = 0;
   for (const auto& field : record.fields()) size_max += packed_overhead_max + field.name.size() + field.text.size();
   out.resize(out.size() + size_max);
@@ -46,7 +47,8 @@ void EvtxPacker::pack(const codec::LogRecord& record, std::string& out) {
   std::uint16_t number = 0;
   for (const auto& field : record.fields()) {
     const std::uint16_t previous = std::exchange(number, names_[number].next);
-    if (number == 0 || names_[number].text != field.name) {
+    const std::string_view expected = names_[number].text;
+    if (number == 0 || expected.size() != field.name.size() || !codec::same_bytes(expected.data(), field.name)) {
       number = number_of(field.name);
       names_[previous].next = number;
     }
@@ -64,7 +66,7 @@ void EvtxPacker::pack(const codec::LogRecord& record, std::string& out) {
     const std::size_t number = cursor.number<std::uint16_t>();
     if (number >= names_.size()) return false;
     const std::string_view name = number == 0 ? unpack_text(cursor) : names_[number].text;
-    if (kind != data::Kind::integer) record.add({.name = name, .text = unpack_text(cursor), .in_line = has_owner});
+    if (kind != data::Kind::integer) record.add_text(name, unpack_text(cursor), has_owner);
     else record.add_integer(name, static_cast<std::int64_t>(cursor.number<std::uint64_t>()));
   }
   return cursor.ok();

@@ -21,6 +21,10 @@ bool is_removed_by_null(const EvtxNode& node, const EvtxValue* values) {
   return piece.is_optional && values[*piece.slot].type == EvtxType::null && node.children.empty();
 }
 
+bool is_single_value(const EvtxValue& value) {
+  return value.type != EvtxType::null && value.type != EvtxType::binary_xml && !value.is_array();
+}
+
 /// Null unless the content is one substitution.
 const EvtxValue* sole_value(const EvtxNode& node, const EvtxValue* values) {
   return node.pieces.size() == 1 && node.pieces.front().slot ? &values[*node.pieces.front().slot] : nullptr;
@@ -125,7 +129,13 @@ inline std::string_view EvtxRecordReader::text_of(const EvtxNode& node, Scope sc
 bool EvtxRecordReader::read_children(const EvtxNode& element, Scope scope) {
   ++scope.depth;
   bool has_children = false;
-  for (const EvtxNode& child : element.children) has_children |= read_element(child, scope);
+  const bool has_items = scope.section == EvtxSection::event_data && scope.depth > 1;
+  for (const EvtxNode& child : element.children) {
+    // Most elements of a record are such items, so they skip the general case.
+    const bool is_item = has_items && child.item_slot && is_single_value(scope.values[*child.item_slot]);
+    if (is_item) add(child, child.item_name, scope, write(scope.values[*child.item_slot]));
+    has_children |= is_item || read_element(child, scope);
+  }
   for (const EvtxPiece& piece : element.pieces) {
     if (!piece.slot) continue;
     const EvtxValue& value = scope.values[*piece.slot];

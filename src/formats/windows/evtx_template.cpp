@@ -44,6 +44,14 @@ void take_evtx_pieces(const EvtxToken*& token, std::vector<EvtxPiece>& pieces) {
   }
 }
 
+void recognize_named_item(EvtxNode& element) {
+  if (!element.children.empty() || element.pieces.size() != 1 || element.attributes.size() != 1) return;
+  const EvtxNode& attribute = element.attributes.front();
+  if (!attribute.is_item_name || attribute.pieces.size() != 1 || attribute.pieces.front().slot) return;
+  element.item_slot = element.pieces.front().slot;
+  element.item_name = attribute.pieces.front().text;
+}
+
 /// Stays within the tokens, because each element has its end among them.
 bool take_evtx_element(const EvtxToken*& token, EvtxNode& element, std::size_t depth) {
   using Kind = EvtxToken::Kind;
@@ -60,6 +68,7 @@ bool take_evtx_element(const EvtxToken*& token, EvtxNode& element, std::size_t d
   for (take_evtx_pieces(token, element.pieces); token->kind == Kind::element; take_evtx_pieces(token, element.pieces)) {
     if (!take_evtx_element(token, element.children.emplace_back(), depth + 1)) return false;
   }
+  recognize_named_item(element);
   return token++->kind == Kind::end;
 }
 

@@ -28,6 +28,8 @@ struct EvtxNode {
   SystemField field = SystemField::none;     // within `System`
   EvtxSection section = EvtxSection::other;  // as a child of `Event`
   bool is_item_name = false;                 // as an attribute within `EventData`
+  std::optional<std::uint16_t> item_slot;    // if the element is `<Data Name="literal">substitution</Data>`
+  std::string item_name;                     // that literal
 };
 
 struct EvtxTemplate {

@@ -1,6 +1,7 @@
 #include "formats/shared/log/log_decoder.h"
 
 #include "codec/record_faults.h"
+#include "codec/same_bytes.h"
 #include "codec/utf8.h"
 #include "codec/zone_name.h"
 #include "data/text.h"
@@ -18,6 +19,12 @@ int count_line_feeds(std::string_view text) {
   int count = 0;
   for (std::size_t at = text.find('\n'); at != std::string_view::npos; at = text.find('\n', at + 1)) ++count;
   return count;
+}
+
+data::ColumnBuilder* column_of_field(data::TypeBuilder& type, std::string_view name) {
+  const std::string_view predicted = type.predicted();
+  const bool is_predicted = !name.empty() && predicted.size() == name.size() && same_bytes(predicted.data(), name);
+  return is_predicted ? type.predicted_field() : type.field(name);
 }
 
 /// Appends the value at a path such as `payload.ts`. False: there is none.
@@ -335,7 +342,7 @@ void LogDecoder::write(std::string_view line, const std::shared_ptr<const void>&
       faults_.counts.fields_dropped += record_.fields().size() - options_.limits.fields_max;
       break;
     }
-    data::ColumnBuilder* const column = type.field(field.name);
+    data::ColumnBuilder* const column = column_of_field(type, field.name);
     if (column == nullptr) continue;
     const std::size_t row = type.row();
     switch (field.kind) {
@@ -344,8 +351,11 @@ void LogDecoder::write(std::string_view line, const std::shared_ptr<const void>&
       case data::Kind::boolean: column->boolean(row, field.number.as_integer() != 0); break;
       case data::Kind::map: column->value(row, field.nested); break;
       default: {
-        const std::string_view text = utf8_prefix(field.text, options_.limits.text_bytes_max);
-        if (text.size() < field.text.size()) ++faults_.counts.texts_cut;
+        std::string_view text = field.text;
+        if (text.size() > options_.limits.text_bytes_max) {
+          text = utf8_prefix(text, options_.limits.text_bytes_max);
+          ++faults_.counts.texts_cut;
+        }
         if (!field.in_line) {
           column->text(row, text);
           break;

@@ -28,7 +28,13 @@ class LogRecord {
 
   void clear();
   void add(Field field) { fields_.push_back(std::move(field)); }
-  void add_text(std::string_view name, std::string_view text) { fields_.push_back({.name = name, .text = text}); }
+  void add_text(std::string_view name, std::string_view text, bool in_line = true) {
+    // Filled in place: copying a field that was just written stalls the processor.
+    Field& field = fields_.emplace_back();
+    field.name = name;
+    field.text = text;
+    field.in_line = in_line;
+  }
   /// A text that does not stand in the line as it is.
   void add_decoded(std::string_view name, std::string text);
   void add_integer(std::string_view name, std::int64_t value);
