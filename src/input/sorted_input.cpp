@@ -74,7 +74,8 @@ Result<void> SortedInput::decode(RecordCopier& copier, data::EpochBuilder& build
 }
 
 Result<bool> SortedInput::decode_part(const PartRequest& request, std::vector<data::Epoch>& epochs) {
-  constexpr std::size_t batches_of_all = 32;
+  // Many batches keep many threads busy. One thread is faster if it decodes them while they are in its cache.
+  const std::size_t batches_of_all = source_->splittable() != nullptr ? 32 : 2;
   std::vector<RecordBatch> batches;
   Result<const Record*> next = head();
   for (; next && *next != nullptr; next = head()) {

@@ -1,6 +1,15 @@
 #include "input/sorted_records.h"
 
 namespace varpulis::codec {
+namespace {
+
+/// In time order, the bodies are scattered over more memory than the caches hold.
+[[gnu::always_inline]] inline void prefetch_body(std::string_view body) {
+  constexpr std::size_t line_bytes = 64, bytes_max = 1024;
+  for (std::size_t at = 0; at < std::min(body.size(), bytes_max); at += line_bytes) __builtin_prefetch(&body[at]);
+}
+
+}  // namespace
 
 Result<void> SortedRecords::add(const Record& record) {
   if (!entries_.empty() &&
@@ -37,7 +46,7 @@ Result<void> SortedRecords::write_run() {
   for (const Entry& entry : entries_) {
     const Header header{.time = entry.time, .line = entry.line, .offset = entry.offset, .size = entry.size};
     block.append(reinterpret_cast<const char*>(&header), sizeof header);
-    block.append(bodies_, entry.begin, entry.size);
+    block.append(bodies_.data() + entry.begin, entry.size);
     if (block.size() >= run_buffer_bytes) {
       VARPULIS_CHECK(spill_->file->append(block));
       block.clear();
@@ -78,7 +87,7 @@ Result<void> SortedRecords::sort_again_with_ties_reversed() {
 Result<void> SortedRecords::merge_runs() {
   if (!entries_.empty()) VARPULIS_CHECK(write_run());
   std::vector<Entry>().swap(entries_);  // an assignment would keep the memory
-  std::string().swap(bodies_);
+  Bodies().swap(bodies_);
   for (std::size_t i = 0; i < runs_.size(); ++i) {
     VARPULIS_TRY(const bool has_head, advance(runs_[i]));
     if (has_head) heap_.push_back(i);
@@ -126,6 +135,8 @@ Result<const Record*> SortedRecords::next() {
   if (runs_.empty()) {
     if (entries_read_ == entries_.size()) return static_cast<const Record*>(nullptr);
     const Entry& entry = entries_[entries_read_++];
+    if (entries_read_ < entries_.size())
+      prefetch_body(std::string_view(bodies_).substr(entries_[entries_read_].begin, entries_[entries_read_].size));
     current_ = {.time = {entry.time},
                 .body = std::string_view(bodies_).substr(entry.begin, entry.size),
                 .line = entry.line,

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "codec/decoder.h"
+#include "data/large_memory.h"
 #include "formats/shared/table/temporary_file.h"
 
 namespace varpulis::codec {
@@ -29,6 +30,7 @@ class SortedRecords {
   [[nodiscard]] std::size_t runs() const { return runs_.size(); }
 
  private:
+  using Bodies = std::basic_string<char, std::char_traits<char>, data::LargeAllocator<char>>;
   struct Entry {
     std::int64_t time;
     std::uint64_t line, offset;
@@ -69,7 +71,7 @@ class SortedRecords {
   bool reverses_ties_ = false;
   std::size_t memory_bytes_max_;
   std::string temporary_directory_;
-  std::string bodies_;
+  Bodies bodies_;
   std::vector<Entry> entries_;
   std::size_t entries_read_ = 0;
   Record current_;

@@ -16,7 +16,7 @@ bool RecordBatch::has_room_for(const Record& record) const {
 
 void RecordBatch::add(const Record& record) {
   char* const begin = memory_.get() + size_;
-  char* const end = std::ranges::copy(record.body, begin).out;
+  char* const end = begin + record.body.copy(begin, record.body.size());
   *end = '\n';
   std::memset(end + 1, 0, Input::padding);
   size_ += record.body.size() + 1;
