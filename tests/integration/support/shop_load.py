@@ -18,6 +18,7 @@ stream Spikes = Reading .alert(key: n, severity: "info", message: "reading {{n}}
 """
 STEP_MS, STEPS_TO_PAY = 100, 40
 STEPS_TO_BURST = 150
+STEPS_TO_CLOSE = 200  # passes all deadlines
 FORCED_READINGS = 50  # per request, during Producer.burst()
 EVENTS = "/api/v1/pipelines/rules/events-batch"
 
@@ -103,7 +104,13 @@ class Producer(threading.Thread):
             events = [event for step in range(first, self.orders + 1) for event in self.events_of(step)]
             self.send(events + self.readings(FORCED_READINGS if self.is_bursting else 0, self.orders))
         payments = [event for step in range(STEPS_TO_PAY) for event in self.events_of(self.orders + 1 + step)]
-        self.send([*payments, self.event("Order", 0, self.orders + 200)])  # the last event passes all deadlines
+        self.send_when_due(payments, STEPS_TO_PAY)
+        self.send_when_due([self.event("Order", 0, self.orders + STEPS_TO_CLOSE)], STEPS_TO_CLOSE)
+
+    def send_when_due(self, events, steps):
+        """Whether an early event advances time depends on its arrival, which differs on the server that gets a copy later."""
+        self.aborted.wait((steps - self.backlog()) * STEP_MS / 1000)
+        self.send(events)
 
     def backlog(self):
         return int((time.monotonic() - self.acknowledged_at[0]) * 1000 / STEP_MS) - self.orders
