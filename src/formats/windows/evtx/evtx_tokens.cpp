@@ -1,4 +1,4 @@
-#include "formats/windows/evtx_tokens.h"
+#include "formats/windows/evtx/evtx_tokens.h"
 
 namespace varpulis::formats::windows {
 namespace {

@@ -3,9 +3,9 @@
 
 #include "base/assert.h"
 #include "codec/utf8.h"
-#include "formats/windows/evtx_checksum.h"
-#include "formats/windows/evtx_chunk.h"
-#include "formats/windows/evtx_parser.h"
+#include "formats/windows/evtx/evtx_checksum.h"
+#include "formats/windows/evtx/evtx_chunk.h"
+#include "formats/windows/evtx/evtx_parser.h"
 
 namespace varpulis::formats::windows {
 namespace {

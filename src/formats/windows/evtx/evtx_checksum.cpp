@@ -1,4 +1,4 @@
-#include "formats/windows/evtx_checksum.h"
+#include "formats/windows/evtx/evtx_checksum.h"
 
 #include <zlib.h>
 

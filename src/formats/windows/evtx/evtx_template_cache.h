@@ -1,8 +1,8 @@
 #pragma once
 #include <unordered_map>
 
-#include "formats/windows/evtx_template.h"
-#include "formats/windows/evtx_value.h"
+#include "formats/windows/evtx/evtx_template.h"
+#include "formats/windows/evtx/evtx_value.h"
 
 namespace varpulis::formats::windows {
 

@@ -1,4 +1,4 @@
-#include "formats/windows/evtx_record.h"
+#include "formats/windows/evtx/evtx_record.h"
 
 #include <algorithm>
 

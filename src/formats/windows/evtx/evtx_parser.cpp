@@ -1,4 +1,4 @@
-#include "formats/windows/evtx_parser.h"
+#include "formats/windows/evtx/evtx_parser.h"
 
 namespace varpulis::formats::windows {
 

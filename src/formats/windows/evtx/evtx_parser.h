@@ -1,6 +1,6 @@
 #pragma once
-#include "formats/windows/evtx_packer.h"
-#include "formats/windows/evtx_record.h"
+#include "formats/windows/evtx/evtx_packer.h"
+#include "formats/windows/evtx/evtx_record.h"
 
 namespace varpulis::formats::windows {
 

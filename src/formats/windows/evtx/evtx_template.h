@@ -4,7 +4,7 @@
 #include <span>
 
 #include "formats/windows/event.h"
-#include "formats/windows/evtx_tokens.h"
+#include "formats/windows/evtx/evtx_tokens.h"
 
 namespace varpulis::formats::windows {
 

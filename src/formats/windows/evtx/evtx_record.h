@@ -1,5 +1,5 @@
 #pragma once
-#include "formats/windows/evtx_template_cache.h"
+#include "formats/windows/evtx/evtx_template_cache.h"
 
 namespace varpulis::formats::windows {
 

@@ -1,9 +1,9 @@
-#include "formats/windows/evtx_chunk.h"
+#include "formats/windows/evtx/evtx_chunk.h"
 
 #include <algorithm>
 
-#include "formats/windows/evtx_bytes.h"
-#include "formats/windows/evtx_checksum.h"
+#include "formats/windows/evtx/evtx_bytes.h"
+#include "formats/windows/evtx/evtx_checksum.h"
 
 namespace varpulis::formats::windows {
 namespace {

@@ -1,4 +1,4 @@
-#include "formats/windows/evtx_value.h"
+#include "formats/windows/evtx/evtx_value.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 
 #include "codec/utf8.h"
 #include "formats/shared/text/character_set.h"
-#include "formats/windows/evtx_bytes.h"
+#include "formats/windows/evtx/evtx_bytes.h"
 
 namespace varpulis::formats::windows {
 namespace {

@@ -1,4 +1,4 @@
-#include "formats/windows/evtx_template_cache.h"
+#include "formats/windows/evtx/evtx_template_cache.h"
 
 #include <algorithm>
 

@@ -3,8 +3,8 @@
 #include <charconv>
 
 #include "formats/shared/log/log_decoder.h"
-#include "formats/windows/evtx_chunk.h"
-#include "formats/windows/evtx_parser.h"
+#include "formats/windows/evtx/evtx_chunk.h"
+#include "formats/windows/evtx/evtx_parser.h"
 
 namespace varpulis::formats {
 namespace {

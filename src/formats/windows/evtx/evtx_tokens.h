@@ -2,7 +2,7 @@
 // The tokens of Binary XML (MS-EVEN6, section 2.2.12), without the offsets and sizes that differ between chunks.
 #include <vector>
 
-#include "formats/windows/evtx_bytes.h"
+#include "formats/windows/evtx/evtx_bytes.h"
 
 namespace varpulis::formats::windows {
 

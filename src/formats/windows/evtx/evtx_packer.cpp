@@ -1,10 +1,10 @@
 // A field is its kind, the number of its name (0: the name follows), and an integer or a text.
-#include "formats/windows/evtx_packer.h"
+#include "formats/windows/evtx/evtx_packer.h"
 
 #include <algorithm>
 
 #include "codec/same_bytes.h"
-#include "formats/windows/evtx_bytes.h"
+#include "formats/windows/evtx/evtx_bytes.h"
 
 namespace varpulis::formats::windows {
 namespace {
