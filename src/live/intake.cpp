@@ -7,24 +7,19 @@
 #include "base/time.h"
 #include "data/text.h"
 #include "formats/json/scanned_lines.h"
-#include "formats/windows/event_json.h"
 #include "input/record_source.h"
-#include "input/sigma_input.h"
 #include "live/history_part.h"
 #include "live/intake_merge.h"
 #include "live/intake_port.h"
 #include "live/message_schemas.h"
 #include "live/peer_marks.h"
 #include "live/redacted_connectors.h"
-#include "live/request_batch.h"
 #include "live/route_plan.h"
 #include "live/route_records.h"
 #include "sema/input_settings.h"
 
 namespace varpulis::live {
 namespace {
-
-constexpr std::size_t guest_bytes_max = 256U << 10U;  // of one entry in the journal
 
 std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
 
@@ -37,30 +32,6 @@ bool screen_route_record(std::string_view record, ClockGuard& guard, data::Epoch
   const std::optional<EventTime> trusted = route_outlier(record);
   if (trusted) guard.expect_outlier(*trusted);
   return !trusted;
-}
-
-/// How many elements of a request go into its next journal entry. Marks do not count, because they differ in a retry.
-std::size_t request_piece_size(std::span<const std::string_view> elements) {
-  std::size_t count = 0;
-  for (std::size_t bytes = 0, events = 0; count < elements.size(); ++count) {
-    if (is_request_mark(elements[count])) continue;
-    bytes += elements[count].size();
-    if (events++ > 0 && bytes > guest_bytes_max) break;
-  }
-  return count;
-}
-
-/// Decoders learn only once whether to flatten Windows events, and which types and original members the program reads.
-bool flattens_alike(const plan::Plan& one, const plan::Plan& other) {
-  if (!one.input.sigma_layouts || !other.input.sigma_layouts)
-    return one.input.sigma_layouts == other.input.sigma_layouts;
-  const auto reads = [](const plan::Plan& plan, std::string_view name) {
-    const data::Projection::Type* const type = plan.projection.find(codec::sigma_event_type);
-    return type != nullptr && std::ranges::count(type->fields, name) > 0;
-  };
-  const auto is_alike = [&](std::string_view name) { return reads(one, name) == reads(other, name); };
-  return one.projection.types() == other.projection.types() &&
-         std::ranges::all_of(formats::windows::flattened_members, is_alike);
 }
 
 }  // namespace
@@ -95,14 +66,6 @@ Result<std::unique_ptr<Intake>> Intake::open(const plan::Plan& plan, const catal
   std::unique_ptr<Intake> intake(new Intake(clock, std::move(options)));
   VARPULIS_CHECK(intake->add_origins(plan, catalog));
   return intake;
-}
-
-bool Intake::asks_the_same(const plan::Plan& one, const plan::Plan& other) {
-  if (!flattens_alike(one, other)) return false;
-  return std::ranges::equal(one.sources, other.sources, [](const sema::BoundSource& a, const sema::BoundSource& b) {
-    const auto is_same = [](const auto& x, const auto& y) { return x.first == y.first && data::display(x.second) == data::display(y.second); };
-    return a.event == b.event && a.connector == b.connector && a.type == b.type && std::ranges::equal(a.parameters, b.parameters, is_same);
-  });
 }
 
 Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog& catalog) {
@@ -378,33 +341,6 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
     if (first.text.empty()) lines_.pop_front();
   }
   return true;
-}
-
-std::uint64_t Intake::take(std::span<const std::string_view> events, const RequestKeys& keys) {
-  KeyWriter writer(keys, events);
-  const std::optional<HistoryPart> history = HistoryPart::of(keys.request);
-  // In pieces, since all programs share the journal: a large one would hold up what others wait for.
-  // Stored idempotency keys number the pieces, so their boundaries must not change between releases.
-  std::uint64_t last = 0;
-  codec::ScanCursor cursor{.scanned = keys.scanned};
-  do {
-    const std::size_t count = request_piece_size(events);
-    const std::span<const std::string_view> piece = events.first(count);
-    events = events.subspan(count);
-    catalog::SourcePlace place;
-    if (std::optional<HistoryPart> part = history) {
-      part->end -= events.size();
-      place.part = part->key();
-    } else {
-      place.text = writer.next(piece.size());
-    }
-    MessageBatch batch = request_batch(place, piece);
-    if (keys.scanned) batch.scanned = std::make_shared<codec::ScanCursor>(cursor);
-    cursor.line += count;
-    last = origins_.back()->port->add(std::move(batch), count, events.size());
-  } while (!events.empty());
-  came_.notify_one();
-  return last;
 }
 
 bool Intake::has_room() {
