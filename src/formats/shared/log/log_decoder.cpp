@@ -23,7 +23,7 @@ int count_line_feeds(std::string_view text) {
 
 data::ColumnBuilder* column_of_field(data::TypeBuilder& type, std::string_view name) {
   const std::string_view predicted = type.predicted();
-  const bool is_predicted = !name.empty() && predicted.size() == name.size() && same_bytes(predicted.data(), name);
+  const bool is_predicted = !name.empty() && predicted.size() == name.size() && same_bytes(&predicted.front(), name);
   return is_predicted ? type.predicted_field() : type.field(name);
 }
 

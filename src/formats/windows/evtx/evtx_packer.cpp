@@ -48,7 +48,7 @@ std::string_view unpack_text(EvtxCursor& cursor) {
   for (const auto& field : record.fields()) {
     const std::uint16_t previous = std::exchange(number, names_[number].next);
     const std::string_view expected = names_[number].text;
-    if (number == 0 || expected.size() != field.name.size() || !codec::same_bytes(expected.data(), field.name)) {
+    if (expected.empty() || expected.size() != field.name.size() || !codec::same_bytes(&expected.front(), field.name)) {
       number = number_of(field.name);
       names_[previous].next = number;
     }
