@@ -57,6 +57,8 @@ class Suite:
         end = jobs.run(job, log, self.cancelled)
         cases = [results.judged(case, self.plan, self.options.strict) for case in results.cases_of(job, end)]
         findings = sanitizers.reports(self.reports, job.name)
+        for report in findings:
+            sanitizers.symbolize(report)
         cases += [sanitizers.failure(job.name, report) for report in findings]
         self.seconds[job.name] = end.seconds
         counts = collections.Counter(case.outcome for case in cases if case.outcome != Outcome.OTHER_TIER)
