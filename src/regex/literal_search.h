@@ -57,9 +57,9 @@ class LiteralSearch {
   std::vector<char16_t> label_;
   std::vector<std::uint32_t> first_child_, failure_, output_of_;
   std::size_t table_states_ = 0;
-  std::vector<std::uint32_t> table_;  // by symbol, then state: frequent states share cache lines
+  std::vector<std::uint32_t> table_;       // by symbol, then state: frequent states share cache lines
   std::array<std::size_t, 256> row_of_{};  // by byte: where its symbol begins in table_
-  std::vector<Output> outputs_;       // index 0 means none
+  std::vector<Output> outputs_;            // index 0 means none
   std::vector<std::uint32_t> sets_;
 };
 
