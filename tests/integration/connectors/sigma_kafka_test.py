@@ -6,6 +6,7 @@ import datetime
 import json
 import pathlib
 import random
+import signal
 import subprocess
 import sys
 
@@ -101,8 +102,8 @@ class Backlog(Program):
         first = self.begin()
         wait_until(lambda: self.lines() or first.poll() is not None, "the first alert")
         first.kill()
-        first.wait()
-        print(f"killed after {len(self.lines())} of {wanted.total()} alerts", file=sys.stderr)
+        self.assertEqual(first.wait(), -signal.SIGKILL, self.log())
+        self.assertLess(len(self.lines()), wanted.total(), "the backlog ended before the kill")
         second = self.begin()
         with contextlib.suppress(TimeoutError):  # the comparison shows what is missing
             wait_until(lambda: len(self.lines()) >= wanted.total() or second.poll() is not None, "all alerts", 20)
@@ -124,6 +125,10 @@ class Backlog(Program):
     def test_wrong_clocks_in_a_copied_log_that_is_keyed_by_group(self):
         users = [*USERS, *SKEWS]
         self.check(self.prepare(users, lambda event: users.index(event.items["User"]) % len(USERS), is_copied=True))
+
+    def test_wrong_clocks_in_a_copied_log_whose_groups_span_partitions(self):
+        # Fails until the merge can recognize a fast clock without the broker's times.
+        self.check(self.prepare([*USERS, *SKEWS], spread, is_copied=True))
 
     def test_a_fast_clock_that_delays_a_partition_of_a_copied_log_is_reported(self):
         self.prepare([*USERS, *SKEWS], spread, is_copied=True)
