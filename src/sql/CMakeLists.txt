@@ -1,0 +1,1 @@
+varpulis_library(sql DEPS vpl rowpattern)

@@ -1,0 +1,43 @@
+#pragma once
+// Translates SQL expressions to VPL expressions that follow the rules of SQL.
+#include <optional>
+
+#include "base/diagnostic.h"
+#include "sql/expression_syntax.h"
+#include "vpl/ast.h"
+
+namespace varpulis::sql {
+
+/// `time_column`: the column that supplies the event time, as the input has it: a string, a number or a timestamp.
+enum class Type : std::uint8_t { unknown, boolean, number, string, timestamp, interval, time_column };
+
+/// A translated expression. NULL is either null or no value.
+struct Term {
+  vpl::Expression value;
+  Type type = Type::unknown;
+};
+
+/// Gives meaning to the parts of an expression that depend on its clause.
+class Resolver {
+ public:
+  virtual ~Resolver() = default;
+  /// Called for each subexpression, outermost first. Must resolve every column; none: an ordinary expression.
+  /// If `wanted` is Type::timestamp, the time column resolves to the event time, which needs no parsing.
+  [[nodiscard]] virtual std::optional<Term> resolve(const Expression& expression, Type wanted) = 0;
+};
+
+/// The result has the type Type::timestamp if that is `wanted`. After an error, it is null.
+[[nodiscard]] Term translate_term(const Expression& expression, Resolver& resolver, Diagnostics& diagnostics,
+                                  Type wanted = Type::unknown);
+/// True or false, where unknown is false. It has no value only after an evaluation error.
+[[nodiscard]] vpl::Expression translate_condition(const Expression& expression, Resolver& resolver,
+                                                  Diagnostics& diagnostics);
+/// The value for an output column or a key: NULL is null. Evaluation errors are still counted.
+[[nodiscard]] vpl::Expression with_explicit_null(Term term);
+
+[[nodiscard]] bool is_aggregate(const Expression& expression);
+/// An argument of `.aggregate` for a call for which is_aggregate(). `rows` resolves the arguments of the call.
+[[nodiscard]] Term translate_aggregate(const Expression& call, Resolver& rows, Diagnostics& diagnostics,
+                                       Type wanted = Type::unknown);
+
+}  // namespace varpulis::sql

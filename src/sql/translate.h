@@ -1,0 +1,16 @@
+#pragma once
+// SQL text to the syntax tree of an equivalent VPL program.
+#include <string_view>
+
+#include "base/diagnostic.h"
+#include "vpl/ast.h"
+
+namespace varpulis::sql {
+
+/// Decides by the first tokens. False for every valid VPL program.
+[[nodiscard]] bool is_sql(std::string_view text);
+
+/// All spans refer to `text`, which is the file with the index `file`.
+[[nodiscard]] vpl::Program translate(std::string_view text, std::uint32_t file, Diagnostics& diagnostics);
+
+}  // namespace varpulis::sql
