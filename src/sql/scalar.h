@@ -35,7 +35,16 @@ class Resolver {
 /// The value for an output column or a key: NULL is null. Evaluation errors are still counted.
 [[nodiscard]] vpl::Expression with_explicit_null(Term term);
 
+struct AggregateCall {
+  std::string function;          // an aggregate of the catalog that takes no constants
+  std::optional<Term> argument;  // none for COUNT(*)
+  Type type = Type::unknown;
+};
+
 [[nodiscard]] bool is_aggregate(const Expression& expression);
+/// The parts of translate_aggregate().
+[[nodiscard]] AggregateCall aggregate_call(const Expression& call, Resolver& rows, Diagnostics& diagnostics,
+                                           Type wanted = Type::unknown);
 /// An argument of `.aggregate` for a call for which is_aggregate(). `rows` resolves the arguments of the call.
 [[nodiscard]] Term translate_aggregate(const Expression& call, Resolver& rows, Diagnostics& diagnostics,
                                        Type wanted = Type::unknown);
