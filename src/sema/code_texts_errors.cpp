@@ -245,6 +245,28 @@ constexpr CodeDescription texts[] = {
      "that directory.\n"
      "This restriction does not apply to `run`, `check` and the other commands.",
      "", ""},
+    {"E270", "SQL syntax error",
+     "The token is not valid here. Insert or substitute what the message lists as expected. Strings use single\n"
+     "quotes. Names that are reserved words or contain spaces use double quotes or backticks.",
+     "", ""},
+    {"E271", "unsupported SQL feature",
+     "Varpulis runs SELECT with MATCH_RECOGNIZE and time windows, and is not a general SQL engine. Use the\n"
+     "alternative in the hint. To combine both languages, define a view with CREATE VIEW, and read it from a VPL\n"
+     "program that has `import \"rules.sql\"`.",
+     "", ""},
+    {"E272", "unknown name in SQL",
+     "The column, table alias, function or pattern variable does not exist here. Check its spelling: quoted names\n"
+     "are case-sensitive. A subquery has only the columns that it selects, and ONE ROW PER MATCH has only the\n"
+     "PARTITION BY columns and the measures.",
+     "", ""},
+    {"E273", "invalid SQL query",
+     "The query is well-formed, but violates a rule of SQL. For example, it selects a column that is neither grouped\n"
+     "nor aggregated, or passes invalid arguments to a function. Follow the hint.",
+     "", ""},
+    {"E274", "SQL query too large",
+     "The query exceeds the size or nesting limit that the message names. Simplify it, split it into views, or\n"
+     "replace a chain of comparisons with IN.",
+     "", ""},
 };
 
 }  // namespace

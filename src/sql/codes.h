@@ -1,0 +1,12 @@
+#pragma once
+// The codes of errors in SQL programs. Their explanations are in sema/code_texts_errors.cpp.
+
+namespace varpulis::sql::code {
+
+inline constexpr const char* syntax = "E270";
+inline constexpr const char* unsupported = "E271";   // valid SQL that the engine does not run
+inline constexpr const char* unknown_name = "E272";  // of a column, table alias, function or pattern variable
+inline constexpr const char* invalid = "E273";       // well-formed, but against the rules of SQL
+inline constexpr const char* too_large = "E274";
+
+}  // namespace varpulis::sql::code
