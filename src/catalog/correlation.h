@@ -18,7 +18,7 @@ inline constexpr std::string_view original_events_column = "\x1foriginal";
 }
 
 [[nodiscard]] inline bool makes_matches(const BoundOperator& op) {
-  return op.name == "->" || op.name == correlate_name;
+  return op.name == "->" || op.name == correlate_name || op.name == "match_recognize";
 }
 
 /// The parts of a stream that its `.correlate` depends on.

@@ -43,6 +43,8 @@ std::string_view describe(Counter counter) {
     case Counter::timed_out: return "partial matches ended by .within";
     case Counter::without_key: return "rows without their key, grouped together";
     case Counter::empty_window_key_expired: return "keys that expired after their last empty window";
+    case Counter::search_abandoned: return "row pattern searches abandoned at the step limit";
+    case Counter::invalid_skip: return "matches with an invalid AFTER MATCH SKIP target";
     case Counter::count_: break;
   }
   return "";
@@ -76,6 +78,8 @@ std::string_view name(Counter counter) {
     case Counter::timed_out: return "timed_out";
     case Counter::without_key: return "without_key";
     case Counter::empty_window_key_expired: return "empty_window_key_expired";
+    case Counter::search_abandoned: return "search_abandoned";
+    case Counter::invalid_skip: return "invalid_skip";
     case Counter::count_: break;
   }
   return "";

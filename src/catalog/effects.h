@@ -41,6 +41,8 @@ enum class Counter : std::uint8_t {
   timed_out,                 // unfinished matches that `.within` ended
   without_key,               // rows that lack a key of `.partition_by`, `.distinct` or `per:`
   empty_window_key_expired,  // keys that expired after their last empty window
+  search_abandoned,          // start rows at which MATCH_RECOGNIZE exceeded its step limit
+  invalid_skip,              // matches whose AFTER MATCH SKIP target was absent or their first row
   count_
 };
 [[nodiscard]] std::string_view describe(Counter counter);

@@ -159,6 +159,7 @@ class Operator {
 
 class OperatorSpec;
 class OperatorGroup;
+struct BoundRowPattern;
 struct RuleNeeds;
 using OperatorSpecPtr = std::shared_ptr<const OperatorSpec>;
 
@@ -350,6 +351,8 @@ struct BoundCall {
   const JoinDescription* join = nullptr;     // of `.on` in a join, whether it is written or not: the sources; valid while it is bound
   PatternPtr pattern;                        // the pattern of the stream, if it has one
   bool will_run = false;                     // what the operator needs of this machine has to be here: it is not only checked
+
+  const BoundRowPattern* row_pattern = nullptr;  // of MATCH_RECOGNIZE; valid while it is bound
 
   [[nodiscard]] const BoundArgument* find(std::string_view parameter) const;
 };

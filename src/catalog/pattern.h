@@ -197,6 +197,8 @@ struct PatternDescription {
   bool records_matches = false;           // each match is told of with its events (Effects::matched), which are kept whole for it
   /// Of a longer match the record has the first event and the last one of each step, and costs no more than a short one.
   std::uint32_t recorded_events_max = PatternStep::unlimited;
+  /// Of MATCH_RECOGNIZE, which has a description only for its match records. The steps are its variables.
+  bool is_row_pattern = false;
 };
 using PatternPtr = std::shared_ptr<PatternDescription>;
 

@@ -10,6 +10,10 @@
 
 #include "base/source_span.h"
 
+namespace varpulis::rowpattern {
+struct Clause;
+}
+
 namespace varpulis::vpl {
 
 struct Name {
@@ -109,6 +113,8 @@ struct Call {
   std::optional<Name> as_type;
   std::vector<Argument> arguments;
   SourceSpan at;
+  /// Of MATCH_RECOGNIZE, which has no VPL syntax. The arguments are its expressions.
+  std::shared_ptr<const rowpattern::Clause> row_pattern = nullptr;
 };
 
 enum class StepMark { one, all, plus, star, optional, counted };  // T, all T, T+, T*, T?, T{n,m}

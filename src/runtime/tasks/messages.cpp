@@ -89,10 +89,21 @@ class MessageLayout {
     all(of.deadline, of.rank, of.turn, of.produced, of.lower_bounds);
   }
   void one(StageRunner::Counts& of) {
+    // Earlier releases expect exactly this many counters, so later ones are sent by name, unless they are zero.
+    constexpr auto fixed = static_cast<std::size_t>(catalog::Counter::search_abandoned);
+    const auto name_of = [](std::size_t i) { return fmt::format("\x1f{}", name(static_cast<catalog::Counter>(i))); };
     std::vector<std::pair<std::string, std::uint64_t>> named(of.named.begin(), of.named.end());
+    for (std::size_t i = fixed; i < of.counters.size(); ++i) {
+      if (of.counters[i] > 0) named.emplace_back(name_of(i), of.counters[i]);
+    }
     all(of.rows_in, of.rows_out, of.outputs, of.operators, named);
-    for (std::uint64_t& counter : of.counters) one(counter);
-    if constexpr (Wire::reads) of.named.insert(named.begin(), named.end());
+    for (std::size_t i = 0; i < fixed; ++i) one(of.counters[i]);
+    if constexpr (Wire::reads) {
+      of.named.insert(named.begin(), named.end());
+      for (std::size_t i = fixed; i < of.counters.size() && !of.named.empty(); ++i) {
+        if (const auto later = of.named.extract(name_of(i))) of.counters[i] = later.mapped();
+      }
+    }
   }
   void one(EffectBuffer::Chunk& of) {
     choice(of.kind, EffectKind::match);
