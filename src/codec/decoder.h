@@ -46,6 +46,7 @@ struct DeclaredTime {
   std::string event;
   std::string field;  // empty: the format's own rule
   TimeSpelling spelling;
+  bool any_case_event = false;  // `event` matches regardless of ASCII case
 };
 
 /// What all decoders are told.
@@ -59,6 +60,7 @@ struct DecodeOptions {
   bool is_message = false;              // the input is one message of a connector
   bool is_multiline = false;            // a log line without a time continues the record before it
   std::string time_field;  // what holds the event time, see TimePlace; empty: the format's own rule
+  bool is_sql_time = false;  // see TimeSpelling::is_sql_column
   bool finds_time = true;  // where that rule finds none in a file, a sample of it says where it is (found_times.h)
   bool is_time_found = false;               // that sample has named `time_field`, not the user
   std::optional<LogTimeForm> time_in_line;  // what it has shown of a log
@@ -84,7 +86,9 @@ struct DecodeOptions {
   std::optional<std::vector<std::string>> selectable_types = std::nullopt;
   bool fast_paths = true;                         // off: each record is read the general way
 
-  [[nodiscard]] TimeSpelling time_spelling() const { return {.unit = time_unit, .format = time_format, .zone = time_zone}; }
+  [[nodiscard]] TimeSpelling time_spelling() const {
+    return {.unit = time_unit, .format = time_format, .zone = time_zone, .is_sql_column = is_sql_time};
+  }
 };
 
 /// Turns the records of one input into events. A record that is none is reported to Faults and takes no position.

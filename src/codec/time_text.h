@@ -27,6 +27,7 @@ struct TimeSpelling {
   TimeUnit unit = TimeUnit::automatic;
   std::shared_ptr<const TimeFormat> format;  // null: any that is read without being told
   const TimeZone* zone = nullptr;            // of texts that name none; null: UTC
+  bool is_sql_column = false;                // every record needs a time, and numbers must keep their order
 };
 
 /// A local time in an hour that daylight saving time repeats or skips.
@@ -42,6 +43,7 @@ struct InputTimes {
   bool has_times = false;                   // some record had one
   DateOrder order = DateOrder::unknown;     // of dates like 3/2/2026
   bool has_days = false;                    // numbers such as 20260302 are days
+  TimeUnit sql_unit = TimeUnit::automatic;  // of the numbers in a SQL time column, by the first of them
   bool has_yearless = false;                // texts without a year
   std::optional<EventTime> written_before;  // the input was: texts without a year are of the one before that
   EventTime last = EventTime::min();        // time of the record before; min(): none had one

@@ -38,6 +38,10 @@ class Projection {
   void add_everything(std::string_view type);
   /// What a reader of the field can make use of, or with an empty name all fields that are read.
   void add_extras(std::string_view type, std::string_view field, ColumnExtras extras);
+  /// Events whose type differs from this one only in ASCII case belong to it, unless their own type is read.
+  void add_any_case_type(std::string_view type);
+  /// The type to which events with this type name belong.
+  [[nodiscard]] std::string_view resolve_type(std::string_view name) const;
   /// All that another one reads, too.
   void add(const Projection& other);
   /// The types that the program reads, by name; none when that is everything.
@@ -50,6 +54,7 @@ class Projection {
   bool all_ = false;
   Type everything_{.everything = true, .fields = {}, .extras_of_all = {.number_texts = true, .codes = false}, .extras = {}};
   std::map<std::string, Type, std::less<>> types_;
+  std::vector<std::string> any_case_types_;
 };
 
 /// The rows of one event type in the epoch being built.

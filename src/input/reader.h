@@ -25,6 +25,8 @@ struct TimeWords {
   std::string field;   // see TimePlace; `none`: no other than the format's own is looked for
   std::string format;  // see TimeFormat
   std::string zone;    // `Europe/Copenhagen`
+  bool is_sql_column = false;   // a query names `field`, which may be marked (data/any_case.h)
+  bool any_case_event = false;  // `event` matches regardless of ASCII case
 };
 
 struct ParallelReading;
@@ -66,6 +68,8 @@ struct ReaderOptions {
   bool keeps_file_open = true;  // false: the path, a regular file, is opened for each read
   TableOptions table = {};
   std::shared_ptr<const ParallelReading> parallel = {};  // null: the caller's thread decodes everything
+  std::string only_table = {};    // of a SQL program: the type of records that name none, whatever the file is called
+  bool needs_time_order = false;  // the program expects finite input to be sorted
 };
 
 /// One input in arrival order. Errors: the input cannot be opened, its format cannot be told.

@@ -268,6 +268,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   plan->contexts = std::move(program.contexts);
   plan->reads_sigma_events = program.reads_sigma_events;
   plan->input = program.input;
+  plan->sql = std::move(program.sql);
   for (Component& component : plan->components) component.division = division(*plan, {&component, 1});
   return plan;
 }

@@ -100,6 +100,7 @@ struct Plan {
   std::vector<sema::BoundContext> contexts;   // declared ones; streams name theirs in their settings
   bool reads_sigma_events = false;            // see sema::BoundProgram
   sema::InputSettings input;
+  sema::SqlInput sql;
   bool fast_paths = true;                     // streams that are alike may run together
 };
 

@@ -86,6 +86,20 @@ struct InputSettings {
   bool sigma_layouts = false;  // see codec::DecodeOptions::detects_layouts
 };
 
+/// An event type that SQL reads, directly or through streams.
+struct SqlTable {
+  std::string type;
+  bool any_case = false;         // events may spell the type in any ASCII case
+  std::string time_column = {};  // may be marked (data/any_case.h); empty: no query names one
+};
+
+/// What the SQL of a program requires of the input.
+struct SqlInput {
+  std::vector<SqlTable> tables;
+  bool needs_time_order = false;  // some query names a time column
+  std::string finite_stream;      // a stream with a final ORDER BY; empty: none
+};
+
 /// The fields that a program treats as durations, by the event type or stream that it reads them from.
 using DurationFields = std::map<std::string, std::set<std::string>>;
 
@@ -100,6 +114,7 @@ struct BoundProgram {
   std::vector<BoundContext> contexts;  // by name
   bool reads_sigma_events = false;     // `config input { sigma_events: true }`
   InputSettings input;
+  SqlInput sql;
 };
 
 }  // namespace varpulis::sema

@@ -19,6 +19,7 @@ namespace varpulis::vpl {
 struct Name {
   std::string text;
   SourceSpan at;
+  bool any_case = false;  // an unquoted SQL name that may differ from its target in ASCII case
 };
 
 struct Expression;
@@ -46,7 +47,10 @@ struct DurationLiteral {
   [[nodiscard]] bool in_weeks() const { return text.ends_with('w'); }
 };
 struct TimestampLiteral { std::int64_t ns = 0; std::string text; };    // text: "@2024-02-29T12:00:00Z"
-struct NameExpression { std::string name; };
+struct NameExpression {
+  std::string name;
+  bool any_case = false;  // as in Name
+};
 struct ArrayLiteral { std::vector<Expression> elements; };
 struct MapEntry;
 struct MapLiteral { std::vector<MapEntry> entries; };
@@ -217,7 +221,15 @@ struct TypeDeclaration { Name name; std::optional<Type> alias; std::vector<Field
 enum class VariableKind { let, var, constant };
 struct VariableDeclaration { VariableKind kind{}; Name name; std::optional<Type> type; Expression value; };
 struct FunctionDeclaration { Name name; std::vector<Field> parameters; std::optional<Type> result; Block body; };
-struct StreamDeclaration { Name name; std::optional<Type> type; Source source; std::vector<Link> links; };
+struct StreamDeclaration {
+  Name name;
+  std::optional<Type> type;
+  Source source;
+  std::vector<Link> links;
+  bool is_sql = false;
+  std::optional<Name> time_column = {};               // the column of the source that ORDER BY or DESCRIPTOR names
+  std::optional<SourceSpan> needs_finite_input = {};  // a final ORDER BY
+};
 
 struct PatternDeclaration {
   Name name;
