@@ -9,7 +9,7 @@ for file in tests/integration/{*connector*,connectors/*connector*,postgres_cdc}_
 done
 for file in tests/integration/*/*_trial.py; do
   trial=$(basename "$file" .py)
-  [[ $trial != *${1:-}* || $trial = arm_trial || $trial = windows_* || $trial = sigma_* ]] || trials+=("$trial")  # those have stages of their own
+  [[ $trial != *${1:-}* || $trial = arm_trial || $trial = windows_* || $trial = sigma_* || $trial = sql_* ]] || trials+=("$trial")  # those have stages of their own
 done
 [ $((${#tests[@]} + ${#trials[@]})) -gt 0 ] || fail "no connector, cluster or container test matches '$1'"
 if [ ${#tests[@]} -gt 0 ]; then

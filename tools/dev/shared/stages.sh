@@ -2,7 +2,7 @@
 . tools/dev/shared/sanitizers.sh
 . tools/dev/shared/test_tools.sh
 
-stages=(parsers gate docs slow sigma python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
+stages=(parsers gate docs slow sigma sql python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
   windows macos portable workflow)
 last_release=$(<tools/last_release)
 
@@ -37,6 +37,13 @@ stage_sigma() {
   cluster_servers
   build ci product
   suite ci --kinds trials '^sigma_.*_trial$'
+}
+
+stage_sql() {
+  require build clients test
+  trino_engine
+  build ci product
+  suite ci --kinds trials '^sql_trino_trial$'
 }
 
 stage_python() {

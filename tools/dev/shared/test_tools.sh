@@ -63,11 +63,14 @@ assistant_clients() {
   from_npm build/mcp @modelcontextprotocol/sdk@1.32.3
 }
 
-kafka_server() {
-  local project=tests/integration/kafka/pom.xml
+# from_maven <directory> <project file>
+from_maven() {
   require java
-  install_once build/kafka/server "$(cksum <$project)" \
-    mvn --quiet --batch-mode --file $project dependency:copy-dependencies -DoutputDirectory="$PWD/build/kafka/server"
+  install_once "$1" "$(cksum <"$2")" mvn --quiet --batch-mode --file "$2" dependency:copy-dependencies -DoutputDirectory="$PWD/$1"
+}
+
+kafka_server() {
+  from_maven build/kafka/server tests/integration/kafka/pom.xml
   from_pypi build/kafka/python confluent-kafka==2.16.1
 }
 
@@ -111,6 +114,12 @@ cluster_servers() {
 from_conda() {
   [ -f "$1/.installed" ] || command -v micromamba >/dev/null || fail "micromamba is not installed, and ${*:2} come from conda-forge. Hint: install micromamba"
   install_once "$1" "${*:2}" sh -c 'rmdir "$0" && micromamba create --yes --quiet --prefix "$PWD/$0" --channel conda-forge "$@"' "$@"
+}
+
+# The oracle for MATCH_RECOGNIZE. It needs a newer Java than Debian 12 has.
+trino_engine() {
+  from_conda build/trino/java openjdk=25
+  from_maven build/trino/jars tests/integration/trino/pom.xml
 }
 
 # Helm, Compose and the servers of Kubernetes.
