@@ -1,5 +1,5 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; `large-state`: only the large state; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `sql`: compare MATCH_RECOGNIZE with Flink SQL and Trino; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; `large-state`: only the large state; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
 real_data() {
   require build test
   . tools/dev/shared/test_tools.sh
@@ -69,6 +69,20 @@ if [ "${1:-}" = sigma ]; then
   [[ " $* " = *" --evtx-only "* ]] || sigma_engine
   build release varpulis
   exec "$python" bench/sigma_rules.py --program "$(program release)" --rsigma build/rsigma/bin/rsigma --evtx-package build/evtx "$@"
+fi
+
+if [ "${1:-}" = sql ]; then
+  shift
+  require build test
+  . tools/dev/shared/test_tools.sh
+  sql_engine
+  if [[ " $* " != *" --no-peers "* ]]; then
+    require jdk
+    trino_engine
+    from_maven build/flink-sql/jars bench/sql/flink.xml
+  fi
+  [[ " $* " = *" --program"[\ =]* ]] || build release varpulis
+  exec "$python" bench/sql_patterns.py --program "$(program release)" "$@"
 fi
 
 if [ "${1:-}" = cluster ]; then
