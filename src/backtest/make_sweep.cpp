@@ -75,6 +75,7 @@ class SharedStreams final : public Sweep {
 
 /// Why the stage cannot take epochs as a whole, at one time for all variants; empty: it can.
 std::string obstacle_of(const plan::Plan& plan, const plan::Stage& stage, Mask watermarks) {
+  if (!plan.sql.tables.empty()) return "the program uses SQL";
   if (stage.settings.event_time && watermarks != 0) return "a watermark is varied";
   if (std::ranges::find(plan.timers, stage.rank, &plan::Timer::stage) != plan.timers.end()) {
     return fmt::format("{} is a timer", stage.name);

@@ -100,6 +100,7 @@ Result<void> advise(const Rounds& rounds, const compare::Version& version, const
     finding.advice = Advice{.remaining = with.alerts.alerts.size()};
     return {};
   }
+  finding.has_sql = !version.plan->sql.tables.empty();
   Adviser adviser(rounds, version, finding);
   for (const RemedyMaker& make : remedies_for(rounds.disturbance, version, calm)) {
     VARPULIS_CHECK(adviser.consider(make));

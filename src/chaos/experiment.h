@@ -49,6 +49,7 @@ struct Finding {
   Coverage coverage;
   std::optional<Advice> advice;
   std::vector<Advice> tried;  // that do not halve the alerts of any type
+  bool has_sql = false;       // for which no fixes are tried
 };
 
 struct Experiment {

@@ -45,7 +45,12 @@ std::vector<std::string> advice_lines(const Finding& finding) {
       lines.push_back(
           fmt::format("tried: {}; still {}", advice_text(each), depending(each.remaining, finding.coverage)));
   }
-  if (!finding.advice || finding.advice->remaining > 0) lines.emplace_back(last_resort(finding.disturbance.fault));
+  if (finding.advice && finding.advice->remaining == 0) return lines;
+  const Fault fault = finding.disturbance.fault;
+  lines.emplace_back(
+      finding.has_sql && fault != Fault::lost
+          ? "no fixes were tested in SQL. Hint: let the query read a VPL stream with `.watermark` or `.distinct`"
+          : last_resort(fault));
   return lines;
 }
 

@@ -25,7 +25,7 @@ std::vector<WrittenStream> streams_of(const compare::Version& version, const Sta
   std::vector<WrittenStream> streams;
   for (const vpl::Statement& statement : version.written.program.statements) {
     const auto* const stream = std::get_if<vpl::StreamDeclaration>(&statement.node);
-    if (stream == nullptr || !by_stream.contains(stream->name.text)) continue;
+    if (stream == nullptr || stream->is_sql || !by_stream.contains(stream->name.text)) continue;
     const auto* const source = std::get_if<vpl::EventSource>(&stream->source.node);
     const auto pattern = source == nullptr ? patterns.end() : patterns.find(source->step.type.text);
     streams.push_back({.statement = &statement,

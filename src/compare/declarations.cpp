@@ -101,7 +101,7 @@ std::vector<Declaration> declarations_of(const vpl::Program& program) {
     Declaration made{
         .name = name_of(statement), .kind = std::string(tree.kind), .is_stream = stream != nullptr, .at = statement.at};
     add_words(tree, made.mentions);
-    if (stream != nullptr) {
+    if (stream != nullptr && !stream->is_sql) {
       made.pieces = pieces_of(*stream, tree);
     } else {
       made.pieces = {{.at = statement.at, .word = {}, .meaning = {}}};

@@ -13,7 +13,7 @@ std::vector<whynot::Edit> span_edits(const vpl::Program& program) {
   std::set<SourceSpan> places;  // the streams of a loop share theirs
   for (const vpl::Statement& statement : program.statements) {
     const auto* const stream = std::get_if<vpl::StreamDeclaration>(&statement.node);
-    if (stream == nullptr) continue;
+    if (stream == nullptr || stream->is_sql) continue;
     bool has_window = false;
     for (const vpl::Link& link : stream->links) {
       const auto* const call = std::get_if<vpl::Call>(&link);

@@ -136,7 +136,10 @@ class Measurement {
       std::vector<vpl::Statement>& statements = compilation.program.statements;
       forms.resize(statements.size(), ProbeForm::exact);
       probes.clear();
-      for (std::size_t i = 0; i < statements.size(); ++i) probes.insert(statements[i], forms[i], catalog_);
+      for (std::size_t i = 0; i < statements.size(); ++i) {
+        const auto* const stream = std::get_if<vpl::StreamDeclaration>(&statements[i].node);
+        if (stream == nullptr || !stream->is_sql) probes.insert(statements[i], forms[i], catalog_);
+      }
       Diagnostics errors;
       compilation.plan = plan_of(compilation.program, catalog_, options, errors);
       if (compilation.plan != nullptr || !weaken(forms, compilation.program, errors)) return compilation;
@@ -161,6 +164,7 @@ void add(const Suite& suite, const Test& test, const catalog::Catalog& catalog, 
   const auto record = [&](const Point& local, State state, bool is_undecided, const std::function<State()>& trial) {
     const Point point = of_suite(local);
     if (!suite.is_asked_about(point.at.file) || (test.is_stand_in && suite.has_tests(point.at.file))) return;
+    if (suite.is_sql(point.at.file)) return;
     if (test.is_stand_in) return note(coverage.points, point, false);
     const bool is_open = is_undecided && state != State::reached && coverage.points[point] != State::reached;
     note(coverage.points, point, is_open && goes_on() ? trial() : state);

@@ -4,6 +4,7 @@
 
 #include "base/display_width.h"
 #include "os/path.h"
+#include "sql/translate.h"
 
 namespace varpulis::coverage {
 namespace {
@@ -109,7 +110,7 @@ std::uint32_t Suite::add_text(const std::string& key, std::string path, std::uin
   const auto [found, is_new] = known_.try_emplace(key, static_cast<std::uint32_t>(texts_.size()));
   if (is_new) {
     texts_.add(std::move(path), std::string(text));
-    about_.push_back({.lines_before = lines_before});
+    about_.push_back({.lines_before = lines_before, .is_sql = sql::is_sql(text)});
   }
   return found->second;
 }

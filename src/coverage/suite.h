@@ -49,6 +49,8 @@ class Suite {
   /// SourceSpan::file counts these texts wherever nothing else is said.
   [[nodiscard]] const vpl::SourceMap& texts() const { return texts_; }
   [[nodiscard]] bool is_asked_about(std::uint32_t text) const { return only_.empty() || texts_.name(text) == only_; }
+  /// Coverage and mutation testing exclude SQL.
+  [[nodiscard]] bool is_sql(std::uint32_t text) const { return about_[text].is_sql; }
   [[nodiscard]] bool has_tests(std::uint32_t text) const { return about_[text].has_tests; }
   /// The name, among the texts, of a file that a test names.
   [[nodiscard]] std::string beside(const Test& test, const std::string& name) const;
@@ -60,6 +62,7 @@ class Suite {
   struct About {
     std::uint32_t lines_before = 0;  // in its file
     bool has_tests = false;
+    bool is_sql = false;
   };
   [[nodiscard]] bool find_texts(Test& test);
   [[nodiscard]] std::uint32_t main_text(const Test& test, std::string_view text);

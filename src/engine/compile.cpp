@@ -4,12 +4,14 @@
 #include <set>
 
 #include "base/hinted_message.h"
+#include "engine/embedded_sql.h"
 #include "os/path.h"
 #include "plan/division.h"
 #include "plan/make_plan.h"
 #include "sema/check_outputs.h"
 #include "sema/parser_options.h"
 #include "sema/secret_places.h"
+#include "sql/translate.h"
 
 namespace varpulis::engine {
 namespace {
@@ -48,15 +50,43 @@ class Loader {
     chain_.push_back(path);
     parser_options_.file = file;
     vpl::Program program = vpl::parse(into_.sources.text(file), parser_options_, into_.diagnostics);
-    for (const vpl::Statement& statement : program.statements) {
-      if (const auto* import = std::get_if<vpl::ImportStatement>(&statement.node)) follow(*import);
-    }
-    std::ranges::move(program.statements, std::back_inserter(into_.program.statements));
+    add_statements(std::move(program.statements));
     if (file == 0) into_.program.comments = std::move(program.comments);
     chain_.pop_back();
   }
 
+  /// Makes diagnostics point into the text that the caller has.
+  void relocate_diagnostics() const {
+    const auto relocate = [&](SourceSpan& at) {
+      const auto found = embedded_.find(at.file);
+      if (found != embedded_.end()) at = found->second.in_importer(at, into_.sources);
+    };
+    for (Diagnostic& each : into_.diagnostics.all()) {
+      relocate(each.at);
+      for (Label& label : each.labels) relocate(label.at);
+      for (Fix& fix : each.fixes) relocate(fix.at);
+    }
+  }
+
  private:
+  /// Embedded SQL is loaded at its position, so that a deployed program keeps the order of its streams.
+  void add_statements(std::vector<vpl::Statement> statements) {
+    std::map<SourceSpan, EmbeddedSql> pending;  // by import, which a loop may repeat
+    for (const vpl::Statement& statement : statements) {
+      const auto* import = std::get_if<vpl::ImportStatement>(&statement.node);
+      if (import == nullptr || pending.contains(statement.at)) continue;
+      if (auto embedded = EmbeddedSql::of(statement, into_.sources)) pending[statement.at] = std::move(*embedded);
+      else follow(*import);
+    }
+    for (vpl::Statement& statement : statements) {
+      if (auto node = pending.extract(statement.at)) {
+        const EmbeddedSql& embedded = embedded_[into_.sources.size()] = std::move(node.mapped());
+        load(embedded.name, embedded.text);
+      }
+      into_.program.statements.push_back(std::move(statement));
+    }
+  }
+
   void follow(const vpl::ImportStatement& import) {
     const bool absolute = os::has_root(import.path);
     const std::string path = normalize(absolute ? import.path : folder_of(chain_.back()) + import.path);
@@ -99,13 +129,24 @@ class Loader {
   vpl::ParserOptions parser_options_;
   std::map<std::string, std::uint32_t> files_;  // by normalized path
   std::vector<std::string> chain_;              // files being loaded, outermost first
+  std::map<std::size_t, EmbeddedSql> embedded_;  // by file
 };
+
+/// The fixes of the analysis are written in VPL. `first`: the index of its first diagnostic.
+void remove_fixes_of_sql(Compilation& compilation, std::size_t first) {
+  std::vector<bool> is_sql(compilation.sources.size());
+  for (std::uint32_t file = 0; file < is_sql.size(); ++file) is_sql[file] = sql::is_sql(compilation.sources.text(file));
+  for (Diagnostic& each : std::span(compilation.diagnostics.all()).subspan(first))
+    std::erase_if(each.fixes, [&](const Fix& fix) -> bool { return is_sql[fix.at.file]; });
+}
 
 }  // namespace
 
 Compilation compile(std::string name, std::string text, const catalog::Catalog& catalog, const CompileOptions& options) {
   Compilation compilation;
-  Loader(compilation, catalog, options).load(std::move(name), std::move(text));
+  Loader loader(compilation, catalog, options);
+  loader.load(std::move(name), std::move(text));
+  const std::size_t syntax_diagnostics = compilation.diagnostics.all().size();
   sema::BoundProgram program = sema::analyze(compilation.program, catalog,
                                              {.purpose = options.purpose,
                                               .records_matches = options.records_matches,
@@ -120,6 +161,8 @@ Compilation compile(std::string name, std::string text, const catalog::Catalog& 
     compilation.plan = plan::make_plan(std::move(program), planning);
     plan::report_division(*compilation.plan, compilation.diagnostics);
   }
+  remove_fixes_of_sql(compilation, syntax_diagnostics);
+  loader.relocate_diagnostics();
   compilation.diagnostics.sort();
   if (!compilation.diagnostics.all().empty()) sema::hide_secrets(compilation.sources, catalog);
   return compilation;

@@ -14,6 +14,7 @@
 #include "live/program_text.h"
 #include "os/text_file.h"
 #include "scenario/literal.h"
+#include "sql/translate.h"
 #include "telemetry/topology.h"
 #include "vpl/render_text.h"
 
@@ -73,7 +74,10 @@ const std::vector<InteractiveSession::Command>& InteractiveSession::commands() {
        }},
       {"append_vpl",
        [](Self& self, const Json& command) {
-         self.use(with_statements(self.source_, text_in(command, "vpl"), self.catalog_));
+         const std::string added = text_in(command, "vpl");
+         if (sql::is_sql(self.source_) || sql::is_sql(added))
+           return self.refuse("SQL cannot be edited one statement at a time. Hint: load the whole program");
+         self.use(with_statements(self.source_, added, self.catalog_));
        }},
       {"generate", [](Self& self, const Json& command) { self.begin_generating(command); }},
       {"get_metrics", [](Self& self, const Json&) { self.tell_numbers(); }},

@@ -7,6 +7,7 @@
 #include "lsp/features.h"
 #include "lsp/findings.h"
 #include "lsp/test_findings.h"
+#include "sql/translate.h"
 
 namespace varpulis::lsp {
 namespace {
@@ -24,6 +25,13 @@ Position place_in(const Json& parameters) { return position_of(parameters.at("po
 struct LanguageServer::Method {
   std::string_view name;
   Result<Json> (*run)(LanguageServer& server, const ProgramView& program, const Json& parameters);
+
+  /// Apart from quick fixes, all requests need the tokens of VPL.
+  Result<Json> respond(LanguageServer& server, const ProgramView& program, const Json& parameters) const {
+    if (!sql::is_sql(program.document.text()) || name.ends_with("/codeAction")) return run(server, program, parameters);
+    if (!name.ends_with("/formatting") && !name.ends_with("/rename")) return Json();
+    return Error(ErrorCode::unsupported, "formatting and renaming do not support SQL. Hint: edit the query by hand");
+  }
 };
 
 const std::vector<LanguageServer::Method>& LanguageServer::methods() {
@@ -195,7 +203,7 @@ void LanguageServer::take(std::string_view text) {
             id, method_not_found,
             fmt::format("unsupported method {}. Hint: use only the capabilities that `initialize` announces", method));
       const ProgramView* program = workspace_.program(uri_in(parameters));
-      answer(id, program == nullptr ? Result<Json>(Json()) : known->run(*this, *program, parameters));
+      answer(id, program == nullptr ? Result<Json>(Json()) : known->respond(*this, *program, parameters));
     }
   } catch (const Json::exception& wrong) {
     if (is_request) refuse(id, invalid_params, fmt::format("{}: {}", method, wrong.what()));

@@ -8,6 +8,7 @@
 #include "base/name.h"
 #include "lsp/tokens.h"
 #include "sema/stream_graph.h"
+#include "sql/translate.h"
 
 namespace varpulis::lsp {
 namespace {
@@ -118,6 +119,9 @@ class Collector {
         if (item.alias) declare(SymbolKind::alias, *item.alias, item.type.text, statement_, item.at);
       }
     }
+    if (node.is_sql && !steps.empty())
+      occurrences.push_back(
+          {.at = steps.front()->type.at, .symbol = symbol(SymbolKind::rows, steps.front()->type.text)});
     for (const vpl::Link& link : node.links) sema::collect_steps(link, steps);
     declare_aliases(steps);
   }
@@ -155,6 +159,7 @@ class Collector {
     }
     std::ranges::stable_sort(told);
     const std::string_view text = program_.sources.text(file);
+    if (sql::is_sql(text)) return;
     const std::vector<vpl::Token> tokens = tokens_of(text);
     for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
       if (tokens[i].kind != vpl::TokenKind::name) continue;

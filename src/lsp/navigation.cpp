@@ -3,6 +3,8 @@
 
 #include "base/name.h"
 #include "lsp/features.h"
+#include "sql/expression_syntax.h"
+#include "sql/translate.h"
 
 namespace varpulis::lsp {
 namespace {
@@ -15,6 +17,16 @@ const Occurrence* name_at(const ProgramView& program, Position at) { return prog
 bool can_be_renamed(const ProgramView& program, const Occurrence& name) {
   const Symbol& symbol = program.names().symbol(name);
   return symbol.kind != SymbolKind::field && !symbol.declarations.empty();
+}
+
+/// SQL may spell a name in any case.
+bool occurs_in_sql(const ProgramView& program, const Symbol& symbol) {
+  const sql::Identifier name{.text = symbol.name};
+  return std::ranges::any_of(program.names().occurrences(), [&](const Occurrence& each) {
+    const Symbol& other = program.names().symbol(each);
+    return other.kind == symbol.kind && name.refers_to(other.name) &&
+           sql::is_sql(program.compilation.sources.text(each.at.file));
+  });
 }
 
 }  // namespace
@@ -70,6 +82,9 @@ Result<Json> rename(const ProgramView& program, Position at, const std::string& 
             "cannot rename `{}`: the name is not declared in this "
             "program and must match the input events. Hint: if the name changed in the input, use find and replace",
             symbol.name));
+  if (occurs_in_sql(program, symbol))
+    return Error(ErrorCode::unsupported,
+                 fmt::format("cannot rename `{}`: imported SQL uses it. Hint: use find and replace", symbol.name));
   if (name.empty()) return Error(ErrorCode::invalid_argument, "the new name must not be empty");
   for (const Symbol& other : program.names().symbols()) {
     if (&other != &symbol && other.kind == symbol.kind && other.scope == symbol.scope && other.name == name && !other.declarations.empty()) {

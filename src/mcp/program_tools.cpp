@@ -208,7 +208,7 @@ Result<Json> infer(McpServer& server, const Json& arguments) {
   return Json(declarations);
 }
 
-constexpr McpArgument source_argument{.name = "source", .type = "string", .summary = "VPL source text"};
+constexpr McpArgument source_argument{.name = "source", .type = "string", .summary = "VPL or SQL source text"};
 constexpr McpArgument source_file_argument{.name = "path",
                                            .type = "string",
                                            .summary =
@@ -231,7 +231,7 @@ const std::vector<McpTool>& mcp_program_tools() {
   static const std::vector<McpTool> tools = {
       {.name = "validate_vpl",
        .title = "Check a program",
-       .summary = "Check a VPL program and return all errors and warnings, each with a "
+       .summary = "Check a VPL or SQL program and return all errors and warnings, each with a "
                   "location and a hint.",
        .arguments = {source_argument, source_file_argument},
        .run = &validate},

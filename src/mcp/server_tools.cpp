@@ -6,6 +6,7 @@
 #include "data/members.h"
 #include "mcp/server.h"
 #include "sema/parser_options.h"
+#include "sql/translate.h"
 
 namespace varpulis::mcp {
 namespace {
@@ -134,6 +135,7 @@ Result<Json> models(McpServer& server, const Json& /*arguments*/) {
   Json models = Json::array();
   for (const Pipeline& program : programs) {
     VARPULIS_TRY(const std::string source, pipeline_source(*remote, program));
+    if (sql::is_sql(source)) continue;  // it cannot use models
     Diagnostics ignored;
     for (const vpl::Statement& each : vpl::parse(source, sema::parser_options(server.catalog()), ignored).statements) {
       if (const auto* const stream = std::get_if<vpl::StreamDeclaration>(&each.node))
@@ -199,7 +201,7 @@ const std::vector<McpTool>& mcp_server_tools() {
                   "and compatible state is "
                   "preserved. Check the program with validate_vpl and ask the user first.",
        .arguments = {{.name = "name", .type = "string", .summary = "Pipeline name", .is_needed = true},
-                     {.name = "source", .type = "string", .summary = "VPL source text", .is_needed = true}},
+                     {.name = "source", .type = "string", .summary = "VPL or SQL source text", .is_needed = true}},
        .changes = true,
        .replaces = true,
        .run = &deploy},

@@ -86,7 +86,7 @@ std::vector<Mutation> mutations_of(const coverage::Suite& suite) {
   vpl::ParserOptions options = sema::parser_options(catalog);
   std::set<Mutation> found;  // the statements of a loop come several times
   for (options.file = 0; options.file < suite.texts().size(); ++options.file) {
-    if (!suite.has_tests(options.file) || !suite.is_asked_about(options.file)) continue;
+    if (!suite.has_tests(options.file) || !suite.is_asked_about(options.file) || suite.is_sql(options.file)) continue;
     const std::string_view text = suite.texts().text(options.file);
     Diagnostics diagnostics;
     vpl::Program program = vpl::parse(text, options, diagnostics);

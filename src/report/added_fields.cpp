@@ -58,7 +58,7 @@ void AddedFields::follow(const plan::Stage& stage) {
     for (const std::string& type : stage.routes) by_type_[type].merge(Labels(added));
   };
   for (const catalog::BoundOperator& op : stage.operators) {
-    if (const catalog::PatternPtr pattern = op.spec->pattern()) {
+    if (const catalog::PatternPtr pattern = op.spec->pattern(); pattern && !pattern->is_row_pattern) {
       if (pattern->forecast) {
         for (const char* name : {"forecast_state", "forecast_context_depth", "forecast_time", "active_runs"})
           added.try_emplace(name);

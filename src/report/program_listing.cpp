@@ -3,6 +3,7 @@
 #include <array>
 
 #include "report/markup.h"
+#include "sql/translate.h"
 #include "vpl/lexer.h"
 #include "vpl/loops.h"
 
@@ -39,7 +40,7 @@ std::string program_listing(std::string_view program) {
   Diagnostics ignored;
   const vpl::OffsetMap offsets;
   vpl::SyntaxErrors errors(ignored, offsets, 0);
-  const vpl::LexedText lexed = vpl::lex(program, errors);
+  const vpl::LexedText lexed = sql::is_sql(program) ? vpl::LexedText() : vpl::lex(program, errors);
   std::vector<Piece> pieces;
   for (const vpl::Token& token : lexed.tokens) {
     if (const std::string_view style = style_of(token, program); !style.empty())

@@ -12,6 +12,7 @@
 #include "scenario/literal.h"
 #include "scenario/program_run.h"
 #include "scenario/wording.h"
+#include "sql/translate.h"
 #include "vpl/format.h"
 
 namespace varpulis::scenario {
@@ -225,6 +226,10 @@ class ScenarioRun {
   }
 
   Result<void> compare_format(const Section& section, const std::string& text) {
+    if (sql::is_sql(text))
+      return Error(
+          ErrorCode::unsupported,
+          fmt::format("{}:{}: SQL cannot be formatted. Hint: remove the `format` section", file_.path, section.line));
     Diagnostics diagnostics;
     const auto formatted = vpl::format(
         text,

@@ -24,6 +24,7 @@ class Search {
   std::vector<ChangedResult> found;
 
   void look_at(const vpl::StreamDeclaration& stream) {
+    if (stream.is_sql) return;
     std::vector<const vpl::Call*> calls;
     for (const vpl::Link& link : stream.links) {
       if (const auto* call = std::get_if<vpl::Call>(&link)) calls.push_back(call);

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "catalog/secret.h"
+#include "sql/translate.h"
 #include "vpl/lexer.h"
 
 namespace varpulis::sema {
@@ -118,6 +119,7 @@ class Search {
 }  // namespace
 
 std::vector<SecretPlace> secret_places(std::string_view program, const catalog::Catalog& catalog) {
+  if (sql::is_sql(program)) return {};  // it has no connectors
   Diagnostics ignored;
   const vpl::OffsetMap map;
   vpl::SyntaxErrors errors(ignored, map, 0);

@@ -2,6 +2,7 @@
 
 #include "engine/compile.h"
 #include "hosting/alerts.h"
+#include "sql/translate.h"
 #include "vpl/render_json.h"
 #include "vpl/render_text.h"
 
@@ -36,7 +37,8 @@ Compiler::Compiled Compiler::compile(const std::string& tenant, const std::strin
   options.outside = confined_to(files_, tenant, permissions_, compiled.files);
   if (profiles_)
     options.outside.profile = [this, &tenant](const std::string& profile) { return profiles_(tenant, profile); };
-  const engine::Compilation compilation = engine::compile(name + ".vpl", source, catalog_, options);
+  const engine::Compilation compilation =
+      engine::compile(name + (sql::is_sql(source) ? ".sql" : ".vpl"), source, catalog_, options);
   compiled.plan = compilation.plan;
   compiled.findings = vpl::render_json(compilation.diagnostics, compilation.sources);
   if (compiled.plan) return compiled;

@@ -21,6 +21,8 @@ std::string Services::random_word(const tenancy::Chance& chance) {
 
 void Services::load_file(const std::string& tenant, const std::string& path, std::function<void(const Result<std::size_t>&)> done) {
   const Error denied(ErrorCode::permission_denied, "Access denied: path outside allowed directory");
+  if (path.ends_with(".sql"))  // a diagnostic could quote a database dump
+    return done(Error(ErrorCode::unsupported, "`load_file` does not read SQL files. Hint: use `varpulis deploy`"));
   // What is wrong in a file is told with its words: they must not be those of a secret.
   const bool is_program = path.ends_with(".vpl") || path.ends_with(".vql"), may_load = !files.empty() && (files_are_shared || tenant == own_tenant);
   const Result<std::string> inside = is_program && may_load ? tenancy::confined_path(files, path) : Result<std::string>(denied);

@@ -65,7 +65,7 @@ std::string alerts_text(const Verification& found, std::size_t listed_max) {
 std::string recommendation_text(const Verification& found) {
   if (found.difference.alerts.empty()) return {};
   if (!found.recommendation)
-    return "\nNo time setting reduces the difference. Hint: correct the clocks of the senders above\n";
+    return "\nNo tested time setting reduces the difference. Hint: correct the clocks of the senders above\n";
   const Recommendation& best = *found.recommendation;
   std::string text = "\nRecommendation:\n";
   for (const chaos::Suggestion& edit : best.edits)

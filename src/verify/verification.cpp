@@ -72,6 +72,8 @@ Result<Verification> verify(const whynot::Case& program, const compare::Setup& s
     found.causes.push_back(disorder.blame(each.before ? *each.before : *each.after));
   found.senders = disorder.senders();
   if (found.difference.alerts.empty()) return found;
+  if (!version.plan->sql.tables.empty())
+    found.notes.emplace_back("no settings were tested in SQL. Hint: let the query read a VPL stream with `.watermark`");
   const Search search{.program = program,
                       .version = version,
                       .runs = runs,

@@ -1,6 +1,7 @@
 // Statements. No word is reserved: a statement begins with a keyword only when the tokens after it fit.
 #include "base/edit_distance.h"
 #include "vpl/parser_state.h"
+#include "vpl/program_path.h"
 #include "vpl/syntax_codes.h"
 
 namespace varpulis::vpl {
@@ -26,7 +27,7 @@ constexpr std::string_view program_path_help =
 /// Whether the whole source is the path of a program, as in `run -e rules.vpl`.
 bool source_is_program_path(std::string_view source) {
   source = source.substr(0, source.find_last_not_of(" \r\n") + 1);
-  return source.ends_with(".vpl") && source.find_first_of(" \n") == std::string_view::npos;
+  return is_program_path(source) && source.find_first_of(" \n") == std::string_view::npos;
 }
 
 }  // namespace

@@ -38,6 +38,22 @@ Result<const plan::Stage*> find_rule(const plan::Plan& plan, const std::string& 
                fmt::format("unknown stream `{}`. Hint: use one of {}", name, fmt::join(names, ", ")));
 }
 
+/// The analysis observes VPL patterns, and edits the text of the rule and of the streams that it reads.
+Result<void> check_is_vpl(const engine::Compilation& program, const plan::Stage& rule) {
+  std::set<std::string_view> streams = {rule.name};
+  for (const std::uint32_t rank : rule.upstream) streams.insert(program.plan->stages[rank].name);
+  for (const vpl::Statement& statement : program.program.statements) {
+    const auto* const stream = std::get_if<vpl::StreamDeclaration>(&statement.node);
+    if (stream == nullptr || !stream->is_sql || !streams.contains(stream->name.text)) continue;
+    return Error(
+        ErrorCode::unsupported,
+        fmt::format("cannot analyze `{}`: whynot does not support SQL. Hint: `ALL ROWS PER MATCH WITH UNMATCHED ROWS` "
+                    "and `CLASSIFIER()` show how each row was matched",
+                    rule.name));
+  }
+  return {};
+}
+
 /// The condition, as the value of a declaration of its own.
 Result<catalog::ExpressionPtr> bind_where(const Case& of, const engine::Compilation& program, const std::string& where) {
   if (where.empty()) return catalog::ExpressionPtr();
@@ -152,6 +168,7 @@ Result<Answer> investigate(const Case& of, const Question& question) {
   if (!program.plan)
     return Error(ErrorCode::invalid_argument, "the program has errors. Hint: run `varpulis check` to list them");
   VARPULIS_TRY(const plan::Stage* const rule, find_rule(*program.plan, question.rule));
+  VARPULIS_CHECK(check_is_vpl(program, *rule));
   VARPULIS_TRY(const catalog::ExpressionPtr where, bind_where(of, program, question.where));
   VARPULIS_TRY(const std::optional<EventTime> first, first_time(of, *program.plan));
 

@@ -1,6 +1,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/program_file.h"
 #include "os/text_file.h"
+#include "sql/translate.h"
 #include "vpl/format.h"
 #include "vpl/render_text.h"
 
@@ -14,6 +15,10 @@ Outcome format_file(const std::string& path, bool to_output, bool only_check, Se
   const Result<std::string> text = read_program(path);
   if (!text) {
     fail(session, text.error());
+    return Outcome::failed;
+  }
+  if (sql::is_sql(*text)) {
+    fail(session, fmt::format("cannot format {}: fmt does not support SQL. Hint: pass only VPL files", path));
     return Outcome::failed;
   }
   vpl::SourceMap sources;

@@ -1,5 +1,6 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/program_file.h"
+#include "sql/translate.h"
 #include "vpl/dump.h"
 #include "vpl/render_text.h"
 
@@ -9,6 +10,8 @@ namespace {
 Result<int> run(const Invocation& invocation, Session& session) {
   const std::string path = invocation.positionals[0];
   VARPULIS_TRY(std::string text, read_program(path));
+  if (sql::is_sql(text))
+    return fail(session, fmt::format("parse does not support SQL. Hint: `varpulis explain {}` shows the plan", path));
   vpl::SourceMap sources;
   sources.add(path, std::move(text));
   Diagnostics diagnostics;

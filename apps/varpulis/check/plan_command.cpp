@@ -4,6 +4,7 @@
 #include "apps/varpulis/verify/compared_versions.h"
 #include "live/stored_states.h"
 #include "plan/changes_json.h"
+#include "vpl/program_path.h"
 
 namespace varpulis::app {
 namespace {
@@ -36,8 +37,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
   std::vector<std::string> events = invocation.all("events");
   events.insert(events.end(), programs_end, given.end());
   const bool has_state = invocation.has("state");
-  const bool is_third_program =
-      std::ranges::any_of(events, [](const std::string& each) { return each.ends_with(".vpl"); });
+  const bool is_third_program = std::ranges::any_of(events, &vpl::is_program_path);
   if (!events.empty() && std::ranges::count(files, "-") > 0)
     return fail(session,
                 "cannot read a program from standard input when events are specified, because programs are read twice. "

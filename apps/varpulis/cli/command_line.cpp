@@ -6,6 +6,7 @@
 #include "base/split.h"
 #include "os/path.h"
 #include "os/platform.h"
+#include "vpl/program_path.h"
 
 namespace varpulis::app {
 namespace {
@@ -81,7 +82,7 @@ class Parser {
       if (result_.command != nullptr) return {};
       if (word == "help")
         return usage("unknown command 'help'. Hint: use `varpulis --help` or `varpulis COMMAND --help`");
-      if (word.ends_with(".vpl"))
+      if (vpl::is_program_path(word))
         return usage(
             fmt::format("unknown command '{0}'. Hint: to run the program, use `varpulis run {0} EVENTS`", word));
       std::vector<std::string> known;

@@ -4,6 +4,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/input/program_file.h"
+#include "sql/translate.h"
 #include "vpl/parser.h"
 #include "workloads/workload.h"
 
@@ -20,6 +21,10 @@ std::string type_text(const vpl::Type& type) {
 /// The events that a program declares, with inherited fields.
 Result<std::vector<workloads::EventSchema>> declared_events(const std::string& path, const catalog::Catalog& catalog) {
   VARPULIS_TRY(const std::string text, read_program(path));
+  if (sql::is_sql(text))
+    return Error(
+        ErrorCode::unsupported,
+        fmt::format("{} is SQL, which declares no events. Hint: pass a VPL file with `event` declarations", path));
   Diagnostics diagnostics;
   const vpl::Program program = vpl::parse(
       text, {.file = 0, .is_operator = [&](std::string_view name) { return catalog.find_operator(name) != nullptr; }},

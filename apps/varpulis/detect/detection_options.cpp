@@ -17,7 +17,8 @@ std::vector<Option> with_detection_options(std::vector<Option> own) {
        .letter = 'r',
        .kind = ValueKind::file,
        .value_name = "PATH",
-       .summary = "Rule file, or a directory to search recursively for .vpl files and Sigma rules; may be repeated",
+       .summary =
+           "VPL or SQL file, or a directory to search recursively for .vpl files and Sigma rules; may be repeated",
        .required = true,
        .repeated = true}};
   const Option skip = {.name = "skip-invalid", .summary = "Skip invalid rule files with a warning instead of failing"};
@@ -54,6 +55,7 @@ Result<RuleFiles> rules_of(const Invocation& invocation, Session& session) {
   settings.translated = [&](const detect::SigmaRules& sigma) {
     report_untranslated(sigma, invocation.has("verbose"), session);
   };
+  report_skipped_sql(invocation.all("rules"), session);
   VARPULIS_TRY(RuleFiles rules, load_rule_files(invocation.all("rules"), session.catalog, settings));
   for (const std::string& line : contrary_declarations(rules.files)) session.error.write(fmt::format("warning: {}\n", line));
   return rules;

@@ -10,11 +10,13 @@
 #include "os/file_system.h"
 #include "os/path.h"
 #include "sema/codes.h"
+#include "sql/translate.h"
+#include "vpl/program_path.h"
 
 namespace varpulis::app {
 
 bool names_rules(const std::string& path) {
-  return path.ends_with(".vpl") || detect::is_yaml_path(path) || has_sigma_rules(path);
+  return vpl::is_program_path(path) || detect::is_yaml_path(path) || has_sigma_rules(path);
 }
 
 #ifdef VARPULIS_DEMO  // built without the translator, to start sooner
@@ -43,6 +45,14 @@ bool is_invocation_of(const Invocation& invocation, std::string_view command) {
 
 bool may_hold_sigma(const std::string& path) {
   return detect::is_yaml_path(path) || os::status(path).value.is_directory;
+}
+
+bool holds_valid_query(const std::string& path) {
+  std::error_code error;
+  if (std::filesystem::file_size(path, error) > vpl::program_bytes_max) return false;  // such as a database dump
+  const Result<std::string> text = read_program(path);
+  Diagnostics diagnostics;
+  return text && !sql::translate(*text, 0, diagnostics).statements.empty() && !diagnostics.has_errors();
 }
 
 /// Imports are relative to the parent of the program's name, which is the directory itself.
@@ -133,6 +143,7 @@ Result<ProgramText> read_rules(const std::string& path, const Invocation& invoca
   if (sigma.rules.empty())
     return Error(ErrorCode::invalid_data,
                  fmt::format("no Sigma rule in {} could be translated. Hint: see the warnings above", path));
+  report_skipped_sql({path}, session);
   session.error.write(translation_summary(sigma));
   return sigma_program(std::move(sigma), path, invocation, session);
 }
@@ -144,6 +155,30 @@ std::vector<std::string> watched_files(const ProgramText& program, const Invocat
   // If the rules have become unreadable, the next reload reports it.
   if (const auto rules = detect::yaml_files_at({program.name})) std::ranges::copy(*rules, std::back_inserter(files));
   return files;
+}
+
+void report_skipped_sql(const std::vector<std::string>& paths, Session& session) {
+  std::vector<std::string> skipped, programs;
+  for (const std::string& path : paths) {
+    const Result<std::vector<std::string>> files = detect::rule_files_at(path, &vpl::is_program_path);
+    for (const std::string& file : files ? *files : std::vector<std::string>()) {
+      if (file == path || file.ends_with(detect::rule_extension)) programs.push_back(file);
+      else if (holds_valid_query(file)) skipped.push_back(file);
+    }
+  }
+  if (skipped.empty()) return;
+  for (const std::string& path : programs) {
+    const Result<std::string> text = read_program(path);
+    for (const std::string& loaded : files_of({.name = path, .text = text ? *text : ""}, session)) {
+      std::error_code error;
+      std::erase_if(skipped, [&](const std::string& file) { return std::filesystem::equivalent(file, loaded, error); });
+    }
+  }
+  if (skipped.empty()) return;
+  session.error.write(
+      fmt::format("warning: skipped {}, such as {}, because SQL is not loaded from directories. Hint: "
+                  "import each SQL rule in a .vpl file\n",
+                  counted(skipped.size(), "SQL file"), one_line(skipped.front())));
 }
 
 void report_untranslated(const detect::SigmaRules& sigma, bool lists_all, Session& session) {

@@ -24,6 +24,10 @@ namespace varpulis::app {
 [[nodiscard]] std::vector<std::string> watched_files(const ProgramText& program, const Invocation& invocation,
                                                      const Session& session);
 
+/// A directory may hold unrelated .sql files, so none is loaded from it. Warns of the queries that are neither among
+/// `paths` nor imported.
+void report_skipped_sql(const std::vector<std::string>& paths, Session& session);
+
 /// Warns of the first rules that were not translated, or of all.
 void report_untranslated(const detect::SigmaRules& sigma, bool lists_all, Session& session);
 /// One line with the numbers of translated, untranslated and deselected rules.

@@ -11,6 +11,8 @@
 #include "interactive/written_program.h"
 #include "os/text_file.h"
 #include "scenario/literal.h"
+#include "sql/translate.h"
+#include "vpl/program_path.h"
 
 namespace varpulis::app {
 namespace {
@@ -38,7 +40,8 @@ std::string time_of_day(const std::string& timestamp) {
 
 /// `NAME.vpl` and `NAME.scn` belong together.
 std::string beside(const std::string& path, std::string_view extension) {
-  return path.ends_with(".vpl") ? path.substr(0, path.size() - 4) + std::string(extension) : path + std::string(extension);
+  return vpl::is_program_path(path) ? path.substr(0, path.size() - 4) + std::string(extension)
+                                    : path + std::string(extension);
 }
 
 }  // namespace
@@ -124,6 +127,9 @@ void InteractiveShell::take(std::string_view line) {
     block_ = fmt::format("{}\n", text);
     return;
   }
+  // An event type may be called `Select`.
+  if (sql::is_sql(text) && text.find(' ') != std::string_view::npos && text.find('{') == std::string_view::npos)
+    return say("SQL cannot be typed in the shell. Hint: save the query in a file, and use `:load FILE`");
   add_event(text);
 }
 
@@ -221,7 +227,8 @@ void InteractiveShell::draw_matches() {
 }
 
 void InteractiveShell::save(const std::string& path) {
-  const std::string program = beside(path, ".vpl"), scenario = beside(path, ".scn");
+  const std::string program = beside(path, sql::is_sql(work_.source()) ? ".sql" : ".vpl"),
+                    scenario = beside(path, ".scn");
   work_.take({{"cmd", "save"}, {"path", program}});
   if (work_.history().events() == 0 || !can_look_back()) return;
   const std::string text = fmt::format("# typed in a session\n--- program\n{}{}{}--- expect\n", work_.source(), work_.source().ends_with('\n') ? "" : "\n", work_.history().scenario_input());

@@ -156,7 +156,7 @@ Command deploy_command() {
             .letter = 'f',
             .kind = ValueKind::file,
             .summary = "Program file, as an alternative to the argument"},
-           text_option("name", "NAME", "Pipeline name. Default: the file name without .vpl").or_letter('n'),
+           text_option("name", "NAME", "Pipeline name. Default: the file name without its extension").or_letter('n'),
            {.name = "skip-invalid",
             .summary = "Deploy even if this removes running Sigma rules or filters that have become invalid"},
            {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"},

@@ -35,6 +35,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
   if (has_sigma_rules(folder))
     session.error.write(
         fmt::format("warning: the Sigma rules in {0} are not deployed. Hint: use `varpulis deploy {0}`\n", folder));
+  report_skipped_sql({folder}, session);
   VARPULIS_TRY(const std::vector<std::string> files, detect::rule_files_at(folder));
   if (files.empty())
     return fail(session,

@@ -3,7 +3,9 @@
 #include "base/digits.h"
 #include "base/hinted_message.h"
 #include "data/members.h"
+#include "engine/embedded_sql.h"
 #include "sema/secret_places.h"
+#include "sql/translate.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::app {
@@ -17,6 +19,24 @@ std::int64_t number_of(const data::Map& map, std::string_view name) {
 }
 
 vpl::TextStyle style(bool is_colored) { return {.layout = vpl::TextLayout::check, .color = is_colored}; }
+
+/// In the order of the compiler: an imported file comes before the file that imports it.
+std::vector<std::uint32_t> files_to_send(const engine::Compilation& compilation) {
+  const vpl::SourceMap& sources = compilation.sources;
+  std::vector<std::uint32_t> files;
+  const auto add = [&](std::uint32_t file) {
+    if (std::ranges::find(files, file) == files.end()) files.push_back(file);
+  };
+  for (const vpl::Statement& statement : compilation.program.statements) add(statement.at.file);
+  for (std::uint32_t file = 0; file < sources.size(); ++file) {
+    if (file == 0 || sql::is_sql(sources.text(file))) add(file);  // invalid SQL may have no statements
+  }
+  for (const vpl::Statement& statement : compilation.program.statements) {
+    if (const auto embedded = engine::EmbeddedSql::of(statement, sources))
+      std::erase_if(files, [&](std::uint32_t file) { return sources.text(file) == embedded->text; });
+  }
+  return files;
+}
 
 }  // namespace
 
@@ -41,21 +61,19 @@ Result<RemoteText> RemoteText::of(const ProgramText& program, Session& session) 
 }
 
 RemoteText::RemoteText(std::string path, engine::Compilation compilation) : path_(std::move(path)), compilation_(std::move(compilation)) {
-  // As the compiler does it: what is imported stands before the file that imports it.
-  std::vector<std::uint32_t> files;
-  for (const vpl::Statement& statement : compilation_.program.statements) {
-    if (std::ranges::find(files, statement.at.file) == files.end()) files.push_back(statement.at.file);
-  }
-  if (files.empty()) files.push_back(0);
+  const std::vector<std::uint32_t> files = files_to_send(compilation_);
   std::uint32_t line = 1;
   for (const std::uint32_t file : files) {
     std::string text = without_imports(file);
-    if (files.size() > 1) {
+    const bool is_embedded = file > 0 && sql::is_sql(text);
+    if (is_embedded) {
+      text = engine::EmbeddedSql::write(compilation_.sources.name(file), text);
+    } else if (files.size() > 1) {
       text_ += fmt::format("# {}\n", one_line(compilation_.sources.name(file)));
       ++line;
       if (!text.ends_with('\n')) text += '\n';
     }
-    parts_.push_back({.file = file, .first_line = line});
+    parts_.push_back({.file = file, .first_line = is_embedded ? line + 1 : line, .is_embedded = is_embedded});
     line += static_cast<std::uint32_t>(std::ranges::count(text, '\n'));
     text_ += text;
   }
@@ -66,6 +84,7 @@ std::string RemoteText::without_imports(std::uint32_t file) const {
   std::string text(compilation_.sources.text(file));
   for (const vpl::Statement& statement : compilation_.program.statements) {
     if (statement.at.file != file || !std::holds_alternative<vpl::ImportStatement>(statement.node)) continue;
+    if (engine::EmbeddedSql::of(statement, compilation_.sources)) continue;
     for (std::uint32_t i = statement.at.begin; i < statement.at.end; ++i) {
       if (text[i] != '\n') text[i] = ' ';
     }
@@ -123,6 +142,7 @@ std::uint32_t RemoteText::offset_of(const Part& part, std::int64_t line, std::in
   const std::string_view text = compilation_.sources.text(part.file);
   const std::int64_t last = std::ranges::count(text, '\n') + 1;
   std::size_t at = compilation_.sources.line_begin(part.file, static_cast<std::uint32_t>(std::clamp<std::int64_t>(line - part.first_line + 1, 1, last)));
+  if (part.is_embedded) column -= std::ssize(engine::EmbeddedSql::line_prefix);
   // Columns count characters.
   for (std::int64_t i = 1; i < column && at < text.size() && text[at] != '\n'; ++i) {
     do ++at;

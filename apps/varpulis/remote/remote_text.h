@@ -33,6 +33,7 @@ class RemoteText {
   /// From this line on the text is that of a file.
   struct Part {
     std::uint32_t file = 0, first_line = 1;
+    bool is_embedded = false;  // SQL, whose lines have a prefix
   };
   RemoteText(std::string path, engine::Compilation compilation);
   [[nodiscard]] std::string without_imports(std::uint32_t file) const;

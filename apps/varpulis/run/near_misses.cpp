@@ -120,6 +120,10 @@ void add_near_misses(const whynot::Case& of, const plan::Plan& plan, const repor
     whynot::Question question{.rule = stream, .where = {}, .around = {}, .span = {}};
     question.tries_changes = !matched.contains(stream) && facts.events <= events_changed_max;
     const Result<whynot::Answer> answer = whynot::investigate(of, question);
+    if (!answer && answer.error().code() == ErrorCode::unsupported && !plan.sql.tables.empty()) {
+      facts.why_not_note = "Near-miss analysis does not support rules that use SQL.";
+      continue;
+    }
     if (!answer) {
       facts.why_not_note = fmt::format("Near-miss analysis failed: {}", answer.error().message());
       return;

@@ -7,6 +7,7 @@
 #include "apps/varpulis/run/program_run.h"
 #include "apps/varpulis/run/table_output.h"
 #include "os/terminal.h"
+#include "vpl/program_path.h"
 
 namespace varpulis::app {
 namespace {
@@ -70,16 +71,17 @@ int run(const Invocation& invocation, Session& session) {
   }
   std::vector<std::string> inputs = files;
   std::string program = "rules.vpl";
-  const auto misplaced = std::ranges::find_if(inputs, [](const std::string& file) { return file.ends_with(".vpl"); });
+  const auto misplaced = std::ranges::find_if(inputs, &vpl::is_program_path);
   if (misplaced != inputs.end()) {
     program = *misplaced;
     inputs.erase(misplaced);
   }
   if (inputs.empty()) inputs.emplace_back("events.jsonl");
-  return usage_error(session,
-                     fmt::format("Either --file or --expr must be provided. Hint: put the program (a .vpl file) first, "
-                                 "before the event files, or name it with -f. Example: {} run -f {} {}",
-                                 program_name, program, fmt::join(inputs, " ")));
+  return usage_error(
+      session,
+      fmt::format("Either --file or --expr must be provided. Hint: put the program (a .vpl or .sql file) first, "
+                  "before the event files, or name it with -f. Example: {} run -f {} {}",
+                  program_name, program, fmt::join(inputs, " ")));
 }
 
 }  // namespace
@@ -96,7 +98,7 @@ Command run_command() {
        .letter = 'e',
        .kind = ValueKind::text,
        .value_name = "TEXT",
-       .summary = "Inline program source"},
+       .summary = "Inline program source, in VPL or SQL"},
       {.name = "output",
        .letter = 'o',
        .kind = ValueKind::choice,
@@ -146,11 +148,12 @@ Command run_command() {
                         "varpulis run rules.vpl monday.jsonl tuesday.jsonl"},
                        {"read a CSV file whose rows have no event type",
                         "varpulis run -f rules.vpl --event-type Reading readings.csv"},
+                       {"run a SQL query on a CSV file", "varpulis run query.sql prices.csv"},
                        {"chain two programs", "varpulis run -f clean.vpl < e.jsonl | varpulis run -f rules.vpl"}},
           .positionals = {{.name = "EVENTS",
                            .summary = "Event files, or - for standard input (the default). Without --file or --expr, "
                                       "the first file is the program if "
-                                      "its name ends in .vpl or it holds Sigma rules",
+                                      "its name ends in .vpl or .sql, or it holds Sigma rules",
                            .repeated = true}},
           .options = with_run_options(with_backfill_options(std::move(options))),
           .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",

@@ -12,6 +12,7 @@ namespace varpulis::app {
 struct TestFindings {
   std::optional<coverage::Coverage> coverage;
   std::optional<mutate::Verdicts> mutations;
+  std::vector<std::string> excluded_sql;  // paths
 };
 
 /// To stand behind the results of the tests.

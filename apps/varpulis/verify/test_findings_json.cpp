@@ -73,6 +73,9 @@ std::string findings_json(const std::vector<scenario::TestResult>& results, cons
   }
   std::ranges::transform(suite.refused(), std::back_inserter(untested), finding_string);
   if (findings.coverage || findings.mutations) json += R"(, "untested": )" + finding_list(untested);
+  std::vector<std::string> excluded;
+  std::ranges::transform(findings.excluded_sql, std::back_inserter(excluded), finding_string);
+  if (!excluded.empty()) json += R"(, "excluded_sql": )" + finding_list(excluded);
   if (findings.coverage) json += R"(, "coverage": )" + coverage_json(*findings.coverage, suite);
   if (findings.mutations) json += R"(, "mutations": )" + mutations_json(*findings.mutations, suite);
   return json + "}\n";

@@ -76,6 +76,8 @@ std::string untested_text(const coverage::Suite& suite) {
 
 std::string findings_text(const TestFindings& findings, const coverage::Suite& suite) {
   std::string text = untested_text(suite);
+  for (const std::string& path : findings.excluded_sql)
+    text += fmt::format("{}: excluded because coverage and mutation testing do not support SQL\n", one_line(path));
   if (findings.coverage) text += coverage_text(*findings.coverage, suite);
   if (findings.mutations) text += mutations_text(*findings.mutations, suite);
   return text;

@@ -36,6 +36,23 @@ mutate::Verdicts tried_mutations(const coverage::Suite& suite, const Invocation&
   return verdicts;
 }
 
+/// The names of the SQL texts. Errors: there is nothing else to measure.
+Result<std::vector<std::string>> excluded_sql(const coverage::Suite& suite) {
+  std::vector<std::string> names;
+  bool has_vpl = false;
+  for (std::uint32_t text = 0; text < suite.texts().size(); ++text) {
+    if (!suite.is_asked_about(text)) continue;
+    if (suite.is_sql(text)) names.push_back(suite.texts().name(text));
+    else has_vpl = true;
+  }
+  if (has_vpl || names.empty()) return names;
+  return Error(
+      ErrorCode::unsupported,
+      fmt::format(
+          "cannot analyze {}: coverage and mutation testing do not support SQL. Hint: run the tests without them",
+          names.front()));
+}
+
 }  // namespace
 
 std::vector<Option> with_quality_options(std::vector<Option> options) {
@@ -76,6 +93,7 @@ coverage::Suite suite_for(const Invocation& invocation) { return {&reported_path
 Result<TestFindings> find_quality(const coverage::Suite& suite, bool all_passed, const Invocation& invocation,
                                   Session& session) {
   TestFindings findings;
+  VARPULIS_TRY(findings.excluded_sql, excluded_sql(suite));
   if (asks_for_coverage(invocation)) findings.coverage = coverage::measure(suite, [&] { return !session.interrupted; });
   if (invocation.has("mutate") && all_passed) findings.mutations = tried_mutations(suite, invocation, session);
   if (session.interrupted) return Error(ErrorCode::invalid_argument, "interrupted");

@@ -8,6 +8,7 @@
 #include "catalog/secret.h"
 #include "codec/bad_record.h"
 #include "server/cluster/json_members.h"
+#include "sql/translate.h"
 #include "vpl/literals.h"
 
 namespace varpulis::server {
@@ -115,6 +116,7 @@ Result<void> check_declaration(const tenancy::Connector& connector, const catalo
 DeclaredSource with_declarations(const std::string& source, std::string_view pipeline,
                                  const std::vector<std::shared_ptr<const tenancy::Connector>>& connectors,
                                  const catalog::Catalog& catalog) {
+  if (sql::is_sql(source)) return {.text = source};
   std::set<std::string_view> used;
   for (const std::string_view word : {".from(", ".to(", ".enrich("}) add_names_behind(source, word, used);
   const std::set<std::string_view> declared = declared_in(source);

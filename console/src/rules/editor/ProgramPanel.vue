@@ -10,6 +10,7 @@ import { LanguageClient, type Range } from './language-client';
 import { markerOf, offerFeatures, rangeOf } from './language-features';
 import { language, monaco } from './monaco';
 import { correctSpokenCompletions } from './spoken-completions';
+import { isSql } from './sql-colours';
 
 const source = defineModel<string>({ required: true });
 const theme = useTheme();
@@ -23,6 +24,7 @@ const client = new LanguageClient(model);
 const features = offerFeatures(client);
 const { state, findings, message, isTooLarge } = client;
 const listed = computed(() => findings.value?.slice(0, listedMax) ?? []);
+const hasSql = computed(() => isSql(source.value));
 let editor: monaco.editor.IStandaloneCodeEditor | undefined;
 let pause: number | undefined;
 
@@ -33,6 +35,7 @@ model.onDidChangeContent(() => {
 });
 watch(source, (text) => text !== model.getValue() && apply([{ range: model.getFullModelRange(), text }]));
 watch(findings, (all) => monaco.editor.setModelMarkers(model, language, all?.map(markerOf) ?? []));
+watchEffect(() => monaco.editor.setModelLanguage(model, hasSql.value ? 'sql' : language));
 watchEffect(() => monaco.editor.setTheme(theme.current.value.dark ? 'vpl-dark' : 'vpl-light'));
 
 /** As one step that can be undone. */
@@ -82,7 +85,7 @@ onBeforeUnmount(() => {
   <Panel :title="t('rules.editor.program')" flush>
     <template #actions>
       <v-btn
-        v-if="state === 'open' && !isTooLarge"
+        v-if="state === 'open' && !isTooLarge && !hasSql"
         variant="text"
         size="small"
         :prepend-icon="mdiFormatAlignLeft"

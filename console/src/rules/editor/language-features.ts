@@ -115,6 +115,6 @@ function formatting(client: LanguageClient): monaco.languages.DocumentFormatting
 export const offerFeatures = (client: LanguageClient): monaco.IDisposable[] => [
   monaco.languages.registerCompletionItemProvider(language, completions(client)),
   monaco.languages.registerHoverProvider(language, hovers(client)),
-  monaco.languages.registerCodeActionProvider(language, quickFixes(client)),
+  monaco.languages.registerCodeActionProvider([language, 'sql'], quickFixes(client)),
   monaco.languages.registerDocumentFormattingEditProvider(language, formatting(client)),
 ];

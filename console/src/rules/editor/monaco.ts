@@ -15,6 +15,7 @@ import 'monaco-editor/esm/vs/editor/contrib/toggleTabFocusMode/browser/toggleTab
 import 'monaco-editor/esm/vs/editor/contrib/wordOperations/browser/wordOperations';
 import * as monaco from 'monaco-editor/esm/vs/editor/editor.api';
 import EditorWorker from 'monaco-editor/esm/vs/editor/editor.worker?worker';
+import { sqlBrackets, sqlTokens } from './sql-colours';
 import { brackets, themes, tokens } from './vpl-colours';
 
 declare global {
@@ -34,6 +35,9 @@ export const language = 'vpl';
 monaco.languages.register({ id: language });
 monaco.languages.setLanguageConfiguration(language, brackets);
 monaco.languages.setMonarchTokensProvider(language, tokens);
+monaco.languages.register({ id: 'sql' });
+monaco.languages.setLanguageConfiguration('sql', sqlBrackets);
+monaco.languages.setMonarchTokensProvider('sql', sqlTokens);
 for (const [name, theme] of Object.entries(themes)) monaco.editor.defineTheme(name, theme);
 
 export { monaco };
