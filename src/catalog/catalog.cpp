@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "catalog/message_parameters.h"
+#include "catalog/sql_names.h"
 
 namespace varpulis::catalog {
 
@@ -23,7 +24,9 @@ const Descriptor* Catalog::Shelf<Descriptor>::find(std::string_view name) const 
 template <typename Descriptor>
 std::vector<const Descriptor*> Catalog::Shelf<Descriptor>::sorted() const {
   std::vector<const Descriptor*> result;
-  for (const Descriptor& descriptor : all) result.push_back(&descriptor);
+  for (const Descriptor& descriptor : all) {
+    if (!descriptor.name.starts_with(sql_prefix)) result.push_back(&descriptor);
+  }
   std::ranges::sort(result, {}, [](const Descriptor* descriptor) { return descriptor->name; });
   return result;
 }

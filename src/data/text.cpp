@@ -5,6 +5,7 @@
 
 #include "data/duration_text.h"
 #include "data/number_text.h"
+#include "data/sql_value.h"
 #include "data/typed_text.h"
 
 namespace varpulis::data {
@@ -167,7 +168,7 @@ void append_json(std::string& out, const Value& value, JsonLosses& losses) {
       }
       return;
     case Kind::text:
-      if (is_wide_integer(value)) out += value.as_text();
+      if (is_wide_integer(value) || is_negative_interval(value)) out += value.as_text();
       else append_json_text(out, value.as_text());
       return;
     case Kind::timestamp: append_integer(out, value.as_time().ns); return;

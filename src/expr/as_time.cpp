@@ -4,7 +4,9 @@
 #include <cmath>
 
 #include "base/written_time.h"
+#include "data/sql_value.h"
 #include "data/text.h"
+#include "data/typed_text.h"
 #include "expr/by_row.h"
 #include "expr/code_writer.h"
 #include "expr/node.h"
@@ -42,6 +44,18 @@ std::span<const std::string> input_types_of(const std::string& name, const catal
   return found != all.end() && *found == name ? std::span(found, 1) : all;
 }
 
+bool stays_unparsed(const TimeSite& site, const Value& value) {
+  if (value.is_number())
+    return site.times == TimesIn::only_texts || (site.times == TimesIn::texts && site.field == "timestamp");
+  if (value.kind() == data::Kind::timestamp || (site.keeps_null && value.is_null())) return true;
+  return data::is_negative_interval(value) ||
+         (site.times == TimesIn::only_texts && data::for_calculation(value).is_number());
+}
+
+Value parsed_value(const TimeSite& site, const Value& written, EventTime time) {
+  return site.keeps_text ? data::typed_text(written.as_text(), Value::timestamp(time)) : Value::timestamp(time);
+}
+
 class AsTime final : public Node {
  public:
   AsTime(ExpressionPtr value, TimeSite site) : value_(std::move(value)), site_(std::move(site)) {}
@@ -53,9 +67,10 @@ class AsTime final : public Node {
       return site_.read(value.value(0), scope.rows, 0, scope.context).value;
     if (!value.is_constant()) {
       const data::ColumnKind kind = value.column().kind;
-      const bool may_change =
-          kind == data::ColumnKind::text || kind == data::ColumnKind::number || kind == data::ColumnKind::dynamic;
-      if (kind == data::ColumnKind::timestamp ? value.column().complete() : !may_change && !site_.or_event_time)
+      const bool may_change = kind == data::ColumnKind::text || kind == data::ColumnKind::dynamic ||
+                              (kind == data::ColumnKind::number && site_.times != TimesIn::only_texts);
+      if (kind == data::ColumnKind::timestamp ? site_.keeps_null || value.column().complete()
+                                              : !may_change && !site_.or_event_time)
         return value;
     }
     return by_row(scope.size(), [&](std::size_t i) {
@@ -102,8 +117,7 @@ TimeOfValue TimeSite::read(const Value& value, const data::Rows& rows, std::size
                            const catalog::EvaluationContext& context) const {
   const bool is_text = value.kind() == data::Kind::text;
   const bool has_time = rows.keys && !rows.keys->time.empty();
-  if (value.kind() == data::Kind::timestamp || (value.is_number() && times == TimesIn::texts && field == "timestamp"))
-    return {.value = value};
+  if (stays_unparsed(*this, value)) return {.value = value};
   if (is_text || value.is_number()) {
     data::TimeParser::Parsed parsed;
     if (const data::TimeParser* const parser = parser_of(context)) {
@@ -120,7 +134,7 @@ TimeOfValue TimeSite::read(const Value& value, const data::Rows& rows, std::size
     if (!parsed.time && is_text && times != TimesIn::time_field) parsed.time = parse_any_time(value.as_text());
     if (!parsed.time && !is_text && times == TimesIn::texts_and_numbers) parsed.time = time_of(value);
     if (parsed.time)
-      return {.value = Value::timestamp(*parsed.time), .doubt = is_constant ? Doubt::none : parsed.doubt};
+      return {.value = parsed_value(*this, value, *parsed.time), .doubt = is_constant ? Doubt::none : parsed.doubt};
   }
   if (or_event_time && has_time) return {.value = Value::timestamp(rows.time(i))};
   return {.value = value.is_null() && field == "timestamp" ? Value() : value};

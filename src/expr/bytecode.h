@@ -12,6 +12,7 @@
 #include "expr/build.h"
 #include "expr/constant_set.h"
 #include "expr/field_reference.h"
+#include "expr/sql_operation.h"
 #include "expr/time_site.h"
 
 namespace varpulis::expr {
@@ -47,6 +48,8 @@ enum class Opcode : std::uint8_t {
   call,           // a <- calls[b](registers c ...)
   call_lambda,    // a <- lambda_calls[b](registers c ...)
   call_user,      // a <- user_calls[b](registers c ...)
+  sql,            // a <- sql_sites[b](registers c ...)
+  sql_result,     // a <- null if it is missing, which is a hidden error
   end_lambda,     // the lambda's value is operand a
   jump,           // to c
   jump_if_false,  // to c if operand a is false
@@ -101,6 +104,7 @@ struct Code {
   std::vector<CallSite> calls;
   std::vector<std::shared_ptr<const ConstantSet>> sets;
   std::vector<TimeSite> times;
+  std::vector<SqlSite> sql_sites;
   std::vector<LambdaCallSite> lambda_calls;
   std::vector<UserCallSite> user_calls;
   std::vector<std::optional<std::uint32_t>> local_fields;  // what an unbound local means: index into `fields`

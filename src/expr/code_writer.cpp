@@ -83,6 +83,11 @@ std::uint32_t CodeWriter::time(TimeSite site) {
   return static_cast<std::uint32_t>(code_.times.size() - 1);
 }
 
+std::uint32_t CodeWriter::sql(SqlSite site) {
+  code_.sql_sites.push_back(std::move(site));
+  return static_cast<std::uint32_t>(code_.sql_sites.size() - 1);
+}
+
 std::uint32_t CodeWriter::lambda_call(LambdaCallSite site) {
   code_.lambda_calls.push_back(std::move(site));
   return static_cast<std::uint32_t>(code_.lambda_calls.size() - 1);

@@ -48,6 +48,7 @@ class CodeWriter {
   [[nodiscard]] std::uint32_t call(CallSite site);
   [[nodiscard]] std::uint32_t set(std::shared_ptr<const ConstantSet> set);
   [[nodiscard]] std::uint32_t time(TimeSite site);
+  [[nodiscard]] std::uint32_t sql(SqlSite site);
   [[nodiscard]] std::uint32_t lambda_call(LambdaCallSite site);
   [[nodiscard]] std::uint32_t user_call(UserCallSite site);
   /// The register of a local variable.

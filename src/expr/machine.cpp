@@ -176,6 +176,32 @@ Value Machine::call_lambda(const LambdaCallSite& site, Frame& frame, const Value
   return result;
 }
 
+void Machine::run_sql(const Frame& frame, const Instruction& instruction) {
+  const SqlSite& site = frame.code.sql_sites[instruction.b];
+  const std::span operands(frame.registers + instruction.c, site.operands);
+  for (const std::uint32_t leaf : site.leaves) {
+    if (operands[leaf].is_missing()) operands[leaf] = Value::null();
+  }
+  Value& result = frame.registers[instruction.a];
+  result = site.apply(operands);
+  if (why_ == nullptr || !result.is_missing()) return;
+  sql_reasons_.resize(frame.code.registers);
+  *why_ = sql_reasons_[instruction.a] = site.explain(operands, std::span(sql_reasons_).subspan(instruction.c));
+}
+
+void Machine::finish_sql(Value& result) {
+  if (!result.is_missing()) return;
+  hide_missing();
+  result = Value::null();
+}
+
+void Machine::run_as_time(const Frame& frame, const Instruction& instruction, const Value& value) {
+  frame.registers[instruction.a] = as_time(frame.code.times[instruction.c], value);
+  if (why_ == nullptr || frame.code.sql_sites.empty()) return;
+  sql_reasons_.resize(frame.code.registers);
+  sql_reasons_[instruction.a] = *why_;
+}
+
 void Machine::emit(const Frame& frame, const Instruction& instruction) {
   const std::vector<std::string>& keys = frame.code.key_lists[instruction.a];
   data::Map fields;

@@ -51,6 +51,9 @@ class Machine {
   [[nodiscard]] data::Value* registers(std::size_t depth, std::size_t count);
   [[nodiscard]] data::Value unbound(const Frame& frame, Register local);
   [[nodiscard]] data::Value field(const Frame& frame, std::uint32_t index);
+  void run_sql(const Frame& frame, const Instruction& instruction);
+  void finish_sql(data::Value& result);
+  void run_as_time(const Frame& frame, const Instruction& instruction, const data::Value& value);
   void emit(const Frame& frame, const Instruction& instruction);
   void exhausted(catalog::NoValueCause cause);
   /// Takes fuel for a result, as far as there is any.
@@ -86,6 +89,7 @@ class Machine {
   std::uint32_t depth_ = 0;  // user functions being called
   bool out_of_fuel_ = false;
   catalog::NoValue* why_ = nullptr;
+  std::vector<catalog::NoValue> sql_reasons_;  // by register, while explaining: SQL also evaluates unused operands
   Audit* audit_ = nullptr;  // not null: neither is why_
   std::vector<std::pair<const Code*, std::unique_ptr<Binding>>> bindings_;
   std::deque<std::vector<data::Value>> frames_;  // the registers by depth, kept for the next call

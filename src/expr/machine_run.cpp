@@ -202,7 +202,9 @@ Value Machine::run(Frame& frame, std::size_t entry) {
         r[at.a] = x.is_missing() ? Value() : Value::boolean(code.sets[at.c]->contains(x) != (at.detail != 0));
         break;
       }
-      case Opcode::as_time: r[at.a] = as_time(code.times[at.c], fetch(at.b, left)); break;
+      case Opcode::as_time: run_as_time(frame, at, fetch(at.b, left)); break;
+      case Opcode::sql: run_sql(frame, at); break;
+      case Opcode::sql_result: finish_sql(r[at.a]); break;
       case Opcode::member: {
         const Value& object = fetch(at.b, left);
         Value value = member(object, code.names[at.c], at.detail != 0, why_);

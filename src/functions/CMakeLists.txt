@@ -7,7 +7,10 @@ varpulis_extensions(functions function NAMES
   all any avg contains count filter first flatten get keys last len map pop push range reverse set sliding_pairs sort sum unique values variance zip
   base64_decode coalesce if_null is_array is_bool is_float is_int is_map is_null is_string parse_json to_float to_int to_json to_string try_float try_int type_of
   date_trunc day day_of_week duration_between format_time hour minute month parse_time second timestamp year
-  event_field event_text event_time event_type now random uuid)
+  event_field event_text event_time event_type now random uuid
+  sql_abs sql_array_join sql_cast sql_ceil sql_concat sql_date_add sql_date_diff sql_element_at sql_extract sql_floor sql_from_unixtime
+  sql_like sql_ltrim sql_regexp_extract sql_round sql_rtrim sql_sign sql_strpos sql_substring sql_trim sql_try_cast)
 
 varpulis_extensions(functions aggregate NAMES
-  avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank stddev sum variance)
+  avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank stddev sum variance
+  sql_array_agg sql_avg sql_count_distinct sql_first_value sql_last_value sql_max sql_min sql_sum)

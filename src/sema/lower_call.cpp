@@ -2,10 +2,12 @@
 // names of aggregates come before those of builtins.
 #include <algorithm>
 
+#include "catalog/sql_names.h"
 #include "expr/event_field.h"
 #include "expr/event_text.h"
 #include "sema/lower_expression.h"
 #include "sema/lower_function.h"
+#include "sema/lower_sql.h"
 #include "sema/other_words.h"
 #include "sema/place_arguments.h"
 #include "sema/previous_value.h"
@@ -36,6 +38,11 @@ class CallLowering {
 
  private:
   Typed named_call(const std::string& name) {
+    if (name.starts_with(catalog::sql_prefix)) {
+      if (analysis_.binds_sql) return lower_sql_call(analysis_, scope_, call_, at_);
+      unknown(name);
+      return no_value();
+    }
     if (is_trend_function(name)) return trend_call(name);
     // In `.aggregate` the functions are over rows; what they are given may be over the events of a match.
     if (!is_over_rows(scope_)) {

@@ -26,13 +26,13 @@ class Resolver {
   [[nodiscard]] virtual std::optional<Term> resolve(const Expression& expression, Type wanted) = 0;
 };
 
-/// The result has the type Type::timestamp if that is `wanted`. After an error, it is null.
+/// The result has the type Type::timestamp or interval if the former is `wanted`. After an error, it is null.
 [[nodiscard]] Term translate_term(const Expression& expression, Resolver& resolver, Diagnostics& diagnostics,
                                   Type wanted = Type::unknown);
 /// True or false, where unknown is false. It has no value only after an evaluation error.
 [[nodiscard]] vpl::Expression translate_condition(const Expression& expression, Resolver& resolver,
                                                   Diagnostics& diagnostics);
-/// The value for an output column or a key: NULL is null. Evaluation errors are still counted.
+/// The value for an output column or a key: NULL is null. So is an error, which a catalog::Remark counts.
 [[nodiscard]] vpl::Expression with_explicit_null(Term term);
 
 struct AggregateCall {

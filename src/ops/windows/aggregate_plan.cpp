@@ -4,6 +4,7 @@
 
 #include "catalog/evaluate.h"
 #include "catalog/key_fields.h"
+#include "catalog/sql_names.h"
 #include "data/text.h"
 #include "ops/rows/evaluate.h"
 
@@ -169,16 +170,19 @@ void AggregateEvents::report_overflows(std::span<const data::ColumnPtr> results,
   for (std::size_t k = 0; k < plan_->calls.size(); ++k) {
     const BoundAggregate& call = plan_->calls[k];
     const data::Column& sums = *results[k];
-    if (sums.all_present() || call.descriptor->name != "sum") continue;
+    const bool is_sql = call.descriptor->name.starts_with(sql_prefix);
+    if (sums.all_present() || (!is_sql && call.descriptor->name != "sum")) continue;
     for (std::size_t i = 0; i < sums.rows; ++i) {
       if (!sums.is_missing(i)) continue;
       const std::string argument = call.arguments[0]->text();
       effects.count(Counter::type_error);
-      effects.warn_once(
-          rows, i, fmt::format("overflow: {}", argument),
-          fmt::format(
-              "`sum({0})` does not fit in 64 bits and is null. Hint: write `sum(float({0}))` for a rounded result",
-              argument));
+      effects.warn_once(rows, i, fmt::format("overflow: {}", argument),
+                        is_sql ? fmt::format("`{}({})` is null, because it overflows or its values have different "
+                                             "types. Hint: CAST the argument to DOUBLE or VARCHAR",
+                                             without_sql_prefix(call.descriptor->name), argument)
+                               : fmt::format("`sum({0})` does not fit in 64 bits and is null. Hint: write "
+                                             "`sum(float({0}))` for a rounded result",
+                                             argument));
     }
   }
 }
@@ -227,11 +231,12 @@ data::Rows AggregateEvents::make(std::vector<data::ColumnPtr> results, data::Key
 
 void report_left_out(const AggregatePlan& plan, std::size_t call, std::uint64_t left_out, const data::Rows& rows, std::size_t i,
                      OperatorContext& context) {
+  const std::string_view function = plan.calls[call].descriptor->name;
   context.effects.count(Counter::left_out_of_array, left_out);
   context.effects.warn_once(
       rows, i, fmt::format("left out {}", call),
-      fmt::format("{}() omitted {} values because its array is full. Hint: raise `max:`, or use a smaller window",
-                  plan.calls[call].descriptor->name, left_out));
+      fmt::format("{}() omitted {} values because its array is full. Hint: {}use a smaller window",
+                  without_sql_prefix(function), left_out, function.starts_with(sql_prefix) ? "" : "raise `max:`, or "));
 }
 
 }  // namespace varpulis::ops

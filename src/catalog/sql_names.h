@@ -1,0 +1,16 @@
+#pragma once
+#include <string_view>
+
+namespace varpulis::catalog {
+
+/// Starts the names of the functions and aggregates that only SQL uses. Listings omit them.
+inline constexpr std::string_view sql_prefix = "sql.";
+
+[[nodiscard]] inline std::string_view without_sql_prefix(std::string_view name) {
+  return name.starts_with(sql_prefix) ? name.substr(sql_prefix.size()) : name;
+}
+
+/// If FieldUse::fields has this name, SQL expressions also add each column that they read, with this prefix.
+inline constexpr std::string_view sql_columns_request = "#column ";
+
+}  // namespace varpulis::catalog

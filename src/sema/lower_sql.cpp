@@ -1,0 +1,69 @@
+#include "sema/lower_sql.h"
+
+#include "base/written_time.h"
+#include "catalog/sql_names.h"
+#include "expr/sql_operation.h"
+
+namespace varpulis::sema {
+namespace {
+
+std::optional<expr::TimeSite> sql_time_site(std::string_view name) {
+  if (name == "parse strings") return expr::TimeSite{.times = expr::TimesIn::only_texts};
+  if (name == "tag strings") return expr::TimeSite{.times = expr::TimesIn::only_texts, .keeps_text = true};
+  if (name == "parse times") return expr::TimeSite{.times = expr::TimesIn::texts};
+  if (name == "parse time column") return expr::TimeSite{.times = expr::TimesIn::texts_and_numbers};
+  return std::nullopt;
+}
+
+catalog::ExpressionPtr sql_time(const catalog::ExpressionPtr& value, expr::TimeSite site) {
+  site.field = catalog::field_named_by(*value);
+  site.keeps_null = true;
+  if (site.field == "timestamp" && site.times == expr::TimesIn::texts) site.times = expr::TimesIn::texts_and_numbers;
+  catalog::ExpressionPtr time =
+      expr::as_time(expr::sql_operation(*expr::find_sql_operation("value"), {value}), std::move(site));
+  // as_time() leaves a constant with an offset to its consumer.
+  const data::Value* const constant = time->constant();
+  if (constant == nullptr || constant->kind() != data::Kind::text) return time;
+  const std::optional<EventTime> parsed = parse_any_time(constant->as_text());
+  return parsed ? expr::literal(data::Value::timestamp(*parsed)) : time;
+}
+
+void check_sql_constants(Analysis& analysis, const catalog::FunctionDescriptor& function,
+                         const std::vector<catalog::ExpressionPtr>& operands, SourceSpan at) {
+  std::vector<const data::Value*> constants;
+  for (const catalog::ExpressionPtr& operand : operands) {
+    constants.push_back(operand->constant());
+    if (constants.back() != nullptr && constants.back()->is_absent()) return;
+  }
+  if (const auto reason = function.check != nullptr ? function.check(constants) : std::nullopt)
+    analysis.error(code::argument_out_of_domain, at, fmt::format("invalid argument: {}", *reason));
+}
+
+}  // namespace
+
+Typed lower_sql_call(Analysis& analysis, Scope& scope, const vpl::CallExpression& call, SourceSpan at) {
+  const std::string_view prefixed = *bare_name(*call.callee), name = catalog::without_sql_prefix(prefixed);
+  const catalog::FunctionDescriptor* function = nullptr;
+  for (const std::string_view each : {prefixed, name}) {
+    const catalog::AggregateDescriptor* const aggregate = analysis.catalog.aggregate(each);
+    if (aggregate != nullptr && scope.aggregates != nullptr)
+      return lower_aggregate(analysis, scope, *aggregate, call, at);
+    if (function == nullptr) function = analysis.catalog.function(each);
+  }
+  std::vector<catalog::ExpressionPtr> operands;
+  operands.reserve(call.arguments.size());
+  for (const vpl::Argument& each : call.arguments) operands.push_back(lower(analysis, scope, *each.value).expression);
+  if (name == "result") return {expr::sql_result(operands[0]), {}};
+  if (std::optional<expr::TimeSite> site = sql_time_site(name)) return {sql_time(operands[0], std::move(*site)), {}};
+  if (const expr::SqlOperation* const operation = expr::find_sql_operation(name))
+    return {expr::sql_operation(*operation, std::move(operands)), {}};
+  if (function == nullptr) {
+    analysis.error(code::unknown_function, at, fmt::format("unknown function `{}`", name));
+    return no_value();
+  }
+  check_sql_constants(analysis, *function, operands, at);
+  const expr::SqlOperation operation = expr::sql_function_call(catalog::without_sql_prefix(function->name));
+  return {expr::sql_operation(operation, std::move(operands), function), {}};
+}
+
+}  // namespace varpulis::sema
