@@ -56,7 +56,7 @@ std::optional<PartitionObstacle> ShardTiming::pass(const Stage& stage, std::size
     if (auto obstacle = check_deadlines(stage, op, scope)) return obstacle;
   }
   // A pattern that waits for the end of input orders its matches by position alone.
-  const bool waits = spec.holds_rows() && spec.pattern() != nullptr;
+  const bool waits = spec.holds_rows() && spec.pattern() != nullptr && !spec.pattern()->is_row_pattern;
   if (!is_independent_ && has_turns_ && (waits || !(scope.keeps_lists || scope.inherits_turns))) {
     return operator_obstacle(
         stage, op, "follows a window, a timeout or `.watermark`, so the order of its results depends on all keys",

@@ -20,6 +20,7 @@ catalog::StreamSettings settings_of(const BoundStream& stream) {
 std::string what_operator_is(const catalog::BoundOperator& op) {
   const catalog::PatternPtr pattern = op.spec->pattern();
   if (!pattern) return op.name.ends_with("join") ? "a join" : fmt::format("this `.{}`", op.name);
+  if (pattern->is_row_pattern) return "MATCH_RECOGNIZE";
   if (pattern->trends) return "`.trend_aggregate`";
   if (pattern->forecast) return "`.forecast`";
   if (!pattern->partition) return "a pattern without `.partition_by`";

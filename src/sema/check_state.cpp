@@ -62,6 +62,22 @@ void look_at(Analysis& analysis, const BoundStream& stream, const catalog::Bound
   }
 }
 
+/// Finite input releases all state at its end, so only live input deserves a warning.
+void check_row_pattern(Analysis& analysis, const catalog::BoundOperator& each) {
+  if (analysis.options.purpose != Purpose::check || analysis.bound.sources.empty()) return;
+  if (const catalog::ExpressionPtr key = each.spec->grows_with()) {
+    analysis
+        .warning(code::state_grows, each.at,
+                 fmt::format("MATCH_RECOGNIZE retains state for each value of `{}` indefinitely", key->text()))
+        .help = "make sure that the key has few distinct values, or avoid MATCH_NUMBER, `^` and PREV before the match";
+  }
+  if (each.spec->pattern()->within) return;
+  analysis
+      .warning(code::state_grows, each.at,
+               "MATCH_RECOGNIZE has no WITHIN: a partial match waits for the next row of its partition indefinitely")
+      .help = "add `WITHIN INTERVAL ...` after PATTERN, with the longest duration of a match";
+}
+
 }  // namespace
 
 void check_state(Analysis& analysis) {
@@ -69,6 +85,10 @@ void check_state(Analysis& analysis) {
     catalog::OperatorSpecPtr partition;  // the last one counts for what stands behind it
     for (const catalog::BoundOperator& each : stream.operators) {
       if (!each.spec) continue;
+      if (each.spec->pattern() && each.spec->pattern()->is_row_pattern) {
+        check_row_pattern(analysis, each);
+        continue;
+      }
       if (each.spec->partition_key() != nullptr) partition = each.spec;
       const catalog::OperatorSpecPtr partitioned =
           partition ? each.spec->partitioned(*partition->partition_key()) : nullptr;

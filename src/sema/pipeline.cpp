@@ -1,6 +1,7 @@
 #include "sema/pipeline.h"
 
 #include "catalog/key_fields.h"
+#include "sema/bind_row_pattern.h"
 #include "sema/check_early.h"
 #include "sema/check_forecast.h"
 #include "sema/claims.h"
@@ -27,6 +28,10 @@ class PipelineBinding {
     PreviousReaders readers;
     for (std::size_t i = 0; i < calls.size(); ++i) {
       const vpl::Call& call = *calls[i];
+      if (call.row_pattern) {
+        if (auto bound = bind_row_pattern(analysis_, pipeline_, call)) result.push_back(std::move(*bound));
+        continue;
+      }
       const OperatorDescriptor* descriptor = analysis_.catalog.find_operator(call.name.text);
       const std::size_t told = analysis_.diagnostics.all().size();
       if (descriptor == nullptr) {

@@ -10,7 +10,7 @@ namespace {
 
 /// Omits the cache of `.enrich`, whose evicted entries are looked up again.
 constexpr std::array eviction_counters = {catalog::Counter::forgotten_key, catalog::Counter::join_buffer_full,
-                                          catalog::Counter::run_evicted};
+                                          catalog::Counter::run_evicted, catalog::Counter::search_abandoned};
 
 std::string eviction_message(const std::string& stream, catalog::Counter counter, std::uint64_t count) {
   return fmt::format("stream `{}` has evicted state, so results may be missing or repeated ({}: {})", stream,
