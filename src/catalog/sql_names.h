@@ -10,7 +10,4 @@ inline constexpr std::string_view sql_prefix = "sql.";
   return name.starts_with(sql_prefix) ? name.substr(sql_prefix.size()) : name;
 }
 
-/// If FieldUse::fields has this name, SQL expressions also add each column that they read, with this prefix.
-inline constexpr std::string_view sql_columns_request = "#column ";
-
 }  // namespace varpulis::catalog

@@ -1,5 +1,4 @@
 // SQL's operations have no effects, so columns evaluate all operands. An error counts only if it reaches the result.
-#include "catalog/sql_names.h"
 #include "data/compare.h"
 #include "expr/by_row.h"
 #include "expr/code_writer.h"
@@ -68,12 +67,7 @@ class SqlNode final : public Node {
   }
   Effort effort() const override { return effort_; }
   void collect_fields(catalog::FieldUse& use) const override {
-    for (const ExpressionPtr& operand : operands_) {
-      operand->collect_fields(use);
-      const std::string_view field = as_node(operand).field_name();
-      if (!field.empty() && use.fields.contains(catalog::sql_columns_request))
-        use.fields.insert(fmt::format("{}{}", catalog::sql_columns_request, field));
-    }
+    for (const ExpressionPtr& operand : operands_) operand->collect_fields(use);
   }
   int precedence() const override {
     if (site_.operation.notation == Notation::invisible) return as_node(operands_[0]).precedence();
@@ -152,8 +146,9 @@ ExpressionPtr sql_operation(const SqlOperation& operation, std::vector<Expressio
 }
 
 ExpressionPtr sql_result(ExpressionPtr value) {
-  if (is_sql_leaf(value)) return sql_operation(*find_sql_operation("value"), {std::move(value)});
-  return std::make_shared<SqlResult>(std::move(value));
+  if (dynamic_cast<const SqlResult*>(value.get()) != nullptr) return value;
+  const bool is_constant = value->constant() != nullptr;
+  return fold(std::make_shared<SqlResult>(std::move(value)), is_constant);
 }
 
 }  // namespace varpulis::expr

@@ -4,7 +4,6 @@
 #include <array>
 #include <map>
 
-#include "catalog/sql_names.h"
 #include "data/amount.h"
 #include "expr/structure.h"
 
@@ -21,7 +20,6 @@ class StageFieldChecks {
     for (const Input& input : stage_.inputs) add_condition(input.filter, input_of(input.type));
     for (std::uint32_t op = 0; op < stage_.operators.size(); ++op) {
       const catalog::OperatorSpec& spec = *stage_.operators[op].spec;
-      if (!plan_.sql.tables.empty()) add_sql_columns(spec, op);
       pattern_ = spec.pattern();
       if (pattern_) {
         add_pattern();
@@ -159,18 +157,6 @@ class StageFieldChecks {
     for (const std::vector<catalog::SourceField>& key : scope.join_keys) {
       for (std::size_t s = 1; s < key.size(); ++s)
         add_pair(side_of(key[0].field, input_of(key[0].type)), side_of(key[s].field, input_of(key[s].type)));
-    }
-  }
-
-  /// A missing column is NULL, so nothing else reveals a misspelled one. The name of the check keeps the prefix.
-  void add_sql_columns(const catalog::OperatorSpec& spec, std::uint32_t op) {
-    constexpr std::string_view prefix = catalog::sql_columns_request;
-    catalog::FieldUse use;
-    use.fields.emplace(prefix);
-    spec.collect_fields(use);
-    for (const std::string& name : use.fields) {
-      if (name.starts_with(prefix) && name != prefix)
-        add_presence({name, origins_.of({.stage = &stage_, .op = op}, {name.substr(prefix.size())})}, 0);
     }
   }
 

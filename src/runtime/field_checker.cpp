@@ -4,7 +4,6 @@
 #include <bit>
 
 #include "base/name.h"
-#include "catalog/sql_names.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -45,13 +44,7 @@ std::string kind_set_text(plan::KindSet kinds) {
   return text;
 }
 
-std::string absent_field_warning(const plan::FieldCheck& check, const plan::InputField& input) {
-  if (check.name.starts_with(catalog::sql_columns_request)) {
-    return fmt::format(
-        "column `{}` is missing in the sampled events of `{}`, so it is NULL. Hint: check the name; `varpulis infer "
-        "FILE` lists the columns",
-        input.field, input.type);
-  }
+std::string absent_field_warning(const plan::InputField& input) {
   const bool is_bound = input.field == "window_start" || input.field == "window_end";
   return fmt::format(
       "an aggregate reads `{}`, which is missing in the sampled events of `{}`. Hint: {}", input.field, input.type,
@@ -156,7 +149,7 @@ void FieldChecker::decide(const plan::FieldCheck& check, const data::Rows& rows,
   };
   // The topics are those of ops/rows/misnamed_field.h and notices.h, which may have reported the same mistake.
   if (check.need == plan::FieldCheck::Need::presence) {
-    if (own.kinds == 0) warn("misnamed: " + input.field, absent_field_warning(check, input));
+    if (own.kinds == 0) warn("misnamed: " + input.field, absent_field_warning(input));
     return;
   }
   const plan::KindSet kinds = own.kinds & ~plan::kind_bit(data::Kind::null);

@@ -7,6 +7,17 @@
 namespace varpulis::sema {
 namespace {
 
+/// Null where a name has no value.
+catalog::ExpressionPtr sql_value(catalog::ExpressionPtr value) {
+  return expr::sql_operation(*expr::find_sql_operation("value"), {std::move(value)});
+}
+
+/// Unlike a name, a member can also lack a value because of an error.
+catalog::ExpressionPtr sql_operand(Analysis& analysis, Scope& scope, const vpl::Expression& operand) {
+  const catalog::ExpressionPtr value = lower(analysis, scope, operand).expression;
+  return std::holds_alternative<vpl::Member>(operand.node) ? expr::sql_result(value) : value;
+}
+
 std::optional<expr::TimeSite> sql_time_site(std::string_view name) {
   if (name == "parse strings") return expr::TimeSite{.times = expr::TimesIn::only_texts};
   if (name == "tag strings") return expr::TimeSite{.times = expr::TimesIn::only_texts, .keeps_text = true};
@@ -19,8 +30,7 @@ catalog::ExpressionPtr sql_time(const catalog::ExpressionPtr& value, expr::TimeS
   site.field = catalog::field_named_by(*value);
   site.keeps_null = true;
   if (site.field == "timestamp" && site.times == expr::TimesIn::texts) site.times = expr::TimesIn::texts_and_numbers;
-  catalog::ExpressionPtr time =
-      expr::as_time(expr::sql_operation(*expr::find_sql_operation("value"), {value}), std::move(site));
+  catalog::ExpressionPtr time = expr::as_time(sql_value(value), std::move(site));
   // as_time() leaves a constant with an offset to its consumer.
   const data::Value* const constant = time->constant();
   if (constant == nullptr || constant->kind() != data::Kind::text) return time;
@@ -52,8 +62,9 @@ Typed lower_sql_call(Analysis& analysis, Scope& scope, const vpl::CallExpression
   }
   std::vector<catalog::ExpressionPtr> operands;
   operands.reserve(call.arguments.size());
-  for (const vpl::Argument& each : call.arguments) operands.push_back(lower(analysis, scope, *each.value).expression);
-  if (name == "result") return {expr::sql_result(operands[0]), {}};
+  for (const vpl::Argument& each : call.arguments) operands.push_back(sql_operand(analysis, scope, *each.value));
+  if (name == "result")
+    return {(bare_name(*call.arguments[0].value) != nullptr ? &sql_value : &expr::sql_result)(operands[0]), {}};
   if (std::optional<expr::TimeSite> site = sql_time_site(name)) return {sql_time(operands[0], std::move(*site)), {}};
   if (const expr::SqlOperation* const operation = expr::find_sql_operation(name))
     return {expr::sql_operation(*operation, std::move(operands)), {}};

@@ -47,8 +47,9 @@ def queries(chance):
         ours, theirs = expression(chance, "B", 3)
         yield f"SELECT id AS n, 0 AS z FROM t WHERE {ours}", f"SELECT id AS n, 0 AS z FROM t WHERE {theirs}"
         # A condition on another variable is evaluated row by row.
-        yield ("SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts MEASURES A.id AS n, 0 AS z AFTER MATCH SKIP TO NEXT ROW PATTERN (A B) "
-               f"DEFINE B AS {ours.replace('@', 'A.')})", f"SELECT id AS n, 0 AS z FROM t WHERE {theirs} AND id < (SELECT MAX(id) FROM t)")
+        clause = "ORDER BY ts MEASURES A.id AS n, 0 AS z AFTER MATCH SKIP TO NEXT ROW PATTERN (A B) DEFINE B AS " + ours.replace("@", "A.")
+        yield (f"SELECT * FROM t MATCH_RECOGNIZE ({clause})",
+               f"SELECT id AS n, 0 AS z FROM t WHERE {theirs} AND id < (SELECT MAX(id) FROM t)")
     ours, theirs = items([fill(chance, form, 1) for form in chance.sample(AGGREGATES, 8)])
     for window, slide in [("TUMBLE(TABLE t, DESCRIPTOR(ts)", 12), ("HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '4' MINUTE", 4)]:
         yield (f"SELECT MIN(id) AS n, MAX(id) AS z, k, {ours} FROM TABLE({window}, INTERVAL '12' MINUTE)) GROUP BY k, window_start, window_end",
@@ -113,7 +114,7 @@ class Rules(Program):
     def test_errors_are_reported_in_every_clause(self):
         for value, reason in [("COALESCE(@nothing, 1 / @zero, 1)", "division by zero"), ("@s <> 1", 'string "abc", int 1'), ("@s IN (1, 2)", "`in`"),
                               ("CASE WHEN @zero = 0 THEN CAST(@s AS INT) ELSE 1 / @zero END", "`cast`"), ("@s + @s", "`+`"),
-                              ("@zero + 9223372036854775807 + 1", "overflow"), ("@s + INTERVAL '1' DAY", '"abc"')]:
+                              ("@zero + 9223372036854775807 + 1", "overflow"), ("@s + INTERVAL '1' DAY", '"abc"'), ("@s.part", "requires a map")]:
             for query, wanted in self.places(value):
                 with self.subTest(query):
                     found, messages = self.values(query)
