@@ -47,8 +47,9 @@ Result<void> EngineRun::feed(std::span<const varpulis_input> inputs, const app::
     // The threads end with the call, so that the host can fork.
     const bool has_files = std::ranges::all_of(inputs, [](const auto& each) { return !each.stream && !each.data; });
     const auto parallel = has_files ? app::parallel_reading(options_, program_.plan) : nullptr;
-    VARPULIS_TRY(const auto reader, open_inputs(inputs, *program_.plan, options.text("order") == "time", input_types_,
-                                                may_skip ? &skipped_ : nullptr, parallel));
+    const bool sorts = options.has("order") ? options.text("order") == "time" : program_.plan->sql.needs_time_order;
+    VARPULIS_TRY(const auto reader,
+                 open_inputs(inputs, *program_.plan, sorts, input_types_, may_skip ? &skipped_ : nullptr, parallel));
     begins_input_ = true;
     result = read_all(*reader);
     deployment_.drain();

@@ -5,7 +5,9 @@
 #include "catalog/aligned_windows.h"
 #include "catalog/notice.h"
 #include "catalog/pattern.h"
+#include "data/any_case.h"
 #include "data/member_paths.h"
+#include "live/input_declarations.h"
 
 namespace varpulis::c_api {
 namespace {
@@ -22,7 +24,7 @@ void add_utc_window(const catalog::OperatorSpec& spec, std::set<SensitiveUse>& u
 
 JsonObject projected_fields(const data::Projection& projection) {
   const auto is_field = [](const std::string& name) {
-    return !data::is_member_path(name) && !catalog::Notice::is_notice(name) &&
+    return !data::is_member_path(name) && !data::is_any_case(name) && !catalog::Notice::is_notice(name) &&
            name != catalog::FieldUse::times_of_elements;
   };
   JsonObject types;
@@ -39,9 +41,11 @@ JsonObject projected_fields(const data::Projection& projection) {
 
 std::string field_usage_json(const engine::Compilation& compilation) {
   const plan::Plan& plan = *compilation.plan;
+  codec::ReaderOptions reading;
+  live::use_declarations(reading, plan);
   JsonObject time_fields;
-  for (const sema::DeclaredEvent& event : plan.events) {
-    if (event.time && !event.time->field.empty()) time_fields.set(event.name, event.time->field);
+  for (const codec::TimeWords& time : reading.times) {
+    if (!time.field.empty()) time_fields.set(time.event, data::unmarked(time.field));
   }
   std::set<SensitiveUse> uses = sensitive_uses(compilation.program);
   for (const plan::Stage& stage : plan.stages) {
@@ -57,6 +61,8 @@ std::string field_usage_json(const engine::Compilation& compilation) {
   return JsonObject()
       .set("fields", projected_fields(plan.projection))
       .set("time_fields", time_fields)
+      .set("any_case", !plan.sql.tables.empty())
+      .set("only_table", reading.only_table)
       .set("ordered", ordered)
       .set("in_utc", in_utc)
       .text();

@@ -5,6 +5,7 @@
 #include "apps/options/input_options.h"
 #include "base/split.h"
 #include "base/time_zone.h"
+#include "data/any_case.h"
 #include "formats/shared/table/table_file.h"
 #include "input/merge.h"
 #include "input/ordering.h"
@@ -21,7 +22,7 @@ Result<void> check_stream_columns(const codec::ReaderOptions& options) {
       return path == name || (path.starts_with(name) && path[name.size()] == '.');
     });
   };
-  if (options.decode.event_type.empty() && !has("event_type"))
+  if (options.decode.event_type.empty() && options.only_table.empty() && !has("event_type"))
     return Error(ErrorCode::invalid_data,
                  fmt::format("{} has no event_type column. Hint: specify --event-type", options.path));
   const std::string& time = options.times.front().field;
@@ -32,10 +33,12 @@ Result<void> check_stream_columns(const codec::ReaderOptions& options) {
 
 void add_input_types(const codec::ReaderOptions& options, InputTypes& types) {
   const codec::TimeWords& time = options.times.front();
+  const auto of_query = std::ranges::find_if(options.times, &codec::TimeWords::is_sql_column);
+  const std::string_view field = of_query == options.times.end() ? time.field : of_query->field;
   const bool is_settled = types.event_time.has_value();
   for (codec::ArrowField column : options.table.file->columns()) {
     if (column.is_local_timestamp()) column.format += time.zone;
-    const bool is_named = column.name == (time.field.empty() ? "timestamp" : time.field);
+    const bool is_named = data::name_matches(field.empty() ? "timestamp" : field, column.name);
     if (column.type == codec::ArrowType::timestamp && !is_settled && (is_named || !types.event_time))
       types.event_time = column;
     types.by_name.try_emplace(column.name, column);
@@ -58,7 +61,6 @@ Result<codec::ReaderOptions> reader_options_of(const varpulis_input& input, bool
     VARPULIS_TRY(options.table.file, codec::table_of_stream(std::exchange(*input.stream, {}), keeps_batches));
     if (options.path.empty()) options.path = "<table>";
     options.text = "";  // the path is only a name
-    VARPULIS_CHECK(check_stream_columns(options));
   } else if (input.data != nullptr) {
     options.text.emplace(input.data, input.size);
   } else if (options.path.empty()) {
@@ -80,6 +82,7 @@ Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis
     VARPULIS_TRY(all.emplace_back(), reader_options_of(input, sorts, sorts || pushes_down));
     all.back().parallel = parallel;
     live::use_declarations(all.back(), plan);
+    if (input.stream != nullptr) VARPULIS_CHECK(check_stream_columns(all.back()));
     if (all.back().table.file) add_input_types(all.back(), types);
   }
   if (pushes_down) return open_with_pushdown(std::move(all.front()), plan, *skipped);

@@ -91,6 +91,7 @@ class TypedJsonParser final : public codec::LogFormat {
     const data::Value* const type = object_.as_map().find(member);
     if (options_.ignores_type_members || type == nullptr || type->kind() != data::Kind::text || type->as_text().empty())
       return false;
+    if (member == "type" && options_.selectable_types) return false;
     record.type = type->as_text();
     record.remove(member);
     return true;

@@ -1,5 +1,7 @@
 // The public interface over the internal one: values are converted at the border, events collected into epochs.
 #include "varpulis/varpulis.h"
+#include "codec/time_text.h"
+#include "data/any_case.h"
 
 #include "data/epoch_builder.h"
 #include "data/text.h"
@@ -75,12 +77,24 @@ Event to_public(const data::Rows& rows, std::size_t i) {
   return event;
 }
 
-void add_event(const Event& event, data::EpochBuilder& builder) {
+/// The value of the type's SQL time column, if the event has a valid one.
+std::optional<EventTime> time_in_column(const Event& event, const std::string& type, const sema::SqlInput& sql) {
+  const auto table = std::ranges::find(sql.tables, type, &sema::SqlTable::type);
+  if (table == sql.tables.end() || table->time_column.empty()) return std::nullopt;
+  const auto field = data::find_name(event.fields, table->time_column, &Fields::value_type::first);
+  if (field == event.fields.end()) return std::nullopt;
+  const data::Value value = to_internal(field->second);
+  if (value.kind() == data::Kind::timestamp) return value.as_time();
+  codec::InputTimes times{.is_judged = true};
+  return codec::TimeReader({.is_sql_column = true}, times).read(data::display(value));
+}
+
+void add_event(const Event& event, const plan::Plan& plan, data::EpochBuilder& builder) {
   data::TypeBuilder& type = builder.type(event.type);
   for (const auto& [name, value] : event.fields) {
     if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), to_internal(value));
   }
-  builder.end_event(type, {event.time_ns});
+  builder.end_event(type, time_in_column(event, type.name(), plan.sql).value_or(EventTime{event.time_ns}));
 }
 
 Problem to_public(const Diagnostic& diagnostic, const vpl::SourceMap& sources) {
@@ -204,7 +218,7 @@ Engine& Engine::operator=(Engine&&) noexcept = default;
 void Engine::feed(const Event& event) {
   live::Deployment& deployment = implementation_->deployment;
   data::EpochBuilder& builder = deployment.builder();
-  add_event(event, builder);
+  add_event(event, *implementation_->compiled->plan, builder);
   if (builder.positions() >= implementation_->options.batch_events) deployment.feed();
 }
 
@@ -214,7 +228,7 @@ void Engine::feed_batch(const std::vector<Event>& events) {
   const std::size_t events_max =
       engine::EpochSize::for_streams(plan.stages.size()).at_most(engine::epoch_events_max(plan)).next();
   for (const Event& event : events) {
-    add_event(event, deployment.builder());
+    add_event(event, plan, deployment.builder());
     if (deployment.builder().positions() >= events_max || deployment.builder().full()) deployment.feed();
   }
   deployment.feed();

@@ -78,7 +78,7 @@ class Program {
  public:
   struct Compiled;
   struct Result;
-  /// Compiles VPL text. `name` is what problems call it; imports are read relative to its folder.
+  /// Compiles VPL or SQL text. `name` is what problems call it; imports are read relative to its folder.
   /// `${env:NAME}` and `${file:PATH}` in the parameters of connectors are resolved.
   [[nodiscard]] static Result compile(std::string text, std::string name = "<program>");
 
@@ -130,6 +130,7 @@ class Engine {
   Engine& operator=(Engine&&) noexcept;
 
   /// Feeds one event. Arrival order is the order of the calls.
+  /// If the event has a valid value in the time column of a SQL query, that replaces `time_ns`.
   void feed(const Event& event);
   /// Feeds the events in large batches, regardless of `batch_events`. Their outputs are delivered before it returns.
   void feed_batch(const std::vector<Event>& events);

@@ -116,6 +116,8 @@ VARPULIS_API void varpulis_buffer_free(varpulis_buffer* buffer);
 /// to record matches. `report` may be null. On success and on VARPULIS_COMPILE_ERROR it receives a JSON object:
 /// `diagnostics` as in `varpulis check --format json`, their rendering as `text`, and `usage`, null after an error:
 /// - `fields`: by event type, the fields that are read, or null for all. `time_fields`: by type, the field of `@time`.
+/// - For SQL, `time_fields` has the time columns, `any_case` is true because names may differ in ASCII case, and
+///   `only_table` is the type of events that specify none, or empty.
 /// - `ordered`: each `operation` that is known to order the values of an input `field` (empty: the event time).
 /// - `in_utc`: likewise for calendar operations without a zone. Offsets that are multiples of `period_ns` do not matter.
 VARPULIS_API varpulis_status varpulis_compile(const char* source, size_t size, const char* const* options,
@@ -133,7 +135,8 @@ VARPULIS_API void varpulis_engine_free(varpulis_engine* engine);
 VARPULIS_API varpulis_status varpulis_engine_set_interrupt(varpulis_engine* engine, int (*should_stop)(void* context),
                                                            void* context);
 
-/// Processes the inputs, merged by time. Option: "order=time" sorts them first. After an input error or an interrupt,
+/// Processes the inputs, merged by time. Option: "order=time" sorts them first, which is the default for SQL
+/// with a time column. After an input error or an interrupt,
 /// the events before it are processed and the engine remains usable.
 /// The option "complete" also finishes the engine once reading has begun, even after an error. A single Arrow stream is
 /// then held in memory, which lets a new engine skip the rows that no condition accepts.

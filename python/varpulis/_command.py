@@ -76,7 +76,7 @@ class Workspace:
         if times and all(time == times[0] for time in times):
             settings["time_field"] = times[0]
         if not isinstance(data, Mapping):
-            return str(_write_events(sources[event_type].events, event_type, root))
+            return str(_write_events(sources[event_type].events, event_type or self._only_table(), root))
         for index, (name, source) in enumerate(sources.items()):
             if isinstance(source.events, str | os.PathLike | bytes):
                 raise InputError(f"the input of {name} is a file, but here a dict accepts only frames and dicts. "
@@ -86,6 +86,9 @@ class Workspace:
             directory.mkdir(parents=True)
             _write_events(source.events, name, directory)
         return str(root)
+
+    def _only_table(self) -> str | None:
+        return next((usage["only_table"] for usage in self._usages if usage["only_table"]), None)
 
     def incidents(self, incidents: Events) -> str:
         if isinstance(incidents, str | os.PathLike):

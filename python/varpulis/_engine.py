@@ -21,6 +21,8 @@ from ._values import Event, decode, decode_lines, nanoseconds
 Source: TypeAlias = "str | os.PathLike[str] | Program"
 Order: TypeAlias = Literal["arrival", "time"]
 
+# A query may end in a column named sql.
+_PROGRAM_PATH = re.compile(r"(?!(?i:.*\bselect\b.*\sfrom\s))[^\n#]+\.(vpl|sql)")
 _ENGINE_OPTIONS = ("batch_size", "seed", "fuel", "max_matches", "max_state_memory", "workers", "threads", "idle_timeout", "max_delay")
 
 
@@ -28,10 +30,10 @@ def read_source(source: Source) -> tuple[str, pathlib.Path | None]:
     """The text of a program, and its file if it has one."""
     if isinstance(source, Program):
         return source.source, source.path
-    if isinstance(source, str) and not re.fullmatch(r"[^\n#]+\.vpl", source):
+    if isinstance(source, str) and not _PROGRAM_PATH.fullmatch(source):
         return source, None
     if not isinstance(source, str | os.PathLike):
-        raise TypeError(f"the program is a {type(source).__name__}. Hint: pass VPL text or a path before the data")
+        raise TypeError(f"the program is a {type(source).__name__}. Hint: pass VPL or SQL text or a path before the data")
     path = pathlib.Path(source)
     return path.read_text(encoding="utf-8"), path
 
@@ -80,14 +82,14 @@ class Engine:
         self.alerts: list[Alert] = []
 
     def feed(self, events: Mapping[str, Any] | Events, *, event_type: str | None = None, time: str | None = None,
-             order: Order = "arrival", **options: object) -> list[Event]:
+             order: Order | None = None, **options: object) -> list[Event]:
         """Processes one event (a dict) or several, and returns the outputs as dicts. See `run` for the arguments."""
         with self._exclusive():
             self._feed([events] if isinstance(events, Mapping) else events, event_type, time, order, options)
             return self._take_events()
 
     def feed_batch(self, data: Data, *, event_type: str | None = None, time: TimeField = None,
-                   order: Order = "arrival", **options: object) -> Outputs:
+                   order: Order | None = None, **options: object) -> Outputs:
         """Processes any data that `run` accepts, and returns the outputs as tables."""
         with self._exclusive():
             self._feed(data, event_type, time, order, options)
@@ -133,7 +135,7 @@ class Engine:
         finally:
             self._lock.release()
 
-    def _feed(self, data: Data, event_type: str | None, time: TimeField, order: Order, options: Mapping[str, object],
+    def _feed(self, data: Data, event_type: str | None, time: TimeField, order: Order | None, options: Mapping[str, object],
               complete: bool = False) -> None:
         receives_signals = threading.current_thread() is threading.main_thread()
         inputs, warnings = native_inputs(data, event_type, time, options, self._usage)
@@ -177,7 +179,7 @@ class Engine:
 
 
 def compile(source: Source, *, matches: bool = False) -> Program:
-    """Compiles VPL text, or the file that a path or a string ending in `.vpl` names.
+    """Compiles VPL or SQL text, or the file that a path or a string ending in `.vpl` or `.sql` names.
 
     `matches=True` records the events of each match, which costs time and memory. Raises `CompileError`.
     """
@@ -188,16 +190,16 @@ def compile(source: Source, *, matches: bool = False) -> Program:
 
 
 def run(source: Source, data: Data, *, event_type: str | None = None, time: TimeField = None,
-        order: Order = "arrival", matches: bool = False, **options: object) -> Result:
+        order: Order | None = None, matches: bool = False, **options: object) -> Result:
     """Runs a program over the data to its end.
 
     Args:
-        source: VPL text, a file or a compiled program.
+        source: VPL or SQL text, a file or a compiled program.
         data: A data frame or another Arrow stream, a path, the bytes of a file, an iterable of dicts, or a dict from
             event type to any of these, which are merged by time.
-        event_type: The type of the events that have no `event_type`.
+        event_type: The type of the events that have no `event_type`. Default: the only table of a SQL program.
         time: The field with the event time, or a dict with one per event type. Default: detected.
-        order: "time" sorts the events first.
+        order: "time" sorts the events first. Default: "time" for SQL with a time column, otherwise "arrival".
         matches: Whether to record `Result.matches`.
         **options: Input and engine options of `varpulis run`, such as `time_zone="Europe/Paris"` or `strict=True`.
     """

@@ -104,6 +104,6 @@ def native_inputs(data: Data, event_type: str | None, time: TimeField, options: 
             inputs.append((events, label, option_list(settings)))
         elif _frames.is_frame(events):
             inputs.append((events.__arrow_c_stream__(), label, option_list(settings)))
-        elif lines := _typed_lines(events, name, settings["time_field"], options.get("time_zone")):
+        elif lines := _typed_lines(events, name or usage["only_table"], settings["time_field"], options.get("time_zone")):
             inputs.append((lines, label, option_list(settings | {"format": "typed-json"})))
     return inputs, warnings

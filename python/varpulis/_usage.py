@@ -22,20 +22,27 @@ class _InputUsage:
     """What programs do with the events of one type, or of any type if it is None."""
 
     def __init__(self, usages: Sequence[Usage], event_type: str | None) -> None:
+        self._any_case = any(usage["any_case"] for usage in usages)
+
         def of_type(key: str) -> list[Any]:
-            return [value for usage in usages for name, value in usage[key].items() if event_type in (None, name)]
+            return [value for usage in usages for name, value in usage[key].items()
+                    if event_type is None or self._is_among(event_type, [name])]
 
         self._fields, self.time_fields = of_type("fields"), of_type("time_fields")
         self._ordered = [use for usage in usages for use in usage["ordered"]]
         self._in_utc = [use for usage in usages for use in usage["in_utc"]]
 
+    def _is_among(self, name: str, names: Sequence[str]) -> bool:
+        return name in names or (self._any_case and name.lower() in map(str.lower, names))
+
     def reads(self, column: str) -> bool:
-        return any(fields is None or column in fields or column.partition(".")[0] in fields for fields in self._fields)
+        return any(fields is None or self._is_among(column, fields) or self._is_among(column.partition(".")[0], fields)
+                   for fields in self._fields)
 
     def needs(self, column: str, time: object) -> bool:
         times = [str(time)] if time else self.time_fields
-        is_time = any(column in (field, *re.split(r"[.,]", field)) for field in times) or (not time and has_time_name(column))
-        return is_time or column in TYPE_KEYS or self.reads(column)
+        is_time = any(self._is_among(column, [field, *re.split(r"[.,]", field)]) for field in times)
+        return is_time or (not time and has_time_name(column)) or column in TYPE_KEYS or self.reads(column)
 
     def order_warnings(self, frame: object) -> Iterator[str]:
         for column, operation in {use["field"]: use["operation"] for use in self._ordered}.items():

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "codec/time_parser_value.h"
+#include "data/any_case.h"
 #include "data/text.h"
 
 namespace varpulis::codec {
@@ -28,6 +29,7 @@ struct TimeRule {
 
   [[nodiscard]] bool is_time_field(std::string_view name) const {
     if (field.empty()) return std::ranges::find(own_time_fields, name) != std::end(own_time_fields);
+    if (data::is_any_case(field)) return data::name_matches(field, name);
     // Expressions know the last name of a path.
     return !name.empty() && field.ends_with(name) &&
            (field.size() == name.size() || field[field.size() - name.size() - 1] == '.');
@@ -98,6 +100,11 @@ Result<TimeRule> time_rule_of(const data::Value& value) {
   }
   if (!parts[3].as_text().empty()) { VARPULIS_TRY(rule.spelling.zone, find_time_zone(parts[3].as_text())); }
   return rule;
+}
+
+/// A query may spell its time column in several ways.
+std::string field_in_expressions(const DeclaredTime& declared) {
+  return declared.spelling.is_sql_column ? data::any_case_name(data::unmarked(declared.field)) : declared.field;
 }
 
 class RuleParser final : public data::TimeParser {
@@ -206,7 +213,7 @@ const std::shared_ptr<const data::TimeParser>& InputTimeParser::current() {
     const bool is_declared =
         std::ranges::find(options.declared_times, type, &DeclaredTime::event) != options.declared_times.end();
     for (const DeclaredTime& declared : options.declared_times)
-      parser->add(declared.event, rule_of(declared.spelling, declared.field), true);
+      parser->add(declared.event, rule_of(declared.spelling, field_in_expressions(declared)), true);
     parser->add(is_declared ? std::string() : type, rule_of(options.time_spelling(), options.time_field), false);
   }
   parser_ = std::move(parser);

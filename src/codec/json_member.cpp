@@ -1,16 +1,21 @@
 #include "codec/json_member.h"
 
+#include "data/any_case.h"
+
 namespace varpulis::codec {
 
 const char* JsonMembers::member(const char* object, std::string_view name) {
   if (*object != '{') return nullptr;
   const char* found = nullptr;  // of several the last one counts
+  std::string spelling;         // of the best match of a marked name
   scanner_.at = object + 1;
   for (scanner_.skip_space(); *scanner_.at == '"'; scanner_.skip_space()) {
     ++scanner_.at;
     JsonScanner::Text key;
     if (!scanner_.text(key)) return nullptr;
-    const bool is_wanted = key.view == name;
+    const bool is_wanted =
+        data::name_matches(name, key.view) && (spelling.empty() || !data::is_better_spelling(name, spelling, key.view));
+    if (is_wanted && data::is_any_case(name)) spelling = key.view;
     scanner_.skip_space();
     if (*scanner_.at != ':') return found;
     ++scanner_.at;

@@ -30,6 +30,13 @@ std::optional<EventTime> of_real(double value, TimeUnit unit) {
   return EventTime{static_cast<std::int64_t>(ns)};
 }
 
+std::optional<EventTime> time_of_large_id(Number number) {
+  for (const TimeUnit unit : {TimeUnit::milliseconds, TimeUnit::microseconds}) {
+    if (const std::optional<EventTime> time = time_of_number(number, unit)) return time;
+  }
+  return time_of_number(number, TimeUnit::nanoseconds);
+}
+
 /// Two digits at `p`, or a number above 99.
 unsigned two_digits(const char* p) {
   const auto tens = static_cast<unsigned char>(p[0] - '0');
@@ -130,6 +137,7 @@ std::optional<EventTime> TimeReader::read(std::string_view text) {
       return time;
     }
   }
+  if (spelling_.is_sql_column && !spelling_.format && plain_integer(text)) return read_number(text);
   if (spelling_.format || !bare_is_utc_) return read_unusual(text);
   const auto time = parse_time(text);
   if (!time) return read_unusual(text);
@@ -182,6 +190,11 @@ std::optional<EventTime> TimeReader::read_number(std::string_view text) {
     } else if (text.size() == digits_of_moment) {  // 20260302090000; as a number it would be far beyond 2262
       if (const auto written = read_written_time(text)) return settled(*written);
     }
+  }
+  if (spelling_.is_sql_column && number->is_integer) {
+    const std::optional<EventTime> time = time_of_number(*number, spelling_.unit);
+    // An ID may be beyond the last year in the unit that its size suggests.
+    return time || spelling_.unit != TimeUnit::automatic ? time : time_of_large_id(*number);
   }
   if (input_.last == EventTime::min() && spelling_.unit == TimeUnit::automatic) {
     static constexpr double day_min = 36'526, day_max = 73'050;  // of 2000 to 2099

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/similar_name.h"
+#include "data/any_case.h"
 #include "data/member_paths.h"
 #include "data/time_steps.h"
 
@@ -25,15 +26,30 @@ std::vector<std::string> united_fields(const Projection::Type& left, const Proje
   return fields;
 }
 
+/// The marked names among the sorted fields.
+auto any_case_fields(const Projection::Type& type) {
+  return std::ranges::equal_range(type.fields, std::string_view(&any_case_mark, 1), {},
+                                  [](std::string_view name) { return name.substr(0, 1); });
+}
+
 }  // namespace
 
 bool Projection::Type::wants(std::string_view field) const {
-  return everything || std::ranges::binary_search(fields, field, std::less<>());
+  return everything || std::ranges::binary_search(fields, field, std::less<>()) ||
+         std::ranges::any_of(any_case_fields(*this),
+                             [&](const std::string& name) { return name_matches(name, field); });
 }
 
 ColumnExtras Projection::Type::extras_of(std::string_view field) const {
-  const auto found = extras.find(field);
-  return found == extras.end() ? extras_of_all : extras_of_all | found->second;
+  ColumnExtras all = extras_of_all;
+  const auto add = [&](std::string_view name) {
+    if (const auto found = extras.find(name); found != extras.end()) all = all | found->second;
+  };
+  add(field);
+  for (const std::string& name : any_case_fields(*this)) {
+    if (name_matches(name, field)) add(unmarked(name));
+  }
+  return all;
 }
 
 Projection Projection::all() {
@@ -44,6 +60,7 @@ Projection Projection::all() {
 
 Projection Projection::all_for(const Projection& program) {
   Projection projection = all();
+  projection.any_case_types_ = program.any_case_types_;
   for (const auto& [name, type] : program.types_) {
     for (const auto& [field, extras] : type.extras) {
       if (extras.durations) projection.everything_.extras[field].durations = true;
@@ -65,11 +82,21 @@ void Projection::add_everything(std::string_view type) { types_[std::string(type
 void Projection::add_extras(std::string_view type, std::string_view field, ColumnExtras extras) {
   if (!extras.any()) return;
   Type& entry = types_[std::string(type)];
-  ColumnExtras& known = field.empty() ? entry.extras_of_all : entry.extras[std::string(field)];
+  ColumnExtras& known = field.empty() ? entry.extras_of_all : entry.extras[std::string(unmarked(field))];
   known = known | extras;
 }
 
+void Projection::add_any_case_type(std::string_view type) {
+  if (std::ranges::count(any_case_types_, type) == 0) any_case_types_.emplace_back(type);
+}
+
+std::string_view Projection::resolve_type(std::string_view name) const {
+  const auto found = std::ranges::find_if(any_case_types_, std::bind_front(equal_in_any_case, name));
+  return found == any_case_types_.end() || types_.contains(name) ? name : *found;
+}
+
 void Projection::add(const Projection& other) {
+  for (const std::string& type : other.any_case_types_) add_any_case_type(type);
   for (const auto& [name, type] : other.types_) {
     add_type(name);
     if (type.everything) add_everything(name);
@@ -87,7 +114,7 @@ std::vector<std::string> Projection::types() const {
 
 const Projection::Type* Projection::find(std::string_view type) const {
   if (all_) return &everything_;
-  const auto found = types_.find(type);
+  const auto found = types_.find(resolve_type(type));
   return found == types_.end() ? nullptr : &found->second;
 }
 
@@ -311,6 +338,7 @@ Rows TypeBuilder::finish(std::uint64_t first_position) {
 TypeBuilder& EpochBuilder::find_type(std::string_view name) {
   const auto known = type_index_.find(name);
   if (known != type_index_.end()) return *(last_type_ = &types_[known->second]);
+  if (const std::string_view table = projection_.resolve_type(name); table != name) return find_type(table);
   const auto index = static_cast<std::uint32_t>(types_.size());
   types_.emplace_back(std::string(name), index, projection_.find(name));
   type_index_.emplace(types_.back().name(), index);

@@ -1,5 +1,6 @@
 // Elements, slices and members of single values (arithmetic.h).
 #include "codec/json_value.h"
+#include "data/any_case.h"
 #include "expr/arithmetic.h"
 #include "expr/code_points.h"
 #include "expr/operand_error.h"
@@ -84,6 +85,25 @@ Value slice(const Value& a, const Value* begin, const Value* end, NoValue* why) 
   return Value::text(rest.substr(0, code_point_offset(rest, to - from)));
 }
 
+namespace {
+
+Value any_case_member(const Value& object, std::string_view wanted, NoValue* why) {
+  const auto& entries = object.as_map().entries();
+  const std::string_view written = data::unmarked(wanted);
+  const auto best = data::find_name(entries, wanted, &data::Map::Entry::first);
+  if (best == entries.end()) return member(object, written, false, why);
+  const auto is_rival = [&](const auto& other) { return &other != &*best && data::name_matches(wanted, other.first); };
+  const auto rival = best->first == written ? entries.end() : std::ranges::find_if(entries, is_rival);
+  if (rival == entries.end()) return best->second;
+  if (why != nullptr)
+    *why = operand_error(
+        fmt::format("member `{}` is ambiguous: the object has both `{}` and `{}`", written, best->first, rival->first),
+        "write the exact name", false);
+  return {};
+}
+
+}  // namespace
+
 Value member(const Value& a, std::string_view entry, bool null_safe, NoValue* why) {
   if (null_safe && a.is_absent()) return Value::null();
   if (a.is_missing()) return {};
@@ -93,12 +113,13 @@ Value member(const Value& a, std::string_view entry, bool null_safe, NoValue* wh
   }
   if (a.kind() != Kind::map) {
     if (why != nullptr)
-      *why = operand_error(fmt::format("`.{}` requires a map, found {}", entry, name(a.kind())), access_remedy,
-                           a.is_null());
+      *why = operand_error(fmt::format("`.{}` requires a map, found {}", data::unmarked(entry), name(a.kind())),
+                           access_remedy, a.is_null());
     return {};
   }
   const Value* found = a.as_map().find(entry);
   if (found != nullptr) return *found;
+  if (data::is_any_case(entry)) return any_case_member(a, entry, why);
   if (why != nullptr) *why = {NoValueCause::missing_field, fmt::format("{} `{}`", no_entry_text, entry)};
   return {};
 }

@@ -1,5 +1,6 @@
 // Arrays, maps, elements, slices, members.
 #include "catalog/notice.h"
+#include "data/any_case.h"
 #include "data/member_paths.h"
 #include "expr/arithmetic.h"
 #include "expr/by_row.h"
@@ -264,7 +265,7 @@ class Member final : public Node {
   void write(std::string& out) const override {
     write_operand(out, object_, postfix_precedence);
     out += null_safe_ ? "?." : ".";
-    out += name_;
+    out += data::unmarked(name_);
   }
 
  private:

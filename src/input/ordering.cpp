@@ -58,12 +58,29 @@ class SpooledSource final : public ByteSource {
 
 enum class Order : std::uint8_t { sorted, unsorted, unknown };
 
+/// Decodes no field, which is faster than scanning because decoders keep their fast paths. It ignores events without a
+/// time, so every type that is read must have one.
+Order order_by_decoding(std::unique_ptr<RecordSource> source) {
+  const std::unique_ptr<EventReader> reader = make_arrival_reader(std::move(source));
+  const data::Projection nothing;
+  data::EpochBuilder builder(nothing);
+  for (data::Epoch epoch;; builder.finish(epoch)) {
+    const Result<bool> has_more = reader->read(builder, sorted_records_per_scan);
+    if (reader->counts().times_back > 0) return Order::unsorted;
+    if (!has_more.ok() || !*has_more) return Order::sorted;  // the second pass reports an error
+  }
+}
+
 /// Whether the times never go back. Reads to the end, or to where they do, or to the record where strict reading ends.
 Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource> source,
                        const OrderingOptions& ordering) {
   ReaderOptions silent = options;
   silent.bad_records = nullptr;
+  silent.table.filters = nullptr;
+  const bool needs_records = ordering.span != nullptr || ordering.not_after != EventTime::max();
   VARPULIS_TRY(auto records_source, RecordSource::open(silent, std::move(source)));
+  if (!needs_records && options.needs_time_order && !options.only_table.empty())
+    return order_by_decoding(std::move(records_source));
   static_cast<void>(enable_parallel_reading({&records_source, 1}));
   std::vector<Record> records;
   EventTime last = EventTime::min();

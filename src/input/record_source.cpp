@@ -11,6 +11,7 @@
 #include "input/parallel/block_decoder.h"
 #include "input/partitions.h"
 #include "input/sigma_input.h"
+#include "input/sql_input.h"
 #include "os/file_system.h"
 
 namespace varpulis::codec {
@@ -32,9 +33,9 @@ RecordSource::RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSou
       faults_({.source = source_name(options),
                .sink = options.bad_records,
                .strict = options.strict,
-               .time_use = options.decode.time_use}),
+               .time_use = options.needs_time_order && !options.only_table.empty() ? "" : options.decode.time_use}),
       input_(std::move(source), options.chunk_bytes),
-      names_type_by_path_(options.decode.event_type.empty()) {
+      names_type_by_path_(options.decode.event_type.empty() && options.only_table.empty()) {
   options_.text.reset();  // it is in the source, and may be large
 }
 
@@ -42,14 +43,18 @@ Result<DecodeOptions> RecordSource::compiled(const ReaderOptions& options) {
   DecodeOptions result = options.decode;
   if (!options.records.empty()) { VARPULIS_TRY(result.records, RecordPath::parse(options.records)); }
   for (const TimeWords& words : options.times) {
-    TimeSpelling spelling{.unit = result.time_unit, .format = nullptr, .zone = nullptr};
+    TimeSpelling spelling{
+        .unit = result.time_unit, .format = nullptr, .zone = nullptr, .is_sql_column = words.is_sql_column};
     if (!words.format.empty()) {
       VARPULIS_TRY(TimeFormat format, TimeFormat::compile(words.format));
       spelling.format = std::make_shared<const TimeFormat>(std::move(format));
     }
     if (!words.zone.empty()) { VARPULIS_TRY(spelling.zone, find_time_zone(words.zone)); }
     if (!words.event.empty()) {
-      result.declared_times.push_back({.event = words.event, .field = words.field, .spelling = std::move(spelling)});
+      result.declared_times.push_back({.event = words.event,
+                                       .field = words.field,
+                                       .spelling = std::move(spelling),
+                                       .any_case_event = words.any_case_event});
       continue;
     }
     if (words.field == "none") result.finds_time = false;
@@ -57,6 +62,7 @@ Result<DecodeOptions> RecordSource::compiled(const ReaderOptions& options) {
     result.time_format = std::move(spelling.format);
     result.time_zone = spelling.zone;
   }
+  VARPULIS_CHECK(use_time_columns(options, result));
   return result;
 }
 
@@ -64,6 +70,7 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
                                                          std::unique_ptr<ByteSource> source,
                                                          std::shared_ptr<RandomAccessFile> file) {
   VARPULIS_TRY(DecodeOptions decode, compiled(options));
+  if (!options.only_table.empty()) use_only_table(options.only_table, decode);
   const bool has_path = !options.text && options.path != "-" && !file;
   VARPULIS_TRY(OpenedInput input, open_input_bytes(options, std::move(source), std::move(file)));
   std::unique_ptr<RecordSource> result(new RecordSource(options, std::move(input.text.source)));
@@ -182,7 +189,7 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
     return true;
   const DecodeOptions& decode = options_.decode;
   const bool may_find = decode.finds_time && decode.time_field.empty();
-  const bool is_settled = verdict_.found && !verdict_.found->empty();
+  const bool is_settled = decode.is_sql_time || (verdict_.found && !verdict_.found->empty());
   if (!decode.finds_time || is_settled || (!may_find && decode.time_use.empty())) return knows_times_ = true;
   if (table_decoder_ != nullptr && table_decoder_->has_timestamp_column()) return knows_times_ = true;
   if (const std::string column = table_decoder_ != nullptr && may_find && decode.declared_times.empty()

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "data/member_paths.h"
+#include "live/sql_tables.h"
 #include "plan/time_use.h"
 
 namespace varpulis::live {
@@ -28,6 +29,7 @@ void use_declarations(codec::ReaderOptions& options, const plan::Plan& plan) {
     }
     if (!fields.fields.empty()) options.decode.declared.push_back(std::move(fields));
   }
+  use_sql_tables(options, plan);
   if (options.decode.time_use.empty()) options.decode.time_use = plan::first_use_of_time(plan);
   options.decode.fast_paths = options.decode.fast_paths && plan.fast_paths;
   options.decode.reads_sigma_events |= plan.reads_sigma_events;

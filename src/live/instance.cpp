@@ -7,6 +7,7 @@
 #include "live/kept_events.h"
 #include "live/route_plan.h"
 #include "live/source_monitor.h"
+#include "live/sql_tables.h"
 #include "live/task_plans.h"
 
 namespace varpulis::live {
@@ -21,6 +22,7 @@ Instance::~Instance() = default;
 
 Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Plan> plan, Surroundings surroundings,
                                                  Options options) {
+  if (options.intake) VARPULIS_CHECK(check_unbounded_input(*plan));
   std::unique_ptr<Instance> made(new Instance(std::move(plan), std::move(surroundings), std::move(options)));
   const Surroundings& around = made->surroundings_;
   Options& how = made->options_;

@@ -3,6 +3,7 @@
 #include "live/backfill.h"
 #include "live/instance.h"
 #include "live/source_monitor.h"
+#include "live/sql_tables.h"
 
 namespace varpulis::live {
 
@@ -20,6 +21,7 @@ std::optional<std::int64_t> Instance::change_waits_until() {
 
 Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions) {
   VARPULIS_ASSERT(!successor_);
+  if (intake_) VARPULIS_CHECK(check_unbounded_input(*plan));
   VARPULIS_CHECK(pass_on());
   update_monitor(true);
   if (!partitions) partitions = options_.partitions;

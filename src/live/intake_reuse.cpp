@@ -22,10 +22,18 @@ bool flattens_alike(const plan::Plan& one, const plan::Plan& other) {
          std::ranges::all_of(formats::windows::flattened_members, is_alike);
 }
 
+std::map<std::string, std::string> time_columns_of(const plan::Plan& plan) {
+  std::map<std::string, std::string> columns;
+  for (const sema::SqlTable& table : plan.sql.tables) {
+    if (!table.time_column.empty()) columns[table.type] = table.time_column;
+  }
+  return columns;
+}
+
 }  // namespace
 
 bool Intake::asks_the_same(const plan::Plan& one, const plan::Plan& other) {
-  if (!flattens_alike(one, other)) return false;
+  if (!flattens_alike(one, other) || time_columns_of(one) != time_columns_of(other)) return false;
   return std::ranges::equal(one.sources, other.sources, [](const sema::BoundSource& a, const sema::BoundSource& b) {
     const auto is_same = [](const auto& x, const auto& y) {
       return x.first == y.first && data::display(x.second) == data::display(y.second);

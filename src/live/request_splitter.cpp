@@ -9,6 +9,7 @@
 #include "live/message_lines.h"
 #include "live/route_records.h"
 #include "live/type_selection.h"
+#include "plan/make_plan.h"
 
 namespace varpulis::live {
 namespace {
@@ -46,6 +47,7 @@ Result<std::unique_ptr<RequestSplitter>> RequestSplitter::open(const plan::Plan&
 RequestSplitter::RequestSplitter(const plan::Plan& plan, std::uint32_t tasks, codec::DecodeOptions options)
     : tasks_(tasks),
       keys_(plan, tasks),
+      sql_(plan.sql),
       options_(std::move(options)),
       faults_({.source = {}, .sink = this, .time_use = options_.time_use}) {
   guard_.configure(plan.input, false);
@@ -56,6 +58,7 @@ void RequestSplitter::add(const codec::BadRecord& /*record*/) { rejected_.push_b
 
 void RequestSplitter::restart_decoder() {
   decoder_.emplace(options_, faults_);
+  plan::add_any_case_tables(sql_, projection_);
   builder_.emplace(projection_);
 }
 

@@ -54,6 +54,7 @@ class RequestSplitter final : codec::BadRecords {
 
   const std::uint32_t tasks_;
   const TaskKeys keys_;
+  const sema::SqlInput sql_;
   const codec::DecodeOptions options_;
   codec::Faults faults_;
   ClockGuard guard_;

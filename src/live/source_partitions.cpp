@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/task_share.h"
+#include "data/any_case.h"
 #include "data/text.h"
 #include "live/merge_policy.h"
 #include "plan/partitioning.h"
@@ -51,7 +52,8 @@ Result<void> check_declared_keys(const plan::Plan& plan, const std::vector<plan:
   for (const sema::BoundSource& source : plan.sources) {
     const auto key = std::ranges::find(keys, source.event, &plan::ShardKey::type);
     if (key == keys.end()) continue;
-    const auto field = std::ranges::find(key->fields, declared_key(source));
+    const auto field = std::ranges::find_if(
+        key->fields, [&](const std::string& name) { return data::name_matches(name, declared_key(source)); });
     if (!part) part = field - key->fields.begin();
     if (field == key->fields.end() || *part != field - key->fields.begin()) {
       return needs_shuffle(fmt::format("{} is partitioned by `{}`, but the program needs {}", source.event,

@@ -10,6 +10,7 @@
 #include "live/merge_policy.h"
 #include "live/route_plan.h"
 #include "live/source_partitions.h"
+#include "plan/make_plan.h"
 #include "sema/input_settings.h"
 
 namespace varpulis::live {
@@ -80,6 +81,8 @@ Result<std::shared_ptr<const plan::Plan>> plan_of_reader(std::shared_ptr<const p
   own.sources = sources_of_reader(*program, reader, part.readers);
   own.reads_sigma_events = program->reads_sigma_events;
   own.input = program->input;
+  own.sql = program->sql;
+  plan::add_any_case_tables(own.sql, own.projection);
   own.fast_paths = program->fast_paths;
   std::vector<RouteSpec> routes;
   routes.reserve(part.tasks);

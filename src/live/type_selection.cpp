@@ -3,11 +3,15 @@
 #include <algorithm>
 
 #include "input/sigma_input.h"
+#include "live/sql_tables.h"
 
 namespace varpulis::live {
 
 TypeSelection::TypeSelection(const plan::Plan& plan) : known_(plan.projection.types()) {
   if (plan.input.sigma_layouts) declaring_.emplace_back(codec::sigma_event_type);
+  for (const std::string& type : known_) {
+    if (reads_column(plan, type, "type")) declaring_.push_back(type);
+  }
   for (const sema::DeclaredEvent& event : plan.events) {
     if (plan.projection.find(event.name) == nullptr) known_.push_back(event.name);
     if (std::ranges::any_of(event.fields, [](const auto& field) { return field.first == "type"; }))

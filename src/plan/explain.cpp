@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "catalog/notice.h"
+#include "data/any_case.h"
 #include "data/compare.h"
 #include "data/duration_text.h"
 #include "data/member_paths.h"
@@ -39,7 +40,7 @@ std::string fields_text(const data::Projection::Type& type) {
   if (type.everything) return "all fields";
   std::vector<std::string> read;
   for (const std::string& field : type.fields) {
-    if (data::is_member_path(field)) continue;
+    if (data::is_member_path(field) || data::is_any_case(field)) continue;
     const std::string unread = catalog::Notice{.kind = catalog::Notice::Kind::unread, .field = field, .stream = {}}.as_field();
     if (!catalog::Notice::is_notice(field) && !type.wants(unread)) read.push_back(field);
   }

@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 
+#include "catalog/input_columns.h"
 #include "data/amount.h"
 #include "expr/structure.h"
 
@@ -29,6 +30,7 @@ class StageFieldChecks {
       add_join_keys(spec.state_scope());
       catalog::FieldUse use;
       spec.collect_fields(use);
+      if (stage_.operators[op].name == catalog::input_columns_name) add_columns(use, op);
       for (const ExpressionPtr& argument : use.aggregated) {
         add_condition(argument, {.stage = &stage_, .op = op});
         add_aggregated(argument, op);
@@ -45,6 +47,16 @@ class StageFieldChecks {
     std::string name;
     std::vector<InputField> origins;  // empty: it is no input field
   };
+
+  /// In SQL a missing field is NULL, which would hide a misspelled name.
+  void add_columns(const catalog::FieldUse& use, std::uint32_t op) {
+    for (const std::string& field : use.fields) {
+      Side side = side_of(field, {.stage = &stage_, .op = op});
+      if (!side.origins.empty())
+        into_.checks.push_back(
+            {.need = Need::column, .stage = stage_.rank, .op = op, .name = field, .origins = std::move(side.origins)});
+    }
+  }
 
   [[nodiscard]] RowsAt input_of(const std::string& type) const { return {.stage = &stage_, .type = type}; }
   [[nodiscard]] RowsAt input_of(const catalog::PatternStep& step) const {

@@ -14,7 +14,7 @@ using KindSet = std::uint64_t;
 [[nodiscard]] KindSet kind_set_of(const data::Value& value);
 
 struct FieldCheck {
-  enum class Need : std::uint8_t { presence, kind_of_constants, kind_of_other };
+  enum class Need : std::uint8_t { presence, kind_of_constants, kind_of_other, column };
   Need need = Need::presence;
   std::uint32_t stage = 0;
   std::uint32_t op = 0;  // of the aggregate that needs presence

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "catalog/key_fields.h"
+#include "data/any_case.h"
 #include "plan/shown_operator.h"
 
 namespace varpulis::plan {
@@ -84,7 +85,8 @@ std::optional<PartitionObstacle> KeyRouting::trace_operator(const Stage& stage, 
     if (!before || (!before->by_source.empty() && key.fields.size() > 1)) {
       return operator_obstacle(
           stage, op,
-          fmt::format("does not preserve `{}`", field.substr(field.starts_with(catalog::qualified_mark) ? 1 : 0)),
+          fmt::format("does not preserve `{}`",
+                      data::unmarked(field).substr(field.starts_with(catalog::qualified_mark) ? 1 : 0)),
           "pass one input field through unchanged and use it as the key of all stateful operators, "
           "or move the later operators to a separate program");
     }
@@ -122,7 +124,9 @@ std::optional<PartitionObstacle> KeyRouting::trace_input(const Plan& plan, const
     return PartitionObstacle{
         .reason =
             fmt::format("needs {} partitioned by `{}`, but another key requires `{}`", type, key.text(), known->text()),
-        .hint = "use one key for each event type, or move the streams with the other key to a separate program"};
+        .hint = data::equal_in_any_case(key.text(), known->text())
+                    ? "spell the key alike everywhere, and quote it in SQL, where an unquoted name matches any case"
+                    : "use one key for each event type, or move the streams with the other key to a separate program"};
   }
   return std::nullopt;
 }

@@ -12,6 +12,7 @@
 #include "catalog/notice.h"
 #include "catalog/rewrite.h"
 #include "catalog/row_limit.h"
+#include "data/any_case.h"
 #include "data/compare.h"
 #include "plan/column_extras.h"
 #include "plan/components.h"
@@ -103,6 +104,8 @@ catalog::FieldUse fields_read(Stage& stage, catalog::FieldUse of_output) {
   if (stage.outputs_final) use.everything = use.passes_everything = true;
   for (std::size_t i = stage.operators.size(); i-- > 0;) {
     catalog::OperatorSpecPtr& spec = stage.operators[i].spec;
+    // An operator that narrows itself compares exact names.
+    if (std::ranges::any_of(use.fields, data::is_any_case) && spec->with_projection(use)) use.everything = true;
     if (catalog::OperatorSpecPtr changed = spec->with_projection(use)) spec = std::move(changed);
     use = spec->fields_read(std::move(use));
   }
@@ -216,6 +219,12 @@ std::int64_t max_delay_of(const Stage& stage, const BoundProgram& program) {
 
 }  // namespace
 
+void add_any_case_tables(const sema::SqlInput& sql, data::Projection& projection) {
+  for (const sema::SqlTable& table : sql.tables) {
+    if (table.any_case) projection.add_any_case_type(table.type);
+  }
+}
+
 std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
   return make_plan(std::move(program), PlanOptions{.fast_paths = fast_paths});
 }
@@ -269,6 +278,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   plan->reads_sigma_events = program.reads_sigma_events;
   plan->input = program.input;
   plan->sql = std::move(program.sql);
+  add_any_case_tables(plan->sql, plan->projection);
   for (Component& component : plan->components) component.division = division(*plan, {&component, 1});
   return plan;
 }

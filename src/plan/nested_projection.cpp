@@ -2,6 +2,7 @@
 // reports plain names, which is always safe.
 #include "plan/nested_projection.h"
 
+#include "catalog/input_columns.h"
 #include "data/member_paths.h"
 #include "plan/column_extras.h"
 
@@ -56,6 +57,8 @@ catalog::FieldUse paths_read_by_stage(const Stage& stage, FieldsRead& read) {
     use = paths_read_by_operator(*stage.operators[i].spec, std::move(use));
   // Whole rows wait for the watermark, and warnings show the late ones.
   use.everything = use.everything || stage.settings.event_time.has_value();
+  // Paths have exact names, which SQL does not know.
+  use.everything |= std::ranges::count(stage.operators, catalog::input_columns_name, &catalog::BoundOperator::name) > 0;
   return use;
 }
 

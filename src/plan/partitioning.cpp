@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "data/any_case.h"
 #include "plan/division.h"
 
 namespace varpulis::plan {
@@ -30,7 +31,9 @@ Partitioning partitioning_by(const Plan& plan, Division (&divide)(const Plan&, s
 }  // namespace
 
 std::string ShardKey::text() const {
-  return fields.size() == 1 ? fields.front() : fmt::format("[{}]", fmt::join(fields, ", "));
+  std::string all = fields.size() == 1 ? fields.front() : fmt::format("[{}]", fmt::join(fields, ", "));
+  std::erase(all, data::any_case_mark);
+  return all;
 }
 
 Partitioning partitioning(const Plan& plan) { return partitioning_by(plan, division_among_engines); }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "data/any_case.h"
 #include "plan/key_routing.h"
 #include "plan/partitioning.h"
 #include "plan/task_proof.h"
@@ -190,7 +191,9 @@ Result<void> check_task_split(const Plan& plan, std::string_view partition_key) 
   }
   const std::vector<ShardKey> keys = task_keys(split);
   const auto is_named = [&](const ShardKey& key) {
-    return key.text() == partition_key || std::ranges::find(key.fields, partition_key) != key.fields.end();
+    return key.text() == partition_key || std::ranges::any_of(key.fields, [&](const std::string& field) {
+             return data::name_matches(field, partition_key);
+           });
   };
   if (partition_key.empty() || keys.empty() || std::ranges::any_of(keys, is_named)) return {};
   const std::string inputs = input_keys_text(plan, keys);

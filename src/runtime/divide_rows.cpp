@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/any_case.h"
 #include "data/compare.h"
 #include "data/key_class.h"
 
@@ -55,12 +56,13 @@ void by_key(const Rows& rows, const data::Column* key, const std::vector<std::st
 /// Hashes the array that operators make of a composite key, so that a shard owns whole classes of these keys too.
 void by_composite_key(const Rows& rows, std::span<const std::string> fields, const std::vector<std::string>& as_missing,
                       std::uint32_t shards, Shards& to) {
-  std::vector<const data::Column*> columns(fields.size());
-  std::ranges::transform(fields, columns.begin(), [&](const std::string& field) { return rows.batch->find(field); });
+  std::vector<data::ColumnPtr> columns(fields.size());
+  std::ranges::transform(fields, columns.begin(),
+                         [&](const std::string& field) { return data::resolve_column(*rows.batch, field); });
   for (std::size_t i = 0; i < rows.size(); ++i) {
     data::Array parts;
     parts.reserve(columns.size());
-    for (const data::Column* column : columns)
+    for (const data::ColumnPtr& column : columns)
       parts.push_back(column == nullptr ? data::Value() : column->value(rows.row(i)));
     to[i] = shard_of_key(std::move(parts), as_missing, shards);
   }
@@ -76,7 +78,7 @@ void shards_by_key(const Rows& rows, std::span<const std::string> fields, const 
                    std::uint32_t shards, Shards& to) {
   to.resize(rows.size());
   if (fields.size() > 1) by_composite_key(rows, fields, as_missing, shards, to);
-  else by_key(rows, rows.batch->find(fields.front()), as_missing, shards, to);
+  else by_key(rows, data::resolve_column(*rows.batch, fields.front()).get(), as_missing, shards, to);
 }
 
 std::uint32_t shard_of_key(data::Array parts, const std::vector<std::string>& as_missing, std::uint32_t shards) {

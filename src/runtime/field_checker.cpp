@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "base/name.h"
+#include "data/any_case.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -44,7 +45,12 @@ std::string kind_set_text(plan::KindSet kinds) {
   return text;
 }
 
-std::string absent_field_warning(const plan::InputField& input) {
+std::string absent_field_warning(const plan::FieldCheck& check, const plan::InputField& input) {
+  if (check.need == plan::FieldCheck::Need::column)
+    return fmt::format(
+        "column `{}` is missing in the sampled events of `{}`, so it is NULL there. Hint: check the name; "
+        "strings need single quotes",
+        input.field, input.type);
   const bool is_bound = input.field == "window_start" || input.field == "window_end";
   return fmt::format(
       "an aggregate reads `{}`, which is missing in the sampled events of `{}`. Hint: {}", input.field, input.type,
@@ -113,7 +119,7 @@ void FieldChecker::sample(const data::Epoch& epoch, const RawRows& raw, std::uin
       Sample& own = entry->second;
       if (own.events >= sampled_events_max) continue;
       own.events += after - first;
-      if (const data::Column* const column = rows.batch->find(entry->first.second))
+      if (const data::ColumnPtr column = data::resolve_column(*rows.batch, entry->first.second))
         own.kinds = united_kinds(own.kinds, kinds_in_column(*column, rows, first, after));
     }
   }
@@ -143,21 +149,22 @@ void FieldChecker::decide(const plan::FieldCheck& check, const data::Rows& rows,
   const bool is_due =
       rows.empty() || ((own.is_complete || other.is_complete) && !own.awaits_type && !other.awaits_type);
   if (!is_due || own.example == nullptr) return;
-  const plan::InputField& input = *own.example;
+  const plan::InputField input{.type = own.example->type, .field = std::string(data::unmarked(own.example->field))};
   const auto warn = [&](std::string topic, std::string message) {
     effects.add_warning(rows, i, {.stage = check.stage, .op = check.op, .text = std::move(topic)}, std::move(message));
   };
   // The topics are those of ops/rows/misnamed_field.h and notices.h, which may have reported the same mistake.
-  if (check.need == plan::FieldCheck::Need::presence) {
-    if (own.kinds == 0) warn("misnamed: " + input.field, absent_field_warning(input));
+  if (check.need == plan::FieldCheck::Need::presence || check.need == plan::FieldCheck::Need::column) {
+    if (own.kinds == 0) warn("misnamed: " + input.field, absent_field_warning(check, input));
     return;
   }
   const plan::KindSet kinds = own.kinds & ~plan::kind_bit(data::Kind::null);
   const plan::KindSet wanted = (check.constants | other.kinds) & ~plan::kind_bit(data::Kind::null);
   if (kinds == 0 || wanted == 0 || (kinds & wanted) != 0) return;
-  const std::string partner = other.example == nullptr
-                                  ? std::string()
-                                  : fmt::format("`{}` of `{}`, which is ", other.example->field, other.example->type);
+  const std::string partner =
+      other.example == nullptr
+          ? std::string()
+          : fmt::format("`{}` of `{}`, which is ", data::unmarked(other.example->field), other.example->type);
   warn(fmt::format("notice text: {}{}", input.field, partner),
        fmt::format("`{}` of `{}` is {} in the sampled events, so it never equals {}{}. Hint: {}", input.field,
                    input.type, kind_set_text(kinds), partner, kind_set_text(wanted),

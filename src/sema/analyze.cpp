@@ -16,6 +16,7 @@
 #include "sema/input_settings.h"
 #include "sema/lower_function.h"
 #include "sema/notes.h"
+#include "sema/sql_input.h"
 #include "sema/stream_graph.h"
 
 namespace varpulis::sema {
@@ -26,6 +27,7 @@ void bind_streams(Analysis& analysis) {
   const std::size_t bound = analysis.bound.streams.size();
   for (const vpl::StreamDeclaration* stream : analysis.declarations.repeated_streams) bind_stream(analysis, *stream);
   analysis.bound.streams.resize(bound);
+  bind_sql_input(analysis);
   std::map<std::string_view, std::size_t> declared;
   for (const vpl::StreamDeclaration* stream : analysis.declarations.streams_in_order)
     declared.emplace(stream->name.text, declared.size());

@@ -15,6 +15,7 @@
 #include "sema/lower_conjuncts.h"
 #include "sema/match_shape.h"
 #include "sema/pipeline.h"
+#include "sema/sql_names.h"
 
 namespace varpulis::sema {
 namespace {
@@ -50,7 +51,8 @@ class StreamBinding {
       pipeline_.scope.is_pattern = false;
     }
     if (is_join_) std::erase_if(calls_, [](const vpl::Call* call) { return is_join_setting(*call); });
-    std::vector<catalog::BoundOperator> operators = bind_operators(analysis_, pipeline_, calls_);
+    std::vector<catalog::BoundOperator> operators = stream_.is_sql ? bind_sql_operators(analysis_, pipeline_, calls_)
+                                                                   : bind_operators(analysis_, pipeline_, calls_);
     std::ranges::move(operators, std::back_inserter(bound_.operators));
     bind_correlations(analysis_, bound_);
     check_skip(analysis_, stream_, bound_);

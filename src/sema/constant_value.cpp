@@ -30,7 +30,7 @@ class ConstantCheck {
         scope_ != nullptr && (scope_->aliases.contains(node.name) || scope_->shape == nullptr || scope_->shape->may_have(node.name));
     if (is_hidden) return false;
     const auto variable = analysis_.declarations.variables.find(node.name);
-    return variable != analysis_.declarations.variables.end() && !variable->second.is_mutable;
+    return !analysis_.binds_sql && variable != analysis_.declarations.variables.end() && !variable->second.is_mutable;
   }
   bool operator()(const vpl::ArrayLiteral& node) const {
     return std::ranges::all_of(node.elements, [this](const vpl::Expression& each) { return check(each); });

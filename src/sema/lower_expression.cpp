@@ -266,7 +266,7 @@ class Lowering {
       if (const Locals::Entry* local = scope_.locals->find(text)) return {expr::local(text, local->slot, variable), local->type};
     }
     const auto global = analysis_.declarations.variables.find(text);
-    const bool is_global = global != analysis_.declarations.variables.end();
+    const bool is_global = !analysis_.binds_sql && global != analysis_.declarations.variables.end();
     if (is_over_rows(scope_)) return alias_of_aggregate(text, is_global);
     if (scope_.shape == nullptr && !scope_.in_function) return initialiser_name(text);
     const StaticType* field = scope_.shape != nullptr ? scope_.shape->find(text) : nullptr;
@@ -316,7 +316,7 @@ class Lowering {
       found.help = fmt::format("use an aggregate function such as last({})", written_name(text));
       found.fixes.push_back({.at = at_, .replacement = fmt::format("last({})", written_name(text)), .title = found.help, .applicability = Applicability::maybe_incorrect});
     }
-    return {expr::field(text, is_earlier ? std::nullopt : analysis_.global_slot(text)), {}};
+    return {expr::field(text, is_earlier || !is_global ? std::nullopt : analysis_.global_slot(text)), {}};
   }
 
   Typed initialiser_name(const std::string& text) {
@@ -406,7 +406,7 @@ std::optional<std::size_t> variable_meant(const Analysis& analysis, const Scope&
   const std::optional<std::size_t> variable = analysis.global_slot(name);
   const bool is_field = scope.shape != nullptr && scope.shape->find(name) != nullptr;
   const bool is_hidden = scope.hidden_variables != nullptr && scope.hidden_variables->contains(name);
-  return is_field || is_hidden ? std::nullopt : variable;
+  return is_field || is_hidden || analysis.binds_sql ? std::nullopt : variable;
 }
 
 Typed no_value() { return {expr::literal(data::Value()), {}}; }

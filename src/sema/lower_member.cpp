@@ -1,7 +1,9 @@
 // `a.b`: a field of the event behind an alias, a flat field of a join or match, the entry of a map.
 #include <algorithm>
 
+#include "data/any_case.h"
 #include "sema/lower_expression.h"
+#include "sema/sql_names.h"
 #include "sema/trend_keys.h"
 
 namespace varpulis::sema {
@@ -17,6 +19,7 @@ class MemberLowering {
   MemberLowering(Analysis& analysis, Scope& scope, SourceSpan at) : analysis_(analysis), scope_(scope), at_(at) {}
 
   Typed lower_any(const vpl::Member& node) {
+    if (analysis_.binds_sql) return entry(node);  // the translation has resolved table aliases
     if (std::optional<Typed> value = lower_sequence_member(analysis_, scope_, node)) return std::move(*value);
     if (std::optional<Typed> key = lower_trend_key(analysis_, scope_, node)) return std::move(*key);
     const std::string* object = bare_name(*node.object);
@@ -36,7 +39,7 @@ class MemberLowering {
     const Typed object = lower(analysis_, scope_, *node.object);
     StaticType type;
     if (object.type.fields != nullptr) {
-      const StaticType* field = object.type.fields->find(node.name.text);
+      const StaticType* field = object.type.fields->find(resolve_sql_column(analysis_, *object.type.fields, node.name));
       if (field == nullptr) {
         unknown_field(node.name, *object.type.fields, "this struct");
       } else {
@@ -46,6 +49,8 @@ class MemberLowering {
       needs_map(node.name.at, fmt::format("member access `.{}` requires a map, found {}", node.name.text,
                                           describe(object.type.kind)));
     }
+    if (node.name.any_case)
+      return {expr::member(object.expression, data::any_case_name(node.name.text), node.null_safe), type};
     if (node.name.text == "timestamp" && may_be_element(scope_, *node.object))
       return {expr::element_timestamp(object.expression, node.null_safe), type};
     return {expr::member(object.expression, node.name.text, node.null_safe), type};

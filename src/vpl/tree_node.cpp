@@ -277,7 +277,7 @@ struct ExpressionVisitor {
     return Builder("timestamp", at).scalar("ns", literal.ns).text("text", literal.text);
   }
   Builder operator()(const NameExpression& expression) const {
-    return Builder("name", at).text("name", expression.name);
+    return Builder("name", at).text("name", expression.name).flag("any_case", expression.any_case);
   }
   Builder operator()(const ArrayLiteral& array) const {
     return Builder("array", at).list("elements", array.elements, expression_node);
@@ -304,6 +304,7 @@ struct ExpressionVisitor {
     return Builder("member", at)
         .node("object", member.object)
         .name("name", member.name)
+        .flag("any_case", member.name.any_case)
         .flag("null_safe", member.null_safe);
   }
   Builder operator()(const Index& index) const {
@@ -376,7 +377,7 @@ struct StatementVisitor {
   }
   Builder operator()(const StreamDeclaration& stream) const {
     Builder node("stream", at);
-    node.name("name", stream.name);
+    node.name("name", stream.name).name("time_column", stream.time_column);
     if (stream.type) node.node("type", type_node(*stream.type));
     return node.node("source", source_node(stream.source)).list("links", stream.links, link_node);
   }

@@ -61,7 +61,8 @@ Result<DetectionInput> open_detection_input(const detect::RuleFiles& rules, cons
   codec::OrderingOptions ordering{.temporary_directory = session.temporary_directory()};
   ordering.note = [&session](std::string_view note) { session.error.write(fmt::format("note: {}\n", note)); };
   // Event logs wrap around, and their exports often begin with the newest event.
-  const bool sorts = inputs.size() == 1 || invocation.gave("tie-order") || views.contains(true);
+  const bool sorts = inputs.size() == 1 || invocation.gave("tie-order") || views.contains(true) ||
+                     std::ranges::any_of(inputs, &codec::ReaderOptions::needs_time_order);
   VARPULIS_TRY(result.reader, sorts ? codec::open_ordered_reader(inputs, ordering) : codec::open_merged_reader(inputs));
   return result;
 }

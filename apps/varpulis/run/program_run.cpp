@@ -232,7 +232,7 @@ int ProgramRun::finish(const Result<LoopResult>& result, double seconds) {
                      .inputs = invocation_.positionals,
                      .seconds = seconds,
                      .title = program_.name,
-                     .could_be_sorted = invocation_.text("order") != "time" && goes_by_arrival(*instance_->plan()),
+                     .could_be_sorted = !sorts_input(invocation_, *plan_) && goes_by_arrival(*instance_->plan()),
                      .live = !has_sources_ ? std::function<LiveStatistics()>() : [this] { return live_statistics(); }},
                     result, session_);
 }

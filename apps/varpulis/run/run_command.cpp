@@ -24,8 +24,6 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     if (invocation.has("watch") && invocation.has(other))
       return misused(fmt::format("--watch and --{} cannot be used together", other));
   }
-  if (invocation.gave("tie-order") && invocation.text("order") != "time")
-    return misused("--tie-order requires --order time");
   if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return misused(wrong);
   if (const std::string_view wrong = backfill_misuse(invocation); !wrong.empty()) return misused(wrong);
   if (invocation.has("backfill") && invocation.has("record"))
@@ -43,6 +41,8 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
   std::string findings;
   auto plan = load(*program, sema::Purpose::run, terminal, &findings, wants_matches(invocation));
   if (!plan) return exit_failed;
+  if (invocation.gave("tie-order") && !sorts_input(invocation, *plan))
+    return misused("--tie-order requires --order time");
   check_division(invocation, *plan, terminal);
   if (const Result<void> checked = check_drawings(invocation, *plan, terminal); !checked)
     return fail(terminal, checked.error());
@@ -115,7 +115,7 @@ Command run_command() {
        .value_name = "ORDER",
        .default_value = "arrival",
        .summary = "Processing order: arrival uses the input order; time reads the entire input first and sorts it by "
-                  "event time",
+                  "event time, which is the default for the files of a SQL query with a time column",
        .choices = {"arrival", "time"}},
       equal_times_option(),
       {.name = "watch",

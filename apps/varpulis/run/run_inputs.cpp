@@ -51,6 +51,11 @@ bool is_live(const Invocation& invocation) {
   return event_paths(invocation) == std::vector<std::string>{"-"} && invocation.text("order") != "time";
 }
 
+bool sorts_input(const Invocation& invocation, const plan::Plan& plan) {
+  if (invocation.has("order")) return invocation.text("order") == "time";
+  return plan.sql.needs_time_order && (!is_live(invocation) || !plan.sql.finite_stream.empty());
+}
+
 Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocation, const plan::Plan& plan,
                                                        codec::BadRecords* bad_records, const Session& session,
                                                        const std::shared_ptr<const codec::ParallelReading>& parallel) {
@@ -67,7 +72,7 @@ Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocat
     if (!wait_for_input(session)) inputs.back().text = "";
   }
   if (plan.reads_sigma_events) warn_of_hidden_types(plan, session);
-  if (invocation.text("order") == "time")
+  if (sorts_input(invocation, plan))
     return codec::open_ordered_reader(inputs, {.temporary_directory = session.temporary_directory()});
   if (inputs.size() == 1) return codec::open_reader(inputs[0]);
   return codec::open_merged_reader(inputs);

@@ -15,6 +15,8 @@ namespace varpulis::app {
 [[nodiscard]] std::vector<std::string> event_paths(const Invocation& invocation);
 /// Standard input alone: merged with files it waits for them, and they for it. To be sorted it has to end first.
 [[nodiscard]] bool is_live(const Invocation& invocation);
+/// By `--order`, or else because a query has a time column and its input is finite.
+[[nodiscard]] bool sorts_input(const Invocation& invocation, const plan::Plan& plan);
 
 /// Files and standard input.
 [[nodiscard]] Result<std::unique_ptr<codec::EventReader>> open_files(

@@ -134,7 +134,7 @@ Result<std::unique_ptr<codec::EventReader>> ComparedEvents::reader(const plan::P
     if (codec::Resumption resumption; !start_.empty()) VARPULIS_CHECK(replayed->resume(start_, resumption));
     return replayed;
   }
-  if (invocation_.text("order") == "time")
+  if (invocation_.has("order") ? invocation_.text("order") == "time" : plan.sql.needs_time_order)
     return codec::open_ordered_reader(inputs, {.temporary_directory = session_.temporary_directory()});
   return inputs.size() == 1 ? codec::open_reader(inputs.front()) : codec::open_merged_reader(inputs);
 }

@@ -2,6 +2,7 @@
 
 #include "base/assert.h"
 #include "codec/splittable_decoder.h"
+#include "data/any_case.h"
 #include "formats/csv/csv_column.h"
 #include "formats/csv/csv_column_names.h"
 #include "formats/csv/csv_header.h"
@@ -14,6 +15,7 @@
 #include "formats/csv/sheet_cells.h"
 #include "formats/shared/time/asked_time.h"
 #include "formats/shared/time/minute_times.h"
+#include "formats/shared/time/time_column.h"
 #include "formats/shared/time/time_sample.h"
 
 namespace varpulis::codec {
@@ -110,6 +112,7 @@ class CsvDecoder final : public SplittableDecoder {
     copy->time_columns_ = time_columns_;
     copy->type_column_ = type_column_;
     copy->asked_time_column_ = asked_time_column_;
+    copy->sql_time_column_ = sql_time_column_;
     copy->has_no_value_text_ = has_no_value_text_;
     copy->has_types_ = true;
     return copy;
@@ -365,7 +368,16 @@ class CsvDecoder final : public SplittableDecoder {
     if (!options_.time_field.empty()) add_time_column(options_.time_field);
     asked_time_column_ = time_columns_.empty() ? std::nullopt : std::optional(time_columns_.front());
     for (const std::string_view name : own_time_fields) add_time_column(name);
+    find_sql_time_column();
     return std::nullopt;
+  }
+
+  void find_sql_time_column() {
+    sql_time_column_.reset();
+    const std::optional<std::string_view> name = plain_time_column(options_, options_.event_type);
+    if (!name || type_column_) return;
+    const auto column = data::find_name(columns_, *name, &CsvColumn::name);
+    if (column != columns_.end()) sql_time_column_ = static_cast<std::size_t>(column - columns_.begin());
   }
 
   /// Looks at the first records without consuming them. False: there are too few.
@@ -481,10 +493,12 @@ class CsvDecoder final : public SplittableDecoder {
   /// The time of cells(). A row with a word in place of its time, such as a line of totals, is reported and has none.
   [[nodiscard]] std::optional<EventTime> time(CsvSpan record) {
     const OwnTime own = own_time();
+    if (options_.is_sql_time) check_time_unit(own, faults_);
     const bool may_lack_time = own.time || is_no_value(own.text) || options_.counts_like_0_1;
     if (!may_lack_time && time_keeper_.refuses(own)) [[unlikely]] {
-      records_.report(place_, fmt::format("invalid timestamp `{}` in column `{}`", excerpt(own.text), own.field),
-                      record);
+      records_.report(
+          place_, fmt::format("invalid timestamp `{}` in column `{}`", excerpt(own.text), data::unmarked(own.field)),
+          record);
       return std::nullopt;
     }
     return time_keeper_.time_of(own, place_.line);
@@ -499,6 +513,15 @@ class CsvDecoder final : public SplittableDecoder {
   }
 
   [[nodiscard]] OwnTime own_time() {
+    if (sql_time_column_) {
+      const CsvCell cell = records_.cell(*sql_time_column_);
+      if (const std::optional<EventTime> known = time_in(cell))
+        return {.time = known,
+                .is_asked = true,
+                .field = columns_[*sql_time_column_].name,
+                .text = cell.text,
+                .is_declared = true};
+    }
     OwnTime own;
     for (const std::size_t column : time_columns_) {
       const bool is_asked = column == asked_time_column_;
@@ -511,7 +534,7 @@ class CsvDecoder final : public SplittableDecoder {
     }
     if (!asked_times_.empty()) {
       const auto append_text = [this](std::string_view name, std::string& text) {
-        const auto column = std::ranges::find(columns_, name, &CsvColumn::name);
+        const auto column = data::find_name(columns_, name, &CsvColumn::name);
         if (column != columns_.end()) text += records_.cell(static_cast<std::size_t>(column - columns_.begin())).text;
         return column != columns_.end();
       };
@@ -641,6 +664,7 @@ class CsvDecoder final : public SplittableDecoder {
   CsvRowFilter filter_;
   std::vector<std::size_t> time_columns_;
   std::optional<std::size_t> type_column_, asked_time_column_;
+  std::optional<std::size_t> sql_time_column_;  // a shortcut for asked_times_
   std::optional<CsvVerdict> restored_;
   bool has_types_ = false;
   bool has_no_value_text_ = false;

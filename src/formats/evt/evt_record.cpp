@@ -4,6 +4,7 @@
 #include "codec/record_faults.h"
 #include "codec/same_bytes.h"
 #include "codec/utf8.h"
+#include "data/any_case.h"
 #include "data/text.h"
 #include "formats/evt/evt_text.h"
 
@@ -102,6 +103,9 @@ EvtRecordDecoder::TimeRole EvtRecordDecoder::role_of(std::string_view name) {
 
 /// `field` is one of the parts, or a path into one.
 bool EvtRecordDecoder::append_time_part(std::string_view field, std::string& text) const {
+  const auto& parts = time_parts_.entries();
+  if (const auto part = data::find_name(parts, field, &data::Map::Entry::first); part != parts.end())
+    field = part->first;
   const data::Map* map = &time_parts_;
   const data::Value* value = map->find(field);
   while (value == nullptr) {

@@ -3,9 +3,11 @@
 
 #include "codec/json_special.h"
 #include "codec/utf8.h"
+#include "data/any_case.h"
 #include "formats/json/json_indexed_record.h"
 #include "formats/json/json_layouts.h"
 #include "formats/json/json_record.h"
+#include "formats/shared/time/time_column.h"
 #include "formats/windows/sigma_record.h"
 
 namespace varpulis::codec {
@@ -144,7 +146,8 @@ void JsonRecordDecoder::learn(std::string_view line) {
     --records_before_learning_;
     return;
   }
-  if (!options_.fast_paths || !asked_times_.empty() || (layouts_ && !layouts_->wants_more())) return;
+  if (!asked_times_.empty() && !plain_time_column(options_, event_type_)) return;
+  if (!options_.fast_paths || (layouts_ && !layouts_->wants_more())) return;
   if (formats::windows::SigmaRecord::may_be(options_, line)) return;
   if (!layouts_) layouts_ = std::make_unique<JsonLayouts>();
   KnownJsonLayout known;
@@ -160,7 +163,12 @@ bool JsonRecordDecoder::find_uses(KnownJsonLayout& known, const LineValues& valu
   if (layout.members.size() > options_.limits.fields_max) return false;
   const bool is_envelope = form_ == Form::envelope;
   const bool is_record = form_ == Form::record;
-  bool has_asked = options_.time_field.empty(), has_underscored = false;
+  const std::string_view asked = plain_time_column(options_, event_type_).value_or(options_.time_field);
+  const auto is_asked = [asked](const JsonLayout::Member& member) {
+    return !asked.empty() && data::name_matches(asked, member.name);
+  };
+  if (options_.is_sql_time && std::ranges::count_if(layout.members, is_asked) > 1) return false;
+  bool has_asked = asked.empty(), has_underscored = false;
   for (std::uint32_t i = 0; i < layout.members.size(); ++i) {
     JsonLayout::Member& member = layout.members[i];
     // In `data` no name means anything.
@@ -173,7 +181,7 @@ bool JsonRecordDecoder::find_uses(KnownJsonLayout& known, const LineValues& valu
     };
     member.use.is_beside_data =
         has_data_ && !is_envelope_member(special) && std::ranges::none_of(layout.members, hides_it);
-    if (member.name == options_.time_field && !member.name.empty()) {
+    if (is_asked(member)) {
       member.use.time_rank = rank_of_time_field;
       has_asked = true;
     }

@@ -7,10 +7,12 @@
 #include "codec/json_special.h"
 #include "codec/record_faults.h"
 #include "codec/same_bytes.h"
+#include "data/any_case.h"
 #include "data/typed_text.h"
 #include "formats/json/json_indexed_record.h"
 #include "formats/json/type_member.h"
 #include "formats/shared/text/value_span.h"
+#include "formats/shared/time/time_column.h"
 #include "formats/windows/sigma_record.h"
 
 namespace varpulis::codec {
@@ -131,7 +133,8 @@ void JsonRecordDecoder::note_type() {
 
 void JsonRecordDecoder::find_asked_time(const char* begin) {
   const auto find = [this](const char* object, std::string_view path) {
-    return is_indexed_ ? indexed_->index().find(object, path) : members_of_text_.find(object, path);
+    const char* const exact = is_indexed_ ? indexed_->index().find(object, data::unmarked(path)) : nullptr;
+    return exact != nullptr || (is_indexed_ && !data::is_any_case(path)) ? exact : members_of_text_.find(object, path);
   };
   const auto append_text = [&](std::string_view field, std::string& text) {
     const char* value = find(begin, field);
@@ -140,6 +143,7 @@ void JsonRecordDecoder::find_asked_time(const char* begin) {
     return value != nullptr && members_of_text_.append_text(value, text);
   };
   asked_times_.find(event_type_, append_text, time_);
+  if (options_.is_sql_time) check_time_unit(time_, faults_);
 }
 
 void JsonRecordDecoder::abandon() {
@@ -513,8 +517,10 @@ bool JsonRecordDecoder::is_named_by_program(std::string_view key) const {
   const data::Projection& projection = builder_->projection();
   const data::Projection::Type* const read = projection.find(type_->name());
   // Projection::all() has one entry for every name. Tools that record whole events for a program rely on the options instead.
-  if (read == projection.find({})) return std::ranges::find(options_.names_read, key) != options_.names_read.end();
-  return std::ranges::binary_search(read->fields, key, std::less<>());
+  const auto matches = [key](const std::string& name) { return data::name_matches(name, key); };
+  if (read == projection.find({})) return std::ranges::any_of(options_.names_read, matches);
+  return std::ranges::binary_search(read->fields, key, std::less<>()) ||
+         std::any_of(read->fields.begin(), std::ranges::find_if_not(read->fields, data::is_any_case), matches);
 }
 
 bool JsonRecordDecoder::is_field_beside_data(std::string_view key) {

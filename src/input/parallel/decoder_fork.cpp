@@ -12,6 +12,7 @@ std::optional<std::string> context_of(const SplittableDecoder& decoder, const Fa
                           times.is_local, times.open_zone.empty(), times.serial_day.empty()})
     *context += flag ? '1' : '0';
   *context += static_cast<char>(times.order);
+  *context += static_cast<char>(times.sql_unit);
   return context;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/any_case.h"
 #include "data/compare.h"
 #include "data/text.h"
 
@@ -11,9 +12,9 @@ namespace {
 std::string sampled_key_text(const data::Rows& rows, std::size_t i, const plan::ShardKey& key) {
   std::string text;
   for (const std::string& field : key.fields) {
-    const data::Column* const column = rows.batch->find(field);
+    const data::Value value = data::resolve_value(*rows.batch, field, rows.row(i));
     if (&field != key.fields.data()) text += ", ";
-    text += column == nullptr || column->is_absent(rows.row(i)) ? "null" : data::display(column->value(rows.row(i)));
+    text += value.is_absent() ? "null" : data::display(value);
   }
   if (text.size() <= KeySample::key_bytes_max) return text;
   std::size_t end = KeySample::key_bytes_max;

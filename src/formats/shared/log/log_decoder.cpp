@@ -5,6 +5,7 @@
 #include "codec/utf8.h"
 #include "codec/zone_name.h"
 #include "data/text.h"
+#include "formats/shared/time/time_column.h"
 #include "formats/shared/time/time_sample.h"
 
 namespace varpulis::codec {
@@ -284,6 +285,7 @@ OwnTime LogDecoder::own_time() {
       return found != nullptr || (framing_ != LogFormat::Framing::lines && append_nested_text(record_, field, text));
     };
     asked_times_.find(name(), append_text, own);
+    if (options_.is_sql_time) check_time_unit(own, faults_);
   }
   return own;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/any_case.h"
 #include "data/raw_line.h"
 #include "data/text.h"
 #include "formats/csv/csv_number.h"
@@ -102,7 +103,7 @@ LogRecord::Field LogRecord::inferred(std::string_view name, std::string_view tex
 }
 
 const LogRecord::Field* LogRecord::find(std::string_view name) const {
-  const auto found = std::ranges::find(fields_, name, &Field::name);
+  const auto found = data::find_name(fields_, name, &Field::name);
   return found == fields_.end() ? nullptr : &*found;
 }
 

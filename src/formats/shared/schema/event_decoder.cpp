@@ -1,17 +1,14 @@
 #include "formats/shared/schema/event_decoder.h"
 
 #include "codec/annotation.h"
+#include "data/any_case.h"
 #include "data/text.h"
 #include "data/typed_text.h"
 #include "formats/shared/schema/document.h"
+#include "formats/shared/time/time_column.h"
 
 namespace varpulis::schema {
 namespace {
-
-const codec::DeclaredTime* declared_time_of(const codec::DecodeOptions& options, std::string_view type) {
-  const auto found = std::ranges::find(options.declared_times, type, &codec::DeclaredTime::event);
-  return found == options.declared_times.end() ? nullptr : &*found;
-}
 
 bool is_declared_number(const codec::DecodeOptions& options, std::string_view type, std::string_view field) {
   const auto declared = std::ranges::find(options.declared, type, &codec::DeclaredFields::event);
@@ -59,7 +56,7 @@ EventDecoder::EventDecoder(const RecordType& record, const codec::DecodeOptions&
       faults_(faults),
       event_type_(named_type.empty() ? options.event_type : named_type),
       is_envelope_(!named_type.empty()),
-      declared_time_(declared_time_of(options, event_type_)),
+      declared_time_(codec::declared_time_of(options, event_type_)),
       spelling_(declared_time_ != nullptr ? declared_time_->spelling : options.time_spelling()),
       time_reader_(spelling_, faults.times),
       time_keeper_(options, faults),
@@ -71,7 +68,7 @@ EventDecoder::EventDecoder(const RecordType& record, const codec::DecodeOptions&
   const std::span<const std::string> names = record.names();
   const std::string_view asked = declared_time_ != nullptr ? declared_time_->field : options.time_field;
   for (const std::string_view usual : codec::own_time_fields) {
-    const auto found = std::ranges::find(names, asked.empty() ? usual : asked);
+    const auto found = data::find_name(names, asked.empty() ? usual : asked);
     if (!time_field_ && found != names.end()) time_field_ = static_cast<std::size_t>(found - names.begin());
   }
   if (const std::size_t dot = asked.find('.'); !time_field_ && dot < asked.size()) {
@@ -124,6 +121,9 @@ void EventDecoder::begin_run(data::EpochBuilder& builder) {
                                                           : data::write_real(digits, number.as_real())});
   }
   const std::optional<EventTime> time = codec::time_of_number(number, spelling_.unit);
+  if (options_.is_sql_time && declared_time_ != nullptr && &reader == &time_reader_)
+    codec::check_time_unit(
+        {.time = time, .field = declared_time_->field, .text = std::to_string(count), .is_declared = true}, faults_);
   const std::int64_t later = count + std::min(count / 64, INT64_MAX - count);
   const std::optional<EventTime> end = codec::time_of_number(codec::Number::integer(later), spelling_.unit);
   if (time && end && time->ns / count == end->ns / later) counted_times_ = {count, later, time->ns / count};

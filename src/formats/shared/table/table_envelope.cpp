@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "data/any_case.h"
 #include "data/text.h"
 #include "data/time_steps.h"
 #include "formats/shared/time/sampled_field.h"
+#include "formats/shared/time/time_column.h"
 #include "formats/shared/time/time_place.h"
 #include "formats/shared/time/time_sample.h"
 
@@ -32,7 +34,7 @@ TableEnvelope::TableEnvelope(const TableInput& input, const DecodeOptions& optio
     if (is_text) type_column_ = columns_.emplace_back(column);
   }
   for (const DeclaredTime& declared : options.declared_times) {
-    if (type_column_ || (declared.event == options.event_type && rules_.empty())) add_rule(declared);
+    if (type_column_ || &declared == declared_time_of(options, options.event_type)) add_rule(declared);
   }
   if (type_column_ || rules_.empty())
     add_rule({.event = {}, .field = options.time_field, .spelling = options.time_spelling()});
@@ -56,7 +58,7 @@ void TableEnvelope::add_rule(const DeclaredTime& declared) {
     if (input_.schema.find(name) == data::Schema::npos || (is_declared && !declared.field.empty())) continue;
     places.push_back({std::string(name), find_parts(std::string(name)), is_declared});
   }
-  rules_.push_back({.event = declared.event,
+  rules_.push_back({.event = event_pattern(declared),
                     .places = std::move(places),
                     .zone = declared.spelling.zone,
                     .reader = TimeReader(declared.spelling, faults_.times),
@@ -83,8 +85,9 @@ std::optional<TableEnvelope::Part> TableEnvelope::find_part(const std::string& p
 }
 
 std::vector<TableEnvelope::Part> TableEnvelope::find_parts(const std::string& name) {
+  const auto column = data::find_name(input_.schema.names(), name);
   const std::vector<std::string> paths =
-      input_.schema.find(name) != data::Schema::npos ? std::vector{name} : TimePlace(name).parts();
+      column != input_.schema.names().end() ? std::vector{*column} : TimePlace(name).parts();
   std::vector<Part> parts;
   for (const std::string& path : paths) {
     std::optional<Part> part = find_part(path);
@@ -125,11 +128,14 @@ std::optional<EventTime> TableEnvelope::read_time(Rule& rule, const Place& place
 }
 
 OwnTime TableEnvelope::own_time(const TableBlock& block, std::size_t row) {
-  Rule& rule = *std::ranges::find(rules_.begin(), rules_.end() - 1, type_of(block, row), &Rule::event);
+  Rule& rule = *std::find_if(rules_.begin(), rules_.end() - 1,
+                             [&](const Rule& each) { return data::name_matches(each.event, type_of(block, row)); });
   OwnTime own{.is_declared = !rule.event.empty()};
   for (const Place& place : rule.places) {
     own.time = read_time(rule, place, block, row);
     own.is_asked = place.is_asked && own.time;
+    if (options_.is_sql_time)
+      check_time_unit({.time = own.time, .field = place.name, .text = text_, .is_declared = own.is_declared}, faults_);
     if (own.time) break;
     if (!own.field.empty()) continue;
     own.field = place.name;

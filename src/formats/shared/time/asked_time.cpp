@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "data/any_case.h"
+#include "formats/shared/time/time_column.h"
+
 namespace varpulis::codec {
 
 AskedTimes::AskedTimes(const DecodeOptions& options, Faults& faults) {
@@ -11,21 +14,25 @@ AskedTimes::AskedTimes(const DecodeOptions& options, Faults& faults) {
     for (const std::string_view field : own_time_fields) {
       if (declared.field.empty()) places.emplace_back(std::string(field));
     }
-    rules_.push_back({.event = declared.event, .places = std::move(places), .reader = TimeReader(declared.spelling, faults.times)});
+    rules_.push_back({.event = event_pattern(declared),
+                      .places = std::move(places),
+                      .reader = TimeReader(declared.spelling, faults.times)});
   }
   if (TimePlace place(options.time_field); place.is_composed())
     rules_.push_back({.event = {}, .places = {std::move(place)}, .reader = TimeReader(options.time_spelling(), faults.times)});
 }
 
 AskedTimes::Rule* AskedTimes::rule_of(std::string_view event) {
-  const auto found = std::ranges::find_if(rules_, [event](const Rule& rule) { return rule.event.empty() || rule.event == event; });
+  const auto found = std::ranges::find_if(
+      rules_, [event](const Rule& rule) { return rule.event.empty() || data::name_matches(rule.event, event); });
   return found == rules_.end() ? nullptr : &*found;
 }
 
 bool AskedTimes::needs(std::string_view event, std::string_view field) {
   const Rule* const rule = rule_of(event);
   return rule != nullptr && std::ranges::any_of(rule->places, [field](const TimePlace& place) {
-           return place.text() == field || std::ranges::any_of(place.parts(), [field](const std::string& part) {
+           return data::name_matches(place.text(), field) ||
+                  std::ranges::any_of(place.parts(), [field](const std::string& part) {
                     return part == field || (part.starts_with(field) && part[field.size()] == '.');
                   });
          });

@@ -6,6 +6,7 @@
 #include "codec/zone_name.h"
 #include "formats/shared/log/log_format.h"
 #include "formats/shared/time/sampled_field.h"
+#include "formats/shared/time/time_column.h"
 #include "formats/shared/time/time_field.h"
 #include "formats/shared/time/time_place.h"
 #include "formats/shared/time/time_sample.h"
@@ -70,8 +71,7 @@ std::string time_hints(const SampledEvents& events, std::string_view records, bo
 SampledEvents undeclared_events(const EventSample& sample, const DecodeOptions& options) {
   SampledEvents events;
   for (const SampledEvent& event : sample.events()) {
-    if (std::ranges::find(options.declared_times, event.type, &DeclaredTime::event) == options.declared_times.end())
-      events.push_back(&event);
+    if (declared_time_of(options, event.type) == nullptr) events.push_back(&event);
   }
   return events;
 }

@@ -2,9 +2,44 @@
 
 #include <algorithm>
 
+#include "data/any_case.h"
 #include "formats/shared/time/time_sample.h"
 
 namespace varpulis::codec {
+namespace {
+
+bool is_time_column(const OwnTime& own, const DecodeOptions& options) {
+  return own.is_declared && std::ranges::any_of(options.declared_times, [&](const DeclaredTime& each) {
+           return each.spelling.is_sql_column && each.field == own.field;
+         });
+}
+
+/// Why the record has no time.
+std::string time_fault(const OwnTime& own, const DecodeOptions& options) {
+  const std::string_view field = own.field.data() == nullptr ? options.time_field : data::unmarked(own.field);
+  if (!own.text.empty()) return fmt::format("cannot parse timestamp `{}` in `{}`", excerpt(own.text), field);
+  if (own.text.data() != nullptr) return fmt::format("the timestamp in `{}` is empty", field);
+  return fmt::format("missing field `{}`, which {}", field,
+                     is_time_column(own, options) ? "the query selects as the time column"
+                     : options.is_time_found      ? "holds the timestamp of other events"
+                     : own.is_declared            ? "the event declaration specifies as the timestamp"
+                                                  : "--time-field specifies");
+}
+
+std::string time_remedy(const OwnTime& own, bool is_column, bool knows_times) {
+  const std::string_view where = is_column ? "in the query" : "with --time-field NAME";
+  if (own.text.data() == nullptr)
+    return fmt::format("Hint: check the spelling of the field and that every event has it, or select another field {}",
+                       where);
+  const std::string formats = own.text.empty() || knows_times ? std::string() : usual_formats_of(own.text);
+  if (!formats.empty()) return fmt::format("Hint: use --time-format {}", formats);
+  return fmt::format(
+      "Hint: use 2026-03-02T09:00:00Z, 2026-03-02 09:00:00 or a Unix timestamp, specify another format with "
+      "--time-format, or select another field {}",
+      where);
+}
+
+}  // namespace
 
 bool TimeKeeper::needs_sample(const OwnTime& own) const {
   const InputTimes& times = faults_.times;
@@ -46,6 +81,12 @@ EventTime TimeKeeper::time_of_doubtful(const OwnTime& own, std::uint64_t line) {
     faults_.await_sample();
     return {};
   }
+  const bool is_column = is_time_column(own, options_);
+  if (is_column && !faults_.times.arrival && !knows_times()) {
+    faults_.fail(Error(ErrorCode::invalid_data, fmt::format("{}, line {}: {}. {}", faults_.source(), line,
+                                                            time_fault(own, options_), time_remedy(own, true, false))));
+    return {};
+  }
   static constexpr std::string_view topic = "time";
   ++faults_.counts.times_unread;
   const bool is_like_before = !own.time && faults_.times.last != EventTime::min();
@@ -55,30 +96,12 @@ EventTime TimeKeeper::time_of_doubtful(const OwnTime& own, std::uint64_t line) {
                          : own.time       ? keep(*own.time)
                                           : EventTime{0};
   if (!faults_.wants(topic)) return time;
-  const std::string field = own.field.data() == nullptr ? options_.time_field : std::string(own.field);
-  const std::string found =
-      own.text.data() == nullptr ? fmt::format("missing field `{}`, which {}", field,
-                                               options_.is_time_found ? "holds the timestamp of other events"
-                                               : own.is_declared ? "the event declaration specifies as the timestamp"
-                                                                 : "--time-field specifies")
-      : own.text.empty()         ? fmt::format("the timestamp in `{}` is empty", field)
-                                 : fmt::format("cannot parse timestamp `{}` in `{}`", excerpt(own.text), field);
-  const std::string formats = own.text.empty() || knows_times() ? std::string() : usual_formats_of(own.text);
-  const std::string remedy =
-      own.text.data() == nullptr ? std::string(
-                                       "Hint: check the spelling of the field and that every event has it, or select "
-                                       "another field with --time-field NAME")
-      : formats.empty()
-          ? std::string(
-                "Hint: use 2026-03-02T09:00:00Z, 2026-03-02 09:00:00 or a Unix timestamp, specify another format with "
-                "--time-format, or select another field with --time-field NAME")
-          : fmt::format("Hint: use --time-format {}", formats);
   faults_.misread(line, topic,
-                  fmt::format("{}: {} {}. {}", found,
+                  fmt::format("{}: {} {}. {}", time_fault(own, options_),
                               arrival          ? "using the arrival time,"
                               : is_like_before ? "using the timestamp of the previous event,"
                                                : "the event time defaults to",
-                              format_time(time), remedy));
+                              format_time(time), time_remedy(own, is_column, knows_times())));
   return time;
 }
 

@@ -1,0 +1,12 @@
+#pragma once
+// Decoding options for the tables of SQL queries.
+#include "input/reader.h"
+
+namespace varpulis::codec {
+
+/// Completes the time columns among `decode.declared_times`. Fails if an option selects another field.
+[[nodiscard]] Result<void> use_time_columns(const ReaderOptions& options, DecodeOptions& decode);
+/// Makes the records of a file rows of ReaderOptions::only_table, unless they name another type.
+void use_only_table(const std::string& table, DecodeOptions& decode);
+
+}  // namespace varpulis::codec

@@ -1,0 +1,15 @@
+#pragma once
+// What the SQL of a program means for its readers.
+#include "input/reader.h"
+#include "plan/plan.h"
+
+namespace varpulis::live {
+
+/// Whether a program with SQL names this field of the type.
+[[nodiscard]] bool reads_column(const plan::Plan& plan, std::string_view type, std::string_view field);
+/// The part of use_declarations() that concerns SQL.
+void use_sql_tables(codec::ReaderOptions& options, const plan::Plan& plan);
+/// Fails if the program has results only when its input ends.
+[[nodiscard]] Result<void> check_unbounded_input(const plan::Plan& plan);
+
+}  // namespace varpulis::live

@@ -1,0 +1,152 @@
+#include "sema/sql_input.h"
+
+#include "catalog/rewrite.h"
+#include "data/any_case.h"
+#include "sema/sql_names.h"
+
+namespace varpulis::sema {
+namespace {
+
+using WatermarkBound = std::optional<std::uint64_t>;  // `out_of_order` in ns; none: no watermark
+
+WatermarkBound watermark_bound_of(const BoundStream& stream) {
+  catalog::StreamSettings settings;
+  for (const catalog::BoundOperator& each : stream.operators) static_cast<void>(each.spec->configure(settings));
+  return settings.event_time ? WatermarkBound(settings.event_time->out_of_order) : std::nullopt;
+}
+
+/// The input field that becomes `field`; empty if the stream computes the field or the timestamps of its rows.
+std::string time_column_before(const BoundStream& stream, std::string field) {
+  for (std::size_t op = stream.operators.size(); op-- > 0;) {
+    const catalog::OperatorSpec& spec = *stream.operators[op].spec;
+    const std::optional<catalog::CarriedField> before = spec.carried(field);
+    if (!before || spec.lineage().begins || spec.pattern()) return {};
+    field = before->name;
+  }
+  return stream.timer ? std::string() : field;
+}
+
+bool may_be_same_column(std::string_view a, std::string_view b) {
+  return data::name_matches(a, data::unmarked(b)) || data::name_matches(b, data::unmarked(a));
+}
+
+class SqlInputBinding {
+ public:
+  explicit SqlInputBinding(Analysis& analysis) : analysis_(analysis), sql_(analysis.bound.sql) {}
+
+  void run() {
+    for (const BoundSource& source : analysis_.bound.sources) live_.insert(source.event);
+    for (const BoundStream& stream : analysis_.bound.streams) {
+      for (const BoundInput& input : stream.inputs)
+        bounds_[input.type] = std::max(bounds_[input.type], watermark_bound_of(stream));
+    }
+    for (BoundStream& stream : analysis_.bound.streams) {
+      WatermarkBound inherited;
+      for (const BoundInput& input : stream.inputs) {
+        inherited = std::max(inherited, bounds_[input.type]);
+        if (live_.contains(input.type)) live_.insert(stream.name);
+      }
+      const auto declared = analysis_.declarations.streams.find(stream.name);
+      if (declared != analysis_.declarations.streams.end() && declared->second->is_sql) {
+        bind_query(stream, *declared->second);
+        if (inherited) add_watermark(stream, *inherited);
+      }
+      // Results follow the time of the stream that computes them. A watermark would drop them as late.
+      const bool has_results = std::ranges::any_of(stream.operators, catalog::depends_on_time_or_order);
+      bounds_[stream.name] = has_results ? std::nullopt : std::max(inherited, watermark_bound_of(stream));
+      earlier_[stream.name] = &stream;
+    }
+  }
+
+ private:
+  void bind_query(const BoundStream& stream, const vpl::StreamDeclaration& query) {
+    const vpl::Name& source = std::get<vpl::EventSource>(query.source.node).step.type;
+    table(source.text).any_case = source.any_case;
+    if (query.time_column) {
+      sql_.needs_time_order = true;
+      select_time(source.text, resolve_sql_column(analysis_, analysis_.shape_of(source.text), *query.time_column),
+                  *query.time_column);
+    }
+    if (!query.needs_finite_input) return;
+    sql_.finite_stream = stream.name;
+    if (!live_.contains(stream.name) || analysis_.options.purpose == Purpose::simulate) return;
+    analysis_
+        .error(code::operator_argument, *query.needs_finite_input,
+               "a final ORDER BY requires finite input, but this query reads a connector")
+        .help = "remove ORDER BY, or run the query on files";
+  }
+
+  SqlTable& table(const std::string& type) {
+    const auto found = std::ranges::find(sql_.tables, type, &SqlTable::type);
+    return found != sql_.tables.end() ? *found : sql_.tables.emplace_back(SqlTable{.type = type});
+  }
+
+  /// Traces the column through streams to the event types of the input.
+  void select_time(const std::string& type, const std::string& field, const vpl::Name& written) {
+    if (!traced_.emplace(type, field).second) return;
+    if (analysis_.emitted_types.contains(type) || analysis_.declarations.patterns.contains(type))
+      return require_row_time(type, written);
+    if (const auto stream = earlier_.find(type); stream != earlier_.end()) {
+      const std::string before = time_column_before(*stream->second, field);
+      if (before.empty()) return require_row_time(type, written);
+      const std::size_t errors = analysis_.errors;
+      for (const BoundInput& input : stream->second->inputs) select_time(input.type, before, written);
+      if (analysis_.errors > errors) return;
+    }
+    set_time_column(type, field, written);  // also of a stream, because input events may have its name
+  }
+
+  void require_row_time(const std::string& type, const vpl::Name& written) {
+    if (data::equal_in_any_case(written.text, "timestamp")) return;
+    analysis_
+        .error(code::declared_time, written.at,
+               fmt::format("`{}` cannot be the time column, because `{}` does not pass it on from the input",
+                           written.text, type))
+        .help = "use `timestamp`, which is the event time of the stream's rows";
+  }
+
+  void set_time_column(const std::string& type, const std::string& field, const vpl::Name& written) {
+    const auto event = std::ranges::find(analysis_.bound.events, type, &DeclaredEvent::name);
+    const bool is_declared = event != analysis_.bound.events.end() && event->time && !event->time->field.empty();
+    std::string& column = table(type).time_column;
+    if (column.empty()) column = is_declared ? event->time->field : field;
+    if (may_be_same_column(column, field)) {
+      if (!data::is_any_case(field)) column = field;
+      return;
+    }
+    analysis_
+        .error(code::declared_time, written.at,
+               fmt::format("`{}` cannot be the time column of `{}`, because {} selects `{}`", written.text, type,
+                           is_declared ? "its `@time`" : "another query", data::unmarked(column)))
+        .help = "use one time column for each table";
+  }
+
+  void add_watermark(BoundStream& stream, std::uint64_t bound) {
+    catalog::BoundCall call{.name = "watermark", .at = stream.at, .stream = stream.name};
+    call.arguments.push_back({.name = "out_of_order", .at = stream.at, .constant = data::Value::duration(bound)});
+    stream.operators.push_back({.name = call.name,
+                                .spec = analysis_.catalog.find_operator(call.name)->bind(call, analysis_.diagnostics),
+                                .at = stream.at});
+    // A watermark over another stream runs row by row and cannot be sharded, so bypass one that only declares it.
+    const auto source = earlier_.find(stream.inputs.front().type);
+    if (source == earlier_.end() || source->second->inputs.size() > 1 || source->second->timer) return;
+    const auto is_watermark = [&](const catalog::BoundOperator& each) { return each.name == call.name; };
+    if (std::ranges::all_of(source->second->operators, is_watermark)) stream.inputs = source->second->inputs;
+  }
+
+  Analysis& analysis_;
+  SqlInput& sql_;
+  Table<const BoundStream*> earlier_;
+  Table<WatermarkBound> bounds_;  // what the readers of a type or stream inherit
+  std::set<std::string> live_;    // types and streams that connectors feed
+  std::set<std::pair<std::string, std::string>> traced_;
+};
+
+}  // namespace
+
+void bind_sql_input(Analysis& analysis) {
+  const bool has_sql = std::ranges::any_of(analysis.declarations.streams_in_order, &vpl::StreamDeclaration::is_sql);
+  if (has_sql && !analysis.diagnostics.has_errors()) SqlInputBinding(analysis).run();
+}
+
+}  // namespace varpulis::sema
