@@ -11,8 +11,8 @@
 #include "sema/check_outputs.h"
 #include "sema/parser_options.h"
 #include "sema/secret_places.h"
-#include "sql/translate.h"
 #include "sema/sql_names.h"
+#include "sql/translate.h"
 
 namespace varpulis::engine {
 namespace {
@@ -148,7 +148,6 @@ Compilation compile(std::string name, std::string text, const catalog::Catalog& 
   Loader loader(compilation, catalog, options);
   loader.load(std::move(name), std::move(text));
   const std::size_t syntax_diagnostics = compilation.diagnostics.all().size();
-  Loader(compilation, catalog, options).load(std::move(name), std::move(text));
   sema::resolve_sql_tables(compilation.program, compilation.diagnostics);
   sema::BoundProgram program = sema::analyze(compilation.program, catalog,
                                              {.purpose = options.purpose,
