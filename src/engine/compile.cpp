@@ -49,8 +49,7 @@ class Loader {
     const std::uint32_t file = into_.sources.add(std::move(name), std::move(text));
     files_[path] = file;
     chain_.push_back(path);
-    parser_options_.file = file;
-    vpl::Program program = vpl::parse(into_.sources.text(file), parser_options_, into_.diagnostics);
+    vpl::Program program = parse(file);
     add_statements(std::move(program.statements));
     if (file == 0) into_.program.comments = std::move(program.comments);
     chain_.pop_back();
@@ -70,6 +69,18 @@ class Loader {
   }
 
  private:
+  vpl::Program parse(std::uint32_t file) {
+    const std::string_view text = into_.sources.text(file);
+    parser_options_.file = file;
+    vpl::Program program = sql::is_sql(text) ? sql::translate(text, file, into_.diagnostics, streams_)
+                                             : vpl::parse(text, parser_options_, into_.diagnostics);
+    for (const vpl::Statement& statement : program.statements) {
+      if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node))
+        streams_.push_back(stream->name.text);
+    }
+    return program;
+  }
+
   /// Embedded SQL is loaded at its position, so that a deployed program keeps the order of its streams.
   void add_statements(std::vector<vpl::Statement> statements) {
     std::map<SourceSpan, EmbeddedSql> pending;  // by import, which a loop may repeat
@@ -130,6 +141,7 @@ class Loader {
   vpl::ParserOptions parser_options_;
   std::map<std::string, std::uint32_t> files_;  // by normalized path
   std::vector<std::string> chain_;              // files being loaded, outermost first
+  std::vector<std::string> streams_;            // the names declared so far
   std::map<std::size_t, EmbeddedSql> embedded_;  // by file
 };
 

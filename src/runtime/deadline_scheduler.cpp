@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/late_observer.h"
+#include "catalog/rewrite.h"
 #include "data/merge_rows.h"
 #include "runtime/chain/chain_run.h"
 #include "runtime/chain/timeline.h"
@@ -60,6 +61,8 @@ Rows in_new_list(Rows row, std::uint32_t& next_list) {
 }
 
 bool needs_last_rows_first(const plan::Stage& stage) {
+  // The resolution of column names may precede it.
+  if (std::ranges::count(stage.operators, catalog::sql_reorder_name, &catalog::BoundOperator::name) > 0) return true;
   return !stage.operators.empty() && stage.operators.front().spec->needs_last_rows_first();
 }
 
@@ -197,7 +200,8 @@ void DeadlineScheduler::fire(const Due& due, bool flow_on, bool end_of_input) {
   const EventTime watermark = due.deadline.release ? time.lower_watermark(due.deadline.time) : EventTime();
   catalog::EvaluationContext evaluation = state_.evaluation(rank, *epoch_);
   const std::uint32_t list = runner_of(rank).next_list();
-  Produced made = runner_of(rank).fire(due.place.op, firing, call(rank, evaluation, time_before(rank), end_of_input));
+  const EventTime now = due.deadline.release ? std::min(time_before(rank), due.deadline.time) : time_before(rank);
+  Produced made = runner_of(rank).fire(due.place.op, firing, call(rank, evaluation, now, end_of_input));
   if (due.deadline.release) time.restore_watermark(watermark);
   if (flow_on) produced_.clear(component_.stages);
   add_produced(rank, std::move(made));

@@ -292,6 +292,8 @@ class PipelineCheck {
 
 }  // namespace
 
-void check_pipeline(Analysis& analysis, const PipelineFacts& facts) { PipelineCheck(analysis, facts).run(); }
+void check_pipeline(Analysis& analysis, const PipelineFacts& facts) {
+  if (!facts.stream.is_sql) PipelineCheck(analysis, facts).run();
+}
 
 }  // namespace varpulis::sema

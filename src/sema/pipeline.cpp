@@ -230,7 +230,7 @@ class PipelineBinding {
       return;
     }
     const bool makes_fields =
-        descriptor.traits.open_arguments &&
+        descriptor.traits.open_arguments && descriptor.name != "sql.extend" &&
         (descriptor.traits.open_kind == catalog::ParameterKind::aggregate ||
          (descriptor.traits.open_kind == catalog::ParameterKind::expression && !bound.arguments.empty()));
     if (makes_fields) {

@@ -2,11 +2,15 @@
 // The syntax tree of SQL expressions.
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/source_span.h"
 
 namespace varpulis::sql {
+
+[[nodiscard]] std::string ascii_upper(std::string_view text);
+[[nodiscard]] bool is_among(std::string_view word, std::initializer_list<std::string_view> words);
 
 struct Identifier {
   std::string text;  // as written, without quotes

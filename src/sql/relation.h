@@ -7,7 +7,11 @@ namespace varpulis::sql {
 struct Column {
   std::string name;  // of the field
   Type type = Type::unknown;
-  bool is_event_time = false;  // its value is the timestamp of the row
+  bool is_event_time = false;             // its value is the timestamp of the row
+  bool has_duplicate = false;             // SELECT has a second column of this name, so references are ambiguous
+  std::optional<Identifier> origin = {};  // the table column whose value it has
+  /// Of a window bound: adding these nanoseconds gives a time that later operators can order the rows by.
+  std::optional<std::int64_t> time_shift = {};
 };
 
 struct Relation {

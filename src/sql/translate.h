@@ -1,5 +1,6 @@
 #pragma once
 // SQL text to the syntax tree of an equivalent VPL program.
+#include <span>
 #include <string_view>
 
 #include "base/diagnostic.h"
@@ -10,7 +11,9 @@ namespace varpulis::sql {
 /// Decides by the first tokens. False for every valid VPL program.
 [[nodiscard]] bool is_sql(std::string_view text);
 
-/// All spans refer to `text`, which is the file with the index `file`.
-[[nodiscard]] vpl::Program translate(std::string_view text, std::uint32_t file, Diagnostics& diagnostics);
+/// All spans refer to `text`, which is the file with the index `file`. Queries avoid the names of `other_streams`.
+/// After an error, the program is empty.
+[[nodiscard]] vpl::Program translate(std::string_view text, std::uint32_t file, Diagnostics& diagnostics,
+                                     std::span<const std::string> other_streams = {});
 
 }  // namespace varpulis::sql

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/late_observer.h"
+#include "catalog/rewrite.h"
 #include "runtime/chain/operator_pass.h"
 
 namespace varpulis::runtime {
@@ -242,6 +243,7 @@ bool can_chain_stage(const ChainShard& chain, std::uint32_t rank) {
   if (event_time && (!stage.upstream.empty() || !event_time->late_to.empty() || event_time->per_key > 0)) return false;
   for (std::uint32_t op = 0; op < stage.operators.size(); ++op) {
     if (stage.operators[op].name == "fork" || stage.operators[op].name == "on_error") return false;
+    if (stage.operators[op].name == catalog::sql_reorder_name) return false;
     if (may_multiply_rows(stage.operators[op])) return false;
     // Its lower bound would cost a call per row, whereas stepping takes all rows between two deadlines at once.
     if (!chain.component.one_by_one && delays_others(chain, rank, op) && as_stepwise(runner.operator_at(op)) == nullptr)

@@ -1,0 +1,42 @@
+#pragma once
+// Names in a grouped query, before and after its window.
+#include <map>
+
+#include "sql/window_clause.h"
+
+namespace varpulis::sql {
+
+/// Resolves WHERE, the keys and the arguments of aggregates, where a row has no window yet.
+class UngroupedResolver final : public RowResolver {
+ public:
+  UngroupedResolver(const Flow& flow, const WindowClause& window, Diagnostics& diagnostics)
+      : RowResolver(flow, diagnostics), window_(window), diagnostics_(diagnostics) {}
+  [[nodiscard]] std::optional<Term> resolve(const Expression& expression, Type wanted) override;
+
+ private:
+  const WindowClause& window_;
+  Diagnostics& diagnostics_;
+};
+
+/// Resolves SELECT, HAVING and ORDER BY to fields of `.aggregate`, which it collects.
+class GroupResolver final : public RowResolver {
+ public:
+  GroupResolver(const Flow& flow, const WindowClause& window, Diagnostics& diagnostics)
+      : RowResolver(flow, diagnostics), rows_(flow, window, diagnostics), window_(window), diagnostics_(diagnostics) {}
+  [[nodiscard]] std::optional<Term> resolve(const Expression& expression, Type wanted) override;
+  [[nodiscard]] Column lineage(const Expression& expression) override;
+  /// The operators that compute everything that was resolved.
+  [[nodiscard]] std::vector<vpl::Call> take_calls();
+
+ private:
+  [[nodiscard]] Term bound_term(WindowBound bound, SourceSpan at) const;
+  [[nodiscard]] Term field(const Expression& value, Type wanted);
+
+  UngroupedResolver rows_;
+  const WindowClause& window_;
+  Diagnostics& diagnostics_;
+  std::map<std::pair<std::string, Type>, Column> fields_;  // by canonical text and wanted type
+  std::vector<vpl::Argument> arguments_;
+};
+
+}  // namespace varpulis::sql

@@ -1,0 +1,24 @@
+#pragma once
+// The recursive-descent parser of SQL. It reports the first error of each statement.
+#include "sql/query_syntax.h"
+#include "sql/token_cursor.h"
+
+namespace varpulis::sql {
+
+/// The statements that have no errors.
+[[nodiscard]] std::vector<NamedQuery> parse_statements(TokenCursor& in);
+/// The hint for an unsupported statement that starts with this upper-case word; empty for other words.
+[[nodiscard]] std::string_view statement_alternative(std::string_view word);
+
+[[nodiscard]] Expression parse_expression(TokenCursor& in);
+[[nodiscard]] Expression parse_operand(TokenCursor& in);
+/// An expression without comparisons and logical operators.
+[[nodiscard]] Expression parse_value(TokenCursor& in);
+[[nodiscard]] SortKey parse_sort_key(TokenCursor& in);
+/// Parses a type, and returns the cast of `value` to it.
+[[nodiscard]] Expression parse_cast_type(TokenCursor& in, Expression value);
+[[nodiscard]] Expression parse_interval(TokenCursor& in);
+[[nodiscard]] bool is_interval_unit(std::string_view word);
+[[nodiscard]] MatchRecognize parse_match(TokenCursor& in);
+
+}  // namespace varpulis::sql

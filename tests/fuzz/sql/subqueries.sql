@@ -1,0 +1,2 @@
+WITH a AS (SELECT x, x, y + 1 AS z FROM t LIMIT 5), b (p) AS (SELECT q.z FROM (SELECT * FROM a) q)
+(SELECT *, p AS r FROM b) ORDER BY 1 DESC, r + 1 FETCH FIRST 3 ROWS ONLY;
