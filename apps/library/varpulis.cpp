@@ -1,7 +1,6 @@
 // The public interface over the internal one: values are converted at the border, events collected into epochs.
 #include "varpulis/varpulis.h"
-#include "codec/time_text.h"
-#include "data/any_case.h"
+#include "live/sql_tables.h"
 
 #include "data/epoch_builder.h"
 #include "data/text.h"
@@ -77,24 +76,14 @@ Event to_public(const data::Rows& rows, std::size_t i) {
   return event;
 }
 
-/// The value of the type's SQL time column, if the event has a valid one.
-std::optional<EventTime> time_in_column(const Event& event, const std::string& type, const sema::SqlInput& sql) {
-  const auto table = std::ranges::find(sql.tables, type, &sema::SqlTable::type);
-  if (table == sql.tables.end() || table->time_column.empty()) return std::nullopt;
-  const auto field = data::find_name(event.fields, table->time_column, &Fields::value_type::first);
-  if (field == event.fields.end()) return std::nullopt;
-  const data::Value value = to_internal(field->second);
-  if (value.kind() == data::Kind::timestamp) return value.as_time();
-  codec::InputTimes times{.is_judged = true};
-  return codec::TimeReader({.is_sql_column = true}, times).read(data::display(value));
-}
-
 void add_event(const Event& event, const plan::Plan& plan, data::EpochBuilder& builder) {
   data::TypeBuilder& type = builder.type(event.type);
+  data::Map fields;
   for (const auto& [name, value] : event.fields) {
+    if (plan.sql.needs_time_order) fields.set(name, to_internal(value));
     if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), to_internal(value));
   }
-  builder.end_event(type, time_in_column(event, type.name(), plan.sql).value_or(EventTime{event.time_ns}));
+  builder.end_event(type, live::time_in_column(plan, event.type, fields).value_or(EventTime{event.time_ns}));
 }
 
 Problem to_public(const Diagnostic& diagnostic, const vpl::SourceMap& sources) {

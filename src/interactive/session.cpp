@@ -9,9 +9,12 @@
 #include "base/digits.h"
 #include "data/members.h"
 #include "engine/compile.h"
+#include "input/ordering.h"
 #include "input/reader.h"
 #include "interactive/written_program.h"
+#include "live/input_declarations.h"
 #include "live/program_text.h"
+#include "live/sql_tables.h"
 #include "os/text_file.h"
 #include "scenario/literal.h"
 #include "sql/translate.h"
@@ -231,8 +234,10 @@ void InteractiveSession::begin(std::shared_ptr<const plan::Plan> plan) {
 }
 
 Result<InteractiveSession::FileRead> InteractiveSession::inject_file(const std::string& path) {
-  const codec::ReaderOptions input{.path = path, .text = {}, .formats = &catalog_.formats()};
-  VARPULIS_TRY(std::unique_ptr<codec::EventReader> file, codec::open_reader(input));
+  codec::ReaderOptions input{.path = path, .text = {}, .formats = &catalog_.formats()};
+  if (plan_ && !plan_->sql.tables.empty()) live::use_declarations(input, *plan_);
+  VARPULIS_TRY(std::unique_ptr<codec::EventReader> file,
+               input.needs_time_order ? codec::open_ordered_reader(input) : codec::open_reader(input));
   if (deployment_ == nullptr) use("");
   if (const std::optional<EventTime> first = first_time(input); first && *first < deployment_->builder().clock()) {
     begin(plan_);
@@ -252,6 +257,7 @@ void InteractiveSession::pass(std::int64_t time) {
 }
 
 void InteractiveSession::inject(TypedEvent event) {
+  if (plan_ && !event.time) event.time = live::time_in_column(*plan_, event.type, event.fields);
   input_.add(std::move(event));
   run();
 }

@@ -1,6 +1,7 @@
 #include "live/sql_tables.h"
 
 #include "data/any_case.h"
+#include "data/text.h"
 
 namespace varpulis::live {
 namespace {
@@ -11,6 +12,14 @@ std::string only_table(const plan::Plan& plan) {
   std::set<std::string> types;
   for (const plan::Stage& stage : plan.stages) types.insert(stage.input_types.begin(), stage.input_types.end());
   return types.size() == 1 ? *types.begin() : std::string();
+}
+
+/// By a query or by `@time`; empty: the format's own rule.
+std::string_view selected_time_field(const plan::Plan& plan, std::string_view type) {
+  const auto table = std::ranges::find(plan.sql.tables, type, &sema::SqlTable::type);
+  if (table != plan.sql.tables.end() && !table->time_column.empty()) return table->time_column;
+  const auto event = std::ranges::find(plan.events, type, &sema::DeclaredEvent::name);
+  return event != plan.events.end() && event->time ? event->time->field : std::string_view();
 }
 
 }  // namespace
@@ -36,6 +45,35 @@ void use_sql_tables(codec::ReaderOptions& options, const plan::Plan& plan) {
     words->any_case_event = table.any_case;
   }
   options.needs_time_order |= plan.sql.needs_time_order;
+}
+
+std::optional<EventTime> time_in_column(const plan::Plan& plan, std::string_view type, const data::Map& fields) {
+  const auto table = std::ranges::find(plan.sql.tables, plan.projection.resolve_type(type), &sema::SqlTable::type);
+  if (table == plan.sql.tables.end() || table->time_column.empty()) return std::nullopt;
+  const auto& entries = fields.entries();
+  const auto field = data::find_name(entries, table->time_column, &data::Map::Entry::first);
+  if (field == entries.end()) return std::nullopt;
+  if (field->second.kind() == data::Kind::timestamp) return field->second.as_time();
+  codec::InputTimes times{.is_judged = true};
+  return codec::TimeReader({.is_sql_column = true}, times).read(data::display(field->second));
+}
+
+Result<void> check_shared_tables(const plan::Plan& plan, const plan::Plan& other) {
+  const auto conflict = [](std::string_view what, std::string_view a, std::string_view b) {
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("the rule files disagree about {}: `{}` and `{}`. Hint: use one of them in all files", what, a, b));
+  };
+  for (const sema::SqlTable& table : plan.sql.tables) {
+    for (const std::string& type : other.projection.types()) {
+      if (table.any_case && type != table.type && data::equal_in_any_case(type, table.type))
+        return conflict("the spelling of a table", table.type, type);
+    }
+    const std::string_view field = data::unmarked(selected_time_field(other, table.type));
+    if (!table.time_column.empty() && !field.empty() && !data::name_matches(table.time_column, field))
+      return conflict("the time column of " + table.type, data::unmarked(table.time_column), field);
+  }
+  return {};
 }
 
 Result<void> check_unbounded_input(const plan::Plan& plan) {

@@ -37,6 +37,7 @@ class SqlInputBinding {
   void run() {
     for (const BoundSource& source : analysis_.bound.sources) live_.insert(source.event);
     for (const BoundStream& stream : analysis_.bound.streams) {
+      if (query_of(stream) != nullptr) continue;
       for (const BoundInput& input : stream.inputs)
         bounds_[input.type] = std::max(bounds_[input.type], watermark_bound_of(stream));
     }
@@ -46,9 +47,8 @@ class SqlInputBinding {
         inherited = std::max(inherited, bounds_[input.type]);
         if (live_.contains(input.type)) live_.insert(stream.name);
       }
-      const auto declared = analysis_.declarations.streams.find(stream.name);
-      if (declared != analysis_.declarations.streams.end() && declared->second->is_sql) {
-        bind_query(stream, *declared->second);
+      if (const vpl::StreamDeclaration* const query = query_of(stream)) {
+        bind_query(stream, *query);
         if (inherited) add_watermark(stream, *inherited);
       }
       // Results follow the time of the stream that computes them. A watermark would drop them as late.
@@ -59,8 +59,27 @@ class SqlInputBinding {
   }
 
  private:
+  /// Null for a VPL stream.
+  [[nodiscard]] const vpl::StreamDeclaration* query_of(const BoundStream& stream) const {
+    const auto found = analysis_.declarations.streams.find(stream.name);
+    return found != analysis_.declarations.streams.end() && found->second->is_sql ? found->second : nullptr;
+  }
+
+  void check_read_once(const vpl::Name& source) {
+    const auto stream = earlier_.find(source.text);
+    if (stream == earlier_.end() || std::ranges::count(stream->second->inputs, source.text, &BoundInput::type) == 0)
+      return;
+    Diagnostic& found = analysis_.error(
+        code::unknown_name, source.at,
+        fmt::format("`{}` is both an event type and a stream of it, so the query would read each row twice",
+                    source.text));
+    found.labels.push_back({.at = stream->second->at, .message = "the stream"});
+    found.help = "rename the stream";
+  }
+
   void bind_query(const BoundStream& stream, const vpl::StreamDeclaration& query) {
     const vpl::Name& source = std::get<vpl::EventSource>(query.source.node).step.type;
+    check_read_once(source);
     table(source.text).any_case = source.any_case;
     if (query.time_column) {
       sql_.needs_time_order = true;

@@ -4,6 +4,7 @@
 #include "input/merge.h"
 #include "input/ordering.h"
 #include "input/sigma_input.h"
+#include "live/sql_tables.h"
 #include "os/file_system.h"
 
 namespace varpulis::app {
@@ -40,6 +41,8 @@ Result<DetectionInput> open_detection_input(const detect::RuleFiles& rules, cons
   const codec::ReaderOptions given = reader_options(invocation, "", detection_format_option);
   const bool has_sigma = std::ranges::any_of(rules.files, &is_sigma_program);
   for (const detect::RuleFile& file : rules.files) {
+    for (std::size_t i = 0; !file.plan->sql.tables.empty() && i < rules.files.size(); ++i)
+      VARPULIS_CHECK(live::check_shared_tables(*file.plan, *rules.files[i].plan));
     // All rules receive the events of both views, so beside Sigma rules that type has only one meaning.
     const bool reads_type = std::ranges::count(file.plan->projection.types(), codec::sigma_event_type) > 0;
     const bool is_sigma = is_sigma_program(file) || (has_sigma && reads_type);
