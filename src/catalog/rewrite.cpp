@@ -43,7 +43,7 @@ void apply_event_time(std::vector<BoundOperator>& operators, const EventTimeSett
   for (BoundOperator& each : operators) {
     if (OperatorSpecPtr changed = each.spec->in_event_time(event_time)) each.spec = std::move(changed);
   }
-  if (event_time.per_key > 0 || event_time.reorder == nullptr) return;
+  if (event_time.per_key > 0) return;
   const auto first = std::ranges::find_if(operators, [](const BoundOperator& each) {
     return each.spec->needs_order() || each.spec->closes_keys_together();
   });
@@ -70,7 +70,6 @@ std::vector<BoundOperator> rewrite(std::vector<BoundOperator> operators, StreamS
   std::erase_if(operators, [&](const BoundOperator& each) { return each.spec->configure(settings); });
   operators = partition(std::move(operators), nullptr);
   if (settings.event_time) apply_event_time(operators, *settings.event_time);
-  else if (std::ranges::count(operators, sql_reorder_name, &BoundOperator::name) > 0) apply_event_time(operators, {});
   operators = fuse_neighbours(std::move(operators), !fast_paths);
   for (BoundOperator& each : operators) {
     if (OperatorSpecPtr general = fast_paths ? nullptr : each.spec->without_fast_paths())

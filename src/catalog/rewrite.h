@@ -5,9 +5,6 @@
 
 namespace varpulis::catalog {
 
-/// Starts a stream that runs in event time without a watermark (ops/sql/sql_reorder.cpp).
-inline constexpr std::string_view sql_reorder_name = "sql.reorder";
-
 /// The last `.partition_by` before an operator counts for it; `outer` for those before the first one (null: none).
 [[nodiscard]] std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const PartitionKey* outer);
 [[nodiscard]] bool depends_on_time_or_order(const BoundOperator& op);

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "catalog/late_observer.h"
-#include "catalog/rewrite.h"
+#include "catalog/sql_names.h"
 #include "data/merge_rows.h"
 #include "runtime/chain/chain_run.h"
 #include "runtime/chain/timeline.h"

@@ -1,6 +1,7 @@
 #include "sema/sql_input.h"
 
 #include "catalog/rewrite.h"
+#include "catalog/sql_names.h"
 #include "data/any_case.h"
 #include "sema/sql_names.h"
 
@@ -46,14 +47,19 @@ class SqlInputBinding {
       for (const BoundInput& input : stream.inputs) {
         inherited = std::max(inherited, bounds_[input.type]);
         if (live_.contains(input.type)) live_.insert(stream.name);
+        if (delayed_.contains(input.type)) delayed_.insert(stream.name);
       }
       if (const vpl::StreamDeclaration* const query = query_of(stream)) {
         bind_query(stream, *query);
         if (inherited) add_watermark(stream, *inherited);
+        else use_event_time(stream);
       }
       // Results follow the time of the stream that computes them. A watermark would drop them as late.
       const bool has_results = std::ranges::any_of(stream.operators, catalog::depends_on_time_or_order);
       bounds_[stream.name] = has_results ? std::nullopt : std::max(inherited, watermark_bound_of(stream));
+      if ((has_results && watermark_bound_of(stream)) ||
+          std::ranges::any_of(stream.operators, [](const auto& each) { return each.spec->holds_rows(); }))
+        delayed_.insert(stream.name);
       earlier_[stream.name] = &stream;
     }
   }
@@ -140,6 +146,26 @@ class SqlInputBinding {
         .help = "use one time column for each table";
   }
 
+  /// Even without a watermark, a row belongs to the windows of its timestamp, and is late once they have closed.
+  void use_event_time(BoundStream& stream) {
+    bool needs_reorder = false;
+    for (catalog::BoundOperator& each : stream.operators) {
+      needs_reorder = needs_reorder || each.name == "window" || each.name == "match_recognize";
+      if (each.name != "window") continue;
+      // With any lateness, a session keeps its rows, so that an earlier one can still move its start.
+      each.spec = each.spec->in_event_time({.allowed_lateness = each.spec->aligned_windows() == nullptr ? 1U : 0U});
+    }
+    if (!needs_reorder || !delayed_.contains(stream.name) ||
+        std::ranges::count(stream.operators, catalog::sql_reorder_name, &catalog::BoundOperator::name) > 0)
+      return;
+    const catalog::BoundCall call{
+        .name = std::string(catalog::sql_reorder_name), .at = stream.at, .stream = stream.name};
+    stream.operators.insert(stream.operators.begin(),
+                            {.name = call.name,
+                             .spec = analysis_.catalog.find_operator(call.name)->bind(call, analysis_.diagnostics),
+                             .at = stream.at});
+  }
+
   void add_watermark(BoundStream& stream, std::uint64_t bound) {
     catalog::BoundCall call{.name = "watermark", .at = stream.at, .stream = stream.name};
     call.arguments.push_back({.name = "out_of_order", .at = stream.at, .constant = data::Value::duration(bound)});
@@ -156,8 +182,9 @@ class SqlInputBinding {
   Analysis& analysis_;
   SqlInput& sql_;
   Table<const BoundStream*> earlier_;
-  Table<WatermarkBound> bounds_;  // what the readers of a type or stream inherit
-  std::set<std::string> live_;    // types and streams that connectors feed
+  Table<WatermarkBound> bounds_;   // what the readers of a type or stream inherit
+  std::set<std::string> live_;     // types and streams that connectors feed
+  std::set<std::string> delayed_;  // streams whose rows an operator may have held back
   std::set<std::pair<std::string, std::string>> traced_;
 };
 

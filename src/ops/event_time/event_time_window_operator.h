@@ -332,7 +332,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
       return;
     }
     // Aggregates see rows in the order of arrival here, wherever an epoch ends.
-    if (folds_ && by_arrival_ && key.head < key.end() && time < key.rows.back().time) fold(slot);
+    if (folds_ && (by_arrival_ || time < watermark_) && key.head < key.end() && time < key.rows.back().time) fold(slot);
     if (folds_ && !key.touched) {
       key.touched = true;
       touched_.push_back(slot);

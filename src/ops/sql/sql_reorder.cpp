@@ -2,7 +2,7 @@
 //
 // `.watermark` cannot do this: results may be any amount out of order. This operator starts a stream without a
 // watermark, whose time the earlier streams hold back, and releases rows only as deadlines.
-#include "catalog/rewrite.h"
+#include "catalog/sql_names.h"
 #include "ops/event_time/reorder.h"
 #include "ops/rows/evaluate.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "catalog/late_observer.h"
-#include "catalog/rewrite.h"
+#include "catalog/sql_names.h"
 #include "runtime/chain/operator_pass.h"
 
 namespace varpulis::runtime {
