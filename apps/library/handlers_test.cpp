@@ -37,6 +37,17 @@ TEST(Handlers, a_batch_follows_waiting_events_and_is_delivered_at_once) {
   EXPECT_EQ(times, expected);
 }
 
+TEST(EmbeddedProgram, sql_takes_the_time_from_its_time_column) {
+  const Program::Result compiled = Program::compile(
+      "SELECT * FROM ticks MATCH_RECOGNIZE (ORDER BY id MEASURES A.v AS v PATTERN (A) DEFINE A AS v > 1)");
+  ASSERT_TRUE(compiled.program.has_value());
+  std::vector<std::int64_t> times;
+  Engine engine(*compiled.program, {.output = [&](const Event& event) { times.push_back(event.time_ns); }});
+  for (const int n : {1, 2}) engine.feed({.type = "Ticks", .fields = {{"ID", n}, {"V", n}}});
+  engine.finish();
+  EXPECT_EQ(times, std::vector<std::int64_t>{2'000'000});
+}
+
 TEST(EmbeddedProgram, resolves_environment_variables) {
   const std::string text = "connector Out = file(path: \"${env:VARPULIS_TEST_PATH}\")\nstream S = T .to(Out)";
   const Program::Result unset = Program::compile(text);
