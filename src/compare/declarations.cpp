@@ -107,6 +107,12 @@ std::vector<Declaration> declarations_of(const vpl::Program& program) {
       made.pieces = {{.at = statement.at, .word = {}, .meaning = {}}};
       append_meaning(tree, made.pieces.front().meaning);
     }
+    // The streams of one SQL statement are one declaration, named after the last of them.
+    if (stream != nullptr && stream->is_sql && !all.empty() && all.back().at == made.at) {
+      made.pieces.front().meaning.insert(0, all.back().pieces.front().meaning);
+      made.mentions.merge(all.back().mentions);
+      all.pop_back();
+    }
     all.push_back(std::move(made));
   }
   return all;
