@@ -32,6 +32,8 @@ in time order. All engines must return the same rows. The workload "filter only"
 * **Varpulis** reads CSV and writes JSON Lines on one thread. The time covers the whole process.
 * **Flink SQL** reads and writes the same formats on a local cluster, in streaming mode, with parallelism 1, heap state, object reuse and no checkpoints.
   It has no physical `PREV` and no greedy last step, so it runs equivalent queries for the V shape and the sessions.
+  It starts a partial match at every row of a session; a session window would suit it better, but does not use the clause.
+  To keep the benchmark short, it gets a tenth of the rows, and only its time above "filter only" is multiplied by ten.
 * **Trino** runs embedded with a task concurrency of 1. It reads and writes tables in memory, so it parses and formats nothing. It sorts its input.
 * Both JVMs first run the same query on the same input: Flink once, and Trino three times. Their time includes planning and garbage collection,
   but neither JVM startup nor JIT compilation."""
@@ -63,17 +65,24 @@ def run_vpl(settings: Settings, workload: str, source: pathlib.Path) -> tuple[fl
     return measured
 
 
-def run_peer(settings: Settings, engine: type[Flink] | type[Trino], warm_ups: int) -> dict[str, float]:
-    rows, seconds = settings.scaled(ROWS), {}
+def run_peer(settings: Settings, engine: type[Flink] | type[Trino], rows: int, warm_ups: int) -> dict[str, float]:
+    source, seconds = table(settings, rows, KEYS), {}
     with contextlib.closing(engine(settings.scratch)) as peer:
-        peer.load(table(settings, rows, KEYS), rows, KEYS)
+        peer.load(source, rows, KEYS)
         for name, workload in WORKLOADS.items():
             runs, answer = [peer.run(workload) for _ in range(warm_ups + settings.repeat)], f"{name} in {engine.__name__}"
             print(f"{answer}:", *(f"{each:.2f} s" for each in runs), file=sys.stderr)
             (settings.scratch / answer).write_text(peer.answer(workload))
+            run(settings, workload.sql, source, name, repeat=1)
             check(settings, name, answer)
             seconds[name] = min(runs[warm_ups:])
     return seconds
+
+
+def run_flink(settings: Settings) -> dict[str, float]:
+    """Extrapolates from a tenth of the rows, without multiplying the fixed cost of a job."""
+    seconds = run_peer(settings, Flink, settings.scaled(ROWS) // 10, warm_ups=1)
+    return {name: seconds[FILTER] + (each - seconds[FILTER]) * 10 for name, each in seconds.items()}
 
 
 def line(*cells: str) -> str:
@@ -89,8 +98,8 @@ def speed(settings: Settings, has_peers: bool) -> Iterator[str]:
     ours = {name: run(settings, workload.sql, source, name)[0] for name, workload in WORKLOADS.items()}
     others = [("VPL", 0.5, {name: run_vpl(settings, name, source)[0] for name in WORKLOADS})]
     if has_peers:
-        others += [(f"Flink SQL {version('flink-sql', 'flink-clients')}", 10, run_peer(settings, Flink, 1)),
-                   (f"Trino {version('trino', 'trino-main')}", 3, run_peer(settings, Trino, 3))]
+        others += [(f"Flink SQL {version('flink-sql', 'flink-clients')}, extrapolated", 10, run_flink(settings)),
+                   (f"Trino {version('trino', 'trino-main')}", 3, run_peer(settings, Trino, settings.scaled(ROWS), warm_ups=3))]
     yield heading("Speed", "The ratio in parentheses is the time divided by that of Varpulis SQL.", "Varpulis SQL", *(engine for engine, _, _ in others))
     for name, own in ours.items():
         yield line(name, f"{own:.3f} s", *(f"{seconds[name]:.3f} s ({seconds[name] / own:.2f})" + " **missed**" * (name != FILTER and seconds[name] / own < target)
