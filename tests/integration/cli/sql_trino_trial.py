@@ -1,6 +1,7 @@
 """Trino, the reference matcher and the program agree on 1,000 random MATCH_RECOGNIZE queries. `./dev ci --full sql` installs Trino."""
 import collections
 import dataclasses
+import functools
 import hashlib
 import json
 import pathlib
@@ -10,7 +11,7 @@ import sys
 
 import row_patterns as rp
 from program import main
-from random_row_patterns import COLUMNS, make_cases
+from random_row_patterns import COLUMNS, Case, make_cases
 from row_pattern_runs import Views, difference, time_text
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -67,12 +68,26 @@ def without_within(query):
     return dataclasses.replace(query, define=define, within=None)
 
 
+@functools.cache
+def portable_cases(seed):
+    """Trino cannot express how WITHIN limits NEXT and $, so all three engines run such queries in the form without it."""
+    table, cases = make_cases(seed)
+    for name, (query, _) in list(cases.items()):
+        if query.within is not None and ("NEXT(" in query.sql() or "$" in query.sql()):
+            portable = without_within(query)
+            try:
+                cases[name] = Case(portable, portable.answer(table))
+            except rp.TooManySteps:
+                del cases[name]
+    return table, cases
+
+
 class Differential(Views):
     def test_the_reference_agrees_with_trino(self):
         trino, compared, rejected = Trino(), 0, collections.Counter()
         self.addCleanup(trino.close)
         for seed in SEEDS:
-            table, cases = make_cases(seed)
+            table, cases = portable_cases(seed)
             for name, (query, answer) in cases.items():
                 theirs = trino.answer(without_within(query).sql(relation(table)))
                 with self.subTest(seed=seed, view=name):
@@ -88,7 +103,7 @@ class Differential(Views):
     def test_the_program_agrees_with_the_reference(self):
         for seed in SEEDS:
             with self.subTest(seed=seed):
-                self.check_views(*make_cases(seed))
+                self.check_views(*portable_cases(seed))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """A naive reference for MATCH_RECOGNIZE: backtracking over whole, sorted partitions. The stage `sql` checks it against Trino.
 
 Each pattern and expression carries its SQL text together with its meaning, so nothing here parses SQL."""
+import bisect
 import collections
 import dataclasses
 import itertools
@@ -20,7 +21,7 @@ class TooManySteps(Exception):
 class Match(NamedTuple):
     """A partial or complete match. The column `ts` of a row is in seconds."""
     query: "Query"
-    rows: list  # the partition
+    rows: list  # the partition, up to the limit of WITHIN
     start: int
     number: int
     steps: itertools.count
@@ -56,11 +57,10 @@ def choose(match, place, options):
 
 def variable(name):
     def extend(match, _):
-        query, rows = match.query, match.rows
-        if match.end == len(rows) or (query.within is not None and rows[match.end]["ts"] > rows[match.start]["ts"] + query.within):
+        if match.end == len(match.rows):
             return
         longer = match._replace(labels=(*match.labels, name), running=match.running + 1, choices=frozenset())
-        if name not in query.define or query.define[name].value(longer, None):
+        if name not in match.query.define or match.query.define[name].value(longer, None):
             yield longer
     return Pattern(name, extend)
 
@@ -248,10 +248,14 @@ class Query:
             self.search(rows, answer)
         return answer
 
+    def visible(self, rows, start):
+        """A search never waits beyond WITHIN, so its partition ends there, also for NEXT and $."""
+        return rows if self.within is None else rows[:bisect.bisect_right(rows, rows[start]["ts"] + self.within, key=lambda row: row["ts"])]
+
     def search(self, rows, answer):
         start, number, covered = 0, 1, 0
         while start < len(rows):
-            match = next(iter(self.pattern.extend(Match(self, rows, start, number, itertools.count()), ())), None)
+            match = next(iter(self.pattern.extend(Match(self, self.visible(rows, start), start, number, itertools.count()), ())), None)
             if match is None:
                 if self.mode == WITH_UNMATCHED and start >= covered:
                     answer.rows.append(self.output(rows[start], None))
