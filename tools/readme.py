@@ -2,6 +2,7 @@
 
 console  the commands are run, in a copy of the repository, and print what stands below them; --rewrite puts in what came out
 vpl      the program of the scenario that the text below it links (cookbook.py), or one of UNTESTED
+sql      if its first line is `-- NAME.sql`, that file, which a console block of the page must run
 text     what a format or a picture looks like
 sh       run by the test that OPERATED names, on its pages
 others   for the reader's machine: servers, live data, installation
@@ -66,8 +67,18 @@ def sessions(text):
             yield command, expected
 
 
+def queries(text: str) -> dict[str, str]:
+    """The sql blocks that name a file, by that name."""
+    return {named[1]: block for language, block in FENCE.findall(text) if language == "sql" and (named := re.match(r"-- (\w+\.sql)\n", block))}
+
+
 class Folder(tempfile.TemporaryDirectory):
-    """Where the sessions of a page run: it has the files of the repository, and what the commands write stays in it."""
+    """Where the sessions of a page run: it has the files of the repository and the queries of the page, and what the commands write stays in it."""
+
+    def __init__(self, page: str = "") -> None:
+        super().__init__()
+        for name, query in queries(page).items():
+            pathlib.Path(self.name, name).write_text(query, encoding="utf-8")
 
     def __enter__(self):
         name = super().__enter__()
@@ -94,7 +105,7 @@ def rewritten(text):
     def again(match):
         lines = [f"$ {command}\n{printed(command, folder)}" for command, _ in sessions(match.group(0))]
         return "```console\n" + "".join(lines) + "```" if lines else match.group(0)  # output alone, of what cannot run here
-    with Folder() as folder:
+    with Folder(text) as folder:
         return BLOCK.sub(again, text)
 
 

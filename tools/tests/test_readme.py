@@ -15,7 +15,7 @@ class Readme(unittest.TestCase):
             self.skipTest("the program is not built")
         ran = 0
         for file in readme.pages_with_sessions():
-            with readme.Folder() as folder:
+            with readme.Folder(file.read_text()) as folder:
                 for command, expected in readme.sessions(file.read_text()):
                     ran += 1
                     with self.subTest(page=readme.name_of(file), command=command):
@@ -28,6 +28,11 @@ class Readme(unittest.TestCase):
         unmarked = [f"{readme.name_of(file)}: {text.splitlines()[0]}" for file in readme.files()
                     for language, text in readme.blocks(file.read_text()) if not language and readme.name_of(file) not in readme.GENERATED]
         self.assertEqual(unmarked, [], "a fenced block without a language: tools/readme.py has the choice")
+
+    def test_every_query_of_the_sql_guide_is_run(self) -> None:
+        text = (readme.ROOT / "docs/guide/sql.md").read_text()
+        run = {word for command, _ in readme.sessions(text) for word in command.split()} & set(readme.queries(text))
+        self.assertEqual(len(run), text.count("```sql\n"))
 
     def test_few_blocks_are_not_run(self):
         count = Counter(language for file in readme.files() if readme.name_of(file) not in readme.GENERATED
