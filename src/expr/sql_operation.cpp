@@ -216,6 +216,15 @@ std::string described(SqlValues values) {
   return fmt::format("{}{}", fmt::join(parts, ", "), values.size() > values_max ? ", ..." : "");
 }
 
+std::string fault(std::string_view operation, SqlValues x) {
+  if (operation == "cast")
+    return fmt::format("cannot cast {} to {}{}", described(x.first(1)), x[1].as_text(),
+                       x[0].is_number() && x.size() > 2 ? " of this size" : "");
+  if (operation == "number" || operation == "boolean" || operation == "condition")
+    return fmt::format("expected a {}, found {}", operation, described(x));
+  return fmt::format("cannot apply `{}` to {}", operation, described(x));
+}
+
 }  // namespace sql_scalar
 }  // namespace
 
@@ -235,8 +244,7 @@ catalog::NoValue SqlSite::explain(SqlValues values, std::span<const catalog::NoV
           ? operation.choose(values).value_or(values.size())
           : static_cast<std::size_t>(std::ranges::find_if(values, &data::Value::is_missing) - values.begin());
   if (failed < values.size()) return reasons[failed];
-  catalog::NoValue why{catalog::NoValueCause::type_error,
-                       fmt::format("cannot apply `{}` to {}", operation.name, sql_scalar::described(values))};
+  catalog::NoValue why{catalog::NoValueCause::type_error, sql_scalar::fault(operation.name, values)};
   if (operation.compute != nullptr) static_cast<void>(operation.compute(*this, values, &why));
   why.text = with_default_hint(std::move(why.text), why.cause == catalog::NoValueCause::division_by_zero
                                                         ? "write `a / NULLIF(b, 0)`"

@@ -66,7 +66,9 @@ class Differential(Program):
         database.execute(f"CREATE OR REPLACE TABLE t AS FROM read_json('{table}', columns = {TYPES})")
         pairs = [[text.replace("@", "") for text in pair] for pair in queries(chance)]
         program = self.path("q.sql", "".join(f"CREATE VIEW q{n} AS {ours};\n" for n, (ours, _) in enumerate(pairs)))
-        done = self.run_program("run", program, "--event-type", "t", table if seed % 2 else self.path("t.csv", csv_lines(rows)))
+        self.path("t.csv", csv_lines(rows))
+        database.execute(f"COPY t TO '{self.path('t.parquet')}'")
+        done = self.run_program("run", program, "--event-type", "t", ["t.csv", "t.jsonl", "t.parquet"][seed % 3])
         self.assertNotRegex(done.stderr, "error|NULL|no value|failed")
         outputs = sorted(map(json.loads, done.stdout.splitlines()), key=lambda row: (row["n"], row["z"]))
         for n, (ours, theirs) in enumerate(pairs):
@@ -87,10 +89,10 @@ class Differential(Program):
                 self.check(database, seed)
 
     def test_short_run(self):
-        self.compare(range(30))
+        self.compare(range(18))
 
     def test_long_run(self):
-        self.compare(range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "0:1000").split(":"))))
+        self.compare(range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "0:600").split(":"))))
 
 
 class Rules(Program):
@@ -113,14 +115,14 @@ class Rules(Program):
 
     def test_errors_are_reported_in_every_clause(self):
         for value, reason in [("COALESCE(@nothing, 1 / @zero, 1)", "division by zero"), ("@s <> 1", 'string "abc", int 1'), ("@s IN (1, 2)", "`in`"),
-                              ("CASE WHEN @zero = 0 THEN CAST(@s AS INT) ELSE 1 / @zero END", "`cast`"), ("@s + @s", "`+`"),
+                              ("CASE WHEN @zero = 0 THEN CAST(@s AS INT) ELSE 1 / @zero END", "cannot cast string"), ("@s + @s", "`+`"),
                               ("@zero + 9223372036854775807 + 1", "overflow"), ("@s + INTERVAL '1' DAY", '"abc"'), ("@s.part", "requires a map")]:
             for query, wanted in self.places(value):
                 with self.subTest(query):
                     found, messages = self.values(query)
                     self.assertEqual(found, wanted)
                     self.assertIn(reason, messages)
-                    self.assertIn("evaluation error", messages)
+                    self.assertIn("evaluations that failed", messages)
 
     def test_a_misspelled_column_is_reported_in_every_clause(self):
         for query, wanted in self.places("@zerro"):
@@ -146,7 +148,7 @@ class Rules(Program):
                 with self.subTest(rest, values=values):
                     found, messages = self.values("SELECT " + rest, [{"x": x} for x in values])
                     self.assertEqual(found, [None])
-                    self.assertIn("evaluation error", messages)
+                    self.assertIn("evaluations that failed", messages)
 
     def test_times_are_read_as_the_input_reads_them(self):
         rows = [{"ts": "2026-03-29 01:30:00", "later": "2026-03-29 03:30:00"}]

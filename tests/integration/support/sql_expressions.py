@@ -37,8 +37,7 @@ FORMS = {
           "SPLIT($S, 'b')[2]", "REGEXP_EXTRACT($S, '(.)b', 1) => NULLIF(REGEXP_EXTRACT({0}, '(.)b', 1), '')"],
     "T": ["$T + $D", "$T - $D", "@u + INTERVAL '1' MONTH", "$T - INTERVAL '1' YEAR", "DATE_TRUNC('week', $T)",
           "CAST($T AS DATE) => DATE_TRUNC('day', {0})", "TIMESTAMPADD(HOUR, @i, $T) => {0} + TO_HOURS(@i)"],
-    # DuckDB compares the days and the rest of intervals separately.
-    "D": ["$T - $T", "$D + $D => TO_SECONDS(EPOCH({0} + {1}))", "-$D", "$D * 2", "ABS($D) => GREATEST({0}, -{0})"],
+    "D": ["$T - $T", "$D + $D", "-$D", "$D * 2", "ABS($D) => GREATEST({0}, -{0})"],
 }
 AGGREGATES = ["COUNT(*)", "COUNT($A)", "COUNT(DISTINCT $A)", "SUM($I)", "SUM($F)", "AVG($I)", "AVG($F)", "MIN($A)", "MAX($A)", "STDDEV($F)",
               "VARIANCE($I)", "MEDIAN($F)", "BOOL_AND($B)", "BOOL_OR($B)", "COUNT_IF($B) => COUNT(*) FILTER ({0})",
@@ -60,7 +59,8 @@ def expression(chance, kind, depth):
     else:
         form = chance.choice(GENERIC).replace("$A", "$" + kind) if chance.random() < 0.2 else chance.choice(FORMS[kind])
         ours, theirs = fill(chance, form, depth - 1)
-    return ours, theirs
+    # DuckDB's LEAST and GREATEST compare the days of intervals first, so that 1 day exceeds 25 hours.
+    return ours, f"TO_SECONDS(EPOCH({theirs}))" if kind == "D" else theirs
 
 
 def make_rows(chance, count):
