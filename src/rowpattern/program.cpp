@@ -14,6 +14,7 @@ class Compiler {
     if (is_full()) return std::nullopt;
     find_rows_before();
     find_last_variables();
+    find_repeated(pattern);
     return std::move(program_);
   }
 
@@ -127,6 +128,7 @@ class Compiler {
       std::uint32_t rows = at == 0 ? 0 : before[at];
       if (const Instruction& instruction = program_.instructions[at]; instruction.op == Op::test) {
         std::uint32_t& least = program_.rows_before[instruction.operand];
+        if (rows == 0) program_.first_variables |= only(instruction.operand);
         least = std::min(least, rows++);
       }
       const auto [first, second] = successors(at);
@@ -144,6 +146,17 @@ class Compiler {
       else if (accepts[first]) program_.last_variables |= only(instruction.operand);
     }
     program_.matches_empty = accepts.front();
+  }
+
+  /// Returns all variables of the pattern.
+  Variables find_repeated(const Pattern& pattern) {
+    Variables all = pattern.kind == Pattern::Kind::variable ? only(pattern.variable) : 0;
+    for (const Pattern& part : pattern.parts) {
+      const Variables own = find_repeated(part);
+      program_.repeated |= pattern.max > 1 ? own : own & all;
+      all |= own;
+    }
+    return all;
   }
 
   Program program_;

@@ -34,6 +34,8 @@ struct Program {
   std::uint32_t joins = 0;
   std::vector<std::uint32_t> rows_before;  // by variable: the least number of rows before it in a match
   Variables last_variables = 0;            // those that can end a match
+  Variables first_variables = 0;           // those that can begin one
+  Variables repeated = 0;                  // those that occur twice or under a quantifier above 1
   bool matches_empty = false;
   bool has_start_anchor = false;
   bool has_exclusion = false;

@@ -29,10 +29,11 @@ catalog::PatternPtr describe_row_pattern(Analysis& analysis, const std::string& 
   const auto* const source = std::get_if<vpl::EventSource>(&analysis.declarations.streams.at(stream)->source.node);
   catalog::PatternPart& part = pattern->alternatives.emplace_back();
   for (const rowpattern::Variable& variable : bound.clause->variables) {
+    const bool repeats = (bound.clause->program.repeated & rowpattern::only(pattern->steps.size())) != 0;
     part.steps.push_back(static_cast<std::uint32_t>(pattern->steps.size()));
     pattern->steps.push_back({.type = source != nullptr ? source->step.type.text : stream,
                               .alias = variable.name,
-                              .max = catalog::PatternStep::unlimited,
+                              .max = repeats ? catalog::PatternStep::unlimited : 1,
                               .condition = {.text = variable.definition}});
   }
   std::vector<catalog::ExpressionPtr> keys(bound.clause->partition_by.size());

@@ -32,8 +32,16 @@ Answer MatchReader::test(std::uint32_t row) {
   return Answer::yes;
 }
 
-data::Value MatchReader::compare(const rowpattern::Comparison& comparison, std::uint32_t formula) {
-  const data::Value left = read(comparison.left, final_length_), right = read(comparison.right, final_length_);
+/// As read() at the current row, but faster for that row and those before it.
+inline data::Value MatchReader::operand(std::uint32_t reading) {
+  const Reading& of = plan_.clause.readings[reading];
+  const std::int64_t row = std::int64_t{partition_->start} + final_length_ - 1 + of.physical_offset;
+  if (!of.is_physical() || of.physical_offset > 0 || row < partition_->first) return read(reading, final_length_);
+  return store_.value(of.expression, partition_->rows[static_cast<std::size_t>(row)]);
+}
+
+inline data::Value MatchReader::compare(const rowpattern::Comparison& comparison, std::uint32_t formula) {
+  const data::Value left = operand(comparison.left), right = operand(comparison.right);
   std::partial_ordering order = std::partial_ordering::unordered;
   if (left.kind() == right.kind() && (left.kind() == data::Kind::integer || left.kind() == data::Kind::timestamp))
     order = left.as_integer() <=> right.as_integer();

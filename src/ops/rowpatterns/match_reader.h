@@ -33,6 +33,7 @@ class MatchReader final : public rowpattern::Conditions {
     bool has_begun = false;  // in this batch
   };
 
+  [[nodiscard]] data::Value operand(std::uint32_t reading);
   [[nodiscard]] data::Value compare(const rowpattern::Comparison& comparison, std::uint32_t formula);
   void index_match(bool may_continue);
   [[nodiscard]] data::Value aggregate(std::uint32_t reading, std::uint32_t length);

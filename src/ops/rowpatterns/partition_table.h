@@ -32,6 +32,16 @@ class PartitionTable {
 
   /// The ids stay valid until end_batch().
   [[nodiscard]] data::Buffer<std::uint32_t> find_or_add(std::span<const data::ColumnPtr> keys, std::size_t rows);
+  /// In two steps, because the address of the rows is in the partition.
+  void prefetch(std::uint32_t soon, std::uint32_t later) const {
+    for (const void* const member : std::initializer_list<const void*>{
+             &partitions_[later].rows, &partitions_[later].unchanged, &partitions_[later].index})
+      __builtin_prefetch(member);
+    const Partition& partition = partitions_[soon];
+    __builtin_prefetch(std::to_address(partition.rows.end()));
+    __builtin_prefetch(std::to_address(partition.choices.end()));
+    if (!partition.rows.empty()) __builtin_prefetch(&partition.rows.back());
+  }
   /// For changing a partition. Call update() afterwards.
   [[nodiscard]] Partition& touch(std::uint32_t id) {
     if (!std::exchange(partitions_[id].is_touched, true)) touched_.push_back(id);

@@ -26,6 +26,8 @@ Plan::Plan(catalog::BoundRowPattern of)
   measured.assign(readings.begin(), readings.end());
   measures_look_ahead =
       std::ranges::any_of(measured, [&](std::uint32_t i) { return clause.readings[i].physical_offset > 0; });
+  ignores_idle_rows = history == 0 && clause.tie_breakers.empty() && !clause.program.matches_empty &&
+                      !clause.program.has_start_anchor && clause.rows != rowpattern::RowsPerMatch::all_with_unmatched;
 }
 
 /// `current`: the variables to which the current row may be mapped.

@@ -34,6 +34,8 @@ class Plan {
   std::uint32_t history = 0;  // the rows before a match that PREV can reach
   bool measures_look_ahead = false;
   bool keeps_keys = false;  // a partition has state even without rows
+  /// A row that cannot begin a match has no effect on an empty partition.
+  bool ignores_idle_rows = false;
 
  private:
   void add_formula(std::uint32_t formula, Variables current);

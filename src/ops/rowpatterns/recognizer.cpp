@@ -10,6 +10,7 @@
 namespace varpulis::ops::rowpatterns {
 namespace {
 
+constexpr std::uint32_t prefetch_rows = 4;
 constexpr std::string_view order_hint = "Hint: read the table from a stream with `.watermark(out_of_order: ...)`";
 
 class Recognizer final : public catalog::StepwiseOperator {
@@ -59,6 +60,7 @@ class Recognizer final : public catalog::StepwiseOperator {
 
   void take_rows(std::uint32_t begin, std::uint32_t end, Context& context) override {
     for (std::uint32_t i = begin; i < end; ++i) {
+      if (i + 2 * prefetch_rows < ids_.size()) table_.prefetch(ids_[i + prefetch_rows], ids_[i + 2 * prefetch_rows]);
       occasion_.position = rows_->position(i);
       occasion_.deadline = rows_->deadline(i);
       occasion_.flags = rows_->flags(i);
@@ -89,9 +91,12 @@ class Recognizer final : public catalog::StepwiseOperator {
   void finish(Context& context, catalog::Emitter& out) override {
     const data::Rows no_rows;
     begin_batch(no_rows, context);
-    for (const PartitionTable::Turn& turn : table_.by_last_row()) {
-      occasion_ = {.context = &context, .due = turn.time, .first = turn.first};
-      close(turn.slot, INT64_MAX);
+    const std::vector<PartitionTable::Turn> turns = table_.by_last_row();
+    for (std::uint32_t i = 0; i < turns.size(); ++i) {
+      if (i + 2 * prefetch_rows < turns.size())
+        table_.prefetch(turns[i + prefetch_rows].slot, turns[i + 2 * prefetch_rows].slot);
+      occasion_ = {.context = &context, .due = turns[i].time, .first = turns[i].first};
+      close(turns[i].slot, INT64_MAX);
     }
     end_batch(no_rows, context, out);
   }
@@ -150,6 +155,8 @@ class Recognizer final : public catalog::StepwiseOperator {
                       "wrong. {}",
                       order_hint));
     }
+    if (plan_->ignores_idle_rows && partition.is_empty() && (store_.possible(i) & clause_.program.first_variables) == 0)
+      return store_.skip(i);
     const bool was_idle = partition.start == partition.size();
     if (time > last) settle_ties(partition);
     Row& row = partition.rows.emplace_back();
@@ -161,9 +168,7 @@ class Recognizer final : public catalog::StepwiseOperator {
   }
 
   void reject(std::uint32_t i) {
-    Row row;
-    store_.add(i, row);
-    store_.erase(row);
+    store_.skip(i);
     if (late_.empty()) {
       late_ = data::Bitmap(rows_->size(), false);
       occasion_.context->effects.warn_once(

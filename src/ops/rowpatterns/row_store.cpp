@@ -30,6 +30,9 @@ std::vector<data::ColumnPtr> RowStore::begin_batch(const data::Rows& rows, catal
   batch->rows = static_cast<std::uint32_t>(rows.size());
   for (const catalog::ExpressionPtr& each : plan_.stored) batch->columns.push_back(evaluate(*each, rows, context));
   values_.begin(batch, data::Selection::all(rows.size()));
+  batch_ = batch.get();
+  kinds_.clear();
+  for (const data::ColumnPtr& column : batch->columns) kinds_.push_back(data::KeptColumn::uniform_kind(*column));
   apply_filters(rows, context);
   if (plan_.keeps_events()) {
     std::vector<std::uint32_t> indices(rows.size());

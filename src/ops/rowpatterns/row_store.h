@@ -20,6 +20,11 @@ class RowStore {
     row.bytes = row_bytes_.empty() ? fixed_bytes_ : row_bytes_[i];
     bytes_ += row.bytes;
   }
+  [[nodiscard]] Variables possible(std::uint32_t i) const { return possible_[i]; }
+  /// Instead of add().
+  void skip(std::uint32_t i) {
+    if (!event_ids_.empty()) events_.erase(event_ids_[i]);
+  }
   /// The row stays readable until end_batch().
   void erase(const Row& row) {
     values_.erase(row.values);
@@ -30,7 +35,17 @@ class RowStore {
   void end_batch(std::span<Row* const> survivors);
 
   [[nodiscard]] data::Value value(std::uint32_t expression, const Row& row) const {
-    return values_.value(plan_.field_of[expression], row.values);
+    const std::uint32_t field = plan_.field_of[expression];
+    if (!data::KeptRows::is_of_epoch(row.values)) return values_.value(field, row.values);
+    const data::Column& column = *batch_->columns[field];
+    const std::uint32_t i = row.values - data::KeptRows::id_of(0);
+    // Conditions mostly compare these kinds, so they avoid a call.
+    switch (kinds_[field]) {
+      case data::Kind::integer: return data::Value::integer(column.as_integers()[i]);
+      case data::Kind::real: return data::Value::real(column.as_reals()[i]);
+      case data::Kind::timestamp: return data::Value::timestamp({column.as_integers()[i]});
+      default: return column.value(i);
+    }
   }
   /// `ids` are Row::values, or Plan::none for null.
   [[nodiscard]] data::ColumnPtr gather(std::uint32_t expression, std::span<const std::uint32_t> ids) const;
@@ -57,6 +72,8 @@ class RowStore {
   Variables unfiltered_ = 0, unconditional_ = 0;
   std::uint32_t fixed_bytes_;
   std::uint64_t bytes_ = 0;
+  const data::Batch* batch_ = nullptr;  // `values_` owns it until end_batch()
+  std::vector<data::Kind> kinds_;       // of its columns, where they are uniform
   // By row of the batch:
   std::vector<Variables> possible_;
   std::vector<std::uint32_t> event_ids_, row_bytes_;
