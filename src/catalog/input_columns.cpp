@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "data/any_case.h"
+#include "data/column_builder.h"
 #include "data/text.h"
 
 namespace varpulis::catalog {
@@ -24,6 +25,16 @@ void narrow_shapes(const data::Batch& from, data::Batch& to) {
     if (is_new) to.shapes.push_back(shape);
     to.shape_of_row[row] = known->second;
   }
+}
+
+/// An envelope has its `timestamp` outside the fields. Expressions find it only in that spelling.
+data::ColumnPtr or_event_time(const data::ColumnPtr& column, const data::Rows& rows) {
+  if (column && column->all_present()) return column;
+  data::ColumnBuilder filled;
+  for (std::uint32_t row = 0; row < rows.batch->rows; ++row)
+    filled.value(
+        row, column && !column->is_missing(row) ? column->value(row) : data::Value::timestamp({rows.keys->time[row]}));
+  return filled.finish(rows.batch->rows);
 }
 
 void report_ambiguous_column(const data::Rows& rows, const std::string& field, Effects& effects) {
@@ -55,6 +66,7 @@ class ColumnAliases final : public Operator {
     Aliases aliases;
     for (const auto& [name, field] : columns_) {
       data::ColumnPtr column = data::resolve_column(*rows.batch, field);
+      if (name != "timestamp" && data::name_matches(field, "timestamp")) column = or_event_time(column, rows);
       if (!column || column.get() == rows.batch->find(name)) continue;
       report_ambiguous_column(rows, field, context.effects);
       aliases.emplace_back(name, std::move(column));

@@ -137,7 +137,10 @@ std::optional<EventTime> TimeReader::read(std::string_view text) {
       return time;
     }
   }
-  if (spelling_.is_sql_column && !spelling_.format && plain_integer(text)) return read_number(text);
+  if (const auto id = spelling_.is_sql_column && !spelling_.format ? plain_integer(text) : std::nullopt) {
+    const std::optional<EventTime> plain = read(Number::integer(*id), text);
+    return plain ? plain : read_number(text);
+  }
   if (spelling_.format || !bare_is_utc_) return read_unusual(text);
   const auto time = parse_time(text);
   if (!time) return read_unusual(text);

@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t field_origins_max = 64;  // bounds the work in long chains and nested merges
 
 bool is_supplied_by_engine(std::string_view field) {
-  return data::unmarked(field) == "timestamp" || field.starts_with('#') || field.starts_with(catalog::qualified_mark);
+  return data::name_matches(field, "timestamp") || field.starts_with('#') || field.starts_with(catalog::qualified_mark);
 }
 
 bool may_compute_field(const catalog::OperatorSpec& spec, const std::string& field) {

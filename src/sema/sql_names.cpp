@@ -105,6 +105,8 @@ std::string resolve_sql_column(Analysis& analysis, const Shape& shape, const vpl
 std::vector<catalog::BoundOperator> bind_sql_operators(Analysis& analysis, Pipeline& pipeline,
                                                        std::span<const vpl::Call* const> calls) {
   QueryNames names;
+  // Decoders choose among the spellings of the time column by the same rule, but only the operator reports it.
+  if (const auto& time = analysis.declarations.streams.at(pipeline.stream)->time_column) names.all[time->text] = *time;
   for (const vpl::Call* const call : calls) {
     for (const vpl::Argument& argument : call->arguments) {
       if (argument.value)
@@ -127,7 +129,7 @@ std::vector<catalog::BoundOperator> bind_sql_operators(Analysis& analysis, Pipel
     }
   }
   if (!input.closed) add_quoted_columns(names, operators, columns);
-  if (columns.empty() && !names.has_any_case) return operators;
+  if (calls.empty() || (columns.empty() && !names.has_any_case)) return operators;
   operators.insert(operators.begin(), {.name = std::string(catalog::input_columns_name),
                                        .spec = catalog::input_columns(std::move(columns)),
                                        .at = calls.front()->at});

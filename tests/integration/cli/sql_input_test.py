@@ -115,6 +115,11 @@ class Names(Queries):
             self.assertEqual(self.query(f"SELECT {column} AS p FROM t", [{"Price": 1}]), [{"p": None}])
             assert_names(self.messages, "warning", column.strip('"'), "missing")
 
+    def test_the_timestamp_of_an_envelope(self):
+        found = self.query("SELECT t.Timestamp AS a, t.timestamp AS b FROM t", [{"event_type": "t", "timestamp": "1970-01-01T00:00:01Z"}])
+        self.assertEqual(found, [{"a": 10**9, "b": 10**9}])
+        self.assertNotIn("warning", self.messages)
+
     def test_nested_members(self):
         rows = [{"Who": {"Home": {"City": "Oslo"}, "Age": 3, "pad": "x" * 200}}] * 2000
         vpl = 'import "q.sql"\nstream V = t .where(Who.Age > 5) .emit(n: 1)'
@@ -193,10 +198,16 @@ class Times(Queries):
             self.query(ORDER, rows, vpl=vpl + '\nimport "q.sql"', code=1)
             assert_names(self.messages, "E215", "`id`")
 
+    def test_rule_files_that_share_an_input_must_agree(self):
+        events = self.write([{"id": 1, "n": 1}], "t.csv")
+        for other, names in ((ORDER.replace("BY id", "BY n"), ("`id`", "`n`")), ("SELECT n FROM T", ("`t`", "`T`"))):
+            done = self.run_program("detect", "-r", self.path("a.sql", ORDER), "-r", self.path("b.sql", other), events, code=1)
+            assert_names(done.stderr, *names)
+
     def test_formats_of_options_and_declarations_apply(self):
-        rows = [{"ID": "01|2021", "n": 1}, {"ID": "02|2020", "n": 0}]
-        self.assertEqual(self.query(ORDER, rows, "--time-format", "%m|%Y"), [{"n": 0}, {"n": 1}])
-        self.assertEqual(self.query(ORDER, rows, vpl='event T @time(format: "%m|%Y") { ID: str, n: int }\nimport "q.sql"'), [{"n": 0}, {"n": 1}])
+        rows = [{"ID": "01|01|2021", "n": 1}, {"ID": "01|02|2020", "n": 0}]
+        self.assertEqual(self.query(ORDER, rows, "--time-format", "%d|%m|%Y"), [{"n": 0}, {"n": 1}])
+        self.assertEqual(self.query(ORDER, rows, vpl='event T @time(format: "%d|%m|%Y") { ID: str, n: int }\nimport "q.sql"'), [{"n": 0}, {"n": 1}])
 
 
 class Streams(Queries):
