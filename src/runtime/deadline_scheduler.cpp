@@ -60,9 +60,12 @@ Rows in_new_list(Rows row, std::uint32_t& next_list) {
   return row;
 }
 
+bool reorders_results(const plan::Stage& stage) {
+  return std::ranges::count(stage.operators, catalog::sql_reorder_name, &catalog::BoundOperator::name) > 0;
+}
+
 bool needs_last_rows_first(const plan::Stage& stage) {
-  // The resolution of column names may precede it.
-  if (std::ranges::count(stage.operators, catalog::sql_reorder_name, &catalog::BoundOperator::name) > 0) return true;
+  if (reorders_results(stage)) return true;
   return !stage.operators.empty() && stage.operators.front().spec->needs_last_rows_first();
 }
 
@@ -164,9 +167,10 @@ std::optional<DeadlineScheduler::Due> DeadlineScheduler::next_due(std::optional<
     std::optional<Deadline> deadline = operator_at(place).next_deadline();
     // Stream time may be far beyond a tick in a gap; what ends only after its time still takes the tick.
     if (!deadline || (limit && !deadline->reached(*limit, false))) continue;
+    // After the input has ended, a result with exactly the current time may still arrive.
+    const bool is_final = end_of_input && !reorders_results(state_.plan->stages[place.rank]);
     // What is held back makes time earlier, never later.
-    if (!deadline->reached(time_of(place.rank).time(), end_of_input) ||
-        !deadline->reached(time_at(place), end_of_input))
+    if (!deadline->reached(time_of(place.rank).time(), is_final) || !deadline->reached(time_at(place), is_final))
       continue;
     consider({.deadline = std::move(*deadline), .place = place, .timer = {}});
   }

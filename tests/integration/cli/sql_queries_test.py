@@ -1,7 +1,9 @@
 """The syntax, names, errors and limits of SQL queries.   usage: sql_queries_test.py PROGRAM"""
 import json
+import pathlib
 import random
 import sqlite3
+import subprocess
 
 from program import Program, assert_names, main
 
@@ -173,6 +175,14 @@ class SqlQueries(Program):
         self.assertTrue(found and found == list(range(len(found))))
         assert_names(done.stderr, "ORDER BY", "--max-state-memory")
         self.assertEqual(json.loads(done.stderr.splitlines()[-1])["streams"][0]["counters"], {"matches_not_produced": 20_000 - len(found)})
+
+    def test_order_by_resumes_from_a_stored_checkpoint(self):
+        """The sort holds a total of 1. For the next window, a match of 4 waits behind an open match of 2."""
+        fixture, = pathlib.Path(__file__).resolve().parents[2].glob("stored/*/sql-sort.tar.gz")
+        subprocess.run(["tar", "xzf", fixture, "-C", self.folder.name], check=True)
+        live = self.start("run", "q.sql", "-", "--order", "arrival", "--checkpoint-dir", "state")
+        output, said = live.process.communicate('{"ts": "2026-05-04T08:00:21Z", "k": "a", "v": 3}\n', timeout=60)
+        self.assertEqual([json.loads(line)["total"] for line in output.splitlines()], [6, 3, 1], said)
 
     def test_stream_names_of_several_files(self):
         self.path("a.sql", "CREATE VIEW low AS SELECT user FROM t WHERE value = 1; SELECT * FROM LOW; CREATE VIEW kept AS SELECT * FROM low")
