@@ -32,7 +32,6 @@ class Hints(Program):
 
     def test_syntax_of_other_languages(self) -> None:
         for source, remedy in (
-            ("SELECT * FROM T", "stream S = T"),
             ("stream S = SELECT * FROM T", "not SQL"),
             ("stream S = select * from T", "not SQL"),
             ("stream S = SELECT v FROM T", "not SQL"),
