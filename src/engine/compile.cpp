@@ -4,7 +4,6 @@
 #include <set>
 
 #include "base/hinted_message.h"
-#include "engine/embedded_sql.h"
 #include "os/path.h"
 #include "plan/division.h"
 #include "plan/make_plan.h"
@@ -12,6 +11,7 @@
 #include "sema/parser_options.h"
 #include "sema/secret_places.h"
 #include "sema/sql_names.h"
+#include "sql/embedded_sql.h"
 #include "sql/translate.h"
 
 namespace varpulis::engine {
@@ -83,16 +83,16 @@ class Loader {
 
   /// Embedded SQL is loaded at its position, so that a deployed program keeps the order of its streams.
   void add_statements(std::vector<vpl::Statement> statements) {
-    std::map<SourceSpan, EmbeddedSql> pending;  // by import, which a loop may repeat
+    std::map<SourceSpan, sql::EmbeddedSql> pending;  // by import, which a loop may repeat
     for (const vpl::Statement& statement : statements) {
       const auto* import = std::get_if<vpl::ImportStatement>(&statement.node);
       if (import == nullptr || pending.contains(statement.at)) continue;
-      if (auto embedded = EmbeddedSql::of(statement, into_.sources)) pending[statement.at] = std::move(*embedded);
+      if (auto embedded = sql::EmbeddedSql::of(statement, into_.sources)) pending[statement.at] = std::move(*embedded);
       else follow(*import);
     }
     for (vpl::Statement& statement : statements) {
       if (auto node = pending.extract(statement.at)) {
-        const EmbeddedSql& embedded = embedded_[into_.sources.size()] = std::move(node.mapped());
+        const sql::EmbeddedSql& embedded = embedded_[into_.sources.size()] = std::move(node.mapped());
         load(embedded.name, embedded.text);
       }
       into_.program.statements.push_back(std::move(statement));
@@ -142,7 +142,7 @@ class Loader {
   std::map<std::string, std::uint32_t> files_;  // by normalized path
   std::vector<std::string> chain_;              // files being loaded, outermost first
   std::vector<std::string> streams_;            // the names declared so far
-  std::map<std::size_t, EmbeddedSql> embedded_;  // by file
+  std::map<std::size_t, sql::EmbeddedSql> embedded_;  // by file
 };
 
 /// The fixes of the analysis are written in VPL. `first`: the index of its first diagnostic.

@@ -1,5 +1,6 @@
 // libFuzzer target: any bytes give either streams or errors, and every position lies inside the text.
 #include "base/assert.h"
+#include "sql/embedded_sql.h"
 #include "sql/translate.h"
 #include "vpl/dump.h"
 
@@ -20,10 +21,26 @@ void check_translation(std::string_view text) {
   VARPULIS_ASSERT(!vpl::dump_json(program, sources).empty());
 }
 
+/// Embedded SQL reads back unchanged, and its spans map to the same bytes.
+void check_embedding(std::string_view text) {
+  vpl::SourceMap sources;
+  sources.add("main", EmbeddedSql::write("a.sql", text));
+  const auto import_end = static_cast<std::uint32_t>(sources.text(0).find('\n'));
+  const auto embedded = EmbeddedSql::of({.node = vpl::ImportStatement{}, .at = {.end = import_end}}, sources);
+  if (text.ends_with('\n')) text.remove_suffix(1);
+  VARPULIS_ASSERT(embedded ? embedded->text == text : !is_sql(text));
+  if (!embedded) return;
+  const auto middle = static_cast<std::uint32_t>(text.size() / 2);
+  const SourceSpan span{.file = sources.add("a.sql", embedded->text), .begin = middle, .end = middle + 1};
+  VARPULIS_ASSERT(sources.text(embedded->in_importer(span, sources)).starts_with(text[middle]));
+}
+
 }  // namespace
 }  // namespace varpulis::sql
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  varpulis::sql::check_translation(std::string_view(reinterpret_cast<const char*>(data), size));
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  varpulis::sql::check_translation(text);
+  varpulis::sql::check_embedding(text);
   return 0;
 }

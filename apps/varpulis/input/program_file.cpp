@@ -1,9 +1,9 @@
 #include "apps/varpulis/input/program_file.h"
 
 #include "apps/varpulis/cli/credentials.h"
-#include "engine/embedded_sql.h"
 #include "library/credential_reference.h"
 #include "os/text_file.h"
+#include "sql/embedded_sql.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::app {
@@ -60,7 +60,7 @@ std::vector<std::string> files_of(const ProgramText& program, const Session& ses
   std::vector<std::string> files;
   for (std::uint32_t file = 0; file < compilation.sources.size(); ++file) files.push_back(compilation.sources.name(file));
   for (const vpl::Statement& statement : compilation.program.statements) {
-    if (const auto embedded = engine::EmbeddedSql::of(statement, compilation.sources))
+    if (const auto embedded = sql::EmbeddedSql::of(statement, compilation.sources))
       files.erase(std::remove(files.begin() + 1, files.end(), embedded->name), files.end());
   }
   return files;

@@ -3,8 +3,8 @@
 #include "base/digits.h"
 #include "base/hinted_message.h"
 #include "data/members.h"
-#include "engine/embedded_sql.h"
 #include "sema/secret_places.h"
+#include "sql/embedded_sql.h"
 #include "sql/translate.h"
 #include "vpl/render_text.h"
 
@@ -32,7 +32,7 @@ std::vector<std::uint32_t> files_to_send(const engine::Compilation& compilation)
     if (file == 0 || sql::is_sql(sources.text(file))) add(file);  // invalid SQL may have no statements
   }
   for (const vpl::Statement& statement : compilation.program.statements) {
-    if (const auto embedded = engine::EmbeddedSql::of(statement, sources))
+    if (const auto embedded = sql::EmbeddedSql::of(statement, sources))
       std::erase_if(files, [&](std::uint32_t file) { return sources.text(file) == embedded->text; });
   }
   return files;
@@ -67,7 +67,7 @@ RemoteText::RemoteText(std::string path, engine::Compilation compilation) : path
     std::string text = without_imports(file);
     const bool is_embedded = file > 0 && sql::is_sql(text);
     if (is_embedded) {
-      text = engine::EmbeddedSql::write(compilation_.sources.name(file), text);
+      text = sql::EmbeddedSql::write(compilation_.sources.name(file), text);
     } else if (files.size() > 1) {
       text_ += fmt::format("# {}\n", one_line(compilation_.sources.name(file)));
       ++line;
@@ -84,7 +84,7 @@ std::string RemoteText::without_imports(std::uint32_t file) const {
   std::string text(compilation_.sources.text(file));
   for (const vpl::Statement& statement : compilation_.program.statements) {
     if (statement.at.file != file || !std::holds_alternative<vpl::ImportStatement>(statement.node)) continue;
-    if (engine::EmbeddedSql::of(statement, compilation_.sources)) continue;
+    if (sql::EmbeddedSql::of(statement, compilation_.sources)) continue;
     for (std::uint32_t i = statement.at.begin; i < statement.at.end; ++i) {
       if (text[i] != '\n') text[i] = ' ';
     }
@@ -142,7 +142,7 @@ std::uint32_t RemoteText::offset_of(const Part& part, std::int64_t line, std::in
   const std::string_view text = compilation_.sources.text(part.file);
   const std::int64_t last = std::ranges::count(text, '\n') + 1;
   std::size_t at = compilation_.sources.line_begin(part.file, static_cast<std::uint32_t>(std::clamp<std::int64_t>(line - part.first_line + 1, 1, last)));
-  if (part.is_embedded) column -= std::ssize(engine::EmbeddedSql::line_prefix);
+  if (part.is_embedded) column -= std::ssize(sql::EmbeddedSql::line_prefix);
   // Columns count characters.
   for (std::int64_t i = 1; i < column && at < text.size() && text[at] != '\n'; ++i) {
     do ++at;

@@ -1,10 +1,10 @@
-#include "engine/embedded_sql.h"
+#include "sql/embedded_sql.h"
 
 #include "base/split.h"
 #include "sql/translate.h"
 #include "vpl/literals.h"
 
-namespace varpulis::engine {
+namespace varpulis::sql {
 
 std::optional<EmbeddedSql> EmbeddedSql::of(const vpl::Statement& statement, const vpl::SourceMap& sources) {
   const auto* const import = std::get_if<vpl::ImportStatement>(&statement.node);
@@ -20,7 +20,7 @@ std::optional<EmbeddedSql> EmbeddedSql::of(const vpl::Statement& statement, cons
     found.at.end = static_cast<std::uint32_t>(end);
     line = end + 1;
   }
-  if (!sql::is_sql(found.text)) return std::nullopt;
+  if (!is_sql(found.text)) return std::nullopt;
   return found;
 }
 
@@ -38,4 +38,4 @@ SourceSpan EmbeddedSql::in_importer(SourceSpan span, const vpl::SourceMap& sourc
   return {.file = at.file, .begin = shifted(span.begin), .end = shifted(span.end)};
 }
 
-}  // namespace varpulis::engine
+}  // namespace varpulis::sql

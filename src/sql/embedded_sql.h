@@ -9,7 +9,7 @@
 #include "vpl/ast.h"
 #include "vpl/source_map.h"
 
-namespace varpulis::engine {
+namespace varpulis::sql {
 
 struct EmbeddedSql {
   static constexpr std::string_view line_prefix = "#sql|";
@@ -25,4 +25,4 @@ struct EmbeddedSql {
   [[nodiscard]] SourceSpan in_importer(SourceSpan span, const vpl::SourceMap& sources) const;
 };
 
-}  // namespace varpulis::engine
+}  // namespace varpulis::sql
