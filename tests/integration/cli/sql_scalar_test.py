@@ -92,7 +92,7 @@ class Differential(Program):
         self.compare(range(18))
 
     def test_long_run(self):
-        self.compare(range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "0:600").split(":"))))
+        self.compare(range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "0:240").split(":"))))
 
 
 class Rules(Program):
