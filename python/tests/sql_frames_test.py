@@ -16,7 +16,7 @@ def frame():
 
 
 def highs(result):
-    return result.to_pandas()["high"].tolist()
+    return result["Query"].to_pandas()["high"].tolist()
 
 
 class Frames(Program):
