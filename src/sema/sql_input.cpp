@@ -167,7 +167,8 @@ class SqlInputBinding {
   }
 
   void add_watermark(BoundStream& stream, std::uint64_t bound) {
-    catalog::BoundCall call{.name = "watermark", .at = stream.at, .stream = stream.name};
+    catalog::BoundCall call{
+        .name = "watermark", .at = stream.at, .qualifier = std::string(catalog::sql_prefix), .stream = stream.name};
     call.arguments.push_back({.name = "out_of_order", .at = stream.at, .constant = data::Value::duration(bound)});
     stream.operators.push_back({.name = call.name,
                                 .spec = analysis_.catalog.find_operator(call.name)->bind(call, analysis_.diagnostics),

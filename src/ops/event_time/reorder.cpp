@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "catalog/stepwise_operator.h"
 #include "ops/event_time/released_rows.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/rows/time_merge.h"
@@ -89,42 +90,37 @@ class Reorder final : public Operator {
   }
 
   void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    released_.clear();
     released_.reserve(rows.size());
-    std::vector<std::uint32_t> late_rows, late_ids;
     std::size_t at_once = 0;
-    const auto count = static_cast<std::uint32_t>(rows.size());
-    const std::uint32_t* const positions = count == 0 ? nullptr : rows.keys->position.data();
-    const std::int64_t* const times = count == 0 ? nullptr : rows.keys->time.data();
-    const auto take = [&](std::uint32_t i) {
-      const std::uint32_t row = rows.row(i);
-      const std::int64_t time = times[row];
-      if (context.notes != nullptr)
-        arrivals_ =
-            std::max(arrivals_, (context.epoch.first_position + positions[row]) * ReleasedRows::arrivals_per_position);
-      if (time <= watermark_) {
-        released_.push_back({.row = i | arriving, .position = positions[row], .deadline = rows.deadline(i), .inferred = false});
-        ++at_once;
-      } else if (waiting_.is_last(time)) {
-        waiting_.add_last({.time = time, .arrival = arrivals_++, .row = i | arriving});
-      } else {
-        // Its place in the heap will change, so it gets its id now.
-        late_rows.push_back(i);
-        late_ids.push_back(store_.reserve());
-        waiting_.add_late({.time = time, .arrival = arrivals_++, .row = late_ids.back()});
-      }
-    };
     for_each_position(
-        steps, count, [&](std::uint32_t i) { return positions[rows.row(i)]; },
-        [&](const TimeStep& step) { release(step, context); }, take);
-    if (at_once == rows.size() && released_.size() == at_once) {
-      if (!rows.empty()) out.emit(rows);
-      return;
-    }
-    store_.fill(rows, late_rows, late_ids);
+        steps, rows.size(), [&](std::uint32_t i) { return rows.position(i); },
+        [&](const TimeStep& step) { release(step, context); },
+        [&](std::uint32_t i) { at_once += take(rows, i, context) ? 1U : 0U; });
+    if (at_once < rows.size() || released_.size() > at_once) return end_batch(rows, context, out);
+    context.next_list -= static_cast<std::uint32_t>(at_once);  // the rows keep their lists
+    released_.clear();
+    if (!rows.empty()) out.emit(rows);
+  }
+
+  void take_rows(const data::Rows& rows, std::uint32_t begin, std::uint32_t end, OperatorContext& context) {
+    watermark_ = std::max(watermark_, context.time.ns);
+    for (std::uint32_t i = begin; i < end; ++i) take(rows, i, context);
+  }
+
+  void take_deadline(const Firing& firing, OperatorContext& context) {
+    release(waiting_.take_first(), firing, context);
+  }
+
+  void end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) {
+    store_.fill(rows, late_rows_, late_ids_);
+    late_rows_.clear();
+    late_ids_.clear();
     store_arrivals(rows);
     waiting_.compact();
-    emit(rows, context, out);
+    if (released_.empty()) return;
+    context.next_list -= static_cast<std::uint32_t>(released_.size());  // gather() takes the same numbers
+    out.emit(released_.gather(store_, rows, context));
+    released_.clear();
   }
 
   [[nodiscard]] std::optional<Deadline> next_deadline() override {
@@ -134,12 +130,8 @@ class Reorder final : public Operator {
   }
 
   void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
-    released_.clear();
-    note_turn(waiting_.first(), context);
-    released_.push_back(
-        {.row = waiting_.take_first().row, .position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
-    waiting_.compact();
-    emit({}, context, out);
+    take_deadline(firing, context);
+    end_batch({}, context, out);
   }
 
   [[nodiscard]] EventTime output_time_lower_bound() override { return waiting_.empty() ? EventTime::max() : EventTime{waiting_.first().time}; }
@@ -147,13 +139,8 @@ class Reorder final : public Operator {
   void finish(OperatorContext& context, Emitter& out) override {
     if (waiting_.empty()) return;
     const std::uint32_t position = std::max<std::uint32_t>(context.epoch.positions, 1) - 1;
-    released_.clear();
-    while (!waiting_.empty()) {
-      const Waiting row = waiting_.take_first();
-      note_turn(row, context);
-      released_.push_back({.row = row.row, .position = position, .deadline = row.time, .inferred = false});
-    }
-    emit({}, context, out);
+    while (!waiting_.empty()) take_deadline({.position = position, .deadline = {waiting_.first().time}}, context);
+    end_batch({}, context, out);
   }
 
   [[nodiscard]] StateUsage usage() const override {
@@ -195,18 +182,41 @@ class Reorder final : public Operator {
  private:
   static constexpr std::uint32_t arriving = ReleasedRows::arriving;
 
-  /// Call before the row is added to `released_`, which emit() numbers in order.
-  void note_turn(const Waiting& row, const OperatorContext& context) const {
-    if (context.notes == nullptr) return;
-    context.notes->add(context.next_list + static_cast<std::uint32_t>(released_.size()), {row.time},
-                       static_cast<std::int64_t>(row.arrival));
+  /// True: the row passes at once.
+  bool take(const data::Rows& rows, std::uint32_t i, OperatorContext& context) {
+    const std::int64_t time = rows.time(i).ns;
+    if (context.notes != nullptr)
+      arrivals_ =
+          std::max(arrivals_, (context.epoch.first_position + rows.position(i)) * ReleasedRows::arrivals_per_position);
+    if (time <= watermark_) {
+      released_.push_back(
+          {.row = i | arriving, .position = rows.position(i), .deadline = rows.deadline(i), .inferred = false});
+      ++context.next_list;
+      return true;
+    }
+    if (waiting_.is_last(time)) {
+      waiting_.add_last({.time = time, .arrival = arrivals_++, .row = i | arriving});
+    } else {
+      // Its place in the heap will change, so it gets its id now.
+      late_rows_.push_back(i);
+      late_ids_.push_back(store_.reserve());
+      waiting_.add_late({.time = time, .arrival = arrivals_++, .row = late_ids_.back()});
+    }
+    return false;
   }
 
-  void release(const TimeStep& step, const OperatorContext& context) {
+  void release(const Waiting& row, const Firing& firing, OperatorContext& context) {
+    if (context.notes != nullptr)
+      context.notes->add(context.next_list, {row.time}, static_cast<std::int64_t>(row.arrival));
+    ++context.next_list;
+    released_.push_back(
+        {.row = row.row, .position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
+  }
+
+  void release(const TimeStep& step, OperatorContext& context) {
     watermark_ = std::max(watermark_, step.time.ns);
     waiting_.take_until(watermark_, [&](const Waiting& row) {
-      note_turn(row, context);
-      released_.push_back({.row = row.row, .position = step.position, .deadline = row.time, .inferred = step.inferred});
+      release(row, {.position = step.position, .deadline = {row.time}, .inferred = step.inferred}, context);
     });
   }
 
@@ -227,20 +237,47 @@ class Reorder final : public Operator {
     });
   }
 
-  void emit(const data::Rows& rows, OperatorContext& context, Emitter& out) {
-    if (!released_.empty()) out.emit(released_.gather(store_, rows, context));
-  }
-
   WaitingRows waiting_;
   data::KeptEvents store_;
-  ReleasedRows released_;  // of one call
+  ReleasedRows released_;                            // of one batch
+  std::vector<std::uint32_t> late_rows_, late_ids_;  // likewise: its rows in the heap, and their ids
   std::int64_t watermark_ = EventTime::min().ns;
   std::uint64_t arrivals_ = 0;
 };
 
+class StepwiseReorder final : public StepwiseOperator {
+ public:
+  void begin_batch(const data::Rows& rows, OperatorContext&) override { rows_ = &rows; }
+  void take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) override {
+    inner_.take_rows(*rows_, begin, end, context);
+  }
+  void take_deadline(const Firing& firing, OperatorContext& context) override { inner_.take_deadline(firing, context); }
+  void end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    inner_.end_batch(rows, context, out);
+  }
+  void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    inner_.process(rows, context, out);
+  }
+  void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    inner_.advance(steps, rows, context, out);
+  }
+  void finish(OperatorContext& context, Emitter& out) override { inner_.finish(context, out); }
+  [[nodiscard]] std::optional<Deadline> next_deadline() override { return inner_.next_deadline(); }
+  [[nodiscard]] EventTime deadline_lower_bound() override { return inner_.output_time_lower_bound(); }
+  [[nodiscard]] EventTime output_time_lower_bound() override { return inner_.output_time_lower_bound(); }
+  [[nodiscard]] StateUsage usage() const override { return inner_.usage(); }
+  void save(state::SnapshotWriter& to) const override { inner_.save(to); }
+  Result<void> load(state::SnapshotReader& from) override { return inner_.load(from); }
+
+ private:
+  Reorder inner_;
+  const data::Rows* rows_ = nullptr;
+};
+
+template <typename Made>
 class ReorderSpec final : public OperatorSpec {
  public:
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Reorder>(); }
+  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Made>(); }
   [[nodiscard]] std::string describe() const override { return "reorder()"; }
   void collect_fields(FieldUse&) const override {}
   [[nodiscard]] bool needs_time() const override { return true; }
@@ -252,6 +289,7 @@ class ReorderSpec final : public OperatorSpec {
 
 }  // namespace
 
-OperatorSpecPtr reorder() { return std::make_shared<ReorderSpec>(); }
+OperatorSpecPtr reorder() { return std::make_shared<ReorderSpec<Reorder>>(); }
+OperatorSpecPtr stepwise_reorder() { return std::make_shared<ReorderSpec<StepwiseReorder>>(); }
 
 }  // namespace varpulis::ops

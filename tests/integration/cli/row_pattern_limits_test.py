@@ -5,7 +5,7 @@ import sys
 
 import row_patterns as rp
 from program import main
-from random_row_patterns import FIRST_SECOND, Case
+from random_row_patterns import FIRST_SECOND, Case, make_cases
 from row_pattern_runs import Views, csv_text
 
 A, B, C = map(rp.variable, "ABC")
@@ -43,6 +43,20 @@ class LongMatches(Views):
         cases = {f"q{i}": Case(query, query.answer(table)) for i, query in enumerate(queries)}
         self.assertTrue(all(case.answer.rows for case in cases.values()))
         self.check_views(table, cases)
+
+
+class Disorder(Views):
+    def test_a_watermark_restores_the_order_in_every_configuration(self):
+        self.path("main.vpl", 'stream ordered = t .watermark(out_of_order: 6s)\nimport "views.sql"')
+        for seed in range(6):
+            table, cases = make_cases(seed, count=12)
+            chance = random.Random(seed)
+            table.sort(key=lambda row, chance=chance: row["ts"] + chance.random() * 5)
+            wanted, _ = self.check_views(table, cases)
+            runs = [self.run_program("run", "main.vpl", "t.csv", "--order", "arrival", "--workers", workers, "--batch-size", size).stdout
+                    for workers, size in [("1", "1"), ("1", "1000"), ("3", "1000"), ("2", "7")]]
+            self.assertCountEqual([json.loads(line) for line in runs[0].splitlines()], wanted)
+            self.assertEqual(runs[1:], runs[:-1])
 
 
 class Limits(Views):
