@@ -35,7 +35,7 @@ in time order. All engines must return the same rows. The workload "filter only"
   It starts a partial match at every row of a session; a session window would suit it better, but does not use the clause.
   To keep the benchmark short, it gets a tenth of the rows, and only its time above "filter only" is multiplied by ten.
 * **Trino** runs embedded with a task concurrency of 1. It reads and writes tables in memory, so it parses and formats nothing. It sorts its input.
-* Both JVMs first run the same query on the same input: Flink once, and Trino three times. Their time includes planning and garbage collection,
+* Both JVMs warm up with a full run of each query. Their time includes planning and garbage collection,
   but neither JVM startup nor JIT compilation."""
 
 
@@ -65,23 +65,23 @@ def run_vpl(settings: Settings, workload: str, source: pathlib.Path) -> tuple[fl
     return measured
 
 
-def run_peer(settings: Settings, engine: type[Flink] | type[Trino], rows: int, warm_ups: int) -> dict[str, float]:
+def run_peer(settings: Settings, engine: type[Flink] | type[Trino], rows: int) -> dict[str, float]:
     source, seconds = table(settings, rows, KEYS), {}
     with contextlib.closing(engine(settings.scratch)) as peer:
         peer.load(source, rows, KEYS)
         for name, workload in WORKLOADS.items():
-            runs, answer = [peer.run(workload) for _ in range(warm_ups + settings.repeat)], f"{name} in {engine.__name__}"
+            runs, answer = [peer.run(workload) for _ in range(1 + settings.repeat)], f"{name} in {engine.__name__}"
             print(f"{answer}:", *(f"{each:.2f} s" for each in runs), file=sys.stderr)
             (settings.scratch / answer).write_text(peer.answer(workload))
             run(settings, workload.sql, source, name, repeat=1)
             check(settings, name, answer)
-            seconds[name] = min(runs[warm_ups:])
+            seconds[name] = min(runs[1:])
     return seconds
 
 
 def run_flink(settings: Settings) -> dict[str, float]:
     """Extrapolates from a tenth of the rows, without multiplying the fixed cost of a job."""
-    seconds = run_peer(settings, Flink, settings.scaled(ROWS) // 10, warm_ups=1)
+    seconds = run_peer(settings, Flink, settings.scaled(ROWS) // 10)
     return {name: seconds[FILTER] + (each - seconds[FILTER]) * 10 for name, each in seconds.items()}
 
 
@@ -99,7 +99,7 @@ def speed(settings: Settings, has_peers: bool) -> Iterator[str]:
     others = [("VPL", 0.5, {name: run_vpl(settings, name, source)[0] for name in WORKLOADS})]
     if has_peers:
         others += [(f"Flink SQL {version('flink-sql', 'flink-clients')}, extrapolated", 10, run_flink(settings)),
-                   (f"Trino {version('trino', 'trino-main')}", 3, run_peer(settings, Trino, settings.scaled(ROWS), warm_ups=3))]
+                   (f"Trino {version('trino', 'trino-main')}", 3, run_peer(settings, Trino, settings.scaled(ROWS)))]
     yield heading("Speed", "The ratio in parentheses is the time divided by that of Varpulis SQL.", "Varpulis SQL", *(engine for engine, _, _ in others))
     for name, own in ours.items():
         yield line(name, f"{own:.3f} s", *(f"{seconds[name]:.3f} s ({seconds[name] / own:.2f})" + " **missed**" * (name != FILTER and seconds[name] / own < target)
