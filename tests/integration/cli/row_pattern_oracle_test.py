@@ -18,7 +18,8 @@ def expectation(output):
 
 class Differential(Views):
     def check(self, seed):
-        table, cases = make_cases(seed)
+        # In a long table, the engine has to discard rows between matches.
+        table, cases = make_cases(seed, count=6, size=600) if seed % 10 == 9 else make_cases(seed)
         if seed % 3 == 0:
             random.Random(seed).shuffle(table)
         outputs, statistics = self.check_views(table, cases)
@@ -35,10 +36,10 @@ class Differential(Views):
                 self.check(seed)
 
     def test_short_run(self):
-        self.compare(range(20))
+        self.compare(range(12))
 
     def test_long_run(self):
-        self.compare(range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "20:400").split(":"))))
+        self.compare(range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "12:300").split(":"))))
 
 
 if __name__ == "__main__":

@@ -12,9 +12,9 @@ COMPARISONS = ["<", "<=", "<=", ">", ">=", ">=", "=", "<>", "<>"]
 TIE_BREAKERS = [("n",), ("n DESC",), ("x", "n ASC"), ("x DESC", "n"), ("y NULLS FIRST", "n DESC"), ("x DESC NULLS FIRST", "y NULLS LAST", "n")]
 
 
-def make_table(chance):
+def make_table(chance, size):
     """`n` is unique. The floats are halves, so that their sums are exact."""
-    size, nulls = chance.choice([8, 16, 24, 24, 40, 90]), chance.choice([0, 0.1, 0.2])
+    size, nulls = size or chance.choice([8, 16, 24, 24, 40, 90]), chance.choice([0, 0.1, 0.2])
     gaps = chance.choice([[1, 1, 2, 5], [0, 0, 1, 1, 4]])
     domains = {"k": "aab", "g": [1, 1, 2], "x": range(5), "y": [-1.5, 0.5, 1.0, 2.5, 4.0], "s": "pqr"}
     times = itertools.accumulate(chance.choices(gaps, k=size))
@@ -136,14 +136,18 @@ class Case(NamedTuple):
     answer: rp.Answer
 
 
-def make_cases(seed, count=25):
+def make_cases(seed, count=25, size=None):
     """A table, and its cases by the name of their view. Most queries without rows are discarded."""
-    table, cases = make_table(random.Random(seed)), {}
+    table, cases = make_table(random.Random(seed), size), {}
     has_ties = len({row["ts"] for row in table}) < len(table)
     attempts = itertools.count()
     while len(cases) < count:
         attempt = next(attempts)
-        query = QueryMaker(random.Random(f"{seed} {attempt}")).query(has_ties)
+        maker = QueryMaker(random.Random(f"{seed} {attempt}"))
+        query = maker.query(has_ties)
+        if size and query.within is None:  # matches of hundreds of rows are too slow for the reference
+            most_rows = rp.binary(rp.column(None, "n"), ">", rp.literal(size // 20))
+            query.define = {name: rp.binary(query.define[name], "AND", most_rows) if name in query.define else most_rows for name in maker.variables}
         with contextlib.suppress(rp.TooManySteps):
             answer = query.answer(table)
             if answer.rows or attempt % 4 == 0:
