@@ -67,6 +67,16 @@ class FastClocks(Program):
         ahead = now_ms() + HOUR_MS
         self.assertEqual(send(server, [event("Order", ahead, 5000), event("Payment", ahead + 1000, 5000)]), [{"event_type": "Paid", "id": 5000}])
 
+    def test_a_sql_pattern_on_a_cluster(self):
+        """The outlier neither expires the other keys nor makes the next row of its own key late."""
+        query = """SELECT * FROM Ping MATCH_RECOGNIZE (PARTITION BY id ORDER BY timestamp
+                   PATTERN (A B) WITHIN INTERVAL '10' MINUTE DEFINE B AS id = A.id)"""
+        cluster = Cluster(self, workers=2, survives=False)
+        cluster.call("POST", "/api/v1/pipelines", {"name": "rules", "source": query, "partitions": 2})
+        start = now_ms() - 1000
+        events = [event("Ping", start + n + (2 * HOUR_MS if n == 300 else 0), n % 400) for n in range(800)]
+        self.assertEqual([row["id"] for row in send(cluster, events)], list(range(400)))
+
     def test_tasks_in_a_cluster(self):
         cluster = Cluster(self, workers=2, survives=False)
         cluster.call("POST", "/api/v1/pipelines", {"name": "rules", "source": RULES, "partitions": 2})
