@@ -45,7 +45,10 @@ Datum with_null_rows(const Datum& result, const Bitmap& nulls) {
   if (column->kind == ColumnKind::boolean) column->truth.subtract(nulls);
   if (column->kind == ColumnKind::dynamic)
     nulls.for_each([&](std::size_t row) { column->values[row] = data::Value::null(); });
-  if (!column->all_present() && (column->present |= nulls).all()) column->present.clear();
+  if (!column->all_present()) {
+    column->present |= nulls;
+    if (column->present.all()) column->present.clear();
+  }
   column->nulls = nulls;
   return data::ColumnPtr(std::move(column));
 }

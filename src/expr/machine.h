@@ -90,7 +90,7 @@ class Machine {
   bool out_of_fuel_ = false;
   catalog::NoValue* why_ = nullptr;
   std::vector<catalog::NoValue> sql_reasons_;  // by register, while explaining: SQL also evaluates unused operands
-  Audit* audit_ = nullptr;  // not null: neither is why_
+  Audit* audit_ = nullptr;                     // not null: neither is why_
   std::vector<std::pair<const Code*, std::unique_ptr<Binding>>> bindings_;
   std::deque<std::vector<data::Value>> frames_;  // the registers by depth, kept for the next call
   std::unordered_map<std::uint64_t, std::uint64_t>

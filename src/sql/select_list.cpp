@@ -60,7 +60,7 @@ class SortKeyExpansion {
       : items_(std::move(items)), resolver_(resolver), diagnostics_(diagnostics) {}
 
   Expression expand(Expression key) {
-    if (const Expression& item = by_position(key, items_, diagnostics_); &item != &key) replace(key, item);
+    if (const Expression& item = *by_position(key, items_, diagnostics_); &item != &key) replace(key, item);
     else replace_names(key);
     return key;
   }
@@ -138,8 +138,8 @@ vpl::Call translate_sort(const Query& query, const Flow& input, RowResolver& res
   return nodes::operator_call("sql.sort", std::move(arguments), query.order_at);
 }
 
-const Expression& by_position(const Expression& key, std::span<const NamedExpression> items, Diagnostics& diagnostics) {
-  if (key.kind != Expression::Kind::number || key.text.find_first_of(".eE") != std::string::npos) return key;
+const Expression* by_position(const Expression& key, std::span<const NamedExpression> items, Diagnostics& diagnostics) {
+  if (key.kind != Expression::Kind::number || key.text.find_first_of(".eE") != std::string::npos) return &key;
   std::size_t position = 0;
   std::from_chars(key.text.data(), key.text.data() + key.text.size(), position);
   if (std::ranges::any_of(items.first(std::min(position, items.size())), is_star_item)) {
@@ -149,9 +149,9 @@ const Expression& by_position(const Expression& key, std::span<const NamedExpres
     diagnostics.error(code::invalid, key.at, fmt::format("SELECT has no column at position {}", key.text)).help =
         fmt::format("use a position from 1 to {}, or a name", items.size());
   } else {
-    return items[position - 1].value;
+    return &items[position - 1].value;
   }
-  return key;
+  return &key;
 }
 
 }  // namespace varpulis::sql

@@ -19,7 +19,7 @@ struct TranslatedSelect {
 [[nodiscard]] vpl::Call translate_sort(const Query& query, const Flow& input, RowResolver& resolver,
                                        Diagnostics& diagnostics);
 /// The item that a number in GROUP BY or ORDER BY means, or else `key` itself.
-[[nodiscard]] const Expression& by_position(const Expression& key, std::span<const NamedExpression> items,
+[[nodiscard]] const Expression* by_position(const Expression& key, std::span<const NamedExpression> items,
                                             Diagnostics& diagnostics);
 
 }  // namespace varpulis::sql

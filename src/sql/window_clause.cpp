@@ -79,7 +79,7 @@ class WindowBinding {
   bool bind_keys() {
     bool has_window = !window_.is_table_function;
     for (const Expression& written : query_.group_by) {
-      const Expression& key = by_position(written, query_.items, diagnostics_);
+      const Expression& key = *by_position(written, query_.items, diagnostics_);
       if (&key == window_.call || window_bound(key, window_, rows_) != WindowBound::none) has_window = true;
       else if (std::ranges::count(window_.keys, &key) == 0) window_.keys.push_back(&key);
     }

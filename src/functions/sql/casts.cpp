@@ -33,7 +33,9 @@ Value joined_varchars(Arguments values, std::string_view separator) {
   std::string text;
   std::string_view before;
   for (const Value& value : values) {
-    if (!value.is_null() && !append_varchar(text += std::exchange(before, separator), value)) return {};
+    if (value.is_null()) continue;
+    text += std::exchange(before, separator);
+    if (!append_varchar(text, value)) return {};
   }
   return Value::text(text);
 }

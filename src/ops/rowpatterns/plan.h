@@ -22,7 +22,7 @@ class Plan {
   [[nodiscard]] bool keeps_events() const { return has_all_rows() || bound.description->records_matches; }
   [[nodiscard]] bool has_deadlines() const { return clause.within || !clause.tie_breakers.empty(); }
 
-  const catalog::BoundRowPattern bound;
+  catalog::BoundRowPattern bound;
   const rowpattern::Clause& clause;
   std::vector<catalog::ExpressionPtr> stored;           // the row expressions whose values are stored, each once
   std::vector<std::uint32_t> field_of;                  // by row expression: its index in `stored`, or none

@@ -14,7 +14,8 @@ void skip_blanks(std::string_view& rest) { rest.remove_prefix(std::min(rest.find
 
 /// Whether the text is like the pattern, in which 9 stands for a digit, _ for a digit or blank and a for a letter.
 bool is_like(std::string_view text, std::string_view pattern) {
-  return text.size() >= pattern.size() && std::ranges::equal(text.substr(0, pattern.size()), pattern, [](char c, char p) {
+  return text.size() >= pattern.size() &&
+         std::ranges::equal(text.substr(0, pattern.size()), pattern, [](char c, char p) {
            const bool is_letter = (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
            return p == '9' ? is_digit(c) : p == '_' ? is_digit(c) || c == ' ' : p == 'a' ? is_letter : c == p;
          });
@@ -130,7 +131,8 @@ std::string_view take_log_time(std::string_view& rest) {
     size = 15;
   } else if (is_like(rest, "aaa _9 9999 99:99:99")) {
     size = 20;
-  } else if (is_like(rest, "9999-99-99T99:99") || is_like(rest, "9999-99-99 99:99") || is_like(rest, "9999/99/99 99:99")) {
+  } else if (is_like(rest, "9999-99-99T99:99") || is_like(rest, "9999-99-99 99:99") ||
+             is_like(rest, "9999/99/99 99:99")) {
     size = std::min(rest.find_first_of(" \t]", 11), rest.size());
   } else {
     return {};
