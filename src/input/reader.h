@@ -21,10 +21,10 @@ enum class EqualTimes : std::uint8_t {
 
 /// How times are written, in words: compiled into DecodeOptions when the input is opened.
 struct TimeWords {
-  std::string event;   // whose times these are; empty: all that are not declared
-  std::string field;   // see TimePlace; `none`: no other than the format's own is looked for
-  std::string format;  // see TimeFormat
-  std::string zone;    // `Europe/Copenhagen`
+  std::string event;            // whose times these are; empty: all that are not declared
+  std::string field;            // see TimePlace; `none`: no other than the format's own is looked for
+  std::string format;           // see TimeFormat
+  std::string zone;             // `Europe/Copenhagen`
   bool is_sql_column = false;   // a query names `field`, which may be marked (data/any_case.h)
   bool any_case_event = false;  // `event` matches regardless of ASCII case
 };
