@@ -94,6 +94,8 @@ class Commands(Program):
         self.path("harmless.jsonl", event(0, '"type": "Reading", "value": 5'))
         self.path("events.evt", '@0s Reading {value: 95}\n@1s Reading {value: 5}\n')
         self.path("readings.csv", "timestamp,value\n2026-03-02T10:00:00Z,95\n")
+        self.path("prices.csv", "timestamp,price\n2026-03-02T10:00:00Z,95\n")
+        self.path("query.sql", "SELECT price FROM prices WHERE price > 90\n")
         self.path("hot.vpl", "let limit = 90\nlet hold = 5m\nstream Hot = Reading .where(value > limit) .throttle(hold) .emit(value: value)\n")
         self.path("incidents.csv", "start,end\n2026-03-02T10:00:00Z,2026-03-02T10:30:00Z\n")
         self.path("master.key", self.run_program("generate-master-key").stdout)
