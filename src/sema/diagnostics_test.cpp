@@ -8,6 +8,7 @@
 
 #include "sema/codes.h"
 #include "sema/testing/analysis.h"
+#include "sql/translate.h"
 #include "vpl/render_text.h"
 #include "vpl/syntax_codes.h"
 
@@ -66,6 +67,14 @@ TEST(diagnostics, every_code_has_a_scenario) {
   for (const std::filesystem::path& path : scenarios()) {
     const testing::Analyzed analyzed = testing::analyze_text(read_sections(path).at("program"));
     for (const Diagnostic& each : analyzed.diagnostics.all()) shown.insert(each.code);
+  }
+  // The scenarios are VPL. sql_queries_test.py checks the messages and positions for SQL.
+  for (const char* const query : {"SELECT x FROM t WHERE x > > 1", "SELECT x FROM t JOIN u ON t.k = u.k",
+                                  "SELECT prise FROM (SELECT price FROM t)", "SELECT x FROM t WHERE SUM(x) > 1",
+                                  "SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts PATTERN (A{20000}) DEFINE A AS x)"}) {
+    Diagnostics found;
+    static_cast<void>(sql::translate(query, 0, found, {}));
+    for (const Diagnostic& each : found.all()) shown.insert(each.code);
   }
   std::set<std::string> missing;
   // Imports need files (engine/compile_test.cpp); limits on size need megabytes of
