@@ -1,5 +1,5 @@
 #pragma once
-// The flat shape of a Windows event, whichever program exported it. docs/guide/evtx.md defines it.
+// The flat shape of a Windows event, whichever program exported it. docs/guide/logs.md defines it.
 #include <array>
 #include <span>
 
