@@ -23,10 +23,9 @@ FENCE = re.compile(r"^```(\w*)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 MEASURED = re.compile(r"\d[\d,.]*\s?(?:ns|us|µs|ms|s|KB|MB|GB|events/s|events/sec)(?!\w)")
 # Programs that no test can run are only checked. By page: why.
 UNTESTED = {
-    "docs/guide/enrich.md": "ask a web server and a database",
+    "docs/guide/enrich.md": "need a web server, a database or a model",
     "docs/guide/explain-a-match.md": "gives out ids, which the sessions of the page show",
     "docs/guide/schemas.md": "needs Kafka and a schema registry",
-    "docs/guide/score.md": "needs a model",
     "docs/guide/sparkplug.md": "needs binary messages from a broker",
 }
 # Their sessions go on in several terminals at once. By page: what runs them.

@@ -130,7 +130,7 @@ class Bodies(Program):
 
 class Events(Program):
     def test_large_events_are_cut_however_they_come(self) -> None:
-        """By the limits of docs/guide/limits.md."""
+        """By the limits of docs/reference/limits.md."""
         api = Api(self, "--state-dir", "state")
         program = api.deploy("stream S = T .emit(last: f1030, first: f0, text: len(text), list: len(list))")
         fields = {f"f{i}": i for i in range(1_100)}

@@ -1,4 +1,4 @@
-# Tiers in addition to the built-in ones; see docs/guide/tenants.md. A change applies to new tenants without a restart.
+# Tiers in addition to the built-in ones; see docs/guide/security.md#multi-tenancy. A change applies to new tenants without a restart.
 tiers:
   starter:
     max_pipelines: 3
