@@ -72,6 +72,7 @@ if(VARPULIS_PROGRAM)
   add_dependencies(product varpulis varpulis_embedded)
 endif()
 include(cmake/size.cmake)
+include(cmake/baseline.cmake)
 include(cmake/link_maps.cmake)
 if(PROJECT_IS_TOP_LEVEL AND LINUX)  # tools/release/archive.py packages the other platforms
   include(cmake/install.cmake)
