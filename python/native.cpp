@@ -164,6 +164,7 @@ NB_MODULE(_native, native) {     // NOLINT(performance-unnecessary-value-param)
   nb::set_leak_warnings(false);  // notebooks and daemon threads hold objects at exit
   Py_AtExit(&wait_for_active_calls);
   native.def("version", &varpulis_version).def("compile", &compile);
+  native.def("set_plugin_directory", [](const nb::bytes& path) { check(varpulis_set_plugin_directory(path.c_str())); });
   nb::class_<Program>(native, "Program").def("engine", &new_engine, nb::arg("options"), nb::arg("state").none());
   nb::class_<Engine>(native, "Engine")
       .def("feed", &feed)

@@ -8,6 +8,7 @@
 #include "apps/c_api/engine_run.h"
 #include "apps/c_api/last_error.h"
 #include "apps/c_api/option_list.h"
+#include "client/loadable_part.h"
 
 namespace c_api = varpulis::c_api;
 
@@ -110,6 +111,10 @@ varpulis_buffer buffer_of(const std::string& bytes) {
 
 const char* varpulis_version() { return VARPULIS_VERSION; }
 const char* varpulis_last_error() { return c_api::last_error(); }
+
+varpulis_status varpulis_set_plugin_directory(const char* directory) {
+  return guarded_call({directory}, [&] { varpulis::client::set_part_folder(directory); });
+}
 
 void varpulis_buffer_free(varpulis_buffer* buffer) {
   if (buffer != nullptr) delete[] std::exchange(*buffer, {}).data;

@@ -133,7 +133,10 @@ class Connection {
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, timeout_ms);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, timeout_ms);
-    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    // libcurl before 7.85, as in Ubuntu 22.04 and RHEL 9, has only CURLOPT_PROTOCOLS, whose name is deprecated.
+    constexpr auto protocol_mask = static_cast<CURLoption>(CURLOPTTYPE_LONG + 181);
+    if (curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https") != CURLE_OK)
+      curl_easy_setopt(curl, protocol_mask, long{CURLPROTO_HTTP | CURLPROTO_HTTPS});
     curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "");
     curl_easy_setopt(curl, CURLOPT_USERAGENT, "varpulis");
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, is_trusted ? own_headers_.get() : plain_headers_.get());

@@ -13,7 +13,7 @@ varpulis_result reach(const varpulis_settings* settings, const varpulis_host* ho
   };
   const Settings given(settings->settings, settings->count);
   std::string cause;
-  const std::unique_ptr<Client> client = Client::open(given, Host(*host), Client::Use::sink, {}, cause);
+  const std::unique_ptr<Client> client = Client::open(given, Host(*host), Client::Use::connection_test, {}, cause);
   if (client == nullptr) return tell(varpulis_never, cause);
   const std::string name = given.get("topic");
   const Owned<rd_kafka_topic_t> topic(name.empty() ? nullptr : rd_kafka_topic_new(client->get(), name.c_str(), nullptr));

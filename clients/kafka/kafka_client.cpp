@@ -131,7 +131,7 @@ bool is_allowed(const Settings& settings, std::string& cause) {
 
 bool add_settings(rd_kafka_conf_t& configuration, const Settings& settings, Client::Use use, std::string& cause) {
   Client::Fixed standard = {{"reconnect.backoff.max.ms", "1000"}, {"socket.keepalive.enable", "true"}};
-  if (use == Client::Use::sink) {
+  if (use != Client::Use::source) {
     standard.insert(standard.end(), {{"compression.type", "lz4"}, {"linger.ms", "5"}, {"batch.size", "65536"}, {"message.timeout.ms", "30000"}});
     if (settings.get("acks").empty() && settings.get("enable_idempotence").empty()) standard.emplace_back("enable.idempotence", "true");
   }
@@ -152,6 +152,18 @@ bool add_settings(rd_kafka_conf_t& configuration, const Settings& settings, Clie
   return add_sign_in(configuration, settings, cause);
 }
 
+/// By librdkafka's changelog, a consumer before 1.8 can reset its offset after a timeout, and an idempotent producer
+/// before 1.9 can report discarded messages as delivered.
+bool is_library_safe(Client::Use use, std::string& cause) {
+  const bool writes = use == Client::Use::sink;
+  if (rd_kafka_version() >= (writes ? 0x01090000 : 0x01080000)) return true;
+  cause = std::string("librdkafka ") + rd_kafka_version_str() + " can lose messages; " +
+          (writes ? "a Kafka sink requires 1.9" : "a Kafka source requires 1.8") +
+          " or later. Hint: upgrade the package librdkafka1 (apt) or librdkafka (dnf); if the distribution lacks a "
+          "suitable version, see \"Plugins\" in the installation guide";
+  return false;
+}
+
 /// Without what changes from one attempt to the next: the same trouble has the same text.
 std::string_view without_times(std::string_view reason) { return reason.substr(0, reason.find(" (after ")); }
 
@@ -159,6 +171,7 @@ std::string_view without_times(std::string_view reason) { return reason.substr(0
 
 std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host, Use use, const Fixed& fixed, std::string& cause,
                                      Reports reports) {
+  if (!is_library_safe(use, cause)) return nullptr;
   if (host.egress.is_limited() && !is_allowed(settings, cause)) return nullptr;
   if (settings.get("brokers").empty()) {
     cause = "missing parameter `brokers`. Hint: add `brokers: \"host:9092\"`";
@@ -180,7 +193,7 @@ std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host,
   if (host.egress.is_limited()) rd_kafka_conf_set_connect_cb(configuration.get(), &connect);
   if (reports != nullptr) rd_kafka_conf_set_dr_msg_cb(configuration.get(), reports);
   std::array<char, 512> said{};
-  client->client_ = rd_kafka_new(use == Use::sink ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER, configuration.get(), said.data(), said.size());
+  client->client_ = rd_kafka_new(use == Use::source ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER, configuration.get(), said.data(), said.size());
   if (client->client_ == nullptr) {
     cause = said.data();
     if (cause.find("sasl.kerberos") != std::string::npos)

@@ -28,7 +28,7 @@ using Owned = std::unique_ptr<T, Release>;
 /// A client, and what is known of its connections.
 class Client {
  public:
-  enum class Use : std::uint8_t { source, sink };
+  enum class Use : std::uint8_t { source, sink, connection_test };
   /// What is fixed by the source or sink, and wins over the settings.
   using Fixed = std::vector<std::pair<std::string, std::string>>;
 

@@ -111,6 +111,8 @@ VARPULIS_API const char* varpulis_version(void);
 /// The message of this thread's last failed call. Valid until the next failure.
 VARPULIS_API const char* varpulis_last_error(void);
 VARPULIS_API void varpulis_buffer_free(varpulis_buffer* buffer);
+/// Where plugins are loaded from, unless VARPULIS_PARTS is set. Call it before any thread compiles a program.
+VARPULIS_API varpulis_status varpulis_set_plugin_directory(const char* directory);
 
 /// Resolves imports, `${env:NAME}` and `${file:PATH}`. Options: "name=FILE", for diagnostics and imports; "matches",
 /// to record matches. `report` may be null. On success and on VARPULIS_COMPILE_ERROR it receives a JSON object:

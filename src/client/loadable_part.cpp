@@ -1,5 +1,6 @@
 #include "client/loadable_part.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -33,6 +34,31 @@ void install_new_handler(os::DynamicLibrary plugin) {
     reinterpret_cast<SetHandler>(set_handler)(plugin_new_handler);
 }
 
+struct ClientLibrary {
+  std::string_view plugin, name, apt_package, dnf_package;
+};
+constexpr ClientLibrary client_libraries[] = {
+    {"http", "libcurl", "libcurl4", "libcurl"},
+    {"kafka", "librdkafka 1.8 or later", "librdkafka1", "librdkafka"},
+    {"mysql", "MariaDB Connector/C", "libmariadb3", "mariadb-connector-c"},
+    {"nats", "that version of the NATS C client", "libnats-dev", ""},
+    {"postgresql", "libpq", "libpq5", "libpq"},
+    {"protobuf", "libprotobuf 3.21", "libprotobuf32", "protobuf"},
+    {"sqlite", "SQLite", "libsqlite3-0", "sqlite-libs"},
+};
+
+/// Empty if the plugin needs no library from the distribution.
+std::string client_library_hint(std::string_view plugin) {
+  const auto* const library = std::ranges::find(client_libraries, plugin, &ClientLibrary::plugin);
+  if (library == std::end(client_libraries)) return {};
+  return fmt::format(
+      ". Hint: install {} with `apt install {}`{}; if the distribution lacks a suitable version, see \"Plugins\" in "
+      "the "
+      "installation guide",
+      library->name, library->apt_package,
+      library->dnf_package.empty() ? "" : fmt::format(" or `dnf install {}`", library->dnf_package));
+}
+
 }  // namespace
 
 void set_plugin_new_handler(std::new_handler handler) { plugin_new_handler = handler; }
@@ -42,12 +68,16 @@ void set_part_folder(std::string folder) { part_folder() = std::move(folder); }
 Result<void*> load_part(std::string_view name, const char* symbol) {
   const std::string file = os::DynamicLibrary::file_name(fmt::format("varpulis_{}", name));
   const std::string program = os::executable_directory();
-  const std::vector<std::string> folders = part_folder().empty() ? std::vector{program, program + "/../lib/varpulis"} : std::vector{part_folder()};
+  const std::vector<std::string> folders =
+      part_folder().empty() ? std::vector{program, program + "/../lib/varpulis", program + "/../libexec/varpulis"}
+                            : std::vector{part_folder()};
   for (const std::string& folder : folders) {
     const std::string path = folder + "/" + file;
     if (!os::exists(path)) continue;
     const Result<os::DynamicLibrary> part = os::DynamicLibrary::load(path);
-    if (!part) return Error(ErrorCode::unavailable, file + " cannot be loaded: " + part.error().message());
+    if (!part)
+      return Error(ErrorCode::unavailable,
+                   file + " cannot be loaded: " + part.error().message() + client_library_hint(name));
     install_new_handler(*part);
     // The part uses the system's OpenSSL, unless the executable exports its own.
     for (const os::DynamicLibrary scope : {*part, os::DynamicLibrary()}) disable_openssl_exit_handler(scope);

@@ -15,8 +15,9 @@ void set_part_folder(std::string folder);
 void set_plugin_new_handler(std::new_handler handler);
 
 /// The entry point `symbol` of the part `name` ("http": varpulis_http.so), loaded when it is asked for the first time and never unloaded.
-/// Searched in the folder of the program and in ../lib/varpulis seen from there. Errors: the part is not there, or a library that it needs
-/// is not. Thread-safe; a failure is not remembered.
+/// Searched in the folder of the program and in ../lib/varpulis and ../libexec/varpulis (wheels) seen from there.
+/// Errors: the part is not there, or a library that it needs is not, which has a hint.
+/// Thread-safe; a failure is not remembered.
 [[nodiscard]] Result<void*> load_part(std::string_view name, const char* symbol);
 
 }  // namespace varpulis::client

@@ -1,5 +1,6 @@
 #include "connect/loaded_connector.h"
 
+#include "base/hinted_message.h"
 #include "client/loadable_part.h"
 #include "connect/loaded_lookup.h"
 #include "connect/lookup_egress.h"
@@ -10,9 +11,11 @@ namespace varpulis::connect {
 Result<const varpulis_connector*> load_connector(std::string_view part, std::string_view type) {
   const Result<void*> loaded = client::load_part(part, client::connector_symbol);
   if (!loaded)
-    return Error(loaded.error().code(), fmt::format("{}. Hint: put this release's plugin next to the executable or in "
-                                                    "../lib/varpulis, and install its client library",
-                                                    loaded.error().message()));
+    return Error(
+        loaded.error().code(),
+        with_default_hint(
+            loaded.error().message(),
+            "put this release's plugin next to the executable or in ../lib/varpulis, and install its client library"));
   void* const entry = *loaded;
   const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_3)>(entry)(part_text(type));
   if (connector == nullptr)

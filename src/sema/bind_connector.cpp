@@ -1,5 +1,6 @@
 #include "sema/bind_connector.h"
 
+#include "base/hinted_message.h"
 #include "catalog/secret.h"
 #include "catalog/table_formats.h"
 #include "data/text.h"
@@ -332,11 +333,12 @@ std::shared_ptr<const catalog::BoundLookup> lookup_of(Analysis& analysis, const 
     found.help = fit.error().message();
   } else if (is_asked(analysis)) {
     if (const Result<void> loaded = support.load(); !loaded.ok()) {
+      const std::string message = with_default_hint(loaded.error().message(), support.package),
+                        fault = without_hint(message);
       analysis
           .error(code::part_not_installed, at,
-                 fmt::format("cannot load lookup support for connector type {}: {}", descriptor.name,
-                             loaded.error().message()))
-          .help = support.package;
+                 fmt::format("cannot load lookup support for connector type {}: {}", descriptor.name, fault))
+          .help = message.substr(fault.size() + hint_marker.size());
     }
   }
   auto lookup = std::make_shared<catalog::BoundLookup>();

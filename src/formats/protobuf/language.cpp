@@ -1,5 +1,6 @@
 #include "formats/protobuf/language.h"
 
+#include "base/hinted_message.h"
 #include "client/loadable_part.h"
 #include "client/protobuf_abi.h"
 #include "formats/protobuf/derivation.h"
@@ -86,10 +87,8 @@ struct PluginCall {
 Result<schema::Definition> define_protobuf(const schema::SchemaSource& source) {
   const Result<void*> entry = client::load_part("protobuf", client::protobuf_symbol);
   if (!entry)
-    return Error(
-        ErrorCode::unsupported,
-        fmt::format("cannot parse Protobuf schemas: {}. Hint: install the plugins of this release and libprotobuf",
-                    entry.error().message()));
+    return Error(ErrorCode::unsupported, with_default_hint("cannot parse Protobuf schemas: " + entry.error().message(),
+                                                           "install the plugins of this release and libprotobuf"));
   PluginCall call{.source = source};
   const varpulis_protobuf_host host{&call, &PluginCall::read_import, &PluginCall::take_file, &PluginCall::take_result};
   const schema::SchemaFile& main = source.files.back();

@@ -362,11 +362,13 @@ bool check_source(const BoundCall& call, EnrichPlan& plan, Diagnostics& diagnost
           "use a readable CSV or JSON Lines file that has the key column; its path is relative to the working "
           "directory";
     } else {
+      const std::string message = with_default_hint(tried.error().message(), support.package),
+                        fault = without_hint(message);
       diagnostics
           .error("E181", connector.at,
                  fmt::format("lookups in {} connectors are not available in this installation: {}",
-                             plan.lookup->settings.type, tried.error().message()))
-          .help = support.package;
+                             plan.lookup->settings.type, fault))
+          .help = message.substr(fault.size() + hint_marker.size());
     }
     return false;
   }
