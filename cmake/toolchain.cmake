@@ -27,6 +27,9 @@ if(VARPULIS_CCACHE)
       ${CMAKE_COMMAND} -E env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864:glibc.malloc.tcache_count=4096
       CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 CCACHE_IGNOREOPTIONS=-Werror
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${VARPULIS_CCACHE})
+  if(VARPULIS_TARGET MATCHES "^macos")  # each release writes the compiler's wrapper script again
+    list(INSERT CMAKE_CXX_COMPILER_LAUNCHER -1 CCACHE_COMPILERCHECK=content)
+  endif()
 endif()
 # Object files do not depend on where the clone lies.
 add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
