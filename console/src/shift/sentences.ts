@@ -14,10 +14,15 @@ function some(names: string[]): string {
   return names.length > namedMax ? t('shift.summary.andMore', { named, count: names.length - namedMax }) : named;
 }
 
+/** An abandoned search shares its code with evictions, but has another cause and remedy. */
+function topicOf({ cause, counter }: Shape<'HealthIssue'>): string {
+  return counter === 'search_abandoned' ? counter : cause.code;
+}
+
 /** Falls back to the server's message for causes that have no translation. */
 export function issueText(issue: Shape<'HealthIssue'>): { text: string; lang?: string } {
   const { cause, count, total, stream, counter, event_type, since, split } = issue;
-  const key = `shift.causes.${cause.code}`;
+  const key = `shift.causes.${topicOf(issue)}`;
   if (!hasText(key)) return { text: issue.message, lang: 'en' };
   const { connector } = cause;
   const isOfType = event_type && !issue.ahead_ms;
@@ -48,10 +53,11 @@ export function issueText(issue: Shape<'HealthIssue'>): { text: string; lang?: s
 }
 
 /** Empty if the cause has none. */
-export function remedyText({ cause, watermark, blocking_seconds, wait_expired }: Shape<'HealthIssue'>): string {
+export function remedyText(issue: Shape<'HealthIssue'>): string {
+  const { watermark, blocking_seconds, wait_expired } = issue;
   if (wait_expired) return t('shift.waits.expired');
   if (blocking_seconds) return t('shift.waits.blocking', { duration: formatDuration(blocking_seconds * 1000) });
-  const key = `shift.remedies.${cause.code}`;
+  const key = `shift.remedies.${topicOf(issue)}`;
   return hasText(key) ? t(key, { watermark }) : '';
 }
 

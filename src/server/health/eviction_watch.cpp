@@ -13,8 +13,17 @@ constexpr std::array eviction_counters = {catalog::Counter::forgotten_key, catal
                                           catalog::Counter::run_evicted, catalog::Counter::search_abandoned};
 
 std::string eviction_message(const std::string& stream, catalog::Counter counter, std::uint64_t count) {
+  if (counter == catalog::Counter::search_abandoned)
+    return fmt::format("stream `{}` may be missing matches ({}: {})", stream, catalog::describe(counter),
+                       grouped(count));
   return fmt::format("stream `{}` has evicted state, so results may be missing or repeated ({}: {})", stream,
                      catalog::describe(counter), grouped(count));
+}
+
+std::string_view eviction_hint(catalog::Counter counter) {
+  if (counter == catalog::Counter::search_abandoned)
+    return "make the conditions of repeated variables exclude each other, or add WITHIN";
+  return "raise --max-program-memory or the operator's own limit, or shorten the time for which the rule stores state";
 }
 
 }  // namespace
@@ -49,9 +58,8 @@ std::vector<std::string> EvictionWatch::take_warnings() {
   for (auto& [key, own] : evictions_) {
     if (std::abs(own.last_at - own.logged_at) < issue_duration) continue;
     own.logged_at = own.last_at;
-    warnings.push_back(eviction_message(key.first, key.second, own.count) +
-                       ". Hint: raise --max-program-memory or the operator's own limit, or shorten the time for which "
-                       "the rule stores state");
+    warnings.push_back(
+        fmt::format("{}. Hint: {}", eviction_message(key.first, key.second, own.count), eviction_hint(key.second)));
   }
   return warnings;
 }

@@ -51,6 +51,14 @@ TEST_F(EvictedState, is_an_issue_for_15_minutes_after_the_last_eviction) {
   EXPECT_EQ(at(25), "");
 }
 
+TEST_F(EvictedState, an_abandoned_search_is_not_attributed_to_memory) {
+  evict(catalog::Counter::search_abandoned);
+  EXPECT_EQ(at(0), "search_abandoned 1;");
+  const std::string warning = watch_.take_warnings().at(0);
+  EXPECT_NE(warning.find("WITHIN"), std::string::npos);
+  for (const char* word : {"evicted", "memory"}) EXPECT_EQ(warning.find(word), std::string::npos) << warning;
+}
+
 TEST_F(EvictedState, is_logged_every_15_minutes_while_it_continues) {
   std::vector<std::int64_t> logged;
   for (std::int64_t minute = 0; minute < 60; ++minute) {
