@@ -37,6 +37,23 @@ TEST(Handlers, a_batch_follows_waiting_events_and_is_delivered_at_once) {
   EXPECT_EQ(times, expected);
 }
 
+TEST(EmbeddedProgram, an_invalid_time_column_is_reported_once) {
+  const Program::Result compiled =
+      Program::compile("SELECT * FROM T MATCH_RECOGNIZE (ORDER BY ts MEASURES A.v AS v PATTERN (A) DEFINE A AS v > 0)");
+  ASSERT_TRUE(compiled.program.has_value());
+  std::vector<std::int64_t> times;
+  std::vector<std::string> warnings;
+  Engine engine(*compiled.program,
+                {.output = [&](const Event& event) { times.push_back(event.time_ns); },
+                 .warning = [&](std::string_view, std::string_view message) { warnings.emplace_back(message); }});
+  engine.feed({.type = "T", .time_ns = 1, .fields = {{"ts", "soon"}, {"v", 1}}});
+  engine.feed_batch({{.type = "T", .time_ns = 2, .fields = {{"ts", "later"}, {"v", 1}}}});
+  engine.finish();
+  EXPECT_EQ(times, (std::vector<std::int64_t>{1, 2}));
+  ASSERT_EQ(warnings.size(), 1U);
+  EXPECT_NE(warnings[0].find("`soon` in the time column `ts`"), std::string::npos) << warnings[0];
+}
+
 TEST(EmbeddedProgram, sql_takes_the_time_from_its_time_column) {
   const Program::Result compiled = Program::compile(
       "SELECT * FROM ticks MATCH_RECOGNIZE (ORDER BY id MEASURES A.v AS v PATTERN (A) DEFINE A AS v > 1)");

@@ -76,16 +76,6 @@ Event to_public(const data::Rows& rows, std::size_t i) {
   return event;
 }
 
-void add_event(const Event& event, const plan::Plan& plan, data::EpochBuilder& builder) {
-  data::TypeBuilder& type = builder.type(event.type);
-  data::Map fields;
-  for (const auto& [name, value] : event.fields) {
-    if (plan.sql.needs_time_order) fields.set(name, to_internal(value));
-    if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), to_internal(value));
-  }
-  builder.end_event(type, live::time_in_column(plan, event.type, fields).value_or(EventTime{event.time_ns}));
-}
-
 Problem to_public(const Diagnostic& diagnostic, const vpl::SourceMap& sources) {
   const vpl::Position place = sources.position(diagnostic.at.file, diagnostic.at.begin);
   return {.code = diagnostic.code,
@@ -193,9 +183,25 @@ struct Engine::Implementation final : HandlerSink {
     }
   }
 
+  void add_event(const Event& event) {
+    const plan::Plan& plan = *compiled->plan;
+    data::EpochBuilder& builder = deployment.builder();
+    data::TypeBuilder& type = builder.type(event.type);
+    data::Map fields;
+    for (const auto& [name, value] : event.fields) {
+      if (plan.sql.needs_time_order) fields.set(name, to_internal(value));
+      if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), to_internal(value));
+    }
+    const auto time = live::time_in_column(plan, event.type, fields);
+    const EventTime given{event.time_ns};
+    builder.end_event(type, time.ok() ? time->value_or(given) : given);
+    if (!time.ok() && types_with_invalid_times.insert(event.type).second) warning(event.type, time.error().message());
+  }
+
   std::shared_ptr<const Program::Compiled> compiled;
   EngineOptions options;
   live::Deployment deployment;
+  std::set<std::string> types_with_invalid_times;
 };
 
 Engine::Engine(const Program& program, Handlers handlers, EngineOptions options)
@@ -207,7 +213,7 @@ Engine& Engine::operator=(Engine&&) noexcept = default;
 void Engine::feed(const Event& event) {
   live::Deployment& deployment = implementation_->deployment;
   data::EpochBuilder& builder = deployment.builder();
-  add_event(event, *implementation_->compiled->plan, builder);
+  implementation_->add_event(event);
   if (builder.positions() >= implementation_->options.batch_events) deployment.feed();
 }
 
@@ -217,7 +223,7 @@ void Engine::feed_batch(const std::vector<Event>& events) {
   const std::size_t events_max =
       engine::EpochSize::for_streams(plan.stages.size()).at_most(engine::epoch_events_max(plan)).next();
   for (const Event& event : events) {
-    add_event(event, plan, deployment.builder());
+    implementation_->add_event(event);
     if (deployment.builder().positions() >= events_max || deployment.builder().full()) deployment.feed();
   }
   deployment.feed();

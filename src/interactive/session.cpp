@@ -257,7 +257,11 @@ void InteractiveSession::pass(std::int64_t time) {
 }
 
 void InteractiveSession::inject(TypedEvent event) {
-  if (plan_ && !event.time) event.time = live::time_in_column(*plan_, event.type, event.fields);
+  if (plan_ && !event.time) {
+    const auto time = live::time_in_column(*plan_, event.type, event.fields);
+    if (time.ok()) event.time = *time;
+    else warning(event.type, time.error().message());
+  }
   input_.add(std::move(event));
   run();
 }

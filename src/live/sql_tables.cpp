@@ -47,15 +47,22 @@ void use_sql_tables(codec::ReaderOptions& options, const plan::Plan& plan) {
   options.needs_time_order |= plan.sql.needs_time_order;
 }
 
-std::optional<EventTime> time_in_column(const plan::Plan& plan, std::string_view type, const data::Map& fields) {
+Result<std::optional<EventTime>> time_in_column(const plan::Plan& plan, std::string_view type,
+                                                const data::Map& fields) {
   const auto table = std::ranges::find(plan.sql.tables, plan.projection.resolve_type(type), &sema::SqlTable::type);
-  if (table == plan.sql.tables.end() || table->time_column.empty()) return std::nullopt;
+  if (table == plan.sql.tables.end() || table->time_column.empty()) return std::optional<EventTime>();
   const auto& entries = fields.entries();
   const auto field = data::find_name(entries, table->time_column, &data::Map::Entry::first);
-  if (field == entries.end()) return std::nullopt;
-  if (field->second.kind() == data::Kind::timestamp) return field->second.as_time();
+  if (field == entries.end()) return std::optional<EventTime>();
+  if (field->second.kind() == data::Kind::timestamp) return std::optional(field->second.as_time());
   codec::InputTimes times{.is_judged = true};
-  return codec::TimeReader({.is_sql_column = true}, times).read(data::display(field->second));
+  const std::string text = data::display(field->second);
+  if (const std::optional<EventTime> time = codec::TimeReader({.is_sql_column = true}, times).read(text)) return time;
+  return Error(
+      ErrorCode::invalid_data,
+      fmt::format("cannot parse timestamp `{:.60}` in the time column `{}`, so the event keeps the time with which it "
+                  "was submitted. Hint: use 2026-03-02T09:00:00Z or a Unix timestamp",
+                  text, field->first));
 }
 
 Result<void> check_shared_tables(const plan::Plan& plan, const plan::Plan& other) {
