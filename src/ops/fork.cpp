@@ -1,6 +1,7 @@
 // .fork(a: .op(...), b: ...): runs every branch on the same events and passes what the branches give, branch by branch within each
 // current list; with .any(k), .all() or .first() directly after it only if enough branches gave something for that list.
 #include "catalog/budget_account.h"
+#include "catalog/delayed_input.h"
 #include "catalog/rewrite.h"
 #include "data/merge_rows.h"
 #include "data/text.h"
@@ -310,7 +311,7 @@ class Fork final : public BudgetedOperator {
   std::vector<ListKey> ignored_;
 };
 
-class ForkSpec final : public OperatorSpec {
+class ForkSpec final : public OperatorSpec, public DropsLateRows {
  public:
   explicit ForkSpec(ForkPlan plan) : plan_(std::make_shared<const ForkPlan>(std::move(plan))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
@@ -328,6 +329,17 @@ class ForkSpec final : public OperatorSpec {
         if (OperatorSpecPtr in_time = each.spec->in_event_time(settings)) each.spec = std::move(in_time);
       }
       return operators;
+    });
+  }
+  [[nodiscard]] OperatorSpecPtr with_delayed_input() const override {
+    return changed([](std::vector<BoundOperator> operators) {
+      mark_delayed_input(operators);
+      return operators;
+    });
+  }
+  [[nodiscard]] bool needs_last_rows_first() const override {
+    return std::ranges::any_of(plan_->branches, [](const ForkPlan::Branch& branch) {
+      return std::ranges::any_of(branch.operators, &OperatorSpec::needs_last_rows_first, &BoundOperator::spec);
     });
   }
   [[nodiscard]] bool holds_rows() const override {

@@ -26,9 +26,11 @@ std::string inputs_text(const Stage& stage) {
 std::string consumers_text(const Plan& plan, const Stage& stage) {
   std::string text;
   for (const Stage& consumer : plan.stages) {
-    const bool reads = consumer.rank > stage.rank && std::ranges::any_of(consumer.inputs, [&](const Input& input) {
-      return input.type == stage.name || std::ranges::find(stage.routes, input.type) != stage.routes.end();
-    });
+    const bool reads =
+        std::ranges::binary_search(consumer.upstream, stage.rank) &&
+        std::ranges::any_of(consumer.inputs, [&](const Input& input) {
+          return input.type == stage.name || std::ranges::find(stage.routes, input.type) != stage.routes.end();
+        });
     if (!reads) continue;
     if (!text.empty()) text += ", ";
     text += consumer.name;

@@ -9,9 +9,11 @@
 #include <unordered_map>
 
 #include "base/assert.h"
+#include "catalog/delayed_input.h"
 #include "catalog/notice.h"
 #include "catalog/rewrite.h"
 #include "catalog/row_limit.h"
+#include "catalog/sql_names.h"
 #include "data/any_case.h"
 #include "data/compare.h"
 #include "plan/column_extras.h"
@@ -53,6 +55,12 @@ class Offers {
     const auto found = streams_.find(name);
     if (found == streams_.end()) return {};
     return found->second;
+  }
+  /// Without the stream of this name, which leaves the input events of the type and the routes to it.
+  [[nodiscard]] Offers without_stream(const std::string& name, const std::vector<Stage>& stages) const {
+    Offers rest = *this;
+    std::erase_if(rest.streams_[name], [&](std::uint32_t rank) { return stages[rank].name == name; });
+    return rest;
   }
 
  private:
@@ -187,6 +195,36 @@ std::vector<std::uint32_t> upstream(const Stage& stage, const std::vector<Stage>
   return {ranks.begin(), ranks.end()};
 }
 
+/// The T of `stream U = T.from(...)` in a program that also has `stream T = T.from(...)`; otherwise null.
+const std::string* shadowed_source(const BoundStream& stream, const BoundProgram& program) {
+  for (const sema::BoundSource& source : program.sources) {
+    const auto is_between = [&](const BoundStream& other) {
+      return other.part_of.empty() && other.at.file == source.at.file && other.at.begin > stream.at.begin &&
+             other.at.begin < source.at.begin;
+    };
+    const auto shadows = [&](const BoundStream& other) {
+      return other.name == source.event && reads(other, other.name);
+    };
+    if (source.at.file == stream.at.file && source.at.begin > stream.at.begin && reads(stream, source.event) &&
+        std::ranges::none_of(program.streams, is_between) && std::ranges::any_of(program.streams, shadows))
+      return &source.event;
+  }
+  return nullptr;
+}
+
+/// Marks the operators after a window or timeout. A watermark and a reordering set time by the rows themselves.
+void mark_delayed_operators(Stage& stage, const std::vector<Stage>& earlier) {
+  const auto& event_time = stage.settings.event_time;
+  const auto holds = [](const catalog::BoundOperator& each) { return each.spec->holds_rows(); };
+  bool is_delayed = !event_time && std::ranges::any_of(stage.upstream, [&](std::uint32_t rank) {
+    return std::ranges::any_of(earlier[rank].operators, holds);
+  });
+  for (catalog::BoundOperator& each : stage.operators) {
+    if (is_delayed) catalog::mark_delayed_input({&each, 1});
+    if (holds(each)) is_delayed = each.name != "watermark" && each.name != catalog::sql_reorder_name;
+  }
+}
+
 /// The largest bound that any stream under `.watermark` declares for a name counts for all that read it.
 void share_bounds(std::vector<Stage>& stages) {
   std::map<std::string, std::uint64_t> bounds;
@@ -237,6 +275,8 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   for (std::uint32_t i = 0; i < order.size(); ++i) order[i] = i;
   std::ranges::stable_sort(order, {}, [&](std::uint32_t i) { return depth[i]; });
   Offers offers;  // of the stages so far
+  const bool has_shadowed_type =
+      std::ranges::any_of(program.streams, [](const BoundStream& stream) { return reads(stream, stream.name); });
   for (const std::uint32_t i : order) {
     BoundStream& stream = program.streams[i];
     Stage stage;
@@ -251,10 +291,15 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
     if (options.fast_paths && !options.explains) catalog::push_down_limits(stage.operators);
     stage.outputs_final = stream.outputs_final;
     stage.routes.assign(stream.routes.begin(), stream.routes.end());
-    stage.raw_types = raw_types(stage, plan->stages, offers);
+    std::optional<Offers> unshadowed;
+    if (const std::string* type = has_shadowed_type ? shadowed_source(stream, program) : nullptr)
+      unshadowed = offers.without_stream(*type, plan->stages);
+    const Offers& visible = unshadowed ? *unshadowed : offers;
+    stage.raw_types = raw_types(stage, plan->stages, visible);
     std::ranges::copy_if(stage.raw_types, std::back_inserter(stage.input_types),
-                         [&](const std::string& type) { return offers.of(type).empty(); });
-    stage.upstream = upstream(stage, plan->stages, offers);
+                         [&](const std::string& type) { return visible.of(type).empty(); });
+    stage.upstream = upstream(stage, plan->stages, visible);
+    mark_delayed_operators(stage, plan->stages);
     stage.max_delay = max_delay_of(stage, program);
     if (stream.timer) {
       plan->timers.push_back({.stage = stage.rank,

@@ -66,7 +66,11 @@ bool reorders_results(const plan::Stage& stage) {
 
 bool needs_last_rows_first(const plan::Stage& stage) {
   if (reorders_results(stage)) return true;
-  return !stage.operators.empty() && stage.operators.front().spec->needs_last_rows_first();
+  for (const catalog::BoundOperator& each : stage.operators) {
+    if (each.spec->needs_last_rows_first()) return true;
+    if (each.spec->needs_time()) break;
+  }
+  return false;
 }
 
 }  // namespace

@@ -201,20 +201,29 @@ bool is_usual(const plan::Stage& stage, const Rows& raw, const ProducedRows& pro
          std::ranges::all_of(stage.upstream, [&](std::uint32_t producer) { return produced.of(producer) == nullptr; });
 }
 
+/// The readers of `stream T = T.from(...)` receive the events of type T only through that stream.
+bool is_shadowed(const Rows& raw, const plan::Stage& stage, const std::vector<plan::Stage>& stages) {
+  return std::ranges::any_of(stage.upstream, [&](std::uint32_t rank) {
+    const plan::Stage& producer = stages[rank];
+    return producer.name == *raw.type && std::ranges::count(producer.inputs, producer.name, &plan::Input::type) > 0;
+  });
+}
+
 }  // namespace
 
 Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> raw_rows,
                    const std::vector<plan::Stage>& stages, const ProducedRows& produced,
                    catalog::EvaluationContext& context, catalog::Effects& effects, std::uint32_t& next_list,
                    MergeOrder order, std::vector<catalog::ShardNotes>* notes, Prefilter* prefilter) {
-  if (notes == nullptr && raw_rows.size() == 1 && is_usual(stage, *raw_rows.front(), produced)) {
+  if (notes == nullptr && raw_rows.size() == 1 && is_usual(stage, *raw_rows.front(), produced) &&
+      !is_shadowed(*raw_rows.front(), stage, stages)) {
     Rows rows = *raw_rows.front();
     start_lists(rows, next_list, false, false);
     return rows;
   }
   Collector collector(stage, context, effects, prefilter);
   for (const Rows* const raw : raw_rows) {
-    if (raw->keys && !raw->empty()) collector.offer(*raw, {{*raw->type, nullptr}});
+    if (raw->keys && !raw->empty() && !is_shadowed(*raw, stage, stages)) collector.offer(*raw, {{*raw->type, nullptr}});
   }
   // Only those from which rows can come: others may be at work on another thread.
   for (const std::uint32_t producer : stage.upstream) {

@@ -1,5 +1,6 @@
 #include "ops/event_time/event_time_window.h"
 
+#include "catalog/delayed_input.h"
 #include "ops/event_time/event_time_window_operator.h"
 
 namespace varpulis::ops {
@@ -18,7 +19,7 @@ using catalog::WindowGrid;
 using event_time_windows::EventTimeWindowPlan;
 using event_time_windows::EventTimeWindows;
 
-class EventTimeWindowSpec final : public OperatorSpec {
+class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLateRows {
  public:
   /// Windows go on as lists.
   explicit EventTimeWindowSpec(std::shared_ptr<const EventTimeWindowPlan> plan) : plan_(std::move(plan)) {}
@@ -66,6 +67,13 @@ class EventTimeWindowSpec final : public OperatorSpec {
                            : std::make_shared<EventTimeWindowSpec>(plan_);
     return keyed_in_time(std::move(same), plan_->partition->key, settings);
   }
+  [[nodiscard]] OperatorSpecPtr with_delayed_input() const override {
+    auto plan = std::make_shared<EventTimeWindowPlan>(*plan_);
+    plan->has_delayed_input = true;
+    return aggregate_ ? std::make_shared<EventTimeWindowSpec>(std::move(plan), AggregateSpec(aggregate_, *roots_))
+                      : std::make_shared<EventTimeWindowSpec>(std::move(plan));
+  }
+  [[nodiscard]] bool needs_last_rows_first() const override { return plan_->has_delayed_input; }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     if (!aggregate_) {
       if (plan_->tells_span || !reads_window_span(of_output)) return nullptr;

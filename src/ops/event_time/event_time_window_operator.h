@@ -42,6 +42,7 @@ struct EventTimeWindowPlan {
       false;  // under `.watermark` without allowed lateness: no row is admitted that is older than the watermark
   bool per_key = false;     // each key has its own time
   bool tells_span = false;  // the rows of a window say when it began and ended
+  bool has_delayed_input = false;
   std::string holds;
   std::optional<PartitionKey> partition;
 
@@ -76,6 +77,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
         empty_(plan.window.windows.empty),
         is_ranked_(plan.window.is_ranked),
         by_arrival_(plan.window.closes_keys_together() && !plan.under_watermark),
+        has_delayed_input_(plan.has_delayed_input && !by_arrival_),
         per_key_(plan.per_key),
         folds_((plan.in_order || by_arrival_) && closed_->folds()) {}
 
@@ -214,7 +216,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     keys_.save(to);
     closed_->save(to);
     const bool spelled = state::in_any_shard(to, keys_.spellings_differ());
-    state::put_max(to, watermark_);
+    state::put_max(to, has_delayed_input_ ? closed_until_ : watermark_);
     state::put_max(to, inferred_);
     if (closes_keys_together()) state::put_max(to, closed_until_);
     std::uint64_t open = 0;
@@ -250,6 +252,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     VARPULIS_CHECK(keys_.load(from));
     VARPULIS_CHECK(closed_->load(from));
     VARPULIS_CHECK(from.get(watermark_));
+    if (has_delayed_input_) closed_until_ = watermark_;
     VARPULIS_CHECK(from.get(inferred_));
     if (closes_keys_together()) VARPULIS_CHECK(from.get(closed_until_));
     std::uint64_t open = 0;
@@ -299,11 +302,13 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
 
   /// The time up to which the windows of a key are complete.
   [[nodiscard]] std::int64_t complete_until(const KeyRows& key, std::int64_t time) const {
-    if (!by_arrival_) return std::max(watermark_, key_time_);
+    if (!by_arrival_ && !has_delayed_input_) return std::max(watermark_, key_time_);
     if constexpr (Kind::has_grid) {
       // The aggregates may hold rows of the key's next window already, so no earlier one can open.
-      if (folds_ && time < key.first && key.deadline != KeyRows::no_deadline)
-        return std::max(closed_until_, kind_.start_of(key.deadline));
+      if (folds_ && time < key.first && key.deadline != KeyRows::no_deadline) {
+        const std::int64_t start = kind_.start_of(key.deadline);
+        return std::max(closed_until_, by_arrival_ ? start : std::min(start, watermark_));
+      }
     }
     return closed_until_;
   }
@@ -563,6 +568,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
   EmptyWindows empty_;
   bool is_ranked_;
   bool by_arrival_;  // keys close together without a watermark: a row is late only if its window has come out
+  bool has_delayed_input_;  // likewise, and a checkpoint has `closed_until_` as its watermark
   bool per_key_;
   bool folds_;
   // Of one call:
