@@ -5,6 +5,7 @@
 #include "live/input_declarations.h"
 #include "scenario/literal.h"
 #include "scenario/program_run.h"
+#include "scenario/released_errors.h"
 #include "scenario/vpl_test_file.h"
 
 namespace varpulis::scenario {
@@ -126,8 +127,10 @@ Outcome judge_errors(const VplTestFile& file, const engine::Compilation& compila
   const std::string text = options.render(compilation.diagnostics, compilation.sources);
   if (!file.error) return failed(fmt::format("{}: the program was rejected:\n{}", file.path, text));
   for (const Diagnostic& diagnostic : compilation.diagnostics.all()) {
-    const std::string whole = fmt::format("[{}] {} {}", diagnostic.code, diagnostic.message, diagnostic.help);
-    if (diagnostic.severity == Severity::error && lower(whole).find(lower(*file.error)) != std::string::npos) return {};
+    if (diagnostic.severity != Severity::error) continue;
+    for (const std::string& wording : error_wordings(diagnostic)) {
+      if (lower(wording).find(lower(*file.error)) != std::string::npos) return {};
+    }
   }
   return failed(fmt::format("{}: expected an error with '{}', found:\n{}", file.path, *file.error, text));
 }
