@@ -193,7 +193,8 @@ std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host,
   if (host.egress.is_limited()) rd_kafka_conf_set_connect_cb(configuration.get(), &connect);
   if (reports != nullptr) rd_kafka_conf_set_dr_msg_cb(configuration.get(), reports);
   std::array<char, 512> said{};
-  client->client_ = rd_kafka_new(use == Use::source ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER, configuration.get(), said.data(), said.size());
+  client->client_ = rd_kafka_new(use == Use::source ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER, configuration.get(),
+                                 said.data(), said.size());
   if (client->client_ == nullptr) {
     cause = said.data();
     if (cause.find("sasl.kerberos") != std::string::npos)
