@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 OUTSIDE = ("apps/", "src/os/", "src/api_client/", "src/net/", "src/connect/")  # the rim: here the world comes in
 
 # (what, pattern, folders where it is allowed, remedy)
-MUTEX = ("std::mutex", re.compile(r"\bstd::(?:mutex|lock_guard)\b"), ("src/base/mutex.h",),
+MUTEX = ("std::mutex", re.compile(r"\bstd::(?:mutex|lock_guard)\b"), ("src/base/mutex.h", "src/os/baseline/symbols.cpp"),
          "use Mutex and MutexLock of base/mutex.h, and mark the fields VARPULIS_GUARDED_BY")
 RULES = [
     ("wall clock", re.compile(r"\b(?:system_clock|steady_clock|high_resolution_clock|utc_clock)::now\b|"

@@ -1,12 +1,16 @@
 """Tests an installed wheel with only the standard library. `./dev wheel --wine` runs it on Windows Python."""
+import contextlib
 import pathlib
 import tempfile
 import unittest
 
 import varpulis
+from varpulis import _command
 
 RULE = "stream Hot = Reading .where(celsius > 90) .emit(celsius: celsius)"
 LOCAL_MONTH = 'stream Local = Reading .emit(local_month: month(timestamp, "Asia/Tokyo"))'
+LOOKUP = """connector Store = database(url: "sqlite:empty.db", query: "SELECT $1 * 2 AS doubled")
+stream Doubled = Reading .enrich(Store, key: celsius, fields: [doubled]) .emit(doubled: doubled)"""
 
 
 class InstalledWheel(unittest.TestCase):
@@ -26,6 +30,13 @@ class InstalledWheel(unittest.TestCase):
 
     def test_executable(self):
         self.assertIn("Local", str(varpulis.explain(LOCAL_MONTH)))
+
+    def test_plugin_in_the_library_and_in_the_executable(self):
+        with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory, contextlib.chdir(directory):
+            pathlib.Path("empty.db").touch()
+            pathlib.Path("events.jsonl").write_text('{"event_type": "Reading", "celsius": 21}\n')
+            self.assertEqual([row["doubled"] for row in varpulis.run(LOOKUP, "events.jsonl").to_list()], [42])
+            self.assertIn('"doubled": 42', _command.execute(["run", "-e", LOOKUP, "events.jsonl"], {})[0])
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@
 >>> len(varpulis.run(rule, [{"celsius": 95}, {"celsius": 20}], event_type="Reading")["Hot"])
 1
 """
-from . import _native
+from . import _command, _native
 from ._analysis import (
     Backtest,
     Comparison,
@@ -39,4 +39,5 @@ __all__ = [
 ]
 __version__ = _native.version()
 
+_command.use_bundled_plugins()
 register_in_current_shell()

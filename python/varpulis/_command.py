@@ -1,4 +1,5 @@
 """Runs the `varpulis` executable of the wheel, with temporary files for data in memory."""
+import contextlib
 import csv
 import functools
 import importlib.metadata
@@ -12,7 +13,7 @@ import weakref
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from . import _frames
+from . import _frames, _native
 from ._engine import Program, Source
 from ._errors import Error, InputError
 from ._inputs import Data, Events, by_type, checked_events, option_list
@@ -30,6 +31,13 @@ def executable() -> pathlib.Path:
         if path.is_file():
             return path
     raise Error("the varpulis executable of this package is missing. Hint: reinstall the wheel")
+
+
+def use_bundled_plugins() -> None:
+    """Makes the library load the executable's plugins. A package that was copied without them still imports."""
+    with contextlib.suppress(Error, importlib.metadata.PackageNotFoundError):
+        scripts = executable().parent.absolute()
+        _native.set_plugin_directory(os.fsencode(scripts if os.name == "nt" else scripts / "../libexec/varpulis"))
 
 
 def execute(arguments: Sequence[str], options: Mapping[str, object]) -> tuple[str, str]:

@@ -1,11 +1,12 @@
-# usage: ./dev package [--arm | --cross [TARGET...] | --test]
-# build packages for this distribution in build/package/; --arm: for 64-bit ARM; --cross: for windows, macos-arm64 and macos-x86_64; --test: build for Debian 12 and 13 and test on fresh systems (requires root, 30 minutes)
+# usage: ./dev package [--arm | --cross [TARGET...] | --try | --test]
+# build packages for this distribution in build/package/; --arm: for 64-bit ARM; --cross: for windows, macos-arm64 and macos-x86_64; --try: install the built ones on a fresh system (requires root); --test: build for Debian 12 and 13 and test on fresh systems (requires root, 30 minutes)
 
 . tools/dev/shared/engines.sh
 
 # pack <preset>: what cpack makes of that build, beside packages of other distributions and processors that are there.
 pack() {
   local archive new=build/$1/packed
+  ! is_debian_12 || "$python" tools/release/binaries.py linux "build/$1"/apps/{varpulis/varpulis{,_*.so},c_api/libvarpulis_c.so.1}
   rm -rf "$new"
   cpack --config "build/$1/CPackConfig.cmake" -G "DEB;TGZ" -B "$new" >"build/$1/cpack.log" 2>&1 || { cat "build/$1/cpack.log" >&2; fail "cpack failed"; }
   mkdir -p build/package
@@ -66,7 +67,7 @@ try_packages_on() {
   root=$(fresh_root "$1")
   say "testing the packages on Debian $1"
   mkdir -p "$root/packages"
-  cp build/package/*"deb$2"* tests/packages/try{,_cluster}.sh "$root/packages/"
+  cp build/package/*"deb$2"{_"$(dpkg --print-architecture)".deb,-"$(uname -m)".tar.gz} tests/packages/try{,_cluster}.sh "$root/packages/"
   cp -r examples/embedding "$root/packages/"
   python3 -c 'import sqlite3, sys
 base = sqlite3.connect(sys.argv[1])
@@ -98,6 +99,11 @@ case ${1:-} in
     for_cross_targets cross_archive "${@:2}"
     ls -l build/package >&2
     ;;
+  --try)
+    . tools/dev/shared/fresh_root.sh
+    . /etc/os-release
+    try_packages_on "$VERSION_CODENAME" "$VERSION_ID"
+    ;;
   --test)
     . tools/dev/shared/fresh_root.sh
     require lint
@@ -111,5 +117,5 @@ case ${1:-} in
     tests/embedding/run.sh "$PWD" "$PWD/build/release" --whole
     ls -l build/package >&2
     ;;
-  *) fail "unknown option '$1'. Hint: package accepts --arm, --cross and --test" ;;
+  *) fail "unknown option '$1'. Hint: package accepts --arm, --cross, --try and --test" ;;
 esac

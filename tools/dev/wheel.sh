@@ -1,6 +1,6 @@
-# usage: ./dev wheel [--sdist | --cross [TARGET...] | --wine | PYTHON...]
-# build manylinux wheels from the release build into build/wheel/dist, for the system's Python and later ones, or for the given ones; --sdist: the source archive; --cross: for Windows and macOS, into build/wheel/cross; --wine: build and test the Windows wheel
-[[ ${1:-} != -* || $1 =~ ^--(sdist|cross|wine)$ ]] || fail "unknown option '$1'. Hint: wheel accepts --sdist, --cross, --wine, or Python interpreters"
+# usage: ./dev wheel [--sdist | --arm | --cross [TARGET...] | --wine | PYTHON...]
+# build manylinux wheels from the release build into build/wheel/dist, for the system's Python and later ones, or for the given ones; --sdist: the source archive; --arm, --cross: for Linux on ARM, or Windows and macOS, into build/wheel/cross; --wine: build and test the Windows wheel
+[[ ${1:-} != -* || $1 =~ ^--(sdist|arm|cross|wine)$ ]] || fail "unknown option '$1'. Hint: wheel accepts --sdist, --arm, --cross, --wine, or Python interpreters"
 exec </dev/null
 . tools/dev/shared/wheel.sh
 require wheel
@@ -13,6 +13,7 @@ fi
 
 . tools/dev/shared/cross_package.sh
 case ${1:-} in
+  --arm) arm_wheel; exit ;;
   --cross) for_cross_targets cross_wheel "${@:2}"; exit ;;
   --wine) for_cross_targets cross_wheel windows; try_windows_wheel; exit ;;
 esac
@@ -33,6 +34,6 @@ fi
 rm -f build/wheel/dist/*.whl
 for interpreter in "${interpreters[@]}"; do
   plain_wheel "$interpreter"
-  with_wheel_tools "$python" -m auditwheel repair --wheel-dir build/wheel/dist build/wheel/plain/*.whl
+  manylinux_wheel build/wheel/plain/*.whl build/wheel/dist
 done
 ls build/wheel/dist/*.whl

@@ -1,12 +1,19 @@
-"""Verifies Windows and macOS binaries without running them: the architecture, the libraries that they load, and the ad-hoc signature."""
+"""Verifies binaries without running them.
+
+Windows and macOS: the architecture, the libraries that they load, and the ad-hoc signature. Linux: the symbol versions that they need.
+"""
 import argparse
 import hashlib
 import pathlib
+import re
 import struct
+import subprocess
 from collections.abc import Collection, Iterator
 
 MACH_O_PROCESSORS = {"macos-arm64": 0x0100000C, "macos-x86_64": 0x01000007}
 TARGETS = ("windows", *MACH_O_PROCESSORS)
+# glibc 2.34 and the runtime libraries of GCC 11 (docs/adr/0067-linux-baseline.md).
+LINUX_BASELINE = {"GLIBC": "2.34", "GLIBCXX": "3.4.29", "CXXABI": "1.3.13", "GCC": "11.0", "ZLIB": "1.2.9"}
 # Normal, lazy, weak, re-exported and upward.
 LC_LOAD_DYLIB = {0xC, 0x20, 0x80000018, 0x8000001F, 0x80000023}
 LC_CODE_SIGNATURE = 0x1D
@@ -89,6 +96,24 @@ def verify(file: pathlib.Path, target: str, provided: Collection[str] = ()) -> l
     return libraries
 
 
+def version_numbers(version: str) -> list[int]:
+    return [int(part) for part in version.split(".")]
+
+
+def verify_baseline(file: pathlib.Path) -> None:
+    done = subprocess.run(["readelf", "--wide", "--dyn-syms", "--version-info", file], capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise SystemExit(f"error: cannot read the binary {file}: {done.stderr.strip()}. Hint: build it with ./dev build --release")
+    # A version that has no number, such as GLIBC_ABI_DT_RELR, stands for a feature of a later loader.
+    newer = set(re.findall(r"GLIBC_ABI_\w+|GLIBC_PRIVATE", done.stdout))
+    for symbol, library, version in re.findall(rf"(\S+)@({'|'.join(LINUX_BASELINE)})_([\d.]+)", done.stdout):
+        if version_numbers(version) > version_numbers(LINUX_BASELINE[library]):
+            newer.add(f"{symbol}@{library}_{version}")
+    if newer:
+        raise SystemExit(f"error: {file} needs {', '.join(sorted(newer))}, which the oldest supported systems lack. "
+                         "Hint: avoid the function, or replace it in cmake/baseline.cmake")
+
+
 def product(build: pathlib.Path, target: str) -> list[pathlib.Path]:
     """The executable, and then its plugins."""
     executable, plugins = ("varpulis.exe", "varpulis_*.dll") if target == "windows" else ("varpulis", "varpulis_*.so")
@@ -97,12 +122,15 @@ def product(build: pathlib.Path, target: str) -> list[pathlib.Path]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("target", choices=TARGETS)
+    parser.add_argument("target", choices=(*TARGETS, "linux"))
     parser.add_argument("files", type=pathlib.Path, nargs="+")
     parser.add_argument("--provided", nargs="+", default=[], help="other libraries that the files may load")
     arguments = parser.parse_args()
     for file in arguments.files:
-        print(f"{file}: {arguments.target}, loads {', '.join(verify(file, arguments.target, arguments.provided))}")
+        if arguments.target == "linux":
+            verify_baseline(file)
+        else:
+            print(f"{file}: {arguments.target}, loads {', '.join(verify(file, arguments.target, arguments.provided))}")
 
 
 if __name__ == "__main__":

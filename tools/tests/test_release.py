@@ -1,4 +1,4 @@
-"""The release tools for Windows and macOS, on synthetic binaries, so that no cross compiler is needed."""
+"""The release tools, on synthetic binaries, so that no cross compiler is needed."""
 import hashlib
 import json
 import os
@@ -44,6 +44,19 @@ class Binaries(ReleaseTest):
     def test_system_libraries_are_accepted(self):
         self.assertIn("libSystem", self.verify("macos-arm64", mach_o()).stdout)
         self.assertIn("kernel32.dll", self.verify("windows", portable_executable("KERNEL32.dll")).stdout)
+
+    def test_symbol_versions_after_the_linux_baseline_are_rejected(self):
+        (self.folder / "library.c").write_text("void recent(void) {}")
+        (self.folder / "user.c").write_text("void recent(void); void use(void) { recent(); }")
+        for version, is_accepted in (("GLIBC_2.4", True), ("GLIBC_2.34", True), ("GLIBC_2.35", False), ("GLIBCXX_3.4.30", False)):
+            (self.folder / "versions").write_text(version + " { recent; };")
+            for arguments in ("library.c -Wl,--version-script=versions -o library.so", "user.c library.so -o user.so"):
+                subprocess.run(["cc", "-shared", "-fPIC", "-nostdlib", *arguments.split()], cwd=self.folder, check=True)
+            done = self.tool("binaries.py", "linux", "user.so")
+            if is_accepted:
+                self.assert_passes(done)
+            else:
+                self.assert_fails(done, f"needs recent@{version}")
 
     def test_defects_are_rejected(self):
         for target, content, message in (

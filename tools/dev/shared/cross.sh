@@ -47,7 +47,7 @@ unpack_sources() (
 )
 
 cross_sources() {
-  grep -qsx VERSION_CODENAME=bookworm /etc/os-release ||
+  is_debian_12 ||
     fail "the libraries for other platforms are built from the sources of Debian 12. Hint: run this command in a debian:12 container"
   require build cross
   install_once "$cross_cache/sources" "${source_packages[*]} ${header_libraries[*]}" unpack_sources

@@ -1,4 +1,4 @@
-# SBOMs, archives and wheels for Windows and macOS. Sourced by commands.
+# SBOMs, archives and wheels for Windows and macOS, and the wheel for Linux on ARM. Sourced by commands.
 . tools/dev/shared/cross.sh
 . tools/dev/shared/wheel.sh
 
@@ -24,8 +24,9 @@ cross_archive() { "$python" tools/release/archive.py "$1" "build/$1" build/packa
 
 # cross_wheel <preset>: an abi3 wheel in build/wheel/cross, compiled against conda-forge's Python for that platform.
 cross_wheel() {
-  local tag platform
+  local tag platform toolchain=cross/$1
   case $1 in
+    arm) tag=linux_aarch64 platform=(linux-aarch64 --no-deps) toolchain=aarch64 ;;
     windows) tag=win_amd64 platform=(win-64) ;;
     macos-arm64) tag=macosx_13_0_arm64 platform=(osx-arm64 --no-deps) ;;
     macos-x86_64) tag=macosx_13_0_x86_64 platform=(osx-64 --no-deps) ;;
@@ -34,8 +35,20 @@ cross_wheel() {
   from_conda "build/wheel/python-$1" python=3.12 --platform "${platform[@]}"
   rm -f build/wheel/cross/*-"$tag".whl
   with_wheel_tools "$python" -m build --wheel --no-isolation --skip-dependency-check --outdir build/wheel/cross \
-    -Cbuild-dir="build/wheel/$1" -Cwheel.tags="cp312-abi3-$tag" -Ccmake.source-dir=python/cross -Ccmake.toolchain-file="$PWD/cmake/cross/$1.cmake"
+    -Cbuild-dir="build/wheel/$1" -Cwheel.tags="cp312-abi3-$tag" -Ccmake.source-dir=python/cross -Ccmake.toolchain-file="$PWD/cmake/$toolchain.cmake"
   ls build/wheel/cross/*-"$tag".whl
+}
+
+arm_wheel() {
+  if [ -z "${VARPULIS_CROSS_BUILT:-}" ]; then
+    cross_console
+    ./dev arm --build
+  fi
+  rm -f build/wheel/cross/*_aarch64.whl
+  cross_wheel arm >/dev/null
+  manylinux_wheel build/wheel/cross/*-linux_aarch64.whl build/wheel/cross --sysroot build/sysroot
+  rm build/wheel/cross/*-linux_aarch64.whl
+  ls build/wheel/cross/*_aarch64.whl
 }
 
 # Installs the Windows wheel into a virtual environment under Wine, and tests it there.

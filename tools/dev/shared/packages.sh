@@ -34,7 +34,7 @@ packages_of() {
     lint) echo git python3 "clang-format-$clang" ;;
     wheel) echo python3 python3-dev python3-pip python3-venv ;;
     docs) echo python3 python3-pip ;;
-    package) echo dpkg-dev file ;;
+    package) echo dpkg-dev file python3 ;;
     release) echo git openssl python3 ;;
     arm) echo g++-aarch64-linux-gnu qemu-user python3 ;;  # its libraries are not installed: sysroot.sh
     cross) echo dpkg-dev make perl python3 python3-pip python3-six tcl tzdata unicode-data ;;  # to prepare the sources in cross.sh

@@ -14,7 +14,7 @@ sign() {
 export_commit() {
   [ "$(uname -m)" = x86_64 ] || fail "releases must be built on x86-64, which also cross-compiles for ARM"
   require release
-  grep -qsx VERSION_CODENAME=bookworm /etc/os-release || fail "releases for Windows and macOS must be built on Debian 12. Hint: use a debian:12 container"
+  is_debian_12 || fail "releases for Windows and macOS must be built on Debian 12. Hint: use a debian:12 container"
   command -v micromamba >/dev/null || fail "micromamba is not installed, and the wheels need Python from conda-forge. Hint: install micromamba"
   git diff --quiet HEAD || fail "cannot release with uncommitted changes. Hint: commit or stash them"
   rm -rf "$1"
@@ -39,7 +39,6 @@ cross_release() (
   export CCACHE_DIR XDG_CACHE_HOME=$PWD/build/cache VARPULIS_COMMIT=$1 VARPULIS_CONSOLE_BUILT=1
   ./dev package --cross
   VARPULIS_CROSS_BUILT=1 ./dev wheel --cross
-  mv build/wheel/cross/*.whl build/package/
 )
 
 # finish_release <folder with SHA256SUMS> <key> <URL>: adds the manifests of Homebrew and Scoop, and the signature.
@@ -67,7 +66,11 @@ make_release() (
     [[ $archive != *-aarch64.tar.gz ]] || parts=(build/arm --engines build/engines-arm64 --sysroot build/sysroot)
     python3 tools/release/sbom.py "${parts[0]}" "${archive%.tar.gz}.cdx.json" "${parts[@]:1}" --console build/console --commit "$commit" --time "$SOURCE_DATE_EPOCH"
   done
+  VARPULIS_RELEASE_BUILD=$PWD/build/release ./dev wheel
+  VARPULIS_CROSS_BUILT=1 ./dev wheel --arm
+  ./dev wheel --sdist
   cross_release "$commit"
+  mv build/wheel/{dist,cross}/* build/package/
   (cd build/package && sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .)
   rm -rf "$result"
   mv build/package "$result"

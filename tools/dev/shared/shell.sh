@@ -17,6 +17,9 @@ unset PYTHONDONTWRITEBYTECODE
 say() { printf '%s\n' "$*" >&2; }
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
 
+# Releases are built there, and its builds also run on older systems (cmake/baseline.cmake).
+is_debian_12() { grep -qsx VERSION_CODENAME=bookworm /etc/os-release; }
+
 # require <set>...: installs what is missing from these sets of packages (packages.sh).
 require() {
   . tools/dev/shared/packages.sh

@@ -54,7 +54,9 @@ stage_python() {
   newest=$(python_of_version 3.14)
   ./dev wheel "$oldest" "$stable"
   ./dev wheel --sdist
-  "$python" python/tests/installation.py "$oldest" "$newest" -v
+  kafka_server
+  baseline_system
+  "$python" tests/integration/run.py python/tests/installation.py "$oldest" "$newest" -v
 }
 
 stage_sensitivity() {
@@ -114,6 +116,7 @@ stage_upgrade() { run_trials cluster_upgrade; }
 
 stage_containers() {
   ./dev package
+  ./dev package --try
   VARPULIS_PACKAGES_BUILT=1 run_trials image compose chart chart_operations kubernetes
 }
 
@@ -122,6 +125,7 @@ stage_from_source() { run_trials from_source; }
 stage_arm() {
   ./dev arm
   ./dev package --arm
+  VARPULIS_CROSS_BUILT=1 ./dev wheel --arm
   run_trials image
 }
 

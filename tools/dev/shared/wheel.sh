@@ -31,6 +31,18 @@ plain_wheel() {
     -Cbuild-dir='build/wheel/{cache_tag}' -Ccmake.define.VARPULIS_BUILD="$release_build"
 }
 
+# manylinux_wheel <wheel> <directory> [option...]
+manylinux_wheel() {
+  ! is_debian_12 || set -- "$@" --baseline
+  with_wheel_tools "$python" tools/release/manylinux.py "$@"
+}
+
+# The oldest supported runtime, and the versions of the client libraries that come with it.
+baseline_system() {
+  from_conda build/baseline sysroot_linux-64=2.34 libstdcxx-ng=11.2 libgcc-ng=11.2 expat=2.4 libzlib=1.2.11
+  from_conda build/baseline-clients librdkafka=1.8 'libcurl<7.85'
+}
+
 # Installs the package and the frame libraries for the tests and benchmarks.
 python_package() {
   require wheel
