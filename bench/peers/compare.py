@@ -11,14 +11,13 @@ import re
 import statistics
 import subprocess
 import sys
-import time
 
 from engines import PEERS, ROOT, Engine, Failure, Player, ours, start
+from host_load import HostLoad
 from page import write_page
-from workloads import WORKLOADS, Workload
+from timing import measure
 
-WARM_UP = 2.5       # seconds before turns count: virtual machines compile meanwhile
-SECONDS_EACH = 6.0  # an engine that is slow gets fewer turns
+from workloads import WORKLOADS, Workload
 
 
 @dataclasses.dataclass
@@ -36,6 +35,10 @@ class Row:
     ours_best: float
     peer_best: float | None
     peer_outputs: int | None
+    peer_warm_up: list[float] = dataclasses.field(default_factory=list)  # events per second of each run
+    peer_runs: list[float] = dataclasses.field(default_factory=list)
+    peer_warm_up_seconds: float = 0
+    peer_converged: bool = False
 
 
 def rate(times: list[float]) -> float:
@@ -44,24 +47,6 @@ def rate(times: list[float]) -> float:
 
 def best(times: list[float]) -> float:
     return round(1e9 / min(times))
-
-
-def play(players: list[Player], repeat: int) -> list[list[float]]:
-    """Turns, one after the other, so that what the machine does meanwhile concerns all. Returns the times of each."""
-    lasts, times = [], []
-    for player in players:
-        begin, turns, taken = time.monotonic(), 0, 0.0
-        while turns == 0 or time.monotonic() - begin < WARM_UP:
-            taken = player.turn()
-            turns += 1
-        lasts.append((time.monotonic() - begin) / turns)
-        # Who takes that long is warm behind the first pass, and has had its turn.
-        times.append([taken] if lasts[-1] > SECONDS_EACH else [])
-    for _ in range(repeat):
-        for player, last, taken_by in zip(players, lasts, times, strict=True):
-            if len(taken_by) * last < SECONDS_EACH:
-                taken_by.append(player.turn())
-    return times
 
 
 def compare(workload: Workload, engines: list[Engine], repeat: int, events: int) -> list[Row]:
@@ -76,18 +61,28 @@ def compare(workload: Workload, engines: list[Engine], repeat: int, events: int)
                 print(f"{workload.name}: {failure}", file=sys.stderr)
         if len({player.hash for player in players}) > 1:
             raise Failure(f"{workload.name}: the engines did not get the same events: {[(player.engine.name, player.hash) for player in players]}")
-        times = play(players, repeat)
+        timings = measure(players, repeat)
     finally:
         for player in players:
             player.close()
-    us, ours_times = players[0], times[0]
+    if timings[0].failure:
+        raise timings[0].failure
+    us, ours_times = players[0], timings[0].measured
     mine = rate(ours_times)
     rows = []
-    for them, theirs in zip(players[1:], times[1:], strict=True):
+    for them, timing in zip(players[1:], timings[1:], strict=True):
+        if timing.failure:
+            print(f"{workload.name}: {timing.failure}", file=sys.stderr)
+            continue
+        theirs = timing.measured
+        fastest = best(timing.warm_up + theirs)
+        peer = fastest if workload.state_grows else rate(theirs)
         exact = them.outputs == us.outputs and math.isclose(them.sum, us.sum, rel_tol=1e-9)
-        rows.append(Row(workload.name, workload.title, mine, rate(theirs), them.engine.name, round(mine / rate(theirs), 2), workload.must, us.outputs, exact,
-                        best(ours_times), best(theirs), them.outputs))
-    return rows or [Row(workload.name, workload.title, mine, None, None, None, workload.must, us.outputs, None, best(ours_times), None, None)]
+        rows.append(Row(workload.name, workload.title, mine, peer, them.engine.name, round(mine / peer, 2), workload.must, us.outputs, exact,
+                        best(timings[0].warm_up + ours_times), fastest, them.outputs,
+                        peer_warm_up=[rate([each]) for each in timing.warm_up], peer_runs=[rate([each]) for each in theirs],
+                        peer_warm_up_seconds=round(timing.warm_up_seconds, 1), peer_converged=timing.converged))
+    return rows or [Row(workload.name, workload.title, mine, None, None, None, workload.must, us.outputs, None, best(timings[0].warm_up + ours_times), None, None)]
 
 
 def machine() -> str:
@@ -118,7 +113,10 @@ def main() -> None:
     here = {"machine": machine(), "commit": commit()}  # before the results change the tree
     rows: list[Row] = []
     failures: list[str] = []
+    loads: dict[str, float] = {}
+    unfinished: dict[str, list[str]] = {}
     for workload in chosen:
+        load = HostLoad()
         engines = [us, *(each for each in PEERS if each.has(workload))]
         try:
             found = compare(workload, engines, options.repeat, options.events or workload.events)
@@ -127,11 +125,14 @@ def main() -> None:
             print(failures[-1], file=sys.stderr)
             continue
         rows += found
+        loads[workload.name] = load.share()
+        if missing := {each.name for each in engines[1:]} - {row.peer_name for row in found}:
+            unfinished[workload.name] = sorted(missing)
         for row in found:
             beside = f"{row.peer_name} {row.peer / 1e6:.3g} M, {row.ratio:.3g} times as fast" if row.peer and row.ratio else "nobody beside us"
             print(f"{row.name}: {row.ours / 1e6:.3g} M events/s, {beside}{'' if row.exact is not False else ', other results'}", file=sys.stderr)
         # Whoever stops it has what was measured until then.
-        save({**here, "workloads": [dataclasses.asdict(row) for row in rows]}, options.out)
+        save({**here, "other_load": loads, "unfinished": unfinished, "workloads": [dataclasses.asdict(row) for row in rows]}, options.out)
     if failures:
         sys.exit("\n".join(failures))
 

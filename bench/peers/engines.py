@@ -34,7 +34,9 @@ def ours(build: pathlib.Path) -> Engine:
 def peer(name: str, folder: str, language: str, reads_json: bool = True) -> Engine:
     jars = BUILD / folder
     # The young generation holds what a turn makes, so that little is collected meanwhile.
-    java = ("java", "-Xmx4g", "-Xmn2g", "-XX:+UseParallelGC", "-cp", f"{BUILD}/classes:{jars}/*")
+    # The heap is touched in advance, because page faults would count as time of the engine.
+    java = ("java", "-Xms3g", "-Xmx8g", "-Xmn2g", "-XX:+AlwaysPreTouch", "-XX:+UseTransparentHugePages", "-XX:+UseParallelGC",
+            "-cp", f"{BUILD}/classes:{jars}/*")
     engine = f"{folder.capitalize()}Peer"
     return Engine(name, language, (*java, "Turns", engine), (*java, "JsonTurns", engine) if reads_json else (), jars.is_dir() and (BUILD / "classes").is_dir())
 

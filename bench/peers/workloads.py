@@ -18,6 +18,7 @@ class Workload:
     must: float | None = None  # so many times as fast as the fastest of the others we want to be at least
     rules: int = 1   # lines with a $ stand for so many
     reads_file: bool = False  # from the command line, JSON Lines in and out
+    state_grows: bool = False  # with each run of a JVM engine, so a median would penalize its warm-up
     note: str = ""
 
 
@@ -38,7 +39,8 @@ WORKLOADS = [
     Workload("W9", "trend counts for ten rules, bursts of 20", "trends", "bursts", "n", variety=10, rules=10),
     Workload("W10", "completion forecast at each event", "forecast", "keyed_turns", "p"),
     Workload("W11a", "sum of every four events of each of a million keys", "sum_by_key", "quotes", "total", variety=1_000_000, events=2_000_000, must=15),
-    Workload("W11b", "A, B, C of each of a million keys", "steps_by_key", "keyed_turns", "last", variety=1_000_000, events=500_000, must=15),
+    Workload("W11b", "A, B, C of each of a million keys", "steps_by_key", "keyed_turns", "last", variety=1_000_000, events=500_000, must=15, state_grows=True,
+             note="Partial matches never expire, so the JVM engines accumulate them from run to run. Their figure is therefore the best run, not the median."),
     Workload("W12", "A, B, C of each of 1,000 keys, one event in ten late", "late_steps", "late_keyed_turns", "last", variety=1000, events=500_000),
     Workload("W13a", "1,000 rules: a symbol and a price", "rules", "quotes", "price", variety=5000, events=200_000, rules=1000, must=12),
     Workload("W13c", "1,000 sequences of three of a hundred types", "sequences", "mixed_types", "last", variety=100, events=100_000, rules=1000),
