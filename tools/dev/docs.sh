@@ -1,6 +1,17 @@
-# usage: ./dev docs [--serve [PORT]]
-# build the manual as a static site in build/docs/site and check its links; --serve: then serve it on 127.0.0.1 (default port: 8000)
-[[ $* =~ ^(--serve( [0-9]+)?)?$ ]] || fail "invalid arguments '$*'. Usage: ./dev docs [--serve [PORT]]"
+# usage: ./dev docs [--serve [PORT] | --screenshots]
+# build the manual as a static site in build/docs/site and check its links; --serve: then serve it on 127.0.0.1 (default port: 8000); --screenshots: regenerate its screenshots instead
+[[ $* =~ ^(--serve( [0-9]+)?|--screenshots)?$ ]] || fail "invalid arguments '$*'. Usage: ./dev docs [--serve [PORT] | --screenshots]"
+if [ "${1:-}" = --screenshots ]; then
+  require screenshots
+  ./dev console --build
+  rm -rf build/screenshots
+  VARPULIS_PICTURES=$PWD/build/screenshots npm test --prefix console --silent -- screenshots.spec || fail "could not capture the screenshots"
+  for picture in build/screenshots/*.png; do
+    pngquant --force --strip --nofs --speed 1 --output "docs/guide/pictures/console/${picture##*/}" 128 "$picture"
+  done
+  exit
+fi
+
 . tools/dev/shared/test_tools.sh
 require docs
 site_generator

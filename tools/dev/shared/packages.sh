@@ -34,6 +34,7 @@ packages_of() {
     lint) echo git python3 "clang-format-$clang" ;;
     wheel) echo python3 python3-dev python3-pip python3-venv ;;
     docs) echo python3 python3-pip ;;
+    screenshots) echo pngquant "$(packages_of browser)" ;;
     package) echo dpkg-dev file python3 ;;
     release) echo git openssl python3 ;;
     arm) echo g++-aarch64-linux-gnu qemu-user python3 ;;  # its libraries are not installed: sysroot.sh
