@@ -71,7 +71,7 @@ class MemberLowering {
     const auto alias = scope_.aliases.find(object);
     if (alias != scope_.aliases.end()) {
       if (alias->second.is_absent) return absent_event(analysis_, object, node.object->at);
-      is_event = alias->second.is_event;
+      is_event = alias->second.is_event && !may_be_of_other_source(alias->second, field);
       const Shape& shape = alias->second.shape;
       if (alias->second.is_later) {
         Diagnostic& found =
@@ -132,6 +132,15 @@ class MemberLowering {
                                           node.name.text));
     }
     return {expr::qualified(object, node.name.text, false, std::nullopt, node.null_safe), type};
+  }
+
+  /// An unqualified field of a joined row comes from any source that has it, unless a later operator has computed it.
+  [[nodiscard]] bool may_be_of_other_source(const Alias& alias, const std::string& field) const {
+    const bool is_of_join = !alias.type.empty() && !alias.step;
+    if (!is_of_join || scope_.shape == nullptr || field == "timestamp") return false;
+    return scope_.shape->find(field) == nullptr || std::ranges::any_of(scope_.aliases, [&](const auto& each) {
+             return scope_.shape->find(each.first + "." + field) != nullptr;
+           });
   }
 
   /// Results of joins and patterns hold fields called "a.b" and "a_b".
