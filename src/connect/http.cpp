@@ -57,7 +57,8 @@ catalog::ConnectorDescriptor http_connector() {
                      sink_only("method", ParameterKind::text,
                                "HTTP method: POST, PUT or PATCH for events; GET or POST for lookups. Default: POST "
                                "for events, GET for lookups."),
-                     sink_only("format", ParameterKind::text, format_summary),
+                     sink_only("format", ParameterKind::text,
+                               "Output format: json, json-nested, csv, raw or msgpack. Default: json."),
                      sink_only("batch_size", ParameterKind::integer,
                                "Maximum rows per request, sent as JSON Lines. Default: 1, sent as a JSON object."),
                      setting("headers", ParameterKind::text, "Additional headers, one `Name: value` per line."),

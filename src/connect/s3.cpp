@@ -61,7 +61,7 @@ catalog::ConnectorDescriptor s3_connector() {
                                         "File of trusted CA certificates. Default: the system trust store."))},
       .plain_texts = {"bucket", "prefix", "region", "sheet", "compression", "access_key", "secret_key", "session_token",
                       "timestamp_unit"},
-      .summary = "JSON Lines or CSV objects in Amazon S3 and compatible stores.",
+      .summary = "JSON Lines, CSV, Parquet, Arrow or Avro objects in Amazon S3 and compatible stores.",
       .example = "connector Lake = s3(url: \"http://localhost:9000\", bucket: \"events\")",
       .sources = &sources,
       .sinks = &sinks,
