@@ -130,6 +130,7 @@ void Intake::use(const plan::Plan& plan) {
     splits_->configure(policies);
     expect_tasks(plan);
   }
+  merge_->set_lookahead(policies.empty() ? 0 : policies.front().lookahead);
   stray_guard_.configure(plan.input, false);
   for (const std::unique_ptr<Origin>& origin : origins_) {
     const auto policy = std::ranges::find(policies, origin->connector, &MergePolicy::connector);

@@ -13,6 +13,7 @@ inline constexpr std::string_view guard_line = "\tguard ";
 struct Intake::QueuedBatch final : SplitMerge::Batch {
   /// Orders the rows of a task by time.
   void sort();
+  [[nodiscard]] std::int64_t broker_time() const override { return lines.front().time.ns; }
 
   std::deque<Lines> lines;
   std::shared_ptr<SplitMeter> meter;

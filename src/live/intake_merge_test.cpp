@@ -124,6 +124,46 @@ TEST(LiveMerge, recovery_repeats_the_order_despite_ties_races_expired_waits_and_
   }
 }
 
+constexpr const char* correlation_rules = R"(
+connector S0 = splits()
+stream In = A.from(S0) .emit(v: v)
+stream Burst = A .correlate("count", within: 20s, per: k, keep: [k]) .where(metric > 1000) .emit(k: k)
+)";
+
+TEST(LiveMerge, keeps_the_order_of_correct_clocks_beside_wrong_ones_in_a_copied_log) {
+  constexpr std::int64_t events = 1500, hour_ms = 3'600'000;
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    Random random(seed);
+    SplitPipeline pipeline(correlation_rules, 1, seed);
+    const std::size_t partitions = 2 + random.below(5);
+    pipeline.brokers[0].partitions.resize(partitions);
+    const std::int64_t skews[] = {random.one_in(2) ? 6 * hour_ms : hour_ms / 2, -8 * hour_ms};
+    std::vector<std::int64_t> correct;
+    for (std::int64_t i = 0; i < events; ++i) {
+      if (random.one_in(5) && i < events - 100) {
+        pipeline.publish(0, {.ms = i * 1000 + skews[random.below(2)], .key = 1, .value = -1});
+      } else {
+        pipeline.publish(0, {.ms = i * 1000, .value = i}, random.below(partitions));
+        correct.push_back(i);
+      }
+    }
+    std::vector<std::string> before_crashes;
+    for (int crashes = 0; crashes < 4; ++crashes) {
+      pipeline.steps(static_cast<int>(random.below(50)));
+      before_crashes.push_back(pipeline.outputs.file);
+      pipeline.crash();
+    }
+    pipeline.process(events);
+    const std::string& output = pipeline.outputs.file;
+    std::vector<std::int64_t> processed;
+    for (std::size_t at = 0; (at = output.find("v: ", at)) != std::string::npos; ++at) {
+      if (const std::int64_t value = std::stoll(output.substr(at + 3, 8)); value >= 0) processed.push_back(value);
+    }
+    ASSERT_EQ(processed, correct) << "seed " << seed;
+    for (const std::string& written : before_crashes) ASSERT_TRUE(output.starts_with(written)) << "seed " << seed;
+  }
+}
+
 constexpr const char* unanswered_rules = R"(
 connector S0 = splits()
 connector S1 = splits(max_wait: 1m)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "catalog/correlation.h"
 #include "data/text.h"
 #include "live/route_plan.h"
 
@@ -11,13 +12,27 @@ namespace {
 
 using ConnectorNames = std::set<std::string_view>;
 
-bool depends_on_order(const plan::Stage& stage) {
+bool is_order_dependent(const catalog::BoundOperator& op) {
   // These cannot always be sharded, but their results do not depend on other events.
   static constexpr std::string_view independent[] = {"enrich", "on_error", "partition_by", "tap"};
-  return stage.settings.event_time || std::ranges::any_of(stage.operators, [](const catalog::BoundOperator& each) {
-           if (each.spec->needs_order() || each.spec->needs_time()) return true;
-           return each.spec->state_scope().rows != catalog::StateScope::Rows::none &&
-                  std::ranges::count(independent, each.name) == 0;
+  if (op.spec->needs_order() || op.spec->needs_time()) return true;
+  return op.spec->state_scope().rows != catalog::StateScope::Rows::none &&
+         std::ranges::count(independent, op.name) == 0;
+}
+
+bool depends_on_order(const plan::Stage& stage) {
+  return stage.settings.event_time || std::ranges::any_of(stage.operators, is_order_dependent);
+}
+
+/// A correlation keeps a time for each group. In other rules, an early event would pass the deadlines of all keys.
+bool tolerates_early_events(const plan::Plan& plan) {
+  const auto is_route = [](const auto& each) { return each.type == route_type; };
+  if (std::ranges::any_of(plan.sources, is_route) || std::ranges::any_of(plan.sinks, is_route)) return false;
+  return plan.timers.empty() && std::ranges::none_of(plan.stages, [](const plan::Stage& stage) {
+           return stage.settings.event_time ||
+                  std::ranges::any_of(stage.operators, [](const catalog::BoundOperator& each) {
+                    return each.name != catalog::correlate_name && is_order_dependent(each);
+                  });
          });
 }
 
@@ -93,6 +108,9 @@ std::vector<MergePolicy> merge_policies(const plan::Plan& plan) {
     }
   }
   for (const ConnectorNames& names : inputs) unite_groups(policies, names);
+  if (!inputs.empty() && tolerates_early_events(plan)) {
+    for (MergePolicy& policy : policies) policy.lookahead = 100;
+  }
   return policies;
 }
 

@@ -14,6 +14,7 @@ struct MergePolicy {
   bool is_needed = false;  // it may feed an order-dependent rule, so its outage holds its group
   std::uint64_t group = 0;
   std::int64_t wait_max = 300 * ns_per_s;
+  std::size_t lookahead = 0;  // for SplitMerge::set_lookahead(); the same for all connectors
 };
 
 /// One for each connector, in the order of their first `.from`.

@@ -13,10 +13,12 @@ void SplitMerge::wait_for(WaitList list) {
   }
   groups_.assign(list_.connectors.size() + fixed_groups, {});
   empty_awaited_ = empty_behind_ = 0;
+  if (lookahead_ == 0) suspects_.clear();
   for (auto& [key, queue] : queues_) {
     queue.group = group_of(key);
-    if (queue.batches.empty()) count_empty(queue, 1);
-    else add_head(queue);
+    if (queue.events <= lookahead_) count_empty(queue, 1);
+    if (!queue.batches.empty()) add_head(queue);
+    examine_head(queue);
   }
 }
 
@@ -45,17 +47,19 @@ void SplitMerge::push(std::unique_ptr<Batch> batch) {
   queue.group = group_of(batch->split);
   queue.batches.push_back(std::move(batch));
   ++batch_count_;
-  if (queue.batches.size() > 1) return;
-  count_empty(queue, -1);
-  add_head(queue);
+  set_size(queue, queue.events + queue.batches.back()->left());
+  if (queue.batches.size() == 1) add_head(queue);
 }
 
 SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
   if (is_suspended_) return {};
+  if (const Queue* const fast = suspects_.empty() ? nullptr : fast_queue())
+    return {.batch = fast->batches.front().get(), .count = 1, .group = fast->group, .is_fast = true};
+  if (lookahead_ > 0) count_max = 1;  // each head is examined
   Head first{.time = INT64_MAX, .serial = UINT64_MAX}, second = first;
   for (std::size_t i = 0; i < groups_.size(); ++i) {
     const Group& group = groups_[i];
-    if (i != unlisted_group && (empty_behind_ > 0 || group.empty_unreachable > 0)) continue;
+    if (is_held(i)) continue;
     if (group.heads.empty() || group.heads.front().time > time_limit(i) || (i == sorted_group && is_waiting()))
       continue;
     // The two earliest heads of a heap are among its root and the root's children.
@@ -75,17 +79,34 @@ SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
 
 void SplitMerge::pop(const Run& run, std::size_t count) {
   std::vector<Head>& heads = groups_[run.group].heads;
+  if (run.is_fast) {
+    const auto head = std::ranges::find(heads, run.batch->serial, &Head::serial);
+    *head = {.time = INT64_MIN, .serial = 0, .queue = head->queue};
+    std::push_heap(heads.begin(), head + 1, std::greater<>());  // lifts it to the top
+  }
   Queue& queue = *heads.front().queue;
   run.batch->next += count;
-  if (run.batch->left() > 0) return replace_top(heads, head_of(queue));
-  const SplitKey split = std::move(run.batch->split);
-  queue.batches.pop_front();
-  --batch_count_;
+  std::unique_ptr<Batch> finished;
+  if (run.batch->left() == 0) {
+    finished = std::move(queue.batches.front());
+    queue.batches.pop_front();
+    --batch_count_;
+  }
+  set_size(queue, queue.events - count);
   if (!queue.batches.empty()) return replace_top(heads, head_of(queue));
   std::pop_heap(heads.begin(), heads.end(), std::greater<>());
   heads.pop_back();
-  if (queue.awaited != nullptr) count_empty(queue, 1);
-  else queues_.erase(split);
+  if (queue.awaited == nullptr) queues_.erase(run.batch->split);
+}
+
+void SplitMerge::set_size(Queue& queue, std::size_t events) {
+  const bool was_empty = std::exchange(queue.events, events) <= lookahead_;
+  if (was_empty != (events <= lookahead_)) count_empty(queue, was_empty ? -1 : 1);
+  examine_head(queue);
+}
+
+bool SplitMerge::is_held(std::size_t group) const {
+  return group != unlisted_group && (empty_behind_ > 0 || groups_[group].empty_unreachable > 0);
 }
 
 bool SplitMerge::is_drained() const {

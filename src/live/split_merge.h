@@ -22,6 +22,8 @@ class SplitMerge {
   struct Batch {
     virtual ~Batch() = default;
     [[nodiscard]] std::size_t left() const { return times.size() - next; }
+    /// When the next event reached its broker, or else the pipeline.
+    [[nodiscard]] virtual std::int64_t broker_time() const { return INT64_MAX; }
 
     SplitKey split;
     std::vector<std::int64_t> times;
@@ -33,8 +35,12 @@ class SplitMerge {
     Batch* batch = nullptr;  // null: nothing can be released
     std::size_t count = 0;
     std::size_t group = 0;
+    bool is_fast = false;  // one event of a fast clock, which would hold up its split
   };
 
+  /// Compares each head with this many events behind it, to release those of fast clocks at once. An awaited split
+  /// then counts as empty until it has them.
+  void set_lookahead(std::size_t events);
   void wait_for(WaitList list);
   [[nodiscard]] const WaitList& wait_list() const { return list_; }
   [[nodiscard]] SplitKey split_of(std::string_view connector, std::string_view part) const;
@@ -65,9 +71,12 @@ class SplitMerge {
   [[nodiscard]] std::vector<const Batch*> batches() const;
 
  private:
+  /// A head is fast while the other splits are before this time. The serial of its batch makes the key unique.
+  using Suspicion = std::pair<double, std::uint64_t>;
   struct Queue {
     std::list<std::unique_ptr<Batch>> batches;
-    std::size_t group = 0;
+    std::size_t events = 0, group = 0;
+    std::optional<Suspicion> suspicion;        // its key in suspects_
     const WaitList::Split* awaited = nullptr;  // in list_
   };
   struct Head {
@@ -91,6 +100,11 @@ class SplitMerge {
   [[nodiscard]] std::int64_t time_limit(std::size_t group) const;
   void add_head(Queue& queue);
   void count_empty(const Queue& queue, int change);
+  void set_size(Queue& queue, std::size_t events);
+  [[nodiscard]] bool is_held(std::size_t group) const;
+  void examine_head(Queue& queue);
+  /// The queue whose head has a fast clock, or null. Requires a suspect.
+  [[nodiscard]] Queue* fast_queue() const;
 
   WaitList list_;
   std::map<SplitKey, Queue> queues_;  // awaited or not empty
@@ -99,6 +113,9 @@ class SplitMerge {
   bool is_suspended_ = false;
   std::size_t batch_count_ = 0;
   std::uint64_t serials_ = 0;
+  std::size_t lookahead_ = 0;
+  std::map<Suspicion, Queue*> suspects_;  // their heads are far ahead of the events behind them
+  mutable std::vector<double> times_;     // scratch space
 };
 
 }  // namespace varpulis::live

@@ -105,7 +105,7 @@ bool SplitTracker::is_paused(std::size_t source, std::string_view split) {
   own.can_pause = true;
   Split& asked = split_named(own, split);
   drop_drained(own.closed);
-  const bool is_ahead = own.closed.size() >= closed_splits_max && asked.meter->bytes() > 0;
+  const bool is_ahead = own.closed.size() >= closed_splits_max && !asked.meter->is_starved(own.policy.lookahead);
   asked.is_paused = own.policy.is_merged && (is_ahead || (is_full(own, asked) && !own.may_exceed_share));
   if (!asked.is_paused) return false;
   own.has_paused = true;
@@ -161,11 +161,11 @@ std::size_t SplitTracker::merged_splits() const {
   return count;
 }
 
-/// An empty split is never full, so the merge cannot wait for one that it has paused.
+/// A starved split is never full, so the merge cannot wait for one that it has paused.
 bool SplitTracker::is_full(const Source& source, const Split& split) const {
   const std::size_t splits = merged_splits();
   return splits > 1 && split.meter->bytes() > budget_bytes_ / splits &&
-         (!source.is_task() || is_ahead_of_lagging_input(source));
+         !split.meter->is_starved(source.policy.lookahead) && (!source.is_task() || is_ahead_of_lagging_input(source));
 }
 
 std::vector<WaitList::Split> SplitTracker::awaited_splits(const Source& source) {
@@ -252,7 +252,8 @@ void SplitTracker::review_waits(Source& source, std::int64_t elapsed, std::vecto
   if (source.is_unreachable || source.is_unknown)
     return extend(source.wait, {}, source.is_unreachable ? SplitState::unreachable : SplitState::behind);
   for (auto& [name, split] : source.splits) {
-    if (split.state == SplitState::unreachable || (split.state == SplitState::behind && split.meter->bytes() == 0))
+    if (split.state == SplitState::unreachable ||
+        (split.state == SplitState::behind && split.meter->is_starved(source.policy.lookahead)))
       extend(split.wait, name, split.state);
   }
 }

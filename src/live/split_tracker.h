@@ -16,11 +16,12 @@ namespace varpulis::live {
 struct SplitMeter {
   std::atomic<std::size_t> arriving_bytes = 0;  // on their way through the journal
   std::atomic<std::size_t> queued_bytes = 0;    // in the merge
-  // Only for the reading thread.
-  std::uint64_t queued = 0;
-  std::optional<std::int64_t> event_time;
+  std::atomic<std::uint64_t> queued = 0;
+  std::optional<std::int64_t> event_time;  // only for the reading thread
 
   [[nodiscard]] std::size_t bytes() const { return arriving_bytes + queued_bytes; }
+  /// Whether the merge needs more input before it can release an event of this split.
+  [[nodiscard]] bool is_starved(std::size_t lookahead) const { return arriving_bytes == 0 && queued <= lookahead; }
 };
 
 /// Not thread-safe. A source is an index into the policies, and times are those of Clock::now().

@@ -127,11 +127,12 @@ class Backlog(Program):
         self.check(self.prepare(users, lambda event: users.index(event.items["User"]) % len(USERS), is_copied=True))
 
     def test_wrong_clocks_in_a_copied_log_whose_groups_span_partitions(self):
-        # Fails until the merge can recognize a fast clock without the broker's times.
         self.check(self.prepare([*USERS, *SKEWS], spread, is_copied=True))
 
     def test_a_fast_clock_that_delays_a_partition_of_a_copied_log_is_reported(self):
         self.prepare([*USERS, *SKEWS], spread, is_copied=True)
+        # The merge releases no event early for a program with a pattern.
+        self.path("rules/pattern.vpl", "stream Pair = SigmaEvent where EventID == 2 -> SigmaEvent .within(1s) .emit(found: true)")
         self.begin()
         wait_until(lambda: "missed a deadline in `SigmaBurst`, so results may be missing" in self.log(), "the warning")
 
