@@ -18,8 +18,8 @@ target_include_directories(varpulis_small_headers PRIVATE ${PROJECT_SOURCE_DIR}/
 target_precompile_headers(varpulis_small_headers PRIVATE <precompiled.h> <catalog/catalog.h> <codec/reader.h> <engine/compile.h> <engine/engine.h>)
 target_compile_options(varpulis_small_headers PRIVATE ${small_options})
 
-# Not server, hosting or cluster: with -Os, an event sent over HTTP or a WebSocket costs up to a third more.
-foreach(folder IN ITEMS app options node api_client detect replay workloads interactive mcp lsp report whynot compare chaos verify scenario coverage mutate letters identity tenancy telemetry sim)
+# Not hosting, or the event paths of server and cluster: with -Os, an event sent over HTTP or a WebSocket costs up to a third more.
+foreach(folder IN ITEMS server_control cluster_control app options node api_client detect replay workloads interactive mcp lsp report whynot compare chaos verify scenario coverage mutate letters identity tenancy telemetry sim)
   if(TARGET varpulis_${folder})
     target_compile_options(varpulis_${folder} PRIVATE ${small_options})
     target_precompile_headers(varpulis_${folder} REUSE_FROM varpulis_small_headers)

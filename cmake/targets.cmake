@@ -18,14 +18,15 @@ function(varpulis_left_out variable)
   set(${variable} ${left_out} PARENT_SCOPE)
 endfunction()
 
-# varpulis_library(<folder> DEPS <folder>...  LINKS <library>...  TEST_DEPS <folder>... APART <file>... WITHOUT <file>... TOGETHER <regex>...)
+# varpulis_library(<folder> DEPS <folder>...  LINKS <library>...  TEST_DEPS <folder>... APART <file>... WITHOUT <file>... TOGETHER <regex>... EVENT_PATH <regex>...)
 # One folder is one static library, varpulis_<folder>. What a file becomes follows from its name:
 #   *_test.cpp, testing/*.cpp   the test program varpulis_<folder>_test, which may also use TEST_DEPS
 #   *_fuzzer.cpp, *_bench.cpp   a libFuzzer program, a benchmark of that name
 #   other *.cpp                 the library, but for those of WITHOUT, which are whole paths
 # The subdirectories that match a regex of TOGETHER form their own groups, so that the compiler can inline between their files.
+# With EVENT_PATH, a release compiles only the files whose paths begin with a match for speed, and the others for size (size.cmake).
 function(varpulis_library name)
-  cmake_parse_arguments(ARG "" "" "DEPS;LINKS;TEST_DEPS;APART;WITHOUT;TOGETHER" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "DEPS;LINKS;TEST_DEPS;APART;WITHOUT;TOGETHER;EVENT_PATH" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
   list(REMOVE_ITEM sources ${ARG_WITHOUT})
   if(NOT VARPULIS_CONNECTIONS)
@@ -40,6 +41,16 @@ function(varpulis_library name)
   list(FILTER sources EXCLUDE REGEX "(_test|_fuzzer|_bench)\\.cpp$|/testing/")
 
   set(units "")
+  if(ARG_EVENT_PATH AND VARPULIS_SMALL)
+    list(JOIN ARG_EVENT_PATH "|" event_path)
+    set(control ${sources})
+    list(FILTER control EXCLUDE REGEX "/src/${name}/(${event_path})")
+    list(REMOVE_ITEM sources ${control})
+    varpulis_group(groups ${name}_control FILES ${control} APART ${ARG_APART})
+    add_library(varpulis_${name}_control OBJECT ${groups})
+    target_include_directories(varpulis_${name}_control PRIVATE ${PROJECT_SOURCE_DIR}/src)
+    list(APPEND units $<TARGET_OBJECTS:varpulis_${name}_control>)
+  endif()
   foreach(directories IN LISTS ARG_TOGETHER)
     set(members ${sources})
     list(FILTER members INCLUDE REGEX "/src/${name}/(${directories})/")

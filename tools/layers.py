@@ -54,7 +54,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 LIBRARY = re.compile(r"\bvarpulis_library\s*\(\s*(\w+)([^)]*)\)")
 # A row of the table in ARCHITECTURE.md: | 3 | `codec` | ...
 ROW = re.compile(r"^\| *(\d+) *\| *`(\w+)` *\|", re.MULTILINE)
-KEYWORDS = {"DEPS", "LINKS", "TEST_DEPS", "APART", "WITHOUT", "TOGETHER"}
+KEYWORDS = {"DEPS", "LINKS", "TEST_DEPS", "APART", "WITHOUT", "TOGETHER", "EVENT_PATH"}
 
 Declarations = dict[str, tuple[list[str], list[str], Path]]
 
