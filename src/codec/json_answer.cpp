@@ -1,4 +1,5 @@
 #include "codec/json_answer.h"
+#include "data/json_tree.h"
 
 #include <nlohmann/json.hpp>
 
@@ -45,7 +46,7 @@ data::Value answer_value(const ordered_json& json, int depth) {
 }  // namespace
 
 Result<data::Map> read_answer(std::string_view text) {
-  const ordered_json json = ordered_json::parse(text.begin(), text.end(), nullptr, false);
+  const ordered_json json = data::ordered_json_tree(text);
   if (json.is_discarded())
     return Error(ErrorCode::invalid_data, "the response is not valid JSON; expected a JSON object");
   if (!json.is_object()) return Error(ErrorCode::invalid_data, "the response is not a JSON object");

@@ -1,8 +1,7 @@
 #include "hosting/saved_alerts.h"
+#include "data/json_tree.h"
 
 #include <algorithm>
-
-#include <nlohmann/json.hpp>
 
 namespace varpulis::hosting {
 namespace {
@@ -68,7 +67,7 @@ bool has_valid_json(const Alert& alert) {
   const auto is_object = [](std::string json) {
     // Events may have any encoding.
     std::ranges::replace_if(json, [](char c) { return static_cast<unsigned char>(c) >= 0x80; }, '?');
-    return json.starts_with("{\"") && nlohmann::json::accept(json);
+    return json.starts_with("{\"") && data::is_valid_json(json);
   };
   return is_object(alert.summary) && is_object(alert.details);
 }

@@ -4,9 +4,8 @@
 #include <cmath>
 #include <filesystem>
 
-#include <nlohmann/json.hpp>
-
 #include "base/digits.h"
+#include "data/json_tree.h"
 #include "data/members.h"
 #include "engine/compile.h"
 #include "input/ordering.h"
@@ -41,7 +40,7 @@ Json fields_of(const data::Rows& rows, std::size_t i) {
   const std::uint32_t row = rows.row(i);
   rows.batch->for_each_field(row, [&](std::size_t column) {
     const std::string text = json_text_of(rows.batch->columns[column]->value(row));
-    fields[std::string(rows.batch->schema->name(column))] = Json::parse(text, nullptr, false);
+    fields[std::string(rows.batch->schema->name(column))] = data::ordered_json_tree(text);
   });
   return fields;
 }

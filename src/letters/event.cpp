@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/hinted_message.h"
+#include "data/json_tree.h"
 #include "data/text.h"
 #include "input/reader.h"
 #include "live/input_declarations.h"
@@ -23,7 +24,7 @@ bool is_type_of(const plan::Plan& plan, std::string_view name) {
 }
 
 std::string with_type(const Letter& letter, const plan::Plan& plan) {
-  const nlohmann::json json = nlohmann::json::parse(letter.record, nullptr, false);
+  const nlohmann::json json = data::json_tree(letter.record);
   if (!json.is_object() || json.contains("event_type") || json.contains("_event_type") || json.contains("type") || !is_type_of(plan, letter.source)) return letter.record;
   std::string text = "{\"event_type\": ";
   data::append_json_text(text, letter.source);

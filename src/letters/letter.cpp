@@ -5,6 +5,7 @@
 #include "base/base64.h"
 #include "codec/utf8.h"
 #include "data/fingerprint.h"
+#include "data/json_tree.h"
 #include "data/text.h"
 
 namespace varpulis::letters {
@@ -46,7 +47,7 @@ std::string_view tag_of(std::string_view line) {
 
 Letter letter_of(std::string_view line) {
   Letter letter{.id = id_of(line)};
-  const nlohmann::ordered_json json = nlohmann::ordered_json::parse(line, nullptr, false);
+  const nlohmann::ordered_json json = data::ordered_json_tree(line);
   if (!json.is_object()) {
     letter.cause = "this entry is corrupt because a process exited while writing it";
     letter.record = line;
@@ -81,7 +82,7 @@ std::string way_of(const Letter& letter) {
   if (letter.is_refused()) return fmt::format("to {}", letter.connector);
   if (!letter.from.empty()) {
     std::string way = fmt::format("from {}", letter.input);
-    const nlohmann::ordered_json from = nlohmann::ordered_json::parse(letter.from, nullptr, false);
+    const nlohmann::ordered_json from = data::ordered_json_tree(letter.from);
     for (const auto& [name, value] : from.items()) {
       if (name == "connector" || value.is_structured()) continue;
       way += fmt::format(", {} {}", name.starts_with('_') ? name.substr(1) : name, value.is_string() ? value.get<std::string>() : value.dump());
@@ -102,7 +103,7 @@ std::string to_json(const Letter& letter, std::size_t record_bytes_max) {
   if (letter.line > 0) out += fmt::format(", \"line\": {}, \"offset\": {}", letter.line, letter.offset);
   append_member(out, "error", letter.cause);
   const bool is_whole = letter.record.size() <= record_bytes_max, is_text = codec::is_utf8(letter.record);
-  const bool is_object = is_whole && is_text && letter.record.starts_with('{') && nlohmann::json::accept(letter.record);
+  const bool is_object = is_whole && is_text && letter.record.starts_with('{') && data::is_valid_json(letter.record);
   out += fmt::format(", \"event\": {}", is_object ? letter.record : "null");
   if (is_text) {
     append_member(out, "record", beginning(letter.record, record_bytes_max));

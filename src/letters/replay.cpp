@@ -1,8 +1,7 @@
 #include "letters/replay.h"
+#include "data/json_tree.h"
 
 #include <algorithm>
-
-#include <nlohmann/json.hpp>
 
 namespace varpulis::letters {
 namespace {
@@ -38,7 +37,7 @@ Result<Replayed> replay(const Letters& letters, const Filter& filter, const std:
 }
 
 Result<Letter> mended(Letter letter, std::string_view record) {
-  const bool is_object = nlohmann::json::accept(record) && record[record.find_first_not_of(" \t\r\n")] == '{';
+  const bool is_object = data::is_valid_json(record) && record[record.find_first_not_of(" \t\r\n")] == '{';
   if (letter.is_refused() && !is_object)
     return Error(ErrorCode::invalid_data,
                  fmt::format("the row for connector {} is not a JSON object. Hint: edit the record and resubmit it",

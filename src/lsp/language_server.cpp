@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include <nlohmann/json.hpp>
-
+#include "data/json_tree.h"
 #include "lsp/features.h"
 #include "lsp/findings.h"
 #include "lsp/test_findings.h"
@@ -161,7 +160,7 @@ void LanguageServer::answer(const Json& id, Result<Json> result) {
 void LanguageServer::refuse(const Json& id, int code, std::string_view message) { send_({{"jsonrpc", "2.0"}, {"id", id}, {"error", {{"code", code}, {"message", message}}}}); }
 
 void LanguageServer::take(std::string_view text) {
-  const Json message = Json::parse(text, nullptr, false);
+  const Json message = data::json_tree(text);
   if (message.is_discarded()) return refuse(nullptr, parse_error, "the message is not valid JSON");
   if (!message.is_object() || !message.contains("method") || !message["method"].is_string()) {
     if (message.is_object() && message.contains("id") && !message.contains("result") && !message.contains("error"))

@@ -1,4 +1,5 @@
 #include "lsp/sample_results.h"
+#include "data/json_tree.h"
 
 #include <nlohmann/json.hpp>
 
@@ -26,7 +27,7 @@ SampleResults sample_results(std::string_view lines) {
     const std::string_view line = lines.substr(0, lines.find('\n'));
     lines.remove_prefix(std::min(line.size() + 1, lines.size()));
     if (!line.starts_with('{')) continue;
-    const OrderedJson event = OrderedJson::parse(line, nullptr, false);
+    const OrderedJson event = data::ordered_json_tree(line);
     if (!event.is_object() || !event.contains("event_type") || !event["event_type"].is_string()) continue;
     SampleResult& of = results[event["event_type"].get<std::string>()];
     ++of.count;

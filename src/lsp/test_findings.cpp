@@ -1,6 +1,5 @@
 #include "lsp/test_findings.h"
-
-#include <nlohmann/json.hpp>
+#include "data/json_tree.h"
 
 namespace varpulis::lsp {
 namespace {
@@ -54,8 +53,7 @@ Result<TestFindings> ask_tests(const ProgramView& program, const Host& host, con
     return Error(ErrorCode::invalid_data,
                  "cannot run tests because the program has errors. Hint: fix the errors first");
   const std::string printed = host.run({"test", option, "--format", "json", "--only", program.path, folder});
-  const Json report =
-      Json::parse(printed.substr(std::min(printed.find("{\"passed\""), printed.size())), nullptr, false);
+  const Json report = data::json_tree(printed.substr(std::min(printed.find("{\"passed\""), printed.size())));
   if (!report.is_object()) return Error(ErrorCode::invalid_data, printed);
   if (report.at("passed") == 0 && report.at("failed") == 0) {
     return Error(

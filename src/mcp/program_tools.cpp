@@ -1,9 +1,8 @@
 // Tools that need no server: about programs and events, as texts or in files of this machine.
 #include <filesystem>
 
-#include <nlohmann/json.hpp>
-
 #include "data/epoch_builder.h"
+#include "data/json_tree.h"
 #include "input/ordering.h"
 #include "interactive/event_shapes.h"
 #include "live/input_declarations.h"
@@ -106,7 +105,7 @@ Result<Json> validate(McpServer& server, const Json& arguments) {
   VARPULIS_TRY(const GivenProgram program, GivenProgram::of(arguments));
   const engine::Compilation compilation = program.compile(sema::Purpose::check, server.catalog());
   return Json{{"valid", !compilation.diagnostics.has_errors()},
-              {"diagnostics", Json::parse(vpl::render_json(compilation.diagnostics, compilation.sources))}};
+              {"diagnostics", data::ordered_json_tree(vpl::render_json(compilation.diagnostics, compilation.sources))}};
 }
 
 Result<Json> explain(McpServer& server, const Json& arguments) {

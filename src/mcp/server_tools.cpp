@@ -1,8 +1,7 @@
 // Tools about the programs of a server. Programs are named by their id or name; `pipeline_group` is what older clients call that.
 
-#include <nlohmann/json.hpp>
-
 #include "api_client/pipelines.h"
+#include "data/json_tree.h"
 #include "data/members.h"
 #include "mcp/server.h"
 #include "sema/parser_options.h"
@@ -14,7 +13,7 @@ namespace {
 using api_client::Pipeline;
 using Json = McpTool::Json;
 
-Json json_of(const data::Map& map) { return Json::parse(json_text_of(data::Value::map(map)), nullptr, false); }
+Json json_of(const data::Map& map) { return data::ordered_json_tree(json_text_of(data::Value::map(map))); }
 
 Result<Pipeline> program_named(McpServer& server, const Json& arguments) {
   VARPULIS_TRY(api_client::Client* const remote, server.remote());

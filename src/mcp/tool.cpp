@@ -1,8 +1,7 @@
 #include "mcp/tool.h"
+#include "data/json_tree.h"
 
 #include <algorithm>
-
-#include <nlohmann/json.hpp>
 
 namespace varpulis::mcp {
 namespace {
@@ -52,7 +51,8 @@ Result<Json> checked_arguments(const McpTool& tool, const Json& given, bool uses
     if (value.is_null()) continue;
     Json taken = value;
     // Some assistants write objects as texts.
-    if (known->type == "object" && value.is_string()) taken = Json::parse(value.get_ref<const std::string&>(), nullptr, false);
+    if (known->type == "object" && value.is_string())
+      taken = data::ordered_json_tree(value.get_ref<const std::string&>());
     if (!is_of_type(taken, known->type))
       return wrong(name, fmt::format("must be of type {}, got {}", known->type, value.type_name()));
     arguments[name] = std::move(taken);

@@ -1,4 +1,5 @@
 #include "scenario/configuration.h"
+#include "data/json_tree.h"
 
 #include <nlohmann/json.hpp>
 
@@ -8,7 +9,7 @@ Result<Configuration> parse_configuration(std::string name, std::string_view jso
   const auto wrong = [&](std::string_view message) {
     return Error(ErrorCode::invalid_data, fmt::format("{}: {}", name, message));
   };
-  const nlohmann::json document = nlohmann::json::parse(json, nullptr, false);
+  const nlohmann::json document = data::json_tree(json);
   if (!document.is_object()) return wrong("expected a JSON object like {\"batch_size\": 7}");
   Configuration configuration{.name = name};
   for (const auto& [key, value] : document.items()) {

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "codec/bad_record.h"
+#include "data/json_tree.h"
 
 namespace varpulis::server {
 namespace {
@@ -116,7 +117,7 @@ Result<Body> Body::parse(std::string_view text) {
                              "levels deep",
                              depth_max));
   auto document = std::make_shared<Document>();
-  document->json = nlohmann::json::parse(text, nullptr, false);
+  document->json = data::json_tree(text);
   if (document->json.is_discarded())
     return Error(ErrorCode::invalid_data,
                  "Invalid request body: not valid JSON. Hint: send a JSON object, and "

@@ -5,6 +5,7 @@
 #include "base/code_point.h"
 #include "base/json_text.h"
 #include "base/time.h"
+#include "data/json_tree.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -74,7 +75,7 @@ std::string to_json(const AuditEntry& entry) {
 }
 
 std::optional<AuditEntry> audit_entry_of(std::string_view line) {
-  const nlohmann::json json = nlohmann::json::parse(line, nullptr, false);
+  const nlohmann::json json = data::json_tree(line);
   if (!json.is_object()) return std::nullopt;
   AuditEntry entry;
   std::string timestamp, outcome;

@@ -1,11 +1,10 @@
 
 
-#include <nlohmann/json.hpp>
-
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/interactive/interactive_shell.h"
 #include "apps/varpulis/interactive/line_editor.h"
 #include "base/split.h"
+#include "data/json_tree.h"
 #include "library/run_clock.h"
 #include "os/terminal.h"
 
@@ -48,8 +47,7 @@ int run_json(Session& session, Clock& clock) {
     session.out.write(response.dump(-1, ' ', false, InteractiveSession::Json::error_handler_t::replace) + "\n");
   });
   read_lines(session, clock, work, [&](std::string_view line) {
-    if (line.find_first_not_of(" \t\r") != std::string_view::npos)
-      work.take(InteractiveSession::Json::parse(line, nullptr, false));
+    if (line.find_first_not_of(" \t\r") != std::string_view::npos) work.take(data::ordered_json_tree(line));
   });
   return exit_fine;
 }

@@ -5,6 +5,7 @@
 
 #include "cluster/routes/route_waits.h"
 #include "cluster/transport/json_fields.h"
+#include "data/json_tree.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -72,8 +73,7 @@ std::vector<live::RouteSpec> routes_of_member(const tenancy::Contents& contents,
   const std::string_view member = tenancy::pipeline_of(pipeline);
   for (const auto& group : contents.groups.of(tenant)) {
     if (!member.empty() && group->layout.find(member) != std::string::npos)
-      add_member_routes(nlohmann::json::parse(group->layout, nullptr, false), member, tenancy::task_index(pipeline),
-                        routes);
+      add_member_routes(data::json_tree(group->layout), member, tenancy::task_index(pipeline), routes);
   }
   return routes;
 }
@@ -86,7 +86,7 @@ std::vector<live::RouteSpec> routes_of_member(const tenancy::Directory& director
 }
 
 ReceiversBySender receivers_in(const tenancy::Group& group) {
-  const nlohmann::json layout = nlohmann::json::parse(group.layout, nullptr, false);
+  const nlohmann::json layout = data::json_tree(group.layout);
   std::map<std::string, std::string> ids = member_ids_by_name(layout);
   ReceiversBySender receivers;
   for (const nlohmann::json& each : member_of(layout, "routes")) {

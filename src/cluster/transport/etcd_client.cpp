@@ -9,6 +9,7 @@
 #include "base/base64.h"
 #include "base/json_writer.h"
 #include "cluster/transport/json_fields.h"
+#include "data/json_tree.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -30,7 +31,7 @@ std::int64_t etcd_number(const EtcdJson& object, const char* name) {
 }
 
 Error etcd_refusal(const std::string& url, const HttpPool::Answer& answer) {
-  const EtcdJson body = EtcdJson::parse(answer.body, nullptr, false);
+  const EtcdJson body = data::json_tree(answer.body);
   const EtcdJson& given = member_of(body, "code");
   const std::string words = text_in(body, "message");
   const std::string sentence =
@@ -64,7 +65,7 @@ Error etcd_refusal(const std::string& url, const HttpPool::Answer& answer) {
 
 /// etcd has not executed such a request, so it is safe to repeat.
 bool etcd_wants_login(const HttpPool::Answer& answer) {
-  const EtcdJson body = EtcdJson::parse(answer.body, nullptr, false);
+  const EtcdJson body = data::json_tree(answer.body);
   const std::string words = text_in(body, "message");
   return words.ends_with("user name is empty") || words.ends_with("invalid auth token") ||
          words.ends_with("revision of auth store is old") || words.ends_with("revision in header is old");
@@ -73,7 +74,7 @@ bool etcd_wants_login(const HttpPool::Answer& answer) {
 /// Empty if authentication has been disabled meanwhile.
 Result<Secret> etcd_token(const std::string& url, const Result<HttpPool::Answer>& answer) {
   if (!answer) return Error(ErrorCode::unavailable, "etcd: " + answer.error().message());
-  const EtcdJson body = EtcdJson::parse(answer->body, nullptr, false);
+  const EtcdJson body = data::json_tree(answer->body);
   if (answer->status != 200 && !text_in(body, "message").ends_with("authentication is not enabled"))
     return etcd_refusal(url, *answer);
   return Secret(text_in(body, "token"));
@@ -85,7 +86,7 @@ Error etcd_client_closed() {
 
 Result<EtcdJson> etcd_answer(const Result<std::string>& text) {
   if (!text) return text.error();
-  EtcdJson answer = EtcdJson::parse(*text, nullptr, false);
+  EtcdJson answer = data::json_tree(*text);
   if (etcd_number(member_of(answer, "header"), "revision") > 0) return answer;
   return Error(ErrorCode::unavailable, "invalid response from etcd: no revision. Hint: check the address in --etcd");
 }

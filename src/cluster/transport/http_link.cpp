@@ -5,6 +5,7 @@
 #include "base/base64.h"
 #include "base/hinted_message.h"
 #include "cluster/transport/json_fields.h"
+#include "data/json_tree.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -32,7 +33,7 @@ void HttpLink::send(const Endpoint& worker, std::string_view name, std::string b
         if (answer->status == 200) return done(std::move(answer->body));
         done(Error(ErrorCode::unavailable,
                    with_default_hint(fmt::format("the worker at {} rejected the request ({}): {}", url, answer->status,
-                                                 text_in(Json::parse(answer->body, nullptr, false), "error")),
+                                                 text_in(data::json_tree(answer->body), "error")),
                                      "check that worker's log and `varpulis cluster status`")));
       });
 }
@@ -71,7 +72,7 @@ void HttpUplink::go_past(const std::string& url) {
 template <typename Value>
 Result<Value> HttpUplink::value_in(const Result<std::string>& answer, const char* name) {
   if (!answer) return answer.error();
-  const Json body = Json::parse(*answer, nullptr, false);
+  const Json body = data::json_tree(*answer);
   if (body.is_object() && body.contains("coordinators")) {
     std::vector<std::string> urls;
     for (const Json& each : body["coordinators"]) {
@@ -94,7 +95,7 @@ void HttpUplink::ask(std::string path, std::string body, milliseconds timeout, D
         if (!answer || answer->status == not_leader_status) go_past(url);
         if (!answer) return done(answer.error());
         if (answer->status / 100 == 2) return done(std::move(answer->body));
-        const Json refusal = Json::parse(answer->body, nullptr, false);
+        const Json refusal = data::json_tree(answer->body);
         const std::string word = text_in(refusal, "code"), why = text_in(refusal, "error");
         const int status = answer->status;
         if (word == "worker_not_found") return done(Error(ErrorCode::not_found, why));

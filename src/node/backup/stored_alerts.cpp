@@ -5,6 +5,7 @@
 #include "alerts/alert_transfer.h"
 #include "api_client/path.h"
 #include "cluster/transport/json_fields.h"
+#include "data/json_tree.h"
 
 namespace varpulis::node {
 namespace {
@@ -48,7 +49,7 @@ Result<void> restore_alerts(api_client::Client& coordinator, const transfer::Arc
       return Error(sent.error().code(),
                    "the pipelines are restored, but not all of their alerts and silences: " + sent.error().message());
     }
-    const nlohmann::json response = nlohmann::json::parse(*sent, nullptr, false);
+    const nlohmann::json response = data::json_tree(*sent);
     for (const nlohmann::json& note : cluster::member_of(response, "notes")) {
       if (note.is_string()) notes.push_back(note.get<std::string>());
     }

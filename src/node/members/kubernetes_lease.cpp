@@ -5,6 +5,7 @@
 #include "base/hinted_message.h"
 #include "cluster/transport/http_pool.h"
 #include "codec/json_answer.h"
+#include "data/json_tree.h"
 #include "os/text_file.h"
 
 namespace varpulis::node {
@@ -31,9 +32,7 @@ T lease_field(const Json& object, std::string_view name) {
 }
 
 /// Null if the text is malformed or nested too deeply.
-Json kubernetes_json(std::string_view text) {
-  return codec::read_answer(text) ? Json::parse(text, nullptr, false) : Json();
-}
+Json kubernetes_json(std::string_view text) { return codec::read_answer(text) ? data::json_tree(text) : Json(); }
 
 cluster::Lease::Record lease_record_of(const Json& lease) {
   const Json metadata = lease_field(lease, "metadata"), spec = lease_field(lease, "spec");

@@ -1,13 +1,12 @@
 #include "server/cluster/json_members.h"
 
-#include <nlohmann/json.hpp>
-
+#include "data/json_tree.h"
 #include "server/body.h"
 
 namespace varpulis::server {
 
 Json json_in(std::string_view text) {
-  Json value = is_too_deep(text) ? Json() : Json::parse(text, nullptr, false);
+  Json value = is_too_deep(text) ? Json() : data::json_tree(text);
   return value.is_discarded() ? Json() : std::move(value);
 }
 
