@@ -567,7 +567,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
   std::int64_t closed_until_ = EventTime::min().ns;  // the end of the last window that came out
   EmptyWindows empty_;
   bool is_ranked_;
-  bool by_arrival_;  // keys close together without a watermark: a row is late only if its window has come out
+  bool by_arrival_;         // keys close together without a watermark: a row is late only if its window has come out
   bool has_delayed_input_;  // likewise, and a checkpoint has `closed_until_` as its watermark
   bool per_key_;
   bool folds_;
