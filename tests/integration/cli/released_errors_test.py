@@ -1,6 +1,6 @@
 """EXPECT_ERROR accepts the errors of earlier releases in their wording.   usage: released_errors_test.py PROGRAM
 
-released_errors.jsonl has programs with the complete errors of the named release, from its executable or its scenarios."""
+released_errors.jsonl has programs with the complete errors of the named release, from its compiler or its tests."""
 import io
 import json
 import re
