@@ -1162,6 +1162,8 @@
  "an item of {0} takes `.on(field)` or `.where(condition)`"},
 {"invalid port `{}`, expected an integer from 1 to 65535",
  "`{0}` is no port"},
+{"invalid port, expected an integer from 1 to 65535",
+ "` is no port"},
 {"invalid regular expression: {}",
  "the pattern is not a regular expression: {0}"},
 {"invalid value for `{}` in profile `{}`: expected {}",
