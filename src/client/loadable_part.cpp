@@ -53,8 +53,7 @@ std::string client_library_hint(std::string_view plugin) {
   if (library == std::end(client_libraries)) return {};
   return fmt::format(
       ". Hint: install {} with `apt install {}`{}; if the distribution lacks a suitable version, see \"Plugins\" in "
-      "the "
-      "installation guide",
+      "the installation guide",
       library->name, library->apt_package,
       library->dnf_package.empty() ? "" : fmt::format(" or `dnf install {}`", library->dnf_package));
 }
