@@ -1,5 +1,7 @@
 #include "data/json_tree.h"
 
+#include <nlohmann/json.hpp>
+
 namespace varpulis::data {
 
 nlohmann::json json_tree(std::string_view text) { return nlohmann::json::parse(text, nullptr, false); }

@@ -2,7 +2,7 @@
 // The parser of nlohmann::json, compiled once: each unit that instantiates it takes seconds longer.
 #include <string_view>
 
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 
 namespace varpulis::data {
 

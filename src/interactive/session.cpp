@@ -4,6 +4,8 @@
 #include <cmath>
 #include <filesystem>
 
+#include <nlohmann/json.hpp>
+
 #include "base/digits.h"
 #include "data/json_tree.h"
 #include "data/members.h"

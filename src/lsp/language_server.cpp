@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <nlohmann/json.hpp>
+
 #include "data/json_tree.h"
 #include "lsp/features.h"
 #include "lsp/findings.h"

@@ -1,5 +1,7 @@
-#include "lsp/test_findings.h"
+#include <nlohmann/json.hpp>
+
 #include "data/json_tree.h"
+#include "lsp/test_findings.h"
 
 namespace varpulis::lsp {
 namespace {

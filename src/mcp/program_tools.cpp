@@ -1,6 +1,8 @@
 // Tools that need no server: about programs and events, as texts or in files of this machine.
 #include <filesystem>
 
+#include <nlohmann/json.hpp>
+
 #include "data/epoch_builder.h"
 #include "data/json_tree.h"
 #include "input/ordering.h"

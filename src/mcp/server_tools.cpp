@@ -1,5 +1,7 @@
 // Tools about the programs of a server. Programs are named by their id or name; `pipeline_group` is what older clients call that.
 
+#include <nlohmann/json.hpp>
+
 #include "api_client/pipelines.h"
 #include "data/json_tree.h"
 #include "data/members.h"

@@ -1,5 +1,7 @@
-#include "mcp/tool.h"
+#include <nlohmann/json.hpp>
+
 #include "data/json_tree.h"
+#include "mcp/tool.h"
 
 #include <algorithm>
 

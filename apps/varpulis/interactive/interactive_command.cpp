@@ -1,5 +1,7 @@
 
 
+#include <nlohmann/json.hpp>
+
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/interactive/interactive_shell.h"
 #include "apps/varpulis/interactive/line_editor.h"

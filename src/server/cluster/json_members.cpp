@@ -1,5 +1,7 @@
 #include "server/cluster/json_members.h"
 
+#include <nlohmann/json.hpp>
+
 #include "data/json_tree.h"
 #include "server/body.h"
 
