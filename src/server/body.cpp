@@ -66,6 +66,9 @@ Error wrong_field_type(std::string_view path, Shape::Kind expected, const nlohma
 
 Result<void> check_value(const nlohmann::json& value, const Shape& shape, const std::string& path) {
   if (!is_of_kind(value, shape.kind)) return wrong_field_type(path, shape.kind, value);
+  if (shape.maximum != 0 && value.get<std::uint64_t>() > shape.maximum)
+    return invalid_body_field(path, fmt::format("at most {}", shape.maximum),
+                              fmt::to_string(value.get<std::uint64_t>()));
   if (shape.kind == Shape::Kind::named) {
     const auto named = std::ranges::find(named_shapes(), shape.name, &NamedShape::name);
     VARPULIS_TRY(const Shape meant, Shape::parse(named->text));

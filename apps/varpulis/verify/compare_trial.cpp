@@ -29,11 +29,8 @@ std::string comparison_answer(const compare::Comparison& found, std::size_t list
 }  // namespace
 
 Result<TrialAnswer> try_comparison(const Trial& trial) {
-  constexpr std::int64_t listed_default = 100, listed_max = 1'000;
+  constexpr std::int64_t listed_default = 100;
   VARPULIS_TRY(const std::optional<std::int64_t> limit, trial.body.number_if_given("limit"));
-  if (limit.value_or(0) > listed_max)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("`limit` must be at most {}, got {}", listed_max, limit.value_or(0)));
   VARPULIS_TRY(const std::string old_source, trial.body.text("old_source"));
   const Trial earlier{
       .catalog = trial.catalog, .head = trial.head, .body = trial.body, .source = old_source, .files = trial.files};

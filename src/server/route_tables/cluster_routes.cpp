@@ -107,7 +107,7 @@ constexpr Route cluster_table[] = {
      .summary = "Drain a worker: migrate all its pipelines and assign it no more until it restarts. The request "
                 "returns when the drain completes, "
                 "is blocked, or exceeds `timeout_secs` (default: 300). Draining continues after a timeout.",
-     .takes = "{timeout_secs?: count(86400)}",
+     .takes = "{timeout_secs?: count}",
      .gives =
          R"({worker_id: text, pipelines_migrated: int, status: "drained" | "draining", pipelines_left: [{pipeline_name: text, reason: text, cause?: Cause, moves: bool}]})",
      .handle = &drain_worker,
@@ -131,7 +131,7 @@ constexpr Route cluster_table[] = {
      .summary = "Drain the least loaded workers until `target_workers` remain ready. No workers are started: to scale "
                 "up, follow the instructions "
                 "in `message`.",
-     .takes = "{target_workers: count(1000000)}",
+     .takes = "{target_workers: count}",
      .gives =
          R"({action: "none" | "scale_up" | "scale_down", previous_workers: int, target_workers: int, migrations: int, message: text})",
      .handle = &rescale,
@@ -140,8 +140,7 @@ constexpr Route cluster_table[] = {
      .path = "/api/v1/cluster/workers/register",
      .access = Access::worker,
      .summary = "Register a worker's id and address. Used by workers.",
-     .takes = "{worker_id: text, address: text, api_key?: text, capacity?: {cpu_cores?: count(65536), max_pipelines?: "
-              "count(100000000)}}",
+     .takes = "{worker_id: text, address: text, api_key?: text, capacity?: {cpu_cores?: count, max_pipelines?: count}}",
      .status = 201,
      .gives = R"({worker_id: text, status: "registered", heartbeat_interval_secs: int, welcome: text})",
      .handle = &register_worker,

@@ -181,6 +181,12 @@ class Groups(Program):
         self.assertEqual(cluster.ask("DELETE", own).json, {"torn_down": True})
         self.assertEqual((cluster.pipelines(), refusal(cluster.ask("GET", own))), ({}, (404, "group_not_found")))
 
+    def test_a_drain_with_a_timeout_of_centuries_waits_for_the_migration(self) -> None:
+        cluster = Cluster(self, survives=False)
+        group(cluster, {"name": "hot", "source": HOT})
+        drained = cluster.ask("POST", "workers/w1/drain", {"timeout_secs": 10**10}).json
+        self.assertEqual((drained["pipelines_migrated"], drained["status"]), (1, "drained"))
+
     def test_graph_and_dead_letters_are_those_of_all_its_pipelines(self) -> None:
         cluster = Cluster(self, survives=False)
         made = group(cluster, {"name": "hot", "source": HOT}, {"name": "wet", "source": WET})

@@ -94,13 +94,9 @@ std::string detected_time_field(const codec::EventReader& reader) {
 }  // namespace
 
 Result<TrialAnswer> try_inference(const Trial& trial) {
-  constexpr std::int64_t listed_default = 1'000, listed_max = 100'000;
+  constexpr std::int64_t listed_default = 1'000;
   constexpr std::size_t positions_max = 1024;
   VARPULIS_TRY(const std::optional<std::int64_t> limit, trial.body.number_if_given("limit"));
-  if (limit.value_or(0) > listed_max)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("`limit` must be at most {}, got {}. Hint: use `varpulis infer` for larger samples",
-                             listed_max, limit.value_or(0)));
   TrialBadRecords bad_records;
   VARPULIS_TRY(const codec::ReaderOptions input, inference_input(trial, bad_records));
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_ordered_reader(input));

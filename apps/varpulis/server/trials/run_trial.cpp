@@ -57,11 +57,8 @@ JsonList tried_operators(const engine::Statistics& statistics) {
 }  // namespace
 
 Result<TrialAnswer> try_run(const Trial& trial) {
-  constexpr std::int64_t listed_default = 1'000, listed_max = 10'000;
+  constexpr std::int64_t listed_default = 1'000;
   VARPULIS_TRY(const std::optional<std::int64_t> limit, trial.body.number_if_given("limit"));
-  if (limit.value_or(0) > listed_max)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("`limit` must be at most {}, got {}", listed_max, limit.value_or(0)));
   const engine::Compilation compilation = trial.compile_to_run();
   TriedRun run{.results = TrialResults(static_cast<std::uint64_t>(limit.value_or(listed_default)))};
   Result<void> done = compilation.plan ? check_triable(*compilation.plan) : Result<void>();

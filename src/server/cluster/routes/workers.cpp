@@ -10,6 +10,8 @@ namespace varpulis::server {
 namespace {
 
 constexpr std::uint64_t drain_seconds_default = 300;
+// About 30 years. A much longer timeout would overflow the deadline.
+constexpr std::uint64_t drain_seconds_max = 1'000'000'000;
 constexpr std::int64_t drain_look_interval = 50 * ns_per_ms;
 
 std::vector<cluster::PlacementView> placed_on(const cluster::Coordinator& coordinator, const std::string& machine) {
@@ -148,8 +150,8 @@ void drain_worker(Services& services, const CallPtr& call) {
   const std::string& id = call->parameters.front();
   const cluster::View view = coordinator.machines();
   if (view.machine(id) == nullptr) return refuse_unknown_worker(*call, id);
-  const auto seconds =
-      static_cast<std::int64_t>(count_member(json_in(call->body), "timeout_secs", drain_seconds_default));
+  const auto seconds = static_cast<std::int64_t>(
+      std::min(count_member(json_in(call->body), "timeout_secs", drain_seconds_default), drain_seconds_max));
   coordinator.change(
       tenancy::DrainMachine{.id = id}, [&services, call, before = placed_on(coordinator, id).size(),
                                         end = services.clock.now() + seconds * ns_per_s](const Result<void>& written) {
