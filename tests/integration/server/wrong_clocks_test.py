@@ -7,6 +7,7 @@ import backlog
 from clusters import Cluster
 from connectors import wait_until
 from machines import Machine
+from options import tries
 from program import Program, assert_names, main
 from stored_test import STORED, unpack
 
@@ -103,6 +104,7 @@ class FastClocks(Program):
             self.assertEqual(len(answer.json.get("output_events", [])), accepted, answer)
         assert_names(json.dumps(server.call("GET", "/api/v1/pipelines/tight/dlq").json), "more than 1m ahead")
 
+    @tries("--idle-timeout")
     def test_the_idle_timeout_of_a_server_and_of_a_program(self):
         rule = "stream Unpaid = Order as o -> NOT Payment .partition_by(id) .within(100ms) .alert(message: \"unpaid\")"
         server = Machine(self, "one", "--idle-timeout", "200ms")
@@ -115,6 +117,22 @@ class FastClocks(Program):
 
         wait_until(lambda: bool(alerting()), "an alert before the default timeout", 20)
         self.assertEqual(alerting(), ["rules"])
+
+    @tries("--max-delay")
+    def test_the_max_delay_of_a_server_waits_for_the_next_batch(self):
+        patient = Machine(self, "patient", "--idle-timeout", "100ms", "--max-delay", "1h")
+        control = Machine(self, "control", "--idle-timeout", "2s")
+        start = now_ms()
+        for server in patient, control:
+            server.deploy(RULES.replace("10s", "100ms") + '.alert(message: "unpaid")')
+            send(server, [event("Order", start, 1)])
+
+        def rules_with_alerts(server):
+            return {each["rule"] for each in server.call("GET", "/api/v1/alerts").json["alerts"]}
+
+        wait_until(lambda: rules_with_alerts(control) == {"Unpaid"}, "the alert of the server without the option")
+        self.assertEqual(rules_with_alerts(patient), set())
+        self.assertEqual(send(patient, [event("Payment", start + 50, 1)]), [{"event_type": "Paid", "id": 1}])
 
     def test_stored_clocks_resume(self):
         """The checkpoint has 100 punctual events and the open order 1, two minutes behind them. The journal has an outlier."""
