@@ -62,6 +62,15 @@ JsonObject answer_of(const Route& route) {
   return answer;
 }
 
+/// A list in a query is one string of choices, separated by commas.
+std::string query_schema(const Shape& shape) {
+  if (shape.kind != Shape::Kind::list) return shape.schema();
+  const auto named = std::ranges::find(named_shapes(), shape.element.front().name, &NamedShape::name);
+  VARPULIS_ASSERT(named != named_shapes().end());
+  const std::string choice = fmt::format("({})", fmt::join(shape_of(named->text).choices, "|"));
+  return JsonObject().set("type", "string").set("pattern", fmt::format("^({0}(,{0})*)?$", choice)).text();
+}
+
 JsonList parameters_of(const Route& route) {
   JsonList parameters;
   for (const std::string_view name : names_in(route.path)) {
@@ -69,7 +78,11 @@ JsonList parameters_of(const Route& route) {
   }
   if (route.query.empty()) return parameters;
   for (const Shape::Member& member : shape_of(route.query).members) {
-    parameters.add(JsonObject().set("name", member.name).set("in", "query").set("required", !member.is_optional).set_json("schema", member.shape.schema()));
+    parameters.add(JsonObject()
+                       .set("name", member.name)
+                       .set("in", "query")
+                       .set("required", !member.is_optional)
+                       .set_json("schema", query_schema(member.shape)));
   }
   return parameters;
 }
@@ -191,8 +204,8 @@ std::string routes_page() {
       "`x-admin-key`. Errors have the form "
       "`{\"error\": ..., \"code\": ...}`. In the schemas, `?` marks an optional field, `text` is a string, and "
       "`count(1000)` is an integer from 0 "
-      "to 1000. Routes under `/api/v1/cluster` are available only in a [cluster](../guide/cluster.md), except for "
-      "`pipeline-groups` and `topology`.\n";
+      "to 1000. In a query, a list is separated by commas. Routes under `/api/v1/cluster` are available only in a "
+      "[cluster](../guide/cluster.md), except for `pipeline-groups` and `topology`.\n";
   for (const Route* const each : all_routes(true)) {
     const Route& route = *each;
     page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| requires | {} |\n", route.method, route.path,

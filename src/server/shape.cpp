@@ -275,20 +275,21 @@ const std::vector<NamedShape>& named_shapes() {
       {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any}",
        "An `.alert` message, with the fields of the related result if they are known."},
       {"StoredAlert",
-       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int, backfill?: bool, state: AlertState, silenced: bool, group: text, acknowledged?: AlertAction, resolved?: AlertAction})",
+       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: AlertSeverity, key?: text, message?: text, fields?: any, event_count: int, backfill?: bool, state: AlertState, silenced: bool, group: text, acknowledged?: AlertAction, resolved?: AlertAction})",
        "An `.alert` message, or a match that produced output. `version` is the pipeline version and `key` the "
        "partition key. `severity` comes "
        "from the `.alert` argument, or else from the row's `severity` field (default: medium). `fields` comes from the "
        "first result or the event."},
+      {"AlertSeverity", R"("critical" | "high" | "medium" | "low" | "info")", "The severity of an alert."},
       {"AlertState", R"("open" | "acknowledged" | "resolved")", "The lifecycle of an alert, which only moves forward."},
       {"AlertAction", "{by: text, at: time, comment?: text}",
        "An acknowledgment or resolution. `by` is a user, the name of a key, `rule` or `timeout`."},
       {"AlertRule",
-       R"({pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: "critical" | "high" | "medium" | "low" | "info"})",
+       R"({pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: AlertSeverity})",
        "The stored alerts of one rule. `state` is the least advanced among them, and `severity` the highest among the "
        "unresolved ones."},
       {"AlertGroup",
-       R"({id: text, key: text, pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: "critical" | "high" | "medium" | "low" | "info", first: time, last: time, silenced: bool, latest: StoredAlert})",
+       R"({id: text, key: text, pipeline_id: text, pipeline: text, rule: text, count: int, open: int, acknowledged: int, resolved: int, state: AlertState, severity: AlertSeverity, first: time, last: time, silenced: bool, latest: StoredAlert})",
        "The stored alerts of one rule and key, summarized as in AlertRule. `first` and `last` are the event times of "
        "the first and last one. `silenced` means that an active silence matches."},
       {"Silence",

@@ -36,6 +36,11 @@ checks.positive_data_acceptance.enabled = false
 include-path = "/api/v1/pipelines/{{id}}/dlq"
 checks.positive_data_acceptance.enabled = false
 
+# The path also matches /api/v1/moves/{{id}}, so Allow lists the methods of both.
+[[operations]]
+include-path = "/api/v1/moves/incoming"
+checks.allow_header_conformance.enabled = false
+
 # A list is taken without those of its events that are none.
 [[operations]]
 include-path = "/api/v1/pipelines/{{id}}/events-batch"
@@ -54,7 +59,7 @@ class OpenApi(Program):
         command = [sys.executable, "-m", "schemathesis.cli", "--config-file", "schemathesis.toml", "run", api.url + "/api/v1/openapi.json", "--exclude-path-regex", LEFT_OUT]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=self.folder.name, check=False,
                               env=os.environ | {"PYTHONPATH": str(TOOLS), "NO_COLOR": "1", "no_proxy": "127.0.0.1"})
-        self.assertEqual(done.returncode, 0, done.stdout[-8000:] + done.stderr[-2000:])
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertRegex(done.stdout, r"Tested: \d\d")
         self.assertEqual(api.call("GET", "/health").status, 200)
 

@@ -8,17 +8,15 @@ namespace {
 constexpr Route alert_route_table[] = {
     {.method = "GET",
      .path = "/api/v1/alerts",
-     .summary =
-         "Search the tenant's stored alerts, most recently stored first. Alerts are `.alert` messages and "
-         "matches that produced output. "
-         "`pipeline` is an id; `value` is a substring of any value or message, or `field=value`; `from` and "
-         "`until` are event times. Pass "
-         "`next` as `before` to get the next page; even a short or empty page may have a `next`. `removed` "
-         "counts alerts evicted by age or "
-         "size, and `missed` counts alerts that were never stored. `state` and `severity` are comma-separated lists.",
+     .summary = "Search the tenant's stored alerts, most recently stored first. Alerts are `.alert` messages and "
+                "matches that produced output. "
+                "`pipeline` is an id; `value` is a substring of any value or message, or `field=value`; `from` and "
+                "`until` are event times. Pass "
+                "`next` as `before` to get the next page; even a short or empty page may have a `next`. `removed` "
+                "counts alerts evicted by age or "
+                "size, and `missed` counts alerts that were never stored.",
      .query = "{pipeline?: text, rule?: text, key?: text, value?: text, from?: time, until?: time, before?: text, "
-              "after?: text, "
-              "state?: text, severity?: text, group?: text, limit?: count(1000)}",
+              "after?: text, state?: [AlertState], severity?: [AlertSeverity], group?: text, limit?: count(1000)}",
      .gives = "{alerts: [StoredAlert], next?: text, kept: {days: int, bytes: int, bytes_max: int, on_disk: bool, "
               "oldest?: time, "
               "removed: int, missed: int}}",
@@ -60,8 +58,8 @@ constexpr Route alert_route_table[] = {
      .path = "/api/v1/alert-groups",
      .summary = "List alert groups, the one with the most recently stored alert first. Filters and pages work as for "
                 "alerts. `newest` is the id of the tenant's last alert.",
-     .query = "{pipeline?: text, rule?: text, key?: text, state?: text, severity?: text, before?: text, limit?: "
-              "count(1000)}",
+     .query = "{pipeline?: text, rule?: text, key?: text, state?: [AlertState], severity?: [AlertSeverity], "
+              "before?: text, limit?: count(1000)}",
      .gives = "{groups: [AlertGroup], next?: text, newest?: text}",
      .handle = &list_alert_groups},
     {.method = "POST",
