@@ -14,7 +14,8 @@ TOOLS = pathlib.Path(__file__).resolve().parents[2] / "build/schemathesis"
 LEFT_OUT = r"/logs$|/live$|/lsp$|^/ws$|^/auth/(oidc|github)"
 CONFIGURATION = """
 seed = 1
-workers = 2
+# In Python 3.11, ast.parse can fail when two threads call it at once.
+workers = 1
 request-timeout = 60
 continue-on-failure = true
 
