@@ -107,7 +107,10 @@ class Suite:
                 pool.shutdown(cancel_futures=True)
 
     def check_plan(self, cases: list[Case]) -> list[Case]:
-        stale = results.stale_keys(self.plan, (test.name for test in discovery.all_tests(self.build)), cases)
+        tests = discovery.all_tests(self.build)
+        if not any(test.kind == Kind.GTEST for test in tests):
+            return []  # the preset release shares the directory of ci, but registers no tests
+        stale = results.stale_keys(self.plan, (test.name for test in tests), cases)
         return [Case("tests/plan.toml", "", Outcome.FAILED, f"'{key}' matches no test case. Hint: correct or remove the key") for key in stale]
 
     def breakdown(self, cases: list[Case]) -> str:

@@ -1,7 +1,9 @@
 """The test runner, with real test files in real processes."""
+import argparse
 import os
 import pathlib
 import sys
+import tempfile
 import textwrap
 import threading
 import time
@@ -16,6 +18,7 @@ from tools.suite import (
     timings,
     windows,
 )
+from tools.suite.__main__ import Suite
 from tools.suite.plan import Plan, Selection
 from tools.suite.results import Case, Outcome
 from tools.tests.tree_case import TreeCase
@@ -138,6 +141,11 @@ class Rules(unittest.TestCase):
     def test_keys_that_match_nothing_are_found(self):
         plan = Plan(slow={"a/T.x": "", "a/T.renamed": "", "b/T.unknown": ""}, limits={"removed": 5})
         self.assertEqual(results.stale_keys(plan, ["a", "b"], [Case("a", "T.x", Outcome.OTHER_TIER)]), ["a/T.renamed", "removed"])
+
+    def test_a_build_without_tests_makes_no_key_stale(self):
+        with tempfile.TemporaryDirectory() as build:
+            suite = Suite(argparse.Namespace(build=build, tier="all"))
+            self.assertEqual(suite.check_plan([Case("arm_trial", "T.x", PASSED)]), [])
 
     def test_a_long_run_warns(self):
         self.assertEqual(timings.phases("product=2400", 600), ["phases: product 2400 s, tests 600 s; 50.0 min in total"])
