@@ -1,6 +1,10 @@
 include(${CMAKE_CURRENT_LIST_DIR}/fuzzers.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/unity.cmake)
 
+if(VARPULIS_CCACHE AND CMAKE_HOST_UNIX)
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER sh ${CMAKE_CURRENT_LIST_DIR}/without_old_header.sh)
+endif()
+
 # varpulis_left_out(<variable>): which files of this folder are not built. With VARPULIS_CONNECTIONS that is no_connections.cpp; without, all that
 # need a network, for which that file stands.
 function(varpulis_left_out variable)

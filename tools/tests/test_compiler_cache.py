@@ -1,0 +1,23 @@
+"""The compiler cache, with the project's own CMake files."""
+import os
+import pathlib
+import subprocess
+
+from tools.tests.tree_case import TreeCase
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+HEADER = "src/base/CMakeFiles/varpulis_base.dir/cmake_pch.hxx.gch"
+
+
+class CompilerCache(TreeCase):
+    def command(self, *arguments):
+        done = subprocess.run(arguments, cwd=ROOT, env=os.environ | {"CCACHE_DIR": str(self.root / "cache")}, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
+
+    def test_a_precompiled_header_is_restored_when_only_werror_changes(self):
+        for werror in "OFF", "ON":
+            self.command("cmake", "--preset", "demo", "-B", self.root / "build", f"-DVARPULIS_WERROR={werror}")
+            self.command("ninja", "-C", self.root / "build", HEADER)
+        counts = dict(line.split("\t") for line in self.command("ccache", "--print-stats").splitlines())
+        self.assertEqual((counts["cache_miss"], counts["direct_cache_hit"]), ("1", "1"))
