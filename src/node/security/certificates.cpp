@@ -24,7 +24,7 @@ using OwnedKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 using OwnedCertificate = std::unique_ptr<X509, decltype(&X509_free)>;
 using CertificateExtensions = std::vector<std::pair<int, std::string>>;
 
-constexpr long seconds_per_day = 24L * 60 * 60;
+constexpr std::int64_t seconds_per_day = ns_per_day / ns_per_s;
 constexpr std::int64_t single_coordinator_life = 20L * 365 * seconds_per_day * ns_per_s;
 
 /// A certificate that was issued while the clock was ahead stays valid after the clock is corrected.
@@ -80,9 +80,12 @@ bool make_holder(Certified& made, const Certified& authority, std::int64_t life,
   extensions.emplace_back(NID_authority_key_identifier, "keyid");
   X509* const own = made.certificate.get();
   std::array<unsigned char, sizeof(std::uint64_t)> serial{};
+  // On Windows, a `long` cannot hold more than 68 years in seconds.
+  const auto days = static_cast<int>(life / ns_per_s / seconds_per_day);
+  const auto seconds = static_cast<int>(life / ns_per_s % seconds_per_day);
   return own != nullptr && made.key && RAND_bytes(serial.data(), serial.size()) == 1 &&
          ASN1_TIME_set_string_X509(X509_getm_notBefore(own), certificates_valid_from) == 1 &&
-         X509_gmtime_adj(X509_getm_notAfter(own), life / ns_per_s) != nullptr &&
+         X509_time_adj_ex(X509_getm_notAfter(own), days, seconds, nullptr) != nullptr &&
          certify(made, authority, std::bit_cast<std::uint64_t>(serial) | 2U, name, extensions);
 }
 
