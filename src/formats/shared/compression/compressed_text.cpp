@@ -16,7 +16,7 @@ std::string gzip_of(std::string_view bytes) {
                                        memory_level, Z_DEFAULT_STRATEGY);
   if (initialized == Z_MEM_ERROR) allocation_failed();
   VARPULIS_ASSERT(initialized == Z_OK);
-  std::string result(deflateBound(&stream, bytes.size()), '\0');
+  std::string result(deflateBound(&stream, static_cast<uLong>(bytes.size())), '\0');
   stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));  // zlib only reads it
   stream.avail_in = static_cast<uInt>(bytes.size());
   stream.next_out = reinterpret_cast<Bytef*>(result.data());
