@@ -20,17 +20,19 @@ if(NOT TARGET varpulis_libraries)  # a project may ask for the package more than
     endif()
   endforeach()
   add_library(varpulis_libraries INTERFACE IMPORTED)
-  # Newer archives of RE2 need Abseil: pkg-config names its libraries.
+  # Newer archives of RE2 need Abseil, and those of LZ4 need xxHash: pkg-config names these libraries.
   find_package(PkgConfig QUIET)
-  set(varpulis_abseil "")
-  if(PkgConfig_FOUND)
-    execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --static --libs re2
-                    OUTPUT_VARIABLE varpulis_abseil OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
-    separate_arguments(varpulis_abseil)
-    list(FILTER varpulis_abseil INCLUDE REGEX "^-(L|labsl_)")
-  endif()
-  target_link_libraries(varpulis_libraries INTERFACE ${VARPULIS_RE2_LIBRARY} ${varpulis_abseil} ${VARPULIS_SSL_LIBRARY} ${VARPULIS_CRYPTO_LIBRARY}
-                        ${VARPULIS_SNAPPY_LIBRARY} ${VARPULIS_LZ4_LIBRARY} ${VARPULIS_BROTLIDEC_LIBRARY} ${VARPULIS_BROTLICOMMON_LIBRARY} ${VARPULIS_MINIZIP_LIBRARY}
+  foreach(package IN ITEMS re2 liblz4)
+    set(varpulis_${package}_needs "")
+    if(PkgConfig_FOUND)
+      execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --static --libs ${package}
+                      OUTPUT_VARIABLE varpulis_${package}_needs OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+      separate_arguments(varpulis_${package}_needs)
+      list(FILTER varpulis_${package}_needs INCLUDE REGEX "^-(L|labsl_|lxxhash$)")
+    endif()
+  endforeach()
+  target_link_libraries(varpulis_libraries INTERFACE ${VARPULIS_RE2_LIBRARY} ${varpulis_re2_needs} ${VARPULIS_SSL_LIBRARY} ${VARPULIS_CRYPTO_LIBRARY}
+                        ${VARPULIS_SNAPPY_LIBRARY} ${VARPULIS_LZ4_LIBRARY} ${varpulis_liblz4_needs} ${VARPULIS_BROTLIDEC_LIBRARY} ${VARPULIS_BROTLICOMMON_LIBRARY} ${VARPULIS_MINIZIP_LIBRARY}
                         ${VARPULIS_ZLIB_LIBRARY} ${VARPULIS_ZSTD_LIBRARY} ${VARPULIS_EXPAT_LIBRARY} Threads::Threads ${CMAKE_DL_LIBS})
 endif()
 include(${CMAKE_CURRENT_LIST_DIR}/varpulisTargets.cmake)
