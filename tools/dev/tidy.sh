@@ -29,7 +29,8 @@ fi
 configure tidy "-DCMAKE_CXX_COMPILER=clang++-$clang_tidy" -DVARPULIS_ONNX_ROOT="$PWD/build/onnx"
 # clang-tidy reads headers by itself, but for the precompiled ones.
 mapfile -t precompiled < <(ninja -C build/tidy -t targets all | sed -n 's/^\(.*\.pch\): .*/\1/p')
-nice ninja -C build/tidy -j "$jobs" --quiet "${precompiled[@]}" >&2 || fail "the precompiled headers cannot be built"
+# Newer versions of ccache make the path of the header relative, and clang-tidy would then include it a second time.
+CCACHE_DISABLE=1 nice ninja -C build/tidy -j "$jobs" --quiet "${precompiled[@]}" >&2 || fail "the precompiled headers cannot be built"
 [ -z "${module_headers:-}" ] || export CPLUS_INCLUDE_PATH=$module_headers
 PYTHONPATH=$PWD/build/python nice "$python" tools/new_code.py "$commit" build/tidy "clang-tidy-$clang_tidy" --jobs "$jobs" "$@"
 if $is_marking; then
