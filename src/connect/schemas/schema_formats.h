@@ -20,8 +20,9 @@ void add_schema_parameters(catalog::ConnectorDescriptor& descriptor);
                                                                       const catalog::SinkHost& host);
 
 /// Sets `sources` and `sinks`. The sink must encode its records with AddressedRows and row_writer().
+/// Static, because GCC 14 otherwise lets the linker merge instances whose file-local arguments have the same names.
 template <const catalog::SourceSupport& Sources, const catalog::SinkSupport& Sinks>
-[[nodiscard]] catalog::ConnectorDescriptor with_schema_formats(catalog::ConnectorDescriptor descriptor) {
+[[nodiscard]] static catalog::ConnectorDescriptor with_schema_formats(catalog::ConnectorDescriptor descriptor) {
   using Settings = catalog::ConnectorSettings;
   static const catalog::SourceSupport wrapped_sources = [] {
     catalog::SourceSupport support = Sources;
