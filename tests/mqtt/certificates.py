@@ -24,7 +24,8 @@ class Authority:
         self.certificate = f"{folder}/{name}.pem"
         pathlib.Path(folder, name + ".index").touch()
         pathlib.Path(folder, name + ".settings").write_text(SETTINGS.format(folder=folder, name=name))
-        self.openssl("req", "-x509", *self.new_key(name), "-out", self.certificate, "-days", "30", "-subj", f"/CN={name}")
+        self.openssl("req", "-x509", *self.new_key(name), "-out", self.certificate, "-days", "30", "-subj", f"/CN={name}",
+                     "-addext", "keyUsage=critical,keyCertSign,cRLSign")  # Python 3.13 requires it
 
     def openssl(self, *arguments: str) -> None:
         done = subprocess.run(["openssl", *arguments], capture_output=True, text=True, timeout=30, check=False)
