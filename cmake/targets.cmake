@@ -118,7 +118,7 @@ function(varpulis_test program)
   if(VARPULIS_TARGET)
     list(APPEND options -O0)
   else()
-    list(APPEND options -Og)
+    list(APPEND options -Og -DXXH_NO_INLINE_HINTS=1)  # see data/xxh3.h; the tests of a release build have NDEBUG
   endif()
   if(NOT VARPULIS_SANITIZE)
     list(APPEND options -g0)
