@@ -31,9 +31,6 @@ std::string cause_of(natsStatus status) {
   // It begins with a place in the source of the library: `(conn.c:733): `.
   if (const std::size_t end = cause.find("): "); cause.starts_with('(') && end != std::string::npos) cause.erase(0, end + 3);
   if (const std::size_t end = cause.find(": (null)"); end != std::string::npos) cause.erase(end);
-  if (cause == "Expected 'PONG', got ''")
-    return "the server closed the connection during authentication. Hint: the server may require a client "
-           "certificate (`certificate_file`)";
   return cause;
 }
 
@@ -130,7 +127,13 @@ Outcome NatsConnection::connect(const Server& server) {
     if (status == NATS_OK) return {};
   }
   connection_.reset();
-  return not_now(place_ + ": " + cause_of(status));
+  std::string cause = cause_of(status);
+  // Version 3.4 of the library reports this only in its text.
+  if (status == NATS_CONNECTION_CLOSED || cause == "Expected 'PONG', got ''")
+    cause =
+        "the server closed the connection during authentication. Hint: the server may require a client "
+        "certificate (`certificate_file`)";
+  return not_now(place_ + ": " + cause);
 }
 
 natsStatus NatsConnection::sign_in(natsOptions* options, const Server& server, const std::string& nkey) const {
