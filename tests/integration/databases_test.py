@@ -162,8 +162,15 @@ class PostgreSqlTest(Database, Program):
         self.assertEqual(self.answer("SELECT 1 AS c0 WHERE $1 = 'ann'", f"postgres://ann@[::1]:{self.server.port}/postgres"), [1])
 
 
+class PlainMariaDb(MariaDb):
+    """Since 11.4, the defaults are TLS with a generated certificate and a collation that ignores NUL."""
+
+    def program(self) -> list[str]:
+        return [*super().program(), "--skip-ssl", "--collation-server=utf8mb4_general_ci"]
+
+
 class MariaDbTest(Database, Program):
-    kind, part = MariaDb, "mysql"
+    kind, part = PlainMariaDb, "mysql"
     tables = "CREATE TABLE kinds (id VARCHAR(9), c0 TIMESTAMP, c1 DATETIME(6), c2 DATE, c3 DATETIME, c4 TIME, c5 DECIMAL(18,0), c6 DECIMAL(20,2), " \
              "c7 DECIMAL(8,2), c8 BIGINT UNSIGNED, c9 YEAR, c10 BIT(9), c11 TINYINT(1));\n" \
              "INSERT INTO kinds VALUES ('ann', '2026-03-02 11:00:00', '2026-03-02 09:00:00.125', '2026-03-02', '0000-00-00', '10:11:12', " \

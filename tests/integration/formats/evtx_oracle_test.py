@@ -27,9 +27,9 @@ SYSTEM = Element("System", [Element("EventID", ["7"])])
 REPEATABLE = [(1, utf16("é<&\0")), (2, b"a\xe9\x80\0"), (3, b"\x7f"), (4, b"\xfe"), (5, b"ab"), (6, b"\xff" * 2), (7, b"abcd"), (8, b"\xff" * 4),
               (9, b"abcdefgh"), (10, b"\xff" * 8), (11, pack("<f", 0.1)), *((12, pack("<d", x)) for x in (0, -1234.56789, 1e300, 1e999, float("nan"))),
               (15, bytes(range(160, 176))), *((17, pack("<Q", ticks)) for ticks in (0, 133000000001234567, 2**63 - 1)),
-              (18, pack("<8H", 2024, 2, 4, 29, 9, 1, 2, 30)), (18, bytes(16)), (20, b"abcd"), (21, b"abcdefgh")]
+              (18, bytes(16)), (20, b"abcd"), (21, b"abcdefgh")]
 VALUES = [*REPEATABLE, *((kind | ARRAY, data * 3) for kind, data in REPEATABLE), (13, bytes(4)), (13, b"\2\0\0\0"), (14, b"\xab\x01"),
-          (16, b"abcd"), (16, b"abcdefgh"), (19, SID), (8, b"ab"), (8, b""), (1 | ARRAY, b""), (1 | ARRAY, utf16("a\0\0b")), NULL,
+          (19, SID), (1 | ARRAY, b""), (1 | ARRAY, utf16("a\0\0b")), NULL,
           *((1, utf16(each)) for each in ("", "\0", "\n", " \r\n", "\ufeffa", "0x00000001"))]
 
 
@@ -112,6 +112,17 @@ class Specification(Reading):
                  ((2, b"<a/>\x81"), "<a/>\ufffd"), ((0x23, utf16("<a/>")), "<a/>"), ((NESTED, b""), ""), (text("語" * 30000), "語" * 30000)]
         rows = self.rows("--strict", self.path("a.evtx", evtx([item(value) for value, _ in cases])))
         self.assertEqual([row["Data"] for row in rows], [wanted for _, wanted in cases])
+
+    def test_integers_that_newer_versions_of_libevtx_reject(self) -> None:
+        values = [(16, pack("<I", 2**31 + 1)), (16, pack("<Q", 2**62 + 1)), (8, pack("<H", 25185)), (8, b"")]
+        rows = self.rows("--strict", self.path("a.evtx", evtx([item(value) for value in values])))
+        self.assertEqual([row["Data"] for row in rows], [str(2**31 + 1), str(2**62 + 1), "25185", ""])
+
+    def test_a_system_time_has_milliseconds(self) -> None:
+        """Newer versions of libevtx pad them to nine digits."""
+        time, wanted = pack("<8H", 2024, 2, 4, 29, 9, 1, 2, 30), "2024-02-29T09:01:02.030Z"
+        rows = self.rows("--strict", self.path("a.evtx", evtx([item((18, time)), item((18 | ARRAY, time * 3))])))
+        self.assertEqual([row["Data"] for row in rows], [wanted, "\n".join([wanted] * 3)])
 
     def test_text_around_substitutions(self) -> None:
         [row] = self.rows(self.path("a.evtx", evtx([item((4, b"\1"), NULL, content=["a", Slot(0), Slot(1), "b", Slot(0)])])))
