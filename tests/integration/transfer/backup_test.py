@@ -261,7 +261,7 @@ class Schedule(Base):
             service.send_signal(signal.SIGTERM)
             self.assertEqual(service.wait(60), 0)
         left = self.backups()
-        self.assertEqual([name for name in left if name in others or "2020" in name], others)
+        self.assertEqual([name for name in left if name in others or "-2020" in name], others)
         self.old.command("restore", "backups")
 
     @unittest.skipUnless(amazon.is_here(), "moto is not installed")
