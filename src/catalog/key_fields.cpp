@@ -1,5 +1,7 @@
 #include "catalog/key_fields.h"
 
+#include "data/column_builder.h"
+
 namespace varpulis::catalog {
 
 std::vector<std::string> fields_of_key(const BoundExpression& key) {
@@ -25,6 +27,18 @@ std::string traceable_field(const BoundExpression& expression) {
   const std::string text = expression.text();
   return !use.everything && text.find('.') != std::string::npos && use.fields.contains(text) ? qualified_mark + text
                                                                                              : std::string();
+}
+
+data::ColumnPtr composite_keys(const std::vector<data::ColumnPtr>& parts, std::size_t rows) {
+  data::ColumnBuilder lists;
+  for (std::size_t i = 0; i < rows; ++i) {
+    data::Array values;
+    values.reserve(parts.size());
+    for (const data::ColumnPtr& part : parts)
+      values.push_back(part->is_missing(i) ? data::Value::null() : part->value(i));
+    lists.value(i, data::Value::array(std::move(values)));
+  }
+  return lists.finish(rows);
 }
 
 }  // namespace varpulis::catalog

@@ -15,4 +15,7 @@ inline constexpr char qualified_mark = '.';
 /// As field_named_by(), but also accepts `alias.field`, which it marks.
 [[nodiscard]] std::string traceable_field(const BoundExpression& expression);
 
+/// The parts as one array in each row, with null for a missing part: `[missing, 1]` and `[1, missing]` are two keys.
+[[nodiscard]] data::ColumnPtr composite_keys(const std::vector<data::ColumnPtr>& parts, std::size_t rows);
+
 }  // namespace varpulis::catalog

@@ -4,24 +4,6 @@
 
 namespace varpulis::catalog {
 
-std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const PartitionKey* outer) {
-  std::vector<BoundOperator> rest;
-  std::optional<PartitionKey> key;
-  if (outer != nullptr) key = *outer;
-  for (BoundOperator& each : operators) {
-    if (const PartitionKey* const own = each.spec->partition_key()) {
-      key = *own;
-      continue;
-    }
-    if (key) {
-      if (OperatorSpecPtr changed = each.spec->partitioned(*key)) each.spec = std::move(changed);
-      key->is_counted = key->is_counted || each.name == "window";
-    }
-    rest.push_back(std::move(each));
-  }
-  return rest;
-}
-
 namespace {
 
 /// `only_required`: leaves apart what gives the same results without fusion.

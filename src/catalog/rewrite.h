@@ -5,7 +5,8 @@
 
 namespace varpulis::catalog {
 
-/// The last `.partition_by` before an operator counts for it; `outer` for those before the first one (null: none).
+/// The last `.partition_by` or partitioned pattern before an operator counts for it; `outer` for those before the first
+/// one (null: none). Once an operator has used the key, the later ones get the same value (catalog/carried_key.h).
 [[nodiscard]] std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const PartitionKey* outer);
 [[nodiscard]] bool depends_on_time_or_order(const BoundOperator& op);
 /// Neighbours that can run as one become one operator.

@@ -1,5 +1,7 @@
 #include "compare/origins.h"
 
+#include "catalog/carried_key.h"
+
 namespace varpulis::compare {
 namespace {
 
@@ -45,8 +47,10 @@ void Origins::add(std::string_view stage, std::size_t op, const data::Rows& out)
   const catalog::StateScope scope = spec.state_scope();
   const bool carries_key = !spec.passes_event() && scope.join_keys.empty() && !partition_in(spec).starts_with('[');
   for (const std::string& name : out.batch->schema->names()) {
+    if (name == catalog::key_column) continue;
     const std::optional<catalog::CarriedField> carried = carries_key ? spec.carried(name) : std::nullopt;
-    if (carried) keys.emplace_back(carried->name, out.batch->find(name));
+    if (carried)
+      keys.emplace_back(catalog::is_of_hidden_key(carried->name) ? name : carried->name, out.batch->find(name));
   }
   // Operators that cannot be divided among shards do not say what comes through.
   const std::string partition = keys.empty() ? partition_in(spec) : std::string();

@@ -1,6 +1,7 @@
 // .collect(): turns each current list into one event. Stateless but for the number of roots made.
 #include <numeric>
 
+#include "catalog/carried_key.h"
 #include "data/event_times.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/explicit_cap.h"
@@ -13,14 +14,15 @@ using namespace catalog;
 
 struct CollectOptions {
   std::size_t events_max = data::array_elements_max;
-  bool tells_span = false;  // where the lists are windows
-  bool with_times = false;  // later operators read `timestamp` of the elements
+  bool tells_span = false;      // where the lists are windows
+  bool with_times = false;      // later operators read `timestamp` of the elements
+  ExpressionPtr key = nullptr;  // a result carries that of its first row; null: none
 };
 
 class Collect final : public Operator {
  public:
   Collect(RootNumbers roots, std::shared_ptr<const std::string> type, CollectOptions options)
-      : roots_(roots), type_(std::move(type)), options_(options) {}
+      : roots_(roots), type_(std::move(type)), options_(std::move(options)) {}
 
   void process(const data::Rows& given, OperatorContext& context, Emitter& out) override {
     const data::Rows rows = options_.with_times ? data::with_event_times(given) : given;
@@ -31,9 +33,11 @@ class Collect final : public Operator {
     std::vector<std::uint32_t> members(rows.size());
     std::iota(members.begin(), members.end(), 0U);
     std::vector<std::uint32_t> first;  // of each list, in the batch
+    std::vector<std::uint32_t> begins;  // the same among `rows`
     for_each_list(rows, [&](std::size_t begin, std::size_t end) {
       const std::size_t kept = std::min(end, begin + options_.events_max);
       first.push_back(rows.row(begin));
+      begins.push_back(static_cast<std::uint32_t>(begin));
       data::Array elements;
       elements.reserve(kept - begin);
       for (std::size_t i = begin; i < kept; ++i) {
@@ -54,6 +58,10 @@ class Collect final : public Operator {
     made.batch = std::move(batch);
     if (options_.tells_span) {
       if (const WindowSpan span = window_span_of(*rows.batch, first.data(), first.size())) made.batch = with_window_span(std::move(made.batch), span);
+    }
+    if (options_.key) {
+      const data::ColumnPtr of_rows = key_values(*options_.key, given, context.evaluation);
+      made.batch = with_key_column(*made.batch, data::gather(*of_rows, begins.data(), begins.size()));
     }
     made.keys = std::move(keys);
     made.selection = data::Selection::all(lists);
@@ -79,12 +87,20 @@ class Collect final : public Operator {
   data::SchemaPtr schema_ = std::make_shared<const data::Schema>(std::vector<std::string>{"items"});
 };
 
-class CollectSpec final : public OperatorSpec {
+class CollectSpec final : public OperatorSpec, public CarriesKey {
  public:
   CollectSpec(RootNumbers roots, std::shared_ptr<const std::string> type, CollectOptions options)
-      : roots_(roots), type_(std::move(type)), options_(options) {}
+      : roots_(roots), type_(std::move(type)), options_(std::move(options)) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
     return std::make_unique<Collect>(roots_, type_, options_);
+  }
+  [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
+    CollectOptions options = options_;
+    options.key = key;
+    return std::make_shared<CollectSpec>(roots_, type_, std::move(options));
+  }
+  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    return is_of_hidden_key(field) ? carried_key(options_.key, field) : std::nullopt;
   }
   [[nodiscard]] std::string describe() const override {
     return options_.events_max == data::array_elements_max ? std::string("collect()")
@@ -92,6 +108,7 @@ class CollectSpec final : public OperatorSpec {
   }
   void collect_fields(FieldUse& use) const override {
     use.everything = true;
+    if (options_.key) options_.key->collect_fields(use);
     if (options_.tells_span) use.fields.insert(window_span_names.begin(), window_span_names.end());
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {

@@ -4,6 +4,7 @@
 // Lookup mode: when all arguments are bare names or texts, a name that is neither field nor global comes out as its own text
 // (`timestamp`: as the event's time), because programs rely on it. Otherwise such fields are left out, and so are names that are sure to be fields:
 // those come in BoundArgument::names.
+#include "catalog/carried_key.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/projection.h"
 
@@ -16,11 +17,15 @@ using TypeName = std::shared_ptr<const std::string>;
 class Emit final : public Operator {
  public:
   /// No projection: all fields pass.
-  Emit(std::shared_ptr<const Projection> projection, TypeName type, bool copies_always)
-      : projection_(std::move(projection)), type_(std::move(type)), copies_always_(copies_always) {}
+  Emit(std::shared_ptr<const Projection> projection, TypeName type, bool copies_always, ExpressionPtr key)
+      : projection_(std::move(projection)),
+        type_(std::move(type)),
+        copies_always_(copies_always || key),
+        key_(std::move(key)) {}
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     data::Rows events = with_type(projection_ ? projected(rows, context) : rows, type_);
     context.effects.output(events);
+    if (key_) events.batch = with_key_column(*events.batch, key_values(*key_, rows, context.evaluation));
     out.emit(std::move(events));
   }
 
@@ -40,30 +45,44 @@ class Emit final : public Operator {
   std::shared_ptr<const Projection> projection_;
   TypeName type_;
   bool copies_always_;
+  ExpressionPtr key_;
 };
 
-class EmitSpec final : public OperatorSpec {
+class EmitSpec final : public OperatorSpec, public CarriesKey {
  public:
   EmitSpec(std::vector<OutputField> fields, const BoundCall& call)
       : as_type_(call.as_type), type_(std::make_shared<const std::string>(call.as_type.empty() ? call.stream : call.as_type)) {
     if (!fields.empty()) projection_ = std::make_shared<Projection>(".emit", std::move(fields));
   }
-  EmitSpec(const EmitSpec& other, bool copies_always)
-      : as_type_(other.as_type_), type_(other.type_), projection_(other.projection_), copies_always_(copies_always) {}
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Emit>(projection_, type_, copies_always_); }
-  [[nodiscard]] OperatorSpecPtr without_fast_paths() const override { return std::make_shared<EmitSpec>(*this, true); }
+  EmitSpec(const EmitSpec& other, bool copies_always, ExpressionPtr key)
+      : as_type_(other.as_type_),
+        type_(other.type_),
+        projection_(other.projection_),
+        copies_always_(copies_always),
+        key_(std::move(key)) {}
+  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+    return std::make_unique<Emit>(projection_, type_, copies_always_, key_);
+  }
+  [[nodiscard]] OperatorSpecPtr without_fast_paths() const override {
+    return std::make_shared<EmitSpec>(*this, true, key_);
+  }
+  [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
+    return std::make_shared<EmitSpec>(*this, copies_always_, key);
+  }
   [[nodiscard]] std::string describe() const override {
     return fmt::format("emit{}({})", as_type_.empty() ? "" : " as " + as_type_, projection_ ? projection_->describe() : "");
   }
   void collect_fields(FieldUse& use) const override {
+    if (key_) key_->collect_fields(use);
     projection_ ? projection_->collect_fields(use) : static_cast<void>(use.everything = true);
   }
   [[nodiscard]] bool passes_event() const override { return projection_ == nullptr; }
   [[nodiscard]] std::optional<EmittedEvents> emitted() const override {
-    return projection_ ? projection_->emitted(*type_) : std::nullopt;
+    return projection_ && !key_ ? projection_->emitted(*type_) : std::nullopt;
   }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    if (projection_ && is_of_hidden_key(field)) return carried_key(key_, field);
     return projection_ ? projection_->carried(field) : OperatorSpec::carried(field);
   }
 
@@ -72,6 +91,7 @@ class EmitSpec final : public OperatorSpec {
   TypeName type_;
   std::shared_ptr<const Projection> projection_;
   bool copies_always_ = false;
+  ExpressionPtr key_;  // null: it carries none
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {

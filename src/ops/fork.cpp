@@ -1,6 +1,7 @@
 // .fork(a: .op(...), b: ...): runs every branch on the same events and passes what the branches give, branch by branch within each
 // current list; with .any(k), .all() or .first() directly after it only if enough branches gave something for that list.
 #include "catalog/budget_account.h"
+#include "catalog/carried_key.h"
 #include "catalog/delayed_input.h"
 #include "catalog/rewrite.h"
 #include "data/merge_rows.h"
@@ -311,13 +312,22 @@ class Fork final : public BudgetedOperator {
   std::vector<ListKey> ignored_;
 };
 
-class ForkSpec final : public OperatorSpec, public DropsLateRows {
+class ForkSpec final : public OperatorSpec, public DropsLateRows, public HasBranches {
  public:
   explicit ForkSpec(ForkPlan plan) : plan_(std::make_shared<const ForkPlan>(std::move(plan))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
     auto plan = std::make_shared<ForkPlan>(*plan_);
     for (ForkPlan::Branch& branch : plan->branches) branch.operators = fuse(partition(std::move(branch.operators), nullptr));
     return std::make_unique<Fork>(std::move(plan));
+  }
+  [[nodiscard]] Branches branches() const override {
+    Branches all;
+    for (const ForkPlan::Branch& branch : plan_->branches) all.push_back(branch.operators);
+    return all;
+  }
+  [[nodiscard]] OperatorSpecPtr with_branches(Branches branches) const override {
+    std::size_t next = 0;
+    return changed([&](const std::vector<BoundOperator>&) { return std::move(branches[next++]); });
   }
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
     return changed([&](std::vector<BoundOperator> operators) { return partition(std::move(operators), &key); });
@@ -396,15 +406,21 @@ class ForkSpec final : public OperatorSpec, public DropsLateRows {
     }
     return StateScope::nothing();
   }
-  /// Which branch a row took is not known, so the field has to come through all of them unchanged.
+  /// Which branch a row took is not known, so the field has to come from the same field in all of them.
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    std::optional<std::string> source;
     for (const ForkPlan::Branch& branch : plan_->branches) {
-      for (const BoundOperator& each : branch.operators) {
-        const std::optional<CarriedField> through = each.spec->carried(field);
-        if (!through || through->name != field || !through->instead.empty()) return std::nullopt;
+      std::string name(field);
+      for (std::size_t op = branch.operators.size(); op-- > 0;) {
+        const std::optional<CarriedField> through = branch.operators[op].spec->carried(name);
+        if (!through || (through->name != name && !is_of_hidden_key(name)) || !through->instead.empty())
+          return std::nullopt;
+        name = through->name;
       }
+      if (source && *source != name) return std::nullopt;
+      source = std::move(name);
     }
-    return CarriedField{.name = std::string(field), .instead = {}};
+    return CarriedField{.name = source.value_or(std::string(field)), .instead = {}};
   }
   [[nodiscard]] ExpressionPtr grows_with() const override {
     for (const ForkPlan::Branch& branch : plan_->branches) {

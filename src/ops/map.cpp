@@ -1,4 +1,5 @@
 // .map(e): replaces every event by the map that e gives. Stateless.
+#include "catalog/carried_key.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/row_builder.h"
@@ -10,7 +11,7 @@ using namespace catalog;
 
 class MapEvents final : public Operator {
  public:
-  explicit MapEvents(ExpressionPtr expression) : expression_(std::move(expression)) {}
+  MapEvents(ExpressionPtr expression, ExpressionPtr key) : expression_(std::move(expression)), key_(std::move(key)) {}
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     const data::ColumnPtr column = evaluate(*expression_, rows, context);
     report_missing(*expression_, *column, rows, context, Counter::dropped_by_map, ".map");
@@ -32,24 +33,41 @@ class MapEvents final : public Operator {
                                               expression_->text(), kind));
       }
     }
-    if (builder.rows() > 0) out.emit(with_events(rows.where(keep), builder.finish()));
+    if (builder.rows() == 0) return;
+    const data::Rows kept = rows.where(keep);
+    data::BatchPtr batch = builder.finish();
+    if (key_) batch = with_key_column(*batch, key_values(*key_, kept, context.evaluation));
+    out.emit(with_events(kept, std::move(batch)));
   }
 
  private:
-  ExpressionPtr expression_;
+  ExpressionPtr expression_, key_;
 };
 
-class MapSpec final : public OperatorSpec {
+class MapSpec final : public OperatorSpec, public CarriesKey {
  public:
-  explicit MapSpec(ExpressionPtr expression) : expression_(std::move(expression)) {}
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<MapEvents>(expression_); }
+  explicit MapSpec(ExpressionPtr expression, ExpressionPtr key = nullptr)
+      : expression_(std::move(expression)), key_(std::move(key)) {}
+  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+    return std::make_unique<MapEvents>(expression_, key_);
+  }
+  [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
+    return std::make_shared<MapSpec>(expression_, key);
+  }
+  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    return is_of_hidden_key(field) ? carried_key(key_, field) : std::nullopt;
+  }
   [[nodiscard]] std::string describe() const override { return fmt::format("map({})", expression_->text()); }
-  void collect_fields(FieldUse& use) const override { expression_->collect_fields(use); }
+  void collect_fields(FieldUse& use) const override {
+    expression_->collect_fields(use);
+    if (key_) key_->collect_fields(use);
+  }
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
 
  private:
   ExpressionPtr expression_;
+  ExpressionPtr key_;  // null: it carries none
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) { return std::make_shared<MapSpec>(call.arguments.front().expression); }

@@ -41,7 +41,8 @@ OperatorDescriptor partition_by_operator() {
           "key form the group "
           "`default`, and null is a separate group. Partitioning does not affect `limit`, `first` and `distinct`, "
           "which accept `per:` "
-          "instead.",
+          "instead. The first operator that uses the key computes it. Later windows, `.throttle` and `prev` of the "
+          "stream use that value, also after a pattern, an aggregate or `.select`.",
       .example =
           "stream Totals = Order .partition_by(shop) .window(2) .aggregate(total: sum(amount))"
           " .emit(shop: shop, total: total)",

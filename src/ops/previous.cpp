@@ -1,4 +1,5 @@
 // prev(x) in the arguments of an operator: the operator runs behind this one, which gives it the values of the row before as hidden fields.
+#include "catalog/carried_key.h"
 #include "data/column_builder.h"
 #include "data/resident_bytes.h"
 #include "ops/lookups/added_fields.h"
@@ -129,7 +130,7 @@ class Previous final : public Operator {
   std::vector<data::Value> last_;   // by partition and value; missing where there was none
 };
 
-class PreviousSpec final : public OperatorSpec {
+class PreviousSpec final : public OperatorSpec, public CarriesKey {
  public:
   explicit PreviousSpec(PreviousPlan plan) : plan_(std::make_shared<const PreviousPlan>(std::move(plan))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Previous>(plan_); }
@@ -155,6 +156,13 @@ class PreviousSpec final : public OperatorSpec {
     plan.partition = partition.key;
     return std::make_shared<PreviousSpec>(std::move(plan));
   }
+  [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
+    const auto* const carrier = dynamic_cast<const CarriesKey*>(&last());
+    if (carrier == nullptr) return nullptr;
+    PreviousPlan plan = *plan_;
+    plan.readers.back().spec = carrier->carrying(key);
+    return std::make_shared<PreviousSpec>(std::move(plan));
+  }
   [[nodiscard]] ExpressionPtr grows_with() const override { return plan_->partition; }
   [[nodiscard]] StateScope state_scope() const override {
     if (!plan_->partition) return {.hint = "add `.partition_by` before the operator"};
@@ -168,7 +176,8 @@ class PreviousSpec final : public OperatorSpec {
   }
   /// What the readers do with the values is their business.
   [[nodiscard]] std::string state_key() const override {
-    return fmt::format("{}{}", fmt::join(plan_->names, ", "), plan_->partition ? " of each " + plan_->partition->text() : "");
+    return fmt::format("{}{}", fmt::join(plan_->names, ", "),
+                       plan_->partition ? " of each " + key_state_text(*plan_->partition) : "");
   }
   [[nodiscard]] std::string state_bound() const override {
     return plan_->partition ? fmt::format("the last row of each value of {}", plan_->partition->text()) : "the last row";

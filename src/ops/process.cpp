@@ -1,4 +1,5 @@
 // .process(f(args)): calls f once per event; the events that it emits replace the event. What one call emits is one current list.
+#include "catalog/carried_key.h"
 #include "ops/rows/emitted_rows.h"
 
 namespace varpulis::ops {
@@ -8,8 +9,8 @@ using namespace catalog;
 
 class Process final : public Operator {
  public:
-  Process(ExpressionPtr call, RootNumbers roots, std::shared_ptr<const std::string> stream)
-      : call_(std::move(call)), emitted_(roots, std::move(stream)) {}
+  Process(ExpressionPtr call, RootNumbers roots, std::shared_ptr<const std::string> stream, ExpressionPtr key)
+      : call_(std::move(call)), emitted_(roots, std::move(stream), std::move(key)) {}
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     data::Rows events = emitted_.call(*call_, rows, context);
@@ -25,13 +26,26 @@ class Process final : public Operator {
   EmittedRows emitted_;
 };
 
-class ProcessSpec final : public OperatorSpec {
+class ProcessSpec final : public OperatorSpec, public CarriesKey {
  public:
   explicit ProcessSpec(const BoundCall& call)
       : call_(call.arguments.front().expression), roots_(call), stream_(std::make_shared<const std::string>(call.stream)) {}
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Process>(call_, roots_, stream_); }
+  ProcessSpec(const ProcessSpec& other, ExpressionPtr key)
+      : call_(other.call_), roots_(other.roots_), stream_(other.stream_), key_(std::move(key)) {}
+  [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
+    return std::make_shared<ProcessSpec>(*this, key);
+  }
+  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    return is_of_hidden_key(field) ? carried_key(key_, field) : std::nullopt;
+  }
+  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+    return std::make_unique<Process>(call_, roots_, stream_, key_);
+  }
   [[nodiscard]] std::string describe() const override { return fmt::format("process({})", call_->text()); }
-  void collect_fields(FieldUse& use) const override { call_->collect_fields(use); }
+  void collect_fields(FieldUse& use) const override {
+    call_->collect_fields(use);
+    if (key_) key_->collect_fields(use);
+  }
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] bool needs_order() const override { return true; }
@@ -46,6 +60,7 @@ class ProcessSpec final : public OperatorSpec {
   ExpressionPtr call_;
   RootNumbers roots_;
   std::shared_ptr<const std::string> stream_;
+  ExpressionPtr key_;  // null: it carries none
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) { return std::make_shared<ProcessSpec>(call); }

@@ -1,4 +1,5 @@
 // .select(a: e, b): replaces every event by one with just these fields. Type, time and identity stay. Stateless.
+#include "catalog/carried_key.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/original_events.h"
 #include "ops/rows/projection.h"
@@ -12,29 +13,35 @@ constexpr std::string_view clock_row_fields = "tick: true";
 
 class Select final : public Operator {
  public:
-  Select(std::shared_ptr<const Projection> projection, bool keeps_originals)
-      : projection_(std::move(projection)), keeps_originals_(keeps_originals) {}
+  Select(std::shared_ptr<const Projection> projection, bool keeps_originals, ExpressionPtr key)
+      : projection_(std::move(projection)), keeps_originals_(keeps_originals), key_(std::move(key)) {}
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     data::BatchPtr batch = projection_->apply(rows, context);
     if (keeps_originals_) batch = with_original_events(*batch, rows);
+    if (key_) batch = with_key_column(*batch, key_values(*key_, rows, context.evaluation));
     out.emit(with_events(rows, std::move(batch)));
   }
 
  private:
   std::shared_ptr<const Projection> projection_;
   bool keeps_originals_;
+  ExpressionPtr key_;
 };
 
-class SelectSpec final : public OperatorSpec {
+class SelectSpec final : public OperatorSpec, public CarriesKey {
  public:
-  SelectSpec(std::shared_ptr<const Projection> projection, bool keeps_originals)
-      : projection_(std::move(projection)), keeps_originals_(keeps_originals) {}
+  SelectSpec(std::shared_ptr<const Projection> projection, bool keeps_originals, ExpressionPtr key = nullptr)
+      : projection_(std::move(projection)), keeps_originals_(keeps_originals), key_(std::move(key)) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
-    return std::make_unique<Select>(projection_, keeps_originals_);
+    return std::make_unique<Select>(projection_, keeps_originals_, key_);
+  }
+  [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
+    return std::make_shared<SelectSpec>(projection_, keeps_originals_, key);
   }
   [[nodiscard]] std::string describe() const override { return fmt::format("select({})", projection_->describe()); }
   void collect_fields(FieldUse& use) const override {
     projection_->collect_fields(use);
+    if (key_) key_->collect_fields(use);
     if (!keeps_originals_) return;
     use.everything = true;
     use.fields.emplace(original_events_column);
@@ -43,15 +50,18 @@ class SelectSpec final : public OperatorSpec {
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     if (!of_output.fields.contains(original_events_column) || projection_->describe() == clock_row_fields)
       return nullptr;
-    return std::make_shared<SelectSpec>(projection_, true);
+    return std::make_shared<SelectSpec>(projection_, true, key_);
   }
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
-  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override { return projection_->carried(field); }
+  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    return is_of_hidden_key(field) ? carried_key(key_, field) : projection_->carried(field);
+  }
 
  private:
   std::shared_ptr<const Projection> projection_;
   bool keeps_originals_;
+  ExpressionPtr key_;  // null: it carries none
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {

@@ -1,4 +1,5 @@
 // .throttle(d, per: e): passes a row, then none of its key for the time d; the next one tells how many were held back.
+#include "catalog/carried_key.h"
 #include "data/column_builder.h"
 #include "ops/lookups/added_fields.h"
 #include "ops/rows/budget_warning.h"
@@ -19,7 +20,8 @@ struct ThrottlePlan {
   std::vector<ExpressionPtr> keys;   // none: all rows are of one
   ExpressionPtr partition;           // null: none
   std::string description;
-  bool expires_keys = false;  // a watermark rejects the late rows that an idle key could still suppress
+  bool overrides_key = false;  // `per:` replaces a key to which earlier releases added it
+  bool expires_keys = false;   // a watermark rejects the late rows that an idle key could still suppress
 };
 
 class Throttle final : public BudgetedOperator {
@@ -158,6 +160,13 @@ class ThrottleSpec final : public OperatorSpec {
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& partition) const override {
     ThrottlePlan plan = *plan_;
     if (plan.partition) plan.keys.erase(plan.keys.begin());
+    if (const InheritedKey* const inherited = InheritedKey::of(*partition.key);
+        inherited != nullptr && !plan.keys.empty()) {
+      if (inherited->origin().is_of_pattern) return nullptr;
+      // The same key twice has the same effect as once, and keeps its saved state.
+      plan.overrides_key = inherited->origin().is_hidden || inherited->text() != plan.keys.front()->text();
+      if (plan.overrides_key) return std::make_shared<ThrottleSpec>(std::move(plan));
+    }
     plan.partition = partition.key;
     plan.keys.insert(plan.keys.begin(), partition.key);
     return std::make_shared<ThrottleSpec>(std::move(plan));
@@ -170,7 +179,9 @@ class ThrottleSpec final : public OperatorSpec {
   /// With another time it goes on from the keys that it knows.
   [[nodiscard]] std::string state_key() const override {
     std::string keys;
-    for (const ExpressionPtr& key : plan_->keys) keys += fmt::format("{}{}", keys.empty() ? " per " : ", ", key->text());
+    for (const ExpressionPtr& key : plan_->keys)
+      keys += fmt::format("{}{}", keys.empty() ? " per " : ", ", key_state_text(*key));
+    if (plan_->overrides_key) keys += overridden_key_mark;
     return "throttle" + keys;
   }
   [[nodiscard]] std::string state_bound() const override {
@@ -220,7 +231,8 @@ OperatorDescriptor throttle_operator() {
       .details =
           "If events were suppressed, the next event that passes has their count in the field `_suppressed`. The "
           "period is measured in "
-          "event time. Under `.partition_by`, each key is throttled separately.",
+          "event time. Under `.partition_by`, each key is throttled separately. After a pattern, a window or another "
+          "operator that has used the key, `per:` replaces it; otherwise both apply.",
       .example =
           "stream Hot = Reading .where(celsius > 90) .throttle(10m, per: unit)"
           " .emit(unit: unit, more: coalesce(_suppressed, 0))",

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "catalog/carried_key.h"
 #include "catalog/key_fields.h"
 #include "data/any_case.h"
 #include "plan/shown_operator.h"
@@ -28,15 +29,20 @@ std::vector<std::size_t> exits_of(const Stage& producer, std::string_view type) 
 std::vector<OperatorKey> usable_keys(const catalog::StateScope& scope) {
   std::vector<OperatorKey> keys;
   for (std::size_t index = 0; index < scope.keys.size(); ++index) {
-    const catalog::BoundExpression& key = *scope.keys[index];
-    if (std::string field = catalog::traceable_field(key); !field.empty())
-      keys.push_back({.fields = {std::move(field)}, .by_source = {}, .index = index});
-    if (auto fields = catalog::fields_of_key(key); fields.size() > 1)
+    const catalog::BoundExpression& key = catalog::written_key(*scope.keys[index]);
+    const bool is_hidden = catalog::is_hidden_key(*scope.keys[index]);
+    const auto part = [&](const std::string& field) { return is_hidden ? catalog::hidden_key_part(field) : field; };
+    if (const std::string field = catalog::traceable_field(key); !field.empty())
+      keys.push_back(
+          {.fields = {is_hidden ? std::string(catalog::key_column) : field}, .by_source = {}, .index = index});
+    if (auto fields = catalog::fields_of_key(key); fields.size() > 1) {
+      std::ranges::transform(fields, fields.begin(), part);
       keys.push_back({.fields = std::move(fields), .by_source = {}, .index = index});
+    }
     if (scope.needs_whole_key) continue;
     for (std::size_t element = 0; element < key.elements().size(); ++element) {
-      if (std::string field = catalog::traceable_field(*key.elements()[element]); !field.empty())
-        keys.push_back({.fields = {std::move(field)}, .by_source = {}, .index = index, .element = element});
+      if (const std::string field = catalog::traceable_field(*key.elements()[element]); !field.empty())
+        keys.push_back({.fields = {part(field)}, .by_source = {}, .index = index, .element = element});
     }
   }
   for (std::size_t index = 0; index < scope.join_keys.size(); ++index)
@@ -85,8 +91,10 @@ std::optional<PartitionObstacle> KeyRouting::trace_operator(const Stage& stage, 
     if (!before || (!before->by_source.empty() && key.fields.size() > 1)) {
       return operator_obstacle(
           stage, op,
-          fmt::format("does not preserve `{}`",
-                      data::unmarked(field).substr(field.starts_with(catalog::qualified_mark) ? 1 : 0)),
+          catalog::is_of_hidden_key(field)
+              ? std::string("does not preserve the partition key")
+              : fmt::format("does not preserve `{}`",
+                            data::unmarked(field).substr(field.starts_with(catalog::qualified_mark) ? 1 : 0)),
           "pass one input field through unchanged and use it as the key of all stateful operators, "
           "or move the later operators to a separate program");
     }

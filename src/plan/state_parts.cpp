@@ -7,6 +7,7 @@
 #include "catalog/correlation.h"
 #include "catalog/row_limit.h"
 #include "data/duration_text.h"
+#include "plan/earlier_state_keys.h"
 
 namespace varpulis::plan {
 namespace {
@@ -26,6 +27,11 @@ std::string source_key(const Stage& stage) {
 std::string word_of(std::string_view part) { return std::string(part.substr(0, part.find(' '))); }
 
 bool is_always_empty(const BlobName& name) { return name.key.starts_with("window(1)"); }
+
+bool covers(const BlobName& stored, const std::string& key) {
+  return catalog::state_key_covers(stored.key, key) ||
+         catalog::state_key_covers(stored.key, data::with_durations_cut(key));
+}
 
 /// The stored parts of a stream.
 struct StoredStream {
@@ -72,15 +78,20 @@ class StreamMatch {
     std::set<const BlobName*> taken;
     for (std::size_t op = 0; op < operators.size(); ++op) {
       const BlobName& name = names_[op + 1];
+      const std::optional<std::string> earlier = undivided_window_key(name.key);
       const auto fits = [&](const BlobName* each) {
-        const bool has_key = catalog::state_key_covers(each->key, name.key) ||
-                             catalog::state_key_covers(each->key, data::with_durations_cut(name.key));
-        return !taken.contains(each) && (is_same ? each->part == name.part : word_of(each->part) == word_of(name.part) && has_key);
+        if (taken.contains(each) || word_of(each->part) != word_of(name.part)) return false;
+        // The same program may have had other keys in the release that saved it.
+        if (is_same && each->part != name.part) return false;
+        if (is_same && !has_inherited_key(name.key)) return true;
+        return covers(*each, name.key) || (earlier && (is_same || covers(*each, *earlier)));
       };
       const auto found = std::ranges::find_if(stored_.operators, fits);
       if (found == stored_.operators.end()) continue;
       taken.insert(*found);
       operators[op] = (*found)->part;
+      if (earlier && !has_inherited_key((*found)->key))
+        begin_anew(fmt::format("{} cannot split the saved window by key, and emits it as stored", name.key));
     }
     for (std::size_t op = 0; op < operators.size(); ++op) tell_missing(op, operators, taken);
     for (const BlobName* each : stored_.operators) {

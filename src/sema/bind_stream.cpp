@@ -1,6 +1,7 @@
 #include "sema/bind_stream.h"
 
 #include "catalog/explained_pattern.h"
+#include "catalog/key_fields.h"
 #include "sema/bind_connector.h"
 #include "sema/bind_correlation.h"
 #include "sema/bind_pattern.h"
@@ -166,6 +167,7 @@ class StreamBinding {
     pipeline_.scope.shape = &pipeline_.shape;
     pipeline_.pattern = pattern;
     bound_.pattern = pattern;
+    if (pattern && pattern->partition) pipeline_.pattern_keys = catalog::fields_of_key(*pattern->partition);
     if (has_trends_ && pattern && !bind_trends(*trends, *pattern)) return;
     const catalog::OperatorDescriptor* match = analysis_.catalog.find_operator(has_trends_ ? "trend_aggregate" : "->");
     if (!pattern || match == nullptr) return;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sema/changed_keys.h"
+
 namespace varpulis::sema {
 namespace {
 
@@ -114,7 +116,10 @@ class Search {
 std::vector<ChangedResult> changed_results(const vpl::Program& program) {
   Search search;
   for (const vpl::Statement& statement : program.statements) {
-    if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node)) search.look_at(*stream);
+    if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node)) {
+      search.look_at(*stream);
+      find_changed_keys(program, *stream, search.found);
+    }
     if (const auto* pattern = std::get_if<vpl::PatternDeclaration>(&statement.node)) search.look_at(*pattern);
   }
   std::ranges::stable_sort(search.found, {}, &ChangedResult::at);

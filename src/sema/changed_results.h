@@ -10,6 +10,7 @@ namespace varpulis::sema {
 struct ChangedResult {
   SourceSpan at;
   std::string_view text;  // what is different, for people
+  std::string_view since = "0.2";
 };
 
 /// The places, in the order of the text, that a reader of docs/upgrading.md should look at. Goes by the syntax alone: it may name a place where

@@ -30,6 +30,17 @@ TEST(ChangedResults, names_the_places) {
             Pieces{".fork(p: .window(2) .aggregate(n: count()), e: .where(v > 0))"});
 }
 
+TEST(ChangedResults, names_operators_that_inherit_a_key) {
+  EXPECT_EQ(changed("stream S = A -> B .partition_by(k) .throttle(1h) .emit()"), Pieces{".throttle(1h)"});
+  EXPECT_EQ(changed("pattern P = SEQ(A, B) partition by k\nstream S = P .window(2) .emit()"), Pieces{".window(2)"});
+  EXPECT_EQ(changed("stream S = T .partition_by(k) .window(2) .select(v) .emit(p: prev(v))"),
+            Pieces{".emit(p: prev(v))"});
+  EXPECT_EQ(changed("stream S = T .partition_by(k) .window(2) .throttle(1h, per: v)"), Pieces{".throttle(1h, per: v)"});
+  EXPECT_EQ(changed("stream S = A -> B .partition_by(k) .throttle(1h, per: k) .limit(1)"), Pieces{});
+  EXPECT_EQ(changed("stream S = T .partition_by(k) .window(2) .aggregate(n: count()) .select(k, n) .throttle(1h)"),
+            Pieces{});
+}
+
 TEST(ChangedResults, is_silent_where_nothing_changes) {
   for (const char* program : {
            "stream S = T .window(5s) .aggregate(n: count()) .emit()",

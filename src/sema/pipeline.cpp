@@ -21,7 +21,8 @@ using catalog::OperatorDescriptor;
 
 class PipelineBinding {
  public:
-  PipelineBinding(Analysis& analysis, Pipeline& pipeline) : analysis_(analysis), pipeline_(pipeline) {}
+  PipelineBinding(Analysis& analysis, Pipeline& pipeline)
+      : analysis_(analysis), pipeline_(pipeline), partition_fields_(pipeline.pattern_keys) {}
 
   std::vector<BoundOperator> run(std::span<const vpl::Call* const> calls) {
     std::vector<BoundOperator> result;

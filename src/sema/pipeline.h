@@ -15,6 +15,7 @@ struct Pipeline {
   Shape shape;                       // the events at this point
   Table<StaticType> argument_types;  // of the fields that the call just bound makes
   catalog::PatternPtr pattern;       // of a pattern stream
+  std::vector<std::string> pattern_keys;  // the fields of its partition key
   StreamClaims claims;
   std::vector<const vpl::Call*> before;  // the operators so far, those before a fork included
   bool can_run = true;               // false: the source is not run yet, so that operators are checked only

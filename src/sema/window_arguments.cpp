@@ -36,7 +36,10 @@ bool is_written_in_weeks(const Analysis& analysis, const vpl::Expression& value)
 /// What the operators of a stream, those in branches included, say about one of its windows.
 class WindowSurroundings {
  public:
-  WindowSurroundings(const vpl::StreamDeclaration& stream, const vpl::Call& window) : window_(&window) {
+  /// `has_key`: as if the stream began with `.partition_by`.
+  WindowSurroundings(const vpl::StreamDeclaration& stream, const vpl::Call& window, bool has_key) : window_(&window) {
+    partition_.name.text = "partition_by";
+    if (has_key) before_.push_back(&partition_);
     for (const vpl::Link& link : stream.links) {
       if (const auto* call = std::get_if<vpl::Call>(&link)) visit(*call);
     }
@@ -62,6 +65,7 @@ class WindowSurroundings {
   }
 
   const vpl::Call* window_;
+  vpl::Call partition_;
   std::vector<const vpl::Call*> before_;
 };
 
@@ -88,7 +92,11 @@ void add_window_context(Analysis& analysis, const Pipeline& pipeline, const vpl:
                         catalog::BoundCall& bound) {
   const auto stream = analysis.declarations.streams.find(pipeline.stream);
   if (stream == analysis.declarations.streams.end()) return;
-  const WindowSurroundings surroundings(*stream->second, window);
+  // The key of a pattern applies wherever it is written, but only aligned windows can rank across keys.
+  const catalog::BoundArgument* const align = bound.find("align");
+  const bool can_rank = align != nullptr && align->constant.is_true() && bound.find("early") == nullptr;
+  const WindowSurroundings surroundings(*stream->second, window,
+                                        can_rank && pipeline.pattern && pipeline.pattern->partition);
   if (const catalog::BoundArgument* empty = bound.find("empty");
       empty != nullptr && empty->constant.is_true() && !surroundings.is_aggregated) {
     analysis

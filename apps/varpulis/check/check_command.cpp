@@ -33,7 +33,7 @@ std::string change_lines(const engine::Compilation& compilation) {
   std::string out;
   for (const sema::ChangedResult& changed : sema::changed_results(compilation.program)) {
     const vpl::Position place = compilation.sources.position(changed.at.file, changed.at.begin);
-    out += fmt::format("   Changed:    {}:{} since 0.2, {}\n", place.line, place.column, changed.text);
+    out += fmt::format("   Changed:    {}:{} since {}, {}\n", place.line, place.column, changed.since, changed.text);
   }
   return out;
 }

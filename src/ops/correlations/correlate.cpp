@@ -1,4 +1,5 @@
 // .correlate(measure, value, within: d, per: k): measures the recent events of each key, by that key's own time.
+#include "catalog/carried_key.h"
 #include "data/duration_text.h"
 #include "ops/correlations/correlator.h"
 #include "ops/correlations/earlier_state.h"
@@ -11,7 +12,7 @@ constexpr auto measure_names =
     std::to_array<std::string_view>({"count", "distinct", "sum", "avg", "percentile", "rules", "sequence"});
 constexpr std::uint64_t correlated_span_max = 36'500 * ns_per_day;
 
-class CorrelateSpec final : public catalog::CorrelationSpec {
+class CorrelateSpec final : public catalog::CorrelationSpec, public catalog::CarriesKey {
  public:
   CorrelateSpec(Settings settings, RootNumbers roots) : settings_(std::move(settings)), roots_(roots) {}
 
@@ -42,6 +43,13 @@ class CorrelateSpec final : public catalog::CorrelationSpec {
     if (settings_.key) return nullptr;
     Settings settings = settings_;
     settings.key = partition.key;
+    return std::make_shared<CorrelateSpec>(std::move(settings), roots_);
+  }
+  /// With another key, one result covers rows of several partitions.
+  [[nodiscard]] catalog::OperatorSpecPtr carrying(const catalog::ExpressionPtr& key) const override {
+    if (!settings_.key || settings_.key->text() != key->text()) return nullptr;
+    Settings settings = settings_;
+    settings.carries_key = true;
     return std::make_shared<CorrelateSpec>(std::move(settings), roots_);
   }
   [[nodiscard]] catalog::OperatorSpecPtr in_setting(catalog::CorrelationSetting setting) const override {

@@ -2,6 +2,7 @@
 
 #include <numeric>
 
+#include "catalog/carried_key.h"
 #include "catalog/unknown_position.h"
 #include "data/column_builder.h"
 #include "data/fingerprint.h"
@@ -62,11 +63,13 @@ data::BatchPtr Results::batch() const {
     });
   }
   add_column(catalog::metric_field, [](const Pending& each) { return each.metric; });
-  if (settings_.passes_evidence) {
+  if (settings_.passes_evidence || settings_.carries_key) {
     data::Shape& visible = batch->shapes.emplace_back(names.size());
     std::iota(visible.begin(), visible.end(), 0U);
-    add_column(catalog::original_events_column, [](const Pending& each) { return each.excerpt.packed(); });
   }
+  if (settings_.passes_evidence)
+    add_column(catalog::original_events_column, [](const Pending& each) { return each.excerpt.packed(); });
+  if (settings_.carries_key) add_column(catalog::key_column, [](const Pending& each) { return each.key; });
   batch->schema = std::make_shared<const data::Schema>(std::move(names));
   return batch;
 }

@@ -15,6 +15,7 @@ struct Settings {
   double quantile = 0.5;
   bool at_end = false, once = false;
   catalog::CorrelationSetting stream;
+  bool carries_key = false;      // results have their key in catalog::key_column
   bool passes_evidence = false;  // to another correlation
 
   /// How far an event can be from the latest one of a timeline, and still join it.

@@ -119,7 +119,18 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLate
     return same_key ? std::make_shared<EventTimeWindowSpec>(plan_, *aggregate) : nullptr;
   }
   /// Of the aggregates behind it: call by call (ops/windows/window_fold.h). Version 3 adds the last end and the empty windows of each key.
-  [[nodiscard]] std::uint32_t state_version() const override { return closes_keys_together() ? 3 : 2; }
+  [[nodiscard]] std::uint32_t state_version() const override {
+    return window_state_version(plan_->partition, closes_keys_together() ? 3 : 2);
+  }
+  [[nodiscard]] std::string state_key() const override {
+    const std::string key = partition_state_text(plan_->partition);
+    const std::string window = fmt::format("window({}) in event time{}{}", plan_->window.windows.text,
+                                           plan_->window.is_ranked ? " for ranking" : "", key);
+    if (!aggregate_) return window;
+    AggregatePlan items = *aggregate_;
+    items.partition.reset();
+    return fmt::format("{} {}{}", window, items.describe(), key);
+  }
   [[nodiscard]] std::string state_bound() const override {
     return fmt::format("{} plus the out-of-order bound{}", plan_->holds,
                        plan_->partition ? fmt::format(" for each value of {}", plan_->partition->key->text()) : "");

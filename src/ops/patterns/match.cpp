@@ -1,5 +1,6 @@
 // `->`: matches the pattern of a stream. The analysis makes it the first operator of every pattern stream, from the steps and the settings
 // in the pipeline; the state is in match_operator.h.
+#include "catalog/carried_key.h"
 #include "catalog/explained_pattern.h"
 #include "catalog/key_fields.h"
 #include "catalog/pattern_forms.h"
@@ -33,6 +34,8 @@ class MatchSpec final : public OperatorSpec {
       : pattern_(std::move(pattern)), of_output_(std::move(of_output)), settings_(settings), roots_(roots), type_(std::move(type)) {
     // Recorded matches are to be explained, and the pattern may be changed for that before it runs.
     if (settings.is_whole && !pattern_->records_matches) plan_ = compile();
+    // Reading the hidden key disables the fastest matcher, so the field is preferred.
+    if (pattern_->partition) key_ = key_of_results(*pattern_, carried(pattern_->partition_field).has_value());
   }
 
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
@@ -89,12 +92,14 @@ class MatchSpec final : public OperatorSpec {
                                        roots_, type_);
   }
   [[nodiscard]] bool needs_order() const override { return true; }
+  [[nodiscard]] const PartitionKey* partition_key() const override { return key_ ? &*key_ : nullptr; }
   [[nodiscard]] StateScope state_scope() const override { return pattern_state_scope(*pattern_); }
   [[nodiscard]] data::Rows rows_for_other_shards(const data::Rows& rows) const override {
     return keyless_negated_rows(*pattern_, rows);
   }
   /// The key of the partition, under its own name or as a field of a step that every match has.
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    if (is_of_hidden_key(field)) return carried_key(pattern_->partition, field);
     for (const PatternStep& step : pattern_->steps) {
       const std::string prefix = fmt::format("{}{}.", qualified_mark, step.alias);
       if (field.starts_with(prefix)) return carried(fmt::format("{}_{}", step.alias, field.substr(prefix.size())));
@@ -205,6 +210,7 @@ class MatchSpec final : public OperatorSpec {
   FieldUse of_output_;
   Settings settings_;
   std::shared_ptr<const MatchPlan> plan_;  // null: the pattern may still change
+  std::optional<PartitionKey> key_;        // of the matches
   RootNumbers roots_;
   std::shared_ptr<const std::string> type_;
 };

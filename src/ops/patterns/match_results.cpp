@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/carried_key.h"
 #include "data/blocks.h"
 
 namespace varpulis::ops {
@@ -421,6 +422,10 @@ data::Rows MatchResults::take(const data::Rows& rows, RootNumbers& roots, const 
   results.keys = made_by_.empty() ? keys(rows, roots, context) : keys_by_row(rows, roots, context);
   results.selection = data::Selection::all(size_);
   results.batch = std::move(batch);
+  // A window stores the order of fields, and a later version of the program may emit them all.
+  if (reads_.keys && !plan_->of_output.everything)
+    results.batch =
+        catalog::with_key_column(*results.batch, results.batch->columns[schema_->find(catalog::key_column)]);
   results.type = type;
   if (plan_->description->records_matches) record(results, context);
   clear();

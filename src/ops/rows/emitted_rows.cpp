@@ -1,5 +1,6 @@
 #include "ops/rows/emitted_rows.h"
 
+#include "catalog/carried_key.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/row_builder.h"
 
@@ -62,6 +63,12 @@ data::Rows EmittedRows::call(const BoundExpression& call, const data::Rows& rows
   types->names = std::make_shared<const std::vector<std::string>>(std::move(names));
   data::Rows result;
   result.batch = builder.finish();
+  if (key_) {
+    std::vector<std::uint32_t> causes(events.size());
+    std::ranges::transform(events, causes.begin(), &EmittedEvent::row);
+    const data::ColumnPtr of_rows = key_values(*key_, rows, context.evaluation);
+    result.batch = with_key_column(*result.batch, data::gather(*of_rows, causes.data(), causes.size()));
+  }
   result.selection = data::Selection::all(events.size());
   result.keys = std::move(keys);
   result.type = stream_;

@@ -7,7 +7,9 @@ namespace varpulis::ops {
 /// of their own. What one call emits is one current list.
 class EmittedRows {
  public:
-  EmittedRows(RootNumbers roots, std::shared_ptr<const std::string> stream) : roots_(roots), stream_(std::move(stream)) {}
+  /// `key`: the partition key that the events inherit from their row; null: none.
+  EmittedRows(RootNumbers roots, std::shared_ptr<const std::string> stream, catalog::ExpressionPtr key = nullptr)
+      : roots_(roots), stream_(std::move(stream)), key_(std::move(key)) {}
 
   /// Evaluates `call` for each of `rows`; its own result is not used. Empty rows when nothing was emitted.
   [[nodiscard]] data::Rows call(const catalog::BoundExpression& call, const data::Rows& rows, catalog::OperatorContext& context);
@@ -18,6 +20,7 @@ class EmittedRows {
  private:
   RootNumbers roots_;
   std::shared_ptr<const std::string> stream_;
+  catalog::ExpressionPtr key_;
 };
 
 }  // namespace varpulis::ops

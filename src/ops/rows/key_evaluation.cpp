@@ -1,8 +1,9 @@
 #include "ops/rows/key_evaluation.h"
 
+#include "catalog/carried_key.h"
 #include "catalog/evaluate.h"
 #include "catalog/field_hint.h"
-#include "data/column_builder.h"
+#include "catalog/key_fields.h"
 #include "ops/rows/evaluate.h"
 
 namespace varpulis::ops {
@@ -44,29 +45,17 @@ data::ColumnPtr evaluate_part(const catalog::BoundExpression& part, const data::
   return column;
 }
 
-/// The parts as one array in each row. A list would omit a missing part, so that `[missing, 1]` and `[1, missing]` were one key.
-data::ColumnPtr joined_parts(const std::vector<data::ColumnPtr>& parts, std::size_t rows) {
-  data::ColumnBuilder lists;
-  for (std::size_t i = 0; i < rows; ++i) {
-    data::Array values;
-    values.reserve(parts.size());
-    for (const data::ColumnPtr& part : parts)
-      values.push_back(part->is_missing(i) ? data::Value::null() : part->value(i));
-    lists.value(i, data::Value::array(std::move(values)));
-  }
-  return lists.finish(rows);
-}
-
 }  // namespace
 
 data::ColumnPtr evaluate_key(const catalog::BoundExpression& key, const data::Rows& rows,
                              catalog::OperatorContext& context, const std::function<bool(std::size_t)>& counts) {
+  if (catalog::is_hidden_key(key)) return key.evaluate(rows, context.evaluation);  // reported where it was computed
   data::Bitmap lacking;
   std::vector<data::ColumnPtr> parts;
   for (const catalog::ExpressionPtr& part : key.elements())
     parts.push_back(evaluate_part(*part, rows, context, counts, lacking));
   data::ColumnPtr column =
-      parts.empty() ? evaluate_part(key, rows, context, counts, lacking) : joined_parts(parts, rows.size());
+      parts.empty() ? evaluate_part(key, rows, context, counts, lacking) : catalog::composite_keys(parts, rows.size());
   if (!lacking.empty()) context.effects.count(catalog::Counter::without_key, lacking.count());
   return column;
 }

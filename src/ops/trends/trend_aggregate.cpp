@@ -1,5 +1,6 @@
 // .trend_aggregate(n: count_trends(), ...): aggregates over all trends of a pattern. The analysis puts it in the place of `->`; which functions
 // over which steps is in the pattern's description.
+#include "catalog/carried_key.h"
 #include "data/duration_text.h"
 #include "ops/patterns/pattern_text.h"
 #include "ops/rows/saturated_time.h"
@@ -32,8 +33,17 @@ std::string window_text(const TrendWindow& window) {
 
 class TrendSpec final : public OperatorSpec {
  public:
-  TrendSpec(PatternPtr pattern, bool event_time, bool shows_stream, bool fast_paths, RootNumbers roots, std::shared_ptr<const std::string> type)
-      : pattern_(std::move(pattern)), event_time_(event_time), shows_stream_(shows_stream), fast_paths_(fast_paths), roots_(roots), type_(std::move(type)) {}
+  TrendSpec(PatternPtr pattern, bool event_time, bool shows_stream, bool fast_paths, RootNumbers roots,
+            std::shared_ptr<const std::string> type, bool carries_key = false)
+      : pattern_(std::move(pattern)),
+        event_time_(event_time),
+        shows_stream_(shows_stream),
+        fast_paths_(fast_paths),
+        carries_key_(carries_key),
+        roots_(roots),
+        type_(std::move(type)) {
+    if (pattern_->partition) key_ = key_of_results(*pattern_, carried(pattern_->partition_field).has_value());
+  }
 
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<TrendOperator>(plan(), roots_, type_); }
   [[nodiscard]] std::string describe() const override {
@@ -63,9 +73,12 @@ class TrendSpec final : public OperatorSpec {
     return pattern_->within ? time : EventTime::max();
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
-    if (of_output.everything || of_output.fields.contains("stream")) return nullptr;
-    return std::make_shared<TrendSpec>(pattern_, event_time_, false, fast_paths_, roots_, type_);
+    const bool shows_stream = of_output.everything || of_output.fields.contains("stream");
+    const bool carries_key = key_ && of_output.fields.contains(key_column);
+    if (shows_stream && !carries_key) return nullptr;
+    return std::make_shared<TrendSpec>(pattern_, event_time_, shows_stream, fast_paths_, roots_, type_, carries_key);
   }
+  [[nodiscard]] const PartitionKey* partition_key() const override { return key_ ? &*key_ : nullptr; }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings&) const override {
     return std::make_shared<TrendSpec>(pattern_, true, shows_stream_, fast_paths_, roots_, type_);
   }
@@ -99,6 +112,7 @@ class TrendSpec final : public OperatorSpec {
     return {.rows = StateScope::Rows::of_one_key, .keys = {pattern_->partition}, .needs_whole_key = true};
   }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+    if (is_of_hidden_key(field)) return carried_key(pattern_->partition, field);
     if (std::ranges::count(pattern_->trends->keys, field) == 0 || field == "stream") return std::nullopt;
     return CarriedField{.name = std::string(field), .instead = {}};
   }
@@ -118,6 +132,7 @@ class TrendSpec final : public OperatorSpec {
   [[nodiscard]] std::shared_ptr<const TrendPlan> plan() const {
     auto plan = std::make_shared<TrendPlan>(pattern_, event_time_, fast_paths_);
     plan->shows_stream = shows_stream_;
+    plan->carries_key = carries_key_;
     return plan;
   }
   /// What an event costs, for plans.
@@ -133,7 +148,8 @@ class TrendSpec final : public OperatorSpec {
   }
 
   PatternPtr pattern_;
-  bool event_time_, shows_stream_, fast_paths_;
+  bool event_time_, shows_stream_, fast_paths_, carries_key_;
+  std::optional<PartitionKey> key_;  // of the results
   RootNumbers roots_;
   std::shared_ptr<const std::string> type_;
 };

@@ -32,6 +32,7 @@ struct TrendPlan {
   std::vector<Output> outputs;
   std::vector<std::string> columns;  // fields that aggregates are over, by value column
   bool shows_stream = true;          // some result's `stream` is read
+  bool carries_key = false;          // results have their key in catalog::key_column
 };
 
 /// How many states the automaton of a pattern would have.

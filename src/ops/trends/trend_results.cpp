@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "catalog/carried_key.h"
 #include "catalog/key_fields.h"
 
 namespace varpulis::ops {
@@ -45,6 +46,7 @@ bool TrendResults::add_count(data::ColumnBuilder& column, std::size_t row, trend
 }
 
 void TrendResults::add_keys(std::size_t row, const Value& key) {
+  if (plan_->carries_key) carried_keys_.value(row, key);
   // A list leaves out what is missing, and then does not tell which of the fields its values are of.
   const bool is_whole = key_parts_ == 0 ? !key.is_missing() : key.kind() == data::Kind::array && key.as_array().size() == key_parts_;
   for (std::size_t k = 0; is_whole && k < part_of_key_.size(); ++k) {
@@ -140,7 +142,7 @@ data::Rows TrendResults::take(RootNumbers& roots, const std::shared_ptr<const st
   data::Rows results;
   results.keys = std::move(keys_);
   results.selection = data::Selection::all(static_cast<std::uint32_t>(count));
-  results.batch = std::move(batch);
+  results.batch = plan_->carries_key ? catalog::with_key_column(*batch, carried_keys_.finish(count)) : batch;
   results.type = type;
   return results;
 }

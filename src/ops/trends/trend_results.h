@@ -51,6 +51,7 @@ class TrendResults {
   bool deadlines_ = false;              // some result has one
   std::shared_ptr<data::Keys> keys_;    // of the results so far; null: there are none
   std::deque<data::ColumnBuilder> columns_;  // by output, then by key
+  data::ColumnBuilder carried_keys_;
   std::uint64_t rounded_ = 0;
 };
 

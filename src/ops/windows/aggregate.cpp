@@ -220,6 +220,17 @@ std::unique_ptr<Operator> AggregateSpec::make() const { return std::make_unique<
 OperatorSpecPtr AggregateSpec::partitioned(const PartitionKey& key) const {
   auto plan = std::make_shared<AggregatePlan>(*plan_);
   plan->partition = key;
+  // Without a window, the list is the matches of one event, whose key is no part of the result.
+  if (is_pattern_key(*key.key) && !key.is_counted) {
+    plan->shows_text = plan->shows_key = false;
+    plan->partition->is_counted = true;
+  }
+  return std::make_shared<AggregateSpec>(std::move(plan), roots_);
+}
+
+OperatorSpecPtr AggregateSpec::carrying(const ExpressionPtr&) const {
+  auto plan = std::make_shared<AggregatePlan>(*plan_);
+  plan->carries_key = true;
   return std::make_shared<AggregateSpec>(std::move(plan), roots_);
 }
 

@@ -85,7 +85,7 @@ std::shared_ptr<const AggregatePlan> with_projection(const std::shared_ptr<const
   less->shows_text = of_output.fields.contains("_partition");
   less->shows_key = of_output.fields.contains(plan->partition->field);
   less->shown_keys.clear();
-  const std::vector<std::string> keys = fields_of_key(*plan->partition->key);
+  const std::vector<std::string> keys = fields_of_key(written_key(*plan->partition->key));
   for (std::size_t k = 0; keys.size() > 1 && k < keys.size(); ++k) {
     if (of_output.fields.contains(keys[k])) less->shown_keys.emplace_back(keys[k], k);
   }
@@ -94,14 +94,20 @@ std::shared_ptr<const AggregatePlan> with_projection(const std::shared_ptr<const
 
 std::optional<CarriedField> carried_field(const AggregatePlan& plan, std::string_view field) {
   if (!plan.partition) return std::nullopt;
-  const std::vector<std::string> keys = fields_of_key(*plan.partition->key);
+  const ExpressionPtr& partition = plan.partition->key;
+  if (is_of_hidden_key(field)) return carried_key(plan.carries_key ? partition : nullptr, field);
+  const std::vector<std::string> keys = fields_of_key(written_key(*partition));
   if (keys.empty()) return std::nullopt;
   const auto item = std::ranges::find(plan.items, field, &AggregatePlan::Item::alias);
   if (item == plan.items.end()) {
     const bool is_shown = (plan.shows_key && field == plan.partition->field) ||
                           std::ranges::any_of(plan.shown_keys, [&](const auto& each) { return each.first == field; });
-    return is_shown ? std::optional(CarriedField{.name = std::string(field), .instead = {}}) : std::nullopt;
+    if (!is_shown) return std::nullopt;
+    if (is_hidden_key(*partition))
+      return carried_key(partition, field == plan.partition->field ? std::string(key_column) : hidden_key_part(field));
+    return CarriedField{.name = std::string(field), .instead = {}};
   }
+  if (is_hidden_key(*partition)) return std::nullopt;  // the input's fields may differ from the key
   for (std::size_t k = 0; k < plan.calls.size(); ++k) {
     const BoundAggregate& call = plan.calls[k];
     const bool picks_one = call.descriptor->name == "first" || call.descriptor->name == "last";
@@ -225,6 +231,7 @@ data::Rows AggregateEvents::make(std::vector<data::ColumnPtr> results, data::Key
   for (const auto& [place, element] : known->elements) output->columns[place] = element_of(*groups, element);
   if (known->key) output->columns[*known->key] = groups;
   rows.batch = std::move(output);
+  if (plan_->carries_key && has_groups) rows.batch = with_key_column(*rows.batch, groups);
   if (has_span) rows.batch = with_window_span(std::move(rows.batch), span);
   return rows;
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "catalog/carried_key.h"
 #include "data/column_builder.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/windows/window_span.h"
@@ -25,6 +26,7 @@ struct AggregatePlan {
   bool shows_text = true;                          // `_partition` is read
   bool shows_key = true;                           // the partition field is read
   std::vector<std::pair<std::string, std::size_t>> shown_keys;  // of a key of several fields, `[a, b]`, those that are read, with their places in it
+  bool carries_key = false;                                     // the events have their key in catalog::key_column
   bool tells_span = false;                         // `window_start` or `window_end` is read, in an item or of the events
 
   [[nodiscard]] std::string describe() const;
@@ -32,7 +34,9 @@ struct AggregatePlan {
   /// `use` reads `window_start` or `window_end`, and no item has that name.
   [[nodiscard]] bool asks_for_span(const catalog::FieldUse& use) const;
   /// The events have no key to show.
-  [[nodiscard]] bool hides_partition() const { return !partition || (!shows_text && !shows_key && shown_keys.empty()); }
+  [[nodiscard]] bool hides_partition() const {
+    return !partition || (!carries_key && !shows_text && !shows_key && shown_keys.empty());
+  }
 };
 
 /// The plan when nothing but `of_output` is ever read of the events: without what shows their partition. Null: nothing changes.
@@ -82,7 +86,7 @@ void report_left_out(const AggregatePlan& plan, std::size_t call, std::uint64_t 
                      catalog::OperatorContext& context);
 
 /// The plan of `.aggregate` as an operator: what windows look for behind them.
-class AggregateSpec final : public catalog::OperatorSpec {
+class AggregateSpec final : public catalog::OperatorSpec, public catalog::CarriesKey {
  public:
   AggregateSpec(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots) : plan_(std::move(plan)), roots_(roots) {}
   [[nodiscard]] const std::shared_ptr<const AggregatePlan>& plan() const { return plan_; }
@@ -94,6 +98,7 @@ class AggregateSpec final : public catalog::OperatorSpec {
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] catalog::OperatorSpecPtr partitioned(const catalog::PartitionKey& key) const override;
+  [[nodiscard]] catalog::OperatorSpecPtr carrying(const catalog::ExpressionPtr& key) const override;
   [[nodiscard]] catalog::OperatorSpecPtr with_projection(const catalog::FieldUse& of_output) const override;
   [[nodiscard]] catalog::FieldUse fields_read(catalog::FieldUse of_output) const override;
   [[nodiscard]] std::string state_key() const override { return "aggregate"; }

@@ -186,9 +186,9 @@ class AggregatedWindowSpec final : public OperatorSpec {
   [[nodiscard]] StateScope state_scope() const override { return window_->state_scope(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override { return carried_field(*aggregate_, field); }
   [[nodiscard]] ExpressionPtr grows_with() const override { return window_->kept_for_ever(); }
-  [[nodiscard]] std::uint32_t state_version() const override { return 2; }
+  [[nodiscard]] std::uint32_t state_version() const override { return window_state_version(window_->partition, 2); }
   /// Other aggregates find the windows as they are.
-  [[nodiscard]] std::string state_key() const override { return window_->describe(); }
+  [[nodiscard]] std::string state_key() const override { return window_->state_key(); }
   [[nodiscard]] std::string state_bound() const override {
     const std::string of_key = window_->partition ? fmt::format(" for each value of {}", window_->partition->key->text()) : "";
     if (window_->policy->slides()) return fmt::format("aggregate state for {}{}", window_->holds, of_key);

@@ -11,7 +11,7 @@ void fill_key_aggregates(const AggregatePlan& plan, const data::Column& keys, st
                          std::vector<data::ColumnPtr>& results) {
   if (!plan.partition) return;
   const std::string key_text = plan.partition->key->text();
-  const std::vector<std::string> fields = catalog::fields_of_key(*plan.partition->key);
+  const std::vector<std::string> fields = catalog::fields_of_key(catalog::written_key(*plan.partition->key));
   for (std::size_t k = 0; k < plan.calls.size(); ++k) {
     const catalog::BoundAggregate& call = plan.calls[k];
     const bool picks_one = call.descriptor->name == "first" || call.descriptor->name == "last";

@@ -61,8 +61,9 @@ class WindowSpec final : public RowLimitSpec {
     return can_rank(*plan_, limit) ? std::make_shared<WindowSpec>(plan_, limit) : nullptr;
   }
   [[nodiscard]] std::string state_key() const override {
-    return limit_ ? limited_state_key(describe(), *limit_) : describe();
+    return limit_ ? limited_state_key(plan_->state_key(), *limit_) : plan_->state_key();
   }
+  [[nodiscard]] std::uint32_t state_version() const override { return window_state_version(plan_->partition, 1); }
   [[nodiscard]] StateScope state_scope() const override { return plan_->state_scope(); }
   [[nodiscard]] ExpressionPtr grows_with() const override { return plan_->kept_for_ever(); }
   [[nodiscard]] std::string state_bound() const override {

@@ -4,12 +4,21 @@
 #include <array>
 #include <cmath>
 
+#include "catalog/carried_key.h"
 #include "data/column_builder.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
 
 using namespace catalog;
+
+std::string partition_state_text(const std::optional<PartitionKey>& partition) {
+  return partition ? " by " + key_state_text(*partition->key) : "";
+}
+
+std::uint32_t window_state_version(const std::optional<PartitionKey>& partition, std::uint32_t version) {
+  return partition && is_pattern_key(*partition->key) ? pattern_key_state_version + version : version;
+}
 
 WindowKeys::WindowKeys(const std::optional<PartitionKey>& partition) : key_(partition ? partition->key : nullptr) {}
 
@@ -120,6 +129,11 @@ void WindowKeys::save(std::span<const std::uint32_t> slots, state::SnapshotWrite
 Result<void> WindowKeys::load(state::SnapshotReader& from) {
   if (!key_) return {};
   keys_.clear();
+  if (from.version() < pattern_key_state_version && is_pattern_key(*key_)) {
+    // The one window of all keys cannot be split. It continues as that of the missing key.
+    keys_.restore(0, {&no_key_, 1});
+    return {};
+  }
   VARPULIS_CHECK(from.get(numbers_));
   VARPULIS_CHECK(from.get(texts_));
   VARPULIS_CHECK(from.get(other_than_integers_));

@@ -6,6 +6,12 @@ namespace varpulis::ops {
 /// True: the values, which are equal as keys, are written alike, too. Not so 1 and 1.0, 0.0 and -0.0.
 [[nodiscard]] bool same_spelling(const data::Value& a, const data::Value& b);
 
+/// " by key" for the state key of a window; empty without partition.
+[[nodiscard]] std::string partition_state_text(const std::optional<catalog::PartitionKey>& partition);
+/// The state version of a window whose own format has `version`.
+[[nodiscard]] std::uint32_t window_state_version(const std::optional<catalog::PartitionKey>& partition,
+                                                 std::uint32_t version);
+
 /// The slots of a partitioned operator: one for each key that holds something. Without partition there is slot 0.
 class WindowKeys {
  public:

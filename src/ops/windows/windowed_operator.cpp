@@ -18,6 +18,8 @@ std::string WindowPlan::describe() const {
   return fmt::format("window({}){}", text, partition ? fmt::format(" by {}", partition->key->text()) : "");
 }
 
+std::string WindowPlan::state_key() const { return fmt::format("window({}){}", text, partition_state_text(partition)); }
+
 StateScope WindowPlan::state_scope() const {
   if (!partition) return {.hint = "add `.partition_by` before the window, and combine the keys in a later stream"};
   const AlignedWindows* const aligned = event_time ? event_time->aligned() : nullptr;

@@ -17,6 +17,7 @@ struct WindowPlan {
   std::optional<EventTimeWindow> event_time;       // windows of time: what they are under `.watermark`
   bool tells_span = false;                         // the rows of a window say when it began and ended
   [[nodiscard]] std::string describe() const;
+  [[nodiscard]] std::string state_key() const;
   [[nodiscard]] catalog::StateScope state_scope() const;
   /// The key of which something is kept for ever; null: time ends that, or there is one window.
   [[nodiscard]] catalog::ExpressionPtr kept_for_ever() const { return partition && policy->keeps_keys() ? partition->key : nullptr; }

@@ -18,6 +18,10 @@ class Check(Program):
             ("join(A, B) .on(A.x == B.x and A.id == B.owner) .distinct(B.owner)", "A by id, B by owner"),
             ("A .select(user: name, v: v) .distinct([v + 1, user])", "A by name"),
             (f"A .partition_by(k, j) .window(1m) {COUNT}", "A by [k, j]"),
+            (f"A .partition_by(k) .window(1m) {COUNT} .select(n) .throttle(1h)", "A by k"),
+            ("A .partition_by(k, j) .throttle(1s) .map({v: v}) .where(v > prev(v))", "A by [k, j]"),
+            ("A .partition_by(k) .throttle(1s) .fork(a: .select(v), b: .where(v > 1)) .throttle(1h)", "A by k"),
+            ("A as a -> B .within(1m) .partition_by(k) .select(v: a.v) .throttle(1h)", "A by k, B by k"),
             ("A as a -> NOT B .within(1m) .partition_by(k) .select(id: a.k) .distinct(id)", "A by k, B by k"),
         ):
             with self.subTest(rules):
