@@ -4,6 +4,7 @@
 
 #include "catalog/pattern_forms.h"
 #include "catalog/skip_to_step.h"
+#include "sema/before_arrow.h"
 #include "sema/check_pattern.h"
 #include "sema/check_selection.h"
 #include "sema/check_silence.h"
@@ -52,23 +53,11 @@ std::vector<const vpl::Call*> filters_of_first_step(const vpl::StreamDeclaration
   return {};  // no arrow
 }
 
-/// Operators before the first arrow, which are about single events.
-std::vector<const vpl::Call*> calls_before_arrow(const vpl::StreamDeclaration& stream) {
-  static constexpr std::array<std::string_view, 9> names{"where", "filter", "select", "print", "log", "distinct", "limit", "first", "tap"};
-  std::vector<const vpl::Call*> calls;
-  for (const vpl::Link& link : stream.links) {
-    const auto* call = std::get_if<vpl::Call>(&link);
-    if (call == nullptr) return calls;
-    if (std::ranges::find(names, call->name.text) != names.end()) calls.push_back(call);
-  }
-  return {};  // no arrow
-}
-
 }  // namespace
 
-Preparation preparation_of(const vpl::StreamDeclaration& stream) {
+Preparation preparation_of(const catalog::Catalog& catalog, const vpl::StreamDeclaration& stream) {
   if (begins_with_not(stream)) return {};  // diagnosed
-  Preparation found{.calls = calls_before_arrow(stream), .rows = {}};
+  Preparation found{.calls = calls_of_first_step(catalog, stream), .rows = {}};
   const auto is_filter = [](const vpl::Call* each) { return each->name.text == "where" || each->name.text == "filter"; };
   if (std::ranges::all_of(found.calls, is_filter)) return {};
   found.rows = stream.name.text + "#1";
@@ -107,7 +96,7 @@ class PatternBinding {
       PatternParts::close(whole);
       pattern_->alternatives.push_back(std::move(whole));
     }
-    const Preparation preparation = preparation_of(stream);
+    const Preparation preparation = preparation_of(analysis_.catalog, stream);
     if (preparation.calls.empty()) {
       first_filters_ = filters_of_first_step(stream);
     } else if (!pattern_->steps.empty()) {
@@ -567,12 +556,12 @@ catalog::PatternPtr bind_pattern(Analysis& analysis, const vpl::StreamDeclaratio
   return PatternBinding(analysis, &pipeline).stream(stream, inputs);
 }
 
-std::set<const vpl::Call*> calls_of_pattern(const vpl::StreamDeclaration& stream) {
+std::set<const vpl::Call*> calls_of_pattern(const catalog::Catalog& catalog, const vpl::StreamDeclaration& stream) {
   std::set<const vpl::Call*> calls;
   for (const vpl::Call* filter : filters_of_first_step(stream)) calls.insert(filter);
-  for (const vpl::Call* call : preparation_of(stream).calls) calls.insert(call);
+  for (const vpl::Call* call : preparation_of(catalog, stream).calls) calls.insert(call);
   if (begins_with_not(stream)) {  // diagnosed, and about no match either
-    for (const vpl::Call* call : calls_before_arrow(stream)) calls.insert(call);
+    for (const vpl::Call* call : calls_of_first_step(catalog, stream)) calls.insert(call);
   }
   for (const vpl::Link& link : stream.links) {
     const auto* call = std::get_if<vpl::Call>(&link);

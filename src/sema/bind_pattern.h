@@ -20,10 +20,11 @@ struct Preparation {
   std::vector<const vpl::Call*> calls;
   std::string rows;
 };
-[[nodiscard]] Preparation preparation_of(const vpl::StreamDeclaration& stream);
+[[nodiscard]] Preparation preparation_of(const catalog::Catalog& catalog, const vpl::StreamDeclaration& stream);
 
 /// Calls of a pattern stream that bind_pattern() has read and that are no operators behind the pattern: its partition, and what stands
 /// before the first arrow, which the first step's events go through.
-[[nodiscard]] std::set<const vpl::Call*> calls_of_pattern(const vpl::StreamDeclaration& stream);
+[[nodiscard]] std::set<const vpl::Call*> calls_of_pattern(const catalog::Catalog& catalog,
+                                                          const vpl::StreamDeclaration& stream);
 
 }  // namespace varpulis::sema

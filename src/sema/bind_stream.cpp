@@ -1,5 +1,6 @@
 #include "sema/bind_stream.h"
 
+#include "catalog/carried_key.h"
 #include "catalog/explained_pattern.h"
 #include "catalog/key_fields.h"
 #include "sema/bind_connector.h"
@@ -45,7 +46,9 @@ class StreamBinding {
     check_pipeline(analysis_,
                    {.stream = stream_, .calls = calls_, .is_pattern = pipeline_.scope.is_pattern, .is_join = is_join_});
     if (pipeline_.scope.is_pattern) {
-      std::erase_if(calls_, [read = calls_of_pattern(stream_)](const vpl::Call* call) { return read.contains(call); });
+      std::erase_if(calls_, [read = calls_of_pattern(analysis_.catalog, stream_)](const vpl::Call* call) {
+        return read.contains(call);
+      });
     }
     if (has_trends_) {
       std::erase_if(calls_, [](const vpl::Call* call) { return is_of_trend(*call); });
@@ -158,8 +161,10 @@ class StreamBinding {
     }
     check_pattern_stream(analysis_, stream_);
     check_forecast(analysis_, stream_);
-    if (const Preparation preparation = preparation_of(stream_); !preparation.calls.empty()) bind_preparation(preparation);
+    const Preparation preparation = preparation_of(analysis_.catalog, stream_);
+    const bool is_prepared = !preparation.calls.empty() && bind_preparation(preparation);
     const catalog::PatternPtr pattern = bind_pattern(analysis_, stream_, pipeline_, bound_.inputs);
+    if (is_prepared && pattern && pattern->partition) partition_preparation(analysis_.bound.streams.back(), *pattern);
     if (!pattern) pipeline_.scope.sequence_values = &values_without_pattern_;
     const vpl::Call* const trends = trend_call(stream_);
     has_trends_ = trends != nullptr;
@@ -228,9 +233,9 @@ class StreamBinding {
   }
 
   /// The operators before the first arrow are a stream of their own, which the first step reads.
-  void bind_preparation(const Preparation& preparation) {
+  bool bind_preparation(const Preparation& preparation) {
     const auto* event = std::get_if<vpl::EventSource>(&stream_.source.node);
-    if (event == nullptr) return;
+    if (event == nullptr) return false;
     const vpl::Step& step = event->step;
     BoundStream prepared;
     prepared.name = preparation.rows;
@@ -244,10 +249,42 @@ class StreamBinding {
     pipeline.scope.shape = &pipeline.shape;
     pipeline.scope.aliases[step.type.text] = {.shape = pipeline.shape, .is_event = true, .is_declared = false};
     if (step.alias) pipeline.scope.aliases[step.alias->text] = {.shape = pipeline.shape, .is_event = true, .is_declared = true};
+    if (filters_before(preparation, step)) prepared.inputs.front().filter = early_filter(pipeline, *step.filter);
     prepared.operators = bind_operators(analysis_, pipeline, preparation.calls);
     analysis_.stream_shapes[preparation.rows] = std::move(pipeline.shape);
     analysis_.stream_claims[preparation.rows] = std::move(pipeline.claims);
     analysis_.bound.streams.push_back(std::move(prepared));
+    return true;
+  }
+
+  /// An event that fails the condition of the step must not start the period of a `.throttle`. The condition may read
+  /// the fields of a `.select` or `.enrich`, or earlier events of a repeated step, and then cannot be tested first.
+  static bool filters_before(const Preparation& preparation, const vpl::Step& step) {
+    const auto has = [&](std::string_view name) {
+      return std::ranges::any_of(preparation.calls, [&](const vpl::Call* call) { return call->name.text == name; });
+    };
+    return step.filter && step.mark == vpl::StepMark::one && step.suffixes.empty() && has("throttle") &&
+           !has("select") && !has("enrich");
+  }
+
+  /// Null if it is invalid. The pattern binds the condition too, and reports its diagnostics.
+  catalog::ExpressionPtr early_filter(Pipeline& pipeline, const vpl::Expression& condition) {
+    const std::size_t reported = analysis_.diagnostics.all().size();
+    const std::size_t errors = analysis_.errors;
+    catalog::ExpressionPtr result = lower_condition(analysis_, pipeline.scope, condition);
+    analysis_.diagnostics.all().resize(reported);
+    return std::exchange(analysis_.errors, errors) == errors ? result : nullptr;
+  }
+
+  /// The key of a pattern applies to the whole stream, wherever it is written.
+  void partition_preparation(BoundStream& prepared, const catalog::PatternDescription& pattern) {
+    const catalog::OperatorDescriptor* const descriptor = analysis_.catalog.find_operator("partition_by");
+    if (descriptor == nullptr) return;
+    catalog::BoundCall call{.name = std::string(descriptor->name), .at = prepared.at, .stream = prepared.name};
+    call.arguments.push_back({.name = "key", .at = call.at, .expression = catalog::key_of_results(pattern, true).key});
+    prepared.operators.insert(
+        prepared.operators.begin(),
+        {.name = call.name, .spec = descriptor->bind(call, analysis_.diagnostics), .at = call.at});
   }
 
   void name_source(const std::string& name, bool is_declared) { name_source(name, is_declared, pipeline_.shape); }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sema/before_arrow.h"
 #include "sema/changed_keys.h"
 
 namespace varpulis::sema {
@@ -63,6 +64,9 @@ class Search {
       if (call->name.text == "on" && named(*call, "unmatched") != nullptr && !has("watermark")) {
         found.push_back({call->at, "out-of-order events are now joined by event time before they count as unmatched"});
       }
+      if (has_moved_to_first_step(stream, *call))
+        found.push_back(
+            {call->at, "this operator now applies to the events of the first step instead of the matches", "0.4"});
       if (call->name.text == "fork" && has_window_in_some(*call)) {
         found.push_back(
             {call->at, "a window emitted in one branch now counts separately from the event that filled it"});

@@ -41,6 +41,11 @@ TEST(ChangedResults, names_operators_that_inherit_a_key) {
             Pieces{});
 }
 
+TEST(ChangedResults, names_operators_that_move_to_the_first_step) {
+  EXPECT_EQ(changed("stream S = A .throttle(1m) -> B .emit()"), Pieces{".throttle(1m)"});
+  EXPECT_EQ(changed("stream S = A .throttle(1m, per: b.k) -> B as b .emit()"), Pieces{});
+}
+
 TEST(ChangedResults, is_silent_where_nothing_changes) {
   for (const char* program : {
            "stream S = T .window(5s) .aggregate(n: count()) .emit()",

@@ -7,7 +7,7 @@
 namespace varpulis::sema {
 
 void check_forecast(Analysis& analysis, const vpl::StreamDeclaration& stream) {
-  const std::set<const vpl::Call*> of_pattern = calls_of_pattern(stream);
+  const std::set<const vpl::Call*> of_pattern = calls_of_pattern(analysis.catalog, stream);
   const vpl::Call* forecast = nullptr;
   for (const vpl::Link& link : stream.links) {
     const auto* call = std::get_if<vpl::Call>(&link);

@@ -1,5 +1,6 @@
 #include "sema/check_pattern.h"
 
+#include "sema/before_arrow.h"
 #include "sema/bind_pattern.h"
 #include "sema/check_known_later.h"
 #include "sema/check_source.h"
@@ -168,9 +169,7 @@ void check_settings(Analysis& analysis, const vpl::StreamDeclaration& stream) {
       continue;
     }
     for (const vpl::Call* call : before) {
-      static constexpr std::array<std::string_view, 7> refused{"window",   "aggregate", "process", "top",
-                                                               "order_by", "collect",   "on"};
-      if (std::ranges::find(refused, call->name.text) != refused.end()) {
+      if (place_before_arrow(analysis.catalog, *call) == BeforeArrow::refused) {
         analysis
             .error(code::between_steps, call->name.at, fmt::format("`.{}` is not allowed before `->`", call->name.text))
             .help = "move the operator to a separate stream and use that stream as a step";
