@@ -29,8 +29,8 @@ std::string word_of(std::string_view part) { return std::string(part.substr(0, p
 bool is_always_empty(const BlobName& name) { return name.key.starts_with("window(1)"); }
 
 bool covers(const BlobName& stored, const std::string& key) {
-  return catalog::state_key_covers(stored.key, key) ||
-         catalog::state_key_covers(stored.key, data::with_durations_cut(key));
+  const std::string saved = without_aggregate_items(stored.key);
+  return catalog::state_key_covers(saved, key) || catalog::state_key_covers(saved, data::with_durations_cut(key));
 }
 
 /// The stored parts of a stream.

@@ -1,9 +1,13 @@
 #include "ops/event_time/closed_windows.h"
 
+#include <set>
+
 #include "data/column_builder.h"
 #include "data/kept_events.h"
+#include "data/result_marks.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/windows/window_fold.h"
+#include "state/keyed_items.h"
 
 namespace varpulis::ops {
 namespace {
@@ -26,7 +30,7 @@ class StoredWindows : public ClosedWindows {
   void save_row(std::uint32_t id, state::SnapshotWriter& to) const final {
     ops::save_row(store_, id, to);
   }
-  Result<void> load_row(KeptRow& row, state::SnapshotReader& from) final {
+  Result<void> load_row(KeptRow& row, state::SnapshotReader& from) override {
     VARPULIS_TRY(row.id, ops::load_row(store_, from));
     row.time = store_.time(row.id).ns;
     return {};
@@ -67,6 +71,7 @@ class AggregatedWindows final : public StoredWindows {
   void fold(std::uint32_t slot, KeyRows& key, std::uint32_t end) override {
     key.folded_last = key.time_before(end);
     key.folded = true;
+    if (has_partial_row(key, key.head, end)) partial_slots_.insert(slot);
     for (std::uint32_t i = key.head; i < end; ++i) {
       added_.push_back(key.rows[i].id);
       step(slot, WindowStep::add);
@@ -106,7 +111,9 @@ class AggregatedWindows final : public StoredWindows {
     stamps_.time.push_back(window.is_empty ? window.ends.start : key.time_before(extent.end));
     stamps_.list.push_back(window.list);
     stamps_.deadline.push_back(firing.deadline.ns);
-    stamps_.flags.push_back(firing.inferred ? data::Keys::inferred : std::uint8_t{0});
+    const bool is_partial = partial_slots_.erase(slot) > 0 || has_partial_row(key, extent.begin, extent.end);
+    stamps_.flags.push_back(static_cast<std::uint8_t>((firing.inferred ? data::Keys::inferred : 0) |
+                                                      (is_partial ? data::partial_result : 0)));
     key.folded = false;
     drop(key, window.last ? key.end() : clears ? extent.next : extent.begin);
   }
@@ -137,9 +144,38 @@ class AggregatedWindows final : public StoredWindows {
 
   [[nodiscard]] std::size_t pending() const override { return script_.steps.size(); }
   [[nodiscard]] std::uint64_t bytes() const override { return store_.bytes() + fold_.bytes(); }
-  void save(state::SnapshotWriter& to) const override { fold_.save(to); }
-  Result<void> load(state::SnapshotReader& from) override { return fold_.load(from); }
-  [[nodiscard]] bool has_missed(const KeyRows& key) override {
+  void save(state::SnapshotWriter& to) const override {
+    fold_.save(to, [this](state::SnapshotWriter& notes) {
+      notes.put(std::uint64_t{fold_.arguments()});
+      for (std::size_t a = 0; a < fold_.arguments(); ++a) notes.put(fold_.argument_text(a));
+      state::begin_table(notes, state::TableKind::some_slots, partial_slots_.size());
+      for (const std::uint32_t slot : partial_slots_) {
+        const state::Record record(notes, {.slot = slot});
+        state::put_slot(notes, slot);
+      }
+    });
+  }
+  Result<void> load(state::SnapshotReader& from) override {
+    WindowFold::Saved saved;
+    VARPULIS_CHECK(fold_.load(from, &saved));
+    partial_slots_.clear();
+    if (saved.notes) VARPULIS_CHECK(load_notes(state::SnapshotReader(*saved.notes), saved.arguments));
+    lacks_calls_ = saved.lacks_calls;
+    find_saved_arguments(saved.arguments);
+    return {};
+  }
+  Result<void> load_row(KeptRow& row, state::SnapshotReader& from) override {
+    if (has_same_arguments_) {
+      VARPULIS_CHECK(StoredWindows::load_row(row, from));
+    } else {
+      VARPULIS_CHECK(load_changed_row(row, from));
+    }
+    has_partial_rows_ = has_partial_rows_ || store_.type(row.id) == partial_type;
+    return {};
+  }
+  [[nodiscard]] bool resume(std::uint32_t slot, const KeyRows& key) override {
+    if (lacks_calls_ && key.folded) partial_slots_.insert(slot);
+    if (lacks_calls_ || lacks_arguments_) return key.fed > key.head;
     std::vector<std::uint32_t> fed;
     for (std::uint32_t i = key.head; i < key.fed; ++i) fed.push_back(key.rows[i].id);
     for (std::size_t a = 0; !fed.empty() && a < fold_.arguments(); ++a) {
@@ -149,6 +185,58 @@ class AggregatedWindows final : public StoredWindows {
   }
 
  private:
+  /// The type of a stored row that lacks an argument, because an earlier version of the program did not need it.
+  static constexpr std::string_view partial_type = "partial";
+
+  [[nodiscard]] bool has_partial_row(const KeyRows& key, std::uint32_t begin, std::uint32_t end) const {
+    for (std::uint32_t i = begin; has_partial_rows_ && i < end; ++i) {
+      if (store_.type(key.rows[i].id) == partial_type) return true;
+    }
+    return false;
+  }
+
+  Result<void> load_notes(state::SnapshotReader from, std::vector<std::string>& arguments) {
+    arguments.clear();
+    std::uint64_t count = 0;
+    VARPULIS_CHECK(from.get(count));
+    for (; count > 0; --count) VARPULIS_CHECK(from.get(arguments.emplace_back()));
+    VARPULIS_CHECK(from.get(count));
+    for (std::uint64_t slot = 0; count > 0; --count) {
+      VARPULIS_CHECK(from.get(slot));
+      partial_slots_.insert(static_cast<std::uint32_t>(slot));
+    }
+    return {};
+  }
+
+  void find_saved_arguments(std::vector<std::string> saved) {
+    saved_names_.assign(fold_.arguments(), {});
+    has_same_arguments_ = saved.size() == fold_.arguments();
+    lacks_arguments_ = false;
+    for (std::size_t a = 0; a < fold_.arguments(); ++a) {
+      const auto found = std::ranges::find(saved, fold_.argument_text(a));
+      if (found != saved.end()) {
+        saved_names_[a] = fmt::format("{}", found - saved.begin());
+        found->clear();  // equal arguments with function calls each have their own values
+      }
+      lacks_arguments_ = lacks_arguments_ || found == saved.end();
+      has_same_arguments_ = has_same_arguments_ && saved_names_[a] == schema_->name(a);
+    }
+  }
+
+  Result<void> load_changed_row(KeptRow& row, state::SnapshotReader& from) {
+    data::KeptEvents saved;
+    VARPULIS_TRY(const std::uint32_t id, ops::load_row(saved, from));
+    const data::Map before = saved.map(id);
+    data::Map values;
+    for (std::size_t a = 0; a < saved_names_.size(); ++a) {
+      if (const data::Value* const value = before.find(saved_names_[a])) values.set(schema_->name(a), *value);
+    }
+    const std::string_view type = lacks_arguments_ ? partial_type : std::string_view(saved.type(id));
+    row.id = store_.add(type, saved.time(id), saved.root(id), saved.flags(id), values, {});
+    row.time = saved.time(id).ns;
+    return {};
+  }
+
   void step(std::uint32_t slot, std::uint8_t what, std::uint32_t evictions = 0) {
     script_.steps.push_back({.slot = slot, .evictions = evictions, .what = what});
   }
@@ -158,6 +246,11 @@ class AggregatedWindows final : public StoredWindows {
   data::SchemaPtr schema_;  // an argument is a field named by its number
   std::shared_ptr<const std::string> type_ = std::make_shared<const std::string>();
   std::vector<std::uint32_t> indices_;
+  std::set<std::uint32_t> partial_slots_;  // some aggregate lacks rows that were folded into the open window
+  bool has_partial_rows_ = false;
+  // Of the last load():
+  std::vector<std::string> saved_names_;  // by argument: its field in the saved rows; empty: they lack it
+  bool has_same_arguments_ = true, lacks_arguments_ = false, lacks_calls_ = false;
   // Since the last flush():
   WindowScript script_;
   std::vector<std::uint32_t> added_, evicted_;  // ids

@@ -50,8 +50,9 @@ class ClosedWindows {
   virtual Result<void> load_row(KeptRow& row, state::SnapshotReader& from) = 0;
   virtual void save(state::SnapshotWriter& to) const = 0;
   virtual Result<void> load(state::SnapshotReader& from) = 0;
-  /// After load() and load_row(): the aggregates have missed rows of the key that were fed to them (catalog::WindowedAggregate::has_missed).
-  [[nodiscard]] virtual bool has_missed(const KeyRows& /*key*/) { return false; }
+  /// After load() and load_row(), once for each key. True: the aggregates have missed rows of the key that were fed to
+  /// them, because they are new or as in catalog::WindowedAggregate::has_missed().
+  [[nodiscard]] virtual bool resume(std::uint32_t /*slot*/, const KeyRows& /*key*/) { return false; }
 };
 
 /// Each window becomes one event of aggregates. `overlapping`: a row may be in several windows.

@@ -122,14 +122,12 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLate
   [[nodiscard]] std::uint32_t state_version() const override {
     return window_state_version(plan_->partition, closes_keys_together() ? 3 : 2);
   }
+  /// Other aggregates find the windows as they are.
   [[nodiscard]] std::string state_key() const override {
     const std::string key = partition_state_text(plan_->partition);
     const std::string window = fmt::format("window({}) in event time{}{}", plan_->window.windows.text,
                                            plan_->window.is_ranked ? " for ranking" : "", key);
-    if (!aggregate_) return window;
-    AggregatePlan items = *aggregate_;
-    items.partition.reset();
-    return fmt::format("{} {}{}", window, items.describe(), key);
+    return aggregate_ ? fmt::format("{} aggregate{}", window, key) : window;
   }
   [[nodiscard]] std::string state_bound() const override {
     return fmt::format("{} plus the out-of-order bound{}", plan_->holds,

@@ -547,7 +547,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     if ((count == 0 && !key.folded && empty_.retained == 0) || fed > count || split > count)
       return Error(ErrorCode::invalid_data, "corrupt snapshot: a window has inconsistent row counts");
     key.fed = static_cast<std::uint32_t>(fed);
-    key.stale = key.stale || closed_->has_missed(key);
+    key.stale = closed_->resume(static_cast<std::uint32_t>(slot), key) || key.stale;
     key.split = static_cast<std::uint32_t>(split);
     wait(static_cast<std::uint32_t>(slot));
     return {};

@@ -16,6 +16,8 @@ using namespace catalog;
 
 namespace {
 
+constexpr std::string_view notes_text = "#notes";
+
 /// Calls may differ from place to place (`random()`) or have effects: only what is computed without them is computed once.
 bool calls_functions(std::string_view text) {
   for (std::size_t at = 1; at < text.size(); ++at) {
@@ -158,35 +160,68 @@ std::uint64_t WindowFold::bytes() const {
   return bytes;
 }
 
-void WindowFold::save(state::SnapshotWriter& to) const {
+void WindowFold::save(state::SnapshotWriter& to, const std::function<void(state::SnapshotWriter&)>& notes) const {
   roots_.save(to);
-  to.put(std::uint64_t{calls_.size()});
+  to.put(std::uint64_t{calls_.size() + (notes ? 1 : 0)});
   for (const Call& call : calls_) {
     to.put(call.text);
     state::put_nested(to, *call.aggregate);
   }
+  if (!notes) return;
+  to.put(notes_text);
+  state::put_nested_items(to, notes);
 }
 
-Result<void> WindowFold::load(state::SnapshotReader& from) {
+/// `call` is null if the program no longer has the saved call. False: its text does not show which arguments it stored.
+bool WindowFold::add_saved_arguments(std::string_view text, const Call* call, std::vector<std::string>& to) const {
+  const auto add = [&](std::string_view argument) {
+    if (calls_functions(argument) || std::ranges::count(to, argument) == 0) to.emplace_back(argument);
+  };
+  if (call != nullptr) {
+    for (const std::size_t a : call->arguments) {
+      if (a != none) add(arguments_[a].text);
+    }
+    return true;
+  }
+  if (text.ends_with("()")) return true;
+  const std::size_t open = text.find('(');
+  if (open == std::string_view::npos || text.find(',') != std::string_view::npos) return false;
+  const std::string_view argument = text.substr(open + 1, text.size() - open - 2);
+  if (argument.empty() || std::isalpha(static_cast<unsigned char>(argument.front())) == 0) return false;
+  add(argument);
+  return true;
+}
+
+Result<void> WindowFold::load(state::SnapshotReader& from, Saved* saved) {
   VARPULIS_CHECK(roots_.load(from));
   if (from.version() == 1) {  // of the same program: by place
     for (const Call& call : calls_) VARPULIS_CHECK(call.aggregate->load(from));
+    for (std::size_t a = 0; saved != nullptr && a < arguments_.size(); ++a)
+      saved->arguments.push_back(arguments_[a].text);
     return {};
   }
   for (Call& call : calls_) call.is_new = true;
   std::uint64_t count = 0;
   VARPULIS_CHECK(from.get(count));
+  bool knows_arguments = saved != nullptr;
   for (; count > 0; --count) {
     std::string_view text, bytes;
     VARPULIS_CHECK(from.get(text));
     VARPULIS_CHECK(from.get(bytes));
+    if (text == notes_text) {
+      if (saved != nullptr) saved->notes = bytes;
+      continue;
+    }
     // Of several with one text, as with random numbers in them, each has its own.
     const auto call = std::ranges::find_if(calls_, [&](const Call& each) { return each.is_new && each.text == text; });
+    knows_arguments =
+        knows_arguments && add_saved_arguments(text, call == calls_.end() ? nullptr : &*call, saved->arguments);
     if (call == calls_.end()) continue;
     state::SnapshotReader own(bytes, from.version());
     VARPULIS_CHECK(call->aggregate->load(own));
     call->is_new = false;
   }
+  if (saved != nullptr) saved->lacks_calls = std::ranges::any_of(calls_, &Call::is_new);
   return {};
 }
 

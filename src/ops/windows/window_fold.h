@@ -2,6 +2,7 @@
 // Turns what happens to the windows of an epoch into events: runs every aggregate call over the window script and evaluates the items of
 // `.aggregate` over their results. The code that decides about windows (ops/window_policy.h, windows under
 // `.watermark`) makes the script.
+#include <functional>
 #include <unordered_map>
 
 #include "catalog/windowed_aggregate.h"
@@ -43,9 +44,15 @@ class WindowFold {
   [[nodiscard]] const AggregatePlan& plan() const { return *plan_; }
   [[nodiscard]] std::uint64_t bytes() const;
   /// Call by call, each under its text.
-  void save(state::SnapshotWriter& to) const;
+  /// `notes`: further state of the owner, stored like a call so that earlier releases skip it.
+  void save(state::SnapshotWriter& to, const std::function<void(state::SnapshotWriter&)>& notes = nullptr) const;
+  struct Saved {
+    std::optional<std::string_view> notes;  // points into the snapshot
+    std::vector<std::string> arguments;     // the texts of the first arguments, as far as the calls show them
+    bool lacks_calls = false;
+  };
   /// Calls that were not saved have seen nothing of the windows that are open: catch_up() is for them.
-  [[nodiscard]] Result<void> load(state::SnapshotReader& from);
+  [[nodiscard]] Result<void> load(state::SnapshotReader& from, Saved* saved = nullptr);
   /// The text of an argument, which names it in saved states.
   [[nodiscard]] const std::string& argument_text(std::size_t argument) const { return arguments_[argument].text; }
   /// Tells the calls that load() did not find of the rows that are in windows: `rows` adds them, and `values[a]` holds argument a of each, null where
@@ -77,6 +84,7 @@ class WindowFold {
   static constexpr std::size_t none = static_cast<std::size_t>(-1);
   using ArgumentPlaces = std::unordered_map<std::string, std::size_t>;  // in arguments_, by text
   std::size_t argument_index(const catalog::ExpressionPtr& expression, ArgumentPlaces& places);
+  [[nodiscard]] bool add_saved_arguments(std::string_view text, const Call* call, std::vector<std::string>& to) const;
   void report_other_kinds(const data::Rows& events, std::span<const std::uint32_t> order, catalog::OperatorContext& context);
 
   std::shared_ptr<const AggregatePlan> plan_;

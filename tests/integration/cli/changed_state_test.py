@@ -50,5 +50,51 @@ class InheritedKeys(Resuming):
         self.check("prev", [{"before": None}, {"before": "ann"}], "state reset", "prev(")
 
 
+class ChangedAggregates(Resuming):
+    WINDOWS = (
+        ".watermark(out_of_order: 5s) .window(10s)",
+        ".watermark(out_of_order: 0s) .window(10s)",
+        ".watermark(out_of_order: 5s) .window(session: 10s)",
+        ".watermark(out_of_order: 0s) .partition_by(k) .window(session: 10s)",
+        ".watermark(per_key: 1h) .partition_by(k) .window(10s)",
+        ".partition_by(k) .window(10s, align: true, empty: true)",
+    )
+    BEFORE = "@1s Sale {k: 1, v: 9, w: 7}; @2s Sale {k: 1, v: 1, w: 7}"
+
+    @staticmethod
+    def rules(window, items):
+        names = ", ".join(item.split(":")[0] for item in items.split(", "))
+        return f"stream S = Sale {window} .aggregate({items}) .select({names}) .emit()"
+
+    def test_an_added_aggregate_keeps_the_others(self):
+        for number, window in enumerate(self.WINDOWS):
+            with self.subTest(window):
+                state = f"state{number}"
+                self.resume(self.rules(window, "total: sum(v)"), self.BEFORE, state=state)
+                # The new argument comes first, and the mark has to survive another checkpoint.
+                changed = self.rules(window, "top: max(w), total: sum(v)")
+                self.resume(changed, "@3s Sale {k: 1, v: 2, w: 3}", state=state)
+                self.assertEqual(self.resume(changed, "@15s Sale {k: 1, v: 5, w: 4}", "--workers", "3", state=state),
+                                 [{"top": 3, "total": 12, "_partial": True}, {"top": 4, "total": 5}])
+
+    def test_overlapping_windows_are_partial_until_the_rows_have_left(self):
+        for number, window in enumerate((".watermark(out_of_order: 0s) .window(10s, sliding: 5s)", ".window(10s, sliding: 5s, align: true)")):
+            with self.subTest(window):
+                state = f"state{number}"
+                self.resume(self.rules(window, "total: sum(v)"), "@1s Sale {v: 9, w: 7}; @6s Sale {v: 1, w: 7}", state=state)
+                rows = self.resume(self.rules(window, "other: sum(w), total: sum(v)"), "@7s Sale {v: 2, w: 3}; @11s Sale {v: 5, w: 4}", state=state)
+                self.assertEqual(rows, [{"other": 3, "total": 12, "_partial": True}, {"other": 7, "total": 8, "_partial": True}, {"other": 4, "total": 5}])
+
+    def test_stored_values_serve_a_new_aggregate(self):
+        window = self.WINDOWS[0]
+        self.resume(self.rules(window, "other: sum(w), total: sum(v)"), self.BEFORE)
+        self.assertEqual(self.resume(self.rules(window, "total: sum(v), top: max(v)"), "@3s Sale {v: 2}"), [{"total": 12, "top": 9}])
+
+    def test_the_checkpoint_of_an_earlier_release(self):
+        _, state = self.released("aggregates")  # `other: sum(w), total: sum(v)` over BEFORE
+        rows = self.resume(self.rules(self.WINDOWS[0], "total: sum(v), top: max(v)"), "@3s Sale {v: 2}", state=state)
+        self.assertEqual(rows, [{"total": 12, "top": 9}])
+
+
 if __name__ == "__main__":
     main()
