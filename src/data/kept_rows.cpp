@@ -172,6 +172,18 @@ std::uint32_t KeptRows::keep_like(std::uint32_t model, std::span<Value> values) 
   return id;
 }
 
+void KeptRows::fill_missing(std::string_view name, const Value& value) {
+  if (!holds_some()) return;
+  const std::uint32_t added = field(name, 0);
+  for (std::uint32_t id = 0; id < id_end_; ++id) {
+    Shape shape = shapes_[shape_of_[id]];
+    if (std::ranges::find(shape, added) != shape.end()) continue;
+    columns_[added].put(value, id, id_end_, true);
+    shape.push_back(added);
+    shape_of_[id] = shape_number(shape);
+  }
+}
+
 Map KeptRows::map(std::uint32_t id) const {
   Map map;
   for_each_field(id, [&](std::uint32_t field, Value value) { map.set(fields_[field], std::move(value)); });

@@ -37,6 +37,8 @@ class KeptRows {
   std::uint32_t keep(const Map& fields, std::span<const std::string> order);
   /// Keeps a row with the same fields as `model`, a row from keep(const Map&). The values are moved from.
   std::uint32_t keep_like(std::uint32_t model, std::span<Value> values);
+  /// Adds a field to the rows that lack it. Requires that all rows are from keep(const Map&).
+  void fill_missing(std::string_view name, const Value& value);
   void erase(std::uint32_t id) {
     if (!is_of_epoch(id)) erased_.push_back(id);
   }

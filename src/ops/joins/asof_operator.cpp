@@ -6,6 +6,7 @@
 
 #include "data/state_size.h"
 #include "ops/joins/join_sharding.h"
+#include "ops/joins/stored_fields.h"
 #include "ops/rows/time_merge.h"
 #include "state/keyed_items.h"
 
@@ -229,6 +230,7 @@ void AsofOperator::save(state::SnapshotWriter& to) const {
   state::put_max(to, is_inferred_);
   stored_.save(to);
   account_.save(to);
+  save_stored_fields(*plan_, to);
 }
 
 Result<void> AsofOperator::load(state::SnapshotReader& from) {
@@ -236,7 +238,8 @@ Result<void> AsofOperator::load(state::SnapshotReader& from) {
   VARPULIS_CHECK(from.get(time_));
   VARPULIS_CHECK(from.get(is_inferred_));
   VARPULIS_CHECK(stored_.load(from));
-  return account_.load(from, 0);
+  VARPULIS_CHECK(account_.load(from, 0));
+  return load_stored_fields(*plan_, fields_, from);
 }
 
 }  // namespace varpulis::ops

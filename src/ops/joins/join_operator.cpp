@@ -6,6 +6,7 @@
 #include "data/state_size.h"
 #include "data/text.h"
 #include "ops/joins/join_sharding.h"
+#include "ops/joins/stored_fields.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
@@ -450,6 +451,7 @@ void JoinOperator::save(state::SnapshotWriter& to) const {
   else if (is_logged_) save_logged(to);
   else save_lists(to);
   account_.save(to);
+  save_stored_fields(*plan_, to);
 }
 
 void JoinOperator::save_lists(state::SnapshotWriter& to) const {
@@ -517,7 +519,8 @@ Result<void> JoinOperator::load(state::SnapshotReader& from) {
   }
   disordered_until_ = later_by(greatest_time_, plan_->options.window);
   if (!is_in_order_ && plan_->joins_latest() && buffer_.has_latest_only()) go_in_order(EventTime::min().ns);
-  return account_.load(from, 0);
+  VARPULIS_CHECK(account_.load(from, 0));
+  return load_stored_fields(*plan_, rows_, from);
 }
 
 }  // namespace varpulis::ops

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "ops/joins/stored_fields.h"
+
 namespace varpulis::ops {
 
 using catalog::JoinSource;
@@ -101,6 +103,7 @@ data::Shape JoinLayout::shape(const std::vector<const data::Shape*>& rows) const
   data::Shape result;
   std::vector<bool> listed(columns_.size(), false);
   const auto list = [&](std::string_view name) {
+    if (name.ends_with(stored_fields_mark)) return;
     const std::uint32_t at = find(name);
     if (!listed[at]) result.push_back(at);
     listed[at] = true;

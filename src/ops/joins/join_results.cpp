@@ -1,6 +1,7 @@
 #include "ops/joins/join_results.h"
 
 #include "data/column_builder.h"
+#include "ops/joins/stored_fields.h"
 
 namespace varpulis::ops {
 
@@ -31,6 +32,28 @@ ColumnPtr JoinResults::build(const JoinColumn& column) {
   }
   data::ColumnBuilder builder;
   for (std::size_t i = 0; i < size(); ++i) builder.value(i, value(column, i));
+  return builder.finish(size());
+}
+
+bool JoinResults::has_marked_rows() const {
+  for (std::size_t s = 0; s < rows_.size(); ++s) {
+    const auto mark =
+        static_cast<std::uint32_t>(std::ranges::find(fields_[s], stored_fields_mark) - fields_[s].begin());
+    const auto is_marked = [&](std::uint32_t id) {
+      return id != KeptRows::none && !rows_[s].value(mark, id).is_missing();
+    };
+    if (mark < fields_[s].size() && std::ranges::any_of(ids_[s], is_marked)) return true;
+  }
+  return false;
+}
+
+ColumnPtr JoinResults::without_unknown(const JoinColumn& column, const data::Column& values) const {
+  data::ColumnBuilder builder;
+  std::vector<std::uint32_t> ids(rows_.size());
+  for (std::size_t i = 0; i < size(); ++i) {
+    for (std::size_t s = 0; s < ids.size(); ++s) ids[s] = ids_[s][i];
+    if (!is_unknown_field(plan_, rows_, ids, column.name)) builder.value(i, values.value(i));
+  }
   return builder.finish(size());
 }
 
@@ -84,7 +107,11 @@ data::BatchPtr JoinResults::take() {
   auto batch = std::make_shared<data::Batch>();
   batch->rows = static_cast<std::uint32_t>(size());
   batch->schema = schema_;
-  for (const JoinColumn& column : layout_->columns()) batch->columns.push_back(build(column));
+  const bool has_marks = has_marked_rows();
+  for (const JoinColumn& column : layout_->columns()) {
+    ColumnPtr values = build(column);
+    batch->columns.push_back(has_marks ? without_unknown(column, *values) : std::move(values));
+  }
   if (plan_.of_output.everything) add_shapes(*batch);
   for (std::vector<std::uint32_t>& ids : ids_) ids.clear();
   for (std::vector<ColumnPtr>& columns : gathered_) columns.clear();

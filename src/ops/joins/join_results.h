@@ -32,6 +32,8 @@ class JoinResults {
   [[nodiscard]] data::ColumnPtr build(const JoinColumn& column);
   [[nodiscard]] data::Value value(const JoinColumn& column, std::size_t result) const;
   [[nodiscard]] bool is_absent(std::size_t source, std::size_t result) const { return ids_[source][result] == KeptRows::none; }
+  [[nodiscard]] data::ColumnPtr without_unknown(const JoinColumn& column, const data::Column& values) const;
+  [[nodiscard]] bool has_marked_rows() const;
   void update_layout();
   void add_shapes(data::Batch& batch);
 

@@ -96,5 +96,35 @@ class ChangedAggregates(Resuming):
         self.assertEqual(rows, [{"total": 12, "top": 9}])
 
 
+class ChangedJoinReaders(Resuming):
+    JOINS = (
+        "join(Order, Payment) .on(Order.id == Payment.id) .window(1m)",
+        "join(Order, Payment) .on(Order.id == Payment.id, pairs: all) .window(1m)",
+        "left_join(Order, Payment) .on(Order.id == Payment.id, unmatched: at_expiry) .window(1m)",
+        "full_join(Order, Payment) .on(Order.id == Payment.id, unmatched: at_expiry) .window(1m)",
+        "asof_join(Order, Payment) .on(Order.id == Payment.id, before: 1m)",
+    )
+
+    def test_a_field_that_was_not_stored_is_omitted(self):
+        for number, join in enumerate(self.JOINS):
+            with self.subTest(join):
+                state = f"state{number}"
+                rules = f"stream Both = {join}\nstream Bill = Both .emit({{}})"
+                self.resume(rules.format("id: id, fee: fee"), "@1s Order {id: 1, sum: 90}", state=state)
+                changed = rules.format("id: id, fee: fee, sum: sum")
+                self.resume(changed, "@1s Order {id: 2, sum: 80}", state=state)
+                rows = self.resume(changed, "@1s Payment {id: 1, sum: 2, fee: 5}; @1s Payment {id: 2, sum: 3, fee: 6}", "--workers", "3", state=state)
+                self.assertEqual(rows, [{"id": 1, "fee": 5}, {"id": 2, "fee": 6, "sum": 80}])
+
+    def test_whole_rows_have_no_mark(self):
+        rules = f"stream Both = {self.JOINS[0]} .emit({{}})"
+        self.resume(rules.format("fee: fee"), "@1s Order {id: 1, sum: 90}")
+        self.assertEqual(self.resume(rules.format(""), "@3s Payment {id: 1, sum: 2}"), [{"Payment.id": 1, "Payment.sum": 2, "id": 1}])
+
+    def test_the_checkpoint_of_an_earlier_release(self):
+        rules, state = self.released("join")  # has Order {id: 1, sum: 90}
+        self.assertEqual(self.resume(rules + " .limit(5)", "@3s Payment {id: 1, sum: 2}", state=state), [{"id": 1, "sum": 90}])
+
+
 if __name__ == "__main__":
     main()
