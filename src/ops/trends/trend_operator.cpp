@@ -409,6 +409,9 @@ void TrendOperator::save(state::SnapshotWriter& to) const {
   for (std::uint32_t partition = 0; partition < spelled_.size(); ++partition) {
     if (!plan_->description().partition || keys_.holds(partition)) partitions.push_back(partition);
   }
+  // load() numbers the windows in this order.
+  if (plan_->window())
+    std::ranges::stable_sort(partitions, {}, [this](std::uint32_t each) { return windows_.serial(each); });
   state::begin_table(to, state::TableKind::keyed, partitions.size());
   for (const std::uint32_t partition : partitions) {
     const std::span<const Value> key = plan_->description().partition ? keys_.key(partition) : std::span<const Value>();

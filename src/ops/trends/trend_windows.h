@@ -26,11 +26,13 @@ class TrendWindows {
     bool is_open = false;
     std::int64_t due_end = 0;  // its end in due_
     std::uint64_t empty_before = 0;  // consecutive empty windows that precede it; only with `empty: true`
+    std::uint64_t serial = 0;        // the order of opening
   };
   /// A window in the order in which they close.
   struct Due {
     std::int64_t end = 0, first = 0;
     std::string text;
+    std::uint64_t serial = 0;  // breaks ties, because partition ids depend on batches and restarts
     std::uint32_t partition = 0;
     friend auto operator<=>(const Due&, const Due&) = default;
   };
@@ -66,13 +68,21 @@ class TrendWindows {
 
   [[nodiscard]] Open of(std::uint32_t partition) const { return partition < open_.size() ? open_[partition] : Open(); }
   [[nodiscard]] bool is_open(std::uint32_t partition) const { return partition < open_.size() && open_[partition].is_open; }
+  [[nodiscard]] std::uint64_t serial(std::uint32_t partition) const {
+    return is_open(partition) ? open_[partition].serial : 0;
+  }
   void open(std::uint32_t partition, std::int64_t time, std::int64_t first, std::string text) {
     restore(partition, {.end = end_after(time), .last = time, .first = first, .text = std::move(text), .events = 1, .is_open = true});
   }
   void restore(std::uint32_t partition, Open window) {
     window.due_end = window.end;
+    if (window.serial == 0) window.serial = ++serial_;
     if (window_.kind != Kind::count) {
-      due_.insert({.end = window.end, .first = window.first, .text = window.text, .partition = partition});
+      due_.insert({.end = window.end,
+                   .first = window.first,
+                   .text = window.text,
+                   .serial = window.serial,
+                   .partition = partition});
       held_.hold(partition, window.last);
     }
     reach(partition) = std::move(window);
@@ -92,7 +102,11 @@ class TrendWindows {
   }
   void close(std::uint32_t partition) {
     Open& window = reach(partition);
-    due_.erase({.end = window.due_end, .first = window.first, .text = window.text, .partition = partition});
+    due_.erase({.end = window.due_end,
+                .first = window.first,
+                .text = window.text,
+                .serial = window.serial,
+                .partition = partition});
     window.is_open = false;
   }
   /// The window that closes next, or null. Those that went on since they were put in order find their place here.
@@ -137,6 +151,7 @@ class TrendWindows {
   std::optional<LocalGrid> grid_;
   std::vector<Open> open_;  // by partition
   std::set<Due> due_;
+  std::uint64_t serial_ = 0;
   data::HeldTimes held_;
 };
 
