@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "catalog/carried_key.h"
 #include "catalog/correlation.h"
 #include "catalog/row_limit.h"
 #include "data/duration_text.h"
@@ -31,6 +32,12 @@ bool is_always_empty(const BlobName& name) { return name.key.starts_with("window
 bool covers(const BlobName& stored, const std::string& key) {
   const std::string saved = without_aggregate_items(stored.key);
   return catalog::state_key_covers(saved, key) || catalog::state_key_covers(saved, data::with_durations_cut(key));
+}
+
+/// A window of rows and a window of aggregates have one key, and differ in the version of their state.
+bool has_other_contents(const BlobName& stored, const BlobName& name) {
+  return word_of(name.part) == "window" &&
+         stored.version % catalog::pattern_key_state_version != name.version % catalog::pattern_key_state_version;
 }
 
 /// The stored parts of a stream.
@@ -84,6 +91,7 @@ class StreamMatch {
         // The same program may have had other keys in the release that saved it.
         if (is_same && each->part != name.part) return false;
         if (is_same && !has_inherited_key(name.key)) return true;
+        if (!is_same && has_other_contents(*each, name)) return false;
         return covers(*each, name.key) || (earlier && (is_same || covers(*each, *earlier)));
       };
       const auto found = std::ranges::find_if(stored_.operators, fits);
@@ -126,7 +134,9 @@ class StreamMatch {
       begin_anew(fmt::format("{} is new", name.key));
     } else {
       taken.insert(*before);
-      begin_anew(fmt::format("{} cannot use the saved state of {}", name.key, (*before)->key));
+      begin_anew(name.key == (*before)->key
+                     ? fmt::format("{} cannot use its saved state, because `.aggregate` was added or removed", name.key)
+                     : fmt::format("{} cannot use the saved state of {}", name.key, (*before)->key));
     }
   }
   void begin_anew(std::string reason) {

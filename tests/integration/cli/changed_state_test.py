@@ -85,6 +85,15 @@ class ChangedAggregates(Resuming):
                 rows = self.resume(self.rules(window, "other: sum(w), total: sum(v)"), "@7s Sale {v: 2, w: 3}; @11s Sale {v: 5, w: 4}", state=state)
                 self.assertEqual(rows, [{"other": 3, "total": 12, "_partial": True}, {"other": 7, "total": 8, "_partial": True}, {"other": 4, "total": 5}])
 
+    def test_adding_or_removing_the_operator_resets_the_window(self):
+        for number, source in enumerate(("Sale", "Sale as s -> Paid .partition_by(k) .select(v: s.v)")):
+            rows, sums = (f"stream S = {source} .window(10s) {end} .emit(v: v)" for end in ("", ".aggregate(v: sum(v))"))
+            for order, (old, new) in enumerate(((rows, sums), (sums, rows))):
+                with self.subTest(new):
+                    state = f"state{number}{order}"
+                    self.resume(old, "@1s Sale {k: 1, v: 9}; @1s Paid {k: 1}", state=state)
+                    self.assertEqual(self.resume(new, "@2s Sale {k: 1, v: 2}; @2s Paid {k: 1}", state=state), [{"v": 2}])
+
     def test_stored_values_serve_a_new_aggregate(self):
         window = self.WINDOWS[0]
         self.resume(self.rules(window, "other: sum(w), total: sum(v)"), self.BEFORE)
