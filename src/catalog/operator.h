@@ -357,6 +357,8 @@ struct BoundCall {
   [[nodiscard]] const BoundArgument* find(std::string_view parameter) const;
 };
 
+enum class BeforeArrow : std::uint8_t { applies_to_matches, applies_to_first_step, refused };
+
 struct OperatorTraits {
   bool open_arguments = false;    // takes any `name: e` (or bare names) as output fields: emit, select, aggregate
   ParameterKind open_kind = ParameterKind::expression;
@@ -366,6 +368,7 @@ struct OperatorTraits {
   bool setting = false;           // its position in the pipeline is irrelevant (within, partition_by of patterns ...)
   bool needs_pattern = false;     // only in pattern streams
   bool stateful = false;
+  BeforeArrow before_arrow = BeforeArrow::applies_to_matches;
   std::vector<std::string_view> qualifiers;  // operators that may directly follow and qualify it (fork: any, all, first)
 };
 

@@ -158,7 +158,7 @@ OperatorDescriptor collect_operator() {
           @0s Order {id: 1, amount: 20}
           @1m Order {id: 2, amount: 50}
       )",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::refused},
       .bind = &bind,
   };
 }

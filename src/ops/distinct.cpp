@@ -289,7 +289,7 @@ OperatorDescriptor distinct_operator() {
           @1m Login {user: "bob"}
           @2m Login {user: "ann"}
       )",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind,
   };
 }

@@ -236,7 +236,7 @@ OperatorDescriptor limit_operator() {
           @1m Tick {symbol: "B", price: 20}
           @2m Tick {symbol: "A", price: 11}
       )",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind_limit,
   };
 }
@@ -254,7 +254,7 @@ OperatorDescriptor first_operator() {
           @1m Tick {symbol: "B", price: 20}
           @2m Tick {symbol: "A", price: 11}
       )",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind_first,
   };
 }

@@ -135,6 +135,7 @@ OperatorDescriptor order_by_operator() {
           @1m Order {customer: "ann", amount: 50}
           @2m Order {customer: "ada", amount: 20}
       )",
+      .traits = {.before_arrow = BeforeArrow::refused},
       .bind = &bind,
   };
 }

@@ -92,6 +92,7 @@ OperatorDescriptor print_operator() {
           @0s Reading {unit: "P1", celsius: 85}
           @1m Reading {unit: "P1", celsius: 93}
       )",
+      .traits = {.before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind,
   };
 }

@@ -88,7 +88,7 @@ OperatorDescriptor process_operator() {
           "\n"
           "stream Chunks = Shipment .process(split(boxes))",
       .example_input = R"(@0s Shipment {boxes: 2})",
-      .traits = {.outputs_final = true, .stateful = true},
+      .traits = {.outputs_final = true, .stateful = true, .before_arrow = BeforeArrow::refused},
       .bind = &bind,
   };
 }

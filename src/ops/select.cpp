@@ -81,7 +81,7 @@ OperatorDescriptor select_operator() {
           "are preserved.",
       .example = "stream Short = Reading .select(unit, over: celsius - 90) .emit()",
       .example_input = R"(@0s Reading {unit: "P1", celsius: 93, load: 0.7})",
-      .traits = {.open_arguments = true},
+      .traits = {.open_arguments = true, .before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind,
   };
 }

@@ -147,7 +147,7 @@ OperatorDescriptor tap_operator() {
           @0s Reading {unit: "P1", celsius: 85}
           @1m Reading {unit: "P1", celsius: 93}
       )",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind,
   };
 }

@@ -241,7 +241,7 @@ OperatorDescriptor throttle_operator() {
           @5m Reading {unit: "P1", celsius: 95}
           @12m Reading {unit: "P1", celsius: 94}
       )",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind,
   };
 }

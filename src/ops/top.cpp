@@ -153,6 +153,7 @@ OperatorDescriptor top_operator() {
           @3s Request {ip: "c"}
           @4s Request {ip: "c"}
       )",
+      .traits = {.before_arrow = catalog::BeforeArrow::refused},
       .bind = &bind_top,
   };
 }

@@ -38,7 +38,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) {
 }
 
 OperatorDescriptor descriptor(std::string_view name, std::string_view summary, std::string_view details,
-                              std::string_view example, std::string_view example_input) {
+                              std::string_view example, std::string_view example_input, BeforeArrow before_arrow) {
   return {
       .name = name,
       .topic = OperatorTopic::choose_events,
@@ -49,6 +49,7 @@ OperatorDescriptor descriptor(std::string_view name, std::string_view summary, s
       .details = details,
       .example = example,
       .example_input = example_input,
+      .traits = {.before_arrow = before_arrow},
       .bind = &bind,
   };
 }
@@ -67,14 +68,14 @@ constexpr std::string_view without_value =
 
 OperatorDescriptor where_operator() {
   return descriptor("where", "Keeps the events for which a condition is true.", without_value,
-                    "stream Hot = Reading .where(celsius > 90) .emit(unit: unit, celsius: celsius)",
-                    readings);
+                    "stream Hot = Reading .where(celsius > 90) .emit(unit: unit, celsius: celsius)", readings,
+                    BeforeArrow::applies_to_first_step);
 }
 
 OperatorDescriptor filter_operator() {
   return descriptor("filter", "Keeps the events for which a condition is true; the same as `.where`.", without_value,
-                    "stream Hot = Reading .filter(celsius > 90) .emit(unit: unit, celsius: celsius)",
-                    readings);
+                    "stream Hot = Reading .filter(celsius > 90) .emit(unit: unit, celsius: celsius)", readings,
+                    BeforeArrow::applies_to_first_step);
 }
 
 OperatorDescriptor having_operator() {
@@ -86,7 +87,8 @@ OperatorDescriptor having_operator() {
                         @1m Order {amount: 50}
                         @2m Order {amount: 30}
                         @3m Order {amount: 90}
-                    )");
+                    )",
+                    BeforeArrow::applies_to_matches);
 }
 
 }  // namespace varpulis::ops

@@ -9,6 +9,8 @@
 namespace varpulis::sema {
 namespace {
 
+using catalog::BeforeArrow;
+
 bool applied_to_matches_before(const vpl::Call& call) {
   return call.name.text == "throttle" || call.name.text == "enrich";
 }
@@ -57,14 +59,9 @@ bool is_read_from_match(const vpl::StreamDeclaration& stream, const vpl::Call& e
 
 }  // namespace
 
-BeforeArrow place_before_arrow(const catalog::Catalog&, const vpl::Call& call) {
-  static constexpr std::array<std::string_view, 11> first_step{
-      "where", "filter", "select", "print", "log", "distinct", "limit", "first", "tap", "throttle", "enrich"};
-  static constexpr std::array<std::string_view, 7> refused{"window",   "aggregate", "process", "top",
-                                                           "order_by", "collect",   "on"};
-  if (std::ranges::count(refused, call.name.text) > 0) return BeforeArrow::refused;
-  return std::ranges::count(first_step, call.name.text) > 0 ? BeforeArrow::applies_to_first_step
-                                                            : BeforeArrow::applies_to_matches;
+BeforeArrow place_before_arrow(const catalog::Catalog& catalog, const vpl::Call& call) {
+  const catalog::OperatorDescriptor* const descriptor = catalog.find_operator(call.name.text);
+  return descriptor == nullptr ? BeforeArrow::applies_to_matches : descriptor->traits.before_arrow;
 }
 
 std::vector<const vpl::Call*> calls_of_first_step(const catalog::Catalog& catalog,

@@ -7,9 +7,7 @@
 
 namespace varpulis::sema {
 
-enum class BeforeArrow : std::uint8_t { applies_to_matches, applies_to_first_step, refused };
-
-[[nodiscard]] BeforeArrow place_before_arrow(const catalog::Catalog& catalog, const vpl::Call& call);
+[[nodiscard]] catalog::BeforeArrow place_before_arrow(const catalog::Catalog& catalog, const vpl::Call& call);
 
 /// The operators before the first arrow that apply to the events of the first step.
 [[nodiscard]] std::vector<const vpl::Call*> calls_of_first_step(const catalog::Catalog& catalog,

@@ -169,7 +169,7 @@ void check_settings(Analysis& analysis, const vpl::StreamDeclaration& stream) {
       continue;
     }
     for (const vpl::Call* call : before) {
-      if (place_before_arrow(analysis.catalog, *call) == BeforeArrow::refused) {
+      if (place_before_arrow(analysis.catalog, *call) == catalog::BeforeArrow::refused) {
         analysis
             .error(code::between_steps, call->name.at, fmt::format("`.{}` is not allowed before `->`", call->name.text))
             .help = "move the operator to a separate stream and use that stream as a step";

@@ -269,7 +269,7 @@ OperatorDescriptor on_operator() {
           @10s Flow {pump: 1, lpm: 75}
           @50s Flow {pump: 1, lpm: 70}
       )",
-      .traits = {.setting = true, .stateful = true},
+      .traits = {.setting = true, .stateful = true, .before_arrow = BeforeArrow::refused},
       .bind = &bind,
   };
 }

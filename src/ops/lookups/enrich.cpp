@@ -476,7 +476,7 @@ OperatorDescriptor enrich_operator() {
           " .enrich(file(\"examples/shop/customers.csv\"), key: user, fields: [name, city])"
           " .emit(name: name, city: city, sum: sum)",
       .example_input = R"(@0s Order {user: "ada", sum: 40})",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::applies_to_first_step},
       .bind = &bind,
   };
 }

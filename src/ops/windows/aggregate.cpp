@@ -266,7 +266,10 @@ OperatorDescriptor aggregate_operator() {
           @1m Order {amount: 50}
           @2m Order {amount: 30}
       )",
-      .traits = {.open_arguments = true, .open_kind = ParameterKind::aggregate, .stateful = true},
+      .traits = {.open_arguments = true,
+                 .open_kind = ParameterKind::aggregate,
+                 .stateful = true,
+                 .before_arrow = BeforeArrow::refused},
       .bind = &bind,
   };
 }

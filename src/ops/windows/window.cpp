@@ -321,7 +321,7 @@ OperatorDescriptor window_operator() {
           @4m Order {amount: 30}
           @6m Order {amount: 5}
       )",
-      .traits = {.stateful = true},
+      .traits = {.stateful = true, .before_arrow = BeforeArrow::refused},
       .bind = &bind,
   };
 }
