@@ -396,7 +396,7 @@ TEST(PartitionTasks, an_invalid_reply_discards_the_epoch_and_fails_the_engine) {
            edited([](Reply& reply) { reply.regions[0].stages[0].operators.clear(); }),
            edited([](Reply& reply) { reply.regions[0].stages[0].counts.operators.clear(); }),
            edited([](Reply& reply) { reply.regions[0].stages[0].effects.chunks().at(0).stage = 99; }),
-           edited([](Reply& reply) { reply.regions[0].trace.push_back({.rank = 99}); }),
+           edited([](Reply& reply) { reply.regions[0].trace.moments.push_back({.moment = {.rank = 99}}); }),
            edited([](Reply& reply) { reply.stage_rows.emplace_back(); }),
        }) {
     SkewedRun two(2, 100);

@@ -167,7 +167,7 @@ class FilterEnding final : public Ending {
   data::Rows with_keys(const data::Rows& rows, const data::Epoch& epoch) {
     if (setting_.scorer.key_columns().empty()) return rows;
     catalog::EvaluationContext evaluation = evaluation_of(first_, emit_.rank, epoch);
-    data::Rows alerts = emit_runner_->process(rows, {.epoch = epoch, .evaluation = evaluation}).rows;
+    data::Rows alerts = emit_runner_->advance(rows, {}, {.epoch = epoch, .evaluation = evaluation}).rows;
     (void)emit_runner_->take_effects();
     return alerts;
   }

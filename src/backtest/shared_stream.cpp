@@ -146,7 +146,7 @@ data::Rows SharedStream::input_of(Node& node, const runtime::RawRows::List& raw,
     produced.set(rank, last.nodes[setting_.grid.variant_of(node.combination, last.tallies.mask)].produced);
   }
   catalog::EvaluationContext evaluation = evaluation_of(node.plan, stage_.rank, epoch);
-  return node.runner->collect_input(raw, node.plan.stages, produced, evaluation, runtime::MergeOrder::deadlines);
+  return node.runner->collect_input(raw, node.plan.stages, produced, evaluation);
 }
 
 void SharedStream::run(Phase phase, const runtime::Arrivals& arrivals) {

@@ -56,6 +56,8 @@ struct AggregateDescriptor {
   std::optional<std::string> (*check)(std::span<const data::Value> constants) = nullptr;
   /// Optional: whether a null in the first argument deserves a warning, because it counts here and does not in SQL.
   bool (*warns_of_null)(std::span<const data::Value> constants) = nullptr;
+  /// The result is the same for any order of the rows.
+  bool ignores_order = false;
 };
 
 }  // namespace varpulis::catalog

@@ -94,8 +94,4 @@ Result<void> BudgetAccount::load(state::SnapshotReader& from, std::uint64_t byte
   return {};
 }
 
-void collect_budget_accounts(Operator& op, std::vector<BudgetAccount*>& to) {
-  if (auto* const budgeted = dynamic_cast<BudgetedOperator*>(&op)) budgeted->add_accounts(to);
-}
-
 }  // namespace varpulis::catalog

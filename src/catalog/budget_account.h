@@ -55,13 +55,4 @@ class BudgetAccount {
   std::uint64_t limit_ = 0, limit_period_ = UINT64_MAX;
 };
 
-/// An operator that has budget accounts, or contains operators that do.
-class BudgetedOperator : public Operator {
- public:
-  virtual void add_accounts(std::vector<BudgetAccount*>& to) = 0;
-};
-
-/// Appends the accounts of any operator.
-void collect_budget_accounts(Operator& op, std::vector<BudgetAccount*>& to);
-
 }  // namespace varpulis::catalog

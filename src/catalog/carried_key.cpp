@@ -78,7 +78,7 @@ bool is_pattern_key(const BoundExpression& key) {
 
 const BoundExpression& written_key(const BoundExpression& key) {
   const InheritedKey* const inherited = InheritedKey::of(key);
-  return inherited == nullptr ? key : *inherited->written();
+  return *(inherited == nullptr ? &key : &*inherited->written());
 }
 
 std::string key_state_text(const BoundExpression& key) {

@@ -45,6 +45,7 @@ std::string_view describe(Counter counter) {
     case Counter::empty_window_key_expired: return "keys that expired after their last empty window";
     case Counter::search_abandoned: return "row pattern searches abandoned at the step limit";
     case Counter::invalid_skip: return "matches with an invalid AFTER MATCH SKIP target";
+    case Counter::released_early: return "rows released out of order because the reorder buffer was full";
     case Counter::count_: break;
   }
   return "";
@@ -80,6 +81,7 @@ std::string_view name(Counter counter) {
     case Counter::empty_window_key_expired: return "empty_window_key_expired";
     case Counter::search_abandoned: return "search_abandoned";
     case Counter::invalid_skip: return "invalid_skip";
+    case Counter::released_early: return "released_early";
     case Counter::count_: break;
   }
   return "";

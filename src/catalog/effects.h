@@ -43,6 +43,7 @@ enum class Counter : std::uint8_t {
   empty_window_key_expired,  // keys that expired after their last empty window
   search_abandoned,          // start rows at which MATCH_RECOGNIZE exceeded its step limit
   invalid_skip,              // matches whose AFTER MATCH SKIP target was absent or their first row
+  released_early,            // rows that a reorder operator passed on early because its buffer was full
   count_
 };
 [[nodiscard]] std::string_view describe(Counter counter);

@@ -20,8 +20,6 @@ void Operator::process_by_type(std::span<const RowsOfType>, OperatorContext&, Em
 
 std::optional<Deadline> Operator::next_deadline() { return std::nullopt; }
 
-void Operator::fire(const Firing&, OperatorContext&, Emitter&) {}
-
 EventTime Operator::output_time_lower_bound() { return EventTime::max(); }
 
 void Operator::finish(OperatorContext&, Emitter&) {}

@@ -1,6 +1,7 @@
 #pragma once
 // Stream operators: the run-time interface, the immutable plan object that makes one, and the descriptor that everything else is
 // derived from.
+#include <compare>
 #include <memory>
 #include <optional>
 #include <span>
@@ -17,6 +18,7 @@
 #include "catalog/evaluation.h"
 #include "catalog/join.h"
 #include "catalog/lookup.h"
+#include "catalog/operator_flags.h"
 #include "catalog/parameter.h"
 #include "catalog/pattern.h"
 #include "catalog/shard_notes.h"
@@ -48,6 +50,15 @@ struct TimeStep {
 };
 using TimeSteps = std::span<const TimeStep>;
 
+/// When an event, a deadline or a result is due (docs/reference/semantics.md#order-between-streams).
+struct DueTime {
+  EventTime time = EventTime::min();
+  std::uint64_t sequence = 0;  // orders what is due at one time
+
+  [[nodiscard]] static DueTime never() { return {.time = EventTime::max(), .sequence = UINT64_MAX}; }
+  friend auto operator<=>(const DueTime&, const DueTime&) = default;
+};
+
 /// A moment at which an operator has to act because stream time reaches it.
 struct Deadline {
   EventTime time;
@@ -55,6 +66,7 @@ struct Deadline {
   bool release = false;         // hands on a row that was held for reordering: before other deadlines of the same time
   std::int64_t first = 0;       // breaks ties: position of the first row of the window or run; under `.watermark` that row's timestamp ...
   std::string first_text;       // ... and then the text of the key
+  DueTime row_due = {};         // of a release: when the row was due
 
   [[nodiscard]] bool reached(EventTime stream_time, bool end_of_input) const {
     return stream_time > time || ((inclusive || end_of_input) && stream_time == time);
@@ -64,8 +76,9 @@ struct Deadline {
 /// How the rows that a deadline makes are stamped.
 struct Firing {
   std::uint32_t position = 0;   // in the epoch
-  EventTime deadline;           // for the order key
+  EventTime deadline;           // the order key
   bool inferred = false;
+  EventTime reached = EventTime::min();  // the latest time that the operator may reach at this position
 };
 
 struct OperatorContext {
@@ -76,15 +89,31 @@ struct OperatorContext {
   /// The number of the next current list that the stream makes in this epoch: a list-making operator takes it and
   /// counts on.
   std::uint32_t& next_list;
-  /// Stream time when process() or fire() is called outside advance().
+  /// The operator's time at the current step; for advance(), before the first step.
   EventTime time = EventTime::min();
+  /// That time has passed because the input was idle.
+  bool is_inferred = false;
   /// The deadlines up to the last stream time are due, those equal to it included.
   bool end_of_input = false;
   /// Set where rows are divided among shards.
   ShardNotes* notes = nullptr;
   /// False: no other stream reads what this one makes.
   bool is_read = true;
+  /// In a chain: when the rows of the current step are due.
+  DueTime due = {};
+  /// For an operator that sorts by due time: rows that are due after this wait for an overdue deadline.
+  DueTime overdue = DueTime::never();
+  /// In a chain, the `deadline` key of a row is an index into this, which gives its order. Empty: keys are in order.
+  std::span<const std::uint32_t> deadline_order = {};
+  /// The rows belong to the same batch as those of the previous call.
+  bool continues_batch = false;
 };
+
+/// A number by which the `deadline` keys of one position can be compared. See OperatorContext::deadline_order.
+[[nodiscard]] inline std::int64_t order_of(std::int64_t deadline, std::span<const std::uint32_t> deadline_order) {
+  const auto index = static_cast<std::uint64_t>(deadline);
+  return index < deadline_order.size() ? deadline_order[index] : deadline;
+}
 
 /// What an operator keeps now.
 struct StateUsage {
@@ -104,6 +133,9 @@ struct RowsOfType {
   const std::uint32_t* before = nullptr;
 };
 
+class BudgetAccount;
+class TimedOperator;
+
 /// Run-time state of one operator in one shard. Called once per epoch, on one thread.
 class Operator {
  public:
@@ -114,9 +146,8 @@ class Operator {
 
   /// The rows that reach the operator in this epoch, in key order. Not called for no rows.
   virtual void process(const data::Rows& rows, OperatorContext& context, Emitter& out) = 0;
-  /// The whole epoch: stream time moves by `steps` and `rows` (possibly none) arrive, merged by position. An operator with deadlines
-  /// overrides this and interleaves the two: at one position it fires all deadlines that the step reaches, then takes the rows. The others
-  /// only see rows.
+  /// The whole epoch: stream time moves by `steps` and `rows` (possibly none) arrive, merged by position. A TimedOperator
+  /// interleaves the two: at one position it fires all deadlines that the step reaches, then takes the rows. The others only see rows.
   virtual void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out);
   /// An operator first in a stream that reads raw types may take the rows of each type of an epoch by themselves, all of them in order of time,
   /// so that the runtime need not merge them: then process_by_type() is called in place of advance(), with the same
@@ -128,11 +159,10 @@ class Operator {
   [[nodiscard]] virtual std::vector<TimeStep> predict_closings(TimeSteps, const data::Rows&, OperatorContext&) {
     return {};
   }
-  /// The earliest deadline (by time, then Deadline::first, first_text), whether reached or not. Graphs in which deadlines depend on each
-  /// other are stepped deadline by deadline: then process() and fire() are called instead of advance().
+  /// The earliest deadline (by time, then Deadline::first, first_text), whether reached or not.
   [[nodiscard]] virtual std::optional<Deadline> next_deadline();
-  /// Acts on next_deadline(). What it passes on is stamped by `firing`.
-  virtual void fire(const Firing& firing, OperatorContext& context, Emitter& out);
+  /// Not null where OperatorFlags::needs_time is set.
+  [[nodiscard]] virtual TimedOperator* timed() { return nullptr; }
   /// The smallest timestamp that what it holds may still come out with; EventTime::max() when it holds nothing. Stream time behind it
   /// does not pass this.
   [[nodiscard]] virtual EventTime output_time_lower_bound();
@@ -144,6 +174,8 @@ class Operator {
   /// Rows::type) only.
   virtual void after_epoch(std::span<const std::pair<std::uint32_t, std::uint32_t>> failed, OperatorContext& context, Emitter& routed);
 
+  /// Appends its accounts in the memory budget, and those of the operators that it contains.
+  virtual void add_accounts(std::vector<BudgetAccount*>&) {}
   [[nodiscard]] virtual StateUsage usage() const { return {}; }
   /// What its forecasts were worth so far; null: it makes none.
   [[nodiscard]] virtual const forecast::Calibration* calibration() const { return nullptr; }
@@ -219,21 +251,16 @@ class OperatorSpec {
   [[nodiscard]] virtual std::string describe() const = 0;
   /// Fields of the incoming event that it reads itself.
   virtual void collect_fields(FieldUse& use) const = 0;
-  /// True: what comes out carries the incoming event's fields (where, limit). False: a new event (emit, select).
-  [[nodiscard]] virtual bool passes_event() const { return true; }
+  [[nodiscard]] virtual OperatorFlags flags() const { return {}; }
+  [[nodiscard]] bool passes_event() const { return flags().passes_event; }
+  [[nodiscard]] bool needs_time() const { return flags().needs_time; }
+  [[nodiscard]] bool holds_rows() const { return flags().holds_rows; }
+  [[nodiscard]] bool needs_order() const { return flags().needs_order; }
+  [[nodiscard]] bool closes_keys_together() const { return flags().closes_keys_together; }
   /// Fields that what comes out may have beside those of the incoming event.
   [[nodiscard]] virtual std::vector<std::string> fields_added() const { return {}; }
   /// Fields of its input that are read when `of_output` is read of what it passes on: by itself, or because they come through.
   [[nodiscard]] virtual FieldUse fields_read(FieldUse of_output) const;
-  /// True: it has deadlines, so advance() gets the steps of stream time.
-  [[nodiscard]] virtual bool needs_time() const { return false; }
-  /// True: it keeps rows back, so that its own stream time and output_time_lower_bound() limit stream time behind it.
-  [[nodiscard]] virtual bool holds_rows() const { return false; }
-  /// True: at an event rows may come out whose timestamps are before its own.
-  [[nodiscard]] virtual bool passes_older_rows() const { return holds_rows() && passes_event(); }
-  /// True, of a stream's first operator: at the end of input, it receives the last rows of all earlier streams before
-  /// the deadlines that these rows held back.
-  [[nodiscard]] virtual bool needs_last_rows_first() const { return false; }
   /// To be told by operators that make several rows of one, or events of their own.
   [[nodiscard]] virtual Lineage lineage() const { return {.several = holds_rows(), .later = holds_rows()}; }
   /// The earliest deadline that a row with this timestamp may bring about.
@@ -251,15 +278,10 @@ class OperatorSpec {
   [[nodiscard]] virtual std::string common_subplan_key() const { return {}; }
   /// True: for some epochs Operator::accepts_unmerged_inputs().
   [[nodiscard]] virtual bool may_accept_unmerged_inputs() const { return false; }
-  /// True: its results depend on the order of rows, so under `.watermark` it gets them in (timestamp, arrival) order.
-  [[nodiscard]] virtual bool needs_order() const { return false; }
   /// Of `.coverage`; else null.
   [[nodiscard]] virtual const RuleNeeds* rule_needs() const { return nullptr; }
   /// Of a `.window` with `align: true`; else null.
   [[nodiscard]] virtual const AlignedWindows* aligned_windows() const { return nullptr; }
-  /// True for a window that emits empty results, or all keys as one list. It is fused with its aggregate even without fast paths, and its rows are not
-  /// reordered under `.watermark`.
-  [[nodiscard]] virtual bool closes_keys_together() const { return false; }
 
   // Rewrites, in this order, by which an operator takes part in what stands around it. Null: nothing changes.
   /// A setting writes itself into the stream's settings and says true: it is no operator of its own then.
@@ -272,10 +294,10 @@ class OperatorSpec {
   [[nodiscard]] virtual OperatorSpecPtr in_event_time(const EventTimeSettings&) const { return nullptr; }
   /// After in_event_time() and fusion: this operator with a time for each key. Null: it does not support that.
   [[nodiscard]] virtual OperatorSpecPtr with_time_per_key(const EventTimeSettings&) const { return nullptr; }
-  /// Whether this is a result of with_time_per_key().
-  [[nodiscard]] virtual bool has_time_per_key() const { return false; }
   /// One operator that does what this one and the one behind it do.
   [[nodiscard]] virtual OperatorSpecPtr fused_with(const OperatorSpec&) const { return nullptr; }
+  /// After fusion: this operator at its place among operators that hold rows.
+  [[nodiscard]] virtual OperatorSpecPtr in_chain(const ChainPlace&) const { return nullptr; }
   /// This operator when nothing but `of_output` is ever read of what it passes on.
   [[nodiscard]] virtual OperatorSpecPtr with_projection(const FieldUse&) const { return nullptr; }
 
@@ -357,6 +379,7 @@ struct BoundCall {
   [[nodiscard]] const BoundArgument* find(std::string_view parameter) const;
 };
 
+/// What an operator means if it is written before the first arrow of a pattern.
 enum class BeforeArrow : std::uint8_t { applies_to_matches, applies_to_first_step, refused };
 
 struct OperatorTraits {

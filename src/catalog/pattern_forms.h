@@ -1,5 +1,7 @@
 #pragma once
 // Forms of a pattern that its description says with what other forms have.
+#include <algorithm>
+
 #include "catalog/pattern.h"
 
 namespace varpulis::catalog {
@@ -16,6 +18,13 @@ inline constexpr std::uint32_t no_negation = 0xffffffff;
 /// Whether a negation of a sequence has to stay away until the time is over.
 [[nodiscard]] inline bool is_absence(const PatternPart& part, const PatternPart::Gap& gap) {
   return part.kind == PatternPart::Kind::sequence && gap.after + 1 >= part.steps.size();
+}
+
+[[nodiscard]] inline bool has_absence(const PatternDescription& pattern) {
+  return std::ranges::any_of(pattern.alternatives, [](const PatternPart& part) {
+    return !part.absent.empty() ||
+           std::ranges::any_of(part.gaps, [&](const PatternPart::Gap& gap) { return is_absence(part, gap); });
+  });
 }
 
 /// The step that may take the first event of a part, or the lowest one of several. 0 for a part without steps, which is diagnosed.

@@ -27,7 +27,8 @@ void apply_event_time(std::vector<BoundOperator>& operators, const EventTimeSett
   }
   if (event_time.per_key > 0) return;
   const auto first = std::ranges::find_if(operators, [](const BoundOperator& each) {
-    return each.spec->needs_order() || each.spec->closes_keys_together();
+    const OperatorFlags flags = each.spec->flags();
+    return flags.needs_order || flags.is_time_window;  // a window emits its lists in due order
   });
   if (first == operators.end() || !first->spec->needs_order()) return;
   const SourceSpan at = first->at;
@@ -43,6 +44,12 @@ void apply_time_per_key(std::vector<BoundOperator>& operators, const EventTimeSe
 }  // namespace
 
 bool depends_on_time_or_order(const BoundOperator& op) { return op.spec->needs_time() || op.spec->needs_order(); }
+
+OperatorFlags fused_flags(std::span<const BoundOperator> operators, std::size_t op) {
+  const OperatorSpec& spec = *operators[op].spec;
+  const OperatorSpecPtr both = op + 1 < operators.size() ? spec.fused_with(*operators[op + 1].spec) : nullptr;
+  return both ? both->flags() : spec.flags();
+}
 
 std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators) {
   return fuse_neighbours(std::move(operators), false);

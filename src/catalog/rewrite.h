@@ -9,6 +9,8 @@ namespace varpulis::catalog {
 /// one (null: none). Once an operator has used the key, the later ones get the same value (catalog/carried_key.h).
 [[nodiscard]] std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const PartitionKey* outer);
 [[nodiscard]] bool depends_on_time_or_order(const BoundOperator& op);
+/// The flags of an operator as if it were fused with the next one, so that decisions do not depend on fast paths.
+[[nodiscard]] OperatorFlags fused_flags(std::span<const BoundOperator> operators, std::size_t op);
 /// Neighbours that can run as one become one operator.
 [[nodiscard]] std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators);
 /// Lets the operators of a stream take part in what stands around them: settings leave the pipeline and go to `settings`, partitions wrap

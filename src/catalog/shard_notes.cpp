@@ -14,11 +14,11 @@ void ShardNotes::inherit(std::uint32_t list, std::uint32_t cause) {
   turns[list].wave = wave;
 }
 
-std::string ShardNotes::arrival_order(std::int64_t deadline, std::uint32_t list) const {
+std::string ShardNotes::arrival_order(std::uint32_t list) const {
   if (list >= turns.size() || turns[list].origin == 0) return {};
   const Turn& turn = turns[list];
   std::string order;
-  for (const std::int64_t number : {deadline, static_cast<std::int64_t>(turn.origin), turn.due.ns, turn.first})
+  for (const std::int64_t number : {turn.due.ns, static_cast<std::int64_t>(turn.origin), turn.due.ns, turn.first})
     append_tie_break(order, number);
   return order + turn.tie_break;
 }

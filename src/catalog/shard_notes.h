@@ -34,7 +34,7 @@ struct ShardNotes {
   /// Records that a row of the list `cause` made `list`.
   void inherit(std::uint32_t list, std::uint32_t cause);
   /// A tie break that orders rows of one position as an unsharded run receives them. Empty for rows of an event.
-  [[nodiscard]] std::string arrival_order(std::int64_t deadline, std::uint32_t list) const;
+  [[nodiscard]] std::string arrival_order(std::uint32_t list) const;
 };
 
 /// Appends `number` so that bytewise order is numeric order.

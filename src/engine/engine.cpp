@@ -183,9 +183,9 @@ std::uint64_t Engine::next_position() const { return implementation_->graph->nex
 
 std::uint64_t Engine::events() const { return implementation_->graph->events(); }
 
-std::optional<EventTime> Engine::wakes_at() const {
+std::optional<EventTime> Engine::wakes_at(const std::function<EventTime(const plan::Stage&)>& silent_from) const {
   drain();
-  return implementation_->graph->wakes_at();
+  return implementation_->graph->wakes_at(silent_from);
 }
 
 EventTime Engine::clock() const { return implementation_->graph->clock(); }

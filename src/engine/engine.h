@@ -1,6 +1,7 @@
 #pragma once
 // The façade: a compiled plan, fed epoch by epoch, hands what leaves it to an OutputSink in order-key order.
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -64,7 +65,7 @@ struct EngineOptions {
   std::size_t workers = 1;                  // threads at most for streams outside contexts; results never depend on it
   std::size_t cores = 0;                    // above 0: `.concurrent` asks for threads itself, up to so many; else it only sets limits
   bool use_contexts = false;                // each `.context` that has streams gets a thread; results never depend on it
-  bool step_everything = false;             // run deadlines one by one even where it is not needed: slow, the same results
+  bool step_everything = false;             // run every stream one event and deadline at a time: slow, the same results
   runtime::StageObserver* stage_observer = nullptr;      // outlives the engine; null: no observer
   catalog::PatternObserver* pattern_observer = nullptr;  // of patterns; likewise
   /// load() refuses a state that has none of the streams, as that of another program. True: the driver knows better.
@@ -152,7 +153,10 @@ class Engine {
   /// ever will. Always later than clock(), perhaps too early, never too late. Until then a tick would do nothing but show in now() how the input happened to
   /// arrive. For a driver that has nothing to feed; to be asked again after each epoch. Waits as drain() does, and
   /// looks at each operator, not at each key.
-  [[nodiscard]] std::optional<EventTime> wakes_at() const;
+  /// `silent_from` gives the engine clock before which the wall clock must not advance a stream, because its own types
+  /// have not been silent for the idle timeout in real time. Ticks that would fire its deadlines wait until then.
+  [[nodiscard]] std::optional<EventTime> wakes_at(
+      const std::function<EventTime(const plan::Stage&)>& silent_from = nullptr) const;
   /// Positions fed so far, and the engine clock: where an EpochBuilder resumes after load().
   [[nodiscard]] std::uint64_t next_position() const;
   [[nodiscard]] EventTime clock() const;

@@ -263,7 +263,10 @@ std::optional<EventTime> Deployment::next_tick() const {
   if (std::exchange(woken_after_, builder_->next_position()) != builder_->next_position()) {
     wakes_at_.reset();
     for (const std::unique_ptr<engine::Engine>& engine : engines_) {
-      if (const std::optional<EventTime> next = engine->wakes_at())
+      const auto silent_from = [&](const plan::Stage& stage) {
+        return idle_clock_.silent_from(stage, engine->idle_timeout());
+      };
+      if (const std::optional<EventTime> next = engine->wakes_at(silent_from))
         wakes_at_ = std::min(wakes_at_.value_or(EventTime::max()), *next);
     }
   }

@@ -26,6 +26,9 @@ std::optional<EventTime> IdleClock::latest_timed_row(const data::Epoch& epoch) c
 }
 
 void IdleClock::observe(const data::Epoch& epoch, std::int64_t now) {
+  for (const data::Rows& rows : epoch.types) {
+    if (!rows.empty() && timed_types_.contains(*rows.type)) arrived_at_[*rows.type] = now;
+  }
   const EventTime before = std::exchange(clock_, EventTime{epoch.clock.back()});
   const bool has_advanced = clock_ > before && clock_ != requested_;
   const std::optional<EventTime> latest = has_advanced ? clock_ : latest_timed_row(epoch);
@@ -35,6 +38,15 @@ void IdleClock::observe(const data::Epoch& epoch, std::int64_t now) {
   // Old rows keep their own stream active, but not the others. Streams measure pauses by the engine clock, so it has to
   // follow in steps that are too small for that stream to seem idle.
   if (const std::int64_t lead = at(now).ns - clock_.ns; lead > 2 * interval_) since_ += lead - 2 * interval_;
+}
+
+EventTime IdleClock::silent_from(const plan::Stage& stage, std::int64_t idle_timeout) const {
+  EventTime from = EventTime::min();
+  for (const std::string& type : stage.raw_types) {
+    if (const auto found = arrived_at_.find(type); found != arrived_at_.end()) from = std::max(from, at(found->second));
+  }
+  if (from == EventTime::min()) return from;
+  return __builtin_add_overflow(from.ns, idle_timeout, &from.ns) ? EventTime::max() : from;
 }
 
 EventTime IdleClock::tick_for(EventTime due) const {

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,6 +29,8 @@ class IdleClock {
   [[nodiscard]] EventTime at(std::int64_t now) const { return {base_.ns + (now - since_)}; }
   /// When at() reaches `clock`.
   [[nodiscard]] std::int64_t reaches(EventTime clock) const { return since_ + (clock.ns - base_.ns); }
+  /// The projection at which the stream's own types will have been silent for the idle timeout in real time.
+  [[nodiscard]] EventTime silent_from(const plan::Stage& stage, std::int64_t idle_timeout) const;
   /// The next tick, given the engine clock at which something is due.
   [[nodiscard]] EventTime tick_for(EventTime due) const;
 
@@ -40,7 +43,8 @@ class IdleClock {
   [[nodiscard]] std::optional<EventTime> latest_timed_row(const data::Epoch& epoch) const;
 
   std::set<std::string, std::less<>> timed_types_;
-  std::int64_t interval_ = ns_per_s;  // between the ticks for old rows
+  std::map<std::string, std::int64_t, std::less<>> arrived_at_;  // by timed type: when its last row came
+  std::int64_t interval_ = ns_per_s;                             // between the ticks for old rows
   std::int64_t since_ = 0;
   EventTime base_;                      // the engine clock at `since_`
   EventTime clock_ = EventTime::min();  // after the last epoch

@@ -118,7 +118,7 @@ class CollectSpec final : public OperatorSpec, public CarriesKey {
     if (options.tells_span == options_.tells_span && options.with_times == options_.with_times) return nullptr;
     return std::make_shared<CollectSpec>(roots_, type_, options);
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false}; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] std::string state_key() const override { return "collect"; }
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }

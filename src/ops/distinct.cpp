@@ -6,6 +6,7 @@
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
+#include "ops/rows/row_time_operator.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -30,7 +31,7 @@ data::ColumnPtr whole_rows(const data::Rows& rows) {
   return column;
 }
 
-class Distinct final : public BudgetedOperator {
+class Distinct final : public RowTimeOperator {
  public:
   /// No key: the whole row. No per: one memory for all. `within`: how long a key is remembered after it was seen last, ns; none: until it is evicted.
   Distinct(ExpressionPtr key, ExpressionPtr per, std::optional<std::uint64_t> within,
@@ -43,6 +44,13 @@ class Distinct final : public BudgetedOperator {
   }
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    process_at(rows, {}, EventTime::max(), context, out);
+  }
+
+  /// `now` is empty unless the input is delayed: then a row does not expire keys that an older result may still need.
+  void process_at(const data::Rows& rows, std::span<std::int64_t> now, EventTime, OperatorContext& context,
+                  Emitter& out) override {
+    if (rows.empty()) return;
     std::vector<data::ColumnPtr> columns;
     if (per_) columns = evaluate_keys({&per_, 1}, rows, context);
     columns.push_back(key_ ? evaluate_keys({&key_, 1}, rows, context).front() : whole_rows(rows));
@@ -51,7 +59,8 @@ class Distinct final : public BudgetedOperator {
     data::Bitmap keep(rows.size(), false);
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (!foreign.empty()) observe({foreign[i]});
-      if (within_ && !context.epoch.is_outlier(rows.position(i), rows.time(i))) observe(rows.time(i));
+      const bool counts = within_ && !context.epoch.is_outlier(rows.position(i), rows.time(i));
+      if (counts) observe(now.empty() ? rows.time(i) : std::min(rows.time(i), EventTime{now[i]}));
       const data::KeyTable::Found found = keys_.find_or_add(columns, i, hashes[i]);
       order_.touch(found.id);
       if (within_) {
@@ -59,6 +68,7 @@ class Distinct final : public BudgetedOperator {
         KeyTimes& times = times_[found.id];
         if (found.added || is_over(times.seen, rows.time(i))) keep.set(i);
         times = {.seen = found.added ? rows.time(i) : std::max(times.seen, rows.time(i)), .touched = clock_};
+        if (counts && !now.empty()) times.touched = std::max(clock_, times.seen);
       } else if (found.added) {
         keep.set(i);
         budget_.add(keys_.key(found.id));
@@ -188,8 +198,13 @@ class Distinct final : public BudgetedOperator {
 class DistinctSpec final : public OperatorSpec {
  public:
   /// `within`: a constant duration.
-  DistinctSpec(ExpressionPtr key, ExpressionPtr per, ExpressionPtr within, std::optional<std::uint64_t> keys_max)
-      : key_(std::move(key)), per_(std::move(per)), within_(std::move(within)), keys_max_(keys_max) {}
+  DistinctSpec(ExpressionPtr key, ExpressionPtr per, ExpressionPtr within, std::optional<std::uint64_t> keys_max,
+               bool has_delayed_input = false)
+      : key_(std::move(key)),
+        per_(std::move(per)),
+        within_(std::move(within)),
+        keys_max_(keys_max),
+        has_delayed_input_(has_delayed_input) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
     return std::make_unique<Distinct>(
         key_, per_, within_ ? std::optional(within_->constant()->as_duration()) : std::nullopt, keys_max_);
@@ -206,7 +221,11 @@ class DistinctSpec final : public OperatorSpec {
     key_ ? key_->collect_fields(use) : static_cast<void>(use.everything = true);
     if (per_) per_->collect_fields(use);
   }
-  [[nodiscard]] bool needs_order() const override { return true; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.needs_time = has_delayed_input_, .needs_order = true}; }
+  [[nodiscard]] OperatorSpecPtr in_chain(const ChainPlace& place) const override {
+    if (!within_ || !place.has_delayed_input) return nullptr;
+    return std::make_shared<DistinctSpec>(key_, per_, within_, keys_max_, true);
+  }
   /// With another time it goes on from the keys that it knows.
   [[nodiscard]] std::string state_key() const override {
     return fmt::format("distinct({}{}){}", key_ ? key_->text() : "", per_ ? " per " + per_->text() : "", within_ ? " for a time" : "");
@@ -238,6 +257,7 @@ class DistinctSpec final : public OperatorSpec {
  private:
   ExpressionPtr key_, per_, within_;
   std::optional<std::uint64_t> keys_max_;
+  bool has_delayed_input_;
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {

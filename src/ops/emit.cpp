@@ -76,7 +76,7 @@ class EmitSpec final : public OperatorSpec, public CarriesKey {
     if (key_) key_->collect_fields(use);
     projection_ ? projection_->collect_fields(use) : static_cast<void>(use.everything = true);
   }
-  [[nodiscard]] bool passes_event() const override { return projection_ == nullptr; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = projection_ == nullptr}; }
   [[nodiscard]] std::optional<EmittedEvents> emitted() const override {
     return projection_ && !key_ ? projection_->emitted(*type_) : std::nullopt;
   }

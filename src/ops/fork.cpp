@@ -2,11 +2,11 @@
 // current list; with .any(k), .all() or .first() directly after it only if enough branches gave something for that list.
 #include "catalog/budget_account.h"
 #include "catalog/carried_key.h"
-#include "catalog/delayed_input.h"
 #include "catalog/rewrite.h"
 #include "data/merge_rows.h"
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
+#include "ops/rows/nesting_operator.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -83,10 +83,13 @@ OperatorContext context_with(const OperatorContext& outer, Effects& effects) {
           .stream = outer.stream,
           .next_list = outer.next_list,
           .time = outer.time,
-          .end_of_input = outer.end_of_input};
+          .is_inferred = outer.is_inferred,
+          .end_of_input = outer.end_of_input,
+          .deadline_order = outer.deadline_order,
+          .continues_batch = outer.continues_batch};
 }
 
-class Fork final : public BudgetedOperator {
+class Fork final : public NestingOperator {
  public:
   explicit Fork(std::shared_ptr<const ForkPlan> plan) : plan_(std::move(plan)) {
     for (const ForkPlan::Branch& branch : plan_->branches) {
@@ -98,7 +101,7 @@ class Fork final : public BudgetedOperator {
   }
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    forget_failures();
+    if (!context.continues_batch) forget_failures();
     run(rows, context, out, [](Operator& op, const data::Rows& input, OperatorContext& inner, Emitter& collected) {
       if (!input.empty()) op.process(input, inner, collected);
     });
@@ -109,12 +112,12 @@ class Fork final : public BudgetedOperator {
     return first == nullptr ? std::nullopt : first->op->next_deadline();
   }
 
-  void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
-    forget_failures();
+  void process_deadline(const Firing& firing, OperatorContext& context, Emitter& out) override {
+    if (!context.continues_batch) forget_failures();
     const Step* const due = first_due();
     if (due == nullptr) return;
     run({}, context, out, [&](Operator& op, const data::Rows& input, OperatorContext& inner, Emitter& collected) {
-      if (&op == due->op.get()) op.fire(firing, inner, collected);
+      if (&op == due->op.get()) op.timed()->fire(firing, inner, collected);
       else if (!input.empty()) op.process(input, inner, collected);
     });
   }
@@ -159,7 +162,7 @@ class Fork final : public BudgetedOperator {
 
   void add_accounts(std::vector<BudgetAccount*>& to) override {
     for (const std::vector<Step>& steps : branches_) {
-      for (const Step& step : steps) collect_budget_accounts(*step.op, to);
+      for (const Step& step : steps) step.op->add_accounts(to);
     }
   }
   [[nodiscard]] StateUsage usage() const override {
@@ -250,16 +253,17 @@ class Fork final : public BudgetedOperator {
       }
       results.push_back(std::move(current));
     }
-    merge(results, out);
+    merge(results, context, out);
   }
 
   /// Interleaves the branches' results list by list.
-  void merge(std::vector<data::Rows>& results, Emitter& out) const {
+  void merge(std::vector<data::Rows>& results, const OperatorContext& context, Emitter& out) const {
     std::vector<std::size_t> begin(results.size(), 0), end(results.size(), 0);
     std::vector<data::RowReference> order;
     const auto place = [&](std::size_t b) {
       const data::Rows& rows = results[b];
-      return std::make_tuple(rows.position(begin[b]), rows.deadline(begin[b]), rows.list(begin[b]));
+      return std::make_tuple(rows.position(begin[b]), order_of(rows.deadline(begin[b]), context.deadline_order),
+                             rows.list(begin[b]));
     };
     for (;;) {
       std::size_t next = results.size();
@@ -312,7 +316,7 @@ class Fork final : public BudgetedOperator {
   std::vector<ListKey> ignored_;
 };
 
-class ForkSpec final : public OperatorSpec, public DropsLateRows, public HasBranches {
+class ForkSpec final : public OperatorSpec, public HasBranches {
  public:
   explicit ForkSpec(ForkPlan plan) : plan_(std::make_shared<const ForkPlan>(std::move(plan))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
@@ -341,21 +345,37 @@ class ForkSpec final : public OperatorSpec, public DropsLateRows, public HasBran
       return operators;
     });
   }
-  [[nodiscard]] OperatorSpecPtr with_delayed_input() const override {
-    return changed([](std::vector<BoundOperator> operators) {
-      mark_delayed_input(operators);
+  [[nodiscard]] OperatorSpecPtr in_chain(const ChainPlace& place) const override {
+    return changed([&](std::vector<BoundOperator> operators) {
+      operators = partition(std::move(operators), nullptr);
+      for (std::size_t op = 0; op < operators.size(); ++op) {
+        // The operators of a branch take their rows without the time of each.
+        const ChainPlace own{
+            .follows_held_rows = place.follows_held_rows,
+            .has_waiting_readers = place.has_waiting_readers && !fused_flags(operators, op).aggregates};
+        if (OperatorSpecPtr placed = operators[op].spec->in_chain(own)) operators[op].spec = std::move(placed);
+      }
       return operators;
     });
   }
-  [[nodiscard]] bool needs_last_rows_first() const override {
-    return std::ranges::any_of(plan_->branches, [](const ForkPlan::Branch& branch) {
-      return std::ranges::any_of(branch.operators, &OperatorSpec::needs_last_rows_first, &BoundOperator::spec);
-    });
-  }
-  [[nodiscard]] bool holds_rows() const override {
-    return std::ranges::any_of(plan_->branches, [](const ForkPlan::Branch& branch) {
-      return std::ranges::any_of(branch.operators, [](const BoundOperator& each) { return each.spec->holds_rows(); });
-    });
+  [[nodiscard]] OperatorFlags flags() const override {
+    OperatorFlags all{.passes_event = false, .orders_itself = true};
+    for (const ForkPlan::Branch& branch : plan_->branches) {
+      bool passes_event = true;
+      for (const BoundOperator& each : branch.operators) {
+        const OperatorFlags own = each.spec->flags();
+        passes_event = passes_event && own.passes_event;
+        all.needs_time = all.needs_time || own.needs_time;
+        all.holds_rows = all.holds_rows || own.holds_rows;
+        all.needs_order = all.needs_order || own.needs_order;
+        all.takes_timestamp_order = all.takes_timestamp_order || own.takes_timestamp_order;
+        if (own.needs_order || own.takes_timestamp_order) all.orders_itself = all.orders_itself && own.orders_itself;
+        all.multiplies_rows = all.multiplies_rows || own.multiplies_rows;
+        all.frontier_lag = std::max(all.frontier_lag, own.frontier_lag);
+      }
+      all.passes_event = all.passes_event || passes_event;
+    }
+    return all;
   }
   [[nodiscard]] Lineage lineage() const override { return {.several = true, .later = holds_rows()}; }
   [[nodiscard]] std::size_t budget_shares() const override {
@@ -381,21 +401,6 @@ class ForkSpec final : public OperatorSpec, public DropsLateRows, public HasBran
       }
     }
     use.aggregated.clear();  // they may read fields that their branch adds
-  }
-  [[nodiscard]] bool passes_event() const override {
-    return std::ranges::any_of(plan_->branches, [](const ForkPlan::Branch& branch) {
-      return std::ranges::all_of(branch.operators, [](const BoundOperator& each) { return each.spec->passes_event(); });
-    });
-  }
-  [[nodiscard]] bool needs_time() const override {
-    return std::ranges::any_of(plan_->branches, [](const ForkPlan::Branch& branch) {
-      return std::ranges::any_of(branch.operators, [](const BoundOperator& each) { return each.spec->needs_time(); });
-    });
-  }
-  [[nodiscard]] bool needs_order() const override {
-    return std::ranges::any_of(plan_->branches, [](const ForkPlan::Branch& branch) {
-      return std::ranges::any_of(branch.operators, [](const BoundOperator& each) { return each.spec->needs_order(); });
-    });
   }
   [[nodiscard]] StateScope state_scope() const override {
     for (const ForkPlan::Branch& branch : plan_->branches) {

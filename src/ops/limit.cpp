@@ -155,7 +155,7 @@ class LimitSpec final : public RowLimitSpec {
     if (per_) per_->collect_fields(use);
   }
   // Windows are in the order that `.order_by` gave them.
-  [[nodiscard]] bool needs_order() const override { return !of_each_window_; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.needs_order = !of_each_window_}; }
   [[nodiscard]] ExpressionPtr grows_with() const override { return of_each_window_ ? nullptr : per_; }
   [[nodiscard]] std::uint32_t state_version() const override { return 2; }
   /// Another number goes on from those that have passed.

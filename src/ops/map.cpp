@@ -62,7 +62,7 @@ class MapSpec final : public OperatorSpec, public CarriesKey {
     expression_->collect_fields(use);
     if (key_) key_->collect_fields(use);
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false}; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
 
  private:

@@ -1,5 +1,6 @@
 // .on_error(f(args)): after the events of an epoch ran through the later operators of the stream, calls f for those that had an error
 // there. What f emits is routed by its type; the events themselves went on as usual.
+#include "data/merge_rows.h"
 #include "ops/rows/emitted_rows.h"
 
 namespace varpulis::ops {
@@ -13,14 +14,16 @@ class OnError final : public Operator {
   OnError(ExpressionPtr call, RootNumbers roots, std::shared_ptr<const std::string> stream)
       : call_(std::move(call)), emitted_(roots, std::move(stream)) {}
 
-  void process(const data::Rows& rows, OperatorContext&, Emitter& out) override {
-    seen_ = rows;
+  void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    if (!context.continues_batch) seen_.clear();
+    seen_.push_back(rows);
     out.emit(rows);
   }
 
   void after_epoch(std::span<const ListKey> failed, OperatorContext& context, Emitter& routed) override {
-    const data::Rows rows = std::exchange(seen_, {});
-    if (failed.empty() || rows.empty()) return;
+    const std::vector<data::Rows> seen = std::exchange(seen_, {});
+    if (failed.empty() || seen.empty()) return;
+    const data::Rows rows = seen.size() == 1 ? seen.front() : data::concatenate(seen);
     const data::Rows concerned = rows.where(rows_of(rows, failed));
     if (concerned.empty()) return;
     data::Rows events = emitted_.call(*call_, concerned, context);
@@ -52,7 +55,7 @@ class OnError final : public Operator {
 
   ExpressionPtr call_;
   EmittedRows emitted_;
-  data::Rows seen_;  // of this epoch
+  std::vector<data::Rows> seen_;  // of this batch
 };
 
 class OnErrorSpec final : public OperatorSpec {

@@ -148,9 +148,10 @@ class PreviousSpec final : public OperatorSpec, public CarriesKey {
     use.everything = use.everything || own.everything;
     use.fields.merge(own.fields);
   }
-  [[nodiscard]] bool passes_event() const override { return last().passes_event(); }
+  [[nodiscard]] OperatorFlags flags() const override {
+    return {.passes_event = last().passes_event(), .needs_order = true};
+  }
   [[nodiscard]] std::vector<std::string> fields_added() const override { return last().fields_added(); }
-  [[nodiscard]] bool needs_order() const override { return true; }
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& partition) const override {
     PreviousPlan plan = *plan_;
     plan.partition = partition.key;

@@ -46,9 +46,8 @@ class ProcessSpec final : public OperatorSpec, public CarriesKey {
     call_->collect_fields(use);
     if (key_) key_->collect_fields(use);
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false, .needs_order = true}; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
-  [[nodiscard]] bool needs_order() const override { return true; }
   [[nodiscard]] std::string state_key() const override { return "process"; }
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }
   /// Each row of a list becomes a list.

@@ -52,7 +52,7 @@ class SelectSpec final : public OperatorSpec, public CarriesKey {
       return nullptr;
     return std::make_shared<SelectSpec>(projection_, true, key_);
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false}; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
     return is_of_hidden_key(field) ? carried_key(key_, field) : projection_->carried(field);

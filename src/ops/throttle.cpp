@@ -24,7 +24,7 @@ struct ThrottlePlan {
   bool expires_keys = false;   // a watermark rejects the late rows that an idle key could still suppress
 };
 
-class Throttle final : public BudgetedOperator {
+class Throttle final : public Operator {
  public:
   explicit Throttle(std::shared_ptr<const ThrottlePlan> plan) : plan_(std::move(plan)), keys_(std::max<std::size_t>(plan_->keys.size(), 1)) {}
 
@@ -156,7 +156,7 @@ class ThrottleSpec final : public OperatorSpec {
     for (const ExpressionPtr& key : plan_->keys) key->collect_fields(use);
   }
   [[nodiscard]] std::vector<std::string> fields_added() const override { return {std::string(suppressed_field)}; }
-  [[nodiscard]] bool needs_order() const override { return true; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.needs_order = true}; }
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& partition) const override {
     ThrottlePlan plan = *plan_;
     if (plan.partition) plan.keys.erase(plan.keys.begin());

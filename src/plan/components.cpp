@@ -15,8 +15,8 @@ bool holds_rows(const Stage& stage) {
 }
 
 bool reorders(const Stage& stage) {
-  return stage.settings.event_time &&
-         std::ranges::any_of(stage.operators, [&](const auto& each) { return each.spec == stage.settings.event_time->reorder; });
+  return std::ranges::any_of(stage.operators,
+                             [](const auto& each) { return each.spec->flags().sorts_by != catalog::SortKey::none; });
 }
 
 bool reads_timer(const Plan& plan, const Stage& stage) {
@@ -58,28 +58,20 @@ bool deadlines_meet(const Plan& plan, const Stage& stage, const std::vector<bool
   return producers > 1 && indirect;
 }
 
+/// Deadlines of equal time are due at different times, which their order keys do not show.
+bool mixes_bounds(const Plan& plan, const Stage& stage) {
+  std::optional<std::int64_t> delay;
+  return std::ranges::any_of(stage.upstream, [&](std::uint32_t rank) {
+    const Stage& producer = plan.stages[rank];
+    return has_deadlines(producer) && holds_rows(producer) &&
+           std::exchange(delay, producer.due_delay).value_or(producer.due_delay) != producer.due_delay;
+  });
+}
+
 bool must_step(const Plan& plan, const Stage& stage, const std::vector<bool>& passes_on) {
   return deadlines_meet(plan, stage, passes_on) || deadline_behind_held_rows(plan, stage) ||
          (has_deadlines(stage) && reads_timer(plan, stage)) || (stage.settings.event_time && !stage.upstream.empty()) ||
-         mixes_releases(plan, stage);
-}
-
-bool passes_older_rows(const Stage& stage) {
-  return std::ranges::any_of(stage.operators, [](const auto& each) { return each.spec->passes_older_rows(); });
-}
-
-/// Rows may arrive with timestamps beyond stream time or before that of the event that brings them, or rows wait for the watermark: then no
-/// stretch of positions is known to be free of deadlines.
-bool must_go_one_by_one(const Plan& plan, const Stage& stage) {
-  if (stage.settings.event_time) return true;
-  const bool older = passes_older_rows(stage) ||
-                     std::ranges::any_of(stage.upstream, [&](std::uint32_t rank) { return passes_older_rows(plan.stages[rank]); });
-  if (has_deadlines(stage) && older) return true;
-  const bool reads_input = std::ranges::any_of(stage.inputs, [&](const Input& input) {
-    return std::ranges::none_of(stage.upstream, [&](std::uint32_t rank) { return plan.stages[rank].name == input.type; });
-  });
-  const bool capped = std::ranges::any_of(stage.upstream, [&](std::uint32_t rank) { return holds_rows(plan.stages[rank]); });
-  return has_deadlines(stage) && capped && reads_input;
+         mixes_releases(plan, stage) || mixes_bounds(plan, stage);
 }
 
 }  // namespace
@@ -111,7 +103,6 @@ std::vector<Component> components(const Plan& plan) {
     Component& component = result[number[first]];
     component.stages.push_back(stage.rank);
     component.stepped = component.stepped || must_step(plan, stage, passes_on);
-    component.one_by_one = component.one_by_one || must_go_one_by_one(plan, stage);
     for (std::uint32_t timer = 0; timer < plan.timers.size(); ++timer) {
       if (plan.timers[timer].stage == stage.rank) component.timers.push_back(timer);
     }

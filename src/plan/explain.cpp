@@ -88,11 +88,26 @@ std::string execution_text(const Plan& plan) {
 
 }  // namespace
 
+std::vector<FormerOperator> operators_of_release_0_1(const Stage& stage) {
+  std::vector<FormerOperator> former;
+  bool lacks_reorder = stage.settings.event_time.has_value();
+  for (std::size_t op = 0; op < stage.operators.size(); ++op) {
+    if (stage.operators[op].name == added_reorder_name) continue;
+    const catalog::OperatorFlags flags = stage.operators[op].spec->flags();
+    if (flags.sorts_by != catalog::SortKey::none) lacks_reorder = false;
+    if (flags.needs_order && std::exchange(lacks_reorder, false))
+      former.push_back({.spec = stage.settings.event_time->reorder.get()});
+    former.push_back({.spec = stage.operators[op].spec.get(), .op = op});
+  }
+  return former;
+}
+
 std::string hash_of_release_0_1(const Plan& plan) {
   std::string text;
   for (const Stage& stage : plan.stages) {
     text += fmt::format("{}={}", stage.name, inputs_text(stage));
-    for (const catalog::BoundOperator& each : stage.operators) text += "." + data::with_durations_cut(each.spec->describe());
+    for (const FormerOperator& each : operators_of_release_0_1(stage))
+      text += "." + data::with_durations_cut(each.spec->describe());
     text += fmt::format(";{};{}\n", stage.outputs_final, fmt::join(stage.routes, ","));
   }
   for (const catalog::Globals::Entry& entry : plan.globals.entries) text += fmt::format("{}\n", entry.name);

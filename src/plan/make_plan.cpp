@@ -9,13 +9,12 @@
 #include <unordered_map>
 
 #include "base/assert.h"
-#include "catalog/delayed_input.h"
 #include "catalog/notice.h"
 #include "catalog/rewrite.h"
 #include "catalog/row_limit.h"
-#include "catalog/sql_names.h"
 #include "data/any_case.h"
 #include "data/compare.h"
+#include "plan/chain_order.h"
 #include "plan/column_extras.h"
 #include "plan/components.h"
 #include "plan/division.h"
@@ -212,19 +211,6 @@ const std::string* shadowed_source(const BoundStream& stream, const BoundProgram
   return nullptr;
 }
 
-/// Marks the operators after a window or timeout. A watermark and a reordering set time by the rows themselves.
-void mark_delayed_operators(Stage& stage, const std::vector<Stage>& earlier) {
-  const auto& event_time = stage.settings.event_time;
-  const auto holds = [](const catalog::BoundOperator& each) { return each.spec->holds_rows(); };
-  bool is_delayed = !event_time && std::ranges::any_of(stage.upstream, [&](std::uint32_t rank) {
-    return std::ranges::any_of(earlier[rank].operators, holds);
-  });
-  for (catalog::BoundOperator& each : stage.operators) {
-    if (is_delayed) catalog::mark_delayed_input({&each, 1});
-    if (holds(each)) is_delayed = each.name != "watermark" && each.name != catalog::sql_reorder_name;
-  }
-}
-
 /// The largest bound that any stream under `.watermark` declares for a name counts for all that read it.
 void share_bounds(std::vector<Stage>& stages) {
   std::map<std::string, std::uint64_t> bounds;
@@ -299,7 +285,6 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
     std::ranges::copy_if(stage.raw_types, std::back_inserter(stage.input_types),
                          [&](const std::string& type) { return visible.of(type).empty(); });
     stage.upstream = upstream(stage, plan->stages, visible);
-    mark_delayed_operators(stage, plan->stages);
     stage.max_delay = max_delay_of(stage, program);
     if (stream.timer) {
       plan->timers.push_back({.stage = stage.rank,
@@ -311,6 +296,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
     plan->stages.push_back(std::move(stage));
   }
   share_bounds(plan->stages);
+  order_chains(*plan, program);
   plan->components = components(*plan);
   plan->projection = make_projection(plan->stages, options.fast_paths);
   add_durations(plan->projection, std::move(program.duration_fields), plan->stages);

@@ -139,7 +139,7 @@ std::vector<PipelineGroup> groups_by(const Plan& plan, std::span<const std::uint
 
 /// The condition that a row has to meet first in a stage that reads one type.
 std::optional<catalog::Selector> selector_of(const Stage& stage) {
-  if (stage.inputs.size() != 1 || !stage.upstream.empty() || stage.settings.event_time) return std::nullopt;
+  if (stage.inputs.size() != 1 || !stage.upstream.empty()) return std::nullopt;
   const Input& input = stage.inputs.front();
   if (input.filter) return input.filter->selector();
   if (stage.operators.empty()) return std::nullopt;

@@ -19,6 +19,8 @@ struct Input {
   catalog::ExpressionPtr filter;              // null: everything
   catalog::Conjuncts conjuncts = {};          // of the filter, where explanations are asked for
   std::uint64_t out_of_order = 0;             // ns; the largest bound that any `.watermark` declares for the type
+  /// If a stream with a frontier produces it: the input types whose time that stream has reached. Else empty.
+  std::vector<std::string> time_types = {};
 };
 
 /// What makes a stage's events by itself: `timer(period, initial_delay: d)`.
@@ -61,11 +63,8 @@ struct Division {
 struct Component {
   std::vector<std::uint32_t> stages;          // ranks, ascending
   std::vector<std::uint32_t> timers;          // in Plan::timers
-  /// Deadlines of one operator decide about those of another, so they are run one by one, the rows of one flowing through all stages
-  /// before the next. Otherwise every stage takes an epoch as a whole.
+  /// Deadlines of one operator decide about those of another, so its stages share a timeline (runtime/chain/README.md).
   bool stepped = false;
-  /// Stepped, and positions must not be taken together even where no deadline is near.
-  bool one_by_one = false;
   Division division;
 };
 
@@ -85,6 +84,11 @@ struct Stage {
   std::vector<std::string> input_types;       // those of raw_types that no stream produces; sorted
   std::vector<std::uint32_t> upstream;        // ranks of all stages from which rows can reach it, ascending
   std::int64_t max_delay = 0;                 // ns for which its sources may hold events back
+  std::int64_t watermark_bound = 0;           // ns; the largest of its inputs, including `per_key`
+  std::int64_t due_delay = 0;                 // ns after their time that its deadlines are due
+  std::int64_t frontier_lag = 0;              // the sum of OperatorFlags::frontier_lag in the stages before it
+  bool has_timed_readers = false;             // the time of a later stage depends on its frontier
+  bool is_awaited = false;                    // rows wait for its overdue deadlines, here or in a later stage
 };
 
 struct Plan {
@@ -104,9 +108,20 @@ struct Plan {
   bool fast_paths = true;                     // streams that are alike may run together
 };
 
+/// The name of the reorder operators that the planner adds.
+inline constexpr std::string_view added_reorder_name = "reorder";
+
 /// Orders the streams, resolves consumers and computes the projection. Requires a program without errors. Without `fast_paths` every operator takes
 /// the general way (OperatorSpec::without_fast_paths) and every stream runs by itself: slower, with the same results.
 [[nodiscard]] std::shared_ptr<const Plan> make_plan(sema::BoundProgram program, bool fast_paths = true);
+
+/// An operator of a stage as release 0.1 planned it.
+struct FormerOperator {
+  const catalog::OperatorSpec* spec = nullptr;
+  std::optional<std::size_t> op =
+      std::nullopt;  // in Stage::operators; none: a reorder operator that is no longer needed
+};
+[[nodiscard]] std::vector<FormerOperator> operators_of_release_0_1(const Stage& stage);
 
 /// What release 0.1 tells programs apart by: a hash of a text of all streams, without constants.
 [[nodiscard]] std::string hash_of_release_0_1(const Plan& plan);

@@ -9,6 +9,10 @@
 namespace varpulis::plan {
 namespace {
 
+constexpr std::string_view chain_hint =
+    "chain only tumbling windows with `align: true`, each a multiple of the previous one and in a "
+    "stream with one input and no `.watermark`, or move the operator to a separate program";
+
 bool is_reordering(const Stage& stage, std::size_t op) {
   return stage.settings.event_time && stage.operators[op].spec == stage.settings.event_time->reorder;
 }
@@ -52,6 +56,11 @@ std::optional<PartitionObstacle> ShardTiming::enter(const Stage& stage,
 std::optional<PartitionObstacle> ShardTiming::pass(const Stage& stage, std::size_t op,
                                                    const catalog::StateScope& scope) {
   const catalog::OperatorSpec& spec = *stage.operators[op].spec;
+  if (stage.operators[op].name == added_reorder_name) {
+    if (is_independent_) return std::nullopt;  // the order of each key's rows is the same in every task
+    return operator_obstacle(stage, op + 1, "waits for rows that an earlier operator buffers for other keys",
+                             chain_hint);
+  }
   if (spec.needs_time() && is_buffered()) {
     if (auto obstacle = check_deadlines(stage, op, scope)) return obstacle;
   }
@@ -89,10 +98,7 @@ std::optional<PartitionObstacle> ShardTiming::check_deadlines(const Stage& stage
   const auto is_nested = [&](std::int64_t size) { return size > 0 && scope.tumbling_size % size == 0; };
   if (!under_watermark && has_one_input_ && scope.tumbling_size > 0 && std::ranges::all_of(window_sizes_, is_nested))
     return std::nullopt;
-  return operator_obstacle(
-      stage, op, "waits for rows that an earlier operator buffers for other keys",
-      "chain only tumbling windows with `align: true`, each a multiple of the previous one and in a "
-      "stream with one input and no `.watermark`, or move the operator to a separate program");
+  return operator_obstacle(stage, op, "waits for rows that an earlier operator buffers for other keys", chain_hint);
 }
 
 }  // namespace varpulis::plan

@@ -103,7 +103,9 @@ class StreamMatch {
     }
     for (std::size_t op = 0; op < operators.size(); ++op) tell_missing(op, operators, taken);
     for (const BlobName* each : stored_.operators) {
-      if (!taken.contains(each) && !is_always_empty(*each))
+      // Earlier releases put a reorder operator after a window, where it held rows only at the end of the input.
+      const bool is_unneeded = is_same && each->part == "watermark";
+      if (!taken.contains(each) && !is_always_empty(*each) && !is_unneeded)
         begin_anew(fmt::format("no operator uses the saved state of {}", each->key));
     }
     return std::move(change_);
@@ -126,6 +128,7 @@ class StreamMatch {
   /// An operator that keeps something and finds nothing.
   void tell_missing(std::size_t op, const std::vector<std::string>& operators, std::set<const BlobName*>& taken) {
     if (!operators[op].empty() || stage_.operators[op].spec->state_bound() == "none") return;
+    if (stage_.operators[op].name == added_reorder_name) return;  // an empty queue loses nothing
     const BlobName& name = names_[op + 1];
     const auto before = std::ranges::find_if(stored_.operators, [&](const BlobName* each) {
       return !taken.contains(each) && word_of(each->part) == word_of(name.part);

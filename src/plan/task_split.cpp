@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "data/any_case.h"
+#include "plan/components.h"
 #include "plan/key_routing.h"
 #include "plan/partitioning.h"
 #include "plan/task_proof.h"
@@ -40,7 +41,6 @@ class RegionPlanner {
       : plan_(plan), parent_(plan.components[parent]), obstacles_(obstacles) {
     region_.parent = parent;
     region_.component.stepped = parent_.stepped;
-    region_.component.one_by_one = parent_.one_by_one;
   }
 
   /// Without stages if nothing in it has keyed state, unless `takes_stateless`.
@@ -157,6 +157,21 @@ TaskSplit split_components(const Plan& plan, bool takes_stateless) {
   return split;
 }
 
+/// Whether the operator follows time only to order or expire delayed rows.
+bool only_orders_rows(const catalog::BoundOperator& op) {
+  return op.name == added_reorder_name || (op.spec->needs_time() && !op.spec->holds_rows() && !op.spec->pattern());
+}
+
+/// The split as release 0.4 found it, where such operators needed no shared timeline.
+TaskSplit split_without_order(const Plan& plan) {
+  Plan relaxed = plan;
+  for (Stage& stage : relaxed.stages) std::erase_if(stage.operators, only_orders_rows);
+  const std::vector<Component> unordered = components(relaxed);
+  relaxed.stages = plan.stages;
+  for (std::size_t c = 0; c < unordered.size(); ++c) relaxed.components[c].stepped = unordered[c].stepped;
+  return split_components(relaxed, false);
+}
+
 }  // namespace
 
 const TaskStage* TaskRegion::find(std::uint32_t rank) const {
@@ -180,8 +195,12 @@ std::vector<ShardKey> task_keys(const TaskSplit& split) {
   return keys;
 }
 
+bool runs_in_merging_task_alone(const Plan& plan) {
+  return task_split(plan).regions.empty() && !split_without_order(plan).regions.empty();
+}
+
 Result<void> check_task_split(const Plan& plan, std::string_view partition_key) {
-  const TaskSplit split = task_split(plan);
+  const TaskSplit split = runs_in_merging_task_alone(plan) ? split_without_order(plan) : task_split(plan);
   if (split.regions.empty()) {
     const PartitionObstacle obstacle = split.obstacles.empty()
                                            ? PartitionObstacle{.reason = "it has no streams", .hint = "add a stream"}

@@ -41,6 +41,10 @@ struct TaskSplit {
 /// The keys of all regions, each once.
 [[nodiscard]] std::vector<ShardKey> task_keys(const TaskSplit& split);
 
+/// Whether only the order of delayed rows keeps all streams out of the tasks. Release 0.4 partitioned such programs, so
+/// a partitioned pipeline accepts them.
+[[nodiscard]] bool runs_in_merging_task_alone(const Plan& plan);
+
 /// Checks that the program can run as partitioned tasks and one merging task. A `partition_key` that is not empty must
 /// be a key of the tasks. The error names the operator that prevents it, and a rewrite.
 [[nodiscard]] Result<void> check_task_split(const Plan& plan, std::string_view partition_key);

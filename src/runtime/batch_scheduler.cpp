@@ -69,7 +69,7 @@ Rows BatchScheduler::collect_shard_input(std::uint32_t rank, std::uint32_t shard
   ShardWork& work = task.shards[shard];
   runner.next_list() = 0;
   catalog::EvaluationContext evaluation = state_.evaluation(rank, task.epoch);
-  return runner.collect_input(raw, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines, &work.notes);
+  return runner.collect_input(raw, state_.plan->stages, work.produced, evaluation, &work.notes);
 }
 
 void BatchScheduler::publish_input(std::uint32_t rank, std::uint32_t shard, DividedInput& divided, EpochTask& task) {
@@ -105,6 +105,7 @@ bool BatchScheduler::passes_by(std::uint32_t rank, const EpochTask& task) const 
   const ProducedRows& produced = task.shards.front().produced;
   if (std::ranges::any_of(runner.stage().upstream, [&](std::uint32_t producer) { return produced.of(producer) != nullptr; })) return false;
   if (!runner.follows_time()) return true;
+  if (const SharedTime* const time = task.shared_time_of(rank)) return runner.is_settled() && time->stays();
   return runner.is_settled() && !task.raw.any_of(state_.raw_types.timing(rank)) && state_.times[rank].stays(task.epoch);
 }
 
@@ -144,9 +145,8 @@ void BatchScheduler::run_stage(std::uint32_t rank, std::uint32_t shard, const Di
       return;
     }
   }
-  Rows rows = divided != nullptr
-                  ? shard_input(rank, shard, *divided, task)
-                  : runner.collect_input(raw, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines);
+  Rows rows = divided != nullptr ? shard_input(rank, shard, *divided, task)
+                                 : runner.collect_input(raw, state_.plan->stages, work.produced, evaluation);
   std::vector<catalog::TimeStep> own_steps;
   catalog::TimeSteps steps;
   Rows late;
@@ -154,6 +154,9 @@ void BatchScheduler::run_stage(std::uint32_t rank, std::uint32_t shard, const Di
     steps = divided->steps[rank];
     if (const auto before = divided->times.find(rank); before != divided->times.end())
       late = take_late(rows, steps, before->second.time(), before->second, evaluation);
+  } else if (const SharedTime* const shared = task.shared_time_of(rank)) {
+    steps = own_steps = shared->steps_for(rows, runner);
+    if (shared->has_late_rows()) late = take_late(rows, steps, shared->before(), state_.times[rank], evaluation);
   } else if (runner.follows_time()) {
     StageTime& time = state_.times[rank];
     const EventTime before = time.time();
@@ -198,8 +201,7 @@ void BatchScheduler::finish_stage(std::uint32_t rank, std::uint32_t shard, bool 
                        .notes = divided ? &work.notes[rank] : nullptr,
                        .is_read = state_.is_read[rank]};
   if (pass == FinishPass::deadlines) runner.next_list() = 0;
-  Rows rows = runner.collect_input({}, state_.plan->stages, work.produced, evaluation, MergeOrder::deadlines,
-                                   divided ? &work.notes : nullptr);
+  Rows rows = runner.collect_input({}, state_.plan->stages, work.produced, evaluation, divided ? &work.notes : nullptr);
   if (pass == FinishPass::remainder) {
     work.produced.set(rank, runner.finish(std::move(rows), call));
     work.effects[rank] = runner.take_effects();

@@ -25,7 +25,7 @@ void pool_budget(GraphState& state, const std::function<bool(std::uint32_t rank,
       for (std::size_t op = 0; op < stage.operators.size(); ++op) {
         if (!runs_here(stage.rank, op)) continue;
         shares += stage.operators[op].spec->budget_shares();
-        catalog::collect_budget_accounts(state.stage(shard, stage.rank).operator_at(op), accounts);
+        state.stage(shard, stage.rank).operator_at(op).add_accounts(accounts);
       }
     }
     catalog::BudgetAccount::pool(accounts, shares);

@@ -62,18 +62,6 @@ void EffectBuffer::set_turns(std::uint32_t shard, const std::vector<catalog::Sha
   }
 }
 
-void EffectBuffer::renumber_lists(std::span<const std::uint32_t> numbers) {
-  // The warning of an input filter carries a list number of the producer, which may be out of range.
-  const auto renumber = [&](std::uint32_t& list) { list = list < numbers.size() ? numbers[list] : list; };
-  for (Chunk& chunk : chunks_) {
-    for (Line& line : chunk.lines) renumber(line.list);
-    if (!chunk.has_rows()) continue;
-    auto keys = std::make_shared<data::Keys>(*chunk.rows.keys);
-    for (std::uint32_t& list : keys->list) renumber(list);
-    chunk.rows.keys = std::move(keys);
-  }
-}
-
 EffectBuffer EffectBuffer::copy_for(std::uint32_t stage, const std::shared_ptr<const std::string>& type) const {
   EffectBuffer copy = *this;
   for (Chunk& chunk : copy.chunks_) {
@@ -150,7 +138,7 @@ void EffectBuffer::deliver(const Chunk& chunk, std::size_t begin, std::size_t co
   }
 }
 
-/// Rows come in key order unless deadlines were stepped; lines do not where an operator runs several chains (`.fork`) or warns about
+/// Rows come in key order unless they stem from a timeline; lines do not where an operator runs several chains (`.fork`) or warns about
 /// several expressions.
 bool EffectBuffer::in_order(const Chunk& chunk) {
   if (chunk.has_rows() && !chunk.rows.keys->deadline.empty()) {

@@ -91,12 +91,6 @@ class EffectBuffer {
   [[nodiscard]] std::vector<Chunk>& chunks() { return chunks_; }
   /// An alert that precedes the `.emit` of its row takes the field `severity` from the emitted row, in its sink rows too.
   void take_emitted_severities();
-  /// Whether it holds nothing but the rows of at most one call.
-  [[nodiscard]] bool is_one_batch() const {
-    return chunks_.empty() || (chunks_.size() == 1 && chunks_.front().has_rows());
-  }
-  /// Replaces each list number n by numbers[n].
-  void renumber_lists(std::span<const std::uint32_t> numbers);
 
  private:
   class EmittedRows;

@@ -12,6 +12,7 @@
 #include "runtime/input_rows.h"
 #include "runtime/raw_rows.h"
 #include "runtime/row_count_before.h"
+#include "runtime/shared_time.h"
 #include "runtime/stage_observer.h"
 #include "runtime/stage_time.h"
 
@@ -72,6 +73,8 @@ struct EpochTask {
   RawRows raw;                         // of the epoch, and of ticks that fall into it
   std::list<std::vector<SelectedRows>> selected_rows;  // what `selected` points at
   std::vector<const SelectedRows*> selected;  // by rank; null, or the vector empty: the stage looks at all rows of its types
+  std::list<SharedTime> shared_times;
+  std::vector<const SharedTime*> shared_time;  // by rank; null, or the vector empty: the stage advances its own time
   EffectBuffer together;               // of stages that were run together
   IdleGaps pauses;                    // likewise
   RowCountBefore ranks;                      // of raw rows, where streams take them by type
@@ -82,6 +85,9 @@ struct EpochTask {
   std::vector<std::uint64_t> state_bytes;
 
   [[nodiscard]] std::size_t stage_count() const { return shards.front().effects.size(); }
+  [[nodiscard]] const SharedTime* shared_time_of(std::uint32_t rank) const {
+    return shared_time.empty() ? nullptr : shared_time[rank];
+  }
   /// Before the stages run: some have nothing left to do.
   void set_done(std::span<const std::uint32_t> stages) {
     done_.resize(stage_count(), false);

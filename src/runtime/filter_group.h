@@ -14,6 +14,11 @@ class FilterGroup final : public StageGroup {
   void sync() override;
 
  private:
+  /// Advances the time of all stages that follow it, once for those that are alike.
+  void share_time(EpochTask& task);
+
+  GraphState& state_;
+  std::vector<std::uint32_t> timed_;  // ranks
   plan::FilterGroup filters_;
   std::uint32_t type_;  // in RawTypes
   ConstantIndex index_;

@@ -21,18 +21,19 @@ Graph::Graph(std::shared_ptr<const plan::Plan> plan, const GraphOptions& options
       clock_jump_(*state_.plan),
       peaks_(*state_.plan, options.state_max) {
   for (const plan::Component& component : state_.plan->components) {
-    for (const std::uint32_t rank : component.stages) component_of_[rank] = static_cast<std::uint32_t>(deadline_schedulers_.size());
+    for (const std::uint32_t rank : component.stages)
+      component_of_[rank] = static_cast<std::uint32_t>(chain_schedulers_.size());
     const bool steps = component.stepped || options.step_everything;
     needs_arrival_times_ = needs_arrival_times_ || steps;
-    deadline_schedulers_.emplace_back();
+    chain_schedulers_.emplace_back();
   }
   needs_arrival_times_ = needs_arrival_times_ || std::ranges::any_of(state_.times, &StageTime::under_watermark);
   for (std::uint32_t rank = 0; rank < state_.stages.size() && state_.plan->timers.empty(); ++rank) {
     if (state_.stages[rank].may_accept_unmerged_inputs() && !runs_in_tasks(rank, 0)) unmerged_stages_.push_back(rank);
   }
-  for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) shards_.push_back(shards_wanted(c));
+  for (std::size_t c = 0; c < chain_schedulers_.size(); ++c) shards_.push_back(shards_wanted(c));
   arrange();
-  if (tasks_) tasks_->attach(state_, deadline_schedulers_);
+  if (tasks_) tasks_->attach(state_, chain_schedulers_);
   pool_budget(state_, [this](std::uint32_t rank, std::size_t op) { return !runs_in_tasks(rank, op); });
 }
 
@@ -83,9 +84,10 @@ void Graph::arrange() {
     for (const plan::Stage& stage : state_.plan->stages) stages.emplace_back(stage, prefilter);
   }
   for (std::size_t c = 0; c < shards_.size(); ++c) {
-    deadline_schedulers_[c].clear();
+    chain_schedulers_[c].clear();
+    chain_schedulers_[c].reserve(shards_[c]);
     for (std::uint32_t shard = 0; is_stepped(c) && shard < shards_[c]; ++shard)
-      deadline_schedulers_[c].emplace_back(state_, state_.plan->components[c], shard);
+      chain_schedulers_[c].emplace_back(state_, state_.plan->components[c], shard);
   }
   std::vector<WorkerPlan> workers = plan_workers(*state_.plan, shards_, state_.options);
   if (workers.size() < 2) return;
@@ -97,10 +99,10 @@ std::span<const std::string> Graph::notes() const {
   return workers_->notes();
 }
 
-std::optional<DeadlineScheduler::Holder> Graph::held_back_by(std::uint32_t rank) {
-  std::optional<DeadlineScheduler::Holder> slowest;
-  for (DeadlineScheduler& shard : deadline_schedulers_[component_of_[rank]]) {
-    const std::optional<DeadlineScheduler::Holder> holder = shard.held_back_by(rank);
+std::optional<ChainScheduler::Holder> Graph::held_back_by(std::uint32_t rank) {
+  std::optional<ChainScheduler::Holder> slowest;
+  for (ChainScheduler& shard : chain_schedulers_[component_of_[rank]]) {
+    const std::optional<ChainScheduler::Holder> holder = shard.held_back_by(rank, clock_);
     if (holder && (!slowest || std::tie(holder->time, holder->rank) < std::tie(slowest->time, slowest->rank)))
       slowest = holder;
   }
@@ -146,7 +148,7 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
   const bool samples = !task.state_bytes.empty() && task.owned != nullptr;
   if (stage.publishes) {
     batch_scheduler_.publish_input(stage.rank, stage.shard, task.divided[component], task);
-  } else if (deadline_schedulers_[component].empty()) {
+  } else if (chain_schedulers_[component].empty()) {
     if (samples) sample_stage(stage, task);
     batch_scheduler_.run_stage(stage.rank, stage.shard, divided, task);
   } else if (state_.plan->components[component].stages.front() == stage.rank) {
@@ -154,7 +156,7 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
       for (const std::uint32_t rank : state_.plan->components[component].stages)
         sample_stage({.rank = rank, .shard = stage.shard}, task);
     }
-    deadline_schedulers_[component][stage.shard].run(task, divided);
+    chain_schedulers_[component][stage.shard].run(task, divided);
   }
 }
 
@@ -201,10 +203,10 @@ void Graph::prepare(EpochTask& task) {
     task.ranks.find(task.epoch.positions);
     task.pauses.find(task.epoch, state_.options.idle_timeout);
   }
-  if (shards_most_ > 1) task.divided.resize(deadline_schedulers_.size());
-  for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {
+  if (shards_most_ > 1) task.divided.resize(chain_schedulers_.size());
+  for (std::size_t c = 0; c < chain_schedulers_.size(); ++c) {
     const plan::Component& component = state_.plan->components[c];
-    if (deadline_schedulers_[c].empty() && !component.timers.empty()) batch_scheduler_.add_ticks(component, task);
+    if (chain_schedulers_[c].empty() && !component.timers.empty()) batch_scheduler_.add_ticks(component, task);
     if (shards_[c] > 1) task.divided[c] = batch_scheduler_.divide(component, shards_[c], task);
   }
 }
@@ -285,9 +287,9 @@ void Graph::finish(EffectSink& sink, StageObserver* stage_observer) {
   sample_stages(task);
   for (const std::unique_ptr<StageGroup>& group : groups_) group->finish(task);
   if (tasks_ && !tasks_->run(task)) return;
-  for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {
+  for (std::size_t c = 0; c < chain_schedulers_.size(); ++c) {
     if (task.is_done(state_.plan->components[c].stages.front())) continue;
-    if (is_stepped(c)) DeadlineScheduler::finish(deadline_schedulers_[c], task);
+    if (is_stepped(c)) ChainScheduler::finish(chain_schedulers_[c], task);
     else batch_scheduler_.finish(state_.plan->components[c], shards_[c], task);
   }
   deliver(task, sink);

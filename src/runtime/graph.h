@@ -7,8 +7,8 @@
 #include "data/key_class.h"
 #include "plan/state_parts.h"
 #include "runtime/batch_scheduler.h"
+#include "runtime/chain/chain_scheduler.h"
 #include "runtime/clock_jump.h"
-#include "runtime/deadline_scheduler.h"
 #include "runtime/field_checker.h"
 #include "runtime/graph_state.h"
 #include "runtime/notices.h"
@@ -48,14 +48,14 @@ class Graph {
   /// Stream time of a stage; none before the first row, and where nothing asks for it.
   [[nodiscard]] const StageTime& time(std::uint32_t rank) const { return synced().times[rank]; }
   /// The stream before a stage that keeps its time back, and how far it has come instead; none where nothing asks for it.
-  [[nodiscard]] std::optional<DeadlineScheduler::Holder> held_back_by(std::uint32_t rank);
+  [[nodiscard]] std::optional<ChainScheduler::Holder> held_back_by(std::uint32_t rank);
   [[nodiscard]] const plan::Plan& plan() const { return *state_.plan; }
   [[nodiscard]] std::uint64_t next_position() const { return next_position_; }
   [[nodiscard]] EventTime clock() const { return clock_; }
   /// Positions that were events.
   [[nodiscard]] std::uint64_t events() const { return next_position_ - ticks_; }
   /// The engine clock at which something may happen by itself, later than now; none: nothing does. While nothing is on its way.
-  [[nodiscard]] std::optional<EventTime> wakes_at();
+  [[nodiscard]] std::optional<EventTime> wakes_at(const WakeUp::SilentFrom& silent_from);
   /// Of these streams and all that feed them. No epoch may be in flight.
   [[nodiscard]] OutputTime output_time(std::span<const std::string> streams);
   /// What threads could not have, such as cores that this machine lacks.
@@ -111,7 +111,7 @@ class Graph {
   GraphState state_;
   BatchScheduler batch_scheduler_;
   std::vector<std::unique_ptr<StageGroup>> groups_;
-  std::vector<std::vector<DeadlineScheduler>> deadline_schedulers_;  // by component and shard; empty unless stepped
+  std::vector<std::vector<ChainScheduler>> chain_schedulers_;  // by component and shard; empty unless stepped
   std::vector<std::uint32_t> component_of_;           // by rank
   std::vector<std::uint32_t> shards_;                 // by component; 1: its rows are not divided
   std::uint32_t shards_most_ = 1;
@@ -123,7 +123,7 @@ class Graph {
   ClockJump clock_jump_;
   StatePeaks peaks_;
   std::vector<std::uint32_t> unmerged_stages_;             // ranks of stages that take rows by type, where they are in order
-  bool needs_arrival_times_ = false;                  // some stage is under `.watermark`, or deadlines are run one by one
+  bool needs_arrival_times_ = false;                  // some stage is under `.watermark`, or some component is a chain
   std::vector<ShardWork> used_;                       // of the last epoch, cleared: its memory is used again
   std::uint64_t next_position_ = 0;
   std::uint64_t ticks_ = 0;                           // positions at which only the clock moved

@@ -64,6 +64,9 @@ void Graph::save(state::SavedStateWriter& to) const {
     own.put(division_key(division_of(stage.rank)));
     save_counts(counts, stage, own);
     state.times[stage.rank].save(own);
+    // Shards need none: the plan divides only chains whose results do not depend on it.
+    if (state.plan->components[component_of_[stage.rank]].stepped && shards == 1)
+      save_progress(state.stages[stage.rank].progress(), own);
     names.front().version = stream_version;
     to.add(std::move(names.front()), own.bytes());
     for (std::size_t op = 0; op < stage.operators.size(); ++op)
@@ -144,7 +147,10 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
   VARPULIS_CHECK(reader.get(division));
   VARPULIS_CHECK(load_counts(counts, stage, reader));
   state_.stages[rank].add(counts);
-  if (match.streams[rank]) VARPULIS_CHECK(state_.times[rank].load(reader));
+  if (match.streams[rank]) {
+    VARPULIS_CHECK(state_.times[rank].load(reader));
+    VARPULIS_CHECK(load_progress(state_.stages[rank].progress(), reader));
+  }
   const bool same_key = division == division_key(division_of(rank));
   for (std::size_t op = 0; op < stage.operators.size(); ++op) {
     const std::string& part = match.operators[rank][op];

@@ -28,7 +28,8 @@ struct GraphOptions {
   catalog::PatternObserver* pattern_observer = nullptr;  // null: no observer
   catalog::AnswerLog* answers = nullptr;                 // both as in catalog::EvaluationContext
   catalog::LateObserver* late_observer = nullptr;
-  bool step_everything = false;  // step every component deadline by deadline: slow, the same results; for tests
+  bool step_everything =
+      false;  // run every component as a chain, one position at a time: slow, the same results; for tests
   std::shared_ptr<Prefilter> prefilter = nullptr;  // shared with other graphs; null: the graph makes its own if needed
   ParallelFor parallel_for = nullptr;              // runs independent stages if the graph has no threads or shards
 };

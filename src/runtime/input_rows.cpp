@@ -76,11 +76,11 @@ class Collector {
   }
 
   /// `notes` of the stage, where rows are divided.
-  Rows take(std::uint32_t& next_list, MergeOrder merge_order, catalog::ShardNotes* notes) {
+  Rows take(std::uint32_t& next_list, std::span<const std::uint32_t> deadline_order, catalog::ShardNotes* notes) {
     if (chunks_.empty()) return {};
     const bool turns = notes != nullptr && std::ranges::any_of(notes_, [](const auto* each) { return each != nullptr && !each->turns.empty(); });
     std::vector<data::RowReference> order;
-    if (chunks_.size() > 1) order = merged(merge_order);
+    if (chunks_.size() > 1) order = merged(deadline_order);
     else if (turns) order = in_order(chunks_.front());
     std::vector<catalog::ShardNotes::Turn> turn_of(turns ? order.size() : 0);
     for (std::size_t i = 0; i < turn_of.size(); ++i) turn_of[i] = turn(order[i]);
@@ -154,8 +154,8 @@ class Collector {
     return notes == nullptr || list >= notes->turns.size() ? catalog::ShardNotes::Turn{} : notes->turns[list];
   }
 
-  /// Chunks came in the order raw types, then stages; each is in its order. Merged by (position, deadline, chunk) or (position, chunk).
-  [[nodiscard]] std::vector<data::RowReference> merged(MergeOrder merge_order) const {
+  /// Chunks came in the order raw types, then stages; each is in its order. Merged by (position, deadline, chunk).
+  [[nodiscard]] std::vector<data::RowReference> merged(std::span<const std::uint32_t> deadline_order) const {
     std::vector<const Rows*> lists;
     for (const Rows& rows : chunks_) lists.push_back(&rows);
     if (auto order = order_by_position(lists)) return *std::move(order);
@@ -170,11 +170,10 @@ class Collector {
     std::vector<Placed> placed;
     for (std::uint32_t c = 0; c < chunks_.size(); ++c) {
       const Rows& rows = chunks_[c];
-      const bool by_deadline = merge_order == MergeOrder::deadlines && !rows.keys->deadline.empty();
       const auto begin = static_cast<std::ptrdiff_t>(placed.size());
       for (std::uint32_t i = 0; i < rows.size(); ++i) {
         placed.push_back({.position = rows.position(i),
-                          .deadline = by_deadline ? rows.deadline(i) : EventTime::max().ns,
+                          .deadline = catalog::order_of(rows.deadline(i), deadline_order),
                           .row = {.chunk = c, .index = i}});
       }
       // Chunks of one program are few, so each is merged with all before it.
@@ -214,7 +213,8 @@ bool is_shadowed(const Rows& raw, const plan::Stage& stage, const std::vector<pl
 Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> raw_rows,
                    const std::vector<plan::Stage>& stages, const ProducedRows& produced,
                    catalog::EvaluationContext& context, catalog::Effects& effects, std::uint32_t& next_list,
-                   MergeOrder order, std::vector<catalog::ShardNotes>* notes, Prefilter* prefilter) {
+                   std::span<const std::uint32_t> deadline_order, std::vector<catalog::ShardNotes>* notes,
+                   Prefilter* prefilter) {
   if (notes == nullptr && raw_rows.size() == 1 && is_usual(stage, *raw_rows.front(), produced) &&
       !is_shadowed(*raw_rows.front(), stage, stages)) {
     Rows rows = *raw_rows.front();
@@ -253,7 +253,7 @@ Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> 
       collector.offer(*routed, offers, noted);
     }
   }
-  return collector.take(next_list, order, notes == nullptr ? nullptr : &(*notes)[stage.rank]);
+  return collector.take(next_list, deadline_order, notes == nullptr ? nullptr : &(*notes)[stage.rank]);
 }
 
 }  // namespace varpulis::runtime

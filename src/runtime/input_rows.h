@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <memory>
 #include <span>
 #include <vector>
@@ -19,6 +20,8 @@ struct Produced {
 
   [[nodiscard]] bool empty() const { return rows.empty() && routed.empty() && late.empty(); }
 };
+
+inline constexpr std::array produced_parts = {&Produced::rows, &Produced::routed, &Produced::late};
 
 /// By stage what it left. Stages may set theirs at the same time. Costs a pointer for a stage that left nothing.
 class ProducedRows {
@@ -49,12 +52,9 @@ class ProducedRows {
 /// that of such a row, in their order and in ShardNotes::turns.
 inline constexpr std::uint32_t first_list = 1;
 
-/// How rows of several producers at one position are put together: rows of deadlines first, by deadline; or producer by producer, where
-/// all rows belong to one step anyway.
-enum class MergeOrder : std::uint8_t { deadlines, production };
-
 /// What reaches a stage, as one Rows in key order: raw rows of its input types and rows of earlier stages that it reads by
-/// name or by route, each once, if some input's filter lets it pass. At one position raw rows come first, then rows by stage of the
+/// name or by route, each once, if some input's filter lets it pass. At one position rows of deadlines come first, in the order of
+/// their keys (see OperatorContext::deadline_order). Of one deadline or event raw rows come first, then rows by stage of the
 /// producer, in the order in which it made them. Lists start anew: each row is a list of its own,
 /// numbered from `next_list` where numbers are needed. Where rows are divided among shards, `notes` are those of the shard, by rank: the
 /// rows' lists keep the turns of those that they come from. What filters miss goes to `effects`.
@@ -62,7 +62,7 @@ enum class MergeOrder : std::uint8_t { deadlines, production };
 [[nodiscard]] data::Rows collect_input(const plan::Stage& stage, std::span<const data::Rows* const> raw,
                                        const std::vector<plan::Stage>& stages, const ProducedRows& produced,
                                        catalog::EvaluationContext& context, catalog::Effects& effects,
-                                       std::uint32_t& next_list, MergeOrder order,
+                                       std::uint32_t& next_list, std::span<const std::uint32_t> deadline_order,
                                        std::vector<catalog::ShardNotes>* notes, Prefilter* prefilter);
 
 }  // namespace varpulis::runtime

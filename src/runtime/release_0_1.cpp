@@ -37,15 +37,18 @@ Result<void> load_positional(StageRunner& runner, state::SnapshotReader& from,
     VARPULIS_CHECK(from.get(name));
     VARPULIS_CHECK(from.get(counts.named[name]));
   }
-  for (std::size_t op = 0; op < stage.operators.size(); ++op) {
-    VARPULIS_CHECK(from.section(stage.operators[op].name));
-    VARPULIS_CHECK(from.get(counts.operators[op].first));
-    VARPULIS_CHECK(from.get(counts.operators[op].second));
-    const std::unique_ptr<catalog::Operator> old = stage.operators[op].spec->make();
+  for (const auto& [spec, op] : plan::operators_of_release_0_1(stage)) {
+    std::pair<std::uint64_t, std::uint64_t> rows;
+    VARPULIS_CHECK(from.section(op ? std::string_view(stage.operators[*op].name) : "watermark"));
+    VARPULIS_CHECK(from.get(rows.first));
+    VARPULIS_CHECK(from.get(rows.second));
+    const std::unique_ptr<catalog::Operator> old = spec->make();
     VARPULIS_CHECK(old->load(from));
+    if (!op) continue;
+    counts.operators[*op] = rows;
     state::SnapshotWriter converted;
     old->save(converted);
-    states[op].push_back(converted.take());
+    states[*op].push_back(converted.take());
   }
   runner.add(counts);
   return {};
@@ -95,7 +98,7 @@ Result<void> Graph::load_release_0_1(state::SnapshotReader& from) {
       std::vector<ShardBlob> saved;
       for (const std::string& bytes : states[op])
         saved.push_back({.bytes = bytes, .version = stage.operators[op].spec->state_version()});
-      VARPULIS_CHECK(load_operator(stage.rank, op, saved, false));
+      if (!saved.empty()) VARPULIS_CHECK(load_operator(stage.rank, op, saved, false));
     }
   }
   for (const std::unique_ptr<StageGroup>& group : groups_) group->loaded();

@@ -55,7 +55,7 @@ state::KeyRouter key_router(const plan::Plan& plan, const plan::Stage& stage, st
   if (shards == 1 || stage.operators[op].spec->state_scope().rows == catalog::StateScope::Rows::none)
     return [](std::span<const data::Value>) { return 0U; };
   // Rows that wait for the watermark belong to the keyed operator that needs their order.
-  const bool reorders = stage.settings.event_time && stage.operators[op].spec == stage.settings.event_time->reorder;
+  const bool reorders = stage.operators[op].spec->flags().sorts_by != catalog::SortKey::none;
   return [key = routing_key(plan, stage, reorders ? op + 1 : op, division), reorders, &division,
           shards](std::span<const data::Value> stored) {
     return shard_of_key(reorders ? routed_by_row(key, stored) : routed_by_key(key, stored), division.as_missing,

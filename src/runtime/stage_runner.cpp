@@ -7,6 +7,7 @@
 #include "data/event_times.h"
 #include "data/merge_rows.h"
 #include "data/result_marks.h"
+#include "runtime/chain/timeline.h"
 #include "runtime/prefilter.h"
 #include "runtime/result_groups.h"
 
@@ -37,8 +38,12 @@ class StageRunner::CollectedRows final : public catalog::Emitter {
 
 namespace {
 
+std::span<const std::uint32_t> deadline_order_of(const StageCall& call) {
+  return call.timeline == nullptr ? std::span<const std::uint32_t>() : call.timeline->indices();
+}
+
 /// The rows of all chunks by (position, deadline, list).
-Rows in_order(std::vector<Rows>& chunks) {
+Rows in_order(std::vector<Rows>& chunks, const StageCall& call) {
   if (chunks.size() == 1) return std::move(chunks.front());
   std::vector<data::RowReference> order;
   for (std::uint32_t c = 0; c < chunks.size(); ++c) {
@@ -46,9 +51,16 @@ Rows in_order(std::vector<Rows>& chunks) {
   }
   std::ranges::stable_sort(order, {}, [&](const data::RowReference& row) {
     const Rows& chunk = chunks[row.chunk];
-    return std::make_tuple(chunk.position(row.index), chunk.deadline(row.index), chunk.list(row.index));
+    return std::make_tuple(chunk.position(row.index),
+                           catalog::order_of(chunk.deadline(row.index), deadline_order_of(call)),
+                           chunk.list(row.index));
   });
   return data::pick_rows(chunks, order);
+}
+
+/// Observers see the deadlines themselves, not their moments.
+Rows as_observed(const Rows& rows, const StageCall& call) {
+  return call.timeline == nullptr ? rows : call.timeline->with_deadlines(rows);
 }
 
 /// What other streams get: results of windows that are still open go no further.
@@ -236,17 +248,17 @@ StageRunner::StageRunner(const plan::Stage& stage, std::shared_ptr<Prefilter> pr
   for (const catalog::BoundOperator& each : stage.operators) {
     std::unique_ptr<catalog::Operator> prefiltered = prefilter_ ? prefilter_->make_operator(*each.spec) : nullptr;
     operators_.push_back(prefiltered ? std::move(prefiltered) : each.spec->make());
-    needs_time_ = needs_time_ || each.spec->needs_time();
-    follows_time_ = follows_time_ || each.spec->needs_time();
+    needs_time_ = flags_.emplace_back(each.spec->flags()).needs_time || needs_time_;
   }
   for (std::uint32_t op = 0; op < operators_.size(); ++op) operator_effects_.emplace_back(*this, op);
   counts_.operators.resize(operators_.size());
+  progress_.resize(operators_.size() + 1);
   const auto is_plain = [](const plan::Input& input) { return input.filter == nullptr; };
   const auto needs_time = [](const catalog::BoundOperator& each) { return each.spec->needs_time(); };
   may_accept_unmerged_inputs_ = !stage.operators.empty() && stage.operators.front().spec->may_accept_unmerged_inputs() && stage.upstream.empty() &&
                     !stage.settings.event_time && std::ranges::all_of(stage.inputs, is_plain) &&
                     std::none_of(stage.operators.begin() + 1, stage.operators.end(), needs_time);
-  follows_time_ = follows_time_ || stage.settings.event_time.has_value();
+  follows_time_ = needs_time_ || stage.settings.event_time.has_value();
   if (stage.operators.empty() || !stage.operators.front().spec->pattern()) return;
   catalog::FieldUse use;
   stage.operators.front().spec->collect_fields(use);
@@ -255,10 +267,12 @@ StageRunner::StageRunner(const plan::Stage& stage, std::shared_ptr<Prefilter> pr
   shows_times_ = shows_times_ || use.fields.contains(catalog::FieldUse::times_of_elements);
 }
 
-Rows StageRunner::collect_input(std::span<const Rows* const> raw, const std::vector<plan::Stage>& stages, const ProducedRows& produced,
-                                catalog::EvaluationContext& context, MergeOrder order, std::vector<catalog::ShardNotes>* notes) {
+Rows StageRunner::collect_input(std::span<const Rows* const> raw, const std::vector<plan::Stage>& stages,
+                                const ProducedRows& produced, catalog::EvaluationContext& context,
+                                std::vector<catalog::ShardNotes>* notes,
+                                std::span<const std::uint32_t> deadline_order) {
   OperatorEffects effects(*this, 0);
-  Rows rows = runtime::collect_input(stage_, raw, stages, produced, context, effects, next_list_, order, notes,
+  Rows rows = runtime::collect_input(stage_, raw, stages, produced, context, effects, next_list_, deadline_order, notes,
                                      prefilter_.get());
   return shows_times_ ? data::with_event_times(std::move(rows)) : rows;
 }
@@ -272,13 +286,14 @@ catalog::OperatorContext StageRunner::context(catalog::Effects& effects, const S
           .time = call.time,
           .end_of_input = call.end_of_input,
           .notes = call.notes,
-          .is_read = call.is_read};
+          .is_read = call.is_read,
+          .deadline_order = deadline_order_of(call)};
 }
 
 catalog::OperatorContext StageRunner::begin_operator(std::uint32_t op, const StageCall& call) {
   if (call.notes != nullptr) {
     call.notes->origin = (std::uint64_t{stage_.rank} << 32U) + op + 1;
-    call.notes->wave = call.wave.value_or(op + 1);
+    call.notes->wave = call.timeline == nullptr ? op + 1 : 0;  // a timeline orders lists by moment
   }
   return context(operator_effects_[op], call);
 }
@@ -289,12 +304,13 @@ Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, I
   const auto count = cut_.value_or(static_cast<std::uint32_t>(operators_.size()));
   for (auto op = static_cast<std::uint32_t>(first); op < count;) {
     const std::size_t rows_in = rows.size();
-    const Rows traced = call.stage_observer != nullptr ? rows : Rows();
+    const Rows traced = call.stage_observer != nullptr ? as_observed(rows, call) : Rows();
     catalog::OperatorContext operator_context = begin_operator(op, call);
     OperatorResults results(*this, op, call);
     invoke(op, rows, operator_context, results);
     rows = results.take();
-    if (call.stage_observer != nullptr) call.stage_observer->rows_passed(stage_.name, op, traced, rows);
+    if (call.stage_observer != nullptr)
+      call.stage_observer->rows_passed(stage_.name, op, traced, as_observed(rows, call));
     count_operator(op, rows_in, results.emitted());
     if (call.stage_observer != nullptr && rows_in > 0) {
       call.stage_observer->operator_ran(stage_.name, stage_.operators[op].name, rows_in, rows.size());
@@ -303,14 +319,15 @@ Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, I
   }
   if (cut_) {
     for (OperatorEffects& each : operator_effects_) each.forget_failed_rows();  // no `.on_error` precedes a cut
-    return {.rows = std::move(rows), .routed = {}, .late = take_late()};
+    return {.rows = std::move(rows), .routed = {}, .late = take_late(call)};
   }
   Produced produced;
   if (std::ranges::any_of(operator_effects_, [](const OperatorEffects& each) { return !each.failed_rows().empty(); })) hear_failures(call, produced);
-  produced.late = take_late();
-  if (!passed_by_.empty()) rows = with_passed_by(std::move(rows));
+  produced.late = take_late(call);
+  if (!passed_by_.empty()) rows = with_passed_by(std::move(rows), call);
   counts_.rows_out += rows.size();
-  if (call.stage_observer != nullptr && !rows.empty()) call.stage_observer->stage_left(stage_.name, rows);
+  if (call.stage_observer != nullptr && !rows.empty())
+    call.stage_observer->stage_left(stage_.name, as_observed(rows, call));
   if (stage_.outputs_final && !rows.empty()) {
     Rows leaving = rows;
     leaving.types = nullptr;
@@ -377,17 +394,17 @@ void StageRunner::hear_failures(const StageCall& call, Produced& produced) {
   for (OperatorEffects& each : effects) each.forget_failed_rows();
 }
 
-Rows StageRunner::take_late() {
+Rows StageRunner::take_late(const StageCall& call) {
   if (late_.empty()) return {};
-  Rows rows = in_order(late_);
+  Rows rows = in_order(late_, call);
   late_.clear();
   return rows;
 }
 
 /// The final rows together with those that went past the operators.
-Rows StageRunner::with_passed_by(Rows rows) {
+Rows StageRunner::with_passed_by(Rows rows, const StageCall& call) {
   if (!rows.empty()) passed_by_.insert(passed_by_.begin(), std::move(rows));
-  Rows all = in_order(passed_by_);
+  Rows all = in_order(passed_by_, call);
   passed_by_.clear();
   return all;
 }
@@ -395,7 +412,8 @@ Rows StageRunner::with_passed_by(Rows rows) {
 std::uint32_t StageRunner::enter(const Rows& rows, const StageCall& call) {
   if (resumes_at_) return *std::exchange(resumes_at_, std::nullopt);
   counts_.rows_in += rows.size();
-  if (call.stage_observer != nullptr && !rows.empty()) call.stage_observer->stage_entered(stage_.name, rows);
+  if (call.stage_observer != nullptr && !rows.empty())
+    call.stage_observer->stage_entered(stage_.name, as_observed(rows, call));
   return 0;
 }
 
@@ -422,7 +440,7 @@ Produced StageRunner::advance(Rows rows, catalog::TimeSteps steps, const StageCa
   return run(
       first, std::move(rows), call,
       [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
-        if (current.empty() && !stage_.operators[op].spec->needs_time() && (op > 0 || !call.has_foreign_rows())) return;
+        if (current.empty() && !flags_[op].needs_time && (op > 0 || !call.has_foreign_rows())) return;
         operators_[op]->advance(steps, current, operator_context, out);
       });
 }
@@ -456,22 +474,11 @@ Produced StageRunner::advance_behind_first(Rows rows, const StageCall& call) {
       });
 }
 
-Produced StageRunner::process(Rows rows, const StageCall& call) {
+Produced StageRunner::run_with(OperatorDriver& driver, Rows rows, const StageCall& call) {
   const std::uint32_t first = enter(rows, call);
-  return run(
-      first, std::move(rows), call,
-      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
-        if (!current.empty()) operators_[op]->process(current, operator_context, out);
-      });
-}
-
-Produced StageRunner::fire(std::size_t fired, const catalog::Firing& firing, const StageCall& call) {
-  return run(
-      fired, {}, call,
-      [&](std::size_t op, const Rows& current, catalog::OperatorContext& operator_context, catalog::Emitter& out) {
-        if (op == fired) operators_[op]->fire(firing, operator_context, out);
-        else if (!current.empty()) operators_[op]->process(current, operator_context, out);
-      });
+  return run(first, std::move(rows), call,
+             [&](std::uint32_t op, const Rows& current, catalog::OperatorContext& operator_context,
+                 catalog::Emitter& out) { driver.run_operator(op, current, operator_context, out); });
 }
 
 Produced StageRunner::finish(Rows rows, const StageCall& call) {

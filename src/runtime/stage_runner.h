@@ -10,23 +10,35 @@
 
 #include "catalog/operator.h"
 #include "plan/plan.h"
+#include "runtime/chain/progress.h"
 #include "runtime/effect_buffer.h"
 #include "runtime/input_rows.h"
 #include "runtime/stage_observer.h"
 
 namespace varpulis::runtime {
 
+class Timeline;
+
+/// Calls the operators of a stage for StageRunner::run_with().
+class OperatorDriver {
+ public:
+  virtual void run_operator(std::uint32_t op, const data::Rows& rows, catalog::OperatorContext& context,
+                            catalog::Emitter& out) = 0;
+
+ protected:
+  ~OperatorDriver() = default;
+};
+
 /// What a stage is run with.
 struct StageCall {
   const data::Epoch& epoch;
   catalog::EvaluationContext& evaluation;
   StageObserver* stage_observer = nullptr;
-  EventTime time = EventTime::min();  // stream time where deadlines are stepped one by one
+  EventTime time = EventTime::min();  // stream time at the end of input
   bool end_of_input = false;
   catalog::ShardNotes* notes = nullptr;  // where rows are divided among shards
   bool is_read = true;  // as OperatorContext::is_read
-  /// ShardNotes::Turn::wave where rows pass all operators one deadline at a time. None: each operator takes a batch.
-  std::optional<std::uint32_t> wave = std::nullopt;
+  const Timeline* timeline = nullptr;  // in a chain: the `deadline` keys of rows are its moments
 
   [[nodiscard]] bool has_foreign_rows() const { return notes != nullptr && !notes->foreign_rows.empty(); }
 };
@@ -43,16 +55,18 @@ class StageRunner {
   [[nodiscard]] EffectBuffer take_effects() { return std::exchange(effects_, {}); }
 
   /// What reaches the stage, as of runtime::collect_input().
-  [[nodiscard]] data::Rows collect_input(std::span<const data::Rows* const> raw, const std::vector<plan::Stage>& stages, const ProducedRows& produced,
-                                         catalog::EvaluationContext& context, MergeOrder order, std::vector<catalog::ShardNotes>* notes = nullptr);
+  [[nodiscard]] data::Rows collect_input(std::span<const data::Rows* const> raw, const std::vector<plan::Stage>& stages,
+                                         const ProducedRows& produced, catalog::EvaluationContext& context,
+                                         std::vector<catalog::ShardNotes>* notes = nullptr,
+                                         std::span<const std::uint32_t> deadline_order = {});
   /// An epoch as a whole: every operator merges the rows with the steps of stream time.
   [[nodiscard]] Produced advance(data::Rows rows, catalog::TimeSteps steps, const StageCall& call);
   /// End of input, after all deadlines: the last rows, and what each operator still has.
   [[nodiscard]] Produced finish(data::Rows rows, const StageCall& call);
 
-  // The same in single steps.
-  [[nodiscard]] Produced process(data::Rows rows, const StageCall& call);
-  [[nodiscard]] Produced fire(std::size_t op, const catalog::Firing& firing, const StageCall& call);
+  /// As advance(), with the time that `driver` has for each operator.
+  [[nodiscard]] Produced run_with(OperatorDriver& driver, data::Rows rows, const StageCall& call);
+  /// What one operator still has at the end of input.
   [[nodiscard]] Produced finish_operator(std::size_t op, const StageCall& call);
   /// Rows that came too late for the stage: counted, output as the type of `late_to`, and part of what the next call produces.
   void reject_late(const data::Rows& rows);
@@ -63,26 +77,20 @@ class StageRunner {
   }
   void count(catalog::Counter counter, std::uint64_t amount) { catalog::add_count(counts_.counters[static_cast<std::size_t>(counter)], amount); }
 
-  // For a caller that runs the operators itself.
-  [[nodiscard]] catalog::OperatorContext begin_operator(std::uint32_t op, const StageCall& call);
-  void count_input(std::uint64_t rows) { counts_.rows_in += rows; }
-  void count_operator(std::uint32_t op, std::uint64_t rows_in, std::uint64_t rows_out) {
-    counts_.operators[op].first += rows_in;
-    counts_.operators[op].second += rows_out;
-  }
-  [[nodiscard]] std::vector<data::Rows> take_passed_by() { return std::exchange(passed_by_, {}); }
-  [[nodiscard]] EffectBuffer& pending_effects() { return effects_; }
-
   [[nodiscard]] std::size_t operator_count() const { return operators_.size(); }
+  [[nodiscard]] const catalog::OperatorFlags& flags_of(std::size_t op) const { return flags_[op]; }
   [[nodiscard]] catalog::Operator& operator_at(std::size_t op) { return *operators_[op]; }
   [[nodiscard]] const catalog::Operator& operator_at(std::size_t op) const { return *operators_[op]; }
   /// Nothing came the last time, no row and no time: as long as that goes on, running it has no effect.
   [[nodiscard]] bool is_settled() const { return is_settled_; }
   /// Some operator has deadlines.
   [[nodiscard]] bool needs_time() const { return needs_time_; }
-  /// Its stream time matters to itself. (Where it matters to stages behind it, everything is stepped.)
+  /// Its stream time matters to itself.
   [[nodiscard]] bool follows_time() const { return follows_time_; }
   [[nodiscard]] const plan::Stage& stage() const { return stage_; }
+  /// In a chain: how far the time of each operator has come, and in the last entry that of the stream's input.
+  [[nodiscard]] std::vector<OperatorProgress>& progress() { return progress_; }
+  [[nodiscard]] const std::vector<OperatorProgress>& progress() const { return progress_; }
   /// The number of the next current list in this epoch; the graph sets it back when an epoch begins.
   [[nodiscard]] std::uint32_t& next_list() { return next_list_; }
 
@@ -141,14 +149,21 @@ class StageRunner {
   [[nodiscard]] std::uint32_t enter(const data::Rows& rows, const StageCall& call);
   void hear_failures(const StageCall& call, Produced& produced);
   [[nodiscard]] catalog::OperatorContext context(catalog::Effects& effects, const StageCall& call);
-  [[nodiscard]] data::Rows take_late();
-  [[nodiscard]] data::Rows with_passed_by(data::Rows rows);
+  [[nodiscard]] catalog::OperatorContext begin_operator(std::uint32_t op, const StageCall& call);
+  void count_operator(std::uint32_t op, std::uint64_t rows_in, std::uint64_t rows_out) {
+    counts_.operators[op].first += rows_in;
+    counts_.operators[op].second += rows_out;
+  }
+  [[nodiscard]] data::Rows take_late(const StageCall& call);
+  [[nodiscard]] data::Rows with_passed_by(data::Rows rows, const StageCall& call);
   const plan::Stage& stage_;
   std::shared_ptr<Prefilter> prefilter_;  // may be null
   std::shared_ptr<const std::string> name_;
   EffectBuffer effects_;
   std::vector<OperatorEffects> operator_effects_;
   std::vector<std::unique_ptr<catalog::Operator>> operators_;
+  std::vector<catalog::OperatorFlags> flags_;
+  std::vector<OperatorProgress> progress_;
   bool needs_time_ = false;
   bool may_accept_unmerged_inputs_ = false;
   bool is_settled_ = false;

@@ -4,14 +4,10 @@
 
 #include "plan/time_marks.h"
 #include "runtime/position_order.h"
+#include "runtime/time_arithmetic.h"
 
 namespace varpulis::runtime {
 namespace {
-
-/// a + b without overflow, b >= 0.
-EventTime plus(EventTime a, std::int64_t b) { return a.ns > EventTime::max().ns - b ? EventTime::max() : EventTime{a.ns + b}; }
-/// a - b without overflow, b >= 0.
-EventTime minus(EventTime a, std::int64_t b) { return a.ns < EventTime::min().ns + b ? EventTime::min() : EventTime{a.ns - b}; }
 
 std::int64_t signed_ns(std::uint64_t ns) { return static_cast<std::int64_t>(std::min<std::uint64_t>(ns, INT64_MAX)); }
 
@@ -40,19 +36,41 @@ StageTime::StageTime(const plan::Stage& stage, std::int64_t idle_timeout, std::i
       idle_timeout_(plus({idle_timeout}, delay_).ns),
       under_watermark_(stage.settings.event_time.has_value()) {
   if (!under_watermark_) return;
+  std::map<std::string_view, std::vector<std::uint32_t>> sources_of_type;
   for (const plan::Input& input : stage.inputs) {
     if (std::ranges::find(sources_, input.type, &Source::name) != sources_.end()) continue;
+    const auto index = static_cast<std::uint32_t>(sources_.size());
+    sources_of_type[input.type].push_back(index);
+    for (const std::string& type : input.time_types) {
+      if (type != input.type) sources_of_type[type].push_back(index);
+    }
     const EventTime bound = plus({signed_ns(input.out_of_order)}, signed_ns(stage.settings.event_time->per_key));
-    sources_.push_back({.name = input.type, .out_of_order = bound.ns, .last_clock = {}});
+    const bool is_derived = !std::ranges::binary_search(stage.input_types, input.type);
+    sources_.push_back({.name = input.type,
+                        .out_of_order = bound.ns,
+                        .last_clock = {},
+                        .follows_rows = is_derived && input.time_types.empty()});
   }
+  sources_of_type_ = std::make_shared<const decltype(sources_of_type)>(std::move(sources_of_type));
 }
 
 StageTime::Meaning StageTime::meaning(std::string_view type) const {
-  Meaning result{.moves_time = std::ranges::binary_search(stage_.raw_types, type), .source = {}};
-  for (std::size_t s = 0; s < sources_.size(); ++s) {
-    if (sources_[s].name == type || plan::is_peer_mark(type, sources_[s].name)) result.source = s;
+  Meaning result{.moves_time = std::ranges::binary_search(stage_.raw_types, type)};
+  if (!under_watermark_ || !result.moves_time) return result;
+  auto found = sources_of_type_->find(type);
+  if (found == sources_of_type_->end()) {
+    found =
+        std::ranges::find_if(*sources_of_type_, [&](const auto& each) { return plan::is_peer_mark(type, each.first); });
   }
+  if (found != sources_of_type_->end()) result.sources = &found->second;
   return result;
+}
+
+std::vector<StageTime::Meaning> StageTime::meanings_of(const data::Epoch& epoch) const {
+  std::vector<Meaning> meanings;
+  meanings.reserve(epoch.types.size());
+  for (const data::Rows& rows : epoch.types) meanings.push_back(rows.type ? meaning(*rows.type) : Meaning{});
+  return meanings;
 }
 
 EventTime StageTime::latest() const {
@@ -89,7 +107,9 @@ void StageTime::arrive(const Meaning& meaning, EventTime time, EventTime clock) 
     idle(clock);
   }
   if (!under_watermark_) return;
-  if (meaning.source) see(sources_[*meaning.source], time, clock);
+  if (meaning.sources != nullptr) {
+    for (const std::uint32_t source : *meaning.sources) see(sources_[source], time, clock);
+  }
   advance_watermark(clock, false);
 }
 
@@ -171,22 +191,64 @@ std::optional<EventTime> StageTime::next_idle_name(EventTime clock) const {
   return next;
 }
 
+EventTime StageTime::frontier_without_events(EventTime clock, EventTime origin) const {
+  if (between(origin, clock) < idle_timeout_) return EventTime::min();
+  return minus(minus(clock, delay_), stage_.watermark_bound);
+}
+
+EventTime StageTime::earliest_clock_without_events(EventTime to, EventTime origin) const {
+  return std::max(plus(origin, idle_timeout_), plus(plus(to, delay_), stage_.watermark_bound));
+}
+
+inline void StageTime::arrive_at(const Arrivals& arrivals, std::span<const Meaning> meanings, std::uint32_t position) {
+  const data::Epoch& epoch = arrivals.epoch;
+  const std::uint32_t type = epoch.type_of_position[position];
+  const Meaning means = type < meanings.size() ? meanings[type] : Meaning{};
+  const EventTime time{arrivals.time[position]}, clock{epoch.clock[position]};
+  if (!epoch.outliers.empty() && means.moves_time && epoch.is_outlier(position, time)) arrive_outlier(means, clock);
+  else arrive(means, time, clock);
+}
+
 void StageTime::observe(const Arrivals& arrivals, const RawRows::List& own, std::uint32_t begin, std::uint32_t end,
                         std::vector<catalog::TimeStep>& steps) {
-  const data::Epoch& epoch = arrivals.epoch;
-  if (!under_watermark_) return observe_own(epoch, own, begin, end, steps);
-  std::vector<Meaning> meanings;
-  meanings.reserve(epoch.types.size());
-  for (const data::Rows& rows : epoch.types) meanings.push_back(rows.type ? meaning(*rows.type) : Meaning{});
-  const Meaning nothing;
-  const bool has_outliers = !epoch.outliers.empty();
+  if (!under_watermark_) return observe_own(arrivals.epoch, own, begin, end, steps);
+  const std::vector<Meaning> meanings = meanings_of(arrivals.epoch);
   for (std::uint32_t p = begin; p < end; ++p) {
-    const std::uint32_t type = epoch.type_of_position[p];
-    const Meaning& means = type < meanings.size() ? meanings[type] : nothing;
-    const EventTime before = time();
-    if (has_outliers && means.moves_time && epoch.is_outlier(p, {arrivals.time[p]}))
-      arrive_outlier(means, {epoch.clock[p]});
-    else arrive(means, {arrivals.time[p]}, {epoch.clock[p]});
+    const EventTime before = watermark_;
+    arrive_at(arrivals, meanings, p);
+    if (watermark_ != before) add_time_step(steps, p, watermark_, watermark_inferred_);
+  }
+}
+
+void StageTime::observe(const Arrivals& arrivals, std::span<const data::Rows* const> ticks, const data::Rows& rows,
+                        std::uint32_t begin, std::uint32_t end, std::vector<catalog::TimeStep>& steps) {
+  const data::Epoch& epoch = arrivals.epoch;
+  const std::vector<Meaning> meanings = meanings_of(epoch);
+  std::vector<std::size_t> next_tick(ticks.size(), 0);
+  std::size_t row = follows_rows() ? 0 : rows.size();
+  auto source = sources_.begin();
+  for (std::uint32_t p = begin; p < end; ++p) {
+    const EventTime before = time(), clock{epoch.clock[p]};
+    arrive_at(arrivals, meanings, p);
+    for (std::size_t t = 0; t < ticks.size(); ++t) {
+      std::size_t& i = next_tick[t];
+      if (i == ticks[t]->size() || ticks[t]->position(i) != p) continue;
+      while (i < ticks[t]->size() && ticks[t]->position(i) == p) ++i;
+      // The timer has been idle since its last tick, not since the event before which it is delivered.
+      const EventTime tick = ticks[t]->time(i - 1), active_until = last_clock_;
+      arrive(meaning(*ticks[t]->type), tick, tick);
+      last_clock_ = std::max(last_clock_, time_ > tick ? active_until : tick);
+      // No tick can come in that pause, so it adds no `_inferred` mark.
+      const auto marks = std::pair(time_inferred_, watermark_inferred_);
+      arrive({}, clock, clock);
+      std::tie(time_inferred_, watermark_inferred_) = marks;
+    }
+    for (; row < rows.size() && rows.position(row) == p; ++row) {
+      if (row == 0 || rows.types) source = std::ranges::find(sources_, rows.type_of(row), &Source::name);
+      if (source == sources_.end() || !source->follows_rows || epoch.is_outlier(p, rows.time(row))) continue;
+      see(*source, rows.time(row), clock);
+      advance_watermark(clock, false);
+    }
     if (time() != before) add_time_step(steps, p, time(), inferred());
   }
 }
@@ -203,7 +265,7 @@ bool StageTime::pass(const data::Epoch& epoch, const RawRows::List& own, const I
   for (const data::Rows* rows : own) {
     if (latest == nullptr || last(*latest) < last(*rows)) latest = rows;
   }
-  if (latest != nullptr) arrive({.moves_time = true, .source = {}}, latest->time(latest->size() - 1), {epoch.clock[last(*latest)]});
+  if (latest != nullptr) arrive({.moves_time = true}, latest->time(latest->size() - 1), {epoch.clock[last(*latest)]});
   return true;
 }
 
@@ -280,7 +342,7 @@ void StageTime::observe_own(const data::Epoch& epoch, const RawRows::List& own, 
     if (nearest == nullptr) return;
     const EventTime row_time = nearest->rows->time(nearest->next++);
     observe_one(next, [&] {
-      const Meaning own_type{.moves_time = true, .source = {}};
+      const Meaning own_type{.moves_time = true};
       if (epoch.is_outlier(next, row_time)) arrive_outlier(own_type, {epoch.clock[next]});
       else arrive(own_type, row_time, {epoch.clock[next]});
     });
@@ -324,14 +386,6 @@ void StageTime::observe_dense(const data::Epoch& epoch, const data::Keys& keys, 
   last_clock_ = std::max(time_, EventTime{epoch.clock[positions[rows - 1]]});
 }
 
-void StageTime::observe_tick(std::string_view type, EventTime time, EventTime clock) { arrive(meaning(type), time, clock); }
-
-void StageTime::observe_derived(std::string_view type, EventTime time, EventTime clock) {
-  const auto source = std::ranges::find(sources_, type, &Source::name);
-  if (source != sources_.end()) see(*source, time, clock);
-  advance_watermark(clock, false);
-}
-
 void StageTime::end_input(EventTime clock) {
   if (seen_) {
     const EventTime reached = plus(idle_base_, between(std::min(last_clock_, clock), clock));
@@ -357,6 +411,27 @@ std::string_view StageTime::held_back_by() const {
     if (slowest == nullptr || minus(source.largest, source.out_of_order) < minus(slowest->largest, slowest->out_of_order)) slowest = &source;
   }
   return slowest == nullptr ? std::string_view() : std::string_view(slowest->name);
+}
+
+bool StageTime::is_like(const StageTime& other) const {
+  const auto members = [](const StageTime& of) {
+    return std::tie(of.delay_, of.under_watermark_, of.time_, of.time_inferred_, of.seen_, of.idle_base_,
+                    of.last_clock_, of.watermark_, of.watermark_inferred_, of.sources_, of.stage_.raw_types);
+  };
+  return members(*this) == members(other) &&
+         (!under_watermark_ ||
+          stage_.settings.event_time->allowed_lateness == other.stage_.settings.event_time->allowed_lateness);
+}
+
+void StageTime::follow(const StageTime& other) {
+  time_ = other.time_;
+  time_inferred_ = other.time_inferred_;
+  seen_ = other.seen_;
+  idle_base_ = other.idle_base_;
+  last_clock_ = other.last_clock_;
+  sources_ = other.sources_;
+  watermark_ = other.watermark_;
+  watermark_inferred_ = other.watermark_inferred_;
 }
 
 void StageTime::save(state::SnapshotWriter& to) const {

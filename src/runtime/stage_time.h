@@ -1,4 +1,6 @@
 #pragma once
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -36,38 +38,43 @@ class StageTime {
   [[nodiscard]] bool pass(const data::Epoch& epoch, const RawRows::List& own, const IdleGaps& pauses);
   /// For epochs whose events are in order of time: the last row of the stage's types that came, and the engine clock at it; then the engine clock at the
   /// end of the epoch. Deadlines that this reaches are for the caller to see.
-  void pass_to(EventTime row, EventTime clock) { arrive({.moves_time = true, .source = {}}, row, clock); }
+  void pass_to(EventTime row, EventTime clock) { arrive({.moves_time = true}, row, clock); }
   void pass_idle(EventTime clock) { idle(clock); }
   /// Whether an epoch without rows of the stage's types leaves its time where it is.
   [[nodiscard]] bool stays(const data::Epoch& epoch) const;
-  /// A row of type `type` that no position stands for: a tick of a timer, `clock` being the engine clock.
-  void observe_tick(std::string_view type, EventTime time, EventTime clock);
-  /// A row that another stage handed to this one, which is under `.watermark`.
-  void observe_derived(std::string_view type, EventTime time, EventTime clock);
+  /// As observe(), with the ticks of timers and the rows that other stages have handed to this one. The arrivals must have times.
+  void observe(const Arrivals& arrivals, std::span<const data::Rows* const> ticks, const data::Rows& rows,
+               std::uint32_t begin, std::uint32_t end, std::vector<catalog::TimeStep>& steps);
+  /// Whether the watermark follows the rows of a stream that has no frontier.
+  [[nodiscard]] bool follows_rows() const { return std::ranges::any_of(sources_, &Source::follows_rows); }
   /// End of input: the engine clock counts without waiting for the idle timeout.
   void end_input(EventTime clock);
-  /// Lets time reach what a row says (rows that come while streams finish).
-  void raise(EventTime time) { time_ = std::max(time_, time); }
-  void raise_watermark(EventTime watermark) { watermark_ = std::max(watermark_, watermark); }
-  /// While a held row is released, stream time behind is the row's timestamp: sets the watermark back, for restore_watermark() afterwards.
-  EventTime lower_watermark(EventTime to) { return std::exchange(watermark_, std::min(watermark_, to)); }
-  void restore_watermark(EventTime watermark) { watermark_ = watermark; }
 
   /// What deadlines are compared with.
   [[nodiscard]] EventTime time() const { return under_watermark_ ? watermark_ : time_; }
-  /// The engine clock at which that reaches `to` if nothing comes any more, `clock` being now; none: never. Where it is there already, a moment that is over.
+  /// The same without a watermark's bound.
+  [[nodiscard]] EventTime event_time() const { return std::max(time_, time()); }
+  /// The limit that a stream which has had no event sets for its readers. `origin`: when the input began.
+  [[nodiscard]] EventTime frontier_without_events(EventTime clock, EventTime origin) const;
+  /// The engine clock at which that reaches `to`.
+  [[nodiscard]] EventTime earliest_clock_without_events(EventTime to, EventTime origin) const;
+  [[nodiscard]] std::int64_t idle_timeout() const { return idle_timeout_; }
+  /// The engine clock at which time() reaches `to` if nothing comes any more, `clock` being now; none: never. Where it is there already, a moment that is over.
   [[nodiscard]] std::optional<EventTime> earliest_clock(EventTime to, EventTime clock) const;
   /// The next moment after `clock` at which one of several names that a stage under `.watermark` reads falls idle, if nothing comes any more: from then on
   /// it does not hold the watermark back until all are idle.
   [[nodiscard]] std::optional<EventTime> next_idle_name(EventTime clock) const;
   [[nodiscard]] bool under_watermark() const { return under_watermark_; }
-  /// Under `.watermark`: the greatest timestamp that counted. Only outliers are later.
-  [[nodiscard]] EventTime latest() const;
   /// A row with this timestamp comes too late when the watermark stands at `watermark`.
   [[nodiscard]] bool is_late(EventTime row, EventTime watermark) const;
   [[nodiscard]] bool inferred() const { return under_watermark_ ? watermark_inferred_ : time_inferred_; }
   /// Under `.watermark`: the name whose rows are furthest behind; empty when none came yet.
   [[nodiscard]] std::string_view held_back_by() const;
+
+  /// Whether the same epoch takes both to the same time.
+  [[nodiscard]] bool is_like(const StageTime& other) const;
+  /// Takes over the state of a time that was like this one.
+  void follow(const StageTime& other);
 
   static constexpr std::uint32_t saved_version = 2;  // of what save() writes
   void save(state::SnapshotWriter& to) const;
@@ -81,12 +88,19 @@ class StageTime {
     EventTime largest = EventTime::min();
     EventTime last_clock;           // engine clock when a row last came
     bool seen = false;
+    bool follows_rows = false;  // another stream produces it, and has no frontier
+
+    friend bool operator==(const Source&, const Source&) = default;
   };
   /// What a raw type means for this stage.
   struct Meaning {
     bool moves_time = false;
-    std::optional<std::size_t> source;  // in sources_
+    const std::vector<std::uint32_t>* sources = nullptr;  // in sources_; null: none
   };
+  /// Under `.watermark`: the greatest timestamp that counted. Only outliers are later.
+  [[nodiscard]] EventTime latest() const;
+  [[nodiscard]] std::vector<Meaning> meanings_of(const data::Epoch& epoch) const;
+  void arrive_at(const Arrivals& arrivals, std::span<const Meaning> meanings, std::uint32_t position);
   [[nodiscard]] Meaning meaning(std::string_view type) const;
   void arrive(const Meaning& meaning, EventTime time, EventTime clock);
   void observe_own(const data::Epoch& epoch, const RawRows::List& own, std::uint32_t begin, std::uint32_t end, std::vector<catalog::TimeStep>& steps);
@@ -113,6 +127,8 @@ class StageTime {
   bool seen_ = false;               // a row of the stage's types came
   EventTime idle_base_, last_clock_;
   std::vector<Source> sources_;
+  /// By raw type, the sources that it advances. Shared by the copies of this.
+  std::shared_ptr<const std::map<std::string_view, std::vector<std::uint32_t>>> sources_of_type_;
   EventTime watermark_ = EventTime::min();
   bool watermark_inferred_ = false;
 };

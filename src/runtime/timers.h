@@ -20,6 +20,7 @@ class Timers {
 
   /// The first event sets the origin.
   void start(EventTime origin);
+  [[nodiscard]] std::optional<EventTime> origin() const { return origin_; }
   /// When the timer ticks next, if it has started.
   [[nodiscard]] std::optional<EventTime> next(std::uint32_t timer) const;
   /// The engine clock moves to a new position: a new gap begins.

@@ -18,6 +18,20 @@ void WakeUp::consider(std::optional<EventTime> moment) {
   next_ = std::min(next_.value_or(EventTime::max()), *moment);
 }
 
+void WakeUp::consider(const Wait& wait) {
+  consider(wait.moment);
+  if (wait.not_before > wait.moment) postponed_.push_back(wait);
+}
+
+std::optional<EventTime> WakeUp::next() {
+  // A tick advances all idle streams, whichever of them asked for it.
+  std::ranges::sort(postponed_, {}, &Wait::moment);
+  for (const Wait& wait : postponed_) {
+    if (next_ && wait.moment <= *next_) next_ = std::max(*next_, wait.not_before);
+  }
+  return next_;
+}
+
 std::optional<EventTime> awaited_time(const catalog::OperatorSpec& spec, catalog::Operator& op, EventTime now) {
   const std::optional<catalog::Deadline> deadline = op.next_deadline();
   if (!deadline) return std::nullopt;

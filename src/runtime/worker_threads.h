@@ -13,7 +13,7 @@
 
 #include "base/mutex.h"
 #include "runtime/batch_scheduler.h"
-#include "runtime/deadline_scheduler.h"
+#include "runtime/chain/chain_scheduler.h"
 #include "runtime/epoch_task.h"
 #include "runtime/graph_state.h"
 

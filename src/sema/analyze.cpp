@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/sql_names.h"
 #include "sema/analysis.h"
 #include "sema/bind_connector.h"
 #include "sema/bind_stream.h"
@@ -22,12 +23,19 @@
 namespace varpulis::sema {
 namespace {
 
+catalog::OperatorSpecPtr bind_reorder(Analysis& analysis, std::string_view key) {
+  const catalog::OperatorDescriptor* const reorder = analysis.catalog.find_operator(catalog::sql_reorder_name);
+  return reorder == nullptr ? nullptr : reorder->bind({.qualifier = std::string(key)}, analysis.diagnostics);
+}
+
 void bind_streams(Analysis& analysis) {
   for (const vpl::StreamDeclaration* stream : order_streams(analysis)) bind_stream(analysis, *stream);
   const std::size_t bound = analysis.bound.streams.size();
   for (const vpl::StreamDeclaration* stream : analysis.declarations.repeated_streams) bind_stream(analysis, *stream);
   analysis.bound.streams.resize(bound);
   bind_sql_input(analysis);
+  analysis.bound.reorder_by_timestamp = bind_reorder(analysis, catalog::by_timestamp);
+  analysis.bound.reorder_by_due_time = bind_reorder(analysis, catalog::by_due_time);
   std::map<std::string_view, std::size_t> declared;
   for (const vpl::StreamDeclaration* stream : analysis.declarations.streams_in_order)
     declared.emplace(stream->name.text, declared.size());

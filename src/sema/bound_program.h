@@ -115,6 +115,8 @@ struct BoundProgram {
   bool reads_sigma_events = false;     // `config input { sigma_events: true }`
   InputSettings input;
   SqlInput sql;
+  /// For the planner, which puts them where rows of earlier operators would be out of order.
+  catalog::OperatorSpecPtr reorder_by_timestamp, reorder_by_due_time;
 };
 
 }  // namespace varpulis::sema

@@ -38,7 +38,7 @@ class KeyTimeCheck {
     bool has_keyed = false;
     for (const catalog::BoundOperator& op : operators) {
       if (!catalog::depends_on_time_or_order(op)) continue;
-      if (op.spec->has_time_per_key()) {
+      if (op.spec->flags().has_time_per_key) {
         has_keyed = true;
         continue;
       }

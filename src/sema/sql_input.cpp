@@ -167,13 +167,12 @@ class SqlInputBinding {
   }
 
   void add_watermark(BoundStream& stream, std::uint64_t bound) {
-    catalog::BoundCall call{
-        .name = "watermark", .at = stream.at, .qualifier = std::string(catalog::sql_prefix), .stream = stream.name};
+    catalog::BoundCall call{.name = "watermark", .at = stream.at, .stream = stream.name};
     call.arguments.push_back({.name = "out_of_order", .at = stream.at, .constant = data::Value::duration(bound)});
     stream.operators.push_back({.name = call.name,
                                 .spec = analysis_.catalog.find_operator(call.name)->bind(call, analysis_.diagnostics),
                                 .at = stream.at});
-    // A watermark over another stream runs row by row and cannot be sharded, so bypass one that only declares it.
+    // A watermark over another stream cannot be sharded, so bypass one that only declares it.
     const auto source = earlier_.find(stream.inputs.front().type);
     if (source == earlier_.end() || source->second->inputs.size() > 1 || source->second->timer) return;
     const auto is_watermark = [&](const catalog::BoundOperator& each) { return each.name == call.name; };

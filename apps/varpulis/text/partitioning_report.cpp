@@ -41,6 +41,8 @@ std::string partitioning_report(const engine::Compilation& compilation) {
     out = fmt::format("Can be partitioned\n   Key:        {}\n{}", keys.empty() ? "any (no keyed state)" : keys,
                       stream_placement(*compilation.plan, split));
   }
+  if (plan::runs_in_merging_task_alone(*compilation.plan))
+    out += "   Note:       a partitioned pipeline accepts the program, but runs all of it in the merging task\n";
   for (const plan::PartitionObstacle& obstacle : split.obstacles) {
     std::string location;
     if (obstacle.at) {

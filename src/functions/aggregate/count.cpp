@@ -99,6 +99,7 @@ AggregateDescriptor count_aggregate() {
       .example = "requests: count()",
       .make = &make,
       .make_windowed = &make_windowed,
+      .ignores_order = true,
   };
 }
 

@@ -161,6 +161,7 @@ AggregateDescriptor count_distinct_aggregate() {
       .make_windowed = &make_windowed,
       .check = &check_nulls,
       .warns_of_null = &warns_of_null,
+      .ignores_order = true,
   };
 }
 

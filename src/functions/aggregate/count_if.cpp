@@ -89,6 +89,7 @@ AggregateDescriptor count_if_aggregate() {
       .example = "errors: count_if(status >= 500)",
       .make = &make,
       .make_windowed = &make_windowed,
+      .ignores_order = true,
   };
 }
 

@@ -331,6 +331,7 @@ AggregateDescriptor min_aggregate() {
       .example = "fastest: min(ms)",
       .make = &make<std::less<>>,
       .make_windowed = &make_windowed<std::less<>>,
+      .ignores_order = true,
   };
 }
 
@@ -349,6 +350,7 @@ AggregateDescriptor max_aggregate() {
       .example = "slowest: max(ms)",
       .make = &make<std::greater<>>,
       .make_windowed = &make_windowed<std::greater<>>,
+      .ignores_order = true,
   };
 }
 

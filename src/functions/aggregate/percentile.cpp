@@ -139,6 +139,7 @@ AggregateDescriptor percentile_aggregate() {
       .make = &make_percentile,
       .make_windowed = &make_windowed_percentile,
       .check = &check_percentile,
+      .ignores_order = true,
   };
 }
 
@@ -153,6 +154,7 @@ AggregateDescriptor median_aggregate() {
       .example = "typical: median(ms)",
       .make = &make<50>,
       .make_windowed = &make_windowed<50>,
+      .ignores_order = true,
   };
 }
 
@@ -166,6 +168,7 @@ AggregateDescriptor p95_aggregate() {
       .example = "slow: p95(ms)",
       .make = &make<95>,
       .make_windowed = &make_windowed<95>,
+      .ignores_order = true,
   };
 }
 
@@ -179,6 +182,7 @@ AggregateDescriptor p99_aggregate() {
       .example = "slowest: p99(ms)",
       .make = &make<99>,
       .make_windowed = &make_windowed<99>,
+      .ignores_order = true,
   };
 }
 

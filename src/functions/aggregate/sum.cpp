@@ -378,6 +378,7 @@ AggregateDescriptor sum_aggregate() {
       .example = "total: sum(ms)",
       .make = &make<Total>,
       .make_windowed = &make_windowed<Wanted::total>,
+      .ignores_order = true,
   };
 }
 
@@ -394,6 +395,7 @@ AggregateDescriptor avg_aggregate() {
       .example = "mean: avg(ms)",
       .make = &make<Average>,
       .make_windowed = &make_windowed<Wanted::average>,
+      .ignores_order = true,
   };
 }
 

@@ -63,13 +63,15 @@ class CorrelateSpec final : public catalog::CorrelationSpec, public catalog::Car
     return is_earlier_state(settings_, stored);
   }
   [[nodiscard]] catalog::PatternPtr pattern() const override { return settings_.stream.pattern; }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] catalog::OperatorFlags flags() const override {
+    const bool has_clock = settings_.has_clock();
+    return {.passes_event = false,
+            .needs_time = has_clock,
+            .holds_rows = has_clock,
+            .needs_order = true,
+            .orders_itself = has_clock};
+  }
   [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = true}; }
-  [[nodiscard]] bool needs_order() const override { return true; }
-  [[nodiscard]] bool needs_time() const override { return settings_.has_clock(); }
-  [[nodiscard]] bool holds_rows() const override { return settings_.has_clock(); }
-  [[nodiscard]] bool passes_older_rows() const override { return settings_.has_clock(); }
-  [[nodiscard]] bool needs_last_rows_first() const override { return true; }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return time; }
   [[nodiscard]] std::uint32_t state_version() const override { return correlator_state_version; }
   [[nodiscard]] std::string state_key() const override { return fmt::format("correlate({})", structure()); }

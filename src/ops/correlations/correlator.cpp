@@ -12,9 +12,19 @@ constexpr std::size_t held_rows_max = 100'000;
 
 }  // namespace
 
-void Correlator::process(const data::Rows& rows, Context& context, catalog::Emitter& out) {
+void Correlator::begin_batch(const data::Rows& rows, Context& context) {
+  rows_ = &rows;
+  input_.emplace(settings_, rows, context);
+}
+
+void Correlator::take_rows(std::uint32_t begin, std::uint32_t end, Context& context) {
   if (settings_.has_clock()) stream_time_ = std::max(stream_time_, context.time.ns);
-  advance({}, rows, context, out);
+  for (std::uint32_t i = begin; i < end; ++i) arrive(*input_, *rows_, i, context);
+}
+
+void Correlator::end_batch(const data::Rows&, Context& context, catalog::Emitter& out) {
+  input_.reset();
+  results_.emit(context, out);
 }
 
 void Correlator::advance(catalog::TimeSteps steps, const data::Rows& rows, Context& context, catalog::Emitter& out) {
@@ -37,10 +47,9 @@ std::optional<catalog::Deadline> Correlator::next_deadline() {
   return catalog::Deadline{.time = {later_by(idle_since_, std::clamp<std::uint64_t>(wait, 1, idle_step_max))}};
 }
 
-void Correlator::fire(const catalog::Firing& firing, Context& context, catalog::Emitter& out) {
-  if (const auto due = next_deadline()) stream_time_ = std::max({stream_time_, context.time.ns, due->time.ns});
+void Correlator::take_deadline(const catalog::Firing& firing, Context& context) {
+  stream_time_ = std::max(stream_time_, firing.reached.ns);
   wake(firing, context);
-  results_.emit(context, out);
 }
 
 void Correlator::wake(const catalog::Firing& firing, Context& context) {

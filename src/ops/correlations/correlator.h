@@ -1,5 +1,6 @@
 #pragma once
 #include "catalog/budget_account.h"
+#include "catalog/timed_operator.h"
 #include "ops/correlations/input_clock.h"
 #include "ops/correlations/observations.h"
 #include "ops/correlations/results.h"
@@ -12,16 +13,18 @@ inline constexpr std::uint32_t correlator_state_version = 4;
 
 /// The state of `.correlate`. With a clock, the rows after a jump in time wait until the jump is confirmed or refuted.
 /// All levels of a chain do so at the same event, and therefore see delayed results and events in time order.
-class Correlator final : public catalog::BudgetedOperator {
+class Correlator final : public catalog::TimedOperator {
  public:
   Correlator(Settings settings, RootNumbers roots)
       : settings_(std::move(settings)), table_(settings_), results_(settings_, roots) {}
 
-  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void begin_batch(const data::Rows& rows, catalog::OperatorContext& context) override;
+  void take_rows(std::uint32_t begin, std::uint32_t end, catalog::OperatorContext& context) override;
+  void take_deadline(const catalog::Firing& firing, catalog::OperatorContext& context) override;
+  void end_batch(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
   void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context,
                catalog::Emitter& out) override;
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override;
-  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
@@ -54,6 +57,9 @@ class Correlator final : public catalog::BudgetedOperator {
   std::deque<Observation> held_;  // in order of arrival
   // Stream time only measures idle periods.
   std::int64_t stream_time_ = INT64_MIN, idle_since_ = INT64_MIN;
+  // Of the current batch.
+  const data::Rows* rows_ = nullptr;
+  std::optional<Observations> input_;
   // Of the current position.
   std::vector<Observation> arrived_, ready_;
   std::optional<std::int64_t> tick_;

@@ -1,6 +1,5 @@
 #include "ops/event_time/event_time_window.h"
 
-#include "catalog/delayed_input.h"
 #include "ops/event_time/event_time_window_operator.h"
 
 namespace varpulis::ops {
@@ -19,7 +18,7 @@ using catalog::WindowGrid;
 using event_time_windows::EventTimeWindowPlan;
 using event_time_windows::EventTimeWindows;
 
-class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLateRows {
+class EventTimeWindowSpec final : public OperatorSpec {
  public:
   /// Windows go on as lists.
   explicit EventTimeWindowSpec(std::shared_ptr<const EventTimeWindowPlan> plan) : plan_(std::move(plan)) {}
@@ -48,7 +47,22 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLate
     if (plan_->partition) plan_->partition->key->collect_fields(use);
     if (aggregate_) aggregate_->collect_fields(use);
   }
-  [[nodiscard]] bool passes_event() const override { return aggregate_ == nullptr; }
+  [[nodiscard]] catalog::OperatorFlags flags() const override {
+    constexpr std::int64_t overlap_max = 16;
+    const EventTimeWindow& window = plan_->window;
+    const bool is_grid = window.gap == 0, overlaps = is_grid && grid().slide < grid().size;
+    return {.passes_event = aggregate_ == nullptr,
+            .needs_time = true,
+            .holds_rows = true,
+            .takes_timestamp_order = true,
+            .orders_itself = plan_->under_watermark,
+            .is_time_window = true,
+            .aggregates = aggregate_ != nullptr,
+            .ignores_order_in_window = aggregate_ && aggregate_->ignores_order(),
+            .closes_keys_together = window.closes_keys_together(),
+            .multiplies_rows = window.windows.empty.retained > 0 || (overlaps && !aggregate_) ||
+                               (is_grid && grid().size / overlap_max > grid().slide)};
+  }
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
     auto plan = std::make_shared<EventTimeWindowPlan>(*plan_);
     plan->partition = key;
@@ -67,13 +81,13 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLate
                            : std::make_shared<EventTimeWindowSpec>(plan_);
     return keyed_in_time(std::move(same), plan_->partition->key, settings);
   }
-  [[nodiscard]] OperatorSpecPtr with_delayed_input() const override {
+  [[nodiscard]] OperatorSpecPtr in_chain(const catalog::ChainPlace& place) const override {
     auto plan = std::make_shared<EventTimeWindowPlan>(*plan_);
-    plan->has_delayed_input = true;
+    plan->has_delayed_input = place.follows_held_rows;
+    plan->holds_every_row = place.has_waiting_readers;
     return aggregate_ ? std::make_shared<EventTimeWindowSpec>(std::move(plan), AggregateSpec(aggregate_, *roots_))
                       : std::make_shared<EventTimeWindowSpec>(std::move(plan));
   }
-  [[nodiscard]] bool needs_last_rows_first() const override { return plan_->has_delayed_input; }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     if (!aggregate_) {
       if (plan_->tells_span || !reads_window_span(of_output)) return nullptr;
@@ -84,8 +98,6 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLate
     std::shared_ptr<const AggregatePlan> less = ops::with_projection(aggregate_, of_output);
     return less == nullptr ? nullptr : std::make_shared<EventTimeWindowSpec>(plan_, AggregateSpec(std::move(less), *roots_));
   }
-  [[nodiscard]] bool needs_time() const override { return true; }
-  [[nodiscard]] bool holds_rows() const override { return true; }
   [[nodiscard]] StateScope state_scope() const override {
     if (plan_->window.windows.empty.retained > 0)
       return {.hint = "`empty: true` combines all keys; remove it, or use it in a later stream"};
@@ -105,7 +117,6 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::DropsLate
     return aggregate_ ? carried_field(*aggregate_, field) : OperatorSpec::carried(field);
   }
   [[nodiscard]] const AlignedWindows* aligned_windows() const override { return plan_->window.aligned(); }
-  [[nodiscard]] bool closes_keys_together() const override { return plan_->window.closes_keys_together(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override {
     if (!grid().is_from_epoch()) return {LocalGrid(grid()).end_after(row.ns)};
     return plan_->window.gap > 0 ? EventTime{later_by(row.ns, plan_->window.gap)}

@@ -6,7 +6,6 @@
 
 #include "catalog/group_emitter.h"
 #include "catalog/late_observer.h"
-#include "catalog/stepwise_operator.h"
 #include "data/container_bytes.h"
 #include "data/held_times.h"
 #include "data/text.h"
@@ -31,7 +30,6 @@ using catalog::LateObserver;
 using catalog::OperatorContext;
 using catalog::PartitionKey;
 using catalog::StateUsage;
-using catalog::StepwiseOperator;
 using catalog::TimeStep;
 using catalog::TimeSteps;
 
@@ -43,6 +41,7 @@ struct EventTimeWindowPlan {
   bool per_key = false;     // each key has its own time
   bool tells_span = false;  // the rows of a window say when it began and ended
   bool has_delayed_input = false;
+  bool holds_every_row = false;  // its readers wait for the oldest row, not for an aggregate
   std::string holds;
   std::optional<PartitionKey> partition;
 
@@ -68,7 +67,7 @@ class ObservedResults final : public Emitter {
 };
 
 template <typename Kind>
-class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
+class EventTimeWindows final : public KeyTimed {
  public:
   EventTimeWindows(Kind kind, const EventTimeWindowPlan& plan, std::unique_ptr<ClosedWindows> closed)
       : kind_(kind),
@@ -78,20 +77,15 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
         is_ranked_(plan.window.is_ranked),
         by_arrival_(plan.window.closes_keys_together() && !plan.under_watermark),
         has_delayed_input_(plan.has_delayed_input && !by_arrival_),
+        holds_every_row_(plan.holds_every_row && Kind::has_grid),
         per_key_(plan.per_key),
         folds_((plan.in_order || by_arrival_) && closed_->folds()) {}
-
-  void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    begin_batch(rows, context);
-    take_rows(0, static_cast<std::uint32_t>(rows.size()), context);
-    complete(rows, context, out);
-  }
 
   void begin_batch(const data::Rows& rows, OperatorContext& context) override {
     batch_ = rows.empty() ? Arrival{} : take(rows, context);
   }
   void take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) override {
-    watermark_ = context.time.ns;
+    watermark_ = std::max(watermark_, context.time.ns);
     for (std::uint32_t i = begin; i < end; ++i) arrive(batch_, i);
   }
   void end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
@@ -102,7 +96,6 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
   }
 
   void allow_groups(Emitter& out) override { out_ = &out; }
-  void begin_keyed(const data::Rows& rows, OperatorContext& context) override { begin_batch(rows, context); }
   void reach_floor(const TimeStep& step, OperatorContext& context) override { pass(step, context); }
   void take_keyed(std::uint32_t row, EventTime key_time, OperatorContext& context) override {
     const data::Rows& rows = *batch_.rows;
@@ -115,9 +108,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     if (const std::uint32_t slot = keys_.find(step.key, step.row, step.hash); slot != data::KeyTable::none)
       close_key(slot, step.time, step.firing, std::nullopt, context);
   }
-  void end_keyed(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    complete(rows, context, out);
-    // The entries of windows that their keys have closed would otherwise wait for the floor.
+  void drop_fired_deadlines() override {
     constexpr std::size_t tolerated = 4096;
     if (due_.size() <= 2 * windows_.size() + tolerated) return;
     due_ = {};
@@ -181,6 +172,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
     const auto last = [this](std::uint32_t slot) {
       const KeyRows& key = windows_[slot];
       if (key.deadline == KeyRows::no_deadline) return EventTime::max().ns;
+      if (holds_every_row_ && key.head < key.end()) return key.rows[key.head].time;
       // Asked after every row in a chain. Usually the next window ends with the newest row, which saves the search.
       if (Kind::has_grid && empty_.retained == 0 && key.head < key.end() && key.rows.back().time < key.deadline)
         return key.time_before(key.end());
@@ -569,6 +561,7 @@ class EventTimeWindows final : public StepwiseOperator, public KeyTimed {
   bool is_ranked_;
   bool by_arrival_;         // keys close together without a watermark: a row is late only if its window has come out
   bool has_delayed_input_;  // likewise, and a checkpoint has `closed_until_` as its watermark
+  bool holds_every_row_;
   bool per_key_;
   bool folds_;
   // Of one call:

@@ -3,8 +3,10 @@
 #include "catalog/late_observer.h"
 #include "ops/event_time/key_clocks.h"
 #include "ops/event_time/released_rows.h"
+#include "ops/event_time/waiting_budget.h"
 #include "ops/rows/foreign_rows.h"
 #include "ops/rows/key_evaluation.h"
+#include "ops/rows/nesting_operator.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
 #include "state/keyed_items.h"
@@ -40,7 +42,7 @@ struct KeyTimePlan {
 
 /// Each call first decides which rows go on and when, and then replays these actions on the inner operator, which so
 /// receives one batch.
-class KeyTime final : public Operator {
+class KeyTime final : public NestingOperator {
  public:
   explicit KeyTime(KeyTimePlan plan)
       : plan_(std::move(plan)),
@@ -71,7 +73,7 @@ class KeyTime final : public Operator {
     return Deadline{.time = {first.time}, .first = turn_of(first)};
   }
 
-  void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
+  void process_deadline(const Firing& firing, OperatorContext& context, Emitter& out) override {
     const std::optional<Deadline> own = inner_->next_deadline();
     if (const std::optional<std::uint32_t> slot = clocks_.first_slot(release_limit(own))) {
       release_at_floor(*slot, firing, context);
@@ -79,7 +81,7 @@ class KeyTime final : public Operator {
     }
     // Held rows up to the floor are still to come.
     const EventTime floor = std::exchange(context.time, own ? std::min(context.time, own->time) : context.time);
-    inner_->fire(firing, context, out);
+    keyed_.fire(firing, context, out);
     context.time = floor;
   }
 
@@ -98,6 +100,9 @@ class KeyTime final : public Operator {
     inner_->finish(context, out);
   }
 
+  void add_accounts(std::vector<catalog::BudgetAccount*>& to) override {
+    if (plan_.out_of_order > 0) to.push_back(&budget_.account());
+  }
   [[nodiscard]] StateUsage usage() const override {
     StateUsage usage = inner_->usage();
     usage.rows += clocks_.held_rows();
@@ -108,12 +113,14 @@ class KeyTime final : public Operator {
     inner_->save(to);
     state::put_max(to, arrivals_);
     clocks_.save(to);
+    budget_.account().save(to);
   }
   Result<void> load(state::SnapshotReader& from) override {
     clocks_ = KeyClocks(plan_.out_of_order);
     VARPULIS_CHECK(inner_->load(from));
     VARPULIS_CHECK(from.get(arrivals_));
-    return clocks_.load(from);
+    VARPULIS_CHECK(clocks_.load(from));
+    return budget_.account().load(from, 0);
   }
 
  private:
@@ -196,7 +203,7 @@ class KeyTime final : public Operator {
         {.row = row.id, .position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
   }
 
-  void arrive(const data::Rows& rows, std::uint32_t i, std::uint32_t slot, const OperatorContext& context) {
+  void arrive(const data::Rows& rows, std::uint32_t i, std::uint32_t slot, OperatorContext& context) {
     const std::int64_t time = rows.time(i).ns, before = clocks_.time_of(slot);
     if (is_late(time, before)) return reject(rows, i, before, context);
     clocks_.see(slot, time);
@@ -212,6 +219,16 @@ class KeyTime final : public Operator {
     held_ids_.push_back(clocks_.store().reserve());
     clocks_.hold(slot, {.time = time, .arrival = arrivals_++, .id = held_ids_.back()});
     if (now > before) add_action(Action::Kind::key, i, now);
+    release_early(budget_.excess(clocks_.held_rows(), rows, i, context), rows, i);
+  }
+
+  void release_early(std::uint64_t count, const data::Rows& rows, std::uint32_t cause) {
+    for (; count > 0; --count) {
+      const std::optional<std::uint32_t> slot = clocks_.first_slot(EventTime::max().ns);
+      if (!slot) return;
+      const KeyClocks::Held row = clocks_.take_first_of(*slot);
+      pass_on(row.id, rows, cause, row.time);
+    }
   }
 
   /// `cause`: the arriving row with which it goes on.
@@ -236,7 +253,7 @@ class KeyTime final : public Operator {
                                                 : released_.gather(clocks_.store(), rows, context);
     const bool end_of_input = context.end_of_input;
     keyed_.allow_groups(out);
-    keyed_.begin_keyed(passed, context);
+    keyed_.begin_batch(passed, context);
     for (const Action& action : actions_) {
       context.end_of_input = action.kind == Action::Kind::last_floor;
       if (action.kind == Action::Kind::row) {
@@ -254,7 +271,8 @@ class KeyTime final : public Operator {
       }
     }
     context.end_of_input = end_of_input;
-    keyed_.end_keyed(passed, context, out);
+    keyed_.end_batch(passed, context, out);
+    keyed_.drop_fired_deadlines();
     actions_.clear();
     released_.clear();
     held_rows_.clear();
@@ -267,6 +285,7 @@ class KeyTime final : public Operator {
   const std::unique_ptr<Operator> inner_;
   KeyTimed& keyed_;
   KeyClocks clocks_;
+  WaitingBudget budget_;
   std::uint64_t arrivals_ = 0;
   // Of one call:
   data::ColumnPtr key_;
@@ -283,16 +302,24 @@ class KeyTimeSpec final : public OperatorSpec {
   explicit KeyTimeSpec(KeyTimePlan plan) : plan_(std::move(plan)), inner_(*plan_.inner) {}
 
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<KeyTime>(plan_); }
-  [[nodiscard]] bool has_time_per_key() const override { return true; }
+  [[nodiscard]] catalog::OperatorFlags flags() const override {
+    catalog::OperatorFlags flags = inner_.flags();
+    flags.needs_time = flags.orders_itself = flags.has_time_per_key = true;
+    flags.holds_rows = flags.holds_rows || plan_.out_of_order > 0;
+    return flags;
+  }
   [[nodiscard]] std::string describe() const override { return inner_.describe() + " with a time per key"; }
   [[nodiscard]] std::string state_key() const override { return inner_.state_key() + " with a time per key"; }
   [[nodiscard]] std::string state_bound() const override {
     return inner_.state_bound() + ", and the time of each key within `per_key`";
   }
-  [[nodiscard]] bool needs_time() const override { return true; }
-  [[nodiscard]] bool holds_rows() const override { return plan_.out_of_order > 0 || inner_.holds_rows(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override {
     return plan_.out_of_order > 0 ? row : inner_.earliest_deadline(row);
+  }
+  [[nodiscard]] OperatorSpecPtr in_chain(const catalog::ChainPlace& place) const override {
+    KeyTimePlan changed = plan_;
+    changed.inner = inner_.in_chain(place);
+    return changed.inner ? std::make_shared<KeyTimeSpec>(std::move(changed)) : nullptr;
   }
   [[nodiscard]] Lineage lineage() const override { return inner_.lineage(); }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
@@ -308,11 +335,9 @@ class KeyTimeSpec final : public OperatorSpec {
   }
 
   void collect_fields(FieldUse& use) const override { inner_.collect_fields(use); }
-  [[nodiscard]] bool passes_event() const override { return inner_.passes_event(); }
   [[nodiscard]] FieldUse fields_read(FieldUse of_output) const override {
     return inner_.fields_read(std::move(of_output));
   }
-  [[nodiscard]] bool needs_order() const override { return inner_.needs_order(); }
   [[nodiscard]] const AlignedWindows* aligned_windows() const override { return inner_.aligned_windows(); }
   [[nodiscard]] PatternPtr pattern() const override { return inner_.pattern(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
@@ -321,6 +346,7 @@ class KeyTimeSpec final : public OperatorSpec {
   [[nodiscard]] data::Rows rows_for_other_shards(const data::Rows& rows) const override {
     return inner_.rows_for_other_shards(rows);
   }
+  [[nodiscard]] std::size_t budget_shares() const override { return plan_.out_of_order > 0 ? 1 : 0; }
   [[nodiscard]] std::uint32_t state_version() const override { return inner_.state_version(); }
   [[nodiscard]] ExpressionPtr grows_with() const override { return inner_.grows_with(); }
 

@@ -1,13 +1,14 @@
 #pragma once
 // `.watermark(per_key:)`. Stream time is then the *floor*: the watermark minus `per_key`. The time of a key is the later
 // of the floor and its own watermark.
-#include "catalog/operator.h"
+#include "catalog/timed_operator.h"
 
 namespace varpulis::ops {
 
-/// An operator that can fire the deadlines of one key ahead of the others. It gets each key's rows in time order, except
+/// A timed operator with further steps, which fire the deadlines of one key ahead of the others.
+/// It gets each key's rows in time order, except
 /// for allowed lateness. Results of such a deadline belong to the event that advanced the key.
-class KeyTimed {
+class KeyTimed : public catalog::TimedOperator {
  public:
   /// A key's time advances while the event that caused it is still held back.
   struct KeyStep {
@@ -18,18 +19,15 @@ class KeyTimed {
     EventTime time;
   };
 
-  virtual ~KeyTimed() = default;
-
-  /// Before begin_keyed(): the emitter that end_keyed() will get, for results that should not wait until then.
+  /// Before begin_batch(): the emitter that end_batch() will get, for results that should not wait until then.
   virtual void allow_groups(catalog::Emitter&) {}
-  /// `rows` may be empty, and stay valid until end_keyed().
-  virtual void begin_keyed(const data::Rows& rows, catalog::OperatorContext& context) = 0;
   virtual void reach_floor(const catalog::TimeStep& step, catalog::OperatorContext& context) = 0;
   /// Fires the deadlines of the row's key up to `key_time`, then takes the row.
   virtual void take_keyed(std::uint32_t row, EventTime key_time, catalog::OperatorContext& context) = 0;
   virtual void reach_key(const KeyStep& step, catalog::OperatorContext& context) = 0;
-  virtual void end_keyed(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) = 0;
-  /// Between end_keyed() and begin_keyed(): a row of OperatorSpec::rows_for_other_shards().
+  /// Between batches: the entries of deadlines that their keys have fired would otherwise wait for the floor.
+  virtual void drop_fired_deadlines() = 0;
+  /// Between batches: a row of OperatorSpec::rows_for_other_shards().
   virtual void take_foreign_row(const data::Rows&, catalog::OperatorContext&, catalog::Emitter&) {}
 };
 

@@ -22,7 +22,7 @@ data::Rows ReleasedRows::gather(data::KeptEvents& store, const data::Rows& rows,
     const Row& row = rows_[i];
     keys->position[i] = row.position;
     keys->deadline[i] = row.deadline;
-    keys->list[i] = context.next_list++;
+    keys->list[i] = row.continues_list && i > 0 ? keys->list[i - 1] : context.next_list++;
     if (flags) keys->flags[i] = row.inferred ? data::Keys::inferred : std::uint8_t{0};
     if ((row.row & arriving) != 0) {
       const std::uint32_t index = row.row & ~arriving;

@@ -19,6 +19,7 @@ class ReleasedRows {
     std::uint32_t position;
     std::int64_t deadline;
     bool inferred;
+    bool continues_list = false;  // it is in the list of the row before it
   };
 
   void clear() { rows_.clear(); }
@@ -27,7 +28,7 @@ class ReleasedRows {
   [[nodiscard]] std::size_t size() const { return rows_.size(); }
   [[nodiscard]] bool empty() const { return rows_.empty(); }
 
-  /// The rows as one batch, each in a list of its own; the stored ones leave the store. Requires !empty().
+  /// The rows as one batch, in new lists; the stored ones leave the store. Requires !empty().
   [[nodiscard]] data::Rows gather(data::KeptEvents& store, const data::Rows& rows, catalog::OperatorContext& context);
 
  private:

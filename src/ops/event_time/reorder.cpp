@@ -1,12 +1,15 @@
-// Reordering under `.watermark`. Waiting rows are one queue in (timestamp, arrival) order and a heap of those that came after a later one:
-// in-order rows cost a push and a pop, late ones O(log late rows). What an epoch brings and releases is never stored; fields of rows that
-// wait longer lie in KeptEvents.
+// The one operator that reorders rows: for `.watermark`, for SQL, and between operators that hold rows and their readers.
+// A row that is released in the batch in which it arrives is never stored.
 #include "ops/event_time/reorder.h"
 
 #include <algorithm>
+#include <set>
 
-#include "catalog/stepwise_operator.h"
+#include "catalog/timed_operator.h"
 #include "ops/event_time/released_rows.h"
+#include "ops/event_time/waiting_budget.h"
+#include "ops/event_time/waiting_rows.h"
+#include "ops/rows/evaluate.h"
 #include "ops/rows/row_snapshot.h"
 #include "ops/rows/time_merge.h"
 #include "state/keyed_items.h"
@@ -16,280 +19,286 @@ namespace {
 
 using namespace catalog;
 
-struct Waiting {
-  std::int64_t time;
-  std::uint64_t arrival;
-  std::uint32_t row;  // its id in the store; of rows of this epoch their number | Reorder::arriving
-
-  friend bool operator<(const Waiting& a, const Waiting& b) { return a.time != b.time ? a.time < b.time : a.arrival < b.arrival; }
-};
-
-/// Rows in (timestamp, arrival) order.
-class WaitingRows {
+class Reorder final : public TimedOperator {
  public:
-  [[nodiscard]] bool empty() const { return head_ == queue_.size() && late_.empty(); }
-  [[nodiscard]] std::size_t size() const { return queue_.size() - head_ + late_.size(); }
-  /// Whether a row with this timestamp is the last one so far.
-  [[nodiscard]] bool is_last(std::int64_t time) const { return head_ == queue_.size() || time >= queue_.back().time; }
-  void add_last(const Waiting& row) { queue_.push_back(row); }
-  void add_late(const Waiting& row) {
-    late_.push_back(row);
-    std::ranges::push_heap(late_, later);
-  }
-  /// Requires !empty().
-  [[nodiscard]] const Waiting& first() const { return late_is_first() ? late_.front() : queue_[head_]; }
-  Waiting take_first() { return late_is_first() ? take_late() : queue_[head_++]; }
-  /// Takes the rows up to `time`, in order.
-  template <typename Use>
-  void take_until(std::int64_t time, Use use) {
-    for (;;) {
-      // As long as no late row comes in between, the queue alone decides.
-      const Waiting* const limit = late_.empty() ? nullptr : &late_.front();
-      while (head_ < queue_.size() && queue_[head_].time <= time && (limit == nullptr || queue_[head_] < *limit)) use(queue_[head_++]);
-      if (limit == nullptr || limit->time > time) return;
-      use(take_late());
-    }
-  }
-  /// The rows that were added last, youngest first, as long as `use` says so.
-  template <typename Use>
-  void for_each_added_last(Use use) {
-    for (std::size_t i = queue_.size(); i > head_ && use(queue_[i - 1]); --i) {}
-  }
-  /// Gives back the room of rows taken; between epochs.
-  void compact() {
-    if (2 * head_ < queue_.size()) return;
-    queue_.erase(queue_.begin(), queue_.begin() + static_cast<std::ptrdiff_t>(head_));
-    head_ = 0;
-  }
-  [[nodiscard]] std::vector<Waiting> in_order() const {
-    std::vector<Waiting> rows(queue_.begin() + static_cast<std::ptrdiff_t>(head_), queue_.end());
-    rows.insert(rows.end(), late_.begin(), late_.end());
-    std::ranges::sort(rows, std::less<>());
-    return rows;
-  }
+  explicit Reorder(const ReorderPlan& plan) : by_due_time_(plan.key == SortKey::due_time), new_time_(plan.new_time) {}
 
- private:
-  static bool later(const Waiting& a, const Waiting& b) { return b < a; }
-  [[nodiscard]] bool late_is_first() const { return !late_.empty() && (head_ == queue_.size() || late_.front() < queue_[head_]); }
-  Waiting take_late() {
-    std::ranges::pop_heap(late_, later);
-    const Waiting row = late_.back();
-    late_.pop_back();
-    return row;
-  }
-  std::vector<Waiting> queue_;  // those before head_ were taken
-  std::size_t head_ = 0;
-  std::vector<Waiting> late_;   // a heap, first row on top
-};
-
-class Reorder final : public Operator {
- public:
-  void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    watermark_ = std::max(watermark_, context.time.ns);
-    advance({}, rows, context, out);
-  }
-
-  void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+  void begin_batch(const data::Rows& rows, OperatorContext& context) override {
+    rows_ = new_time_ && !rows.empty() ? with_new_time(data::compact(rows), context) : rows;
     released_.reserve(rows.size());
-    std::size_t at_once = 0;
-    for_each_position(
-        steps, rows.size(), [&](std::uint32_t i) { return rows.position(i); },
-        [&](const TimeStep& step) { release(step, context); },
-        [&](std::uint32_t i) { at_once += take(rows, i, context) ? 1U : 0U; });
-    if (at_once < rows.size() || released_.size() > at_once) return end_batch(rows, context, out);
-    context.next_list -= static_cast<std::uint32_t>(at_once);  // the rows keep their lists
-    released_.clear();
-    if (!rows.empty()) out.emit(rows);
+    first_list_ = context.next_list;
   }
 
-  void take_rows(const data::Rows& rows, std::uint32_t begin, std::uint32_t end, OperatorContext& context) {
+  void take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) override {
     watermark_ = std::max(watermark_, context.time.ns);
-    for (std::uint32_t i = begin; i < end; ++i) take(rows, i, context);
+    for (std::uint32_t i = begin; i < end; ++i)
+      take(i, by_due_time_ && i > begin && rows_.list(i) == rows_.list(i - 1), context);
   }
 
-  void take_deadline(const Firing& firing, OperatorContext& context) {
-    release(waiting_.take_first(), firing, context);
+  void take_deadline(const Firing& firing, OperatorContext& context) override {
+    release_first(firing, context);
+    while (by_due_time_ && !waiting_.empty() && waiting_.first().continues_list) release_first(firing, context);
   }
 
-  void end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) {
+  void end_batch(const data::Rows&, OperatorContext& context, Emitter& out) override {
+    const data::Rows rows = std::exchange(rows_, {});
     store_.fill(rows, late_rows_, late_ids_);
     late_rows_.clear();
     late_ids_.clear();
     store_arrivals(rows);
     waiting_.compact();
-    if (released_.empty()) return;
-    context.next_list -= static_cast<std::uint32_t>(released_.size());  // gather() takes the same numbers
-    out.emit(released_.gather(store_, rows, context));
+    const bool is_unchanged = passed_at_once_ == rows.size() && released_.size() == rows.size();
+    if (!released_.empty()) out.emit(is_unchanged ? rows : released_.gather(store_, rows, context));
     released_.clear();
+    passed_at_once_ = 0;
+  }
+
+  void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    begin_batch(rows, context);
+    const auto on_time = [&](const TimeStep& step) {
+      watermark_ = std::max(watermark_, step.time.ns);
+      while (!waiting_.empty() && waiting_.first().time <= watermark_)
+        release_first({.position = step.position, .deadline = {waiting_.first().time}, .inferred = step.inferred},
+                      context);
+    };
+    for_each_position(
+        steps, rows.size(), [&](std::uint32_t i) { return rows.position(i); }, on_time,
+        [&](std::uint32_t i) { take(i, false, context); });
+    end_batch(rows, context, out);
   }
 
   [[nodiscard]] std::optional<Deadline> next_deadline() override {
     if (waiting_.empty()) return std::nullopt;
-    const Waiting& next = waiting_.first();
-    return Deadline{.time = {next.time}, .release = true, .first = static_cast<std::int64_t>(next.arrival)};
+    const WaitingRow& next = waiting_.first();
+    return Deadline{.time = deadline_lower_bound(),
+                    .release = true,
+                    .first = static_cast<std::int64_t>(next.arrival),
+                    .row_due = next.due};
   }
-
-  void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
-    take_deadline(firing, context);
-    end_batch({}, context, out);
+  [[nodiscard]] EventTime deadline_lower_bound() override {
+    if (waiting_.empty()) return EventTime::max();
+    return by_due_time_ ? EventTime::min() : EventTime{waiting_.first().time};
   }
-
-  [[nodiscard]] EventTime output_time_lower_bound() override { return waiting_.empty() ? EventTime::max() : EventTime{waiting_.first().time}; }
+  [[nodiscard]] EventTime output_time_lower_bound() override {
+    if (waiting_.empty()) return EventTime::max();
+    return {by_due_time_ ? *times_.begin() : waiting_.first().time};
+  }
 
   void finish(OperatorContext& context, Emitter& out) override {
-    if (waiting_.empty()) return;
     const std::uint32_t position = std::max<std::uint32_t>(context.epoch.positions, 1) - 1;
-    while (!waiting_.empty()) take_deadline({.position = position, .deadline = {waiting_.first().time}}, context);
+    begin_batch({}, context);
+    while (!waiting_.empty()) release_first({.position = position, .deadline = waiting_.first().key.time}, context);
     end_batch({}, context, out);
   }
 
+  void add_accounts(std::vector<BudgetAccount*>& to) override { to.push_back(&budget_.account()); }
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = 0, .rows = waiting_.size(), .bytes = store_.bytes() + waiting_.size() * sizeof(Waiting)};
+    return {.keys = 0, .rows = waiting_.size(), .bytes = store_.bytes() + waiting_.size() * sizeof(WaitingRow)};
   }
 
   void save(state::SnapshotWriter& to) const override {
+    const std::vector<WaitingRow> rows = waiting_.in_order();
     state::put_max(to, watermark_);
-    state::begin_table(to, state::TableKind::keyed, waiting_.size());
-    for (const Waiting& row : waiting_.in_order()) {
-      data::Array whole;  // only the next operator knows the key (runtime/resharding.cpp)
-      if (to.outline() != nullptr) {
-        whole = {data::Value::text(store_.type(row.row)), data::Value::map(store_.map(row.row)),
-                 data::Value::map(store_.hidden(row.row))};
-      }
-      const state::Record record(to, {.key = whole, .order = {row.time, static_cast<std::int64_t>(row.arrival)}});
+    save_table(rows, to, [&](const WaitingRow& row) {
       to.put(row.arrival);
       save_row(store_, row.row, to);
-    }
+    });
     state::put_max(to, arrivals_);
+    save_due_times(rows, to);
+    budget_.account().save(to);
   }
 
   Result<void> load(state::SnapshotReader& from) override {
     waiting_ = {};
     store_ = {};
+    times_.clear();
     VARPULIS_CHECK(from.get(watermark_));
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
+    std::vector<WaitingRow> rows;
     for (std::uint64_t i = 0; i < count; ++i) {
-      Waiting row{};
+      WaitingRow& row = rows.emplace_back();
       VARPULIS_CHECK(from.get(row.arrival));
       VARPULIS_TRY(row.row, load_row(store_, from));
-      row.time = store_.time(row.row).ns;
+      row.key.time = store_.time(row.row);
+      row.time = row.key.time.ns;
+      if (by_due_time_) row.due = row.key;
+    }
+    VARPULIS_CHECK(from.get(arrivals_));
+    VARPULIS_CHECK(load_due_times(rows, from));
+    for (WaitingRow& row : rows) {
+      if (by_due_time_) row.key = row.due;
+      if (by_due_time_) times_.insert(row.time);
       waiting_.add_last(row);
     }
-    return from.get(arrivals_);
+    return budget_.account().load(from, 0);
   }
 
  private:
   static constexpr std::uint32_t arriving = ReleasedRows::arriving;
+  static constexpr std::string_view due_section = "due times";
 
-  /// True: the row passes at once.
-  bool take(const data::Rows& rows, std::uint32_t i, OperatorContext& context) {
-    const std::int64_t time = rows.time(i).ns;
-    if (context.notes != nullptr)
-      arrivals_ =
-          std::max(arrivals_, (context.epoch.first_position + rows.position(i)) * ReleasedRows::arrivals_per_position);
-    if (time <= watermark_) {
-      released_.push_back(
-          {.row = i | arriving, .position = rows.position(i), .deadline = rows.deadline(i), .inferred = false});
-      ++context.next_list;
-      return true;
+  data::Rows with_new_time(data::Rows dense, OperatorContext& context) const {
+    const data::ColumnPtr times = evaluate(*new_time_, dense, context);
+    auto keys = std::make_shared<data::Keys>(*dense.keys);
+    for (std::size_t i = 0; i < dense.size(); ++i) {
+      const data::Value time = times->value(i);
+      if (time.kind() == data::Kind::timestamp) keys->time[i] = time.as_time().ns;
     }
-    if (waiting_.is_last(time)) {
-      waiting_.add_last({.time = time, .arrival = arrivals_++, .row = i | arriving});
+    dense.keys = std::move(keys);
+    return dense;
+  }
+
+  void take(std::uint32_t i, bool continues_list, OperatorContext& context) {
+    const std::int64_t time = rows_.time(i).ns;
+    const std::uint32_t position = rows_.position(i);
+    if (context.notes != nullptr)
+      arrivals_ = std::max(arrivals_, (context.epoch.first_position + position) * ReleasedRows::arrivals_per_position);
+    const DueTime key = by_due_time_ ? context.due : DueTime{.time = {time}};
+    const bool is_ready = by_due_time_ ? key <= context.overdue : time <= watermark_;
+    if (is_ready && (waiting_.empty() || key < waiting_.first().key)) {
+      ++passed_at_once_;
+      released_.push_back({.row = i | arriving,
+                           .position = position,
+                           .deadline = rows_.deadline(i),
+                           .inferred = false,
+                           .continues_list = continues_list});
+      return;
+    }
+    WaitingRow row{.key = key,
+                   .arrival = arrivals_++,
+                   .due = context.due,
+                   .time = time,
+                   .row = i | arriving,
+                   .continues_list = continues_list};
+    if (by_due_time_) times_.insert(time);
+    if (waiting_.is_last(key)) {
+      waiting_.add_last(row);
     } else {
       // Its place in the heap will change, so it gets its id now.
       late_rows_.push_back(i);
-      late_ids_.push_back(store_.reserve());
-      waiting_.add_late({.time = time, .arrival = arrivals_++, .row = late_ids_.back()});
+      row.row = late_ids_.emplace_back(store_.reserve());
+      waiting_.add_late(row);
     }
-    return false;
+    for (std::uint64_t excess = budget_.excess(waiting_.size(), rows_, i, context); excess > 0; --excess)
+      release_first({.position = position, .deadline = {rows_.deadline(i)}}, context);
   }
 
-  void release(const Waiting& row, const Firing& firing, OperatorContext& context) {
-    if (context.notes != nullptr)
-      context.notes->add(context.next_list, {row.time}, static_cast<std::int64_t>(row.arrival));
-    ++context.next_list;
-    released_.push_back(
-        {.row = row.row, .position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
+  void release_first(const Firing& firing, OperatorContext& context) {
+    const WaitingRow& row = waiting_.first();
+    if (context.notes != nullptr) {
+      context.notes->add(first_list_ + static_cast<std::uint32_t>(released_.size()), {row.time},
+                         static_cast<std::int64_t>(row.arrival));
+    }
+    released_.push_back({.row = row.row,
+                         .position = firing.position,
+                         .deadline = firing.deadline.ns,
+                         .inferred = firing.inferred,
+                         .continues_list = row.continues_list});
+    if (by_due_time_) times_.erase(times_.find(row.time));
+    waiting_.remove_first();
   }
 
-  void release(const TimeStep& step, OperatorContext& context) {
-    watermark_ = std::max(watermark_, step.time.ns);
-    waiting_.take_until(watermark_, [&](const Waiting& row) {
-      release(row, {.position = step.position, .deadline = {row.time}, .inferred = step.inferred}, context);
-    });
-  }
-
-  /// Rows of this epoch that go on waiting move into the store.
+  /// Rows of this batch that go on waiting move into the store.
   void store_arrivals(const data::Rows& rows) {
     std::vector<std::uint32_t> indices, ids;
-    waiting_.for_each_added_last([&](const Waiting& row) {
+    waiting_.for_each_added_last([&](const WaitingRow& row) {
       if ((row.row & arriving) == 0) return false;
       indices.push_back(row.row & ~arriving);
       return true;
     });
     store_.add(rows, indices, ids);
     std::size_t i = 0;
-    waiting_.for_each_added_last([&](Waiting& row) {
+    waiting_.for_each_added_last([&](WaitingRow& row) {
       if (i == ids.size()) return false;
       row.row = ids[i++];
       return true;
     });
   }
 
+  template <typename Save>
+  void save_table(std::span<const WaitingRow> rows, state::SnapshotWriter& to, Save save_one) const {
+    state::begin_table(to, state::TableKind::keyed, rows.size());
+    for (const WaitingRow& row : rows) {
+      data::Array whole;  // only the next operator knows the key (runtime/resharding.cpp)
+      if (to.outline() != nullptr) {
+        whole = {data::Value::text(store_.type(row.row)), data::Value::map(store_.map(row.row)),
+                 data::Value::map(store_.hidden(row.row))};
+      }
+      const state::Record record(to, {.key = whole, .order = {row.time, static_cast<std::int64_t>(row.arrival)}});
+      save_one(row);
+    }
+  }
+
+  /// An optional section, which earlier releases ignore. Its table is parallel to that of the rows.
+  void save_due_times(std::span<const WaitingRow> rows, state::SnapshotWriter& to) const {
+    const auto is_delayed = [&](const WaitingRow& row) { return by_due_time_ || row.due.time.ns >= row.time; };
+    if (!state::in_any_shard(to, std::ranges::any_of(rows, is_delayed))) return;
+    to.section(due_section);
+    save_table(rows, to, [&](const WaitingRow& row) {
+      to.put(static_cast<std::int64_t>(static_cast<std::uint64_t>(row.due.time.ns) -
+                                       static_cast<std::uint64_t>(row.time)));
+      to.put(row.due.sequence);
+      to.put(row.continues_list);
+    });
+  }
+
+  static Result<void> load_due_times(std::span<WaitingRow> rows, state::SnapshotReader& from) {
+    if (from.at_end() || !state::SnapshotReader(from).section(due_section)) return {};
+    VARPULIS_CHECK(from.section(due_section));
+    std::uint64_t count = 0;
+    VARPULIS_CHECK(from.get(count));
+    if (count != rows.size())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: the due times do not match the waiting rows");
+    for (WaitingRow& row : rows) {
+      std::int64_t delay = 0;
+      VARPULIS_CHECK(from.get(delay));
+      VARPULIS_CHECK(from.get(row.due.sequence));
+      VARPULIS_CHECK(from.get(row.continues_list));
+      row.due.time.ns =
+          static_cast<std::int64_t>(static_cast<std::uint64_t>(row.time) + static_cast<std::uint64_t>(delay));
+    }
+    return {};
+  }
+
+  const bool by_due_time_;
+  const ExpressionPtr new_time_;
   WaitingRows waiting_;
+  std::multiset<std::int64_t> times_;  // of the waiting rows, if they are sorted by due time
   data::KeptEvents store_;
-  ReleasedRows released_;                            // of one batch
-  std::vector<std::uint32_t> late_rows_, late_ids_;  // likewise: its rows in the heap, and their ids
+  WaitingBudget budget_;
   std::int64_t watermark_ = EventTime::min().ns;
   std::uint64_t arrivals_ = 0;
+  // Of one batch:
+  data::Rows rows_;
+  ReleasedRows released_;
+  std::size_t passed_at_once_ = 0;
+  std::uint32_t first_list_ = 0;                     // of the released rows
+  std::vector<std::uint32_t> late_rows_, late_ids_;  // its rows in the heap, and their ids
 };
 
-class StepwiseReorder final : public StepwiseOperator {
- public:
-  void begin_batch(const data::Rows& rows, OperatorContext&) override { rows_ = &rows; }
-  void take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) override {
-    inner_.take_rows(*rows_, begin, end, context);
-  }
-  void take_deadline(const Firing& firing, OperatorContext& context) override { inner_.take_deadline(firing, context); }
-  void end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    inner_.end_batch(rows, context, out);
-  }
-  void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    inner_.process(rows, context, out);
-  }
-  void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    inner_.advance(steps, rows, context, out);
-  }
-  void finish(OperatorContext& context, Emitter& out) override { inner_.finish(context, out); }
-  [[nodiscard]] std::optional<Deadline> next_deadline() override { return inner_.next_deadline(); }
-  [[nodiscard]] EventTime deadline_lower_bound() override { return inner_.output_time_lower_bound(); }
-  [[nodiscard]] EventTime output_time_lower_bound() override { return inner_.output_time_lower_bound(); }
-  [[nodiscard]] StateUsage usage() const override { return inner_.usage(); }
-  void save(state::SnapshotWriter& to) const override { inner_.save(to); }
-  Result<void> load(state::SnapshotReader& from) override { return inner_.load(from); }
-
- private:
-  Reorder inner_;
-  const data::Rows* rows_ = nullptr;
-};
-
-template <typename Made>
 class ReorderSpec final : public OperatorSpec {
  public:
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Made>(); }
-  [[nodiscard]] std::string describe() const override { return "reorder()"; }
-  void collect_fields(FieldUse&) const override {}
-  [[nodiscard]] bool needs_time() const override { return true; }
-  [[nodiscard]] bool holds_rows() const override { return true; }
+  explicit ReorderSpec(ReorderPlan plan) : plan_(std::move(plan)) {}
+  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Reorder>(plan_); }
+  [[nodiscard]] std::string describe() const override { return plan_.text; }
+  void collect_fields(FieldUse& use) const override {
+    if (plan_.new_time) plan_.new_time->collect_fields(use);
+  }
+  [[nodiscard]] OperatorFlags flags() const override {
+    return {.needs_time = true, .holds_rows = true, .sorts_by = plan_.key};
+  }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override { return row; }
-  [[nodiscard]] StateScope state_scope() const override { return {.rows = StateScope::Rows::any}; }
-  [[nodiscard]] std::string state_bound() const override { return "the rows within the out-of-order bound"; }
+  [[nodiscard]] StateScope state_scope() const override { return {.rows = plan_.scope}; }
+  [[nodiscard]] std::string state_bound() const override { return plan_.holds; }
+  [[nodiscard]] std::size_t budget_shares() const override { return 1; }
+
+ private:
+  ReorderPlan plan_;
 };
 
 }  // namespace
 
-OperatorSpecPtr reorder() { return std::make_shared<ReorderSpec<Reorder>>(); }
-OperatorSpecPtr stepwise_reorder() { return std::make_shared<ReorderSpec<StepwiseReorder>>(); }
+OperatorSpecPtr reorder(ReorderPlan plan) { return std::make_shared<ReorderSpec>(std::move(plan)); }
 
 }  // namespace varpulis::ops

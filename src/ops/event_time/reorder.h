@@ -3,10 +3,16 @@
 
 namespace varpulis::ops {
 
-/// The operator that `.watermark` puts before the first one that needs order: it keeps rows until stream time, which is the watermark there,
-/// reaches their timestamps and hands them on in (timestamp, arrival) order. A row that the watermark has reached before passes at once.
-[[nodiscard]] catalog::OperatorSpecPtr reorder();
-/// The same as a catalog::StepwiseOperator, which is faster before another one. It may split lists, which SQL does not have.
-[[nodiscard]] catalog::OperatorSpecPtr stepwise_reorder();
+struct ReorderPlan {
+  catalog::SortKey key = catalog::SortKey::timestamp;
+  std::string text = "reorder()";
+  std::string holds = "the rows within the out-of-order bound";
+  catalog::ExpressionPtr new_time = nullptr;  // replaces the timestamps, and is not earlier than they are
+  catalog::StateScope::Rows scope = catalog::StateScope::Rows::any;
+};
+
+/// Holds rows, and passes them on in the order of the key, with ties in arrival order. A timestamp waits for the time
+/// of the operator, and a due time for overdue deadlines. Rows that need not wait pass at once.
+[[nodiscard]] catalog::OperatorSpecPtr reorder(ReorderPlan plan = {});
 
 }  // namespace varpulis::ops

@@ -1,5 +1,4 @@
 // .watermark(out_of_order: d, late_to: T) and .allowed_lateness(d, late_to: T): settings of a stream, wherever they stand in it.
-#include "catalog/sql_names.h"
 #include "ops/event_time/reorder.h"
 #include "ops/pass_through.h"
 
@@ -46,16 +45,13 @@ class Watermark final : public EventTimeSetting {
   explicit Watermark(const BoundCall& call)
       : EventTimeSetting(call),
         out_of_order_(duration(call.find("out_of_order"))),
-        per_key_(duration(call.find("per_key"))),
-        is_sql_(call.qualifier == sql_prefix) {}
+        per_key_(duration(call.find("per_key"))) {}
 
  private:
   void set(StreamSettings& settings) const override {
-    settings.event_time = EventTimeSettings{
-        .out_of_order = out_of_order_, .per_key = per_key_, .reorder = is_sql_ ? stepwise_reorder() : reorder()};
+    settings.event_time = EventTimeSettings{.out_of_order = out_of_order_, .per_key = per_key_, .reorder = reorder()};
   }
   std::uint64_t out_of_order_, per_key_;
-  bool is_sql_;
 };
 
 class AllowedLateness final : public EventTimeSetting {

@@ -31,10 +31,19 @@ AsofOperator::AsofOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roo
   }
 }
 
-void AsofOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
+void AsofOperator::begin_batch(const Rows& rows, OperatorContext& context) {
+  batch_ = &rows;
+  arrivals_ = copy_arrivals(rows, context);
+  next_arrival_ = 0;
+}
+
+void AsofOperator::take_rows(std::uint32_t, std::uint32_t end, OperatorContext& context) {
   time_ = std::max(time_, context.time.ns);
-  const std::span<const JoinArrival> arrivals = copy_arrivals(rows, context);
-  for (std::size_t i = 0; i < arrivals.size(); ++i) take(arrivals, i, rows, context);
+  for (; next_arrival_ < arrivals_.size() && arrivals_[next_arrival_].index < end; ++next_arrival_)
+    take(arrivals_, next_arrival_, *batch_, context);
+}
+
+void AsofOperator::end_batch(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   emit(context, out);
   budget_warning_.measure(*this, stored_.size(), rows, context);
 }
@@ -62,8 +71,7 @@ void AsofOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorC
         take(arrivals, i, rows, context);
       });
   if (!foreign.empty()) expire(foreign.back());
-  emit(context, out);
-  budget_warning_.measure(*this, stored_.size(), rows, context);
+  end_batch(rows, context, out);
 }
 
 std::span<const JoinArrival> AsofOperator::copy_arrivals(const Rows& rows, OperatorContext& context) {
@@ -80,13 +88,9 @@ std::span<const JoinArrival> AsofOperator::copy_arrivals(const Rows& rows, Opera
 void AsofOperator::take(std::span<const JoinArrival> arrivals, std::size_t i, const Rows& rows,
                         OperatorContext& context) {
   const JoinArrival& arrival = arrivals[i];
-  const std::uint32_t position = rows.position(arrival.index);
-  // Rows that an earlier stream releases together need not be in time order, so only the last one triggers expiry.
-  const bool was_buffered = context.end_of_input || rows.deadline(arrival.index) != EventTime::max().ns;
-  const bool is_last = i + 1 == arrivals.size() || rows.position(arrivals[i + 1].index) != position;
-  if ((is_last || !was_buffered) && !context.epoch.is_outlier(position, {arrival.time})) expire(arrival.time);
+  if (!context.epoch.is_outlier(rows.position(arrival.index), {arrival.time})) expire(arrival.time);
   const bool is_repeated = i > 0 && arrivals[i - 1].index == arrival.index;  // in a self-join
-  if (arrival.time < time_ && !was_buffered && !is_repeated) report_disorder(arrival, rows, context);
+  if (arrival.time < time_ && !is_repeated) report_disorder(arrival, rows, context);
   store(arrival, rows, context);
 }
 
@@ -169,9 +173,13 @@ std::optional<catalog::Deadline> AsofOperator::next_deadline() {
   return catalog::Deadline{.time = deadline_of(first->time), .first = static_cast<std::int64_t>(first->position)};
 }
 
-void AsofOperator::fire(const catalog::Firing& firing, OperatorContext& context, catalog::Emitter& out) {
+EventTime AsofOperator::deadline_lower_bound() {
+  const AsofRows::Row* const first = stored_.first_left();
+  return first == nullptr ? EventTime::max() : deadline_of(first->time);
+}
+
+void AsofOperator::take_deadline(const catalog::Firing& firing, OperatorContext& context) {
   join_first(firing, context);
-  emit(context, out);
 }
 
 EventTime AsofOperator::output_time_lower_bound() {

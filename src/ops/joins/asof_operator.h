@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "catalog/budget_account.h"
+#include "catalog/timed_operator.h"
 #include "ops/joins/asof_rows.h"
 #include "ops/joins/join_input.h"
 #include "ops/joins/join_results.h"
@@ -13,18 +14,21 @@ namespace varpulis::ops {
 
 /// `asof_join`: a left row waits until stream time has passed it, and then joins with the latest right row at or before
 /// its time. The state is sorted by time, so `.watermark` needs no reordering before this operator.
-class AsofOperator final : public catalog::BudgetedOperator {
+class AsofOperator final : public catalog::TimedOperator {
  public:
   AsofOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
-  /// An exclusive deadline at `time` would be due at the end of input, before earlier streams emit their last rows.
+  /// A row with the same timestamp may still arrive at `time`.
   [[nodiscard]] static EventTime deadline_of(std::int64_t time) { return {later_by(time, 1)}; }
 
-  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void begin_batch(const data::Rows& rows, catalog::OperatorContext& context) override;
+  void take_rows(std::uint32_t begin, std::uint32_t end, catalog::OperatorContext& context) override;
+  void take_deadline(const catalog::Firing& firing, catalog::OperatorContext& context) override;
+  void end_batch(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  [[nodiscard]] EventTime deadline_lower_bound() override;
   void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context,
                catalog::Emitter& out) override;
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override;
-  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
@@ -68,6 +72,10 @@ class AsofOperator final : public catalog::BudgetedOperator {
   JoinInput input_;
   JoinResults results_;
   data::Keys result_keys_;
+  // Of the current batch.
+  const data::Rows* batch_ = nullptr;
+  std::span<const JoinArrival> arrivals_;
+  std::size_t next_arrival_ = 0;
   std::int64_t time_ = EventTime::min().ns;  // stream time
   bool is_inferred_ = false;                 // of the last time step
   bool has_warned_of_order_ = false;

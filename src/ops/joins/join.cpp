@@ -59,16 +59,20 @@ class JoinSpec final : public OperatorSpec {
     use.everything = use.everything || own.everything;
     use.fields.insert(own.fields.begin(), own.fields.end());
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override {
+    const bool is_asof = plan_->is_asof(), holds_rows = is_asof || plan_->options.at_expiry;
+    return {.passes_event = false,
+            .needs_time = holds_rows || plan_->has_delayed_input,
+            .holds_rows = holds_rows,
+            .needs_order = !is_asof,
+            .takes_timestamp_order = is_asof,
+            .orders_itself = is_asof};
+  }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] FieldUse fields_read(FieldUse of_output) const override { return with(of_output).fields_read(); }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     return std::make_shared<JoinSpec>(with(of_output), roots_, type_);
   }
-  [[nodiscard]] bool needs_order() const override { return !plan_->is_asof(); }
-  [[nodiscard]] bool needs_last_rows_first() const override { return plan_->is_asof(); }
-  [[nodiscard]] bool needs_time() const override { return plan_->options.at_expiry || plan_->is_asof(); }
-  [[nodiscard]] bool holds_rows() const override { return plan_->options.at_expiry || plan_->is_asof(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
     if (plan_->is_asof()) return AsofOperator::deadline_of(time.ns);
     return plan_->options.at_expiry ? EventTime{later_by(time.ns, plan_->options.window)} : EventTime::max();
@@ -77,6 +81,12 @@ class JoinSpec final : public OperatorSpec {
     JoinPlan plan = *plan_;
     plan.event_time = true;
     plan.allowed_lateness = settings.allowed_lateness;
+    return std::make_shared<JoinSpec>(std::move(plan), roots_, type_);
+  }
+  [[nodiscard]] OperatorSpecPtr in_chain(const ChainPlace& place) const override {
+    if (!place.has_delayed_input || plan_->is_asof()) return nullptr;
+    JoinPlan plan = *plan_;
+    plan.has_delayed_input = true;
     return std::make_shared<JoinSpec>(std::move(plan), roots_, type_);
   }
   [[nodiscard]] bool may_accept_unmerged_inputs() const override {

@@ -47,58 +47,78 @@ JoinOperator::JoinOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roo
   }
 }
 
-void JoinOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
-  time_ = std::max(time_, context.time.ns);
-  advance({}, rows, context, out);
-}
-
-void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
+void JoinOperator::begin_batch(const Rows& rows, OperatorContext& context) {
   begin_monitoring(context);
-  std::span<JoinArrival> all;
+  batch_ = &rows;
+  arrivals_ = {};
+  next_arrival_ = 0;
   if (!rows.empty()) {
     if (is_logged_) leave_log();
-    all = input_.arrivals(rows, context);
-    for (JoinArrival& each : context.epoch.outliers.empty() ? std::span<JoinArrival>() : all)
+    arrivals_ = input_.arrivals(rows, context);
+    for (JoinArrival& each : context.epoch.outliers.empty() ? std::span<JoinArrival>() : arrivals_)
       each.is_outlier = context.epoch.is_outlier(rows.position(each.index), {each.time});
   }
-  const std::vector<std::int64_t> foreign = foreign_times(all, rows, context);
-  if (!rows.empty()) {
-    if (plan_->joins_latest()) choose_way(all, foreign);
-    if (is_in_order_) latest_.reserve_keys(keys_.id_end());
-    else buffer_.reserve_keys(keys_.id_end());
+  foreign_ = foreign_times(arrivals_, rows, context);
+  if (rows.empty()) return;
+  if (plan_->joins_latest()) choose_way(arrivals_, foreign_);
+  if (is_in_order_) latest_.reserve_keys(keys_.id_end());
+  else buffer_.reserve_keys(keys_.id_end());
+}
+
+void JoinOperator::take_rows(std::uint32_t, std::uint32_t end, OperatorContext& context) {
+  time_ = std::max(time_, context.time.ns);
+  for (; next_arrival_ < arrivals_.size() && arrivals_[next_arrival_].index < end; ++next_arrival_) {
+    if (is_in_order_) take_in_order(arrivals_[next_arrival_]);
+    else take_arrival(next_arrival_, context);
   }
+}
+
+inline void JoinOperator::take_arrival(std::size_t i, OperatorContext& context) {
+  if (i + keys_ahead < arrivals_.size()) buffer_.prefetch(arrivals_[i + keys_ahead].key);
+  if (!foreign_.empty()) expire_by_foreign_row(foreign_[i]);
+  take(arrivals_[i], *batch_, context);
+}
+
+void JoinOperator::end_batch(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   if (is_in_order_) {
-    for (const JoinArrival& arrival : all) take_in_order(arrival);
     emit(rows, context, out);
-    if (!all.empty()) keep_in_order(all);
-    if (!foreign.empty()) expire_by_foreign_row(foreign.back());
-    budget_warning_.measure(*this, stored_rows(), rows, context);
-    return;
+    if (!arrivals_.empty()) keep_in_order(arrivals_);
+    if (!foreign_.empty()) expire_by_foreign_row(foreign_.back());
+  } else {
+    if (!foreign_.empty()) expire_by_foreign_row(foreign_.back());
+    emit(rows, context, out);
+    keep_rows(arrivals_);
   }
-  for_each_position(
-      plan_->options.at_expiry ? steps : catalog::TimeSteps(), all.size(), [&](std::uint32_t i) { return rows.position(all[i].index); },
-      [&](const catalog::TimeStep& step) { fire_due(step, context.end_of_input); },
-      [&](std::uint32_t i) {
-        if (i + keys_ahead < all.size()) buffer_.prefetch(all[i + keys_ahead].key);
-        if (!foreign.empty()) expire_by_foreign_row(foreign[i]);
-        take(all[i], rows, context);
-      });
-  if (!foreign.empty()) expire_by_foreign_row(foreign.back());
-  emit(rows, context, out);
-  keep_rows(all);
   budget_warning_.measure(*this, stored_rows(), rows, context);
+}
+
+void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context,
+                           catalog::Emitter& out) {
+  begin_batch(rows, context);
+  if (is_in_order_) {
+    for (const JoinArrival& arrival : arrivals_) take_in_order(arrival);
+  } else {
+    for_each_position(
+        steps.first(plan_->follows_time() ? steps.size() : 0), arrivals_.size(),
+        [&](std::uint32_t i) { return rows.position(arrivals_[i].index); },
+        [&](const catalog::TimeStep& step) { fire_due(step, context.end_of_input); },
+        [&](std::uint32_t i) { take_arrival(i, context); });
+  }
+  end_batch(rows, context, out);
 }
 
 void JoinOperator::take(JoinArrival& arrival, const Rows& rows, OperatorContext& context) {
   const JoinOptions& options = plan_->options;
-  if (!arrival.is_outlier) expire(options.at_expiry ? expiry_time(arrival.time) : arrival.time);
+  if (!arrival.is_outlier) expire(plan_->follows_time() ? expiry_time(arrival.time) : arrival.time);
   const std::uint64_t position = rows.keys->first_position + rows.position(arrival.index);
   const std::uint32_t entry = buffer_.add(arrival.key, arrival.source, arrival.time, arrival.row, position);
   arrival.entry = entry;
   if (buffer_.list(arrival.key, arrival.source).size > options.rows_safe() &&
       has_too_many(arrival, rows.position(arrival.index), context))
     forget_oldest(arrival, rows, context);
-  if (drops_dominated(options)) drop_dominated(entry);
+  // A delayed row may be too old for this partner, and then needs an earlier one.
+  const bool fits_all_later_rows = !plan_->has_delayed_input || arrival.time <= later_by(time_, options.window);
+  if (drops_dominated(options) && fits_all_later_rows) drop_dominated(entry);
   match(arrival, entry);
   if (is_monitored_ && expired_keys_.any_since(arrival.time) && misses_partner(arrival))
     context.evaluation.late_observer->missed_deadline(context.evaluation.stream, rows, arrival.index);
@@ -139,7 +159,7 @@ void JoinOperator::keep_rows(std::span<const JoinArrival> arrivals) {
 
 // ---- What leaves ----
 
-/// With `unmatched: at_expiry`, what an arriving row says of the windows of others. As in every join partners are forgotten by the times of the
+/// With JoinPlan::follows_time(), what an arriving row says of the windows of others. As in every join partners are forgotten by the times of the
 /// rows that arrive, not by stream time: one that comes late still finds those of its own time. Rows that wait to come out by themselves stay
 /// until they do.
 std::int64_t JoinOperator::expiry_time(std::int64_t arrival) {
@@ -275,7 +295,10 @@ void JoinOperator::match_all(const JoinArrival& arrival, std::size_t source) {
 bool JoinOperator::fits(const JoinArrival& arrival, std::uint32_t partner) const {
   const JoinOptions& options = plan_->options;
   const std::int64_t other = buffer_.entry(partner).time;
-  if (options.at_expiry && (other < earlier_by(arrival.time, options.window) || other > later_by(arrival.time, options.window))) return false;
+  if (plan_->has_delayed_input && buffer_.entry(partner).row == none) return false;
+  if (plan_->follows_time() &&
+      (other < earlier_by(arrival.time, options.window) || other > later_by(arrival.time, options.window)))
+    return false;
   if (!options.bounds) return true;
   const std::int64_t first = arrival.source == 0 ? arrival.time : other;
   const std::int64_t second = arrival.source == 0 ? other : arrival.time;
@@ -358,13 +381,14 @@ std::optional<catalog::Deadline> JoinOperator::next_deadline() {
                            .first_text = unmatched_.first_text()};
 }
 
-void JoinOperator::fire(const catalog::Firing& firing, OperatorContext& context, catalog::Emitter& out) {
-  begin_monitoring(context);
-  // Rows between the deadline and the watermark may still be held for reordering.
-  time_ = std::max(time_, plan_->event_time ? std::min(context.time, firing.deadline).ns : context.time.ns);
+EventTime JoinOperator::deadline_lower_bound() {
+  const std::uint32_t first = unmatched_.first();
+  return first == none ? EventTime::max() : EventTime{later_by(buffer_.entry(first).time, plan_->options.window)};
+}
+
+void JoinOperator::take_deadline(const catalog::Firing& firing, OperatorContext& context) {
+  time_ = std::max(time_, context.time.ns);
   come_out_alone(unmatched_.first(), {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
-  emit({}, context, out);
-  keep_rows({});
 }
 
 EventTime JoinOperator::output_time_lower_bound() {
@@ -405,7 +429,8 @@ data::KeysPtr JoinOperator::keys_of_results(const Rows& rows, OperatorContext& c
   keys->time.resize(count);
   keys->root.resize(count);
   const bool numbered = rows.keys && !rows.keys->list.empty();
-  bool lists = numbered || (context.notes != nullptr && !expired_positions_.empty());
+  // Other calls can have results at the position of a deadline.
+  bool lists = numbered || !expired_positions_.empty();
   bool deadlines = rows.keys && !rows.keys->deadline.empty();
   bool flags = rows.keys && !rows.keys->flags.empty();
   for (std::size_t i = 0; i < count; ++i) {

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "catalog/budget_account.h"
+#include "catalog/timed_operator.h"
 #include "ops/joins/join_buffer.h"
 #include "ops/joins/join_input.h"
 #include "ops/joins/join_results.h"
@@ -20,16 +21,19 @@ namespace varpulis::ops {
 ///
 /// Where only the latest partner counts and rows come in order of time, a table of the latest rows is all that is needed (join_in_order.cpp); from a row out
 /// of order on, and until its window has passed, the lists are. Likewise all pairs of two sources are found in a PairLog (join_logged.cpp).
-class JoinOperator final : public catalog::BudgetedOperator {
+class JoinOperator final : public catalog::TimedOperator {
  public:
   JoinOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
-  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void begin_batch(const data::Rows& rows, catalog::OperatorContext& context) override;
+  void take_rows(std::uint32_t begin, std::uint32_t end, catalog::OperatorContext& context) override;
+  void take_deadline(const catalog::Firing& firing, catalog::OperatorContext& context) override;
+  void end_batch(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  [[nodiscard]] EventTime deadline_lower_bound() override;
   void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] bool accepts_unmerged_inputs(std::span<const catalog::RowsOfType> by_type) override;
   void process_by_type(std::span<const catalog::RowsOfType> by_type, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override;
-  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
@@ -118,6 +122,7 @@ class JoinOperator final : public catalog::BudgetedOperator {
   [[nodiscard]] std::uint32_t last_fitting(const JoinArrival& arrival, std::uint32_t partner) const;
   void add_result(const Cause& cause);
   void come_out_alone(std::uint32_t entry, const Cause& cause);
+  void take_arrival(std::size_t i, catalog::OperatorContext& context);
   void fire_due(const catalog::TimeStep& step, bool end_of_input);
 
   void emit(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out);
@@ -147,6 +152,11 @@ class JoinOperator final : public catalog::BudgetedOperator {
   JoinInput input_;
   JoinResults results_;
   std::vector<std::uint32_t> idle_keys_;     // that had no live rows at some time since the last clearing
+  // Of the current batch.
+  const data::Rows* batch_ = nullptr;
+  std::span<JoinArrival> arrivals_;
+  std::vector<std::int64_t> foreign_;  // as foreign_times()
+  std::size_t next_arrival_ = 0;
   // Of the results that wait to be passed on.
   std::vector<Cause> cause_of_result_;
   std::vector<std::int64_t> time_of_result_;

@@ -42,14 +42,19 @@ struct JoinPlan {
   catalog::FieldUse of_output;  // what is read of the results
   bool event_time = false;      // under `.watermark`
   bool fast_paths = true;
+  bool has_delayed_input = false;      // catalog::ChainPlace
   std::uint64_t allowed_lateness = 0;  // ns
 
   [[nodiscard]] bool is_asof() const { return kind == catalog::JoinKind::asof; }
   /// Of each key and source only the latest row counts, as long as rows come in order of time.
-  [[nodiscard]] bool joins_latest() const { return fast_paths && !options.all_pairs && !options.at_expiry && !options.bounds; }
+  [[nodiscard]] bool joins_latest() const {
+    return fast_paths && !options.all_pairs && !follows_time() && !options.bounds;
+  }
+  /// Rows expire no earlier than the time of the operator allows.
+  [[nodiscard]] bool follows_time() const { return options.at_expiry || has_delayed_input; }
   /// All pairs of two sources with a key of one field, which a PairLog can find as long as rows come in order of time.
   [[nodiscard]] bool logs_pairs() const {
-    return fast_paths && options.all_pairs && !options.at_expiry && !options.bounds && width() == 2 &&
+    return fast_paths && options.all_pairs && !follows_time() && !options.bounds && width() == 2 &&
            sources.front().key.size() == 1;
   }
   /// No two sources read the same rows.

@@ -4,7 +4,6 @@
 
 #include "ops/patterns/pattern_state_v1.h"
 #include "ops/patterns/recorded_chain_matches.h"
-#include "ops/rows/time_merge.h"
 
 namespace varpulis::ops {
 
@@ -23,26 +22,14 @@ void ChainOperator::begin(std::span<const Rows* const> parts, OperatorContext& c
   chain_.begin_epoch(input_.events());
 }
 
-void ChainOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
-  time_ = std::max(time_, context.time.ns);
-  begin(std::array{&rows}, context);
-  for (const std::uint32_t event : input_.events().order) {
-    chain_.take(event, time_);
-    evict(event);
-  }
-  report_missed_deadlines(rows, nullptr, context);
-  end_epoch(context, out);
-}
-
-void ChainOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
-  now_.resize(rows.size());
-  for_each_position(
-      steps, rows.size(), [&](std::uint32_t event) { return rows.position(event); }, [this](const catalog::TimeStep& step) { time_ = std::max(time_, step.time.ns); },
-      [this](std::uint32_t event) { now_[event] = time_; });
+void ChainOperator::process_at(const Rows& rows, std::span<std::int64_t> now, EventTime last, OperatorContext& context,
+                               catalog::Emitter& out) {
+  raise_to(time_, now);
+  time_ = std::max(time_, last.ns);
   if (!rows.empty()) {
     begin(std::array{&rows}, context);
-    take_all(now_.data());
-    report_missed_deadlines(rows, now_.data(), context);
+    take_all(now.data());
+    report_missed_deadlines(rows, now.data(), context);
   }
   chain_.expire_before(time_);
   if (context.end_of_input && time_ < INT64_MAX) chain_.expire_before(time_ + 1);
@@ -76,9 +63,10 @@ void ChainOperator::take_all(const std::int64_t* now) {
     return;
   }
   const pattern::ChainEvents& events = input_.events();
-  std::uint64_t position = UINT64_MAX;
+  std::pair<std::uint64_t, std::int64_t> step{UINT64_MAX, 0};
   for (const std::uint32_t event : events.order) {
-    if (std::exchange(position, events.positions[event]) != events.positions[event]) chain_.expire_before(now[event]);
+    const std::pair own{events.positions[event], now[event]};
+    if (std::exchange(step, own) != own) chain_.expire_before(now[event]);
     chain_.take(event, now[event]);
     evict(event);
   }

@@ -9,14 +9,14 @@ class ChainOperator final : public EpochMatchOperator {
  public:
   ChainOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
-  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
-  void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] bool accepts_unmerged_inputs(std::span<const catalog::RowsOfType> by_type) override;
   void process_by_type(std::span<const catalog::RowsOfType> by_type, catalog::OperatorContext& context, catalog::Emitter& out) override;
   /// What release 0.1 saved.
   [[nodiscard]] Result<void> load_v1(state::SnapshotReader& from);
 
  private:
+  void process_at(const data::Rows& rows, std::span<std::int64_t> now, EventTime last,
+                  catalog::OperatorContext& context, catalog::Emitter& out) override;
   void begin(std::span<const data::Rows* const> parts, catalog::OperatorContext& context);
   /// Takes the events of the epoch; `now`: stream time at each.
   void take_all(const std::int64_t* now);
@@ -29,7 +29,6 @@ class ChainOperator final : public EpochMatchOperator {
   ChainInput input_;
   pattern::Chain chain_;
   // Of the epoch.
-  data::Buffer<std::int64_t> now_;           // stream time at each event
   data::Buffer<std::int64_t> match_times_;
 };
 

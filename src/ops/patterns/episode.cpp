@@ -2,13 +2,14 @@
 // rows are kept as there are open episodes.
 #include <limits>
 
+#include "catalog/timed_operator.h"
 #include "data/deadline_queue.h"
+#include "data/duration_text.h"
+#include "data/held_times.h"
 #include "data/kept_rows.h"
 #include "data/key_table.h"
-#include "data/duration_text.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/saturated_time.h"
-#include "ops/rows/time_merge.h"
 
 namespace varpulis::ops {
 namespace {
@@ -20,27 +21,24 @@ using data::Value;
 
 constexpr std::uint32_t none = KeptRows::none;
 
-class EpisodeOperator final : public Operator {
+class EpisodeOperator final : public TimedOperator {
  public:
   EpisodeOperator(std::uint64_t gap, bool in_order, RootNumbers roots, std::shared_ptr<const std::string> type)
       : gap_(gap), roots_(roots), type_(std::move(type)), rows_([](std::string_view) { return true; }, in_order), in_order_(in_order) {}
 
-  void process(const Rows& rows, OperatorContext& context, Emitter& out) override {
-    time_ = std::max(time_, context.time.ns);
-    advance({}, rows, context, out);
-  }
-
-  void advance(TimeSteps steps, const Rows& rows, OperatorContext& context, Emitter& out) override {
+  void begin_batch(const Rows& rows, OperatorContext&) override {
+    batch_ = &rows;
     if (!rows.empty()) begin(rows);
-    const auto reach = [&](const TimeStep& step) {
-      time_ = std::max(time_, step.time.ns);
-      for (auto due = next_deadline(); due && due->reached({time_}, context.end_of_input); due = next_deadline()) {
-        close({.position = step.position, .inferred = step.inferred});
-      }
-    };
-    for_each_position(steps, rows.size(), [&](std::uint32_t i) { return rows.position(i); }, reach, [&](std::uint32_t i) { take(rows, i); });
-    end(context, out);
   }
+  void take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext&) override {
+    for (std::uint32_t i = begin; i < end; ++i) take(*batch_, i);
+  }
+  void take_deadline(const Firing& firing, OperatorContext&) override {
+    const std::uint32_t slot = deadlines_.front().slot;
+    deadlines_.pop();
+    come_out(slot, {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
+  }
+  void end_batch(const Rows&, OperatorContext& context, Emitter& out) override { end(context, out); }
 
   std::optional<Deadline> next_deadline() override {
     while (!deadlines_.empty()) {
@@ -59,18 +57,10 @@ class EpisodeOperator final : public Operator {
     return std::nullopt;
   }
 
-  void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
-    time_ = std::max(time_, context.time.ns);
-    if (next_deadline()) close({.position = firing.position, .inferred = firing.inferred});
-    end(context, out);
-  }
-
   EventTime output_time_lower_bound() override {
-    std::int64_t smallest = EventTime::max().ns;
-    for (const Episode& episode : episodes_) {
-      if (episode.live) smallest = std::min(smallest, episode.last);
-    }
-    return {smallest};
+    return {held_.smallest(static_cast<std::uint32_t>(episodes_.size()), [this](std::uint32_t id) {
+      return episodes_[id].live ? episodes_[id].last : EventTime::max().ns;
+    })};
   }
 
   void finish(OperatorContext& context, Emitter& out) override {
@@ -93,7 +83,7 @@ class EpisodeOperator final : public Operator {
   void save(state::SnapshotWriter& to) const override {
     to.section("episodes");
     roots_.save(to);
-    to.put(time_);
+    to.put(EventTime::min());  // earlier releases store their stream time here
     to.put(serial_);
     std::vector<std::uint32_t> open;
     for (std::uint32_t id = 0; id < episodes_.size(); ++id) {
@@ -122,7 +112,8 @@ class EpisodeOperator final : public Operator {
   Result<void> load(state::SnapshotReader& from) override {
     VARPULIS_CHECK(from.section("episodes"));
     VARPULIS_CHECK(roots_.load(from));
-    VARPULIS_CHECK(from.get(time_));
+    EventTime unused;
+    VARPULIS_CHECK(from.get(unused));
     VARPULIS_CHECK(from.get(serial_));
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
@@ -213,14 +204,8 @@ class EpisodeOperator final : public Operator {
 
   void push_deadline(std::uint32_t id) {
     const Episode& episode = episodes_[id];
+    held_.hold(id, episode.last);
     deadlines_.push({.time = later_by(episode.last, gap_), .serial = episode.serial, .first = episode.position, .slot = id});
-  }
-
-  void close(Cause cause) {
-    const data::DeadlineQueue::Entry front = deadlines_.front();
-    deadlines_.pop();
-    cause.deadline = front.time;
-    come_out(front.slot, cause);
   }
 
   void come_out(std::uint32_t id, const Cause& cause) {
@@ -328,7 +313,8 @@ class EpisodeOperator final : public Operator {
   data::KeyTable keys_{1};
   std::vector<Episode> episodes_;  // by key
   data::DeadlineQueue deadlines_;
-  std::int64_t time_ = EventTime::min().ns;
+  data::HeldTimes held_;
+  const Rows* batch_ = nullptr;
   std::uint64_t serial_ = 0;
   std::vector<std::uint32_t> touched_;  // ids of episodes that took a match of this epoch
   std::vector<Episode> results_;
@@ -357,8 +343,9 @@ class EpisodeSpec final : public OperatorSpec {
     return std::make_shared<EpisodeSpec>(gap_, of_output.everything, roots_, type_);
   }
   [[nodiscard]] std::vector<std::string> fields_added() const override { return {"count", "first_time", "last_time"}; }
-  [[nodiscard]] bool needs_time() const override { return true; }
-  [[nodiscard]] bool holds_rows() const override { return true; }
+  [[nodiscard]] OperatorFlags flags() const override {
+    return {.needs_time = true, .holds_rows = true, .longest_wait = gap_};
+  }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return {later_by(time.ns, gap_)}; }
   [[nodiscard]] std::string state_bound() const override {

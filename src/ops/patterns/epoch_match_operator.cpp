@@ -33,7 +33,7 @@ void EpochMatchOperator::report_overdue(const Rows& rows, const std::uint64_t* i
   const auto& within = plan_->description->within;
   if (context.epoch.in_order || !within || observer == nullptr || !observer->watches_deadlines()) return;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (items[i] == 1 && later_by(rows.time(i).ns, *within) < (now == nullptr ? time_ : now[i]))
+    if (items[i] == 1 && later_by(rows.time(i).ns, *within) < now[i])
       observer->missed_deadline(context.evaluation.stream, rows, i);
   }
 }
@@ -42,12 +42,6 @@ std::optional<catalog::Deadline> EpochMatchOperator::next_deadline() {
   const data::DeadlineQueue::Entry* const next = matching_.next_expiry();
   if (next == nullptr) return std::nullopt;
   return catalog::Deadline{.time = {next->time}, .inclusive = false, .first = next->first, .first_text = {}};
-}
-
-void EpochMatchOperator::fire(const catalog::Firing&, OperatorContext& context, catalog::Emitter& out) {
-  time_ = std::max(time_, context.time.ns);
-  if (matching_.next_expiry() != nullptr) matching_.expire();
-  end({}, context, out);
 }
 
 void EpochMatchOperator::finish(OperatorContext& context, catalog::Emitter& out) {

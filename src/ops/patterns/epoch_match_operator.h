@@ -4,15 +4,15 @@
 #include "ops/patterns/match_events.h"
 #include "ops/patterns/match_results.h"
 #include "ops/patterns/stored_events.h"
+#include "ops/rows/row_time_operator.h"
 #include "pattern/epoch_matching.h"
 
 namespace varpulis::ops {
 
 /// What operators share that match a pattern an epoch at a time, with the results of a MatchOperator: everything but how events come in.
-class EpochMatchOperator : public catalog::Operator {
+class EpochMatchOperator : public RowTimeOperator {
  public:
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override;
-  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
   [[nodiscard]] catalog::StateUsage usage() const override;
@@ -31,7 +31,7 @@ class EpochMatchOperator : public catalog::Operator {
   /// Gives the oldest runs up until the rest may stay.
   void evict(std::uint32_t event);
   /// Reports the events that open a run whose deadline has passed already. `items` is by row, as is the stream time
-  /// `now`; null: it is the current one for all.
+  /// `now`.
   void report_overdue(const data::Rows& rows, const std::uint64_t* items, const std::int64_t* now,
                       const catalog::OperatorContext& context) const;
   /// Passes the matches on and lets go of the epoch, whose events have the positions of `rows`.

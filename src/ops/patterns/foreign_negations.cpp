@@ -27,9 +27,9 @@ class DiscardedEffects final : public catalog::Effects {
 void MatchOperator::advance_with_foreign_rows(catalog::TimeSteps steps, const data::Rows& rows,
                                               catalog::OperatorContext& context, catalog::Emitter& out) {
   const auto advance = [&](catalog::TimeSteps own_steps, const data::Rows& own) {
-    begin(own, context);
-    take_rows(own_steps, own, context);
-    end(own, context, out);
+    begin_batch(own, context);
+    take_steps(own_steps, own, context);
+    end_batch(own, context, out);
   };
   split_at_foreign_rows(steps, rows, context, advance,
                         [&](const data::Rows& row) { take_foreign_row(row, context, out); });
@@ -45,7 +45,7 @@ void MatchOperator::take_foreign_row(const data::Rows& row, catalog::OperatorCon
   events_.begin(row, quiet);
   events_.set_context(context);  // only this shard compares the row with its partial matches
   for (pattern::Matcher& matcher : matchers_) matcher.take_negations(0, events_);
-  end(row, context, out);
+  end_batch(row, context, out);
 }
 
 }  // namespace varpulis::ops

@@ -3,8 +3,6 @@
 
 namespace varpulis::ops {
 
-void MatchOperator::begin_keyed(const data::Rows& rows, catalog::OperatorContext& context) { begin(rows, context); }
-
 void MatchOperator::reach_floor(const catalog::TimeStep& step, catalog::OperatorContext& context) {
   time_ = std::max(time_, step.time.ns);
   inferred_ = step.inferred;
@@ -47,8 +45,7 @@ void MatchOperator::reach_key(const KeyStep& step, catalog::OperatorContext& /*c
              {.position = step.firing.position, .deadline = step.firing.deadline.ns});
 }
 
-void MatchOperator::end_keyed(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) {
-  end(rows, context, out);
+void MatchOperator::drop_fired_deadlines() {
   for (pattern::Matcher& matcher : matchers_) matcher.compact_expiries();
 }
 

@@ -68,7 +68,14 @@ class MatchSpec final : public OperatorSpec {
   [[nodiscard]] std::unique_ptr<OperatorGroup> make_group(std::span<const OperatorSpecPtr> members) const override {
     return std::make_unique<SequenceFamily>(members, *sequence_fields(*plan()));
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override {
+    // Rows that come out by the passing of time belong before later deadlines of what reads them.
+    const bool waits = waits_for_end() || has_absence(*pattern_) || (pattern_->within && pattern_->on_timeout);
+    return {.passes_event = false,
+            .needs_time = pattern_->within.has_value(),
+            .holds_rows = !pattern_->forecast && waits,
+            .needs_order = true};
+  }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] PatternPtr pattern() const override { return pattern_; }
   [[nodiscard]] FieldUse fields_read(FieldUse of_output) const override {
@@ -91,7 +98,6 @@ class MatchSpec final : public OperatorSpec {
                                                 .is_explained = settings_.is_explained},
                                        roots_, type_);
   }
-  [[nodiscard]] bool needs_order() const override { return true; }
   [[nodiscard]] const PartitionKey* partition_key() const override { return key_ ? &*key_ : nullptr; }
   [[nodiscard]] StateScope state_scope() const override { return pattern_state_scope(*pattern_); }
   [[nodiscard]] data::Rows rows_for_other_shards(const data::Rows& rows) const override {
@@ -115,11 +121,6 @@ class MatchSpec final : public OperatorSpec {
     const auto is_key = [&](const PatternStep& step) { return step.min > 0 && !step.alias.empty() && field == fmt::format("{}_{}", step.alias, key); };
     return std::ranges::count_if(pattern_->steps, is_of_a_step) == 1 && std::ranges::any_of(pattern_->steps, is_key) ? std::optional(carried) : std::nullopt;
   }
-  [[nodiscard]] bool needs_time() const override { return pattern_->within.has_value(); }
-  /// Rows that come out by the passing of time belong before later deadlines of what reads them.
-  [[nodiscard]] bool holds_rows() const override { return !pattern_->forecast && (waits_for_end() || has_absence() || (pattern_->within && pattern_->on_timeout)); }
-  /// What ends a run that waited is later than its last event.
-  [[nodiscard]] bool passes_older_rows() const override { return !pattern_->forecast && waits_for_end(); }
   /// Runs that expire without a result count too: a candidate that comes later than it happened, or another run, must not find them.
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
     return pattern_->within ? EventTime{later_by(time.ns, *pattern_->within)} : EventTime::max();
@@ -199,11 +200,6 @@ class MatchSpec final : public OperatorSpec {
       return pattern_->mode == EmissionMode::unset && std::ranges::any_of(part.steps, compares);
     };
     return std::ranges::any_of(pattern_->alternatives, waits);
-  }
-  [[nodiscard]] bool has_absence() const {
-    return std::ranges::any_of(pattern_->alternatives, [](const PatternPart& part) {
-      return !part.absent.empty() || std::ranges::any_of(part.gaps, [&](const PatternPart::Gap& gap) { return is_absence(part, gap); });
-    });
   }
 
   PatternPtr pattern_;

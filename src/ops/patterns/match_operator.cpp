@@ -33,25 +33,33 @@ MatchOperator::MatchOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers 
     catalog::for_each_silence(*plan_->description, alternative, [&](std::uint32_t step) { silences_.emplace_back(*plan_, alternative, step); });
   }
   if (plan_->description->on_timeout) timeouts_ = plan_->description->on_timeout->make();
+  emits_at_deadlines_ = timeouts_ != nullptr || catalog::has_absence(*plan_->description);
 }
 
-void MatchOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
+void MatchOperator::take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) {
   time_ = std::max(time_, context.time.ns);
-  begin(rows, context);
-  for (std::uint32_t event = 0; event < rows.size(); ++event) take_row(event);
-  end(rows, context, out);
+  for (std::uint32_t event = begin; event < end; ++event) {
+    if (takes_rows_itself_) expire_before(event);
+    take_row(event);
+  }
+}
+
+void MatchOperator::expire_before(std::uint32_t event) {
+  if (events_.times[event] <= time_ || events_.is_outlier(event)) return;
+  time_ = events_.times[event];
+  expire_due(false, {.index = event});
 }
 
 void MatchOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context,
                             catalog::Emitter& out) {
   if (context.notes != nullptr && !context.notes->foreign_rows.empty())
     return advance_with_foreign_rows(steps, rows, context, out);
-  begin(rows, context);
-  take_rows(steps, rows, context);
-  end(rows, context, out);
+  begin_batch(rows, context);
+  take_steps(steps, rows, context);
+  end_batch(rows, context, out);
 }
 
-void MatchOperator::begin(const Rows& rows, OperatorContext& context) {
+void MatchOperator::begin_batch(const Rows& rows, OperatorContext& context) {
   list_ = 0;
   events_.matches_max = context.evaluation.matches_max;
   state_max_ = context.evaluation.state_max;
@@ -144,7 +152,7 @@ bool MatchOperator::take_triples(catalog::TimeSteps steps, const Rows& rows) {
   return true;
 }
 
-void MatchOperator::take_rows(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context) {
+void MatchOperator::take_steps(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context) {
   if (!context.end_of_input && take_triples(steps, rows)) return;
   if (!context.end_of_input && is_quiet(steps, rows)) return take_quiet_rows(steps, rows, context);
   const auto reach = [this](const catalog::TimeStep& step) {
@@ -162,6 +170,7 @@ void MatchOperator::take_rows(catalog::TimeSteps steps, const Rows& rows, Operat
     return may_be;
   };
   const auto take = [&](std::uint32_t event) {
+    if (takes_rows_itself_) expire_before(event);
     take_row(event);
     is_late = is_late || events_.times[event] < time_;
   };
@@ -250,7 +259,8 @@ std::optional<MatchOperator::Due> MatchOperator::next_due() {
 
 void MatchOperator::expire(const Due& due, const MatchCause& cause) {
   MatchCause own = cause;
-  own.deadline = own.due = due.expiry.deadline;
+  own.due = due.expiry.deadline;
+  if (own.deadline == EventTime::max().ns) own.deadline = own.due;
   own.first = static_cast<std::int64_t>(due.expiry.position);
   own.list = ++list_;
   results_.set_cause(matchings_[due.matching]->elements(), own);
@@ -260,6 +270,7 @@ void MatchOperator::expire(const Due& due, const MatchCause& cause) {
 
 std::optional<catalog::Deadline> MatchOperator::next_deadline() {
   const std::optional<Due> due = next_due();
+  quiet_until_ = due ? due->expiry.deadline : EventTime::max().ns;
   if (!due) return std::nullopt;
   return catalog::Deadline{.time = {due->expiry.deadline},
                            .inclusive = false,
@@ -267,24 +278,24 @@ std::optional<catalog::Deadline> MatchOperator::next_deadline() {
                            .first_text = {}};
 }
 
-void MatchOperator::fire(const catalog::Firing& firing, OperatorContext& context, catalog::Emitter& out) {
-  const Rows no_rows;
-  begin(no_rows, context);
+void MatchOperator::take_deadline(const catalog::Firing& firing, OperatorContext& context) {
   time_ = std::max(time_, context.time.ns);
   if (const std::optional<Due> due = next_due())
-    expire(*due, {.position = firing.position, .inferred = firing.inferred});
-  end(no_rows, context, out);
+    expire(*due, {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
 }
 
 EventTime MatchOperator::output_time_lower_bound() {
+  if (!plan_->description->within) return EventTime::max();  // matches that wait without limit would stop time
   std::int64_t smallest = EventTime::max().ns;
   for (pattern::Matching* matching : matchings_) smallest = std::min(smallest, matching->output_time_lower_bound());
+  if (const std::optional<Due> due = emits_at_deadlines_ ? next_due() : std::nullopt)
+    smallest = std::min(smallest, due->expiry.deadline);
   return {smallest};
 }
 
 void MatchOperator::finish(OperatorContext& context, catalog::Emitter& out) {
   const Rows no_rows;
-  begin(no_rows, context);
+  begin_batch(no_rows, context);
   struct Open {
     std::uint32_t matcher, run;
   };
@@ -315,10 +326,10 @@ void MatchOperator::finish(OperatorContext& context, catalog::Emitter& out) {
   }
   if (left_open > 0) context.effects.count(catalog::Counter::left_open, left_open);
   for (pattern::Enumerator& enumerator : enumerators_) enumerator.finish(events_);
-  end(no_rows, context, out);
+  end_batch(no_rows, context, out);
 }
 
-void MatchOperator::end(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
+void MatchOperator::end_batch(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   if (!results_.empty()) {
     data::Bitmap timeouts = timeouts_ ? results_.timeouts() : data::Bitmap();
     Rows matches = finished(results_.take(rows, roots_, type_, context), rows);

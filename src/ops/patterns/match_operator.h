@@ -12,24 +12,26 @@
 namespace varpulis::ops {
 
 /// Matches a pattern: every alternative by a matcher of its own, over the same events.
-class MatchOperator : public catalog::Operator, public KeyTimed {
+class MatchOperator : public KeyTimed {
  public:
   MatchOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
-  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void begin_batch(const data::Rows& rows, catalog::OperatorContext& context) override;
+  void take_rows(std::uint32_t begin, std::uint32_t end, catalog::OperatorContext& context) override;
+  void take_deadline(const catalog::Firing& firing, catalog::OperatorContext& context) override;
+  void end_batch(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
   void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context,
                catalog::Emitter& out) override;
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override;
-  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  [[nodiscard]] EventTime deadline_lower_bound() override { return {quiet_until_}; }
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
   // keyed_matching.cpp
-  void begin_keyed(const data::Rows& rows, catalog::OperatorContext& context) override;
   void reach_floor(const catalog::TimeStep& step, catalog::OperatorContext& context) override;
   void take_keyed(std::uint32_t row, EventTime key_time, catalog::OperatorContext& context) override;
   void reach_key(const KeyStep& step, catalog::OperatorContext& context) override;
-  void end_keyed(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void drop_fired_deadlines() override;
   void take_foreign_row(const data::Rows& row, catalog::OperatorContext& context, catalog::Emitter& out) override;
 
   [[nodiscard]] catalog::StateUsage usage() const override;
@@ -63,9 +65,9 @@ class MatchOperator : public catalog::Operator, public KeyTimed {
     pattern::Matching::Expiry expiry;
   };
   [[nodiscard]] std::optional<Due> next_due();
+  /// Without a `deadline` key in `cause`, the results get the time of the expiry.
   void expire(const Due& due, const MatchCause& cause);
-  void begin(const data::Rows& rows, catalog::OperatorContext& context);
-  void take_rows(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context);
+  void take_steps(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context);
   [[nodiscard]] bool is_quiet(catalog::TimeSteps steps, const data::Rows& rows) const;
   void take_quiet_rows(catalog::TimeSteps steps, const data::Rows& rows, const catalog::OperatorContext& context);
   [[nodiscard]] bool take_triples(catalog::TimeSteps steps, const data::Rows& rows);
@@ -83,8 +85,8 @@ class MatchOperator : public catalog::Operator, public KeyTimed {
   [[nodiscard]] std::optional<Due> reached_due(bool end_of_input);
   /// All runs whose deadlines stream time has reached.
   void expire_due(bool end_of_input, const MatchCause& cause);
-  /// Passes the matches on and lets go of the epoch.
-  void end(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out);
+  /// A row that is ahead of the frontier must not see the runs that its own timestamp has ended.
+  void expire_before(std::uint32_t event);
   void report(const data::Rows& rows, catalog::OperatorContext& context);
 
   std::shared_ptr<const MatchPlan> plan_;
@@ -102,6 +104,7 @@ class MatchOperator : public catalog::Operator, public KeyTimed {
   std::int64_t time_ = EventTime::min().ns;  // stream time
   std::int64_t quiet_until_ = EventTime::max().ns;  // nothing expires before this
   bool takes_rows_itself_ = false;
+  bool emits_at_deadlines_ = false;          // it has absences or timeouts
   bool inferred_ = false;                    // it has gone on while its input was idle
   std::uint64_t state_max_ = UINT64_MAX;
   std::uint64_t evicted_ = 0;        // in this epoch, the first after which event

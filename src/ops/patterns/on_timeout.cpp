@@ -38,7 +38,7 @@ class TimeoutsSpec final : public OperatorSpec {
   void collect_fields(FieldUse& use) const override {
     projection_ ? projection_->collect_fields(use) : static_cast<void>(use.everything = true);
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false}; }
 
  private:
   std::shared_ptr<const Projection> projection_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "ops/rows/time_merge.h"
 
 namespace varpulis::ops {
 
@@ -18,30 +17,15 @@ void OneRunOperator::begin(const Rows& rows, OperatorContext& context) {
   matcher_.begin_epoch(events(), rows.size());
 }
 
-void OneRunOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
-  time_ = std::max(time_, context.time.ns);
+void OneRunOperator::process_at(const Rows& rows, std::span<std::int64_t> now, EventTime last, OperatorContext& context,
+                                catalog::Emitter& out) {
+  raise_to(time_, now);
+  time_ = std::max(time_, last.ns);
   begin(rows, context);
-  report_overdue(rows, events().items, nullptr, context);
-  for (std::uint32_t event = 0; event < rows.size(); ++event) {
-    matcher_.take(event, time_);
-    evict(event);
-  }
-  end(rows, context, out);
-}
-
-void OneRunOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
-  begin(rows, context);
-  bool in_order = !is_limited();  // stream time is that of each row
-  now_.resize(rows.size());
-  for_each_position(
-      steps, rows.size(), [&](std::uint32_t event) { return rows.position(event); }, [this](const catalog::TimeStep& step) { time_ = std::max(time_, step.time.ns); },
-      [&](std::uint32_t event) {
-        now_[event] = time_;
-        in_order = in_order && rows.time(event).ns == time_;
-      });
-  report_overdue(rows, events().items, now_.data(), context);
-  if (in_order) matcher_.take_in_order();
-  else take_each();
+  report_overdue(rows, events().items, now.data(), context);
+  const bool is_at_own_time = !is_limited() && std::equal(now.begin(), now.end(), events().times);
+  if (is_at_own_time) matcher_.take_in_order();
+  else take_each(now);
   matcher_.expire_before(time_);
   if (context.end_of_input && time_ < INT64_MAX) matcher_.expire_before(time_ + 1);
   end(rows, context, out);
@@ -57,9 +41,7 @@ void OneRunOperator::process_by_type(std::span<const catalog::RowsOfType> by_typ
   const Rows& rows = *by_type.front().rows;
   begin(rows, context);
   if (is_limited()) {
-    now_.clear();
-    now_.append(events().times, rows.size());
-    take_each();
+    take_each({events().times, rows.size()});
   } else {
     matcher_.take_in_order();
   }
@@ -67,11 +49,11 @@ void OneRunOperator::process_by_type(std::span<const catalog::RowsOfType> by_typ
   end(rows, context, out);
 }
 
-void OneRunOperator::take_each() {
-  std::uint64_t position = UINT64_MAX;
-  for (std::uint32_t event = 0; event < now_.size(); ++event) {
-    if (std::exchange(position, events().positions[event]) != events().positions[event]) matcher_.expire_before(now_[event]);
-    matcher_.take(event, now_[event]);
+void OneRunOperator::take_each(std::span<const std::int64_t> now) {
+  for (std::uint32_t event = 0; event < now.size(); ++event) {
+    if (event == 0 || events().positions[event] != events().positions[event - 1] || now[event] != now[event - 1])
+      matcher_.expire_before(now[event]);
+    matcher_.take(event, now[event]);
     if (is_limited()) evict(event);
   }
 }

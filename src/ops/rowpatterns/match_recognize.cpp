@@ -23,7 +23,14 @@ class MatchRecognizeSpec final : public catalog::OperatorSpec {
     if (key()) key()->collect_fields(use);
     use.everything = use.everything || pattern()->records_matches;
   }
-  [[nodiscard]] bool passes_event() const override { return plan_->has_all_rows(); }
+  [[nodiscard]] catalog::OperatorFlags flags() const override {
+    // It needs time even without deadlines: only then does the runtime follow its lower bound step by step.
+    return {.passes_event = plan_->has_all_rows(),
+            .needs_time = true,
+            .holds_rows = true,
+            .needs_order = true,
+            .takes_timestamp_order = true};
+  }
   [[nodiscard]] std::vector<std::string> fields_added() const override {
     std::vector<std::string> names(clause_.measures.size());
     std::ranges::transform(clause_.measures, names.begin(), &rowpattern::Measure::name);
@@ -44,12 +51,6 @@ class MatchRecognizeSpec final : public catalog::OperatorSpec {
   }
 
   [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = true}; }
-  [[nodiscard]] bool needs_order() const override { return true; }
-  /// Even without deadlines: only then does the runtime follow its lower bound step by step.
-  [[nodiscard]] bool needs_time() const override { return true; }
-  [[nodiscard]] bool holds_rows() const override { return true; }
-  [[nodiscard]] bool passes_older_rows() const override { return true; }
-  [[nodiscard]] bool needs_last_rows_first() const override { return true; }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
     return clause_.tie_breakers.empty() ? EventTime{later_by(time.ns, clause_.within.value_or(UINT64_MAX))} : time;
   }

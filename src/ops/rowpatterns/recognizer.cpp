@@ -1,6 +1,6 @@
 #include "ops/rowpatterns/recognizer.h"
 
-#include "catalog/stepwise_operator.h"
+#include "catalog/timed_operator.h"
 #include "data/compare.h"
 #include "ops/rowpatterns/match_rows.h"
 #include "ops/rows/saturated_time.h"
@@ -13,7 +13,7 @@ namespace {
 constexpr std::uint32_t prefetch_rows = 4;
 constexpr std::string_view order_hint = "Hint: read the table from a stream with `.watermark(out_of_order: ...)`";
 
-class Recognizer final : public catalog::StepwiseOperator {
+class Recognizer final : public catalog::TimedOperator {
  public:
   using Context = catalog::OperatorContext;
 
@@ -25,12 +25,6 @@ class Recognizer final : public catalog::StepwiseOperator {
         table_(*plan_, store_),
         reader_(*plan_, store_, occasion_),
         results_(*plan_, store_, occasion_, roots) {}
-
-  void process(const data::Rows& rows, Context& context, catalog::Emitter& out) override {
-    begin_batch(rows, context);
-    take_rows(0, static_cast<std::uint32_t>(rows.size()), context);
-    end_batch(rows, context, out);
-  }
 
   void advance(catalog::TimeSteps steps, const data::Rows& rows, Context& context, catalog::Emitter& out) override {
     if (!plan_->has_deadlines()) return Operator::advance(steps, rows, context, out);

@@ -52,7 +52,7 @@ struct SortedRowOrder {
   }
 };
 
-class SqlSort final : public catalog::BudgetedOperator {
+class SqlSort final : public catalog::Operator {
  public:
   explicit SqlSort(std::shared_ptr<const SqlSortPlan> plan) : plan_(std::move(plan)) {}
 
@@ -186,7 +186,7 @@ class SqlSortSpec final : public catalog::OperatorSpec {
   void collect_fields(catalog::FieldUse& use) const override {
     for (const SqlSortPlan::Key& key : plan_->keys) key.value->collect_fields(use);
   }
-  [[nodiscard]] bool holds_rows() const override { return true; }
+  [[nodiscard]] catalog::OperatorFlags flags() const override { return {.holds_rows = true}; }
   [[nodiscard]] std::size_t budget_shares() const override { return 1; }
   [[nodiscard]] std::string state_bound() const override {
     return plan_->limit == UINT64_MAX ? "all rows, up to the memory budget" : fmt::format("{} rows", plan_->limit);

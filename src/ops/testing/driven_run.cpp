@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "catalog/timed_operator.h"
+
 namespace varpulis::ops::testing {
 
 using namespace catalog;
@@ -46,7 +48,7 @@ void drive(const OperatorSpec& spec, const DrivenInput& input, const Driver& how
                             .time = time, .end_of_input = is_end};
     if (how.stepped) {
       for (auto due = op->next_deadline(); due && due->reached(time, is_end); due = op->next_deadline()) {
-        op->fire({.position = 0, .deadline = due->time}, context, out);
+        op->timed()->fire({.position = 0, .deadline = due->time}, context, out);
       }
       if (!is_end) {
         EXPECT_EQ(op->output_time_lower_bound().ns, input.held[begin]) << "at position " << begin;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "catalog/timed_operator.h"
 #include "data/text.h"
 #include "ops/rows/row_builder.h"
 #include "ops/rows/saturated_time.h"
@@ -120,7 +121,7 @@ class Run {
   void fire_all(std::uint32_t position, EventTime time, bool end_of_input) {
     for (auto due = op_->next_deadline(); due && due->reached(time, end_of_input); due = op_->next_deadline()) {
       with_context(due->release ? due->time : time, [&](OperatorContext& context) {
-        op_->fire({.position = position, .deadline = due->time}, context, emitter_);
+        op_->timed()->fire({.position = position, .deadline = due->time}, context, emitter_);
       });
     }
   }

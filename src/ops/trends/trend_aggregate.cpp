@@ -57,15 +57,18 @@ class TrendSpec final : public OperatorSpec {
     use.everything = use.everything || own.everything;
     use.fields.insert(own.fields.begin(), own.fields.end());
   }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override {
+    return {.passes_event = false,
+            .needs_time = pattern_->within || has_timed_window(),
+            .holds_rows = has_timed_window(),
+            .needs_order = true,
+            .takes_timestamp_order = true};
+  }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] FieldUse fields_read(FieldUse) const override { return plan()->fields_read(); }
-  [[nodiscard]] bool needs_order() const override { return true; }
   [[nodiscard]] bool may_accept_unmerged_inputs() const override { return plan()->takes_bursts(); }
   /// Conditions may ask for random numbers, which the name decides.
   [[nodiscard]] std::string common_subplan_key() const override { return !shows_stream_ && plan()->takes_bursts() ? describe() : std::string(); }
-  [[nodiscard]] bool needs_time() const override { return pattern_->within || has_timed_window(); }
-  [[nodiscard]] bool holds_rows() const override { return has_timed_window(); }
   /// Under a bound every result depends on the stream time at its row, so that no row may run ahead of it.
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
     if (const AlignedWindows* windows = aligned()) return {LocalGrid(windows->grid).end_after(time.ns)};

@@ -32,22 +32,21 @@ TrendOperator::TrendOperator(std::shared_ptr<const TrendPlan> plan, RootNumbers 
       quantities_(plan_->columns.size()),
       compared_values_(plan_->comparisons.size()) {}
 
-void TrendOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
+void TrendOperator::take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) {
   time_ = std::max(time_, context.time.ns);
-  begin(rows, context);
-  for (std::uint32_t event = 0; event < rows.size(); ++event) take_row(event);
-  end(rows, context, out);
+  for (std::uint32_t event = begin; event < end; ++event) take_row(event);
+  arrived_ = end;
 }
 
 void TrendOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   end_of_input_ = context.end_of_input;
-  begin(rows, context);
+  begin_batch(rows, context);
   if (has_one_window(rows)) {
     advance_window(steps, rows);
   } else {
     advance_rows(steps, rows, context);
   }
-  end(rows, context, out);
+  end_batch(rows, context, out);
 }
 
 /// Row by row.
@@ -110,7 +109,7 @@ void TrendOperator::advance_window(catalog::TimeSteps steps, const Rows& rows) {
   }
 }
 
-void TrendOperator::begin(const Rows& rows, OperatorContext& context) {
+void TrendOperator::begin_batch(const Rows& rows, OperatorContext& context) {
   if (rows.empty()) return;
   rows_ = &rows;
   events_.begin(rows, context);
@@ -310,12 +309,15 @@ std::optional<catalog::Deadline> TrendOperator::next_deadline() {
   return catalog::Deadline{.time = {windows_.deadline(*due)}, .inclusive = windows_.is_inclusive(), .first = due->first, .first_text = due->text};
 }
 
-void TrendOperator::fire(const catalog::Firing& firing, OperatorContext& context, catalog::Emitter& out) {
+EventTime TrendOperator::deadline_lower_bound() {
+  const TrendWindows::Due* const due = windows_.next();
+  return due == nullptr ? EventTime::max() : EventTime{windows_.deadline(*due)};
+}
+
+void TrendOperator::take_deadline(const catalog::Firing& firing, OperatorContext& context) {
   time_ = std::max(time_, context.time.ns);
-  if (windows_.next() != nullptr) {
-    close_next({.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
-  }
-  end({}, context, out);
+  take_run(arrived_);
+  close_next({.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
 }
 
 EventTime TrendOperator::output_time_lower_bound() { return {windows_.output_time_lower_bound()}; }
@@ -328,18 +330,19 @@ void TrendOperator::finish(OperatorContext& context, catalog::Emitter& out) {
     if (windows_.of(partition).last > empty_until) windows_.close(partition);
     else close_next({});
   }
-  end({}, context, out);
+  end_batch({}, context, out);
 }
 
 // ---- The end of an epoch ----
 
-void TrendOperator::end(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
+void TrendOperator::end_batch(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   if (plan_->window()) take_run(static_cast<std::uint32_t>(rows.size()));
   hand_on(context, out);
   if (const std::uint64_t late = trends_->take_out_of_order(); late > 0) context.effects.count(catalog::Counter::out_of_order, late);
   if (of_other_kind_ > 0) context.effects.count(catalog::Counter::type_error, std::exchange(of_other_kind_, 0));
   if (!rows.empty()) events_.end();
-  taken_ = 0;
+  taken_ = arrived_ = 0;
+  time_ = std::max(time_, context.time.ns);
   forget_partitions();
 }
 

@@ -1,4 +1,5 @@
 #pragma once
+#include "catalog/timed_operator.h"
 #include "data/key_table.h"
 #include "ops/patterns/match_events.h"
 #include "ops/rows/time_queue.h"
@@ -10,16 +11,19 @@
 namespace varpulis::ops {
 
 /// `.trend_aggregate`: takes events to the trends of their partitions, and says what comes out and when.
-class TrendOperator final : public catalog::Operator {
+class TrendOperator final : public catalog::TimedOperator {
  public:
   TrendOperator(std::shared_ptr<const TrendPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
-  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  void begin_batch(const data::Rows& rows, catalog::OperatorContext& context) override;
+  void take_rows(std::uint32_t begin, std::uint32_t end, catalog::OperatorContext& context) override;
+  void take_deadline(const catalog::Firing& firing, catalog::OperatorContext& context) override;
+  void end_batch(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
+  [[nodiscard]] EventTime deadline_lower_bound() override;
   void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] bool accepts_unmerged_inputs(std::span<const catalog::RowsOfType> by_type) override;
   void process_by_type(std::span<const catalog::RowsOfType> by_type, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] std::optional<catalog::Deadline> next_deadline() override;
-  void fire(const catalog::Firing& firing, catalog::OperatorContext& context, catalog::Emitter& out) override;
   [[nodiscard]] EventTime output_time_lower_bound() override;
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) override;
 
@@ -31,7 +35,6 @@ class TrendOperator final : public catalog::Operator {
   void advance_rows(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context);
   void advance_window(catalog::TimeSteps steps, const data::Rows& rows);
   [[nodiscard]] bool has_one_window(const data::Rows& rows);
-  void begin(const data::Rows& rows, catalog::OperatorContext& context);
   void find_values(const data::Rows& rows, catalog::OperatorContext& context);
   void take_kinds(std::uint32_t event, std::int64_t now);
   void find_compared(const data::Rows& rows, catalog::OperatorContext& context);
@@ -43,7 +46,6 @@ class TrendOperator final : public catalog::Operator {
   void close_next(const TrendCause& cause);
   [[nodiscard]] bool is_due();
   void close_due(std::uint32_t position, std::uint32_t event);
-  void end(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out);
   void hand_on(catalog::OperatorContext& context, catalog::Emitter& out);
   void forget_partitions();
   void forget(std::uint32_t partition);
@@ -73,6 +75,7 @@ class TrendOperator final : public catalog::Operator {
   std::vector<std::uint32_t> expired_;  // results that are the last empty window of their key
   data::Buffer<std::uint32_t> partitions_;
   std::uint32_t taken_ = 0;  // events before this one are in their trends; of programs with windows
+  std::uint32_t arrived_ = 0;  // rows of the batch that take_rows() has had
   std::vector<data::Buffer<double>> values_;
   std::vector<data::Buffer<data::Quantity>> quantities_;  // of these
   std::uint64_t of_other_kind_ = 0;                       // values that did not count

@@ -31,6 +31,10 @@ struct AggregatePlan {
 
   [[nodiscard]] std::string describe() const;
   void collect_fields(catalog::FieldUse& use) const;
+  [[nodiscard]] bool ignores_order() const {
+    return std::ranges::all_of(calls,
+                               [](const catalog::BoundAggregate& call) { return call.descriptor->ignores_order; });
+  }
   /// `use` reads `window_start` or `window_end`, and no item has that name.
   [[nodiscard]] bool asks_for_span(const catalog::FieldUse& use) const;
   /// The events have no key to show.
@@ -95,7 +99,7 @@ class AggregateSpec final : public catalog::OperatorSpec, public catalog::Carrie
   [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override;
   [[nodiscard]] std::string describe() const override { return plan_->describe(); }
   void collect_fields(catalog::FieldUse& use) const override { plan_->collect_fields(use); }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] catalog::OperatorFlags flags() const override { return {.passes_event = false}; }
   [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] catalog::OperatorSpecPtr partitioned(const catalog::PartitionKey& key) const override;
   [[nodiscard]] catalog::OperatorSpecPtr carrying(const catalog::ExpressionPtr& key) const override;

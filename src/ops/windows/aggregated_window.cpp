@@ -172,13 +172,17 @@ class AggregatedWindowSpec final : public OperatorSpec {
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<AggregatedWindow>(window_, aggregate_, roots_); }
   [[nodiscard]] std::string describe() const override { return fmt::format("{} {}", window_->describe(), aggregate_->describe()); }
   void collect_fields(FieldUse& use) const override { aggregate_->collect_fields(use); }
-  [[nodiscard]] bool passes_event() const override { return false; }
+  [[nodiscard]] OperatorFlags flags() const override {
+    OperatorFlags flags = window_->flags();
+    flags.passes_event = false;
+    flags.aggregates = true;
+    flags.ignores_order_in_window = aggregate_->ignores_order();
+    return flags;
+  }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     std::shared_ptr<const AggregatePlan> less = ops::with_projection(aggregate_, of_output);
     return less == nullptr ? nullptr : std::make_shared<AggregatedWindowSpec>(window_, std::move(less), roots_);
   }
-  [[nodiscard]] bool needs_time() const override { return window_->policy->needs_time(); }
-  [[nodiscard]] bool holds_rows() const override { return window_->policy->holds_rows(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return window_->policy->earliest_deadline(time); }
   [[nodiscard]] const catalog::AlignedWindows* aligned_windows() const override {
     return window_->event_time ? window_->event_time->aligned() : nullptr;

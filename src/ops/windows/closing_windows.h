@@ -43,7 +43,12 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     for (std::size_t i = 0; i < rows.count; ++i) arrive(rows, i, changes);
   }
 
-  void allow_fast_paths() override { joins_in_runs_ = early_ == 0; }
+  void allow_fast_paths() override { joins_in_runs_ = early_ == 0 && !holds_every_row_; }
+  /// A session can last without limit, so only its last row counts.
+  void hold_every_row() override {
+    holds_every_row_ = Kind::inclusive;
+    keeps_starts_ = keeps_starts_ || holds_every_row_;
+  }
 
   /// Follows for_each_position(), but passes over the positions at which no window opens or closes in one loop.
   void advance(catalog::TimeSteps steps, const WindowRows& rows, const WindowEpoch& epoch,
@@ -79,8 +84,10 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   }
 
   [[nodiscard]] EventTime output_time_lower_bound() override {
-    return {held_.smallest(static_cast<std::uint32_t>(windows_.size()),
-                           [&](std::uint32_t slot) { return windows_[slot].serial == 0 ? EventTime::max().ns : windows_[slot].last; })};
+    return {held_.smallest(static_cast<std::uint32_t>(windows_.size()), [&](std::uint32_t slot) {
+      if (windows_[slot].serial == 0) return EventTime::max().ns;
+      return holds_every_row_ ? starts_[slot].oldest : windows_[slot].last;
+    })};
   }
 
   void finish(WindowChanges& changes, std::size_t results_max) override {
@@ -128,7 +135,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       if (!keeps_starts_) return;
       const Start& start = starts_[each.slot];
       to.put(start.time);
-      to.put(start.result);
+      to.put(holds_every_row_ && early_ == 0 ? start.oldest : start.result);
       to.put(start.waits);
     });
   }
@@ -178,6 +185,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       }
       if (!keeps_starts_) continue;
       start.first = entry.first;
+      start.oldest = early_ == 0 ? start.result : start.time;
       starts_.resize(windows_.size());
       starts_[slot] = start;
       if (!start.waits) continue;
@@ -202,6 +210,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     std::int64_t time = 0;
     std::int64_t result = EventTime::min().ns;  // the last early result, or the next one
     bool waits = false;                         // the next one: rows came since the last
+    std::int64_t oldest = 0;  // the smallest timestamp; without early results, saved in place of `result`
     std::int64_t first = 0;                     // position of the window's first row: early results of one time come in the order of these
   };
 
@@ -233,6 +242,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     } else {
       window.last = std::max(window.last, time);
       kind_.extend(window, time);
+      if (holds_every_row_ && early_ == 0 && time < starts_[slot].oldest) held_.hold(slot, starts_[slot].oldest = time);
     }
     changes.step(slot, catalog::WindowStep::add);
     if (early_ > 0) wait_for_early(rows, i, slot);
@@ -305,14 +315,18 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
                  .first = static_cast<std::int64_t>(rows.first_position + rows.position[i]),
                  .slot = slot,
                  .key_class = class_of(rows, i)});
-    held_.hold(slot, time);
-    if (keeps_starts_) starts_[slot] = {.time = kind_.start(time), .first = static_cast<std::int64_t>(rows.first_position + rows.position[i])};
+    if (keeps_starts_) {
+      const std::int64_t start = kind_.start(time);
+      starts_[slot] = {.time = start,
+                       .oldest = early_ == 0 ? time : start,
+                       .first = static_cast<std::int64_t>(rows.first_position + rows.position[i])};
+    }
+    held_.hold(slot, holds_every_row_ ? starts_[slot].oldest : time);
   }
 
   /// Results of an earlier window open the windows of several shards at one position.
   void note_opening(const WindowRows& rows, std::size_t i, std::uint32_t slot, const WindowChanges& changes) {
-    const std::int64_t deadline = rows.deadline == nullptr ? EventTime::max().ns : rows.deadline[i];
-    std::string order = rows.list == nullptr ? std::string() : changes.notes->arrival_order(deadline, rows.list[i]);
+    std::string order = rows.list == nullptr ? std::string() : changes.notes->arrival_order(rows.list[i]);
     if (!order.empty()) opened_by_.resize(windows_.size());
     if (slot < opened_by_.size()) opened_by_[slot] = std::move(order);
   }
@@ -409,6 +423,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   std::uint64_t early_;
   bool keeps_starts_;
   bool joins_in_runs_ = false;
+  bool holds_every_row_ = false;
   std::vector<Start> starts_;              // by slot, if keeps_starts_
   data::LargeVector<OpenWindow> windows_;  // by slot
   DeadlineQueue queue_;              // ends of sessions may have moved on since

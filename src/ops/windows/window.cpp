@@ -26,8 +26,12 @@ class WindowSpec final : public RowLimitSpec {
   void collect_fields(FieldUse& use) const override {
     if (plan_->partition) plan_->partition->key->collect_fields(use);
   }
-  [[nodiscard]] bool needs_time() const override { return plan_->policy->needs_time(); }
-  [[nodiscard]] bool holds_rows() const override { return plan_->policy->holds_rows(); }
+  [[nodiscard]] OperatorFlags flags() const override {
+    OperatorFlags flags = plan_->flags();
+    flags.multiplies_rows = flags.needs_time && plan_->policy->slides();
+    flags.frontier_lag = plan_->holds_every_row ? plan_->policy->repeats_rows_for() : 0;
+    return flags;
+  }
   [[nodiscard]] Lineage lineage() const override { return {.several = plan_->policy->slides(), .later = true}; }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return plan_->policy->earliest_deadline(time); }
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
@@ -41,8 +45,6 @@ class WindowSpec final : public RowLimitSpec {
     plan->tells_span = true;
     return std::make_shared<WindowSpec>(std::move(plan), limit_);
   }
-  /// Windows that count events depend on their order.
-  [[nodiscard]] bool needs_order() const override { return !plan_->event_time; }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings& settings) const override {
     if (!plan_->event_time) return nullptr;
     return event_time_window(*plan_->event_time, plan_->holds, plan_->partition)->in_event_time(settings);
@@ -56,6 +58,12 @@ class WindowSpec final : public RowLimitSpec {
     const std::optional<PartitionKey>& grouping = aggregate->plan()->partition;
     const bool same_key = grouping ? plan_->partition && plan_->partition->key == grouping->key : !plan_->partition;
     return same_key ? aggregated_window(plan_, *aggregate) : nullptr;
+  }
+  [[nodiscard]] OperatorSpecPtr in_chain(const ChainPlace& place) const override {
+    if (!place.has_waiting_readers) return nullptr;
+    auto plan = std::make_shared<WindowPlan>(*plan_);
+    plan->holds_every_row = true;
+    return std::make_shared<WindowSpec>(std::move(plan), limit_);
   }
   [[nodiscard]] OperatorSpecPtr with_limit(const RowLimit& limit) const override {
     return can_rank(*plan_, limit) ? std::make_shared<WindowSpec>(plan_, limit) : nullptr;

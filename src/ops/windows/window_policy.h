@@ -191,6 +191,8 @@ class WindowPolicy {
 
   /// From now on it may take special ways to the same script. Operators that run under `fast_paths: false` never say so.
   virtual void allow_fast_paths() {}
+  /// Before any row: output_time_lower_bound() is to cover all rows of a window, not only its last one.
+  virtual void hold_every_row() {}
   /// Rows arrive; time does not move.
   virtual void arrive(const WindowRows& rows, WindowChanges& changes) = 0;
   /// Rows arrive and stream time moves by `steps`, merged by position: at one position first the deadlines that it reaches.
@@ -233,6 +235,8 @@ class WindowPolicyPlan {
   [[nodiscard]] virtual bool rejoins() const { return false; }
   [[nodiscard]] virtual bool needs_time() const { return false; }
   [[nodiscard]] virtual bool holds_rows() const { return false; }
+  /// In ns: how far before its time a window may reach with rows that it has emitted already.
+  [[nodiscard]] virtual std::uint64_t repeats_rows_for() const { return 0; }
   /// Something is kept of each key for ever.
   [[nodiscard]] virtual bool keeps_keys() const { return !needs_time(); }
   /// A window may come out several times before it closes.

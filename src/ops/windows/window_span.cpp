@@ -18,9 +18,19 @@ data::ColumnPtr time_column(data::Buffer<std::int64_t> times) {
 
 namespace {
 
+/// By shape: whether it lists the column. The span that an earlier window added is in no shape.
+std::vector<bool> listed_in_shapes(const data::Batch& batch, std::size_t c) {
+  std::vector<bool> listed;
+  listed.reserve(batch.shapes.size());
+  for (const data::Shape& shape : batch.shapes) listed.push_back(std::ranges::find(shape, c) != shape.end());
+  return listed;
+}
+
 /// Rows without the field have the time in its place, in a column that is not in their order of fields.
 void fill(data::Batch& batch, std::size_t c, const data::Column& times) {
   const data::ColumnPtr own = batch.columns[c];
+  const std::vector<bool> listed = listed_in_shapes(batch, c);
+  if (own->all_present() && std::ranges::find(listed, false) == listed.end()) return;
   const auto shapes = static_cast<std::uint32_t>(batch.shapes.size());
   for (std::uint32_t s = 0; s < shapes; ++s) {
     data::Shape without = batch.shapes[s];
@@ -30,8 +40,9 @@ void fill(data::Batch& batch, std::size_t c, const data::Column& times) {
   if (batch.shape_of_row.empty()) batch.shape_of_row.resize(batch.rows, 0);
   data::ColumnBuilder filled;
   for (std::uint32_t row = 0; row < batch.rows; ++row) {
-    if (own->is_missing(row)) batch.shape_of_row[row] += shapes;
-    filled.value(row, own->is_missing(row) ? times.value(row) : own->value(row));
+    const bool has_field = listed[batch.shape_of_row[row]] && !own->is_missing(row);
+    if (!has_field) batch.shape_of_row[row] += shapes;
+    filled.value(row, has_field ? own->value(row) : times.value(row));
   }
   batch.columns[c] = filled.finish(batch.rows);
 }
@@ -50,7 +61,7 @@ data::BatchPtr with_window_span(data::BatchPtr events, const WindowSpan& span) {
     if (own == data::Schema::npos) {
       names.emplace_back(name);
       batch->columns.push_back(column);
-    } else if (!batch->columns[own]->all_present()) {
+    } else {
       fill(*batch, own, *column);
     }
   }

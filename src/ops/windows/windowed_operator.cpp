@@ -18,6 +18,15 @@ std::string WindowPlan::describe() const {
   return fmt::format("window({}){}", text, partition ? fmt::format(" by {}", partition->key->text()) : "");
 }
 
+OperatorFlags WindowPlan::flags() const {
+  const bool is_timed = policy->needs_time();
+  return {.needs_time = is_timed,
+          .holds_rows = policy->holds_rows(),
+          .needs_order = !is_timed,
+          .takes_timestamp_order = is_timed,
+          .is_time_window = is_timed};
+}
+
 std::string WindowPlan::state_key() const { return fmt::format("window({}){}", text, partition_state_text(partition)); }
 
 StateScope WindowPlan::state_scope() const {
@@ -43,6 +52,7 @@ data::KeysPtr WindowedOperator::without_outlier_times(data::Keys keys, const dat
 WindowedOperator::WindowedOperator(const std::shared_ptr<const WindowPlan>& plan, bool tells_spans)
     : keys_(plan->partition), policy_(plan->policy->make(tells_spans)) {
   changes_.tells_spans = tells_spans;
+  if (plan->holds_every_row) policy_->hold_every_row();
 }
 
 void WindowedOperator::begin_changes(const data::Rows& rows, OperatorContext& context) {

@@ -1,6 +1,6 @@
 #pragma once
 // What the two operators with windows share: they take rows and time to the policy, and give what happened to their consumer.
-#include "catalog/stepwise_operator.h"
+#include "catalog/timed_operator.h"
 #include "ops/event_time/event_time_window.h"
 #include "ops/windows/window_keys.h"
 #include "ops/windows/window_policy.h"
@@ -16,6 +16,8 @@ struct WindowPlan {
   std::optional<catalog::PartitionKey> partition;
   std::optional<EventTimeWindow> event_time;       // windows of time: what they are under `.watermark`
   bool tells_span = false;                         // the rows of a window say when it began and ended
+  bool holds_every_row = false;                    // its readers wait for the oldest row, not for an aggregate
+  [[nodiscard]] catalog::OperatorFlags flags() const;
   [[nodiscard]] std::string describe() const;
   [[nodiscard]] std::string state_key() const;
   [[nodiscard]] catalog::StateScope state_scope() const;
@@ -23,7 +25,7 @@ struct WindowPlan {
   [[nodiscard]] catalog::ExpressionPtr kept_for_ever() const { return partition && policy->keeps_keys() ? partition->key : nullptr; }
 };
 
-class WindowedOperator : public catalog::StepwiseOperator {
+class WindowedOperator : public catalog::TimedOperator {
  public:
   /// `tells_spans`: consume() is also told when each window began and ended.
   WindowedOperator(const std::shared_ptr<const WindowPlan>& plan, bool tells_spans);

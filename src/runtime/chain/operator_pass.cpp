@@ -3,222 +3,139 @@
 #include <algorithm>
 
 #include "base/assert.h"
-#include "data/merge_rows.h"
 
 namespace varpulis::runtime {
+namespace {
 
-catalog::StepwiseOperator* as_stepwise(catalog::Operator& op) { return dynamic_cast<catalog::StepwiseOperator*>(&op); }
+constexpr unsigned phase_shift = 60;
+constexpr std::uint64_t origin_mask = (std::uint64_t{1} << phase_shift) - 1;
 
-OperatorPass::OperatorPass(StageRunner& runner, const StageCall& call, Timeline& timeline, const MomentRows& input,
-                           Setup setup)
-    : runner_(runner),
+/// Makes shards order the deadlines of one time as due_sequence does. A released row can be due as an event.
+std::uint64_t with_phase(std::uint64_t origin, const catalog::Deadline& deadline, catalog::DueTime own) {
+  std::uint64_t phase = deadline.inclusive ? 1 : 3;
+  if (deadline.release) phase = deadline.row_due > own ? 2 : 0;
+  return origin | phase << phase_shift;
+}
+
+}  // namespace
+
+OperatorPass::OperatorPass(catalog::TimedOperator& timed, catalog::OperatorContext& context, Timeline& timeline,
+                           const Setup& setup)
+    : timed_(timed),
+      context_(context),
       timeline_(timeline),
-      input_(input),
-      setup_(std::move(setup)),
-      spec_(*runner.stage().operators[setup_.op].spec),
-      operator_(runner.operator_at(setup_.op)),
-      stepwise_(spec_.needs_time() ? as_stepwise(operator_) : nullptr),
-      context_(runner.begin_operator(setup_.op, call)),
-      keeps_lists_(spec_.state_scope().keeps_lists && !spec_.needs_time()),
-      under_watermark_(runner.stage().settings.event_time.has_value()),
-      first_list_(runner.next_list()) {}
+      setup_(setup),
+      sorts_by_due_time_(setup.flags.sorts_by == catalog::SortKey::due_time),
+      clock_(setup.sources, timeline, setup.progress) {}
 
-MomentRows OperatorPass::run() {
-  if (stepwise_ != nullptr) stepwise_->begin_batch(input_.rows, context_);
-  if (spec_.needs_time()) run_timed();
-  else run_untimed();
-  if (stepwise_ != nullptr) stepwise_->end_batch(input_.rows, context_, *this);
-  timeline_.commit();
-  runner_.count_operator(setup_.op, input_.rows.size(), result_moments_.size());
-  if (results_.empty()) return {};
-  return {.rows = results_.size() == 1 ? std::move(results_.front()) : data::concatenate(results_),
-          .moments = std::move(result_moments_)};
-}
-
-void OperatorPass::emit(data::Rows rows) {
-  if (rows.empty()) return;
-  attribute(rows, result_moments_);
-  results_.push_back(std::move(rows));
-}
-
-void OperatorPass::run_untimed() {
-  const std::vector<Moment>& moments = input_.moments;
-  while (pending_end_ < moments.size()) {
-    std::uint32_t end = pending_end_ + 1;
-    while (end < moments.size() && (moments[end] == moments[end - 1] || can_share_call(end))) ++end;
-    pending_end_ = end;
-    enter(moments[end - 1], timeline_.index(moments[end - 1]) + 1);
-    process_pending();
-  }
-}
-
-void OperatorPass::run_timed() {
-  update_horizon();
-  const std::span<const Moment> moments = timeline_.moments();
-  const std::span<const Moment> of_rows = input_.moments;
+void OperatorPass::run(const data::Rows& rows, catalog::Emitter& out) {
+  timed_.begin_batch(rows, context_);
+  horizon_ = timed_.deadline_lower_bound();
+  if (setup_.frontier != nullptr) setup_.frontier->initial = current_frontier();
+  const std::span<const MomentId> order = timeline_.order();
+  const auto count = static_cast<std::uint32_t>(rows.size());
+  const auto moment_of = [&](std::uint32_t row) { return row < count ? timeline_.moment_of(rows, row) : UINT32_MAX; };
+  const bool tells_pending = setup_.frontier != nullptr && setup_.stage.is_awaited;
   std::uint32_t row = 0;
-  for (std::uint32_t index = 0; index < moments.size(); ++index) {
-    const Moment moment = moments[index];
-    if (setup_.clock.time[timeline_.position(moment)] >= horizon_ &&
-        setup_.clock.upstream.before(index, timeline_) >= horizon_)
-      fire_due(index);
-    const std::uint32_t begin = row;
-    while (row < of_rows.size() && of_rows[row] == moment) ++row;
-    if (row > begin) take(begin, row);
+  MomentId of_row = moment_of(0);
+  for (std::uint32_t index = 0;; ++index) {
+    if (clock_.move_before(index) && tells_pending) setup_.frontier->record(order[index - 1], current_frontier());
+    if (index == order.size()) break;
+    const MomentId id = order[index];
+    const EventTime reachable = clock_.reachable(timeline_[id].position);
+    if (reachable >= horizon_) fire_before(index, reachable);
+    const Moment& moment = timeline_[id];
+    context_.time = clock_.reach(moment, is_event(id), reachable);
+    if (of_row != id) continue;
+    const std::uint32_t first = row;
+    while (of_row == id) of_row = moment_of(++row);
+    context_.due = moment.due;
+    if (sorts_by_due_time_) context_.overdue = clock_.overdue({context_.epoch.clock[moment.position]});
+    timed_.take_rows(first, row, context_);
+    after_step(id);
   }
-  process_pending();
+  VARPULIS_ASSERT(row == count);  // rows are in the order of their moments
+  context_.end_of_input = setup_.is_last;
+  timed_.end_batch(rows, context_, out);
+  timeline_.commit();
 }
 
-/// Fires the deadlines that are due and precede the moment at `index`.
-void OperatorPass::fire_due(std::uint32_t index) {
-  process_pending();
-  const Moment next = timeline_.moments()[index];
-  OperatorClock& clock = setup_.clock;
-  const EventTime now = std::min({clock.time[timeline_.position(next)], clock.upstream.before(index, timeline_),
-                                  clock.own_stage.before(index, timeline_)});
-  const Timeline::Fired* const rival = timeline_.fired(next);
-  while (now >= horizon_) {
-    std::optional<catalog::Deadline> deadline = operator_.next_deadline();
+void OperatorPass::fire_before(std::uint32_t index, EventTime reachable) {
+  const MomentId next = timeline_.order()[index];
+  const std::uint32_t position = timeline_[next].position;
+  const bool is_final = setup_.is_last && is_event(next);
+  while (reachable >= horizon_) {
+    std::optional<catalog::Deadline> deadline = timed_.next_deadline();
     horizon_ = deadline ? deadline->time : EventTime::max();
-    if (!deadline || !deadline->reached(now, false)) return;
-    if (rival != nullptr && !fires_before(*deadline, runner_.stage().rank, rival->deadline, rival->rank)) return;
-    fire(index, *std::move(deadline));
+    if (!deadline || !deadline->reached(reachable, is_final)) return;
+    if (sorts_by_due_time_ && deadline->row_due > clock_.overdue({context_.epoch.clock[position]})) return;
+    const catalog::DueTime own =
+        sorts_by_due_time_ ? deadline->row_due : clock_.own_due_time(*deadline, setup_.stage.rank);
+    if (!precedes(*deadline, own, next)) return;
+    fire(index, *deadline, own, reachable);
   }
 }
 
-void OperatorPass::fire(std::uint32_t index, catalog::Deadline deadline) {
-  const std::uint32_t position = timeline_.position(timeline_.moments()[index]);
-  const auto step = std::ranges::upper_bound(setup_.clock.steps, position, {}, &catalog::TimeStep::position) - 1;
-  const catalog::Firing firing{
-      .position = context_.end_of_input ? 0 : position, .deadline = deadline.time, .inferred = step->inferred};
-  const Moment moment =
-      timeline_.insert(index, {.deadline = std::move(deadline), .rank = runner_.stage().rank, .position = position});
-  enter(moment, index);
-  if (stepwise_ != nullptr) {
-    stepwise_->take_deadline(firing, context_);
-  } else {
-    firing_ = moment;
-    operator_.fire(firing, context_, *this);
-    collect_passed_by();
-    firing_.reset();
-  }
-  after_step(moment);
+bool OperatorPass::precedes(const catalog::Deadline& deadline, catalog::DueTime own, MomentId rival) const {
+  if (is_event(rival)) return true;
+  const Moment& other = timeline_[rival];
+  if (own.time != other.due.time) return own.time < other.due.time;
+  const bool is_related = rival < timeline_.events() || other.is_tick || other.rank == setup_.stage.rank ||
+                          std::ranges::binary_search(setup_.stage.upstream, other.rank);
+  if (!is_related) return deadline.release && !other.is_release;  // otherwise in stream order
+  return own < other.due || (sorts_by_due_time_ && own == other.due);
 }
 
-void OperatorPass::take(std::uint32_t begin, std::uint32_t end) {
-  const Moment moment = input_.moments[begin];
-  const std::uint32_t after = timeline_.index(moment) + 1;
-  if (stepwise_ != nullptr) {
-    enter(moment, after);
-    stepwise_->take_rows(begin, end, context_);
-    after_step(moment);
+void OperatorPass::fire(std::uint32_t index, const catalog::Deadline& deadline, catalog::DueTime own,
+                        EventTime reachable) {
+  const std::uint32_t position = timeline_[timeline_.order()[index]].position;
+  catalog::Firing firing{
+      .position = position, .deadline = deadline.time, .inferred = is_inferred(position), .reached = reachable};
+  const Moment moment{.position = position,
+                      .rank = setup_.stage.rank,
+                      .due = clock_.due_time(deadline, own),
+                      .key = std::max(deadline.time, deadline.row_due.time).ns,
+                      .is_release = deadline.release};
+  // Later deadlines may have been unblocked at the same time, and are still to come.
+  context_.time = clock_.reach({.due = own}, false, reachable);
+  if (!setup_.flags.holds_rows) {  // it only expires state, so it needs no moment
+    timed_.take_deadline(firing, context_);
+    horizon_ = timed_.deadline_lower_bound();
     return;
   }
-  // Rows of several moments share a call, and so its time, only while no deadline lies between them.
-  const EventTime now = time_of(moment, after);
-  EventTime latest = now, caused = EventTime::max();
-  for (std::uint32_t row = begin; row < end; ++row) {
-    latest = std::max(latest, input_.rows.time(row));
-    caused = std::min(caused, spec_.earliest_deadline(input_.rows.time(row)));
-  }
-  // A row that is ahead of its time would notice a later one: a join expires partners by the smaller of the two.
-  const bool time_matters = now < context_.time || (now > context_.time && is_pending_ahead_);
-  if (begin > 0 && (latest >= horizon_ || time_matters || !can_share_call(begin))) process_pending();
-  is_pending_ahead_ = is_pending_ahead_ || latest > now;
-  enter(moment, after);
-  pending_end_ = end;
-  horizon_ = std::min(horizon_, caused);
-  if (setup_.one_by_one) process_pending();
+  const MomentId id = timeline_.insert(index, moment);
+  const std::uint32_t list = context_.next_list;
+  firing.deadline = {id};
+  if (context_.notes != nullptr) context_.notes->origin = with_phase(context_.notes->origin, deadline, own);
+  timed_.take_deadline(firing, context_);
+  if (context_.notes != nullptr) context_.notes->origin &= origin_mask;
+  after_step(id);
+  if (setup_.trace == nullptr) return;
+  TracedMoment& traced = setup_.trace->emplace_back(TracedMoment{
+      .id = id, .moment = timeline_[id], .op = setup_.op, .first = deadline.first, .first_text = deadline.first_text});
+  const std::vector<catalog::ShardNotes::Turn>& turns = context_.notes->turns;
+  if (!deadline.release && list < turns.size()) traced.turn = turns[list];
 }
 
-void OperatorPass::after_step(Moment moment) {
-  if (stepwise_ != nullptr) {
-    while (first_list_ + moment_of_list_.size() < context_.next_list) moment_of_list_.push_back(moment);
-  }
-  if (setup_.bounds != nullptr) setup_.bounds->record(moment, operator_.output_time_lower_bound());
-  update_horizon();
+bool OperatorPass::is_inferred(std::uint32_t position) {
+  const std::span<const catalog::TimeStep> steps = setup_.sources.steps;
+  while (step_ + 1 < steps.size() && steps[step_ + 1].position <= position) ++step_;
+  return steps[step_].inferred;
 }
 
-void OperatorPass::update_horizon() {
-  if (stepwise_ != nullptr) {
-    horizon_ = stepwise_->deadline_lower_bound();
-  } else if (spec_.needs_time()) {
-    const std::optional<catalog::Deadline> deadline = operator_.next_deadline();
-    horizon_ = deadline ? deadline->time : EventTime::max();
-  }
+Frontier OperatorPass::current_frontier() {
+  Frontier frontier{.bound = timed_.output_time_lower_bound()};
+  if (!setup_.stage.is_awaited) return frontier;
+  const std::optional<catalog::Deadline> next = timed_.next_deadline();
+  horizon_ = next ? next->time : EventTime::max();
+  if (next && !clock_.is_blocked(*next))
+    frontier.pending = clock_.due_time(*next, clock_.own_due_time(*next, setup_.stage.rank));
+  return frontier;
 }
 
-void OperatorPass::enter(Moment moment, std::uint32_t index) {
-  context_.time = time_of(moment, index);
-  if (context_.notes == nullptr) return;
-  context_.notes->wave = (under_watermark_ || context_.end_of_input) && timeline_.fired(moment) == nullptr ? 1 : 0;
-}
-
-EventTime OperatorPass::time_of(Moment moment, std::uint32_t index) {
-  const EventTime time = setup_.clock.time[timeline_.position(moment)];
-  if (!under_watermark_) return std::min(time, setup_.clock.upstream.before(index, timeline_));
-  // Behind a row that is released, the watermark stands at that row.
-  const Timeline::Fired* const fired = timeline_.fired(moment);
-  return fired != nullptr && fired->deadline.release ? std::min(time, fired->deadline.time) : time;
-}
-
-bool OperatorPass::can_share_call(std::uint32_t row) const {
-  if (setup_.bounds != nullptr) return false;
-  const auto is_event = [&](std::uint32_t i) { return timeline_.fired(input_.moments[i]) == nullptr; };
-  if (under_watermark_ && !keeps_lists_ && is_event(row) != is_event(row - 1)) return false;  // their waves differ
-  const data::Rows& rows = input_.rows;
-  if (rows.position(row) != rows.position(row - 1)) return true;
-  return keeps_lists_ && rows.list(row - 1) >= first_list && rows.list(row) > rows.list(row - 1);
-}
-
-void OperatorPass::process_pending() {
-  const std::size_t count = pending_end_ - pending_begin_;
-  if (count == 0) return;
-  data::Rows rows = input_.rows;
-  if (count < rows.size()) {
-    rows = rows.slice(pending_begin_, count);
-    // Some operators do work for each row of the batch, selected or not.
-    if (count * 4 < rows.batch->rows) rows = data::compact(rows);
-  }
-  operator_.process(rows, context_, *this);
-  collect_passed_by();
-  pending_begin_ = pending_end_;
-  is_pending_ahead_ = false;
-  after_step(input_.moments[pending_end_ - 1]);
-}
-
-void OperatorPass::collect_passed_by() {
-  for (data::Rows& each : runner_.take_passed_by()) {
-    MomentRows& passed = passed_by_.emplace_back();
-    attribute(each, passed.moments);
-    passed.rows = std::move(each);
-  }
-}
-
-/// Appends the moment of each result of the current call.
-void OperatorPass::attribute(const data::Rows& results, std::vector<Moment>& moments) const {
-  const std::size_t first = moments.size(), count = results.size();
-  moments.resize(first + count, firing_.value_or(0));
-  if (firing_) return;
-  if (stepwise_ != nullptr) {
-    for (std::size_t i = 0; i < count; ++i) moments[first + i] = moment_of_list_[results.list(i) - first_list_];
-    return;
-  }
-  const auto causes = std::span(input_.moments).subspan(pending_begin_, pending_end_ - pending_begin_);
-  // The moment of an event is its position, except that all rows share one position at the end of input.
-  if (!context_.end_of_input && timeline_.fired(std::ranges::max(causes)) == nullptr) {
-    for (std::size_t i = 0; i < count; ++i) moments[first + i] = results.position(i);
-    return;
-  }
-  const auto tag = [&](const data::Rows& rows, std::size_t i) {
-    return std::make_pair(rows.position(i), keeps_lists_ ? rows.list(i) : 0);
-  };
-  std::uint32_t cause = pending_begin_;
-  for (std::size_t i = 0; i < count; ++i) {
-    while (cause + 1 < pending_end_ && tag(input_.rows, cause + 1) <= tag(results, i)) ++cause;
-    VARPULIS_DCHECK(input_.rows.position(cause) == results.position(i));
-    moments[first + i] = input_.moments[cause];
-  }
+void OperatorPass::after_step(MomentId moment) {
+  if (setup_.frontier != nullptr) setup_.frontier->record(moment, current_frontier());
+  if (setup_.frontier == nullptr || !setup_.stage.is_awaited) horizon_ = timed_.deadline_lower_bound();
 }
 
 }  // namespace varpulis::runtime

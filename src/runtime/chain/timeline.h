@@ -1,5 +1,4 @@
 #pragma once
-#include <deque>
 #include <span>
 #include <vector>
 
@@ -7,85 +6,87 @@
 
 namespace varpulis::runtime {
 
-/// One flow of rows through a component: that of an event, identified by its position, or that of a deadline.
-using Moment = std::uint32_t;
+/// Identifies a moment in its timeline. In a chain, it is the `deadline` key of the rows of a deadline or tick.
+using MomentId = std::uint32_t;
 
-/// The order of deadlines that are due together (docs/reference/semantics.md#deadlines).
-[[nodiscard]] bool fires_before(const catalog::Deadline& a, std::uint32_t rank_a, const catalog::Deadline& b,
-                                std::uint32_t rank_b);
+/// One flow of rows through a chain: that of an event, a deadline or the tick of a timer.
+struct Moment {
+  std::uint32_t position = 0;
+  std::uint32_t rank = 0;  // of the stage that has the deadline or timer
+  catalog::DueTime due = {};
+  /// The order key of its outputs: the deadline's own time, but not before a released row was due.
+  std::int64_t key = EventTime::max().ns;
+  bool is_release = false;
+  bool is_tick = false;
+};
 
-/// The moments of an epoch in execution order. Each operator inserts its deadlines, which never reorders the others.
+/// The values of DueTime::sequence. At one time, the order is that of these functions.
+namespace due_sequence {
+inline constexpr std::uint64_t ranks = std::uint64_t{1} << 24U;
+[[nodiscard]] constexpr std::uint64_t of_release(std::uint32_t rank) { return rank; }
+[[nodiscard]] constexpr std::uint64_t of_inclusive_deadline(std::uint32_t rank) { return ranks + rank; }
+[[nodiscard]] constexpr std::uint64_t of_tick(std::uint32_t rank) { return 2 * ranks + rank; }
+[[nodiscard]] constexpr std::uint64_t of_event(std::uint64_t position) { return 3 * ranks + position; }
+[[nodiscard]] constexpr std::uint64_t of_exclusive_deadline(std::uint32_t rank) {
+  return (std::uint64_t{1} << 63U) + rank;
+}
+}  // namespace due_sequence
+
+/// The moments of some positions in execution order. Each operator inserts its deadlines, which never reorders the others.
 class Timeline {
  public:
-  struct Fired {
-    catalog::Deadline deadline;
-    std::uint32_t rank = 0;
-    std::uint32_t position = 0;
-  };
+  /// Starts again with one event for each position in [begin, end). The caller sets their due times.
+  void reset(std::uint32_t begin, std::uint32_t end);
 
-  explicit Timeline(std::uint32_t positions);
+  [[nodiscard]] std::uint32_t first_position() const { return begin_; }
+  /// The moments with smaller ids are the events, in order.
+  [[nodiscard]] std::uint32_t events() const { return events_; }
+  [[nodiscard]] Moment& operator[](MomentId id) { return moments_[id]; }
+  [[nodiscard]] const Moment& operator[](MomentId id) const { return moments_[id]; }
+  [[nodiscard]] std::span<const MomentId> order() const { return order_; }
+  /// By id: the index in order().
+  [[nodiscard]] std::span<const std::uint32_t> indices() const { return indices_; }
 
-  [[nodiscard]] std::span<const Moment> moments() const { return moments_; }
-  /// In moments().
-  [[nodiscard]] std::uint32_t index(Moment moment) const { return index_[moment]; }
-  /// Null for an event.
-  [[nodiscard]] const Fired* fired(Moment moment) const {
-    return moment < positions_ ? nullptr : &fired_[moment - positions_];
+  [[nodiscard]] MomentId moment_of(std::uint32_t position, std::int64_t deadline_key) const {
+    return deadline_key == EventTime::max().ns ? position - begin_ : static_cast<MomentId>(deadline_key);
   }
-  [[nodiscard]] std::uint32_t position(Moment moment) const {
-    return moment < positions_ ? moment : fired_[moment - positions_].position;
+  [[nodiscard]] MomentId moment_of(const data::Rows& rows, std::size_t i) const {
+    return moment_of(rows.position(i), rows.deadline(i));
   }
+  /// The rows with Moment::key in place of their moments.
+  [[nodiscard]] data::Rows with_deadlines(data::Rows rows) const;
 
-  /// Adds a deadline before the moment at `index`, which must not decrease. It has no index until commit().
-  Moment insert(std::uint32_t index, Fired fired);
+  /// Adds a moment before the one at `index`, which must not decrease. It has no index until commit().
+  MomentId insert(std::uint32_t index, const Moment& moment) {
+    inserted_at_.push_back(index);
+    // Member by member: copying a temporary with narrow fields stalls store forwarding.
+    Moment& added = moments_.emplace_back();
+    added.position = moment.position;
+    added.rank = moment.rank;
+    added.due.time = moment.due.time;
+    added.due.sequence = moment.due.sequence;
+    added.key = moment.key;
+    added.is_release = moment.is_release;
+    added.is_tick = moment.is_tick;
+    return static_cast<MomentId>(moments_.size() - 1);
+  }
   void commit();
 
  private:
-  std::uint32_t positions_;
-  std::vector<Moment> moments_;
-  std::vector<std::uint32_t> index_;
-  std::deque<Fired> fired_;
+  std::uint32_t begin_ = 0, events_ = 0;
+  std::vector<Moment> moments_;  // by id
+  std::vector<MomentId> order_, merged_;
+  std::vector<std::uint32_t> indices_;
   std::vector<std::uint32_t> inserted_at_;  // since the last commit()
 };
 
-/// Rows in timeline order, with the moment of each.
-struct MomentRows {
-  data::Rows rows;
-  std::vector<Moment> moments;
-};
-
-/// Operator::output_time_lower_bound() in the course of an epoch.
-struct BoundHistory {
-  EventTime initial;
-  std::vector<std::pair<Moment, EventTime>> changes;  // the value after that moment
-
-  void record(Moment moment, EventTime bound) {
-    if (bound != (changes.empty() ? initial : changes.back().second)) changes.emplace_back(moment, bound);
-  }
-};
-
-/// Reads the minimum of several histories, forward only.
-class BoundReader {
- public:
-  /// `history` outlives the reader.
-  void add(const BoundHistory& history) { cursors_.push_back({.history = &history, .value = history.initial}); }
-  /// The value before the moment at `index`.
-  [[nodiscard]] EventTime before(std::uint32_t index, const Timeline& timeline) {
-    if (index >= valid_until_) seek(index, timeline);
-    return minimum_;
-  }
-
- private:
-  struct Cursor {
-    const BoundHistory* history = nullptr;
-    EventTime value;
-    std::size_t next = 0;
-  };
-  void seek(std::uint32_t index, const Timeline& timeline);
-
-  std::vector<Cursor> cursors_;
-  EventTime minimum_ = EventTime::max();
-  std::uint32_t valid_until_ = 0;
-};
+/// Gives the i-th row the `deadline` key replacement(i, key), in the order of the rows. Does nothing if no row has one.
+template <typename Replacement>
+void replace_deadline_keys(data::Rows& rows, Replacement replacement) {
+  if (rows.empty() || rows.keys->deadline.empty()) return;
+  auto keys = std::make_shared<data::Keys>(*rows.keys);
+  for (std::size_t i = 0; i < rows.size(); ++i) keys->deadline[rows.row(i)] = replacement(i, rows.deadline(i));
+  rows.keys = std::move(keys);
+}
 
 }  // namespace varpulis::runtime

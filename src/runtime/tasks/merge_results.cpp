@@ -1,6 +1,7 @@
 #include "runtime/tasks/merge_results.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "data/merge_rows.h"
 
@@ -102,12 +103,50 @@ class TaskRowMerge {
   catalog::ShardNotes::Turn no_turn_;
 };
 
-/// As DeadlineScheduler orders deadlines. At one position, they precede the event.
-bool is_traced_before(const TraceEntry& a, const TraceEntry& b) {
-  if (a.position != b.position) return a.position < b.position;
-  if (!a.deadline || !b.deadline) return a.deadline.has_value();
-  return std::tie(a.deadline->time, b.deadline->release, a.rank, a.deadline->first, a.deadline->first_text, a.turn) <
-         std::tie(b.deadline->time, a.deadline->release, b.rank, b.deadline->first, b.deadline->first_text, b.turn);
+/// Whether `release` hands on a row that is due as an event, and so after an inclusive deadline of its time.
+bool follows_deadline(const Moment& release, const Moment& deadline, const plan::Plan& plan) {
+  return release.is_release && !deadline.is_release && release.position == deadline.position &&
+         release.due.time == deadline.due.time && deadline.due < release.due &&
+         (release.rank == deadline.rank ||
+          std::ranges::binary_search(plan.stages[deadline.rank].upstream, release.rank));
+}
+
+/// As one timeline would order them.
+bool is_traced_before(const TracedMoment& a, const TracedMoment& b, const plan::Plan& plan) {
+  if (follows_deadline(a.moment, b.moment, plan)) return false;
+  if (follows_deadline(b.moment, a.moment, plan)) return true;
+  const auto place = [](const TracedMoment& of) {
+    return std::make_tuple(of.moment.position, of.moment.due.time, !of.moment.is_release, of.moment.rank, of.op,
+                           of.first, std::string_view(of.first_text), std::cref(of.turn));
+  };
+  return place(a) < place(b);
+}
+
+/// The least frontier of all tasks after each change. `moments` is the merged timeline, without its events.
+FrontierHistory merge_frontiers(std::span<const FrontierHistory* const> histories,
+                                std::span<const TracedMoment> moments, std::uint32_t events) {
+  std::vector<Frontier> current;
+  std::vector<std::span<const FrontierHistory::Change>> changes;
+  for (const FrontierHistory* history : histories) {
+    current.push_back(history->initial);
+    changes.emplace_back(history->changes);
+  }
+  const auto least = [&] {
+    return Frontier{.bound = std::ranges::min(current, {}, &Frontier::bound).bound,
+                    .pending = std::ranges::min(current, {}, &Frontier::pending).pending};
+  };
+  const auto place = [&](data::RowReference change) {
+    const MomentId id = changes[change.chunk][change.index].first;
+    return id < events ? std::pair(id, UINT32_MAX) : std::pair(moments[id - events].moment.position, id);
+  };
+  FrontierHistory merged{.initial = least()};
+  for (const data::RowReference next :
+       merged_order(changes, [&](data::RowReference a, data::RowReference b) { return place(a) < place(b); })) {
+    const auto& [moment, frontier] = changes[next.chunk][next.index];
+    current[next.chunk] = frontier;
+    merged.record(moment, least());
+  }
+  return merged;
 }
 
 }  // namespace
@@ -121,12 +160,8 @@ bool adopt_reply(TaskReply& reply, std::uint32_t task, const plan::Plan& plan) {
       adopt_produced(stage.produced, task);
       adopt_produced(stage.finished, task);
     }
-    for (TraceEntry& entry : region.trace) {
-      if (entry.rank >= plan.stages.size()) return false;
-      for (auto& [rank, produced] : entry.produced) {
-        if (rank >= plan.stages.size()) return false;
-        adopt_produced(produced, task);
-      }
+    for (const TracedMoment& traced : region.trace.moments) {
+      if (traced.moment.rank >= plan.stages.size()) return false;
     }
   }
   return true;
@@ -143,22 +178,62 @@ Produced merge_produced(std::span<const StageOutput* const> outputs, Produced St
   return merged;
 }
 
-std::vector<TraceEntry> merge_traces(std::vector<std::vector<TraceEntry>> traces,
-                                     std::vector<std::vector<EventTime>> lower_bounds) {
+ChainTrace merge_traces(std::span<RegionOutput* const> outputs, std::uint32_t events, const plan::Plan& plan) {
+  std::vector<std::span<TracedMoment>> traces;
+  std::vector<std::vector<MomentId>> ids;  // by task and its own id
+  for (RegionOutput* output : outputs) {
+    traces.emplace_back(output->trace.moments);
+    ids.emplace_back(events + output->trace.moments.size());
+    std::iota(ids.back().begin(), ids.back().begin() + events, 0U);
+  }
   const std::vector<data::RowReference> order = merged_order(traces, [&](data::RowReference a, data::RowReference b) {
-    return is_traced_before(traces[a.chunk][a.index], traces[b.chunk][b.index]);
+    return is_traced_before(traces[a.chunk][a.index], traces[b.chunk][b.index], plan);
   });
-  std::vector<TraceEntry> merged;
-  merged.reserve(order.size());
+  ChainTrace merged;
   for (const data::RowReference next : order) {
-    TraceEntry& entry = merged.emplace_back(std::move(traces[next.chunk][next.index]));
-    lower_bounds[next.chunk] = entry.lower_bounds;
-    for (const std::vector<EventTime>& of_task : lower_bounds) {
-      for (std::size_t h = 0; h < of_task.size(); ++h)
-        entry.lower_bounds[h] = std::min(entry.lower_bounds[h], of_task[h]);
+    const auto id = static_cast<MomentId>(events + merged.moments.size());
+    TracedMoment& traced = merged.moments.emplace_back(std::move(traces[next.chunk][next.index]));
+    ids[next.chunk][traced.id] = id;
+    traced.id = id;
+  }
+  for (std::size_t t = 0; t < outputs.size(); ++t) {
+    const auto merged_key = [&](std::size_t, std::int64_t key) {
+      return key == EventTime::max().ns ? key : std::int64_t{ids[t][static_cast<std::size_t>(key)]};
+    };
+    for (StageOutput& stage : outputs[t]->stages) {
+      for (const auto part : produced_parts) replace_deadline_keys(stage.produced.*part, merged_key);
+    }
+    for (FrontierHistory& history : outputs[t]->trace.frontiers) {
+      for (FrontierHistory::Change& change : history.changes) change.first = ids[t][change.first];
     }
   }
+  std::vector<const FrontierHistory*> histories(outputs.size());
+  for (std::size_t h = 0; h < outputs.front()->trace.frontiers.size(); ++h) {
+    std::ranges::transform(outputs, histories.begin(), [&](RegionOutput* of) { return &of->trace.frontiers[h]; });
+    merged.frontiers.push_back(merge_frontiers(histories, merged.moments, events));
+  }
   return merged;
+}
+
+bool has_valid_moments(const RegionOutput& output, std::uint32_t events) {
+  const std::size_t count = events + output.trace.moments.size();
+  const auto is_valid_row_key = [&](std::int64_t key) {
+    return key == EventTime::max().ns || (key >= 0 && static_cast<std::size_t>(key) < count);
+  };
+  for (const StageOutput& stage : output.stages) {
+    for (const auto part : produced_parts) {
+      const data::Rows& rows = stage.produced.*part;
+      if (!rows.empty() && !std::ranges::all_of(rows.keys->deadline, is_valid_row_key)) return false;
+    }
+  }
+  for (const FrontierHistory& history : output.trace.frontiers) {
+    if (std::ranges::any_of(history.changes, [&](const auto& change) { return change.first >= count; })) return false;
+  }
+  const auto position_of = [](const TracedMoment& of) { return of.moment.position; };
+  return std::ranges::is_sorted(output.trace.moments, {}, position_of) &&
+         std::ranges::all_of(output.trace.moments, [&](const TracedMoment& of) {
+           return of.id >= events && of.id < count && of.moment.position < events;
+         });
 }
 
 }  // namespace varpulis::runtime

@@ -15,8 +15,11 @@ namespace varpulis::runtime {
 [[nodiscard]] Produced merge_produced(std::span<const StageOutput* const> outputs, Produced StageOutput::* member,
                                       bool joins_windows, std::uint32_t& next_list);
 
-/// Both by task. `lower_bounds`: those before the epoch. The entries of the result have the minimum of all tasks.
-[[nodiscard]] std::vector<TraceEntry> merge_traces(std::vector<std::vector<TraceEntry>> traces,
-                                                   std::vector<std::vector<EventTime>> lower_bounds);
+/// Merges the timelines of the tasks, and makes the rows in StageOutput::produced refer to the result.
+/// `events`: the number of moments that are events.
+[[nodiscard]] ChainTrace merge_traces(std::span<RegionOutput* const> outputs, std::uint32_t events,
+                                      const plan::Plan& plan);
+/// Whether all moments that an output refers to exist.
+[[nodiscard]] bool has_valid_moments(const RegionOutput& output, std::uint32_t events);
 
 }  // namespace varpulis::runtime

@@ -71,23 +71,28 @@ class MessageLayout {
   void one(OperatorState& of) { all(of.rank, of.op, of.version, of.bytes); }
   void one(TaskEnvironment& of) { all(of.variables, of.time_parser); }
   void one(StageInput& of) { all(of.steps, of.time); }
-  void one(RegionInput& of) { all(of.raw, of.front, of.stages, of.foreign, of.watermark); }
+  void one(RegionInput& of) { all(of.raw, of.front, of.stages, of.foreign); }
   void one(Produced& of) { all(of.rows, of.routed, of.late); }
   void one(catalog::Deadline& of) { all(of.time, of.inclusive, of.release, of.first, of.first_text); }
   void one(catalog::StateUsage& of) { all(of.keys, of.rows, of.bytes, of.most_rows); }
   void one(OperatorStatus& of) { all(of.usage, of.deadline, of.lower_bound); }
   void one(StageOutput& of) { all(of.effects.chunks(), of.turns, of.counts, of.operators, of.produced, of.finished); }
-  void one(RegionOutput& of) { all(of.waits_at, of.published, of.watermark, of.stages, of.trace); }
+  void one(RegionOutput& of) { all(of.waits_at, of.published, of.stages, of.trace); }
   void one(ObservedRows& of) { all(of.stream, of.rows, of.watermark); }
 
   void one(catalog::ShardNotes::Turn& of) {
     one(of.origin);
     if (of.origin != 0) all(of.wave, of.due, of.first, of.tie_break);
   }
-  void one(TraceEntry& of) {
-    wire_.position(of.position);
-    all(of.deadline, of.rank, of.turn, of.produced, of.lower_bounds);
+  void one(catalog::DueTime& of) { all(of.time, of.sequence); }
+  void one(TracedMoment& of) {
+    wire_.position(of.moment.position);
+    all(of.id, of.moment.rank, of.moment.due, of.moment.key, of.moment.is_release, of.op, of.first, of.first_text,
+        of.turn);
   }
+  void one(Frontier& of) { all(of.bound, of.pending); }
+  void one(FrontierHistory& of) { all(of.initial, of.changes); }
+  void one(ChainTrace& of) { all(of.moments, of.frontiers); }
   void one(StageRunner::Counts& of) {
     // Earlier releases expect exactly this many counters, so later ones are sent by name, unless they are zero.
     constexpr auto fixed = static_cast<std::size_t>(catalog::Counter::search_abandoned);

@@ -6,15 +6,15 @@
 #include <string>
 #include <vector>
 
+#include "runtime/chain/trace.h"
 #include "runtime/effect_buffer.h"
 #include "runtime/stage_runner.h"
-#include "runtime/tasks/deadline_trace.h"
 #include "runtime/tasks/wire.h"
 
 namespace varpulis::runtime {
 
 /// Raise it with every change of the messages, of a task's snapshot, or of the routing of rows.
-inline constexpr std::uint64_t task_protocol_version = 1;
+inline constexpr std::uint64_t task_protocol_version = 2;
 
 /// The saved state of one operator in one task.
 struct OperatorState {
@@ -38,7 +38,6 @@ struct RegionInput {
   std::vector<Produced> front;      // as plan::TaskRegion::front
   std::vector<StageInput> stages;   // as plan::TaskRegion::stages
   std::vector<data::Rows> foreign;  // resume: what the other tasks have published
-  EventTime watermark;              // resume at the end of input: the highest of all tasks
 };
 
 struct TaskRequest {
@@ -75,9 +74,8 @@ struct StageOutput {
 struct RegionOutput {
   std::optional<std::uint32_t> waits_at;  // the rank of the stage that needs a `resume`
   data::Rows published;
-  EventTime watermark;
   std::vector<StageOutput> stages;  // only in the last reply of an epoch
-  std::vector<TraceEntry> trace;
+  ChainTrace trace;
 };
 
 /// A call of an observer.

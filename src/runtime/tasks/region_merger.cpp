@@ -7,7 +7,7 @@
 
 namespace varpulis::runtime {
 
-RegionMerger::RegionMerger(GraphState& state, const plan::TaskRegion& region, DeadlineScheduler* steps,
+RegionMerger::RegionMerger(GraphState& state, const plan::TaskRegion& region, ChainScheduler* steps,
                            std::uint32_t tasks)
     : state_(state), region_(region), batches_(state), steps_(steps), tasks_(tasks) {
   for (const plan::TaskStage& stage : region.stages) {
@@ -19,17 +19,12 @@ RegionMerger::RegionMerger(GraphState& state, const plan::TaskRegion& region, De
     }
     for (const plan::Input& input : state.plan->stages[stage.rank].inputs) read_by_tasks_.insert(input.type);
   }
-  for (const std::uint32_t rank : region.back) {
-    for (const plan::Input& input : state.plan->stages[rank].inputs) read_by_back_.insert(input.type);
-  }
-  for (const OperatorPlace holder : traced_holders(*state.plan, region))
-    holders_.push_back(
-        operators_[static_cast<std::size_t>(region.find(holder.rank) - region.stages.data())][holder.op]);
   if (steps != nullptr) steps->leave_to_tasks(region.component.stages);
 }
 
 std::vector<RegionInput> RegionMerger::begin(EpochTask& task) {
   const bool is_last = task.epoch.positions == 0;
+  events_ = std::max<std::uint32_t>(task.epoch.positions, 1);
   RegionInput common;
   common.front.resize(region_.front.size());
   for (const plan::TaskStage& stage : region_.stages) {
@@ -105,20 +100,14 @@ bool RegionMerger::fits(const RegionOutput& output, bool is_complete) const {
         stage.counts.operators.size() != state_.stages[region_.stages[s].rank].operator_count())
       return false;
   }
-  return std::ranges::all_of(output.trace,
-                             [this](const TraceEntry& entry) { return entry.lower_bounds.size() == holders_.size(); });
+  if (!region_.is_traced() || events_ == 0) return true;
+  return output.trace.frontiers.size() == steps_->traced_frontiers() && has_valid_moments(output, events_);
 }
 
 std::vector<RegionInput> RegionMerger::exchange(Outputs outputs) {
   std::vector<RegionInput> inputs(tasks_);
   if (!outputs.front()->waits_at) return inputs;
   const plan::TaskStage* const stage = region_.find(*outputs.front()->waits_at);
-  if (steps_ != nullptr) {
-    const EventTime watermark = std::ranges::max(outputs, {}, &RegionOutput::watermark)->watermark;
-    final_watermarks_[stage->rank] = watermark;
-    for (RegionInput& input : inputs) input.watermark = watermark;
-    return inputs;
-  }
   std::vector<data::Rows> published(tasks_);
   std::ranges::transform(outputs, published.begin(), &RegionOutput::published);
   if (stage->exchanges == catalog::StateScope::CrossKey::expiry) {
@@ -143,11 +132,11 @@ void RegionMerger::complete(Outputs outputs, EpochTask& task) {
   }
   const std::vector<std::uint32_t>& ranks = state_.plan->components[region_.parent].stages;
   for (const plan::TaskStage& stage : region_.stages) state_.stages[stage.rank].next_list() = 0;
-  if (task.epoch.positions > 0) {
-    if (steps_ == nullptr) run_back(outputs, std::nullopt, task);
-    else if (region_.is_traced()) replay(outputs, task);
-  } else if (steps_ != nullptr) {
-    replay_finish(outputs, task);
+  if (steps_ != nullptr) {
+    if (task.epoch.positions == 0) steps_->end_input(task);
+    if (region_.is_traced()) replay(outputs, task);
+  } else if (task.epoch.positions > 0) {
+    run_back(outputs, std::nullopt, task);
   } else {
     for (const std::uint32_t rank : ranks) state_.times[rank].end_input({task.epoch.clock.back()});
     run_back(outputs, FinishPass::deadlines, task);
@@ -158,6 +147,7 @@ void RegionMerger::complete(Outputs outputs, EpochTask& task) {
   take_status(outputs);
   task.set_done(ranks);
   divided_ = {};
+  events_ = 0;
 }
 
 Produced RegionMerger::merged(Outputs outputs, std::size_t s, Produced StageOutput::* member) {
@@ -202,38 +192,19 @@ Produced RegionMerger::run_tail(const plan::TaskStage& stage, Produced rows, std
   return produced;
 }
 
-TraceReplay RegionMerger::merged_trace(Outputs outputs) {
-  std::vector<std::vector<TraceEntry>> traces(tasks_);
-  std::vector<std::vector<EventTime>> before(tasks_);
-  for (std::size_t t = 0; t < tasks_; ++t) {
-    traces[t] = std::move(outputs[t]->trace);
-    for (const RemoteOperator* holder : holders_) before[t].push_back(holder->of_task[t].lower_bound);
-  }
-  std::vector<EventTime*> bounds(holders_.size());
-  std::ranges::transform(holders_, bounds.begin(), [](RemoteOperator* holder) { return &holder->lower_bound; });
-  return {merge_traces(std::move(traces), std::move(before)), std::move(bounds)};
-}
-
 void RegionMerger::replay(Outputs outputs, EpochTask& task) {
-  TraceReplay trace = merged_trace(outputs);
-  for (std::size_t s = 0; s < region_.stages.size(); ++s) {
-    if (region_.stages[s].is_exported)
-      trace.add_rows(region_.stages[s].rank, merged(outputs, s, &StageOutput::produced));
-  }
-  std::vector<data::Rows> raw;
-  std::ranges::copy_if(task.epoch.types, std::back_inserter(raw),
-                       [&](const data::Rows& rows) { return !rows.empty() && read_by_back_.contains(*rows.type); });
-  steps_->replay(task, trace, raw);
-}
-
-void RegionMerger::replay_finish(Outputs outputs, EpochTask& last) {
-  TraceReplay trace = merged_trace(outputs);
-  for (std::size_t s = 0; s < region_.stages.size(); ++s) {
-    if (region_.stages[s].is_exported)
-      trace.add_rows(region_.stages[s].rank, merged(outputs, s, &StageOutput::finished));
-  }
-  steps_->replay_finish(last, trace);
-  for (const auto& [rank, watermark] : final_watermarks_) state_.times[rank].raise_watermark(watermark);
+  const auto import_rows = [&](Produced StageOutput::* member) {
+    steps_->produced().clear(state_.plan->components[region_.parent].stages);
+    for (std::size_t s = 0; s < region_.stages.size(); ++s) {
+      if (region_.stages[s].is_exported) steps_->produced().set(region_.stages[s].rank, merged(outputs, s, member));
+    }
+  };
+  ChainTrace trace = merge_traces(outputs, events_, *state_.plan);
+  import_rows(&StageOutput::produced);
+  steps_->replay(task, std::move(trace));
+  if (task.epoch.positions > 0) return;
+  import_rows(&StageOutput::finished);
+  steps_->finish_stages(task, false);
 }
 
 void RegionMerger::take_status(Outputs outputs) {

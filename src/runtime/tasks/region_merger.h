@@ -1,8 +1,10 @@
 #pragma once
+#include <set>
 #include <span>
 
+#include "plan/task_split.h"
 #include "runtime/batch_scheduler.h"
-#include "runtime/deadline_scheduler.h"
+#include "runtime/chain/chain_scheduler.h"
 #include "runtime/tasks/epoch_shares.h"
 #include "runtime/tasks/remote_operator.h"
 
@@ -15,7 +17,7 @@ class RegionMerger {
   using Outputs = std::span<RegionOutput* const>;
 
   /// Replaces the region's operators in `state`. `steps`: the component's scheduler, or null. All outlive this.
-  RegionMerger(GraphState& state, const plan::TaskRegion& region, DeadlineScheduler* steps, std::uint32_t tasks);
+  RegionMerger(GraphState& state, const plan::TaskRegion& region, ChainScheduler* steps, std::uint32_t tasks);
 
   /// Starts an epoch, or the end of input if the epoch has no positions.
   [[nodiscard]] std::vector<RegionInput> begin(EpochTask& task);
@@ -43,23 +45,20 @@ class RegionMerger {
   void run_back(Outputs outputs, std::optional<FinishPass> pass, EpochTask& task);
   [[nodiscard]] Produced run_tail(const plan::TaskStage& stage, Produced rows, std::optional<FinishPass> pass,
                                   EpochTask& task);
-  [[nodiscard]] TraceReplay merged_trace(Outputs outputs);
   void replay(Outputs outputs, EpochTask& task);
-  void replay_finish(Outputs outputs, EpochTask& last);
 
   GraphState& state_;
   const plan::TaskRegion& region_;
   BatchScheduler batches_;
-  DeadlineScheduler* steps_;
+  ChainScheduler* steps_;
   std::uint32_t tasks_;
-  std::vector<std::vector<RemoteOperator*>> operators_;      // as the region's stages; owned by `state_`
-  std::vector<RemoteOperator*> holders_;                     // as traced_holders()
-  std::set<std::string_view> read_by_tasks_, read_by_back_;  // input types; the plan owns the names
+  std::vector<std::vector<RemoteOperator*>> operators_;  // as the region's stages; owned by `state_`
+  std::set<std::string_view> read_by_tasks_;             // input types; the plan owns the names
 
+  std::uint32_t events_ = 0;  // moments that are events
   DividedInput divided_;
   EpochShares shares_;
   std::vector<bool> may_fire_;
-  std::map<std::uint32_t, EventTime> final_watermarks_;  // by rank
 };
 
 }  // namespace varpulis::runtime

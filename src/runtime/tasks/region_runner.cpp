@@ -11,9 +11,7 @@ RegionRunner::RegionRunner(GraphState& state, const plan::TaskRegion& region)
     state.stages[stage.rank].cut_after(stage.operators);
     state.is_read[stage.rank] = true;
   }
-  if (!region.component.stepped) return;
-  steps_.emplace(state, region.component, 0);
-  if (region.is_traced()) steps_->record(trace_.emplace(state, region));
+  if (region.component.stepped) steps_.emplace(state, region.component, 0);
 }
 
 Result<void> RegionRunner::take_input(RegionInput input, EpochTask& task) {
@@ -40,11 +38,7 @@ Result<RegionOutput> RegionRunner::begin(RegionInput input, EpochTask& task) {
   outputs_.assign(region_.stages.size(), {});
   next_stage_ = 0;
   const bool is_last = task.epoch.positions == 0;
-  if (steps_ && is_last) {
-    DeadlineScheduler::begin_finish({&*steps_, 1}, task, true);
-    return finish_steps(task);
-  }
-  if (steps_) steps_->run(task, &input_);
+  if (steps_) run_chain(task);
   else if (is_last) finish_stages(task);
   else return run_stages(task);
   next_stage_ = region_.stages.size();
@@ -54,11 +48,6 @@ Result<RegionOutput> RegionRunner::begin(RegionInput input, EpochTask& task) {
 RegionOutput RegionRunner::resume(RegionInput input, EpochTask& task) {
   if (next_stage_ == region_.stages.size()) return {};
   const std::uint32_t rank = region_.stages[next_stage_].rank;
-  if (steps_) {
-    state_.times[rank].raise_watermark(input.watermark);
-    steps_->finish_operator({.rank = rank, .op = next_operator_++});
-    return finish_steps(task);
-  }
   for (data::Rows& rows : input.foreign) input_.exchanged[rank].push_back({.rows = {}, .for_others = std::move(rows)});
   batches_.run_stage(rank, 0, &input_, task);
   ++next_stage_;
@@ -101,24 +90,19 @@ void RegionRunner::finish_stages(EpochTask& last) {
   export_rows(produced, &StageOutput::finished);
 }
 
-RegionOutput RegionRunner::finish_steps(EpochTask& last) {
-  RegionOutput output;
-  for (; next_stage_ < region_.stages.size(); ++next_stage_, next_operator_ = 0) {
-    const plan::Stage& stage = state_.plan->stages[region_.stages[next_stage_].rank];
-    if (next_operator_ == 0) steps_->receive_last_rows(stage.rank);
-    for (; next_operator_ < stage.operators.size(); ++next_operator_) {
-      steps_->release_held_rows({.rank = stage.rank, .op = next_operator_});
-      if (stage.settings.event_time && stage.operators[next_operator_].spec == stage.settings.event_time->reorder) {
-        output.waits_at = stage.rank;
-        output.watermark = state_.times[stage.rank].time();
-        return output;
-      }
-      steps_->finish_operator({.rank = stage.rank, .op = next_operator_});
-    }
+void RegionRunner::run_chain(EpochTask& task) {
+  const bool is_last = task.epoch.positions == 0;
+  if (is_last) steps_->end_input(task);
+  if (region_.is_traced()) {
+    trace_ = steps_->record(task, input_);
+    export_rows(steps_->produced(), &StageOutput::produced);
+  } else {
+    steps_->run(task, &input_);
   }
+  if (!is_last) return;
+  steps_->produced().clear(region_.component.stages);
+  steps_->finish_stages(task, true);
   export_rows(steps_->produced(), &StageOutput::finished);
-  steps_->end_epoch(last);
-  return output;
 }
 
 void RegionRunner::export_rows(const ProducedRows& produced, Produced StageOutput::* to) {
@@ -135,13 +119,12 @@ RegionOutput RegionRunner::take_output(EpochTask& task) {
     StageOutput& stage = outputs_[s];
     stage.effects = std::move(work.effects[rank]);
     stage.effects.take_emitted_severities();
-    if (trace_) stage.produced = trace_->take_rows(rank);
     if (!stage.effects.empty() || !stage.produced.empty() || !stage.finished.empty())
       stage.turns = std::move(work.notes[rank].turns);
   }
   input_ = {};
   RegionOutput output = status();
-  if (trace_) output.trace = trace_->take_entries();
+  output.trace = std::exchange(trace_, {});
   return output;
 }
 

@@ -1,8 +1,9 @@
 #pragma once
 #include <optional>
 
+#include "plan/task_split.h"
 #include "runtime/batch_scheduler.h"
-#include "runtime/deadline_scheduler.h"
+#include "runtime/chain/chain_scheduler.h"
 #include "runtime/tasks/messages.h"
 
 namespace varpulis::runtime {
@@ -27,20 +28,19 @@ class RegionRunner {
   [[nodiscard]] RegionOutput run_stages(EpochTask& task);
   [[nodiscard]] data::Rows publish(const plan::TaskStage& stage, EpochTask& task);
   void finish_stages(EpochTask& last);
-  [[nodiscard]] RegionOutput finish_steps(EpochTask& last);
+  void run_chain(EpochTask& task);
   void export_rows(const ProducedRows& produced, Produced StageOutput::* to);
 
   GraphState& state_;
   const plan::TaskRegion& region_;
   BatchScheduler batches_;
-  std::optional<TraceRecorder> trace_;
-  std::optional<DeadlineScheduler> steps_;
+  std::optional<ChainScheduler> steps_;
 
   // Of the current epoch:
   DividedInput input_;
   std::vector<StageOutput> outputs_;
+  ChainTrace trace_;
   std::size_t next_stage_ = 0;
-  std::uint32_t next_operator_ = 0;
 };
 
 }  // namespace varpulis::runtime

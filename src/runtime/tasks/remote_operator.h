@@ -30,7 +30,7 @@ class RemoteOperator final : public catalog::Operator {
   }
 
   std::vector<OperatorStatus> of_task;
-  EventTime lower_bound = EventTime::max();  // of all tasks; follows the trace during an epoch
+  EventTime lower_bound = EventTime::max();  // of all tasks
 };
 
 }  // namespace varpulis::runtime

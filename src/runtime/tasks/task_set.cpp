@@ -22,7 +22,7 @@ void add_clock_step(std::vector<catalog::TimeStep>& clock, const data::Epoch& ep
 TaskSet::TaskSet(plan::TaskSplit split, std::unique_ptr<TaskChannel> channel)
     : split_(std::move(split)), channel_(std::move(channel)), loading_(count()), loads_(count()) {}
 
-void TaskSet::attach(GraphState& state, std::vector<std::vector<DeadlineScheduler>>& schedulers) {
+void TaskSet::attach(GraphState& state, std::vector<std::vector<ChainScheduler>>& schedulers) {
   state_ = &state;
   for (const plan::TaskRegion& region : split_.regions) {
     const bool is_stepped = region.component.stepped;

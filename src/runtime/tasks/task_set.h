@@ -26,7 +26,7 @@ class TaskSet {
 
   TaskSet(plan::TaskSplit split, std::unique_ptr<TaskChannel> channel);
   /// Once, before the calls below. `schedulers`: by component. Both outlive this.
-  void attach(GraphState& state, std::vector<std::vector<DeadlineScheduler>>& schedulers);
+  void attach(GraphState& state, std::vector<std::vector<ChainScheduler>>& schedulers);
 
   [[nodiscard]] std::uint32_t count() const { return channel_->count(); }
   /// Null: the merging task runs the whole component.

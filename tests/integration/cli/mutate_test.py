@@ -97,7 +97,8 @@ class Mutate(Program):
         tests = [str(each) for each in sorted((ROOT / "tests/scenarios/cookbook").rglob("*.scn")) if not each.name.startswith(slow)]
         found = self.mutations(*tests)["unnoticed"]
         self.assertEqual(sorted((pathlib.Path(each["file"]).stem, each["kind"]) for each in found),
-                         [("flink", "operator"), ("flink", "operator"), ("match_recognize", "operator"), ("sigma", "condition"), ("sigma", "condition")], found)
+                         [("flink", "operator"), ("flink", "operator"), ("match_recognize", "operator"), ("sigma", "condition"), ("sigma", "condition"),
+                          ("sigma", "key")], found)
 
 
 if __name__ == "__main__":

@@ -69,6 +69,12 @@ class Releases(Program):
     def test_11c6489b(self) -> None:
         self.check_release("11c6489b")
 
+    def test_83bb4f1d(self) -> None:
+        self.check_release("83bb4f1d")
+
+    def test_0c655feb(self) -> None:
+        self.check_release("0c655feb")
+
     def test_every_correction_is_documented(self) -> None:
         page = (ROOT / "docs/upgrading.md").read_text(encoding="utf-8")
         self.assertEqual([each["quotation"] for each in CORRECTIONS if page.count(each["quotation"]) != 1], [])

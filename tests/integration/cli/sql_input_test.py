@@ -135,7 +135,8 @@ class Names(Queries):
         for vpl in ("event TICKS { Ts: str, SYM: str, Price: int }", "stream Ticks = Raw .where(Price >= 0)",
                     "stream Ticks = Raw .select(TS: Ts, Sym: SYM, PRICE: Price)", "stream Ticks = Raw .window(10)"):
             self.assertEqual(triples(self.query(RISES, rows, vpl=vpl + '\nimport "q.sql"')), rises(rows), vpl)
-            self.assertNotIn("warning", self.messages)
+            # The rows of a count window can wait without limit.
+            self.assertNotIn("warning", self.messages.replace("warning[W229]", "") if ".window" in vpl else self.messages)
 
     def test_only_the_named_columns_are_decoded(self):
         plan = self.run_program("explain", self.path("q.sql", RISES)).stdout

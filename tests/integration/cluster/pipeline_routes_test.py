@@ -28,6 +28,7 @@ KEEP = OUT.format("out") + "stream Kept = Hot .emit(v: v) .to(Out)"
 # On a busy host a test can outlast the idle timeout, which would close windows in only one of the compared pipelines.
 NEVER_IDLE = ("--idle-timeout", "1h")
 
+TAIL_MS = 10_000
 IMMEDIATE = ["A .where(v > {v}) .emit(k: k, v: v)",
              "merge(A, B) .where(v < {v}) .emit(k: k, v: v * 0.5)",
              "A as a -> B as b .within({t}ms) .partition_by(k) .emit(k: a.k, v: a.v + b.v)"]
@@ -47,8 +48,9 @@ def random_programs(chance, pairs=12):
     sender, receiver, ledger = ["stream MEnd = End .emit(v: v)"], ["stream OEnd = MEnd .emit(done: v)"], ["stream LEnd = OEnd .to(Out)"]
     for i in range(pairs):
         first = chance.choice(IMMEDIATE * 2 + BUFFERING)
-        # For buffered rows, and for several matches of one late event, the manual promises equality only under a watermark.
-        watermark = ".watermark(out_of_order: 150ms)" if first in BUFFERING or chance.random() < 0.2 or "->" in first else ""
+        # For several matches of one late event, the manual promises equality only under a watermark. For buffered rows, it must cover their delay.
+        bound = "1500ms" if first in BUFFERING else "150ms" if chance.random() < 0.2 or "->" in first else None
+        watermark = f".watermark(out_of_order: {bound})" if bound else ""
         for streams, name, text in ((sender, "M", first), (receiver, "O", chance.choice(TIMED * 2 + UNTIMED))):
             streams.append(f"stream {name}{i} = " + text.format(m=f"M{i}", w=watermark, v=chance.randrange(20, 80), t=chance.randrange(50, 400)))
         ledger.append(f"stream L{i} = O{i} .to(Out)")
@@ -61,9 +63,10 @@ def event(kind, ms, **fields):
 
 
 def random_events(chance, count=600):
-    """A fifth of them are late."""
+    """A fifth of them are late. The events after TAIL_MS make every buffering sender emit rows that advance its receiver."""
+    tail = [event(kind, ms, k="AB".index(kind), v=50) for ms in range(TAIL_MS, TAIL_MS + 5000, 1000) for kind in "ABBB"]
     return [event(chance.choice("AAB"), 10 * i - (chance.randrange(600) if chance.random() < 0.2 else 0), k=chance.randrange(4), v=chance.randrange(100))
-            for i in range(count)] + [event("End", 10 * count, v=1)]
+            for i in range(count)] + tail + [event("End", TAIL_MS + 5000, v=1)]
 
 
 def by_stream(rows):
@@ -98,9 +101,10 @@ class Routes(Program):
         return [json.loads(line) for file in files for line in file.read_text().split("\n")[:-1]]
 
     def results(self, name):
-        """Of a random program, once it has ended."""
+        """Of a random program, once it has ended. In the tail, a receiver can be behind one program."""
         wait_until(lambda: any("done" in row for row in self.rows(name)), f"the end of {name}")
-        return by_stream(self.rows(name))
+        tail = datetime.datetime.fromisoformat(event("End", TAIL_MS)["timestamp"])
+        return by_stream(row for row in self.rows(name) if datetime.datetime.fromisoformat(row["timestamp"]) < tail)
 
     def assert_values(self, expected, name="out"):
         wait_until(lambda: len(self.rows(name)) >= len(expected), f"the rows of {name}")

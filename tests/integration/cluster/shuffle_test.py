@@ -5,6 +5,7 @@ usage: shuffle_test.py PROGRAM
 import datetime
 import json
 import random
+import re
 import signal
 import threading
 import types
@@ -26,15 +27,21 @@ stream Rises = T where v > 0 as a -> T where v > a.v as b .within(270m) .partiti
 stream Counts = T .where(v > 0) .partition_by(k) .window(3, sliding: 1) .aggregate(total: sum(v)) .emit(k: k, total: total)
 stream Overall = Counts .window(5, sliding: 1) .aggregate(most: max(total)) .emit(most: most)
 """
+# Release 0.4 ran `Sums` in the tasks.
+CHAIN = """
+stream Sums = T .distinct(v, per: k, within: 1h) .where(v > 0) .partition_by(k) .window(6h, align: true) .aggregate(total: sum(v)) .emit(k: k, total: total)
+stream Above = join(Sums, T) .on(Sums.k == T.k) .window(12h) .where(T.v > 50) .emit(k: T.k, total: Sums.total)
+"""
 START = datetime.datetime(2020, 1, 1, 0, 30, tzinfo=datetime.UTC)
 
 
 class Shuffle(Program):
-    def deploy(self, server: Machine) -> None:
+    def deploy(self, server: Machine, rules: str = RULES) -> None:
+        self.rules = rules
         self.server, self.random, self.hour = server, random.Random(1), 0
         self.events: list[dict[str, Any]] = []
         self.rows: list[dict[str, Any]] = []
-        answer = server.call("POST", "/api/v1/pipelines", {"name": "rules", "source": RULES, "partitions": 4})
+        answer = server.call("POST", "/api/v1/pipelines", {"name": "rules", "source": rules, "partitions": 4})
         self.assertEqual(answer.status, 201, answer)
 
     def event(self, hour: int, value: int, padding: int = 0) -> dict[str, Any]:
@@ -83,11 +90,11 @@ class Shuffle(Program):
     def compare_with_run(self) -> None:
         self.post([self.event(self.hour + 24, 0)])  # closes the windows
         lines = [json.dumps({"event_type": "T", "timestamp": each["timestamp"]} | each["fields"]) + "\n" for each in self.events]
-        done = self.run_program("run", self.path("rules.vpl", RULES), self.path("events.jsonl", "".join(lines)), "--json")
+        done = self.run_program("run", self.path("rules.vpl", self.rules), self.path("events.jsonl", "".join(lines)), "--json")
         expected = [json.loads(line) for line in done.stdout.splitlines()]
         for row in expected:
             del row["timestamp"]
-        self.assertEqual({row["event_type"] for row in expected}, {"Sums", "Rises", "Counts", "Overall"})
+        self.assertEqual({row["event_type"] for row in expected}, set(re.findall(r"^stream (\w+)", self.rules, re.MULTILINE)))
         for number, (row, wanted) in enumerate(zip(self.rows, expected, strict=True)):
             self.assertEqual(row, wanted, f"row {number}")
 
@@ -97,6 +104,17 @@ class Shuffle(Program):
         for count in (8, 3, 1, 2):
             self.scale(count)
             self.server.restart()
+        self.compare_with_run()
+
+    def test_a_chain_that_an_earlier_release_partitioned_runs_in_the_merging_task(self) -> None:
+        self.assertIn("runs all of it in the merging task", self.run_program("check", "--partitioning", self.path("chain.vpl", CHAIN)).stdout)
+        cluster = Cluster(self, workers=2)
+        self.deploy(cluster, CHAIN)
+        cluster.wait_until_running()
+        self.send(12)
+        self.server.command("scale", "rules", "--partitions", "3")
+        self.send(12)
+        self.assertFalse(cluster.cause())
         self.compare_with_run()
 
     def test_killed_workers_and_rescaling_change_no_row(self) -> None:
