@@ -31,45 +31,108 @@ std::string of_each(int streams, std::string (*stream)(int)) {
 
 // Events are a microsecond apart.
 constexpr Workload workloads[] = {
-    {.name = "filter", .program = [] { return std::string("stream S = A .where(price > 90 and v < 500) .emit(price: price, cost: price * v)"); }},
+    {.name = "filter",
+     .program =
+         [] {
+           return std::string("stream S = A .where(price > 90 and v < 500) .emit(price: price, cost: price * v)");
+         }},
     {.name = "tumbling_window",
-     .program = [] { return std::string("stream S = A .partition_by(id) .window(1ms) .aggregate(n: count(), total: sum(price)) .emit(id: id, n: n, total: total)"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = A .partition_by(id) .window(1ms) .aggregate(n: count(), total: sum(price)) .emit(id: id, n: "
+               "n, total: total)");
+         },
      .ids = 100},
     {.name = "sliding_window",
-     .program = [] { return std::string("stream S = A .window(100us, sliding: 10us) .aggregate(low: min(price), mean: avg(price)) .emit(low: low, mean: mean)"); }},
+     .program =
+         [] {
+           return std::string(
+               "stream S = A .window(100us, sliding: 10us) .aggregate(low: min(price), mean: avg(price)) .emit(low: "
+               "low, mean: mean)");
+         }},
     {.name = "session_window",
-     .program = [] { return std::string("stream S = A .partition_by(id) .window(session: 100us) .aggregate(n: count(), total: sum(price)) .emit(n: n, total: total)"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = A .partition_by(id) .window(session: 100us) .aggregate(n: count(), total: sum(price)) "
+               ".emit(n: n, total: total)");
+         },
      .ids = 100},
     {.name = "watermark_window",
-     .program = [] { return std::string("stream S = A .watermark(out_of_order: 10us) .partition_by(id) .window(1ms) .aggregate(total: sum(price)) .emit(total: total)"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = A .watermark(out_of_order: 10us) .partition_by(id) .window(1ms) .aggregate(total: "
+               "sum(price)) .emit(total: total)");
+         },
      .ids = 100},
     {.name = "join",
-     .program = [] { return std::string("stream S = join(A, B) .on(A.id == B.id) .window(5ms) .where(A.v < B.v) .emit(id: A.id, a: A.v, b: B.v)"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = join(A, B) .on(A.id == B.id) .window(5ms) .where(A.v < B.v) .emit(id: A.id, a: A.v, b: "
+               "B.v)");
+         },
      .types = 2,
      .ids = 100},
     {.name = "sequence",
-     .program = [] { return std::string("stream S = A as a -> B where id == a.id as b .within(10ms) .emit(id: a.id, from: a.v, to: b.v)"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = A as a -> B where id == a.id as b .within(10ms) .emit(id: a.id, from: a.v, to: b.v)");
+         },
      .types = 2,
      .ids = 100},
     {.name = "watermark_sequence",
-     .program = [] { return std::string("stream S = A as a -> B where id == a.id as b .within(10ms) .watermark(out_of_order: 10us) .emit(id: a.id, to: b.v)"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = A as a -> B where id == a.id as b .within(10ms) .watermark(out_of_order: 10us) .emit(id: "
+               "a.id, to: b.v)");
+         },
      .types = 2,
      .ids = 100,
      .events = 10'000},  // its deadlines are run one by one
     {.name = "repeated_step",
-     .program = [] { return std::string("stream S = A as a -> all B as b -> C as c .within(1ms) .emit(v: a.v, n: count(b), total: sum(b.v))"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = A as a -> all B as b -> C as c .within(1ms) .emit(v: a.v, n: count(b), total: sum(b.v))");
+         },
      .types = 3},
     {.name = "selection",
-     .program = [] { return std::string("stream S = A as a -> B as b -> C as c .within(20us) .selection(any) .emit(a: a.v, c: c.v)"); },
+     .program =
+         [] {
+           return std::string(
+               "stream S = A as a -> B as b -> C as c .within(20us) .selection(any) .emit(a: a.v, c: c.v)");
+         },
      .types = 4},
     {.name = "trend",
-     .program = [] { return of_each(10, [](int i) { return fmt::format("{} as s -> all K as b .window({}us) .trend_aggregate(n: count_trends()) .emit(n: n)", static_cast<char>('A' + i), 90 + i); }); },
+     .program =
+         [] {
+           return of_each(10, [](int i) {
+             return fmt::format("{} as s -> all K as b .window({}us) .trend_aggregate(n: count_trends()) .emit(n: n)",
+                                static_cast<char>('A' + i), 90 + i);
+           });
+         },
      .types = 11},
     {.name = "thousand_filters",
-     .program = [] { return of_each(1000, [](int i) { return fmt::format("A .where(id == {} and price > {}) .emit(price: price)", i, 40 + i % 100); }); },
+     .program =
+         [] {
+           return of_each(1000, [](int i) {
+             return fmt::format("A .where(id == {} and price > {}) .emit(price: price)", i, 40 + i % 100);
+           });
+         },
      .ids = 1000},
     {.name = "thousand_sequences",
-     .program = [] { return of_each(1000, [](int i) { return fmt::format("T{} as a -> T{} as b -> T{} as c .within(100us) .emit(a: a.v, c: c.v)", i % 100, (i * 7 + 1) % 100, (i * 31 + 2) % 100); }); },
+     .program =
+         [] {
+           return of_each(1000, [](int i) {
+             return fmt::format("T{} as a -> T{} as b -> T{} as c .within(100us) .emit(a: a.v, c: c.v)", i % 100,
+                                (i * 7 + 1) % 100, (i * 31 + 2) % 100);
+           });
+         },
      .types = 100},
 };
 
