@@ -94,6 +94,24 @@ constexpr Workload workloads[] = {
      .types = 2,
      .ids = 100,
      .events = 10'000},  // its deadlines are run one by one
+    {.name = "watermark_keyed",
+     .program =
+         [] {
+           return std::string(
+               "stream S = A as a -> B as b .watermark(out_of_order: 100us) .partition_by(id) .within(200us) .emit(id: "
+               "a.id, to: b.v)");
+         },
+     .types = 2,
+     .ids = 100},  // many partial matches time out while rows wait
+    {.name = "chain",
+     .program =
+         [] {
+           return std::string(
+               "stream W = A .partition_by(id) .window(1ms) .aggregate(total: sum(price))\n"
+               "stream S = W as w -> B as b .partition_by(id) .within(5ms) .emit(total: w.total, v: b.v)");
+         },
+     .types = 2,
+     .ids = 100},
     {.name = "repeated_step",
      .program =
          [] {
