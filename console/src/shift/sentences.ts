@@ -14,9 +14,9 @@ function some(names: string[]): string {
   return names.length > namedMax ? t('shift.summary.andMore', { named, count: names.length - namedMax }) : named;
 }
 
-/** An abandoned search shares its code with evictions, but has another cause and remedy. */
+/** Abandoned searches and early releases share their code with evictions, but have other causes and remedies. */
 function topicOf({ cause, counter }: Shape<'HealthIssue'>): string {
-  return counter === 'search_abandoned' ? counter : cause.code;
+  return counter === 'search_abandoned' || counter === 'released_early' ? counter : cause.code;
 }
 
 /** Falls back to the server's message for causes that have no translation. */

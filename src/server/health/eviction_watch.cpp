@@ -10,12 +10,16 @@ namespace {
 
 /// Omits the cache of `.enrich`, whose evicted entries are looked up again.
 constexpr std::array eviction_counters = {catalog::Counter::forgotten_key, catalog::Counter::join_buffer_full,
-                                          catalog::Counter::run_evicted, catalog::Counter::search_abandoned};
+                                          catalog::Counter::run_evicted, catalog::Counter::search_abandoned,
+                                          catalog::Counter::released_early};
 
 std::string eviction_message(const std::string& stream, catalog::Counter counter, std::uint64_t count) {
   if (counter == catalog::Counter::search_abandoned)
     return fmt::format("stream `{}` may be missing matches ({}: {})", stream, catalog::describe(counter),
                        grouped(count));
+  if (counter == catalog::Counter::released_early)
+    return fmt::format("stream `{}` has reached its memory budget, so results may be wrong ({}: {})", stream,
+                       catalog::describe(counter), grouped(count));
   return fmt::format("stream `{}` has evicted state, so results may be missing or repeated ({}: {})", stream,
                      catalog::describe(counter), grouped(count));
 }
@@ -23,6 +27,8 @@ std::string eviction_message(const std::string& stream, catalog::Counter counter
 std::string_view eviction_hint(catalog::Counter counter) {
   if (counter == catalog::Counter::search_abandoned)
     return "make the conditions of repeated variables exclude each other, or add WITHIN";
+  if (counter == catalog::Counter::released_early)
+    return "raise --max-program-memory, or shorten the watermark or the earlier window";
   return "raise --max-program-memory or the operator's own limit, or shorten the time for which the rule stores state";
 }
 

@@ -59,6 +59,15 @@ TEST_F(EvictedState, an_abandoned_search_is_not_attributed_to_memory) {
   for (const char* word : {"evicted", "memory"}) EXPECT_EQ(warning.find(word), std::string::npos) << warning;
 }
 
+TEST_F(EvictedState, an_early_release_is_not_reported_as_lost_state) {
+  evict(catalog::Counter::released_early);
+  EXPECT_EQ(at(0), "released_early 1;");
+  const std::string warning = watch_.take_warnings().at(0);
+  for (const char* words : {"out of order", "--max-program-memory", "watermark"})
+    EXPECT_NE(warning.find(words), std::string::npos) << warning;
+  EXPECT_EQ(warning.find("evicted"), std::string::npos) << warning;
+}
+
 TEST_F(EvictedState, is_logged_every_15_minutes_while_it_continues) {
   std::vector<std::int64_t> logged;
   for (std::int64_t minute = 0; minute < 60; ++minute) {
