@@ -7,7 +7,7 @@ import pathlib
 import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
-AREAS = ("support", "cli", "formats", "connectors", "server", "cluster", "transfer", "packaging")
+AREAS = ("support", "cli", "composition", "formats", "connectors", "server", "cluster", "transfer", "packaging")
 
 if __name__ == "__main__":
     path = [str(HERE), *(str(HERE / area) for area in AREAS), *filter(None, [os.environ.get("PYTHONPATH")])]

@@ -1,0 +1,49 @@
+"""Runs a generated program over a file, and reads its rows."""
+import contextlib
+import datetime
+import json
+import pathlib
+import subprocess
+
+from chain_comparisons import Failure
+from chain_models import Row
+from chain_programs import lines
+from program import SLOWDOWN, Program
+
+
+def parse(output):
+    moment = output["timestamp"]
+    if isinstance(moment, str):
+        moment = datetime.datetime.fromisoformat(moment.replace("Z", "+00:00"))
+    return output["event_type"], Row(round(moment.timestamp() * 1000), *(output.get(f, -1) for f in "kvi"))
+
+
+def write(folder, files):
+    for name, text in files.items():
+        (folder / name).write_text(text)
+
+
+@contextlib.contextmanager
+def workspace():
+    """A new directory for the shared helpers. Their processes end with it, so a long run accumulates none."""
+    place = Program()
+    place.setUp()
+    try:
+        yield place
+    finally:
+        place.doCleanups()
+
+
+class Engine:
+    def __init__(self, place):
+        self.folder, self.messages = pathlib.Path(place.folder.name), ""
+
+    def run(self, files, events, *options):
+        """The outputs, as (stream, row)."""
+        write(self.folder, {**files, "events.jsonl": lines(events)})
+        done = subprocess.run([Program.program, "run", "rules.vpl", "events.jsonl", "--order", "arrival", *options], cwd=self.folder,
+                              stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", timeout=60 * SLOWDOWN, check=False)
+        self.messages = done.stderr
+        if done.returncode != 0:
+            raise Failure(f"exit status {done.returncode}: {done.stderr[:300]}", [0], [done.returncode])
+        return [parse(json.loads(line)) for line in done.stdout.splitlines()]

@@ -1,0 +1,45 @@
+"""One stream of a generated program, and what the rules say about each kind of stream."""
+import dataclasses
+
+STATELESS = {"timer", "enrich", "filter", "merge", "tap", "onerror"}  # in their results
+ANSWER_AT_ONCE = {"count", "slidingcount", "previous", "distinct", "throttle", "correlate", "join", "pairs",
+                  "rise", "seq", "kleene", "lookback", "limit", "first", "process", "forecast",
+                  "each", "cancel", "selection", "skip", "stam", "stepwithin", "stnm", "strict", "subsets"}
+IN_DUE_ORDER = ANSWER_AT_ONCE | {"outer", "absence", "timeout", "longest", "episode"}  # unless they have a watermark
+IGNORE_TIME = {"count", "slidingcount", "previous", "limit", "first", "process"}
+MODELS_OF_RISING_TIME = {"distinct", "throttle", "lookback", "cancel", "skip", "stnm"}  # undefined if the timestamps of a key go back
+KEYS_INTERACT = {"forecast"}  # all keys train one model
+KEEP_IDENTITY = STATELESS | {"batch", "best", "distinct", "throttle", "previous", "fork", "limit", "first", "sorted", "crowded", "forecast"}
+
+
+@dataclasses.dataclass
+class Stage:
+    """A stream. In its texts, {0} and {1} are its inputs."""
+    kind: str
+    operators: str = ""
+    fields: str = "k: k, v: v, i: i"
+    source: str = "{0}"
+    model: object = None  # (rows in the order of delivery with their input's number, end of the input) -> rows
+    sql: str = ""
+    in_vpl: object = None  # of a SQL window: the same stage in VPL
+    keyed: bool = False  # supports `per_key:`
+    name: str = ""
+    inputs: tuple = ()
+    watermark: str = ""
+    d: int = 0  # its duration
+
+    @property
+    def base(self):
+        return self.kind.removesuffix("/k")
+
+    @property
+    def in_due_order(self):
+        return self.base in IN_DUE_ORDER and not self.watermark
+
+    def chain(self):
+        return f"{self.source} {self.watermark} {self.operators}".format(*self.inputs)
+
+    def text(self, last="emit"):
+        if self.sql:  # a view inherits the watermark of its table
+            return f'import "{self.name}.sql"' + f"\nstream Ordered{self.name} = {self.chain()}" * bool(self.watermark)
+        return f"stream {self.name} = {self.chain()} .{last}({self.fields.format(*self.inputs)})"
