@@ -2,15 +2,19 @@
 
 #include <algorithm>
 
+#include "catalog/longest_wait.h"
+
 namespace varpulis::catalog {
 
 namespace {
+
+bool requires_fusion(const OperatorFlags& flags) { return flags.closes_keys_together || stamps_window_end(flags); }
 
 /// `only_required`: leaves apart what gives the same results without fusion.
 std::vector<BoundOperator> fuse_neighbours(std::vector<BoundOperator> operators, bool only_required) {
   std::vector<BoundOperator> fused;
   for (BoundOperator& each : operators) {
-    if (!fused.empty() && (!only_required || fused.back().spec->closes_keys_together())) {
+    if (!fused.empty() && (!only_required || requires_fusion(fused.back().spec->flags()))) {
       if (OperatorSpecPtr both = fused.back().spec->fused_with(*each.spec)) {
         fused.back().spec = std::move(both);
         continue;

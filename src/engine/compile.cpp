@@ -7,6 +7,7 @@
 #include "os/path.h"
 #include "plan/division.h"
 #include "plan/make_plan.h"
+#include "plan/waits.h"
 #include "sema/check_outputs.h"
 #include "sema/parser_options.h"
 #include "sema/secret_places.h"
@@ -174,6 +175,7 @@ Compilation compile(std::string name, std::string text, const catalog::Catalog& 
     const plan::PlanOptions planning{.fast_paths = options.fast_paths, .explains = options.explains};
     compilation.plan = plan::make_plan(std::move(program), planning);
     plan::report_division(*compilation.plan, compilation.diagnostics);
+    plan::report_waits(*compilation.plan, compilation.diagnostics);
   }
   remove_fixes_of_sql(compilation, syntax_diagnostics);
   loader.relocate_diagnostics();

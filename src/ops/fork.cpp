@@ -2,6 +2,7 @@
 // current list; with .any(k), .all() or .first() directly after it only if enough branches gave something for that list.
 #include "catalog/budget_account.h"
 #include "catalog/carried_key.h"
+#include "catalog/longest_wait.h"
 #include "catalog/rewrite.h"
 #include "data/merge_rows.h"
 #include "data/text.h"
@@ -316,6 +317,17 @@ class Fork final : public NestingOperator {
   std::vector<ListKey> ignored_;
 };
 
+/// The waits of one branch add up, and the fork waits as long as its slowest branch.
+void add_waits(std::span<const BoundOperator> branch, OperatorFlags& fork) {
+  std::uint64_t wait = 0;
+  for (std::size_t op = 0; op < branch.size(); ++op) {
+    const OperatorFlags own = branch[op].spec->holds_rows() ? fused_flags(branch, op) : OperatorFlags();
+    wait = sum_of_waits(wait, own.longest_wait);
+    fork.waits_without_limit = fork.waits_without_limit || own.waits_without_limit;
+  }
+  fork.longest_wait = std::max(fork.longest_wait, wait);
+}
+
 class ForkSpec final : public OperatorSpec, public HasBranches {
  public:
   explicit ForkSpec(ForkPlan plan) : plan_(std::make_shared<const ForkPlan>(std::move(plan))) {}
@@ -374,6 +386,7 @@ class ForkSpec final : public OperatorSpec, public HasBranches {
         all.frontier_lag = std::max(all.frontier_lag, own.frontier_lag);
       }
       all.passes_event = all.passes_event || passes_event;
+      add_waits(branch.operators, all);
     }
     return all;
   }

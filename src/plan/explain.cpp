@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "catalog/longest_wait.h"
 #include "catalog/notice.h"
 #include "data/any_case.h"
 #include "data/compare.h"
@@ -8,6 +9,7 @@
 #include "plan/division.h"
 #include "plan/partitioning.h"
 #include "plan/shown_operator.h"
+#include "plan/waits.h"
 
 namespace varpulis::plan {
 namespace {
@@ -63,12 +65,17 @@ std::string division_text(const Plan& plan, const Division& division) {
   return (keys.empty() ? "partitioned row by row" : "partitioned by key: " + keys) + most;
 }
 
-/// Which streams are run deadline by deadline, and what is done in parallel.
+std::string wait_text(std::uint64_t ns) {
+  if (ns == catalog::unbounded_wait) return "without limit";
+  return ns == 0 ? "until time passes the result's timestamp" : data::whole_duration(ns);
+}
+
+/// Which streams share a timeline, and what is done in parallel.
 std::string execution_text(const Plan& plan) {
   std::string text;
   for (const Component& component : plan.components) {
     if (component.stepped) {
-      text += fmt::format("deadlines one by one: {} (what one of them holds back decides when another acts)\n",
+      text += fmt::format("shared timeline: {} (they run in batches, with their events and deadlines in one order)\n",
                           names_of(plan, component));
     }
   }
@@ -134,6 +141,7 @@ std::string explain(const Plan& plan) {
     const data::Projection::Type* read = plan.projection.find(type);
     if (read != nullptr) text += fmt::format("input {}: reads {}\n", type, fields_text(*read));
   }
+  const Waits waits = find_waits(plan);
   for (const Stage& stage : plan.stages) {
     if (!text.empty()) text += '\n';
     text += fmt::format("stream {}   stage {}, depth {}\n", stage.name, stage.rank, stage.depth);
@@ -145,6 +153,7 @@ std::string explain(const Plan& plan) {
       if (!bound.empty()) text += fmt::format("   [state: {}]", bound);
       text += '\n';
     }
+    if (const auto& wait = waits.longest[stage.rank]) text += fmt::format("  longest wait: {}\n", wait_text(*wait));
     if (stage.outputs_final) text += "  output: final rows\n";
     if (!stage.routes.empty()) text += fmt::format("  also routed as {}\n", fmt::join(stage.routes, ", "));
     const std::string consumers = consumers_text(plan, stage);

@@ -214,11 +214,11 @@ class ScenarioRun {
     return options_.render(chosen, compilation.sources);
   }
 
-  /// A scenario that predates the warnings about connectors must keep passing.
+  /// A scenario that predates the warnings about connectors and waits must keep passing.
   void compare_warnings(const Section& section, const engine::Compilation& compilation) {
     Diagnostics compared;
     for (const Diagnostic& each : compilation.diagnostics.all()) {
-      const bool is_optional = !options_.exact && (each.code == "W224" || each.code == "W225") &&
+      const bool is_optional = !options_.exact && each.code >= "W224" && each.code <= "W229" &&
                                section.text.find(each.code) == std::string::npos;
       if (each.severity == Severity::warning && !is_optional) compared.add(each);
     }

@@ -48,7 +48,9 @@ std::string diagnostics_outline(std::string_view rendered) {
 std::string plan_outline(std::string_view explained) {
   std::string outline;
   for (const std::string_view line : split_at(explained, '\n')) {
-    if (line.starts_with("with --workers") || line.starts_with("deadlines ")) break;
+    if (line.starts_with("with --workers") || line.starts_with("deadlines ") || line.starts_with("shared timeline: "))
+      break;
+    if (line.starts_with("  longest wait: ")) continue;
     outline.append(line.substr(0, line.rfind("   [state: "))).append("\n");
   }
   return outline;

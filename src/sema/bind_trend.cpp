@@ -144,6 +144,12 @@ class TrendBinding {
 
   void bind_window(const vpl::Call& call) {
     using WindowKind = catalog::TrendWindow::Kind;
+    for (const vpl::Argument& argument : call.arguments) {
+      if (!argument.name || argument.name->text != "time") continue;
+      analysis_.error(code::operator_argument, argument.at, "`time` does not apply to the window of `.trend_aggregate`")
+          .help = "remove `time`; only the results of `.aggregate` can have the time of their window's end";
+      return;
+    }
     if (asks_for_alignment(call) && bind_aligned_window(call)) return;
     const bool is_alone = call.arguments.size() == 1 && call.arguments[0].value;
     const data::Value size = is_alone ? constant_value(analysis_, *call.arguments[0].value) : data::Value();

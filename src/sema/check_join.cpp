@@ -260,6 +260,11 @@ class JoinBinding {
     for (const vpl::Argument& argument : call.arguments) {
       const SourceSpan at = argument.value ? argument.value->at : argument.at;
       if (!argument.value) continue;
+      if (argument.name && argument.name->text == "time") {
+        analysis_.error(code::operator_argument, argument.at, "`time` does not apply to the window of a join").help =
+            "remove `time`; a joined row has the latest timestamp of its events";
+        continue;
+      }
       if (argument.name && argument.name->text != "size") {
         no_effect(argument.name->at, fmt::format("`{}` has no effect on a join", argument.name->text));
         continue;

@@ -2,7 +2,6 @@
 
 #include "sema/before_arrow.h"
 #include "sema/bind_pattern.h"
-#include "sema/check_known_later.h"
 #include "sema/check_source.h"
 #include "sema/constant_value.h"
 #include "sema/pattern_parts.h"
@@ -246,7 +245,6 @@ void check_pattern_stream(Analysis& analysis, const vpl::StreamDeclaration& stre
     check_before_first(analysis, stream);
   }
   check_settings(analysis, stream);
-  check_known_later(analysis, stream);
 }
 
 void check_pattern_declaration(Analysis& analysis, const vpl::PatternDeclaration& pattern) {

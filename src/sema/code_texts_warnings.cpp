@@ -215,14 +215,9 @@ constexpr CodeDescription texts[] = {
      "stream S = join(A, B) .on(A.id == B.id) .emit(x: A.x)",
      "stream S = join(A, B) .on(A.id == B.id) .window(1m) .emit(x: A.x)"},
     {"W203", "events skipped before an absence is detected",
-     "An absence is detected only when a later event advances the time of its stream. An event for the next step that "
-     "arrives before then\n"
-     "is skipped, and a later one is matched instead. Add `.watermark` to buffer events and process them in event-time "
-     "order.",
-     "stream Quiet = T as t -> NOT X .partition_by(k) .within(5s)\nstream S = Quiet as q -> C as c .within(1m) "
-     ".emit(x: c.x)",
-     "stream Quiet = T as t -> NOT X .partition_by(k) .within(5s)\nstream S = Quiet as q -> C as c .within(1m) "
-     ".watermark(out_of_order: 10s) .emit(x: c.x)"},
+     "Reported only by releases up to 0.4. An event for the next step now waits until an overdue absence has been "
+     "detected.",
+     "", ""},
     {"W208", "lookup setting has no effect",
      "A file lookup table is held in memory, so cache and timeout settings do not apply. Remove the setting.",
      "stream S = T .enrich(file(\"customers.csv\"), key: id, fields: [name], cache_ttl: 1m) .emit()",
@@ -273,6 +268,33 @@ constexpr CodeDescription texts[] = {
      "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log, topic: \"large\")",
      "connector Log = kafka(brokers: \"localhost:9092\")\n"
      "stream Large = Order .to(Log, topic: \"large\", key: \"customer\")"},
+    {"W226", "events wait for an earlier window",
+     "Time windows, trends, as-of joins and streams with `.watermark` process rows in timestamp order. A window's "
+     "result has the timestamp\n"
+     "of its last event, so all later events wait until that window closes. With `.window(..., time: end)`, the "
+     "result has the last\n"
+     "instant of its window and delays no event.",
+     "", ""},
+    {"W227", "`.within` is shorter than the delay of an input",
+     "`.within` counts from the timestamp of a row, but the next step can match only after that row has arrived. If "
+     "the row is delayed by more\n"
+     "than `.within`, no later step can follow it, and an absence is always reported. Add `time: end` to the window "
+     "that delays the row,\n"
+     "add `.watermark()` to match in timestamp order, or extend `.within` by the delay.",
+     "", ""},
+    {"W228", "watermark does not apply to a reader",
+     "`.watermark` orders the input only for the windows, patterns and other order-dependent operators of its own "
+     "stream. A stream without\n"
+     "such an operator passes its rows on in arrival order. Add `.watermark` to the stream that reads them. Only SQL "
+     "views inherit it.",
+     "", ""},
+    {"W229", "rows can wait without limit",
+     "Count windows and sessions without `.aggregate`, and `.longest()` or `.subsets()` without `.within`, can hold a "
+     "row for any time.\n"
+     "Later operators do not wait for such a row, so it may miss its window, pattern or join. Add `.aggregate` to the "
+     "window, or `.within`\n"
+     "to the pattern.",
+     "", ""},
 };
 
 }  // namespace

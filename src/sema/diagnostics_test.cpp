@@ -81,6 +81,7 @@ TEST(diagnostics, every_code_has_a_scenario) {
   // program and malformed bytes no text editor, see vpl/syntax_errors_test.cpp and vpl/hostile_test.cpp. What the plan, and the whole program, tell is in
   // tests/scenarios/operators. What an installation or a folder lacks is found before a run only, see tests/integration/enrich_test.py,
   // table_test.py, credentials_test.py, score_test.py and confinement_test.py. Which operators this version does not run (E090) changes from one to the next.
+  // W226 to W229 need the plan and are in tests/diagnostics/plan. W203 is no longer reported.
   const std::set<std::string_view> elsewhere{"E190",
                                              "E191",
                                              "E192",
@@ -95,6 +96,11 @@ TEST(diagnostics, every_code_has_a_scenario) {
                                              code::profile_value,
                                              code::profile_property,
                                              code::concurrent_without_effect,
+                                             "W203",
+                                             "W226",
+                                             "W227",
+                                             "W228",
+                                             "W229",
                                              code::nothing_comes_out,
                                              vpl::syntax::program_size,
                                              vpl::syntax::too_many_errors,

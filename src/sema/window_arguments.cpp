@@ -106,6 +106,11 @@ void add_window_context(Analysis& analysis, const Pipeline& pipeline, const vpl:
         "add `.aggregate` there, because an empty window has no events to emit; put `.partition_by` and filters before "
         "`.window`";
   }
+  if (const catalog::BoundArgument* time = bound.find("time"); time != nullptr && !surroundings.is_aggregated) {
+    analysis
+        .error(code::operator_argument, time->at, "`time` cannot be used without `.aggregate` directly after `.window`")
+        .help = "add `.aggregate` there, or remove `time`: the events of a window keep their own timestamps";
+  }
   // The windows of trends do not lie on a grid under `.watermark`.
   if (surroundings.under_watermark && trend_call(*stream->second) == nullptr)
     bound.arguments.push_back({.name = "under_watermark", .at = window.at});

@@ -54,6 +54,21 @@ class Reload(program.Program):
         self.assertEqual(shown(went_on.stdout), [("First", 7), ("Big", 21), ("Sums", 47)])
         self.assertIn("the program has changed since the checkpoint", went_on.stderr)
 
+    def test_changing_the_result_time_keeps_open_windows(self) -> None:
+        rules = """stream Plain = Order .window(1m, time: TIME) .aggregate(sum: sum(total)) .emit(sum: sum)
+stream Sorted = Order .watermark() .window(1m, time: TIME) .aggregate(sum: sum(total)) .emit(sum: sum)
+stream Keyed = Order .watermark(per_key: 1m) .partition_by(k) .window(1m, time: TIME) .aggregate(sum: sum(total)) .emit(sum: sum)
+"""
+        for time in ("last", "end"):
+            self.path(f"{time}.vpl", rules.replace("TIME", time))
+        self.assertEqual(set(self.states("last.vpl", "end.vpl").values()), {"goes_on"})
+        self.path("events.evt", "@0s Order {k: 1, total: 5}\n")
+        self.run_program("run", "-f", "last.vpl", "--checkpoint-dir", "state", "events.evt")
+        self.path("events.evt", "@0s Order {k: 1, total: 5}\n@5m Order {k: 1, total: 1}\n")
+        output = self.run_program("run", "-f", "end.vpl", "--checkpoint-dir", "state", "--times", "text", "events.evt").stdout
+        self.assertEqual(sorted(shown(output)), [("Keyed", 5), ("Plain", 5), ("Sorted", 5)])
+        self.assertEqual({json.loads(line)["timestamp"] for line in output.splitlines()}, {"1970-01-01T00:00:59.999999999Z"})
+
     def test_takes_the_file_over_while_it_runs(self) -> None:
         self.path("rules.vpl", OLD)
         run = self.start("run", "-f", "rules.vpl", "--watch", "--json")

@@ -108,7 +108,7 @@ class AggregatedWindows final : public StoredWindows {
     key.fed = extent.end;
     slots_.push_back(slot);
     stamps_.position.push_back(firing.position);
-    stamps_.time.push_back(window.is_empty ? window.ends.start : key.time_before(extent.end));
+    stamps_.time.push_back(window.time.value_or(window.is_empty ? window.ends.start : key.time_before(extent.end)));
     stamps_.list.push_back(window.list);
     stamps_.deadline.push_back(firing.deadline.ns);
     const bool is_partial = partial_slots_.erase(slot) > 0 || has_partial_row(key, extent.begin, extent.end);

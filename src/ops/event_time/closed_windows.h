@@ -12,10 +12,11 @@ namespace varpulis::ops {
 /// One window of one key that comes out.
 struct ClosingWindow {
   WindowExtent extent;
-  WindowEnds ends;         // if ClosedWindows::tells_span() or `is_empty`
-  std::uint32_t list = 0;  // the current list of its rows
-  bool last = false;       // the key has no later window
-  bool is_empty = false;   // it has no rows; only with aggregates
+  WindowEnds ends;                                  // if ClosedWindows::tells_span() or `is_empty`
+  std::uint32_t list = 0;                           // the current list of its rows
+  bool last = false;                                // the key has no later window
+  bool is_empty = false;                            // it has no rows; only with aggregates
+  std::optional<std::int64_t> time = std::nullopt;  // of its aggregate, with `time: end`
 };
 
 class ClosedWindows {

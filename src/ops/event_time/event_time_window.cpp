@@ -61,7 +61,9 @@ class EventTimeWindowSpec final : public OperatorSpec {
             .ignores_order_in_window = aggregate_ && aggregate_->ignores_order(),
             .closes_keys_together = window.closes_keys_together(),
             .multiplies_rows = window.windows.empty.retained > 0 || (overlaps && !aggregate_) ||
-                               (is_grid && grid().size / overlap_max > grid().slide)};
+                               (is_grid && grid().size / overlap_max > grid().slide),
+            .waits_without_limit = !is_grid && !aggregate_,
+            .longest_wait = window.longest_wait()};
   }
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
     auto plan = std::make_shared<EventTimeWindowPlan>(*plan_);

@@ -46,7 +46,8 @@ struct EventTimeWindowPlan {
   std::optional<PartitionKey> partition;
 
   [[nodiscard]] std::string describe() const {
-    return fmt::format("window({}) in event time{}{}", window.windows.text, window.is_ranked ? " for ranking" : "",
+    return fmt::format("window({}{}) in event time{}{}", window.windows.text, window.time_text(),
+                       window.is_ranked ? " for ranking" : "",
                        partition ? fmt::format(" by {}", partition->key->text()) : "");
   }
 };
@@ -75,6 +76,7 @@ class EventTimeWindows final : public KeyTimed {
         closed_(std::move(closed)),
         empty_(plan.window.windows.empty),
         is_ranked_(plan.window.is_ranked),
+        stamps_end_(plan.window.stamps_end),
         by_arrival_(plan.window.closes_keys_together() && !plan.under_watermark),
         has_delayed_input_(plan.has_delayed_input && !by_arrival_),
         holds_every_row_(plan.holds_every_row && Kind::has_grid),
@@ -172,6 +174,7 @@ class EventTimeWindows final : public KeyTimed {
     const auto last = [this](std::uint32_t slot) {
       const KeyRows& key = windows_[slot];
       if (key.deadline == KeyRows::no_deadline) return EventTime::max().ns;
+      if (stamps_end_) return key.deadline - 1;
       if (holds_every_row_ && key.head < key.end()) return key.rows[key.head].time;
       // Asked after every row in a chain. Usually the next window ends with the newest row, which saves the search.
       if (Kind::has_grid && empty_.retained == 0 && key.head < key.end() && key.rows.back().time < key.deadline)
@@ -389,6 +392,7 @@ class EventTimeWindows final : public KeyTimed {
       return;
     }
     const std::int64_t end = key.deadline;
+    if (stamps_end_) window.time = end - 1;
     const bool continues_ranking = is_ranked_ && end == closed_until_;
     if (out_ != nullptr && results_ > 0 && !continues_ranking) end_group_if_full(context);
     if (results_ == 0) first_list_ = context.next_list;
@@ -559,6 +563,7 @@ class EventTimeWindows final : public KeyTimed {
   std::int64_t closed_until_ = EventTime::min().ns;  // the end of the last window that came out
   EmptyWindows empty_;
   bool is_ranked_;
+  bool stamps_end_;
   bool by_arrival_;         // keys close together without a watermark: a row is late only if its window has come out
   bool has_delayed_input_;  // likewise, and a checkpoint has `closed_until_` as its watermark
   bool holds_every_row_;

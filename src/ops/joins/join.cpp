@@ -66,7 +66,8 @@ class JoinSpec final : public OperatorSpec {
             .holds_rows = holds_rows,
             .needs_order = !is_asof,
             .takes_timestamp_order = is_asof,
-            .orders_itself = is_asof};
+            .orders_itself = is_asof,
+            .longest_wait = holds_rows && !is_asof ? plan_->options.window : 0};
   }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] FieldUse fields_read(FieldUse of_output) const override { return with(of_output).fields_read(); }

@@ -71,10 +71,14 @@ class MatchSpec final : public OperatorSpec {
   [[nodiscard]] OperatorFlags flags() const override {
     // Rows that come out by the passing of time belong before later deadlines of what reads them.
     const bool waits = waits_for_end() || has_absence(*pattern_) || (pattern_->within && pattern_->on_timeout);
+    const bool holds_matches = !pattern_->forecast && waits_for_end();
     return {.passes_event = false,
             .needs_time = pattern_->within.has_value(),
             .holds_rows = !pattern_->forecast && waits,
-            .needs_order = true};
+            .needs_order = true,
+            // Absences and timeouts have the timestamp of their deadline.
+            .waits_without_limit = holds_matches && !pattern_->within,
+            .longest_wait = holds_matches ? pattern_->within.value_or(0) : 0};
   }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] PatternPtr pattern() const override { return pattern_; }

@@ -1,4 +1,5 @@
 // SQL's MATCH_RECOGNIZE, as the planner sees it.
+#include "catalog/longest_wait.h"
 #include "ops/rowpatterns/recognizer.h"
 #include "ops/rows/saturated_time.h"
 
@@ -29,7 +30,8 @@ class MatchRecognizeSpec final : public catalog::OperatorSpec {
             .needs_time = true,
             .holds_rows = true,
             .needs_order = true,
-            .takes_timestamp_order = true};
+            .takes_timestamp_order = true,
+            .longest_wait = clause_.within.value_or(catalog::unbounded_wait)};
   }
   [[nodiscard]] std::vector<std::string> fields_added() const override {
     std::vector<std::string> names(clause_.measures.size());

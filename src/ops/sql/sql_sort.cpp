@@ -1,6 +1,7 @@
 // ORDER BY with an optional LIMIT: keeps the first rows in a heap, and emits them at the end of the input.
 // The memory budget lowers the limit permanently, so the output is always a prefix of the full result.
 #include "catalog/budget_account.h"
+#include "catalog/longest_wait.h"
 #include "data/amount.h"
 #include "data/compare.h"
 #include "data/state_size.h"
@@ -186,7 +187,9 @@ class SqlSortSpec final : public catalog::OperatorSpec {
   void collect_fields(catalog::FieldUse& use) const override {
     for (const SqlSortPlan::Key& key : plan_->keys) key.value->collect_fields(use);
   }
-  [[nodiscard]] catalog::OperatorFlags flags() const override { return {.holds_rows = true}; }
+  [[nodiscard]] catalog::OperatorFlags flags() const override {
+    return {.holds_rows = true, .longest_wait = catalog::unbounded_wait};
+  }
   [[nodiscard]] std::size_t budget_shares() const override { return 1; }
   [[nodiscard]] std::string state_bound() const override {
     return plan_->limit == UINT64_MAX ? "all rows, up to the memory budget" : fmt::format("{} rows", plan_->limit);

@@ -1,6 +1,7 @@
 // .trend_aggregate(n: count_trends(), ...): aggregates over all trends of a pattern. The analysis puts it in the place of `->`; which functions
 // over which steps is in the pattern's description.
 #include "catalog/carried_key.h"
+#include "catalog/longest_wait.h"
 #include "data/duration_text.h"
 #include "ops/patterns/pattern_text.h"
 #include "ops/rows/saturated_time.h"
@@ -62,7 +63,8 @@ class TrendSpec final : public OperatorSpec {
             .needs_time = pattern_->within || has_timed_window(),
             .holds_rows = has_timed_window(),
             .needs_order = true,
-            .takes_timestamp_order = true};
+            .takes_timestamp_order = true,
+            .longest_wait = longest_wait()};
   }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] FieldUse fields_read(FieldUse) const override { return plan()->fields_read(); }
@@ -125,6 +127,10 @@ class TrendSpec final : public OperatorSpec {
   }
 
  private:
+  [[nodiscard]] std::uint64_t longest_wait() const {
+    if (const AlignedWindows* windows = aligned()) return longest_window(windows->grid);
+    return has_timed_window() ? pattern_->trends->window->size : 0;
+  }
   [[nodiscard]] const AlignedWindows* aligned() const {
     const std::optional<TrendWindow>& window = pattern_->trends->window;
     return window && window->aligned ? &*window->aligned : nullptr;

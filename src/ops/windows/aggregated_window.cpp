@@ -177,6 +177,8 @@ class AggregatedWindowSpec final : public OperatorSpec {
     flags.passes_event = false;
     flags.aggregates = true;
     flags.ignores_order_in_window = aggregate_->ignores_order();
+    flags.waits_without_limit = false;
+    if (const std::uint64_t wait = window_->policy->newest_row_wait(); wait > 0) flags.longest_wait = wait;
     return flags;
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {

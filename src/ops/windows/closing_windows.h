@@ -49,6 +49,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     holds_every_row_ = Kind::inclusive;
     keeps_starts_ = keeps_starts_ || holds_every_row_;
   }
+  void stamp_ends() override { stamps_end_ = true; }
 
   /// Follows for_each_position(), but passes over the positions at which no window opens or closes in one loop.
   void advance(catalog::TimeSteps steps, const WindowRows& rows, const WindowEpoch& epoch,
@@ -86,7 +87,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   [[nodiscard]] EventTime output_time_lower_bound() override {
     return {held_.smallest(static_cast<std::uint32_t>(windows_.size()), [&](std::uint32_t slot) {
       if (windows_[slot].serial == 0) return EventTime::max().ns;
-      return holds_every_row_ ? starts_[slot].oldest : windows_[slot].last;
+      return holds_every_row_ ? starts_[slot].oldest : result_time(windows_[slot]);
     })};
   }
 
@@ -233,7 +234,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       if (changes.notes != nullptr) note_opening(rows, i, slot, changes);
     } else if (kind_.past(window, time)) {
       changes.step(slot, catalog::WindowStep::emit | catalog::WindowStep::clear);
-      changes.emitted_by_row(rows, i, window.last);
+      changes.emitted_by_row(rows, i, result_time(window));
       tell_span(slot, changes);
       closed_.add(class_of(rows, i), window.end);
       --open_;
@@ -350,6 +351,10 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     return slot < opened_by_.size() ? opened_by_[slot] : std::string_view();
   }
 
+  [[nodiscard]] std::int64_t result_time(const OpenWindow& window) const {
+    return stamps_end_ ? window.end - 1 : window.last;
+  }
+
   void tell_span(std::uint32_t slot, WindowChanges& changes) const {
     if (changes.tells_spans) changes.span(starts_[slot].time, kind_.span_end(windows_[slot]));
   }
@@ -375,12 +380,13 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     if (is_early(due)) {
       starts_[due.slot].waits = false;
       changes.step(due.slot, catalog::WindowStep::emit);
-      changes.emitted_by_deadline(due.slot, firing, window.last, {.due = {due.time}, .first = due.first}, data::early_result);
+      changes.emitted_by_deadline(due.slot, firing, result_time(window), {.due = {due.time}, .first = due.first},
+                                  data::early_result);
       tell_span(due.slot, changes);
       return;
     }
     changes.step(due.slot, catalog::WindowStep::emit | catalog::WindowStep::clear);
-    changes.emitted_by_deadline(due.slot, firing, window.last,
+    changes.emitted_by_deadline(due.slot, firing, result_time(window),
                                 {.due = {due.time}, .first = due.first, .tie_break = opened_by(due.slot)});
     tell_span(due.slot, changes);
     closed_.add(due.key_class, window.end);
@@ -424,6 +430,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   bool keeps_starts_;
   bool joins_in_runs_ = false;
   bool holds_every_row_ = false;
+  bool stamps_end_ = false;
   std::vector<Start> starts_;              // by slot, if keeps_starts_
   data::LargeVector<OpenWindow> windows_;  // by slot
   DeadlineQueue queue_;              // ends of sessions may have moved on since

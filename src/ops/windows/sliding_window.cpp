@@ -364,6 +364,7 @@ class SlidingPlan final : public WindowPolicyPlan {
   [[nodiscard]] bool needs_time() const override { return true; }
   [[nodiscard]] bool holds_rows() const override { return true; }
   [[nodiscard]] std::uint64_t repeats_rows_for() const override { return size_; }
+  [[nodiscard]] std::uint64_t newest_row_wait() const override { return std::min(size_, slide_); }
   [[nodiscard]] bool keeps_keys() const override { return true; }
   /// A row that waits does so for a deadline that is known already.
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return {later_by(time.ns, slide_)}; }

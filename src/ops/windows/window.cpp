@@ -123,6 +123,7 @@ class WindowBinding {
     } else {
       bind_size(*size, slide, align, early);
     }
+    if (const BoundArgument* time = call_.find("time"); time != nullptr && !failed_) bind_result_time(*time);
     if (failed_) return nullptr;
     if (!plan_.policy) return event_time_window(*plan_.event_time, std::move(plan_.holds), std::nullopt);
     return std::make_shared<WindowSpec>(std::make_shared<const WindowPlan>(std::move(plan_)));
@@ -174,6 +175,7 @@ class WindowBinding {
       const auto rows = static_cast<std::uint64_t>(size.as_integer());
       plan_.holds = fmt::format("{} row{}", rows, rows == 1 ? "" : "s");
       plan_.text = fmt::format("{}", rows);
+      plan_.is_single_row = rows == 1;
       if (slide_argument == nullptr) {
         plan_.policy = count_window(rows);
       } else {
@@ -201,6 +203,25 @@ class WindowBinding {
     else if (is_aligned && !windows->grid.is_from_epoch())
       plan_.policy = tumbling_window(LocalGrid(windows->grid), early_);
     else plan_.policy = tumbling_window(size_ns, is_aligned, early_);
+  }
+
+  void bind_result_time(const BoundArgument& time) {
+    if (time.bare_name == "last") return;
+    constexpr std::string_view only_fixed_ends =
+        "remove `time`, or use a tumbling window such as `.window(1m, time: end)`";
+    if (time.bare_name != "end") {
+      error(time, fmt::format("`time` of `.window` must be `last` or `end`, found `{}`", time.bare_name),
+            "`last` stamps a result with the time of its last event, and `end` with the last instant of its window");
+    } else if (!plan_.event_time) {
+      error(time, "`time: end` does not apply to count windows", only_fixed_ends);
+    } else if (plan_.event_time->gap > 0) {
+      error(time, "`time: end` does not apply to sessions", only_fixed_ends);
+    } else if (call_.find("sliding") != nullptr && !plan_.event_time->is_aligned &&
+               call_.find("under_watermark") == nullptr) {
+      error(time, "a sliding window with `time: end` must be aligned", "add `align: true`, or remove `time`");
+    } else {
+      plan_.event_time->stamps_end = true;
+    }
   }
 
   /// `windows`: a kind that has no grid.
@@ -312,6 +333,12 @@ OperatorDescriptor window_operator() {
             .required = false,
             .named = true,
             .summary = "The interval at which open windows emit intermediate results, marked `_early`."},
+           {.name = "time",
+            .kind = ParameterKind::name,
+            .required = false,
+            .named = true,
+            .summary = "The timestamp of an aggregate: `last`, that of its last event, or `end`, the last instant of a "
+                       "tumbling or aligned window, which delays no reader. Default: `last`."},
            {.name = "policy",
             .kind = ParameterKind::expression,
             .required = false,

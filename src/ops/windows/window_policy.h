@@ -193,6 +193,8 @@ class WindowPolicy {
   virtual void allow_fast_paths() {}
   /// Before any row: output_time_lower_bound() is to cover all rows of a window, not only its last one.
   virtual void hold_every_row() {}
+  /// Before any row: results are to have the last instant of their window. Only for tumbling windows.
+  virtual void stamp_ends() {}
   /// Rows arrive; time does not move.
   virtual void arrive(const WindowRows& rows, WindowChanges& changes) = 0;
   /// Rows arrive and stream time moves by `steps`, merged by position: at one position first the deadlines that it reaches.
@@ -237,6 +239,8 @@ class WindowPolicyPlan {
   [[nodiscard]] virtual bool holds_rows() const { return false; }
   /// In ns: how far before its time a window may reach with rows that it has emitted already.
   [[nodiscard]] virtual std::uint64_t repeats_rows_for() const { return 0; }
+  /// In ns, of windows that slide with their rows: how long their newest row can wait. Otherwise 0.
+  [[nodiscard]] virtual std::uint64_t newest_row_wait() const { return 0; }
   /// Something is kept of each key for ever.
   [[nodiscard]] virtual bool keeps_keys() const { return !needs_time(); }
   /// A window may come out several times before it closes.

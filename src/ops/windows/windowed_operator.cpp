@@ -15,7 +15,8 @@ constexpr std::uint64_t idle_keys_min = 1024;
 }  // namespace
 
 std::string WindowPlan::describe() const {
-  return fmt::format("window({}){}", text, partition ? fmt::format(" by {}", partition->key->text()) : "");
+  return fmt::format("window({}{}){}", text, event_time ? event_time->time_text() : "",
+                     partition ? fmt::format(" by {}", partition->key->text()) : "");
 }
 
 OperatorFlags WindowPlan::flags() const {
@@ -24,7 +25,9 @@ OperatorFlags WindowPlan::flags() const {
           .holds_rows = policy->holds_rows(),
           .needs_order = !is_timed,
           .takes_timestamp_order = is_timed,
-          .is_time_window = is_timed};
+          .is_time_window = is_timed,
+          .waits_without_limit = event_time ? event_time->gap > 0 : !is_single_row,
+          .longest_wait = event_time ? event_time->longest_wait() : 0};
 }
 
 std::string WindowPlan::state_key() const { return fmt::format("window({}){}", text, partition_state_text(partition)); }
@@ -53,6 +56,7 @@ WindowedOperator::WindowedOperator(const std::shared_ptr<const WindowPlan>& plan
     : keys_(plan->partition), policy_(plan->policy->make(tells_spans)) {
   changes_.tells_spans = tells_spans;
   if (plan->holds_every_row) policy_->hold_every_row();
+  if (plan->event_time && plan->event_time->stamps_end) policy_->stamp_ends();
 }
 
 void WindowedOperator::begin_changes(const data::Rows& rows, OperatorContext& context) {

@@ -15,10 +15,12 @@ struct WindowPlan {
   std::string holds;                               // what the window of a key keeps: "the rows of 10s"
   std::optional<catalog::PartitionKey> partition;
   std::optional<EventTimeWindow> event_time;       // windows of time: what they are under `.watermark`
+  bool is_single_row = false;                      // a count window of one row, which therefore never waits
   bool tells_span = false;                         // the rows of a window say when it began and ended
   bool holds_every_row = false;                    // its readers wait for the oldest row, not for an aggregate
   [[nodiscard]] catalog::OperatorFlags flags() const;
   [[nodiscard]] std::string describe() const;
+  /// describe() without `time:`, on which the stored state does not depend.
   [[nodiscard]] std::string state_key() const;
   [[nodiscard]] catalog::StateScope state_scope() const;
   /// The key of which something is kept for ever; null: time ends that, or there is one window.
