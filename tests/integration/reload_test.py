@@ -64,9 +64,9 @@ stream Keyed = Order .watermark(per_key: 1m) .partition_by(k) .window(1m, time: 
         self.assertEqual(set(self.states("last.vpl", "end.vpl").values()), {"goes_on"})
         self.path("events.evt", "@0s Order {k: 1, total: 5}\n")
         self.run_program("run", "-f", "last.vpl", "--checkpoint-dir", "state", "events.evt")
-        self.path("events.evt", "@0s Order {k: 1, total: 5}\n@5m Order {k: 1, total: 1}\n")
-        output = self.run_program("run", "-f", "end.vpl", "--checkpoint-dir", "state", "--times", "text", "events.evt").stdout
-        self.assertEqual(sorted(shown(output)), [("Keyed", 5), ("Plain", 5), ("Sorted", 5)])
+        self.path("events.evt", "@0s Order {k: 1, total: 5}\n@1s Order {k: 1, total: 1}\n")
+        output = self.run_program("run", "-f", "end.vpl", "--checkpoint-dir", "state", "events.evt").stdout
+        self.assertEqual(sorted(shown(output)), [("Keyed", 6), ("Plain", 6), ("Sorted", 6)])
         self.assertEqual({json.loads(line)["timestamp"] for line in output.splitlines()}, {"1970-01-01T00:00:59.999999999Z"})
 
     def test_takes_the_file_over_while_it_runs(self) -> None:
