@@ -486,6 +486,12 @@
  "[E080] `.window` has no parameter `{0}` its parameters: size, sliding, session, align, zone, early, policy"},
 {"[E080] `.window` has no parameter `{}` {}\n{}",
  "[E080] `.window` has no parameter `{0}` {1}\nits parameters: size, sliding, session, align, zone, early, policy"},
+{"[E080] `.window` has no parameter `{}` {}",
+ "[E080] `.window` has no parameter `{0}` "
+ "valid parameters: size, sliding, session, align, zone, offset, empty, retain, early, policy"},
+{"[E080] `.window` has no parameter `{}` {}\n{}",
+ "[E080] `.window` has no parameter `{0}` {1}\n"
+ "valid parameters: size, sliding, session, align, zone, offset, empty, retain, early, policy"},
 {"[E116] expected a declaration, found `{}` {}",
  "[E116] expected a declaration, found `{0}` at the top level stand declarations (stream, event, pattern, fn, let, ...), assignments with `:=` and calls"},
 {"[E152] unknown stream operation `.{}` {}",
