@@ -40,6 +40,17 @@ class EpisodeOperator final : public TimedOperator {
   }
   void end_batch(const Rows&, OperatorContext& context, Emitter& out) override { end(context, out); }
 
+  /// The gap of a late match may have passed before the first step of this batch.
+  void advance(TimeSteps steps, const Rows& rows, OperatorContext& context, Emitter& out) override {
+    OperatorContext resumed = context;
+    resumed.time = std::max(context.time, time_);
+    resumed.is_inferred = is_inferred_;
+    TimedOperator::advance(steps, rows, resumed, out);
+    if (steps.empty()) return;
+    time_ = std::max(time_, steps.back().time);
+    is_inferred_ = steps.back().inferred;
+  }
+
   std::optional<Deadline> next_deadline() override {
     while (!deadlines_.empty()) {
       data::DeadlineQueue::Entry front = deadlines_.front();
@@ -83,7 +94,7 @@ class EpisodeOperator final : public TimedOperator {
   void save(state::SnapshotWriter& to) const override {
     to.section("episodes");
     roots_.save(to);
-    to.put(EventTime::min());  // earlier releases store their stream time here
+    to.put(time_);
     to.put(serial_);
     std::vector<std::uint32_t> open;
     for (std::uint32_t id = 0; id < episodes_.size(); ++id) {
@@ -107,13 +118,13 @@ class EpisodeOperator final : public TimedOperator {
       }
       to.put(Value::array(std::move(order)));
     }
+    if (is_inferred_) to.section(inferred_section);
   }
 
   Result<void> load(state::SnapshotReader& from) override {
     VARPULIS_CHECK(from.section("episodes"));
     VARPULIS_CHECK(roots_.load(from));
-    EventTime unused;
-    VARPULIS_CHECK(from.get(unused));
+    VARPULIS_CHECK(from.get(time_));
     VARPULIS_CHECK(from.get(serial_));
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
@@ -144,10 +155,13 @@ class EpisodeOperator final : public TimedOperator {
       episodes_[id] = episode;
       push_deadline(id);
     }
-    return {};
+    is_inferred_ = !from.at_end() && state::SnapshotReader(from).section(inferred_section).ok();
+    return is_inferred_ ? from.section(inferred_section) : Result<void>();
   }
 
  private:
+  static constexpr std::string_view inferred_section = "inferred";  // empty and optional; earlier releases ignore it
+
   struct Episode {
     bool live = false;
     std::uint8_t flags = 0;
@@ -316,6 +330,8 @@ class EpisodeOperator final : public TimedOperator {
   data::HeldTimes held_;
   const Rows* batch_ = nullptr;
   std::uint64_t serial_ = 0;
+  EventTime time_ = EventTime::min();  // stream time after the last advance()
+  bool is_inferred_ = false;
   std::vector<std::uint32_t> touched_;  // ids of episodes that took a match of this epoch
   std::vector<Episode> results_;
   std::vector<Cause> causes_;
