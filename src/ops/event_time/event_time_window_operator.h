@@ -189,8 +189,9 @@ class EventTimeWindows final : public KeyTimed {
     const Firing at_end{.position = std::max<std::uint32_t>(context.epoch.positions, 1) - 1,
                         .deadline = EventTime::max(),
                         .inferred = false};
-    // Empty windows continue only as far as some key has events.
+    // Empty windows continue only as far as some key has events, or the watermark would reach without its bound.
     empty_until_ = EventTime::min().ns;
+    input_end_ = by_arrival_ || context.epoch.clock.empty() ? EventTime::min().ns : context.epoch.clock.back();
     for (const KeyRows& key : windows_) {
       if (!key.empty()) empty_until_ = std::max(empty_until_, key.time_before(key.end()));
     }
@@ -386,7 +387,7 @@ class EventTimeWindows final : public KeyTimed {
     const WindowExtent extent = kind_.extent(key);
     ClosingWindow window{.extent = extent, .ends = {}, .is_empty = has_no_rows(key, extent)};
     if (closed_->tells_span() || window.is_empty) window.ends = kind_.ends(key, extent);
-    if (window.is_empty && window.ends.start > empty_until_) {
+    if (window.is_empty && window.ends.start > empty_until_ && window.ends.end > input_end_) {
       key.deadline = KeyRows::no_deadline;
       idle_.push_back(slot);
       return;
@@ -574,6 +575,7 @@ class EventTimeWindows final : public KeyTimed {
   Arrival batch_;
   Emitter* out_ = nullptr;                                 // null: all results wait for complete()
   std::int64_t empty_until_ = EventTime::max().ns;         // empty windows that begin later give no result
+  std::int64_t input_end_ = EventTime::min().ns;           // unless they have ended by this time
   std::uint32_t results_ = 0;                              // windows closed and not yet emitted
   std::uint32_t first_list_ = 0;                           // of the first of them
   std::uint32_t list_ = 0;                                 // of the last of them
