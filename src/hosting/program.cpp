@@ -21,10 +21,7 @@
 namespace varpulis::hosting {
 namespace {
 
-constexpr std::int64_t time_slice = 5 * ns_per_ms, claim_interval = 20 * ns_per_ms;
-// An epoch with tasks includes round trips, which a smaller epoch does not shorten.
-constexpr std::int64_t partitioned_time_slice = 200 * ns_per_ms;
-constexpr std::size_t positions_most = std::size_t{1} << 20U;
+constexpr std::int64_t claim_interval = 20 * ns_per_ms;
 constexpr std::size_t unsafe_bytes_max = std::size_t{1} << 20U;  // on their way through the journal, at which others wait, too
 
 }  // namespace
@@ -412,7 +409,7 @@ Program::Next Program::throttle() {
   if (now >= throttled_until_) {
     const Allowance allowance = surroundings_.allow(std::exchange(brought_, 0));
     if (!allowance.why.empty() && allowance.why != told_throttle_) tell(told_throttle_ = allowance.why);
-    instance_->deployment().set_positions_max(std::min(positions_max_, allowance.events_max));
+    instance_->deployment().set_positions_max(std::min(epoch_limit_.positions(), allowance.events_max));
     // The request that deployed it waits until it has started.
     if (instance_->intake()->has_started()) throttled_until_ = now + allowance.wait_ns;
   }
@@ -420,17 +417,12 @@ Program::Next Program::throttle() {
   return std::min(throttled_until_, instance_->looks_at().value_or(INT64_MAX));
 }
 
-/// Smaller epochs where they take long, larger ones where they do not. They begin small: what an event costs is not known yet.
-void Program::note_time(std::int64_t used, std::uint64_t positions) {
-  const std::int64_t slice = tasks_ ? partitioned_time_slice : time_slice;
-  // Only the elapsed time includes the work of tasks, lookups and other threads.
-  if (used >= slice / 2 && !tasks_ && instance_->engine().threads() == 1 && !live::asks_others(*plan_))
-    used = sink_->timer().used().value_or(used);
-  if (used > slice && positions > 0)
-    positions_max_ =
-        std::max<std::size_t>(positions * static_cast<std::uint64_t>(slice) / static_cast<std::uint64_t>(used), 1);
-  else if (positions >= positions_max_ && positions_max_ < positions_most && used < slice / 2) positions_max_ *= 2;
-  instance_->deployment().set_positions_max(positions_max_);
+void Program::note_time(std::int64_t elapsed, std::uint64_t positions) {
+  if (positions > 0) sink_->timer().stop();  // the epochs of a standby do not reach the sink
+  const bool has_round_trips = tasks_ || !plan_->lookups.empty();
+  epoch_limit_.observe({.positions = positions, .elapsed_ns = elapsed, .cpu_ns = sink_->timer().used()},
+                       has_round_trips ? EpochLimit::remote_slice : EpochLimit::local_slice);
+  instance_->deployment().set_positions_max(epoch_limit_.positions());
 }
 
 void Program::close(std::function<void(Result<void>)> done) {

@@ -14,6 +14,7 @@
 #include "engine/engine.h"
 #include "hosting/alert_collector.h"
 #include "hosting/disk_room.h"
+#include "hosting/epoch_limit.h"
 #include "hosting/executor.h"
 #include "hosting/lend.h"
 #include "hosting/memory_budget.h"
@@ -312,7 +313,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void tell(std::string_view text);
   /// Also writes to the log of the process.
   void warn(std::string_view text);
-  void note_time(std::int64_t used, std::uint64_t positions);
+  void note_time(std::int64_t elapsed, std::uint64_t positions);
   [[nodiscard]] Next throttle();
 
   const Identity who_;
@@ -358,7 +359,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   bool has_connectors_ = false;                                       // or models: its steps may wait for others
   std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
   Recovery recovered_;
-  std::size_t positions_max_ = 64;        // of an epoch, so that others get their turn
+  EpochLimit epoch_limit_;
   std::int64_t looked_at_ = 0;            // its state, by the clock
   std::int64_t worked_at_ = 0;            // when it last took something
   std::uint64_t brought_ = 0;             // events of connectors that `allow` has not heard of
