@@ -8,6 +8,7 @@ cp "$(program demo)" build/demo/varpulis
 say "3/3  varpulis demo"
 build/demo/varpulis demo "$@"
 say "
-Here \`varpulis\` is build/demo/varpulis, which has only the commands run, check, whynot and demo, for files and pipes.
+Here \`varpulis\` is build/demo/varpulis, which runs VPL, SQL and Sigma rules on files and pipes.
+Its commands are run, detect, check, whynot and demo.
 To build the full program, which is faster and has the server and the connectors:
   ./dev build --release"

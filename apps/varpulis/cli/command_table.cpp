@@ -46,7 +46,7 @@ const std::vector<ExitCode>& exit_codes() {
 const std::vector<Command>& command_table() {
   static const std::vector<Command> table = grouped_commands({
 #ifdef VARPULIS_DEMO
-      {"Run", {run_command, demo_command}},
+      {"Run", {run_command, detect_command, demo_command}},
       {"Develop", {check_command}},
       {"Analyze", {whynot_command}},
       {"Tools", {version_command}},

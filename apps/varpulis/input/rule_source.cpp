@@ -19,24 +19,6 @@ bool names_rules(const std::string& path) {
   return vpl::is_program_path(path) || detect::is_yaml_path(path) || has_sigma_rules(path);
 }
 
-#ifdef VARPULIS_DEMO  // built without the translator, to start sooner
-
-bool has_sigma_rules(const std::string& /*path*/) { return false; }
-
-Result<ProgramText> read_rules(const std::string& path, const Invocation& invocation, Session& /*session*/) {
-  if (!given_sigma_option(invocation).empty() || detect::is_yaml_path(path))
-    return Error(ErrorCode::unsupported, "the demo build cannot run Sigma rules. Hint: use `./dev build --release`");
-  VARPULIS_TRY(std::string text, read_program(path));
-  return ProgramText{.name = path, .text = std::move(text)};
-}
-
-std::vector<std::string> watched_files(const ProgramText& program, const Invocation& /*invocation*/,
-                                       const Session& session) {
-  return files_of(program, session);
-}
-
-#else
-
 namespace {
 
 bool is_invocation_of(const Invocation& invocation, std::string_view command) {
@@ -208,7 +190,5 @@ std::string translation_summary(const detect::SigmaRules& sigma) {
     text += fmt::format(", {} ignored", counted(sigma.other_files.size(), "other YAML file"));
   return text + "\n";
 }
-
-#endif
 
 }  // namespace varpulis::app

@@ -8,11 +8,9 @@
 namespace varpulis::app {
 namespace {
 
-Result<void> check_no_rule_is_lost([[maybe_unused]] const detect::ProgramVersions& versions) {
-#ifndef VARPULIS_DEMO
+Result<void> check_no_rule_is_lost(const detect::ProgramVersions& versions) {
   if (const std::string reason = detect::lost_rule_reason(versions); !reason.empty())
     return Error(ErrorCode::invalid_data, reason + ". Hint: correct the file");
-#endif
   return {};
 }
 
