@@ -12,14 +12,8 @@ if(NOT VARPULIS_BUILD)
   set(VARPULIS_BUILD ${root}/build/release)
   set(jobs $ENV{VARPULIS_JOBS})
   if(NOT jobs)
-    # A compiler process needs up to 2.5 GB.
-    cmake_host_system_information(RESULT memory QUERY TOTAL_PHYSICAL_MEMORY)
-    math(EXPR jobs "${memory} / 2500")
-    if(jobs GREATER 2)
-      set(jobs 2)
-    elseif(jobs EQUAL 0)
-      set(jobs 1)
-    endif()
+    execute_process(COMMAND bash ${root}/tools/dev/shared/jobs.sh OUTPUT_VARIABLE jobs OUTPUT_STRIP_TRAILING_WHITESPACE
+                    COMMAND_ERROR_IS_FATAL ANY)
   endif()
   # The build backend sets CXX, and compiler detection leaves empty locale variables. Both would defeat ccache.
   set(cmake ${CMAKE_COMMAND} -E env --unset=CXX)

@@ -3,9 +3,7 @@
 clang=${VARPULIS_CLANG:-19}
 # Version 22 skips system headers, where earlier versions spend most of their time.
 clang_tidy=${VARPULIS_CLANG:-22}
-# Two at most unless asked for: a compiler process needs up to 2.5 GB of memory.
-memory_mb=$(($(getconf _PHYS_PAGES) * $(getconf PAGE_SIZE) >> 20))
-jobs=${VARPULIS_JOBS:-$(($(nproc) < 2 || memory_mb < 5000 ? 1 : 2))}
+jobs=${VARPULIS_JOBS:-$(bash tools/dev/shared/jobs.sh)}
 # What build, run, scn and others use. `ci` shares its objects with ./dev test; `dev` recompiles faster and has all assertions.
 preset=${VARPULIS_PRESET:-ci}
 # Another python3 on the PATH would not see the modules that the distribution's packages install.
