@@ -5,7 +5,7 @@ on:
   push:
     tags: ["v*"]
   schedule:
-    - cron: "17 2 * * 1"
+    - cron: "17 2 * * 1,4"  # GitHub deletes a cache after seven days without use
 permissions:
   contents: read
 
@@ -26,7 +26,24 @@ jobs:
         with:
           fetch-depth: 0  # the gate reads earlier commits
           persist-credentials: false
+      - uses: actions/cache/restore@v4
+        id: cache
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/varpulis
+          key: gate-${{ matrix.runner }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: gate-${{ matrix.runner }}-
       - run: git config --global --add safe.directory "$PWD" && ./dev ci
+        env:
+          CCACHE_MAXSIZE: 2G
+      - uses: actions/cache/save@v4
+        if: ${{ !cancelled() }}  # a failed test leaves valid objects
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/varpulis
+          key: ${{ steps.cache.outputs.cache-primary-key }}
 
   # Windows and macOS compile the same third-party sources as a release.
   sources:
