@@ -23,9 +23,9 @@ from live_server import KEY, Connection, processor_seconds, request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests" / "integration"))
 from clusters import Cluster  # type: ignore[import-not-found, unused-ignore]
-from connectors import wait_until  # type: ignore[import-not-found, unused-ignore]
 from kafka_broker import KafkaBroker, KafkaClient  # type: ignore[import-not-found, unused-ignore]
 from program import Program  # type: ignore[import-not-found, unused-ignore]
+from waiting import wait_until  # type: ignore[import-not-found, unused-ignore]
 
 WORKERS, CLIENTS, USERS, PARTITIONS = 4, 16, 10_000, 16
 UNPARTITIONED = 0  # in place of a number of tasks

@@ -1,6 +1,7 @@
 """Tests wait for conditions. A fixed sleep is too short on a busy machine, so it needs a comment on its line that says why it is safe.
 
 A sleep in a loop is the interval of a poll, or paces a load, and needs none.
+A deadline of its own needs a comment too, because `wait_until` does not count the time that a busy machine loses.
 """
 from __future__ import annotations
 
@@ -12,6 +13,8 @@ from collections.abc import Iterator
 import forbidden
 
 REMEDY = "a fixed sleep: wait for a condition, or say in a comment on this line why a busy machine cannot fail the test"
+DEADLINE_REMEDY = "a fixed deadline: use wait_until, or say in a comment on this line why a busy machine cannot fail the test"
+DEADLINE = re.compile(r"\bmonotonic\(\) \+ (?!.*  # )")
 CPP_SLEEP = re.compile(r"\bsleep_for\b|\bu?sleep\s*\(")
 CPP_LOOP = re.compile(r"\b(?:for|while) \(")
 
@@ -41,6 +44,9 @@ def check(root: pathlib.Path) -> Iterator[str]:
              *root.glob("src/**/*_test.cpp"), *root.glob("apps/**/*_test.cpp")]
     for file in files:
         text = file.read_text()
+        if file.suffix == ".py":
+            yield from (f"{file.relative_to(root).as_posix()}:{number}: {DEADLINE_REMEDY}" for number, line in enumerate(text.splitlines(), 1)
+                        if DEADLINE.search(line))
         if "sleep" not in text:
             continue
         numbers, comment = (python_sleeps(ast.parse(text)), "  # ") if file.suffix == ".py" else (cpp_sleeps(text), "  // ")

@@ -14,8 +14,8 @@ import threading
 import unittest
 import zipfile
 
-from connectors import wait_until
 from kafka_broker import KafkaBroker, KafkaClient
+from waiting import wait_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DIST = ROOT / "build/wheel/dist"

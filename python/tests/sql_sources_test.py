@@ -10,11 +10,11 @@ import unittest
 import pandas as pd
 import row_patterns as rp
 import varpulis
-from connectors import wait_until
 from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from program import Program, main, terminate
 from random_row_patterns import FIRST_SECOND
 from row_pattern_runs import answer_rows, csv_text, difference, record
+from waiting import wait_until
 
 PARTITIONS, EVENTS = 6, 60_000
 KEYS = [None, *(f"tank {i}" for i in range(20))]

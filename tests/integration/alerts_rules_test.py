@@ -4,7 +4,6 @@ import pathlib
 import re
 import shutil
 import subprocess
-import time
 import unittest
 import urllib.parse
 import urllib.request
@@ -12,9 +11,9 @@ from typing import Any
 
 import yaml
 from clusters import Cluster
-from connectors import wait_until
 from machines import SUMS
 from program import Program, main
+from waiting import wait_until
 
 from server import Server, free_port
 
@@ -295,13 +294,15 @@ class Scraped(Program):
         prometheus = Prometheus("prometheus.yml", {"127.0.0.1:9090": said.split("//")[1].split("/")[0]})
         self.addCleanup(prometheus.close)
         wanted = {query for query in filled_in(DASHBOARD) if "varpulis_pipeline_stalled" not in query}  # only servers export it
-        end = time.monotonic() + 15
-        while wanted and time.monotonic() < end:
+
+        def all_have_results() -> bool:
+            assert run.stdin is not None
             run.stdin.write('{"type": "Order", "id": 1, "total": 15}\n')
             run.stdin.flush()
-            wanted = {query for query in wanted if not prometheus.ask("query", query=query)["result"]}
-            time.sleep(0.2)
-        self.assertEqual(wanted, set(), "they find nothing")
+            wanted.difference_update([query for query in wanted if prometheus.ask("query", query=query)["result"]])
+            return not wanted
+
+        wait_until(all_have_results, lambda: f"results for {wanted}", progress=lambda: len(wanted), interval=0.2)
         told = [rule for group in prometheus.ask("rules")["groups"] for rule in group["rules"]]
         self.assertEqual([rule for rule in told if rule["health"] == "err" or rule.get("state") == "firing"], [])
 

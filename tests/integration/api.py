@@ -5,13 +5,13 @@ import re
 import signal
 import ssl
 import subprocess
-import time
 import urllib.error
 import urllib.request
 from typing import Any, NamedTuple
 
 from options import without_taken_away
 from program import SLOWDOWN, Program
+from waiting import wait_until
 
 
 class Answer(NamedTuple):
@@ -41,8 +41,7 @@ class Api:
         match = re.search(r"serves at (https?://\S+)", greeting)
         assert match, greeting + ("" if greeting else self.process.communicate(timeout=60)[1])
         self.url = match[1]
-        while self.call("GET", until).status != 200:
-            time.sleep(0.01)
+        wait_until(lambda: self.call("GET", until).status == 200, until, interval=0.01)
 
     def kill(self) -> None:
         if self.process.poll() is None:

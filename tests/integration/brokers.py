@@ -5,7 +5,8 @@ import re
 import shutil
 import signal
 import subprocess
-import time
+
+from waiting import wait_until
 
 from server import Server
 
@@ -31,11 +32,7 @@ class Mosquitto(Server):
         file = pathlib.Path(self.data, "mosquitto.db")
         before = file.stat().st_mtime_ns if file.exists() else 0
         self.process.send_signal(signal.SIGUSR1)
-        for _ in range(600):
-            if file.exists() and file.stat().st_mtime_ns != before:
-                return
-            time.sleep(0.02)
-        raise TimeoutError("mosquitto does not save")
+        wait_until(lambda: file.exists() and file.stat().st_mtime_ns != before, "mosquitto to save")
 
     def is_acknowledged(self) -> bool:
         """Whether the broker has a PUBACK for each delivery with QoS 1. It repeats the others after a reconnect."""

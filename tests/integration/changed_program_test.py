@@ -4,10 +4,10 @@ import os
 import pathlib
 import signal
 import subprocess
-import time
 
-from program import SLOWDOWN, Program, main
+from program import Program, main
 from receiver import Receiver
+from waiting import wait_until
 
 HEAD = """connector Log = file(path: "events.jsonl")
 connector Old = file(path: "old.jsonl")
@@ -53,10 +53,7 @@ class ChangedProgram(Program):
                 total = 20 if i + 1 < self.taken + count else 40
                 file.write(json.dumps({"event_type": "Order", "timestamp": f"2026-03-02T09:00:{i:02}Z", "id": i, "total": total}) + "\n")
         self.taken += count
-        limit = time.monotonic() + 30 * SLOWDOWN
-        while not any(row.get("id") == self.taken - 1 for row in self.written(name)):
-            self.assertLess(time.monotonic(), limit, self.written(name))
-            time.sleep(0.02)
+        wait_until(lambda: any(row.get("id") == self.taken - 1 for row in self.written(name)), lambda: self.written(name))
 
     def begin_anew(self) -> None:
         for path in self.root.rglob("*"):

@@ -6,11 +6,11 @@ import select
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 from typing import Any
 
 from browser import BROWSER
+from waiting import wait_until
 
 # It wants its two pipes as files 3 and 4.
 LAUNCHER = "import fcntl, os, sys; a, b = (fcntl.fcntl(int(each), fcntl.F_DUPFD, 10) for each in sys.argv[1:3]); os.dup2(a, 3); os.dup2(b, 4); os.execv(sys.argv[3], sys.argv[3:])"
@@ -86,11 +86,7 @@ class Tab:
 
     def wait_for(self, expression: str) -> Any:
         """Its value, once it is true."""
-        end = time.monotonic() + 20
-        while not (value := self.value(expression)):
-            assert time.monotonic() < end, (expression, self.value("document.body.innerText"), self.messages)
-            time.sleep(0.05)
-        return value
+        return wait_until(lambda: self.value(expression), lambda: (expression, self.value("document.body.innerText"), self.messages), interval=0.05)
 
     def press(self, key: str, shift: bool = False) -> None:
         code = KEYS[key]

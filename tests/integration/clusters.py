@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from typing import Any
 
 from api import Answer
-from connectors import wait_until
 from machines import Machine
 from options import without_taken_away
 from program import Program
 from relay import Relay
+from waiting import wait_until
 
 from server import free_port
 

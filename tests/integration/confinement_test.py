@@ -6,15 +6,13 @@ import pathlib
 import socket
 import sqlite3
 import threading
-import time
-from collections.abc import Callable
-from typing import Any
 
 from api import Answer, Api
 from options import tries
-from program import SLOWDOWN, Program, main
+from program import Program, main
 from receiver import Receiver
 from sources import installed
+from waiting import wait_until
 
 
 class Listener:
@@ -46,18 +44,12 @@ class Confinement(Program):
         (folder,) = pathlib.Path(self.folder.name, "state").glob("tenants/*/files")
         return folder
 
-    def until(self, condition: Callable[[], Any]) -> None:
-        end = time.monotonic() + 20 * SLOWDOWN
-        while not condition():
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.01)
-
     def test_files_are_those_of_the_tenant(self) -> None:
         api = Api(self, "--state-dir", "state")
         folder = self.files(api)
         program = api.deploy('connector Rows = file(path: "new/rows.jsonl")\nstream S = T .emit(v: v) .to(Rows)')
         api.inject(program, "T", v=1)
-        self.until(lambda: (folder / "new/rows.jsonl").exists() and '"v": 1' in (folder / "new/rows.jsonl").read_text())
+        wait_until(lambda: (folder / "new/rows.jsonl").exists() and '"v": 1' in (folder / "new/rows.jsonl").read_text())
         (folder / "names.csv").write_text("id,name\na,Ann\n")
         program = api.deploy('stream S = T .enrich(file("names.csv"), key: id, fields: [name]) .emit(name: name)')
         self.assertEqual([row["name"] for row in api.inject(program, "T", id="a")], ["Ann"])
@@ -92,10 +84,10 @@ class Confinement(Program):
         followed.write_text('{"event_type": "T", "v": 1}\n')
         program = api.deploy('connector Log = file(path: "log.jsonl")\nstream S = T.from(Log) .emit(v: v)')
         events = f"/api/v1/pipelines/{program}/metrics"
-        self.until(lambda: api.call("GET", events).json["events_processed"] == 1)
+        wait_until(lambda: api.call("GET", events).json["events_processed"] == 1)
         followed.unlink()
         followed.symlink_to(self.path("outside.jsonl", '{"event_type": "T", "v": 2}\n'))
-        self.until(lambda: "symbolic link" in api.call("GET", f"/api/v1/pipelines/{program}").json["status"])
+        wait_until(lambda: "symbolic link" in api.call("GET", f"/api/v1/pipelines/{program}").json["status"])
         self.assertEqual(api.call("GET", events).json["events_processed"], 1)
 
     def test_a_query_opens_no_other_database(self) -> None:
@@ -129,7 +121,7 @@ class Confinement(Program):
                     program = api.deploy(f'connector C = {connector}\nstream S = T .enrich(C, key: id, fields: [name], timeout: 5s, fallback: "none") .emit(status: enrich_status)')
                     before = listener.calls
                     self.assertEqual([row["status"] for row in api.inject(program, "T", id="a")], ["error"])
-                    self.until(lambda: not reaches or listener.calls > before)
+                    wait_until(lambda: not reaches or listener.calls > before)
                     self.assertEqual(listener.calls > before, reaches)
             api.kill()
 

@@ -13,13 +13,14 @@ import threading
 import time
 from typing import TYPE_CHECKING
 
-from connectors import Conformance, Run, wait_until
+from connectors import Conformance, Run
 from database_servers import PostgreSql
 from databases import InPostgres
 from nats_server import Nats
 from program import Program, main
 from redis_server import Client, Redis
 from sources import installed
+from waiting import wait_until
 
 if TYPE_CHECKING:
     Part = Program

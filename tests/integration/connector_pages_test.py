@@ -14,7 +14,6 @@ import amazon
 import kafka_broker
 from brokers import Mosquitto
 from bulk_server import BulkServer
-from connectors import wait_until
 from database_servers import PostgreSql
 from databases import InFile, Postgres
 from kafka_broker import KafkaBroker, KafkaClient, KafkaReader
@@ -24,6 +23,7 @@ from program import Live, Program, main
 from receiver import Receiver
 from redis_server import Redis
 from sources import ROOT, installed
+from waiting import wait_until
 from websocket_connector_test import TEXT, Peer, WebSocketServer
 
 from server import free_port

@@ -5,25 +5,17 @@ import pathlib
 import random
 import subprocess
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
-from program import SLOWDOWN, Program, Row, terminate
+from program import Program, Row, terminate
+from waiting import wait_until
 from server import Server
 
 if TYPE_CHECKING:
     Part = Program
 else:
     Part = object  # no test by itself: there is no server here
-
-
-def wait_until(is_so: Callable[[], bool], what: str, seconds: float = 60) -> None:
-    """Looks again and again. Slow machines are not an error before the limit."""
-    end = time.monotonic() + seconds * SLOWDOWN
-    while not is_so():
-        if time.monotonic() > end:
-            raise TimeoutError(what)
-        time.sleep(0.02)
 
 
 class Run:
@@ -99,7 +91,8 @@ class SourceConformance(Conformance):
         return [row["id"] for row in self.rows() if row["event_type"] == "Seen"]
 
     def wait_for(self, run: Run, last: int) -> None:
-        wait_until(lambda: run.process.poll() is not None or last in self.ids(), f"{last} in {self.ids()[-3:]}: {run.said()[-900:]}")
+        wait_until(lambda: run.process.poll() is not None or last in self.ids(), lambda: f"{last} in {self.ids()[-3:]}: {run.said()[-900:]}",
+                   progress=lambda: len(self.ids()))
 
     def wait_for_all(self, run: Run, count: int) -> None:
         """A server that repeats keeps what an earlier run had fetched until it has waited long enough, and then sends it behind later messages."""

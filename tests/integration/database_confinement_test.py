@@ -8,9 +8,9 @@ import sqlite3
 
 from api import Api
 from confinement_test import Listener
-from connectors import wait_until
 from program import Program, main
 from sources import installed
+from waiting import wait_until
 
 
 class Databases(Program):

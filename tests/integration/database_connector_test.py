@@ -10,11 +10,12 @@ import time
 from collections.abc import Iterable, Mapping
 
 import databases
-from connectors import Conformance, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, SinkConformance, SourceConformance
 from databases import ORDERS, Database, InFile
 from program import Program, Row, main
 from source_backlog import SourceBacklog
 from sources import installed
+from waiting import wait_until
 
 ALERTS = "event_type VARCHAR(20), id BIGINT, name TEXT, share DOUBLE PRECISION"
 

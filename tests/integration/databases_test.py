@@ -4,16 +4,15 @@ import json
 import pathlib
 import signal
 import socket
-import time
 import unittest
 from collections.abc import Iterator
 from typing import Any
 
-from connectors import wait_until
 from database_servers import MariaDb, PostgreSql, Proxy, SqlServer
 from frozen import freeze
 from program import Program, main
 from sources import CUSTOMERS, Conformance, installed
+from waiting import wait_until
 
 from server import free_port
 
@@ -103,9 +102,7 @@ class Database(Conformance):
         proxy.is_open.clear()
         self.assertEqual([ask() for _ in range(6)], ["timeout"] * 6)
         proxy.is_open.set()
-        end = time.monotonic() + 5
-        while ask() != "ok":
-            self.assertLess(time.monotonic(), end)
+        wait_until(lambda: ask() == "ok", "a lookup to succeed")
         self.assertEqual([ask() for _ in range(6)], ["ok"] * 6)
         live.end()
 

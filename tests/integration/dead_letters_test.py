@@ -5,12 +5,12 @@ import json
 import pathlib
 import signal
 import subprocess
-import time
 from typing import Any
 
 from api import Api
-from program import SLOWDOWN, Program, main
+from program import Program, main
 from receiver import Receiver
+from waiting import wait_until
 
 RULES = 'connector Desk = http(url: "http://127.0.0.1:{port}/")\nstream All = T .emit(v: v) .to(Desk)\n'
 FOLLOWED = 'connector In = file(path: "events.jsonl")\nconnector Out = file(path: "out.jsonl")\nstream All = Order.from(In) .emit(id: id) .to(Out)\n'
@@ -20,14 +20,12 @@ REFUSED: tuple[int, dict[str, str], str] = (404, {}, "closed")
 class DeadLetters(Program):
     def letters(self, api: Api, program: str, query: str = "", count: int | None = None) -> Any:
         """The answer of the server, once it has so many."""
-        end = time.monotonic() + 30 * SLOWDOWN
-        while True:
+        def listed() -> Any:
             answer = api.call("GET", f"/api/v1/pipelines/{program}/dlq{query}")
             self.assertEqual(answer.status, 200, answer)
-            if count is None or answer.json["total"] == count or time.monotonic() > end:
-                self.assertIn(count, (None, answer.json["total"]))
-                return answer.json
-            time.sleep(0.05)
+            return count in (None, answer.json["total"]) and answer.json
+
+        return wait_until(listed, f"{count} dead letters", interval=0.05)
 
     def test_on_a_server(self) -> None:
         desk = Receiver()
@@ -96,9 +94,13 @@ class DeadLetters(Program):
             self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/events-batch", {"events": batch}).json["accepted"], 20)
             removed += int(self.run_program("dlq", "drop", f"state/programs/{program}", "--all").stdout.split()[0])
         desk.wait_for(count)
-        end = time.monotonic() + 30 * SLOWDOWN
-        while removed < count and time.monotonic() < end:
+
+        def has_removed_all() -> bool:
+            nonlocal removed
             removed += api.call("DELETE", f"/api/v1/pipelines/{program}/dlq").json["removed"]
+            return removed >= count
+
+        wait_until(has_removed_all, f"{count} dead letters", progress=lambda: removed, interval=0)
         self.assertEqual(removed, count)
 
     def test_commands_on_a_server(self) -> None:
@@ -141,10 +143,7 @@ class DeadLetters(Program):
 
         def run_until(last: int) -> None:
             with subprocess.Popen([self.program, "run", "-q", "rules.vpl", "--state-dir", "state"], cwd=root, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
-                end = time.monotonic() + 30 * SLOWDOWN
-                while not (root / "out.jsonl").exists() or f'"id": {last}' not in (root / "out.jsonl").read_text(encoding="utf-8"):
-                    self.assertLess(time.monotonic(), end)
-                    time.sleep(0.05)
+                wait_until(lambda: (root / "out.jsonl").exists() and f'"id": {last}' in (root / "out.jsonl").read_text(encoding="utf-8"), f"row {last}")
                 if last == 1:
                     self.assertIn("is in use by process", self.run_program("dlq", "replay", "state", "-f", "rules.vpl", code=1).stderr)
                 process.send_signal(signal.SIGTERM)

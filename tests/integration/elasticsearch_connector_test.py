@@ -4,9 +4,10 @@ import urllib.request
 from typing import Any
 
 from bulk_server import BulkServer
-from connectors import SinkConformance, wait_until
+from connectors import SinkConformance
 from program import Program, Row, main
 from relay import Relay
+from waiting import wait_until
 
 
 class Elasticsearch(SinkConformance, Program):

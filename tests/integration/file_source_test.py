@@ -7,9 +7,9 @@ import signal
 import subprocess
 import time
 
-from connectors import wait_until
 from frozen import freeze
-from program import SLOWDOWN, Program, assert_names, main, read_until, terminate
+from program import Program, assert_names, main, read_until, terminate
+from waiting import wait_until
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -44,9 +44,7 @@ class FileSource(Program):
         return [json.loads(line)["id"] for line in self.output.read_text(encoding="utf-8").splitlines() if line.endswith("}")]
 
     def wait_for_all(self, process: "subprocess.Popen[str]") -> None:
-        end = time.monotonic() + 30 * SLOWDOWN
-        while len(self.seen()) < self.sent and time.monotonic() < end and process.poll() is None:
-            time.sleep(0.02)
+        wait_until(lambda: len(self.seen()) >= self.sent or process.poll() is not None, lambda: self.seen()[-5:], progress=self.seen)
         self.assertEqual(self.seen(), list(range(self.sent)))
 
     def stop(self, process: "subprocess.Popen[str]") -> str:

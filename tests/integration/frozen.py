@@ -3,7 +3,8 @@ import contextlib
 import os
 import pathlib
 import signal
-import time
+
+from waiting import wait_until
 
 
 def has_running_thread(pid: int) -> bool:
@@ -17,8 +18,4 @@ def has_running_thread(pid: int) -> bool:
 def freeze(pid: int) -> None:
     """Returns when all threads stand still. The signal wakes one of them; until that one gets a processor, the others go on and answer requests."""
     os.kill(pid, signal.SIGSTOP)
-    end = time.monotonic() + 60
-    while has_running_thread(pid):
-        if time.monotonic() > end:
-            raise TimeoutError(f"the process {pid} to stand still")
-        time.sleep(0.001)
+    wait_until(lambda: not has_running_thread(pid), f"process {pid} to stop", interval=0.001)

@@ -11,7 +11,6 @@ import http.server
 import json
 import pathlib
 import random
-import signal
 import socket
 import ssl
 import subprocess
@@ -21,10 +20,10 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from connectors import wait_until
-from program import SLOWDOWN, Program, Row, assert_names, main
+from program import SLOWDOWN, Program, Row, assert_names, main, terminate
 from receiver import Receiver
 from sources import installed
+from waiting import wait_until
 
 from server import free_port
 
@@ -48,7 +47,7 @@ class HttpProgram(Program):
 
     def end(self, process: "subprocess.Popen[str]") -> tuple[list[Row], str]:
         """Stops it in good order. Returns its rows and what it said."""
-        process.send_signal(signal.SIGTERM)
+        terminate(process)
         out, said = process.communicate(timeout=30)
         self.assertEqual(process.returncode, 0, said)
         return [json.loads(line) for line in out.splitlines()], said
@@ -190,10 +189,14 @@ class WebHook(HttpProgram):
         large = "\n".join(json.dumps({"id": 2, "text": "x" * 1_000_000}) for _ in range(13))
         with concurrent.futures.ThreadPoolExecutor(200) as clients:
             waiting = [clients.submit(self.post, large) for _ in range(7)]
-            deadline = time.monotonic() + 20 * SLOWDOWN
-            while not any(answer.done() for answer in waiting) and time.monotonic() < deadline:
+
+            def is_one_answered() -> bool:
+                if any(answer.done() for answer in waiting):
+                    return True
                 waiting.append(clients.submit(self.post, '{"id": 3}'))
-                time.sleep(0.2)
+                return False
+
+            wait_until(is_one_answered, "an answer", interval=0.2)
             receiver = Receiver(port=alerts)
             self.addCleanup(receiver.server_close)
             self.addCleanup(receiver.shutdown)
@@ -410,13 +413,11 @@ class Streams(HttpProgram):
         self.addCleanup(feed.shutdown)
         process = self.begin(f'connector Feed = http(url: "http://127.0.0.1:{feed.server_port}/feed")\nconnector Out = file(path: "out.jsonl")\n'
                              "stream All = Order.from(Feed) .emit(id: id) .to(Out)", *KEPT)
-        end, first = time.monotonic() + 60 * SLOWDOWN, process
-        while len(self.rows("out.jsonl")) < 100 and time.monotonic() < end:
-            if len(feed.asked_from) == 2 and len(self.rows("out.jsonl")) > 50 and process is first:
-                process.kill()
-                process.wait()
-                process = self.begin_again(*KEPT)
-            time.sleep(0.02)
+        wait_until(lambda: len(feed.asked_from) >= 2 and len(self.rows("out.jsonl")) > 50, "the second request")
+        process.kill()
+        process.wait()
+        process = self.begin_again(*KEPT)
+        wait_until(lambda: len(self.rows("out.jsonl")) >= 100, "all rows")
         self.end(process)
         self.assertEqual([row["id"] for row in self.rows("out.jsonl")], list(range(1, 101)), feed.asked_from)
 

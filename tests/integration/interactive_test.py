@@ -2,11 +2,9 @@
 import json
 import os
 import pty
-import select
-import time
 from typing import Any
 
-from program import SLOWDOWN, Live, Program, main
+from program import Live, Program, main, read_until
 
 HOT = "stream Hot = Reading .where(celsius > 30) .emit(room: room)"
 PAID = "stream Paid = Order as o -> Payment where order == o.id as p .within(5m) .emit(id: o.id)"
@@ -148,13 +146,7 @@ what is this?
         self.addCleanup(os.close, terminal)
 
         def see(words: str) -> str:
-            shown = b""
-            until = time.monotonic() + 30 * SLOWDOWN
-            while words.encode() not in shown:
-                self.assertLess(time.monotonic(), until, (words, shown))
-                if select.select([terminal], [], [], 0.1)[0]:
-                    shown += os.read(terminal, 4096)
-            return shown.decode(errors="replace")
+            return read_until(terminal, words)
 
         see("vpl> ")
         os.write(terminal, b"stream S = T .emi\t(x: x)\r")  # completed

@@ -4,10 +4,8 @@ import os
 import pathlib
 import pty
 import re
-import select
-import time
 
-from program import SLOWDOWN, Program, main
+from program import Program, main, read_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 EVENTS = "examples/tour/machines.jsonl"
@@ -52,13 +50,7 @@ class Tour(Program):
         self.addCleanup(os.close, terminal)
 
         def see(words: str) -> str:
-            shown = b""
-            until = time.monotonic() + 30 * SLOWDOWN
-            while words.encode() not in shown:
-                self.assertLess(time.monotonic(), until, (words, shown))
-                if select.select([terminal], [], [], 0.1)[0]:
-                    shown += os.read(terminal, 65536)
-            return shown.decode()
+            return read_until(terminal, words)
 
         see("vpl> ")
         said = []

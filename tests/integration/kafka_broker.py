@@ -1,12 +1,14 @@
 """A broker of Kafka for tests, and a client that is not ours. Both are installed by `./dev test`."""
+import contextlib
 import json
 import os
 import pathlib
 import subprocess
 import sys
-import time
 from collections.abc import Iterable
 from typing import Any
+
+from waiting import wait_until
 
 from server import Server, free_port
 
@@ -117,10 +119,12 @@ class KafkaClient:
         from confluent_kafka import Consumer
         member = Consumer(self.address | {"group.id": group, "enable.auto.commit": False})
         member.subscribe([topic])
-        end = time.monotonic() + 60
-        while not member.assignment():
-            assert time.monotonic() < end, "the group does not take the consumer"
+
+        def is_assigned() -> bool:
             member.poll(0.05)
+            return bool(member.assignment())
+
+        wait_until(is_assigned, "the group to accept the consumer", interval=0)
         return member
 
     def publish(self, topic: str, payloads: Iterable[str | None], **options: Any) -> None:
@@ -153,9 +157,8 @@ class KafkaReader:
         return self.records
 
     def wait_for(self, count: int) -> list[Any]:
-        end = time.monotonic() + 60
-        while len(self.read()) < count and time.monotonic() < end:
-            pass
+        with contextlib.suppress(TimeoutError):  # the caller's comparison shows what is missing
+            wait_until(lambda: len(self.read()) >= count, progress=lambda: len(self.records), interval=0)
         return self.records
 
     def close(self) -> None:

@@ -21,7 +21,7 @@ from typing import Any
 import backlog
 from api import Api
 from clusters import Cluster
-from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, Run, SinkConformance, SourceConformance
 from frozen import freeze
 from kafka_broker import (
     IS_HERE,
@@ -33,6 +33,7 @@ from kafka_broker import (
 )
 from program import Program, Row, assert_names, main
 from source_backlog import SourceBacklog, assert_results, of_type
+from waiting import wait_until
 
 from server import free_port
 

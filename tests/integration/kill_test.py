@@ -72,7 +72,7 @@ class Runs(Program):
 
     def wait_for_checkpoint(self, process: "subprocess.Popen[bytes]", seconds: float) -> None:
         """Until one is being written: its file is there and has not got its name yet."""
-        end = time.monotonic() + seconds
+        end = time.monotonic() + seconds  # only chooses the moment of a kill
         while process.poll() is None and time.monotonic() < end:
             if any(name.endswith(".new") for name in self.checkpoints()):
                 break

@@ -9,9 +9,10 @@ import amazon
 import backlog
 from aws_mock import AwsMock, Response
 from binary_messages import Registry, framed
-from connectors import Conformance, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, SinkConformance, SourceConformance
 from program import Program, Row, main
 from random_schemas import avro_bytes, avro_record
+from waiting import wait_until
 
 
 def setUpModule() -> None:

@@ -3,9 +3,9 @@ import json
 import pathlib
 import signal
 import subprocess
-import time
 
-from program import SLOWDOWN, Program, main
+from program import Program, main
+from waiting import wait_until
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -22,9 +22,7 @@ class LiveStatistics(Program):
         self.addCleanup(process.communicate)
         self.addCleanup(process.kill)
         out = pathlib.Path(self.folder.name, "out.jsonl")
-        end = time.monotonic() + 30 * SLOWDOWN
-        while time.monotonic() < end and (not out.exists() or out.read_text(encoding="utf-8").count("\n") < 2):
-            time.sleep(0.02)
+        wait_until(lambda: out.exists() and out.read_text(encoding="utf-8").count("\n") >= 2, "two rows")
         return process
 
     def end(self, process: "subprocess.Popen[str]") -> str:

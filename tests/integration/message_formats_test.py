@@ -4,8 +4,9 @@ import pathlib
 import time
 
 from brokers import Mosquitto
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, Row, main
+from waiting import wait_until
 
 
 class Formats(Program):

@@ -6,11 +6,11 @@ import re
 import shutil
 import signal
 import subprocess
-import time
 import urllib.error
 import urllib.request
 
-from program import SLOWDOWN, Program, assert_names, main
+from program import Program, assert_names, main
+from waiting import wait_until
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -62,16 +62,14 @@ class Metrics(Program):
 
     def scrape(self, url: str, name: str, labels: str, expected: float) -> Series:
         """All numbers, once this one is as it should be."""
-        end = time.monotonic() + 30 * SLOWDOWN
-        while True:
-            with urllib.request.urlopen(url, timeout=10) as answer:
+        def is_expected() -> bool:
+            with urllib.request.urlopen(url, timeout=60) as answer:
                 self.assertEqual(answer.headers["Content-Type"], "text/plain; version=0.0.4; charset=utf-8")
                 self.text = answer.read().decode()
-            series = parsed(self.text)
-            if series.get((name, labels)) == expected or time.monotonic() > end:
-                self.assertEqual(series.get((name, labels)), expected, self.text)
-                return series
-            time.sleep(0.2)
+            return parsed(self.text).get((name, labels)) == expected
+
+        wait_until(is_expected, lambda: f"{name}{labels} = {expected} in {self.text}", interval=0.2)
+        return parsed(self.text)
 
     def test_a_live_program(self) -> None:
         lines = [{"id": 1, "total": 5}, {"id": 2, "total": 15}, {"id": 3, "total": 25}, {"type": "Payment", "id": 2}, {"type": "Other"}]

@@ -13,9 +13,10 @@ import sys
 import time
 
 from brokers import Mosquitto
-from connectors import Conformance, Run, wait_until
+from connectors import Conformance, Run
 from frozen import freeze
-from program import SLOWDOWN, Program, Row, main
+from program import Program, Row, main
+from waiting import wait_until
 
 # What the guide asks of a broker that is to lose nothing.
 KEEPS_ALL = ("allow_anonymous true", "autosave_on_changes true", "autosave_interval 1", "max_queued_messages 0")
@@ -125,9 +126,7 @@ class MqttConnector(Program):
     def check_seen(self, process: "subprocess.Popen[str]", sent: int, deliveries: int, kills: int) -> None:
         """Every message is there, and only those twice that the broker has sent twice."""
         file = pathlib.Path(self.folder.name, "out.jsonl")
-        end = time.monotonic() + 30 * SLOWDOWN
-        while time.monotonic() < end and not any(row.get("id") == sent - 1 for row in self.rows(file)):
-            time.sleep(0.1)
+        wait_until(lambda: any(row.get("id") == sent - 1 for row in self.rows(file)), "the last row", progress=lambda: len(self.rows(file)), interval=0.1)
         process.send_signal(signal.SIGTERM)
         _, said = process.communicate(timeout=30)
         self.assertEqual(process.returncode, 0, said)

@@ -11,13 +11,14 @@ import subprocess
 import sys
 from collections.abc import Iterable, Mapping
 
-from connectors import Conformance, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, SinkConformance, SourceConformance
 from frozen import freeze
 from nats_keys import Key, credentials
 from nats_nonces import nonce_server
 from nats_server import Nats
 from program import Program, Row, main
 from source_backlog import SourceBacklog
+from waiting import wait_until
 
 from server import free_port
 

@@ -7,9 +7,10 @@ import shutil
 import socket
 import ssl
 import subprocess
-import time
 from collections.abc import Iterable
 from typing import Any
+
+from waiting import wait_until
 
 from server import Server
 
@@ -122,8 +123,10 @@ class Nats(Server):
             return dict(client.ask(f"$JS.API.STREAM.INFO.{stream}", {})["state"])
 
     def wait_for_messages(self, stream: str, count: int) -> None:
-        while self.state(stream)["messages"] < count:
-            time.sleep(0.05)
+        def stored() -> int:
+            return int(self.state(stream)["messages"])
+
+        wait_until(lambda: stored() >= count, f"{count} messages in {stream}", progress=stored, interval=0.05)
 
     def messages(self, stream: str, before: int = 0) -> list[str]:
         """Payloads of all that the stream has behind the first `before` ones."""

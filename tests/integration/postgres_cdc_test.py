@@ -10,12 +10,13 @@ import unittest
 from collections.abc import Iterable, Mapping
 
 import databases
-from connectors import SourceConformance, wait_until
+from connectors import SourceConformance
 from database_servers import PostgreSql
 from databases import ORDERS
 from program import Program, Row, main
 from source_backlog import SourceBacklog
 from sources import installed
+from waiting import wait_until
 
 
 class Changes(SourceConformance, SourceBacklog, Program):

@@ -7,39 +7,47 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 from collections.abc import Iterable, Mapping
 from typing import IO, Any
 
 import cases
 from options import without_taken_away
+from waiting import SLOWDOWN, wait_until
 
 Row = dict[str, Any]
-SLOWDOWN = float(os.environ.get("VARPULIS_TEST_SLOWDOWN", "1"))  # factor for timeouts, which tools/suite sets for instrumented builds
 PRIVATE_MODE = 0o770 if os.path.basename(sys.argv[0]) == "wine.py" else 0o600  # Wine maps the administrators to the group
 
 
-def read_until(pipe: IO[Any] | None, *texts: str, seconds: float = 60) -> str:
+def read_until(pipe: IO[Any] | int | None, *texts: str, seconds: float = 60) -> str:
     """Reads until all texts have appeared, and returns what it has read. It buffers nothing, so `communicate` returns all the rest."""
     assert pipe is not None
-    read, end = b"", time.monotonic() + seconds * SLOWDOWN
-    while missing := [text for text in texts if text.encode() not in read]:
-        more = os.read(pipe.fileno(), 65536) if select.select([pipe], [], [], max(end - time.monotonic(), 0))[0] else b""
-        assert more, f"{missing} did not appear in: {read.decode(errors='replace')}"
-        read += more
+    read = bytearray()
+
+    def missing() -> list[str]:
+        return [text for text in texts if text.encode() not in read]
+
+    def problem() -> str:
+        return f"{missing()} did not appear in: {read.decode(errors='replace')}"
+
+    def has_read_all() -> bool:
+        if missing() and select.select([pipe], [], [], min(seconds, 0.1))[0]:
+            more = os.read(pipe if isinstance(pipe, int) else pipe.fileno(), 65536)
+            assert more, problem()
+            read.extend(more)
+        return not missing()
+
+    wait_until(has_read_all, problem, seconds, interval=0)
     return read.decode(errors="replace")
 
 
 def terminate(process: "subprocess.Popen[Any]") -> None:
     """Sends SIGTERM once the process handles it. After a restart, the output that a test waits for may exist before that."""
-    end = time.monotonic() + 60 * SLOWDOWN
-    while process.poll() is None:
+    def handles_signal() -> bool:
         caught = pathlib.Path(f"/proc/{process.pid}/status").read_text().partition("SigCgt:")[2].split()[0]
-        if int(caught, 16) >> (signal.SIGTERM - 1) & 1:
-            break
-        assert time.monotonic() < end, "the process does not handle SIGTERM"
-        time.sleep(0.01)
+        return bool(int(caught, 16) >> (signal.SIGTERM - 1) & 1)
+
+    wait_until(lambda: process.poll() is not None or handles_signal(), "the process to handle SIGTERM", interval=0.01)
     process.terminate()
 
 

@@ -3,6 +3,8 @@ import http.server
 import ssl
 import threading
 
+from waiting import wait_until
+
 
 class Receiver(http.server.ThreadingHTTPServer):
     """Keeps what it is sent, and answers what the test has told it to, else 200."""
@@ -15,16 +17,15 @@ class Receiver(http.server.ThreadingHTTPServer):
         self.requests: list[tuple[str, str, dict[str, str]]] = []  # path, body, headers
         self.answers: list[tuple[int, dict[str, str], str]] = []
         self.connections = 0
-        self.changed = threading.Condition()
+        self.lock = threading.RLock()
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def answer_to(self, _body: str) -> tuple[int, dict[str, str], str]:
         return self.answers.pop(0) if self.answers else (200, {}, "")
 
     def wait_for(self, count: int) -> list[tuple[str, str, dict[str, str]]]:
-        with self.changed:
-            assert self.changed.wait_for(lambda: len(self.requests) >= count, 30), self.requests
-            return list(self.requests)
+        wait_until(lambda: len(self.requests) >= count, lambda: self.requests, progress=lambda: len(self.requests), interval=0.005)
+        return list(self.requests)
 
     def handle_error(self, request: object, client_address: object) -> None:  # the program was killed
         pass
@@ -40,10 +41,9 @@ class ReceiverConnection(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        with self.server.changed:
+        with self.server.lock:
             status, headers, text = self.server.answer_to(body)
             self.server.requests.append((self.path, body, dict(self.headers)))
-            self.server.changed.notify_all()
         if status == 0:
             self.close_connection = True
             return

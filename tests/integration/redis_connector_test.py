@@ -10,11 +10,12 @@ import sys
 import time
 from collections.abc import Callable, Iterable, Mapping
 
-from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, Run, SinkConformance, SourceConformance
 from frozen import freeze
 from program import Program, Row, main
 from redis_server import Client, Redis
 from source_backlog import SourceBacklog
+from waiting import wait_until
 
 
 class OnRedis(Conformance):

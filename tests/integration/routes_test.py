@@ -12,7 +12,8 @@ from auth_test import PASSWORD, sign_in
 from program import Program, main
 from reference import Reference, Reply, Route, ask
 from socket_api_test import Talk
-from tenants_test import Tenant, administer, wait_until
+from tenants_test import Tenant, administer
+from waiting import wait_until
 
 SOURCE = "stream S = T .emit(v: v)"
 RIGHTS = ("read", "inject", "deploy", "admin")

@@ -10,9 +10,10 @@ from collections.abc import Iterable
 
 import amazon
 import backlog
-from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, Run, SinkConformance, SourceConformance
 from program import Program, Row, main
 from relay import Relay
+from waiting import wait_until
 from written_tables import arrow_table, require_readers
 
 from server import free_port

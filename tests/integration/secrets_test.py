@@ -10,10 +10,11 @@ import subprocess
 from collections.abc import Callable
 
 from brokers import Mosquitto
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, main
 from refusing import Refusing
 from sources import installed
+from waiting import wait_until
 
 from server import free_port
 

@@ -8,12 +8,11 @@ import signal
 import subprocess
 import tempfile
 import threading
-import time
 from collections.abc import Iterator
 from typing import Any
 
 from port_blocks import SIZE, is_unused, port_block
-from program import SLOWDOWN
+from waiting import wait_until
 
 
 def own_ports() -> Iterator[int]:
@@ -80,12 +79,15 @@ class Server(abc.ABC):
             raise
 
     def wait_for_ready_line(self) -> None:
-        for _ in range(int(600 * SLOWDOWN)):
-            if self.ready in pathlib.Path(self.home.name, "log").read_text(errors="replace"):
-                return
-            assert self.process.poll() is None, pathlib.Path(self.home.name, "log").read_text()[-800:]
-            time.sleep(0.05)
-        raise TimeoutError(self.command()[0])
+        log = pathlib.Path(self.home.name, "log")
+
+        def is_ready() -> bool:
+            if self.ready in log.read_text(errors="replace"):
+                return True
+            assert self.process.poll() is None, log.read_text()[-800:]
+            return False
+
+        wait_until(is_ready, f"the start of {self.command()[0]}", interval=0.05)
 
     def stop(self) -> None:
         self.process.send_signal(self.stop_signal)

@@ -8,15 +8,13 @@ import signal
 import socket
 import subprocess
 import threading
-import time
 import unittest
-from collections.abc import Callable
-from typing import Any
 
 from api import Api
 from options import tries
-from program import SLOWDOWN, Program, assert_names, main, read_until
+from program import Program, assert_names, main, read_until
 from slow_program import slow_program
+from waiting import wait_until
 
 COUNTS = "stream Counts = T .window(3) .aggregate(n: count()) .emit(n: n)\n"
 SLOW = slow_program("100000")
@@ -24,13 +22,6 @@ THREAD_KILL = {"x86_64": 234, "aarch64": 131}  # numbers of the system call tgki
 
 
 class Life(Program):
-    def until(self, condition: Callable[[], Any], seconds: float = 30) -> Any:
-        end = time.monotonic() + seconds * SLOWDOWN
-        while not (found := condition()):
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.02)
-        return found
-
     def busy_thread(self, process: int) -> int:
         """The one that runs a program."""
         def used() -> dict[int, int]:
@@ -41,7 +32,7 @@ class Life(Program):
             return times
 
         before = used()
-        return int(self.until(lambda: next((task for task, now in used().items() if now - before.get(task, 0) >= 20), None)))
+        return int(wait_until(lambda: next((task for task, now in used().items() if now - before.get(task, 0) >= 20), None)))
 
 
 class End(Life):
@@ -76,7 +67,7 @@ class End(Life):
         for first, second in ((signal.SIGTERM, signal.SIGTERM), (signal.SIGINT, signal.SIGTERM)):
             api = Api(self, "--drain-delay", "1h")
             api.process.send_signal(first)
-            self.until(lambda api=api: api.call("GET", "/ready").status == 503)
+            wait_until(lambda api=api: api.call("GET", "/ready").status == 503)
             api.process.send_signal(second)
             self.assertEqual(api.process.wait(30), -second)
 
@@ -85,7 +76,7 @@ class End(Life):
         api = Api(self, "--drain-delay", "1h")
         program = api.deploy(COUNTS)
         api.process.send_signal(signal.SIGTERM)
-        self.until(lambda: api.call("GET", "/ready").status == 503)
+        wait_until(lambda: api.call("GET", "/ready").status == 503)
         self.assertEqual(api.inject(program, "T", v=1), [])
         api = Api(self, "--drain-delay", "100ms")
         self.assertIn("stopping: ", api.stop())
@@ -114,7 +105,7 @@ class Health(Life):
         self.addCleanup(nobody.close)
         nobody.bind(("127.0.0.1", 0))
         api.deploy(f'connector Away = mqtt(host: "127.0.0.1", port: {nobody.getsockname()[1]})\nstream S = T.from(Away, topic: "t") .emit(v: v)', name="alone")
-        health = self.until(lambda: (now := api.call("GET", "/health").json)["status"] == "down" and now)
+        health = wait_until(lambda: (now := api.call("GET", "/health").json)["status"] == "down" and now)
         self.assertEqual(health["components"]["connectors"], {"up": 0, "degraded": 0, "down": 1})
         self.assertNotIn("troubles", health)
         api.process.send_signal(signal.SIGUSR1)
@@ -125,7 +116,7 @@ class Health(Life):
 class Crash(Life):
     def crash(self, api: Api, program: str) -> None:
         """As if the program did it: the signal comes to its thread."""
-        self.until(lambda: api.call("GET", f"/api/v1/pipelines/{program}").json["status"] == "running")
+        wait_until(lambda: api.call("GET", f"/api/v1/pipelines/{program}").json["status"] == "running")
         thread = self.busy_thread(api.process.pid)
         ctypes.CDLL(None).syscall(THREAD_KILL[platform.machine()], api.process.pid, thread, signal.SIGSEGV)
         self.assertEqual(api.process.wait(30), -signal.SIGSEGV)
@@ -156,10 +147,10 @@ class Crash(Life):
         sender.join()
         # It is taken once more, alone.
         self.begin(api)
-        self.until(lambda: api.call("GET", f"/api/v1/pipelines/{fine}").json["status"] == "running")
+        wait_until(lambda: api.call("GET", f"/api/v1/pipelines/{fine}").json["status"] == "running")
         self.assertEqual(api.inject(fine, "T", v=2), [])
         # The backlog of one program is no reason to send the clients of all others elsewhere.
-        self.until(lambda: api.call("GET", "/ready").status == 200)
+        wait_until(lambda: api.call("GET", "/ready").status == 200)
         self.assertEqual(api.call("GET", "/health/started").status, 503)
         self.crash(api, slow)
         api.start()
@@ -189,7 +180,7 @@ class Crash(Life):
         self.assertIn("will be treated as a bad record", self.run_program("state", "skip", folder).stdout)
         api.start()
         self.assertEqual(api.call("GET", f"/api/v1/pipelines/{slow}").json["status"], "running")
-        self.until(lambda: os.path.exists(self.path(f"{folder}/dead-letters.jsonl")))
+        wait_until(lambda: os.path.exists(self.path(f"{folder}/dead-letters.jsonl")))
         letters = pathlib.Path(self.path(f"{folder}/dead-letters.jsonl")).read_text().splitlines()
         self.assertEqual(len(letters), 1)
         self.assertIn("the pipeline failed while processing it", json.loads(letters[0])["cause"])

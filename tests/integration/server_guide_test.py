@@ -3,6 +3,7 @@
 usage: server_guide_test.py PROGRAM [--print]
 
 --print: show what came out, for the page."""
+import contextlib
 import os
 import pathlib
 import re
@@ -15,7 +16,8 @@ import urllib.request
 from collections.abc import Callable
 from typing import NamedTuple
 
-from program import SLOWDOWN, Program, main
+from program import Program, main
+from waiting import wait_until
 
 from server import free_port
 
@@ -85,9 +87,8 @@ class Guide(Program):
         return running
 
     def wait_until(self, running: Running, condition: Callable[[], bool]) -> None:
-        end = time.monotonic() + 30 * SLOWDOWN
-        while not condition() and running.process.poll() is None and time.monotonic() < end:
-            time.sleep(0.02)
+        with contextlib.suppress(TimeoutError):  # the caller's comparison shows what is missing
+            wait_until(lambda: condition() or running.process.poll() is not None, seconds=30)
 
     def is_ready(self) -> bool:
         try:

@@ -18,6 +18,7 @@ import threading
 import time
 
 from program import Program, Row, main
+from waiting import wait_until
 
 # What comes between two events by the clock of the machine is nothing beside an hour.
 RULES = """connector Out = file(path: "{name}.jsonl")
@@ -115,8 +116,7 @@ class ServerKill(Program):
         found = re.search(r"127\.0\.0\.1:(\d+)", greeting)
         assert found, greeting + self.process.communicate(timeout=60)[1]
         port = int(found[1])
-        while ask(port, "", "GET", "/ready")[0] != 200:
-            time.sleep(0.005)
+        wait_until(lambda: ask(port, "", "GET", "/ready")[0] == 200, "a ready server", interval=0.005)
         return port
 
     def stop(self) -> None:

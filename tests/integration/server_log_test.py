@@ -2,16 +2,15 @@
 import json
 import pathlib
 import sys
-import time
-from collections.abc import Callable
 from typing import Any
 
 from api import Api
 from options import tries
-from program import SLOWDOWN, Program, main
+from program import Program, main
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "telemetry"))
 from collector_test import Collector
+from waiting import wait_until
 
 TRACE, PARENT = "4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7"
 
@@ -86,12 +85,6 @@ class Log(Program):
 
 
 class OpenTelemetry(Program):
-    def until(self, condition: Callable[[], Any]) -> None:
-        end = time.monotonic() + 20 * SLOWDOWN
-        while not condition():
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.02)
-
     @tries("--otel-endpoint")
     def test_a_collector_gets_traces_metrics_and_the_log(self) -> None:
         collector = Collector()
@@ -105,7 +98,7 @@ class OpenTelemetry(Program):
         def metrics() -> dict[str, Any]:
             return {metric["name"]: metric for metric in collector.inside("/v1/metrics", "resourceMetrics", "scopeMetrics", "metrics")}
 
-        self.until(lambda: "varpulis_output_events_total" in metrics())
+        wait_until(lambda: "varpulis_output_events_total" in metrics())
         api.stop()
         self.assertEqual(collector.wrong, [])
         spans = collector.inside("/v1/traces", "resourceSpans", "scopeSpans", "spans")

@@ -2,7 +2,6 @@
 import re
 import socket
 import threading
-import time
 import unittest
 import urllib.request
 from collections.abc import Callable
@@ -12,7 +11,8 @@ from alerts_rules_test import Prometheus
 from api import Api
 from metrics_test import Series, parsed
 from options import tries
-from program import SLOWDOWN, Program, main
+from program import Program, main
+from waiting import wait_until
 
 from server import free_port
 
@@ -31,11 +31,7 @@ class ServerMetrics(Program):
         return parsed(self.text)
 
     def until(self, condition: Callable[[], Any]) -> Any:
-        end = time.monotonic() + 20 * SLOWDOWN
-        while not (found := condition()):
-            self.assertLess(time.monotonic(), end, self.text)
-            time.sleep(0.05)
-        return found
+        return wait_until(condition, lambda: self.text, interval=0.05)
 
     def test_programs_requests_and_the_process(self) -> None:
         api = Api(self, "--state-dir", "state", "--checkpoint-interval", "100ms")

@@ -1,15 +1,14 @@
 """Programs as a service: deployed, fed, watched, changed and removed over HTTP; the server is stopped and killed meanwhile.
 
 usage: server_test.py PROGRAM"""
-import collections.abc
 import json
 import pathlib
-import time
 import urllib.request
 
 from api import Api
 from options import tries
 from program import Program, main
+from waiting import wait_until
 
 COUNTS = "stream Counts = T .window(3) .aggregate(n: count(), sum: sum(v)) .emit(n: n, sum: sum)\n"
 
@@ -85,18 +84,11 @@ class Server(Program):
         (files,) = pathlib.Path(self.folder.name, "state").glob("tenants/*/files")
         (files / "a.jsonl").write_text('{"event_type": "T", "v": 1}\n')
         (files / "b.jsonl").write_text('{"event_type": "T", "v": 10}\n{"event_type": "T", "v": 100}\n')
-        self.until(lambda: api.call("GET", f"/api/v1/pipelines/{program}/metrics").json["events_processed"] == 1)
+        wait_until(lambda: api.call("GET", f"/api/v1/pipelines/{program}/metrics").json["events_processed"] == 1)
         answer = api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": source.format("b.jsonl")})
         self.assertEqual(answer.json, {"reloaded": True})
-        self.until(lambda: api.call("GET", f"/api/v1/pipelines/{program}/metrics").json["events_processed"] == 3)
+        wait_until(lambda: api.call("GET", f"/api/v1/pipelines/{program}/metrics").json["events_processed"] == 3)
         self.assertEqual([row["sum"] for row in api.inject(program, "T", v=1000)], [1100])
-
-    def until(self, condition: "collections.abc.Callable[[], bool]") -> None:
-        """Waits for it, ten seconds at most."""
-        end = time.monotonic() + 10
-        while not condition():
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.01)
 
     def test_the_state_is_taken_along(self) -> None:
         """From one program to another, and back to what it was."""

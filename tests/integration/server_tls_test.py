@@ -7,14 +7,14 @@ import ssl
 import sys
 import time
 import urllib.error
-from collections.abc import Callable
 
 from api import Api
 from options import tries
-from program import SLOWDOWN, Program, assert_names, main, read_until
+from program import Program, assert_names, main, read_until
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "mqtt"))
 from certificates import Authority
+from waiting import wait_until
 
 
 class Tls(Program):
@@ -40,12 +40,6 @@ class Tls(Program):
             assert certificate is not None
             subject = dict(part[0] for part in certificate["subject"])  # type: ignore[misc, union-attr]
         return str(subject["commonName"])
-
-    def until(self, condition: Callable[[], bool]) -> None:
-        end = time.monotonic() + 20 * SLOWDOWN
-        while not condition():
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.05)
 
     @tries("--tls-cert", "--tls-key")
     def test_it_speaks_https_and_nothing_else(self) -> None:
@@ -88,13 +82,13 @@ class Tls(Program):
         new_certificate, new_key = self.own.certify("second")
         shutil.copy(new_key, self.key)
         shutil.copy(new_certificate, self.certificate)
-        self.until(lambda: self.name_of(api) == "second")
+        wait_until(lambda: self.name_of(api) == "second")
         before.request("GET", "/health")
         self.assertEqual(before.getresponse().status, 200)
         pathlib.Path(self.certificate).write_bytes(first[0])
         pathlib.Path(self.key).write_bytes(first[1])
         api.process.send_signal(signal.SIGHUP)
-        self.until(lambda: self.name_of(api) == "first")
+        wait_until(lambda: self.name_of(api) == "first")
         self.assertRegex(said + api.stop(), r"WARN server: cannot reload the TLS certificate; the previous configuration remains in use: .*cannot load .*first\.pem")
 
 
@@ -116,10 +110,7 @@ class Settings(Program):
         said = read_until(api.process.stderr, "cannot reload the quotas; the previous ones remain in use")
         self.assertEqual(quota(), 1)
         quotas.write_text("tiers:\n  free: {max_pipelines: 7}\n")
-        end = time.monotonic() + 20 * SLOWDOWN
-        while quota() != 7:
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.05)
+        wait_until(lambda: quota() == 7, "the new quota")
         said += api.stop()
         self.assertIn("INFO http: answered method=POST path=/api/v1/tenants", said)
         self.assertIn("WARN server: cannot reload the quotas; the previous ones remain in use: ", said)

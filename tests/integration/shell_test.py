@@ -10,6 +10,7 @@ import time
 import unittest
 
 import cases
+from waiting import wait_until
 
 PROGRAM = ""
 HOT = "stream Hot = Reading .where(value > 90) .emit(value: value)"
@@ -52,15 +53,10 @@ class Shell(unittest.TestCase):
         return process
 
     def wait_for(self, path: str, lines: int) -> list[str]:
-        """The lines of a file once there are so many, or after some seconds those that are there."""
+        """The lines of a file once there are so many."""
         file = self.folder / path
-        found: list[str] = []
-        for _ in range(200):
-            found = file.read_text().splitlines() if file.exists() else []
-            if len(found) >= lines:
-                break
-            time.sleep(0.05)
-        return found
+        wait_until(lambda: file.exists() and len(file.read_text().splitlines()) >= lines, f"{lines} lines in {path}")
+        return file.read_text().splitlines()
 
     def test_files_are_written_while_a_live_program_runs(self) -> None:
         rules = "connector Alerts = file(path: \"alerts.jsonl\")\n" + HOT + " .to(Alerts)"

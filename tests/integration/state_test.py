@@ -7,7 +7,8 @@ import signal
 import subprocess
 import time
 
-from program import SLOWDOWN, Program, main, terminate
+from program import Program, main, terminate
+from waiting import wait_until
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -49,10 +50,7 @@ class State(Program):
         return [json.loads(line)["id"] for line in self.output.read_text(encoding="utf-8").splitlines() if line.endswith("}")]
 
     def wait_for(self, expected: list[int]) -> None:
-        end = time.monotonic() + 30 * SLOWDOWN
-        while self.seen() != expected and time.monotonic() < end:
-            time.sleep(0.02)
-        self.assertEqual(self.seen(), expected)
+        wait_until(lambda: self.seen() == expected, lambda: (self.seen(), expected), progress=self.seen)
 
     def take(self, process: "subprocess.Popen[str]", *ids: int) -> None:
         """One entry of the journal for each. The first entry of all has no message: it says where the file begins."""
@@ -74,9 +72,8 @@ class State(Program):
         """It computes and does not come to an end."""
         def ticks() -> int:
             return int(pathlib.Path(f"/proc/{process.pid}/stat").read_text(encoding="utf-8").rsplit(")", 1)[1].split()[11])
-        begun, end = ticks(), time.monotonic() + 30 * SLOWDOWN
-        while ticks() < begun + 50 and time.monotonic() < end:
-            time.sleep(0.05)
+        begun = ticks()
+        wait_until(lambda: ticks() >= begun + 50, "half a second of CPU time", progress=ticks)
 
     def segment(self) -> pathlib.Path:
         return self.root / "state" / "journal" / "journal-0000000000000001"
@@ -176,9 +173,7 @@ class State(Program):
         self.assertIn("lost: no checkpoint exists", repaired)
         process = self.begin()
         self.append(6000)
-        end = time.monotonic() + 30 * SLOWDOWN
-        while self.seen()[-1] != 6000 and time.monotonic() < end:
-            time.sleep(0.05)
+        wait_until(lambda: self.seen()[-1] == 6000, "the last row", progress=self.seen, interval=0.05)
         self.assertEqual(self.seen()[-1], 6000)
         self.stop(process)
 

@@ -8,17 +8,16 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-import time
 import unittest
 
 import cases
 from api import Api
 from brokers import Mosquitto
 from clusters import Cluster, Member
-from connectors import wait_until
 from port_blocks import STORED_PORTS
-from program import SLOWDOWN, Program
+from program import Program
 from receiver import Receiver
+from waiting import wait_until
 
 PROGRAM = ""
 STORED = pathlib.Path(__file__).resolve().parents[1] / "stored"
@@ -82,12 +81,16 @@ class Stored(unittest.TestCase):
     def live(self, folder: pathlib.Path, last: int) -> list[int | str]:
         """Goes on until the last event is there. What has come out in all: first the events, then the windows."""
         rows: list[dict[str, float | str]] = []
+
+        def has_last() -> bool:
+            rows[:] = [json.loads(line) for line in (folder / "out.jsonl").read_text(encoding="utf-8").splitlines() if line.endswith("}")]
+            return any(row.get("id") == last for row in rows)
+
         with subprocess.Popen([PROGRAM, "run", "-q", "rules.vpl", "--state-dir", "state"], stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, cwd=folder, text=True) as process:
-            end = time.monotonic() + 30 * SLOWDOWN
-            while not any(row.get("id") == last for row in rows) and time.monotonic() < end and process.poll() is None:
-                time.sleep(0.02)
-                rows = [json.loads(line) for line in (folder / "out.jsonl").read_text(encoding="utf-8").splitlines() if line.endswith("}")]
-            process.terminate()
+            try:
+                wait_until(lambda: has_last() or process.poll() is not None, f"row {last}")
+            finally:
+                process.terminate()
             said = process.communicate(timeout=30)[1]
         self.assertEqual(process.returncode, 0, said)
         return [int(row["id"]) for row in rows if "id" in row] + [f"four {row['last']:.0f}" for row in rows if "last" in row]

@@ -6,9 +6,10 @@ import socket
 import ssl
 import subprocess
 
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, Row, main
 from syslog_server import SyslogNg
+from waiting import wait_until
 
 MESSAGES = ("<34>Mar  2 09:00:01 box su[17]: denied for root", "<165>1 2026-03-02T09:00:02Z box evnt - ID47 - \ufeffhello", "no time, no number")
 

@@ -5,13 +5,13 @@ import json
 import os
 import pathlib
 import urllib.request
-from collections.abc import Callable
 from typing import Any
 
 from api import Answer, Api
 from options import tries
 from program import Program, assert_names, main
 from socket_api_test import Talk
+from waiting import wait_until
 
 COUNTS = "stream Counts = T .window(3) .aggregate(n: count(), sum: sum(v)) .emit(n: n, sum: sum)\n"
 ALL = "stream All = T .emit(v: v)\n"
@@ -51,12 +51,6 @@ class Tenant:
 
 def administer(api: Api, method: str, path: str, body: Any = None) -> Answer:
     return api.call(method, path, body, x_admin_key=api.key)
-
-
-def wait_until(is_true: Callable[[], bool]) -> None:
-    """For what the server does by itself: a call takes longer than it needs."""
-    while not is_true():
-        pass
 
 
 class Tenants(Program):

@@ -11,7 +11,8 @@ import subprocess
 import termios
 import time
 
-from program import SLOWDOWN, Program, main
+from program import Program, main, read_until
+from waiting import wait_until
 
 COLUMNS = 80
 RULES = """connector Log = file(path: "events.jsonl")
@@ -57,12 +58,12 @@ class Terminal(Program):
 
     def wait_for(self, *texts: str) -> str:
         """The last line, once all of them stand there."""
-        end = time.monotonic() + 30 * SLOWDOWN
-        while time.monotonic() < end and not all(text in self.screen.lines[-1] for text in texts):
-            if select.select([self.terminal], [], [], 0.5)[0]:
+        def shows_all() -> bool:
+            if not (found := all(text in self.screen.lines[-1] for text in texts)) and select.select([self.terminal], [], [], 0.5)[0]:
                 self.screen.show(os.read(self.terminal, 65536).decode())
-        for text in texts:
-            self.assertIn(text, self.screen.lines[-1], self.screen.lines)
+            return found
+
+        wait_until(shows_all, lambda: (texts, self.screen.lines), interval=0)
         return self.screen.lines[-1]
 
     def append(self, machine: str, celsius: int) -> None:
@@ -92,9 +93,7 @@ class Terminal(Program):
         said = ""
         for total in (2, 3):
             os.write(self.terminal, f'{{"type": "Order", "total": {total}}}\n'.encode())
-            end = time.monotonic() + 30 * SLOWDOWN
-            while f"Big  total: {total}" not in said and time.monotonic() < end:
-                said += os.read(self.terminal, 65536).decode()
+            said += read_until(self.terminal, f"Big  total: {total}")
             time.sleep(1.2)
         os.write(self.terminal, b"\x04")
         self.assertEqual(self.process.wait(30), 0)

@@ -7,7 +7,8 @@ import signal
 import subprocess
 import time
 
-from program import SLOWDOWN, Program, main
+from program import Program, main
+from waiting import wait_until
 
 RULES = """stream Dear = Order .where(total > 900) .emit(id: id, total: total)
 stream Mean = Order .partition_by(user) .window(10) .aggregate(user: last(user), mean: avg(total)) .emit(user: user, mean: mean)
@@ -84,9 +85,7 @@ class Workers(Program):
                 process = subprocess.Popen([self.program, "run", "rules.vpl", "orders.jsonl", "--checkpoint-dir", state, "--workers", workers], stdout=file,
                                            stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, cwd=self.folder.name)
                 begun = out.stat().st_size
-                end = time.monotonic() + 30 * SLOWDOWN
-                while process.poll() is None and out.stat().st_size == begun and time.monotonic() < end:
-                    time.sleep(0.001)
+                wait_until(lambda process=process, begun=begun: process.poll() is not None or out.stat().st_size != begun, "output", interval=0.001)
                 if run < 3:
                     process.send_signal(signal.SIGINT)
                 _, told = process.communicate(timeout=60)

@@ -3,7 +3,7 @@ import pathlib
 import subprocess
 
 from clients import BrokerTest, Client, main, payloads
-from connectors import wait_until
+from waiting import wait_until
 
 
 class Each:

@@ -6,10 +6,10 @@ import re
 import subprocess
 import sys
 import threading
-import time
 import unittest
 
 from tests.integration import cases
+from tests.integration.waiting import wait_until
 
 
 class Server:
@@ -61,12 +61,13 @@ class Server:
 
     def wait_until_busy_with(self, count: int) -> list[str]:
         """A client can have its answer before the server has heard of it. Returns what was said meanwhile."""
-        deadline = time.monotonic() + 20
-        lines = self.ask("busy")
-        while lines[-1] != f"busy {count}":
-            self.test.assertLess(time.monotonic(), deadline, lines[-1])
-            time.sleep(0.01)
-            lines += self.ask("busy")
+        lines: list[str] = []
+
+        def has_count() -> bool:
+            lines.extend(self.ask("busy"))
+            return lines[-1] == f"busy {count}"
+
+        wait_until(has_count, lambda: lines[-1], interval=0.01)
         return lines
 
     def request(self) -> str:

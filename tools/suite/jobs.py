@@ -10,6 +10,8 @@ import subprocess
 import threading
 import time
 
+from tests.integration.waiting import StallTimer
+
 
 @dataclasses.dataclass(frozen=True)
 class Job:
@@ -17,7 +19,7 @@ class Job:
     command: list[str]
     directory: pathlib.Path
     report: pathlib.Path | None  # where it writes its cases in JUnit form; None: the program is one case
-    limit: float  # seconds without a change of the report
+    limit: float  # seconds without a change of the report, not counting waits for a processor
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
@@ -47,15 +49,16 @@ def run(job: Job, log: pathlib.Path, cancelled: threading.Event) -> Exit:
                                        stderr=output, start_new_session=True)
     except OSError as error:
         return Exit(f"cannot start {job.command[0]}: {error.strerror}", 0)
-    seen, deadline = 0, start + job.limit
+    seen, timer = 0, StallTimer(job.limit, process.pid)
     try:
         while not cancelled.is_set():
             with contextlib.suppress(subprocess.TimeoutExpired):
                 status = process.wait(0.2)
                 return Exit(f"exit status {status}" if status else None, time.monotonic() - start)
             if (version := version_of(job.report)) != seen:
-                seen, deadline = version, time.monotonic() + job.limit
-            elif time.monotonic() > deadline:
+                seen = version
+                timer.restart()
+            elif timer.has_expired():
                 return Exit(f"timed out after {job.limit:g} s", time.monotonic() - start, has_timed_out=True)
         return Exit("cancelled", time.monotonic() - start)
     finally:

@@ -25,6 +25,7 @@ class Stages(CloneCase):
         super().setUp()
         shutil.copy(ROOT / "dev", self.root)
         shutil.copytree(ROOT / "tools", self.root / "tools", ignore=shutil.ignore_patterns("__pycache__", "last_passed", "tests"))
+        self.write({"tests/integration/waiting.py": (ROOT / "tests/integration/waiting.py").read_text()})
         tests = "".join(f'add_test({name} /bin/sh -c "cd ../..; echo {name} >>build/ran; . ./{name}.sh")\n' for name in "ab")
         self.first = self.commit({".gitignore": "build\n__pycache__\n", "tools/dev/shared/stages.sh": STAGES, "tests/plan.toml": "",
                                   "build/asan/CTestTestfile.cmake": tests, "build/asan/build.ninja": "", "build/ran": "",

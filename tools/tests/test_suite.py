@@ -6,9 +6,9 @@ import sys
 import tempfile
 import textwrap
 import threading
-import time
 import unittest
 
+from tests.integration.waiting import wait_until
 from tools.suite import (
     discovery,
     jobs,
@@ -95,15 +95,17 @@ class Files(TreeCase):
         self.wait_for_exit(int((self.root / "child").read_text()))
 
     def wait_for_exit(self, pid):
-        for _ in range(3000):
+        def has_exited():
             try:
-                if pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].startswith("Z"):
-                    return
+                return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].startswith("Z")
             except OSError:
-                return
-            time.sleep(0.01)
-        os.kill(pid, 9)
-        self.fail("the process is still running")
+                return True
+
+        try:
+            wait_until(has_exited, "the process to exit")
+        except TimeoutError:
+            os.kill(pid, 9)
+            raise
 
     def test_a_missing_program_fails(self):
         job = jobs.Job("gone", [str(self.root / "gone")], self.root, self.root / "report", 60)

@@ -8,8 +8,8 @@ import socket
 import subprocess
 
 from api import Api
-from connectors import wait_until
 from program import SLOWDOWN, Program, Row, assert_names, main, read_until
+from waiting import wait_until
 from windows_logs import evtx, failed_logon, process
 
 from server import free_port

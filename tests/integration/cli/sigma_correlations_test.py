@@ -10,8 +10,8 @@ import statistics
 import subprocess
 
 from api import Api
-from connectors import wait_until
 from program import Program, assert_names, main, read_until, terminate
+from waiting import wait_until
 
 START = datetime.datetime(2026, 3, 2, 9, tzinfo=datetime.UTC)
 HOUR, YEAR = 3600, 365 * 86400

@@ -4,9 +4,9 @@ import random
 import time
 
 from api import Api
-from connectors import wait_until
 from program import Program, assert_names, main, read_until
 from sigma_semantics_test import SYSMON, correlation, rule
+from waiting import wait_until
 
 PROCESS = {"product": "windows", "category": "process_creation"}
 SECURITY = {"Channel": "Security", "EventID": 4688, "NewProcessName": "a.exe"}

@@ -2,8 +2,9 @@
 import json
 import pathlib
 
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, main
+from waiting import wait_until
 
 TIME, EARLIER, LATER = "2026-03-02T09:00:10Z", "2026-03-02T09:00:01Z", "2026-03-02T09:00:20Z"
 SYSLOG = f"{EARLIER} web1 app[9]: new group\n"

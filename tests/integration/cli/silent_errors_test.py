@@ -2,9 +2,10 @@
 import json
 import pathlib
 
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, main
 from stored_test import STORED, unpack
+from waiting import wait_until
 
 
 class Reported(Program):

@@ -2,10 +2,10 @@
 import json
 import pathlib
 
-from connectors import wait_until
 from editor import Editor, File
 from program import Program, assert_names, main
 from sql_dips import CSV, DIP, DIPS, IMPORTER, TICKS
+from waiting import wait_until
 
 HOURLY = """WITH dear AS (SELECT * FROM Tick WHERE price > 100)
 SELECT COUNT(*) AS n FROM TABLE(TUMBLE(TABLE dear, DESCRIPTOR(ts), INTERVAL '1' HOUR)) GROUP BY window_start, window_end

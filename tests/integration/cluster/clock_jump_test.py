@@ -12,8 +12,9 @@ import unittest.mock
 import urllib.request
 
 from api import Api
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, main
+from waiting import wait_until
 
 LIBRARY = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
 JUMPED = "the system clock jumped 40 d ahead"

@@ -4,11 +4,11 @@ import shutil
 
 from alert_triage import Triage
 from clusters import NATS_SERVER, Cluster, Member
-from connectors import wait_until
 from coordinators import ETCD, Coordinators, Etcd
 from machines import Machine
 from program import Program, assert_names, main
 from relay import Relay
+from waiting import wait_until
 
 
 class Workers(Program):

@@ -14,12 +14,12 @@ import sys
 import threading
 import time
 
-from connectors import wait_until
 from fault_site import OUTSIDE, FaultSite
 from machines import Machine
 from namespaces import enter_own_network
 from program import Program, main
 from shop_load import EVENTS, Producer, Sink, dead_letters, is_paid, stored_alerts
+from waiting import wait_until
 
 CHECKPOINT_SECONDS = 3
 FAULTS = ["kill node", "kill coordinator", "kill worker", "kill etcd", "kill nats-server", "pause node", "pause coordinator", "pause worker",
@@ -110,7 +110,7 @@ class Faults(Program):
         self.assertGreater(acknowledged, 0)
 
     def test_random_faults(self):
-        chance, end, left = random.Random(self.seed), time.monotonic() + 60 * self.minutes, []
+        chance, end, left = random.Random(self.seed), time.monotonic() + 60 * self.minutes, []  # the length of the trial
         while time.monotonic() < end:
             time.sleep(chance.uniform(1, 8))
             left = left or chance.sample(FAULTS, len(FAULTS))

@@ -15,12 +15,12 @@ import urllib.request
 from clock_jump_test import LIBRARY
 from cluster_health import OwnDisk, gauge, probes, readiness
 from clusters import NATS_SERVER, Cluster, Member
-from connectors import wait_until
 from coordinators import Coordinators, Etcd
 from counted_load import KEY, Load
 from frozen import freeze
 from machines import SUMS
 from program import Program, main
+from waiting import wait_until
 
 from server import free_port
 

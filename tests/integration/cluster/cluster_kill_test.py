@@ -13,10 +13,10 @@ import time
 from collections.abc import Callable
 
 from clusters import DEFAULT_TIMEOUT, Cluster, Member, seconds_since
-from connectors import wait_until
 from frozen import freeze
 from loads import Load
 from program import main
+from waiting import wait_until
 
 
 class ClusterStorm(Load):

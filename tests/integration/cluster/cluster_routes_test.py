@@ -18,7 +18,6 @@ from typing import Any
 from api import Answer
 from changing_files import read_files
 from clusters import Cluster, seconds_since
-from connectors import wait_until
 from machines import BAD_EVENT, SUMS
 from options import tries
 from program import Program, main
@@ -32,6 +31,7 @@ from server import free_port
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "mqtt"))
 from certificates import Authority  # type: ignore[import-not-found]
+from waiting import wait_until
 
 HOT = "stream Hot = Temperature .where(value > 30) .emit(value: value)"
 WET = "stream Wet = HumidityReading .where(value > 80) .emit(value: value)"

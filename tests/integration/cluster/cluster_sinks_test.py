@@ -11,13 +11,13 @@ from collections.abc import Callable
 import amazon
 import kafka_broker
 from clusters import Cluster
-from connectors import wait_until
 from database_servers import MariaDb, PostgreSql
 from frozen import freeze
 from machines import SUMS
 from program import Program, main
 from redis_server import Redis
 from sources import installed
+from waiting import wait_until
 
 from server import Server
 
@@ -35,7 +35,7 @@ class OldOwner(Program):
 
         def wait_for_all() -> None:
             try:
-                wait_until(lambda: len(received()) >= len(sent), "all rows", 90)
+                wait_until(lambda: len(received()) >= len(sent), "all rows", 90, progress=lambda: len(received()))
             finally:
                 self.assertEqual(received(), sent, cluster.logs())
 

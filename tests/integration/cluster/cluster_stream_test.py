@@ -8,12 +8,12 @@ import shutil
 import unittest
 
 from clusters import NATS_SERVER, Member
-from connectors import wait_until
 from coordinators import ETCD, Coordinators
 from frozen import freeze
 from own_jetstream import ask_as_system
 from port_blocks import port_block
 from program import Program, main
+from waiting import wait_until
 
 PAIRS = "stream Pairs = Open as a -> Close where id == a.id .within(1h) .emit(id: a.id)\n"
 

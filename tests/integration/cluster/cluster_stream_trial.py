@@ -11,10 +11,10 @@ import time
 from cluster_backup_test import TEXTS, noise
 from cluster_stream_test import PAIRS, Opened, nats_of
 from clusters import Cluster
-from connectors import wait_until
 from coordinators import Coordinators
 from frozen import freeze
 from program import Program, main
+from waiting import wait_until
 
 LIFE = 30
 

@@ -14,12 +14,12 @@ import unittest
 import urllib.request
 
 from clusters import NATS_SERVER, PAIRS, Cluster, Member
-from connectors import wait_until
 from frozen import freeze
 from machines import SUMS, Machine
 from program import Program, assert_names, main
 from receiver import Receiver
 from small_machine import SmallDisk
+from waiting import wait_until
 
 from server import free_port
 

@@ -5,9 +5,9 @@ usage: cluster_upgrade_test.py PROGRAM
 import pathlib
 
 from clusters import Cluster
-from connectors import wait_until
 from program import assert_names, main
 from upgrades import KEY, TO_HOOK, Upgrades
+from waiting import wait_until
 
 
 class Upgrade(Upgrades):

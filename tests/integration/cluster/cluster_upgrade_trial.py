@@ -18,7 +18,6 @@ from typing import Any
 
 from adoption_test import Adopting
 from clusters import Cluster, Member
-from connectors import wait_until
 from direct_ingestion import STEPS, await_route, is_direct, producers, served
 from durable_letters_test import Letters
 from keyed_load import (
@@ -39,6 +38,7 @@ from port_blocks import is_free
 from program import Program, Row, assert_names, main
 from secure_nodes import ALLOW_HOOK, HEARTBEAT, request
 from upgrades import KEY, OLDER, TO_HOOK
+from waiting import wait_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 FIRST_CLUSTER, PLAINTEXT_RELEASE, SHUFFLE_RELEASE = "23becbde", "11c6489b", "83bb4f1d"

@@ -15,7 +15,6 @@ import urllib.request
 from typing import Any
 
 from clusters import Cluster, Member
-from connectors import wait_until
 from coordinators import Coordinators
 from direct_ingestion import (
     ECHO,
@@ -33,6 +32,7 @@ from options import tries
 from program import Program, main
 from socket_api_test import Talk
 from tenants_test import Tenant, administer
+from waiting import wait_until
 
 from server import free_port
 
@@ -70,7 +70,7 @@ class WithoutLeader(DataPath):
         with producers(workers, sent) as progress:
             self.assertEqual(served(leader), before[leader.name])
             cluster.freeze(leader)
-            end = time.monotonic() + seconds
+            end = time.monotonic() + seconds  # the length of the outage
             progress()
             successor = cluster.leader()
             cluster.wait_until_running()

@@ -11,12 +11,12 @@ import threading
 from typing import Any
 
 from clusters import Cluster, Member
-from connectors import wait_until
 from frozen import freeze
 from machines import BAD_EVENT, Machine
 from program import Program, main
 from receiver import Receiver
 from small_machine import SmallDisk
+from waiting import wait_until
 
 DLQ = "/api/v1/pipelines/rules/dlq"
 
@@ -159,7 +159,7 @@ class SingleServer(Letters):
     def test_rows_rejected_while_the_disk_is_full_are_stored_later(self) -> None:
         disk = SmallDisk(self, 200)
         self.deploy(server := Machine(self, disk.state))
-        with self.desk.changed:  # delays the sink's responses
+        with self.desk.lock:  # delays the sink's responses
             for v in range(10):
                 server.inject("rules", "T", v=v)
             disk.fill()

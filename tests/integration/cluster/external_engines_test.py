@@ -13,7 +13,6 @@ import urllib.request
 from typing import Any
 
 from clusters import NATS_SERVER, Cluster, Member
-from connectors import wait_until
 from coordinators import Etcd
 from machines import SUMS
 from nats_server import Nats
@@ -23,6 +22,7 @@ from server import free_port
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "mqtt"))
 from certificates import Authority  # type: ignore[import-not-found]
+from waiting import wait_until
 
 PASSWORD, ENCODED = "hunter2/@", "hunter2%2F%40"
 

@@ -7,11 +7,11 @@ import time
 import urllib.request
 
 from clusters import DEFAULT_TIMEOUT, PAIRS, Cluster, Member
-from connectors import wait_until
 from coordinators import Coordinators
 from frozen import freeze
 from machines import Between
 from program import Program, main
+from waiting import wait_until
 
 from server import free_port
 

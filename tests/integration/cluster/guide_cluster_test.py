@@ -11,8 +11,8 @@ import unittest
 
 from brokers import Mosquitto
 from clusters import NATS_SERVER
-from connectors import wait_until
 from program import Program, main
+from waiting import wait_until
 
 from server import free_port
 

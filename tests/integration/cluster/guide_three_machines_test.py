@@ -10,10 +10,10 @@ import subprocess
 import unittest
 
 from clusters import NATS_SERVER
-from connectors import wait_until
 from coordinators import ETCD
 from namespaces import Network
 from program import Program, main
+from waiting import wait_until
 
 PAGE = (pathlib.Path(__file__).resolve().parents[3] / "docs/guide/high-availability.md").read_text(encoding="utf-8")
 SECRETS = {"TOKEN": r"varpulis2\.[\w-]+", "PIN": r"sha256:\w+", "KEY": r"(?<=VARPULIS_API_KEY=)\w+"}

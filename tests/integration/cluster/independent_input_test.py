@@ -9,7 +9,6 @@ import time
 from typing import Any
 
 from clusters import Cluster
-from connectors import wait_until
 from direct_ingestion import await_route, served
 from keyed_load import (
     KEYS,
@@ -30,6 +29,7 @@ from machines import Machine
 from program import Program, Row, assert_names, main
 from socket_api_test import Talk
 from upgrades import TO_HOOK
+from waiting import wait_until
 
 TASKS = 4
 PAIRS = "stream Pairs = T .partition_by(k) .window(2) .aggregate(a: first(v), b: last(v)) .emit(k: k, a: a, b: b)"

@@ -6,7 +6,6 @@ import json
 import unittest
 
 from clusters import Cluster
-from connectors import wait_until
 from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from keyed_load import (
     NEVER_IDLE,
@@ -24,6 +23,7 @@ from machines import Machine
 from pipeline_routes_test import GROUPS, request, route
 from program import Program, main
 from upgrades import TO_HOOK
+from waiting import wait_until
 
 SEQUENCE = NEVER_IDLE + 'stream Closed = T where kind == "open" as a -> T where kind == "close" .partition_by(k) .within(1d) .emit(v: a.v)'
 BY_KEY = NEVER_IDLE + """

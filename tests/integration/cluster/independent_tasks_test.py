@@ -10,7 +10,6 @@ import unittest
 import urllib.request
 
 from clusters import Cluster
-from connectors import wait_until
 from kafka_broker import (
     IS_HERE,
     MISSING,
@@ -34,6 +33,7 @@ from keyed_load import (
 )
 from program import Program, Row, assert_names, main
 from upgrades import TO_HOOK
+from waiting import wait_until
 
 PARTITIONS = 12
 ON_TWO, ON_FOUR = [6, 6], [3, 3, 3, 3]

@@ -10,10 +10,10 @@ from collections.abc import Callable
 
 import yaml
 from clusters import NATS_SERVER
-from connectors import wait_until
 from coordinators import ETCD
 from namespaces import Network
 from program import SLOWDOWN, Program, main
+from waiting import wait_until
 
 MANIFESTS = pathlib.Path(__file__).resolve().parents[3] / "deploy/kubernetes"
 WITHOUT_IPV6 = (sys.executable, str(pathlib.Path(__file__).resolve().parents[1] / "support/without_ipv6.py"))

@@ -5,11 +5,11 @@ from typing import Any
 
 from changing_files import read_files
 from clusters import NATS_SERVER, Cluster, Member
-from connectors import wait_until
 from coordinators import ETCD, Coordinators
 from machines import SUMS
 from nats_server import Nats
 from program import Program, main
+from waiting import wait_until
 
 from server import free_port
 

@@ -16,10 +16,10 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from clusters import NATS_SERVER
-from connectors import wait_until
 from coordinators import ETCD
 from port_blocks import is_free, port_block
 from program import Program, main
+from waiting import wait_until
 
 ENGINES = {"VARPULIS_NATS_SERVER": str(NATS_SERVER), "VARPULIS_ETCD_SERVER": str(ETCD)}
 TIMES = {"VARPULIS_LEASE_TIME": "5s", "VARPULIS_HEARTBEAT_INTERVAL": "1s", "VARPULIS_HEARTBEAT_TIMEOUT": "6s"}

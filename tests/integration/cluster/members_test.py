@@ -16,11 +16,11 @@ import unittest
 from typing import Any
 
 from clusters import Member
-from connectors import wait_until
 from coordinators import ETCD, Coordinators
 from options import tries
 from port_blocks import port_block
 from program import Program, main
+from waiting import wait_until
 
 KEY = "of-the-members"
 CONNECTORS = "/api/v1/cluster/connectors"  # rows of the directory that need no worker

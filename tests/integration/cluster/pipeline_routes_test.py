@@ -15,9 +15,9 @@ import urllib.request
 
 from brokers import Mosquitto
 from clusters import Cluster
-from connectors import wait_until
 from machines import Machine
 from program import Program, assert_names, main
+from waiting import wait_until
 
 from server import free_port
 

@@ -7,10 +7,10 @@ import tarfile
 import urllib.request
 
 from clusters import Cluster
-from connectors import wait_until
 from machines import SUMS, Machine
 from nats_server import Nats
 from program import Program, assert_names, main
+from waiting import wait_until
 
 STORED = pathlib.Path(__file__).resolve().parents[2] / "stored"
 USERS = 24

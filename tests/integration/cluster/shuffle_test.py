@@ -13,10 +13,10 @@ import urllib.request
 from typing import Any
 
 from clusters import Cluster, Member
-from connectors import wait_until
 from frozen import freeze
 from machines import Between, Machine
 from program import Program, main
+from waiting import wait_until
 
 from server import free_port
 

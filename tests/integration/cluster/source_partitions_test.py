@@ -9,7 +9,6 @@ import unittest
 import urllib.request
 
 from clusters import Cluster
-from connectors import wait_until
 from kafka_broker import (
     IS_HERE,
     MISSING,
@@ -21,6 +20,7 @@ from kafka_broker import (
 from machines import Machine
 from nats_server import Nats
 from program import Program, assert_names, main
+from waiting import wait_until
 
 USERS, PARTITIONS = 24, 8
 PAIRS = ".partition_by(user) .window(2) .aggregate(a: first(v), b: last(v)) .emit(user: user, a: a, b: b)"

@@ -7,11 +7,11 @@ import random
 import unittest
 
 from clusters import Cluster
-from connectors import wait_until
 from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from machines import Machine
 from nats_server import Nats
 from program import Program, assert_names, main
+from waiting import wait_until
 
 USERS = 24
 PAIRS = ".partition_by(user) .window(2) .aggregate(a: first(v), b: last(v)) .emit(user: user, a: a, b: b)"
@@ -49,7 +49,7 @@ connector Bus = nats(url: "nats://127.0.0.1:{self.nats.port}")
 
     def expect(self, expected):
         """Each user's rows are in order."""
-        wait_until(lambda: len(self.rows()) >= len(expected), "all rows", 90)
+        wait_until(lambda: len(self.rows()) >= len(expected), "all rows", 90, progress=lambda: len(self.rows()))
         rows = [{name: row.get(name) for name in expected[0]} for row in self.rows()]
         self.assertEqual(sorted(rows, key=lambda row: row["user"]), expected)
 

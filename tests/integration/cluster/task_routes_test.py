@@ -7,7 +7,6 @@ import random
 import tarfile
 
 from clusters import Cluster
-from connectors import wait_until
 from independent_api_test import STORED
 from machines import Machine
 from pipeline_routes_test import (
@@ -23,6 +22,7 @@ from pipeline_routes_test import (
     routes_of,
 )
 from program import assert_names, main
+from waiting import wait_until
 
 PER_KEY = """
 stream PerKey = T .partition_by(k) .window(10s, align: true) .aggregate(key: last(k), s: sum(v)) .emit(k: key, s: s)

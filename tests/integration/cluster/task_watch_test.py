@@ -7,10 +7,10 @@ import json
 import time
 
 from clusters import Cluster
-from connectors import wait_until
 from machines import Machine
 from nats_server import Nats
 from program import Program, assert_names, main
+from waiting import wait_until
 
 USERS = 12
 DECLARED = 'stream In = T.from(Bus, stream: "IN", topic: "in.*", partitioned_by: "user", partitions: 4)\n'

@@ -9,7 +9,8 @@ from chain_comparisons import Failure, expect
 from chain_programs import arrivals, chain_name, lines, pieces, program, record
 from chain_runs import parse, workspace
 from changing_files import read_files
-from connectors import Run, wait_until
+from connectors import Run
+from waiting import wait_until
 
 
 def check_threads(case, engine):

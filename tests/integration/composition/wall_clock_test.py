@@ -4,8 +4,8 @@ import time
 
 from api import Api
 from changing_files import read_files
-from connectors import wait_until
 from program import Program, main
+from waiting import wait_until
 
 RULES = """connector Out = file(path: "out.jsonl")
 stream Unpaid = Order as o -> NOT Payment .partition_by(id) .within(1m) .emit(id: o.id) .to(Out)

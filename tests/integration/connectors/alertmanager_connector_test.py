@@ -8,11 +8,11 @@ from typing import Any
 from api import Api
 from clusters import Cluster
 from connector_pages_test import Page
-from connectors import wait_until
 from program import Live, main
 from receiver import Receiver
 from stored_alerts_test import event, hot, send
 from stored_test import STORED, unpack
+from waiting import wait_until
 
 from server import Server
 

@@ -12,9 +12,9 @@ from collections.abc import Callable
 import amazon
 from aws_mock import ROLE, AwsMock, Response, error
 from clusters import Cluster
-from connectors import wait_until
 from machines import SUMS, Machine
 from program import SLOWDOWN, Program, main
+from waiting import wait_until
 
 
 class Base(Program):

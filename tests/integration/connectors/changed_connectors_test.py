@@ -8,10 +8,11 @@ import socket
 import urllib.request
 
 from api import Answer, Api
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, Row, main
 from receiver import Receiver
 from sources import installed
+from waiting import wait_until
 
 from server import free_port
 

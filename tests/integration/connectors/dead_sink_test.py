@@ -7,8 +7,8 @@ import threading
 
 from api import Api
 from changed_connectors_test import Changed, to_hook
-from connectors import wait_until
 from program import Row, assert_names, main
+from waiting import wait_until
 
 
 class DeadSink(Changed):

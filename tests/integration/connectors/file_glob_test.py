@@ -7,8 +7,8 @@ import shutil
 import backlog
 from api import Api
 from binary_messages import Pipeline
-from connectors import wait_until
 from program import main
+from waiting import wait_until
 from written_tables import require_readers
 
 

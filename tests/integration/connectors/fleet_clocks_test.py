@@ -6,8 +6,9 @@ import subprocess
 import time
 
 from brokers import Mosquitto
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, assert_names, main
+from waiting import wait_until
 
 FAST, SLOW, BUFFERING = 7, 40, 77
 CLOCK_ERRORS_MS = {FAST: 600_000, SLOW: -100_000}

@@ -2,9 +2,10 @@
 import json
 import pathlib
 
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, main
 from receiver import Receiver
+from waiting import wait_until
 
 CLOSED, STALLED = 0, 102  # an interim response, after which the sink waits for the final one
 

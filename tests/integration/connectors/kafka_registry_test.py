@@ -11,10 +11,10 @@ from typing import Any
 
 import backlog
 from binary_messages import Pipeline, fields_of, framed, raw_of
-from connectors import wait_until
 from kafka_broker import IS_HERE, KafkaBroker, KafkaClient, KafkaReader
 from program import Row, main
 from random_schemas import avro_bytes, avro_record, proto_class, proto_json
+from waiting import wait_until
 
 from server import Server
 

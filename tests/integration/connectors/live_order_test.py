@@ -7,10 +7,11 @@ import re
 import backlog
 from brokers import Mosquitto
 from changing_files import read_files
-from connectors import Run, wait_until
+from connectors import Run
 from machines import Machine
 from program import Program, assert_names, main
 from stored_test import STORED, unpack
+from waiting import wait_until
 
 from server import free_port
 

@@ -10,9 +10,10 @@ import urllib.request
 from collections.abc import Callable
 
 from api import Api
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, main
 from receiver import Receiver, ReceiverConnection
+from waiting import wait_until
 
 from server import free_port
 

@@ -10,9 +10,9 @@ import signal
 import subprocess
 import sys
 
-from connectors import wait_until
 from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from program import Program, main, terminate
+from waiting import wait_until
 from windows_layouts import LAYOUTS, Logged
 
 PARTITIONS, EVENTS, SPAN, THRESHOLD = 6, 30_000, 20, 3
@@ -106,7 +106,7 @@ class Backlog(Program):
         self.assertLess(len(self.lines()), wanted.total(), "the backlog ended before the kill")
         second = self.begin()
         with contextlib.suppress(TimeoutError):  # the comparison shows what is missing
-            wait_until(lambda: len(self.lines()) >= wanted.total() or second.poll() is not None, "all alerts", 20)
+            wait_until(lambda: len(self.lines()) >= wanted.total() or second.poll() is not None, "all alerts", 20, progress=lambda: len(self.lines()))
         terminate(second)
         status, log = second.wait(60), self.log()[-1500:]
         found = collections.Counter((row["rule"], row["timestamp"], row.get("event_count")) for row in map(json.loads, self.lines()))

@@ -2,6 +2,7 @@
 
 One pipeline reads from all servers, so the timeouts of all connectors run concurrently.
 """
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -19,14 +20,14 @@ import amazon
 import databases
 import kafka_broker
 from brokers import Mosquitto
-from connectors import wait_until
 from event_feed import EventFeed
 from frozen import freeze
 from namespaces import OWN_NETWORK, enter_own_network
 from nats_server import Nats
-from program import SLOWDOWN, Program, main, read_until
+from program import Program, main, read_until
 from redis_server import Redis
 from sources import installed
+from waiting import wait_until
 
 from server import Server
 
@@ -62,24 +63,21 @@ class Pipeline:
         self.log += "".join(re.findall(r"(?m)^\S.*\n", text))
         return dict(re.findall(r"(?m)^  (\w+) .* (open|\w+ since \S+)$", text))
 
-    def wait_for(self, state: str, deadline: float, excluded: Iterable[str] = ()) -> dict[str, str]:
-        while True:
-            states = self.states()
-            missing = sorted(name for name in self.names.difference(excluded) if not states[name].startswith(state))
-            if not missing:
-                return states
-            assert time.monotonic() < deadline, f"not {state}: {missing}\n{self.log}"
-            time.sleep(0.2)
+    def wait_for(self, state: str, seconds: float = 60, excluded: Iterable[str] = ()) -> dict[str, str]:
+        states: dict[str, str] = {}
+
+        def missing() -> list[str]:
+            states.update(self.states())
+            return sorted(name for name in self.names.difference(excluded) if not states[name].startswith(state))
+
+        wait_until(lambda: not missing(), lambda: f"not {state}: {missing()}\n{self.log}", seconds, interval=0.2)
+        return states
 
     def drain(self) -> None:
         def read() -> None:
             for row in map(json.loads, self.process.stdout or ()):
                 self.ids[row["event_type"].removeprefix("From")].append(row["id"])
         threading.Thread(target=read, daemon=True).start()
-
-
-def after(seconds: float) -> float:
-    return time.monotonic() + seconds * SLOWDOWN
 
 
 class Faults(Program):
@@ -187,15 +185,15 @@ class Faults(Program):
 
     def check_outage(self, fault: contextlib.AbstractContextManager[None], undetectable: Iterable[str] = (), extra_seconds: int = 0) -> None:
         running = Pipeline(self, self.sources)
-        running.wait_for("connected", after(60))
+        running.wait_for("connected")
         with fault:
-            deadline = after(DETECTION_SECONDS)
             starting = Pipeline(self, self.sources)
-            reported = running.wait_for("waiting", deadline, undetectable), starting.wait_for("waiting", deadline)
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                reported = tuple(pool.map(lambda each, excluded: each.wait_for("waiting", DETECTION_SECONDS, excluded), (running, starting), (undetectable, ())))
             time.sleep(extra_seconds)  # the rest of the outage, with retries
             self.assertEqual((running.states(), starting.states()), reported, running.log)
             starting.process.kill()
-        running.wait_for("connected", after(90))
+        running.wait_for("connected", 90)
         running.drain()
         self.publish(1)
         self.check_received(running, [1])
@@ -208,7 +206,7 @@ class Faults(Program):
 
     def check_pauses(self, sources: Sources) -> None:
         pipeline = Pipeline(self, sources)
-        before = pipeline.wait_for("connected", after(60))
+        before = pipeline.wait_for("connected")
         for _ in range(8):  # longer than the intervals of all pings and metadata refreshes
             with self.frozen():
                 time.sleep(3)
@@ -242,12 +240,12 @@ class LongWaits(Faults):
 
     def test_a_long_listing_is_no_outage(self) -> None:
         pipeline = Pipeline(self, {"S3": self.slow_listing})
-        pipeline.wait_for("connected", after(60))
+        pipeline.wait_for("connected")
         self.assertNotIn("no response", pipeline.log)
 
     def test_backpressure_is_no_outage(self) -> None:
         pipeline = Pipeline(self, self.sources)
-        before = pipeline.wait_for("connected", after(60))
+        before = pipeline.wait_for("connected")
         for _ in range(1000):  # more than the pipeline buffers
             self.feed.publish(json.dumps({"id": 0, "name": "x" * 2**17}))
         ids = list(range(1, 9))

@@ -5,9 +5,10 @@ usage: type_field_test.py PROGRAM
 import json
 import pathlib
 
-from connectors import Run, wait_until
+from connectors import Run
 from machines import Machine
 from program import Program, Row, main
+from waiting import wait_until
 
 DECLARED = "event Payment:\n    type: str\n\n" + "".join(f"event {name}:\n    id: int\n\n" for name in ("Ignored", "Refund", "Order", "Audit"))
 CONNECTORS = 'connector In = file(path: "in")\nconnector Out = file(path: "out.jsonl")\n'

@@ -11,8 +11,8 @@ import sqlite3
 from collections.abc import Iterator
 
 from api import Answer, Api
-from connectors import wait_until
 from program import Program, main
+from waiting import wait_until
 
 PROGRAMS = "/api/v1/pipelines"
 GLOBAL = "/api/v1/admin/global-pipelines"

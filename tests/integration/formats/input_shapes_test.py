@@ -2,9 +2,10 @@
 import json
 import pathlib
 
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, Row, main
 from stored_test import STORED, unpack
+from waiting import wait_until
 
 TRACE = "2026-03-02 09:00:00 ERROR failed\nKeyError: 'id'\n  at load (store.js:10:15)"
 

@@ -8,9 +8,9 @@ import subprocess
 
 from api import Api
 from binary_messages import BrokerPipeline, Registry, fields_of, framed, raw_of, varint
-from connectors import wait_until
 from program import Row, assert_names, main
 from random_schemas import as_json, avro_bytes, avro_record, avro_value
+from waiting import wait_until
 
 PROGRAMS = "/api/v1/pipelines"
 READ = 'stream S = T.from(Bus, topic: "in") .emit() .to(Out)'

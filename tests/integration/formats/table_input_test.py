@@ -8,8 +8,9 @@ import random
 import subprocess
 
 from arrow_tables import ALL, TableProgram, pa, pq, times
-from connectors import Run, wait_until
+from connectors import Run
 from program import assert_names, main
+from waiting import wait_until
 
 
 def damage(path, group, column):

@@ -7,9 +7,10 @@ import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from connectors import Run, wait_until
+from connectors import Run
 from machines import Machine
 from program import Program, Row, assert_names, main
+from waiting import wait_until
 from written_tables import arrow_table, parquet_file, require_readers, table_rows
 
 FORMATS = ("parquet", "arrow", "avro")

@@ -5,8 +5,9 @@ import json
 import pathlib
 import socket
 
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, Row, main
+from waiting import wait_until
 
 from server import free_port
 

@@ -4,8 +4,8 @@ import pathlib
 import urllib.request
 
 from api import Api
-from connectors import wait_until
 from program import Program, Row, main, read_until
+from waiting import wait_until
 from windows_layouts import (
     LAYOUTS,
     SECURITY,

@@ -7,13 +7,13 @@ from collections.abc import Callable
 from typing import Any
 from unittest import mock
 
-from connectors import wait_until
 from coordinators import Coordinators
 from followed_pages import Page
 from images import ROOT
 from kubernetes_control_plane import LEASE, NODES, SPACE, now
 from kubernetes_simulated import SimulatedKubernetes, is_ready
 from program import Program, main
+from waiting import wait_until
 
 CHART = "deploy/helm/varpulis"
 RELEASED = f"released/{CHART}"  # of commit 11c6489b, which deletes volumes by default

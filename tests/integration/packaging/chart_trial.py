@@ -10,7 +10,6 @@ from collections.abc import Callable
 from typing import Any
 
 import yaml
-from connectors import wait_until
 from containers import ContainerTest
 from counted_load import Load, call
 from followed_pages import Page
@@ -19,6 +18,7 @@ from kubernetes_api import API_SERVER
 from kubernetes_control_plane import LEASE, NODES, SPACE
 from kubernetes_nodes import Kubernetes
 from upgrades import OLDER
+from waiting import wait_until
 
 CHART, URL = "deploy/helm/varpulis", "http://127.0.0.1:9000"
 # Not the operator's own definition, which no distribution has: it takes any fields.

@@ -15,11 +15,11 @@ from typing import Any
 
 from browser import BROWSER
 from chromium import Tab
-from connectors import wait_until
 from containers import Bridge, Container, ContainerTest, forward, open_folder
 from counted_load import KEY, Load, call
 from followed_pages import Page
 from images import Image, MachinePrograms, main_with_image
+from waiting import wait_until
 
 # A service with any other key would have something that is not tried.
 KNOWN = {"image", "build", "pull_policy", "entrypoint", "command", "environment", "volumes", "tmpfs", "ports", "networks", "depends_on", "healthcheck", "stop_grace_period",

@@ -9,12 +9,12 @@ import subprocess
 import sys
 import time
 
-from connectors import wait_until
 from containers import Bridge, Container, forward, open_folder
 from counted_load import KEY, Load, call
 from images import BUILDAH, IMAGE, ROOT, Image, build, buildah, main_with_image
 from namespaces import OWN_NETWORK
 from program import Program
+from waiting import wait_until
 
 DOCKER_GRACE_SECONDS = 10
 HAS_ARM = any((ROOT / "build/package").glob("varpulis_*deb12_arm64.deb"))

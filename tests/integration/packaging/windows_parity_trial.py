@@ -15,9 +15,9 @@ import urllib.request
 
 from api import Api
 from brokers import Mosquitto
-from connectors import wait_until
 from program import SLOWDOWN, Program, Row, main
 from two_platforms import StateExchange, TwoPlatforms
+from waiting import wait_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SCENARIOS = ("tests/scenarios", "tests/diagnostics", "examples")

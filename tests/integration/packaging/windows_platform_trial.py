@@ -17,11 +17,12 @@ import urllib.request
 
 import wine
 from api import Api
-from connectors import Run, wait_until
+from connectors import Run
 from program import SLOWDOWN, Program, assert_names, main, read_until
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "mqtt"))
 from certificates import Authority
+from waiting import wait_until
 
 RULES = "stream S = T .emit(v: v)\n"
 LIVE = 'connector Log = file(path: "in.jsonl")\nconnector Out = file(path: "out.jsonl")\nstream S = T.from(Log) .emit(v: v) .to(Out)\n'

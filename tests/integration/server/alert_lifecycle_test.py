@@ -4,12 +4,12 @@ import pathlib
 
 from alert_triage import Triage
 from auth_test import PASSWORD, sign_in
-from connectors import wait_until
 from machines import Between, Machine
 from program import Program, main
 from stored_alerts_test import BREAK_IN, at, event, send
 from stored_test import STORED, unpack
 from tenants_test import Tenant, administer
+from waiting import wait_until
 
 
 class OnServer(Program):

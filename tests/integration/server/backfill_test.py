@@ -14,12 +14,13 @@ from collections.abc import Iterable
 from typing import Any
 
 from clusters import Cluster
-from connectors import Run, wait_until
+from connectors import Run
 from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from machines import Machine
 from program import Program, Row, assert_names, main
 from receiver import Receiver
 from stored_test import STORED, unpack
+from waiting import wait_until
 from written_tables import require_readers, table_rows
 
 COPY = 'connector In = file(path: "live.jsonl")\nconnector Out = file(path: "out.jsonl")\nstream All = T .from(In) .emit(id: id) .to(Out)\n'

@@ -5,9 +5,9 @@ import subprocess
 
 from api import Api
 from clusters import Cluster
-from connectors import wait_until
 from program import Program, main
 from sources import ROOT
+from waiting import wait_until
 
 GROWING = "stream Pairs = T as a -> Never .partition_by(k) .emit(text: a.text)"
 ERROR_CODE = re.compile(r'\b[45]\d\d(?:,\s*(?:\.code = )?|: return )"([a-z_]+)"')

@@ -14,7 +14,8 @@ from options import tries
 from program import Program, main
 from receiver import Receiver
 from reference import Reference
-from tenants_test import Tenant, administer, wait_until
+from tenants_test import Tenant, administer
+from waiting import wait_until
 
 PAGE = "<!doctype html><title>The console</title>"
 SCRIPT = "console.log('ä');\n" * 20_000

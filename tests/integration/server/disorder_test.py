@@ -8,8 +8,8 @@ from typing import Any
 
 from api import Api
 from clusters import Cluster
-from connectors import wait_until
 from program import Program, assert_names, main
+from waiting import wait_until
 
 from server import free_port
 

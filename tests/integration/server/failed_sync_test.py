@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from api import Api
-from connectors import wait_until
+from waiting import wait_until
 from program import Program, main
 
 FAILING_SYNC = r"""

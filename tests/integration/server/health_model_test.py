@@ -6,11 +6,11 @@ import urllib.request
 
 from api import Api
 from clusters import Cluster
-from connectors import wait_until
 from coordinators import Coordinators, Etcd
 from crowded import KEY
 from program import Program, assert_names, main
 from small_machine import SmallDisk
+from waiting import wait_until
 
 ALERTING = 'stream Hot = T .where(v > 1) .alert(message: "hot", severity: "critical")'
 READING = 'connector In = file(path: "in.jsonl")\nstream All = T .from(In, expect_every: {}) .emit(v: v)'

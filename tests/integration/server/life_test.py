@@ -11,11 +11,11 @@ import unittest
 from typing import TYPE_CHECKING
 
 from changed_connectors_test import Changed, rows_of
-from connectors import wait_until
 from drivers import ByEmbedding, ByRun, ByServer, Driver, Event
 from program import main
 from score_test import linear_model
 from sources import installed
+from waiting import wait_until
 
 from server import free_port
 

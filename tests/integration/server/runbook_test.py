@@ -11,10 +11,10 @@ import subprocess
 
 from api import Api
 from clusters import Cluster
-from connectors import wait_until
 from crowded import KEY, Crowded, Tenant
 from machines import SUMS
 from program import Program, main
+from waiting import wait_until
 
 RUNBOOK = pathlib.Path(__file__).resolve().parents[3] / "docs" / "runbook"
 SUM = "stream Sum = T .window(3) .aggregate(sum: sum(v)) .emit(sum: sum)"

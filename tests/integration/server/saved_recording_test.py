@@ -3,8 +3,8 @@ import json
 import pathlib
 
 from api import Api
-from connectors import wait_until
 from program import Program, main
+from waiting import wait_until
 
 RULE = "stream High = T .where(v > 1000) .emit(v: v)"
 

@@ -12,7 +12,7 @@ import urllib.request
 from api import Answer, Api
 from metrics_test import parsed
 from program import Program, main
-from tenants_test import wait_until
+from waiting import wait_until
 
 from server import free_port
 

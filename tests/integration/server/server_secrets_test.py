@@ -8,7 +8,6 @@ import shutil
 from api import Api
 from changing_files import read_files
 from clusters import Cluster
-from connectors import wait_until
 from console_routes_test import Listener
 from drivers import ByEmbedding
 from program import Program, main
@@ -17,6 +16,7 @@ from redis_server import Redis
 from refusing import Refusing
 from sources import installed
 from tenants_test import Tenant, administer
+from waiting import wait_until
 
 SECRET = "zqprofile-93xk"
 FORMS = (SECRET, base64.b64encode(f"me:{SECRET}".encode()).decode().rstrip("="))

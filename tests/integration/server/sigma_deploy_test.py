@@ -2,9 +2,9 @@
 import json
 
 from api import Api
-from connectors import wait_until
 from program import assert_names, main
 from sigma_site import SigmaSite, rule
+from waiting import wait_until
 
 FILTER = "title: Not Bob\nlogsource: {product: windows}\nfilter:\n  rules: [failed_logon]\n  bob: {TargetUserName|contains: bob}\n  condition: not bob\n"
 

@@ -8,10 +8,10 @@ import shutil
 
 from api import Api
 from clusters import DEFAULT_TIMEOUT, Cluster
-from connectors import wait_until
 from coordinators import Coordinators
 from program import main
 from sigma_site import SigmaSite
+from waiting import wait_until
 
 
 class Windows(SigmaSite):

@@ -2,9 +2,9 @@
 from typing import Any
 
 from api import Api
-from connectors import wait_until
 from program import Program, assert_names, main
 from sql_dips import CSV, DIP, DIPS, IMPORTER, TICKS
+from waiting import wait_until
 
 
 class Deploy(Program):

@@ -10,11 +10,12 @@ import urllib.request
 
 from brokers import Mosquitto
 from clusters import Cluster
-from connectors import Run, wait_until
+from connectors import Run
 from frozen import freeze
 from machines import Machine
 from program import Program, assert_names, main
 from relay import Relay
+from waiting import wait_until
 
 RULES = """
 connector Bus = mqtt(host: "127.0.0.1", port: {port})

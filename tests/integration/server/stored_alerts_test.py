@@ -8,12 +8,12 @@ from typing import Any
 
 from api import Api
 from clusters import PAIRS, Cluster
-from connectors import wait_until
 from machines import Machine
 from options import tries
 from program import Program, main
 from severity_test import RATED, program_of
 from tenants_test import Tenant
+from waiting import wait_until
 
 from server import free_port
 

@@ -16,7 +16,8 @@ from playground_test import ENDLESS
 from program import Program, main
 from receiver import Receiver
 from reference import Reference
-from tenants_test import Tenant, wait_until
+from tenants_test import Tenant
+from waiting import wait_until
 
 HOT = 'stream Hot = Reading .where(celsius > 90) .alert(message: "{machine} is hot") .emit(machine: machine, celsius: celsius)\n'
 READINGS = '@2s Reading {machine: "oven", celsius: 99}\n@0s Reading {machine: "press", celsius: 95}\n@1s Reading {machine: "pump", celsius: 5}\n'

@@ -5,11 +5,11 @@ import urllib.request
 
 import backlog
 from clusters import Cluster
-from connectors import wait_until
 from machines import Machine
 from options import tries
 from program import Program, assert_names, main
 from stored_test import STORED, unpack
+from waiting import wait_until
 
 HOUR_MS = 3_600_000
 SHOP = """stream Paid = Order as o -> Payment {mark} .partition_by(id) .within(10s) .emit(id: o.id)

@@ -3,9 +3,9 @@ import json
 import urllib.parse
 from typing import Any
 
-from connectors import wait_until
 from program import Program
 from receiver import Receiver
+from waiting import wait_until
 
 TIME = "2026-03-02T09:00:00Z"
 RULES = """stream Hot = Reading .partition_by(machine) .where(celsius > 90)

@@ -13,8 +13,9 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from brokers import Mosquitto
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program, Row
+from waiting import wait_until
 from written_tables import require_readers
 
 

@@ -5,7 +5,6 @@ import json
 import re
 import subprocess
 import threading
-import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
@@ -13,8 +12,9 @@ from typing import Any
 
 from counted_load import KEY, call
 from machine_test import Host
-from program import SLOWDOWN, Program
+from program import Program
 from small_machine import SmallDisk
+from waiting import wait_until
 
 
 def get(url: str) -> tuple[int, str]:
@@ -102,12 +102,11 @@ class ThreeNodes:
 
     def wait(self, condition: Callable[[], bool], what: str) -> None:
         """Polls slowly, because most conditions start a process."""
-        end = time.monotonic() + 60 * SLOWDOWN
-        while not condition():
-            if time.monotonic() > end:
-                logs = "".join(f"\n--- {name}\n{node.log.read_text()[-5000:]}" for name, node in self.nodes.items())
-                self.test.fail(f"timeout waiting for {what}: {self.status()}{logs}")
-            time.sleep(0.3)
+        def problem() -> str:
+            logs = "".join(f"\n--- {name}\n{node.log.read_text()[-5000:]}" for name, node in self.nodes.items())
+            return f"{what}: {self.status()}{logs}"
+
+        wait_until(condition, problem, interval=0.3)
 
     def wait_until_healthy(self) -> None:
         def is_healthy() -> bool:

@@ -19,9 +19,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from clusters import Member
-from connectors import wait_until
 from machine_test import TOKEN, Host
 from program import Program, main
+from waiting import wait_until
 
 KEY = "key-of-the-benchmark"
 BATCH, BATCHES, CLIENTS, USERS, ROUNDS = 1000, 1600, 16, 1000, 3

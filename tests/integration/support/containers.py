@@ -15,11 +15,11 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from connectors import wait_until
 from counted_load import call
 from images import ROOT, Image, MachinePrograms
 from namespaces import OWN_NETWORK, Namespace
 from program import Program
+from waiting import wait_until
 
 GATEWAY = "10.0.0.254"  # the test, as containers see it
 Mounts = Mapping[str, tuple[str, bool]]  # by the path inside: that outside, and whether it is read-only

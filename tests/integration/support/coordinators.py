@@ -3,16 +3,15 @@ import contextlib
 import http.client
 import signal
 import subprocess
-import time
 import urllib.request
 from typing import Any
 
 from api import Answer
 from clusters import NATS_SERVER, Member
-from connectors import wait_until
 from frozen import freeze
 from port_blocks import port_block
-from program import SLOWDOWN, Program
+from program import Program
+from waiting import wait_until
 
 from server import free_port
 
@@ -128,8 +127,10 @@ class Coordinators:
 
     def call(self, method: str, path: str, body: Any = None, **headers: str) -> Answer:
         """As a careful client: to one coordinator after the other, until the answer is not "send it again"."""
-        end, last = time.monotonic() + 90 * SLOWDOWN, ""
-        while time.monotonic() < end:
+        last = ""
+
+        def first_answer() -> Answer | None:
+            nonlocal last
             for each in self.running():
                 try:
                     answer = each.call(method, path, body, **headers)
@@ -139,8 +140,12 @@ class Coordinators:
                 if answer.status not in (421, 503):
                     return answer
                 last = repr(answer)
-            time.sleep(0.05)
-        raise AssertionError(f"{method} {path}: {last}\n{self.logs()}")
+            return None
+
+        try:
+            return wait_until(first_answer, seconds=90, interval=0.05)
+        except TimeoutError:  # an OSError, which callers take for a refused connection
+            raise AssertionError(f"{method} {path}: {last}\n{self.logs()}") from None
 
     def status(self) -> dict[str, Any]:
         return dict(self.call("GET", "/api/v1/cluster/status").json)

@@ -5,13 +5,12 @@ import http.client
 import itertools
 import json
 import threading
-import time
 import unittest
 import urllib.request
 from collections.abc import Iterator
 from typing import Any
 
-from connectors import wait_until
+from waiting import wait_until
 
 KEY = "choose-a-long-one"  # as on the pages
 
@@ -43,11 +42,8 @@ class Load:
 
     def send(self, values: list[int], key: str) -> Any:
         """As a careful client: what is not acknowledged is sent again under its key."""
-        end = time.monotonic() + 300
-        while not (answer := call(self.url, {"events": [{"event_type": "T", "fields": {"v": v}} for v in values]}, idempotency_key=key)):
-            self.test.assertLess(time.monotonic(), end, f"{self.url} takes no events")
-            time.sleep(0.1)
-        return answer
+        batch = {"events": [{"event_type": "T", "fields": {"v": v}} for v in values]}
+        return wait_until(lambda: call(self.url, batch, idempotency_key=key), f"{self.url} to accept events", 300, interval=0.1)
 
     def add(self, requests: int) -> None:
         for number in itertools.islice(self.numbers, requests):
@@ -75,7 +71,7 @@ class Load:
 
     def wait_for_more(self, requests: int = 10) -> None:
         wanted = len(self.acknowledged) + requests
-        wait_until(lambda: len(self.acknowledged) >= wanted, "acknowledged events", 300)
+        wait_until(lambda: len(self.acknowledged) >= wanted, "acknowledged events", 300, progress=lambda: len(self.acknowledged))
 
     def check(self) -> None:
         """Fills the window up with zeros."""

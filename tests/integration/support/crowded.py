@@ -4,7 +4,6 @@ import os
 import re
 import select
 import subprocess
-import time
 import urllib.request
 from collections.abc import Callable
 from typing import Any
@@ -12,6 +11,7 @@ from typing import Any
 from alerts_rules_test import PROMTOOL, RULES, firing, of_instance
 from api import Answer, Api
 from program import Program
+from waiting import wait_until
 
 KEY = "k-0123456789abcdef"
 COUNT = "stream Count = T .where(v == 1) .emit(v: v)"
@@ -49,12 +49,8 @@ class Tenant:
 class Crowded(Program):
     said = ""
 
-    def until(self, condition: Callable[[], Any], seconds: float = 60) -> Any:
-        end = time.monotonic() + seconds
-        while not (found := condition()):
-            self.assertLess(time.monotonic(), end, self.said[-2000:])
-            time.sleep(0.05)
-        return found
+    def until(self, condition: Callable[[], Any]) -> Any:
+        return wait_until(condition, lambda: self.said[-2000:], interval=0.05)
 
     def log_says(self, api: Api, pattern: str) -> None:
         """Waits for it, while the server goes on."""

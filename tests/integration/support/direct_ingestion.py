@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from api import Answer
 from clusters import Member
-from connectors import wait_until
+from waiting import wait_until
 
 KEY = "key-of-the-data-path"
 ECHO = "stream Echo = T .emit(v: v)"

@@ -7,8 +7,9 @@ import urllib.error
 import urllib.request
 
 from api import Api
-from connectors import Run, wait_until
+from connectors import Run
 from program import Program
+from waiting import wait_until
 
 from server import free_port
 

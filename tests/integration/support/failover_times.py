@@ -8,11 +8,11 @@ import statistics
 import sys
 import time
 
-from connectors import wait_until
 from fault_site import FaultSite, send_signal
 from namespaces import enter_own_network
 from program import Program, main
 from shop_load import Producer, Sink
+from waiting import wait_until
 
 ROUNDS = 5
 

@@ -13,10 +13,10 @@ import subprocess
 import time
 
 from api import Api
-from connectors import wait_until
 from machine_test import ENGINES
 from namespaces import Network, dropping
 from small_machine import SmallDisk
+from waiting import wait_until
 
 KEY = "a-key-for-the-fault-run"
 OUTSIDE = "10.0.0.254"  # the test, with its producer and its sink

@@ -12,10 +12,10 @@ from typing import Any
 
 from api import Answer
 from clusters import Cluster
-from connectors import wait_until
 from machines import Machine
 from program import Program, Row
 from receiver import Receiver
+from waiting import wait_until
 
 START_MS, KEYS = 1_600_000_000_000, 48
 NEVER_IDLE = "config input { idle_timeout: 30d }\n"  # a slow failover must not advance time
@@ -76,7 +76,7 @@ def by_key(rows: Iterable[Row]) -> dict[tuple[Any, ...], list[Row]]:
 def assert_results(test: Program, rows: Callable[[], list[Row]], expected: list[Row]) -> None:
     test.assertTrue(expected)
     with contextlib.suppress(TimeoutError):  # the difference says more
-        wait_until(lambda: len(rows()) >= len(expected), "all rows", 30)
+        wait_until(lambda: len(rows()) >= len(expected), "all rows", 30, progress=lambda: len(rows()))
     found, wanted = by_key(rows()), by_key(expected)
     for key in wanted | found:
         for number, (row, wanted_row) in enumerate(itertools.zip_longest(found[key], wanted[key])):
@@ -158,7 +158,7 @@ class KeyedLoad:
 
     def await_progress(self) -> None:
         goal = len(self.events) + 60
-        wait_until(lambda: len(self.events) >= goal or self.sending.done(), "more events", 90)
+        wait_until(lambda: len(self.events) >= goal or self.sending.done(), "more events", 90, progress=lambda: len(self.events))
         if self.sending.done():
             self.sending.result()
 

@@ -11,7 +11,6 @@ import sys
 import urllib.request
 from typing import Any
 
-from connectors import wait_until
 from coordinators import Etcd
 from program import Program
 
@@ -19,6 +18,7 @@ from server import free_port
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "mqtt"))
 from certificates import Authority  # type: ignore[import-not-found]
+from waiting import wait_until
 
 API_SERVER = os.environ.get("KUBE_APISERVER") or shutil.which("kube-apiserver")
 

@@ -13,13 +13,13 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from brokers import Mosquitto
-from connectors import wait_until
 from database_servers import PostgreSql
 from life_test import Fickle
 from machines import Machine
 from program import Program
 from receiver import Receiver
 from sources import installed
+from waiting import wait_until
 
 RULES = """
 connector Broker = mqtt(host: "{host}", port: {broker})

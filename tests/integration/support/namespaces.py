@@ -8,7 +8,7 @@ import sys
 import unittest
 from collections.abc import Iterator
 
-from connectors import wait_until
+from waiting import wait_until
 
 NEEDED = ("unshare", "nsenter", "setpriv", "ip")
 OWN_NETWORK = "VARPULIS_TEST_OWN_NETWORK"

@@ -12,10 +12,10 @@ from collections.abc import Callable
 from typing import Any
 
 from clusters import NATS_SERVER
-from connectors import wait_until
 from coordinators import ETCD
 from machine_test import TOKEN, Host
 from upgrades import KEY, TO_HOOK, Upgrades
+from waiting import wait_until
 
 PIN = r"sha256:\w{64}"
 HEARTBEAT = "/api/v1/cluster/workers/unknown/heartbeat"

@@ -5,9 +5,9 @@ import json
 import threading
 import time
 
-from connectors import wait_until
 from fault_site import OUTSIDE, UNANSWERED
 from receiver import Receiver
+from waiting import wait_until
 
 RULES = """
 connector Hook = http(url: "{url}")

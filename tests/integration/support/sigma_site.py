@@ -4,8 +4,8 @@ import shutil
 from typing import Any
 
 from api import Api
-from connectors import wait_until
 from program import Program
+from waiting import wait_until
 
 EXAMPLES = pathlib.Path(__file__).resolve().parents[3] / "examples/sigma"
 

@@ -4,9 +4,9 @@ import os
 import pathlib
 import shlex
 import subprocess
-import time
 
 from program import Program
+from waiting import wait_until
 
 MB = 1 << 20
 
@@ -91,7 +91,5 @@ class SmallMemory:
         return int(dict(line.split() for line in lines)["oom_kill"])
 
     def remove(self) -> None:
-        end = time.monotonic() + 10
-        while (self.group / "cgroup.procs").read_text() and time.monotonic() < end:
-            time.sleep(0.05)
+        wait_until(lambda: not (self.group / "cgroup.procs").read_text(), "the processes of the cgroup to exit")
         self.group.rmdir()

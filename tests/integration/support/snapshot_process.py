@@ -7,7 +7,7 @@ import time
 import unittest
 from collections.abc import Callable
 
-from connectors import wait_until
+from waiting import wait_until
 from frozen import freeze
 
 

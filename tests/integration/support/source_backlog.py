@@ -1,6 +1,7 @@
 """Checks that a backlog in the splits of a connector gives the results of a sorted file."""
 import backlog
-from connectors import Conformance, wait_until
+from connectors import Conformance
+from waiting import wait_until
 
 
 def of_type(events, kind):

@@ -5,8 +5,9 @@ import shutil
 import subprocess
 
 from api import Api
-from connectors import Part, wait_until
+from connectors import Part
 from program import Program
+from waiting import wait_until
 
 STORED = pathlib.Path(__file__).resolve().parents[2] / "stored"
 LIVE = """connector Log = file(path: "events.jsonl")

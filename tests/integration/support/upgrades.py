@@ -14,9 +14,9 @@ import urllib.request
 from collections.abc import Callable, Iterator, Sequence
 
 from clusters import Cluster, Member
-from connectors import wait_until
 from program import Program
 from receiver import Receiver
+from waiting import wait_until
 
 OLDER, KEY = "0.0.1", "key-of-the-upgrade"
 TO_HOOK = ("--allow-network", "127.0.0.1")

@@ -16,6 +16,7 @@ from typing import Any
 
 import connectors
 import program
+from waiting import wait_until
 
 
 def command(executable: str, *arguments: str) -> list[str]:
@@ -44,7 +45,7 @@ def stop_with_ctrl_c(launcher: str) -> None:
         if process.args[0] != launcher:
             return terminate(process)
         # The program installs its handler before it starts a second thread.
-        connectors.wait_until(lambda: process.poll() is not None or len(os.listdir(f"/proc/{process.pid}/task")) > 1, "the Ctrl-C handler")
+        wait_until(lambda: process.poll() is not None or len(os.listdir(f"/proc/{process.pid}/task")) > 1, "the Ctrl-C handler")
         return process.terminate()
 
     subprocess.Popen.send_signal = send_translated

@@ -12,13 +12,13 @@ import threading
 import unittest
 
 import amazon
-from connectors import wait_until
 from database_servers import PostgreSql
 from frames import Checksums
 from machines import BAD_EVENT, SUMS, Machine
 from program import PRIVATE_MODE, Program, main
 from sources import installed
 from tenants_test import Tenant, administer
+from waiting import wait_until
 
 
 def as_of_another_release(backup: bytes) -> bytes:

@@ -10,7 +10,6 @@ import random
 import shutil
 
 from clusters import PAIRS, Cluster
-from connectors import wait_until
 from coordinators import Coordinators, Etcd
 from machines import BAD_EVENT, SUMS
 from program import Program, assert_names, main
@@ -18,6 +17,7 @@ from redis_server import Redis
 from sources import installed
 from stored_test import STORED, unpack
 from tenants_test import Tenant
+from waiting import wait_until
 
 TEXTS = "stream Texts = Open as a -> Close where id == a.id .within(1h) .emit(text: a.text)\n"
 

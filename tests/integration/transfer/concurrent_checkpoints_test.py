@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from clusters import Cluster, Member
-from connectors import wait_until
+from waiting import wait_until
 from counted_load import KEY, call
 from incremental_checkpoints_test import OFTEN, SEQUENCES, checkpoints_in, payload
 from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient

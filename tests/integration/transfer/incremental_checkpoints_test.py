@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterable
 
 from clusters import Cluster
-from connectors import wait_until
+from waiting import wait_until
 from machines import Machine
 from program import Program, main
 from stored_test import STORED, unpack

@@ -8,10 +8,10 @@ import random
 import sys
 import time
 
-from connectors import wait_until
 from loads import Load
 from machines import Machine
 from program import main
+from waiting import wait_until
 
 
 class Storm(Load):

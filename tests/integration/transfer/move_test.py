@@ -10,7 +10,6 @@ import unittest
 import urllib.parse
 import urllib.request
 
-from connectors import wait_until
 from database_servers import PostgreSql
 from frames import HEAD, Checksums, places
 from kafka_broker import (
@@ -26,6 +25,7 @@ from program import Program, assert_names, main
 from receiver import Receiver
 from sources import installed
 from tenants_test import Tenant, administer
+from waiting import wait_until
 
 from server import free_port
 

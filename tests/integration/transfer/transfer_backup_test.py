@@ -7,12 +7,12 @@ import unittest
 
 import amazon
 from clusters import PAIRS, Cluster
-from connectors import wait_until
 from coordinators import Coordinators
 from machines import BAD_EVENT, SUMS, Machine
 from program import Program, main
 from stored_test import STORED, unpack
 from tenants_test import Tenant
+from waiting import wait_until
 
 WRITES_A_FILE = 'connector Out = file(path: "out.jsonl")\nstream All = T .emit(v: v) .to(Out)\n'
 MODEL = {"name": "line", "inputs": [], "outputs": [], "data_base64": "bGluZQ=="}

@@ -8,7 +8,6 @@ from collections.abc import Callable
 
 from changing_files import list_paths
 from clusters import PAIRS, Cluster, Member
-from connectors import wait_until
 from coordinators import Coordinators
 from machine_test import Host
 from machines import BAD_EVENT, SUMS, Between, Machine
@@ -18,6 +17,7 @@ from secure_nodes import SecureNodes
 from sources import installed
 from tenants_test import Tenant
 from upgrades import KEY
+from waiting import wait_until
 
 NO_CHECKPOINTS = ("--checkpoint-interval", "1h")
 
