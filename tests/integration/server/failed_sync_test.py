@@ -4,12 +4,12 @@ import json
 import os
 import pathlib
 import shutil
-import subprocess
 import unittest
 
 from api import Api
-from waiting import wait_until
+from preload import preloading
 from program import Program, main
+from waiting import wait_until
 
 FAILING_SYNC = r"""
 #define _GNU_SOURCE
@@ -36,11 +36,7 @@ EIO = os.strerror(errno.EIO)
 class FailedSync(Program):
     def failing(self, pattern: str, error: int = errno.EIO) -> dict[str, str]:
         """The environment in which fsync() fails for the paths that match."""
-        library = self.path("failing_sync.so")
-        if not os.path.exists(library):
-            subprocess.run(["cc", "-shared", "-fPIC", self.path("failing_sync.c", FAILING_SYNC), "-o", library], check=True)
-        return {"LD_PRELOAD": library, "SYNC_PATH": pattern, "SYNC_ERROR": str(error),
-                "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
+        return preloading(self, "failing_sync", FAILING_SYNC) | {"SYNC_PATH": pattern, "SYNC_ERROR": str(error)}
 
     def run_to(self, file: str, environment: dict[str, str], code: int, more_input: str = "") -> str:
         os.makedirs(self.path("out"), exist_ok=True)

@@ -10,18 +10,18 @@ import unittest
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from checkpoint_traps import CheckpointTraps
 from clusters import Cluster, Member
-from waiting import wait_until
 from counted_load import KEY, call
 from incremental_checkpoints_test import OFTEN, SEQUENCES, checkpoints_in, payload
 from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient
 from program import SLOWDOWN, Program, assert_names, main
 from small_machine import SmallDisk
-from snapshot_process import SnapshotProcess, snapshot_processes, suspend_next
+from snapshot_process import SnapshotProcess, snapshot_processes
+from waiting import wait_until
 
 # At 2 KB each. A server forks for a state of at least 4 MB and 1/64 of its resident memory, which sanitizers multiply.
 KEYS = 4000 if SLOWDOWN == 1 else 12_000
-HALF_OF_STATE = KEYS * len(payload(0)) // 2
 
 
 class Sequences:
@@ -71,6 +71,7 @@ class Sequences:
 class Concurrent(Program):
     def setUp(self) -> None:
         super().setUp()
+        self.traps = CheckpointTraps(self)
         self.pool = concurrent.futures.ThreadPoolExecutor(4)
         self.addCleanup(self.pool.shutdown)
 
@@ -78,19 +79,18 @@ class Concurrent(Program):
         return Member(self, name, "server", *options, key=KEY)
 
     def hold(self, server: Member, trigger: Callable[[], Any]) -> SnapshotProcess:
-        """Repeats `trigger` until a snapshot process is caught. Its last call, `self.triggered`, may still run."""
-        caught: list[SnapshotProcess] = []
+        """Suspends the snapshot process that `trigger` causes. The call, `self.triggered`, may still run."""
+        self.traps.suspend_next_snapshot(server.process.pid)
+        self.triggered = self.pool.submit(trigger)
+        return self.traps.suspended_snapshot(server.process.pid)
 
-        def attempt() -> bool:
-            self.triggered, end = self.pool.submit(trigger), time.monotonic() + 0.3
-            if child := suspend_next(self, server.process.pid, HALF_OF_STATE, lambda: not self.triggered.done() or time.monotonic() < end):
-                caught.append(child)
-            else:
-                self.triggered.result()
-            return bool(caught)
-
-        wait_until(attempt, "a snapshot process")
-        return caught[0]
+    def hold_under_load(self, server: Member, rules: Sequences) -> SnapshotProcess:
+        """Sends events until the server forks, which it does not for the first snapshot after a failed one."""
+        self.traps.suspend_next_snapshot(server.process.pid)
+        wait_until(lambda: rules.open() or self.traps.has_caught_snapshot(server.process.pid), "a snapshot process", interval=0.1)
+        child = self.traps.suspended_snapshot(server.process.pid)
+        self.check_answers_beside(child, rules)
+        return child
 
     def check_answers_beside(self, child: SnapshotProcess, rules: Sequences) -> None:
         rules.open()
@@ -102,9 +102,7 @@ class Concurrent(Program):
     def hold_checkpoint(self, server: Member, rules: Sequences) -> SnapshotProcess:
         """Afterwards, some acknowledged events are newer than the snapshot."""
         while True:
-            child = self.hold(server, rules.open)
-            self.triggered.result()
-            self.check_answers_beside(child, rules)
+            child = self.hold_under_load(server, rules)
             # A server also forks to measure a state. Only then can a checkpoint start beside the child.
             time.sleep(0.15)  # longer than the interval
             for _ in range(2):  # a checkpoint starts between two requests
@@ -359,20 +357,13 @@ class Shuffle(Concurrent):
 
     def test_a_task_is_rebuilt_after_failures_during_its_snapshots(self) -> None:
         cluster, rules, remote = self.distribute(*OFTEN)
-
-        def hold_task() -> SnapshotProcess:
-            child = self.hold(remote, rules.open)
-            self.triggered.result()
-            self.check_answers_beside(child, rules)
-            return child
-
-        hold_task().send(signal.SIGKILL)
+        self.hold_under_load(remote, rules).send(signal.SIGKILL)
         self.checkpoint_after(rules.open, "store")
         wait_until(lambda: f"state of a task from worker {remote.name}" in cluster.owner().said(), "the warning")
-        hold_task().send(signal.SIGCONT)
+        self.hold_under_load(remote, rules).send(signal.SIGCONT)
         self.checkpoint_after(rules.open, "store")
         # The rebuild needs a downloaded snapshot, and the requests before and after the one that is interrupted.
-        interrupted = hold_task()
+        interrupted = self.hold_under_load(remote, rules)
         remote.kill()
         interrupted.wait_until_dead()
         rules.open()
@@ -381,9 +372,7 @@ class Shuffle(Concurrent):
     def check_stop_during_a_snapshot(self, stops_merging_worker: bool) -> None:
         cluster, rules, remote = self.distribute(*OFTEN)
         stopped = cluster.owner() if stops_merging_worker else remote
-        child = self.hold(remote, rules.open)
-        self.triggered.result()
-        self.check_answers_beside(child, rules)
+        child = self.hold_under_load(remote, rules)
         self.meanwhile(child, stopped.stop)
         child.wait_until_dead()
         self.assertNotIn("corrupt", cluster.wait_until_running(away_from=stopped).said())

@@ -6,14 +6,14 @@ import hashlib
 import json
 import pathlib
 import random
-import time
 from collections.abc import Iterable
 
+from checkpoint_traps import CheckpointTraps
 from clusters import Cluster
-from waiting import wait_until
 from machines import Machine
 from program import Program, main
 from stored_test import STORED, unpack
+from waiting import wait_until
 
 from server import free_port
 
@@ -150,36 +150,23 @@ class Served(Program):
 
 
 class OnServer(Served):
-    def kill_while_writing(self, server: Machine, kind: str) -> None:
-        """A temporary file that outlasts the process proves that the kill interrupted it."""
-        folder = checkpoints_in(self.path(server.name))[-1].parent
-        chance = random.Random(1)
-
-        def is_writing() -> bool:
-            return any(kind_of(path) == kind for path in folder.glob(f"*.{server.process.pid}-*.new"))
-
-        def was_interrupted() -> bool:
-            # The first event after a pause is saved at once, and a second one after the interval.
-            for _ in range(chance.randint(1, 2)):
-                self.open(server, 1)
-            end = time.monotonic() + 0.15
-            while not is_writing():
-                if time.monotonic() > end:
-                    return False
-                time.sleep(0.0005)
-            server.kill()
-            interrupted = is_writing()
-            server.start()
-            return interrupted
-
-        wait_until(was_interrupted, f"a kill during a checkpoint ({kind})")
+    def kill_while_writing(self, server: Machine, traps: CheckpointTraps, kind: str) -> None:
+        """Inspects each checkpoint while it is blocked. A temporary file that outlasts the process proves that the kill interrupted it."""
+        for _ in range(40):
+            traps.block_next_file(server.process.pid)
+            self.open(server, 1)
+            if kind_of(file := traps.blocked_file(server.process.pid, self.path(server.name))) == kind:
+                break
+        server.kill()
+        self.assertEqual(kind_of(file), kind)
+        server.start()
 
     def test_kills_during_full_and_incremental_checkpoints_lose_nothing(self) -> None:
-        server = Machine(self, "one", *OFTEN)
+        traps, server = CheckpointTraps(self), Machine(self, "one", *OFTEN)
         self.begin(server, 4000)
         self.reach(server, "one", "increment")
         for kind in ("increment", "full", "increment"):
-            self.kill_while_writing(server, kind)
+            self.kill_while_writing(server, traps, kind)
         self.check_nothing_lost(server)
 
     def test_a_corrupt_base_loses_nothing(self) -> None:
