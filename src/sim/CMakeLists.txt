@@ -1,4 +1,5 @@
 varpulis_library(sim DEPS alerts cluster TEST_DEPS ops functions)
 target_sources(varpulis_sim PRIVATE ${PROJECT_SOURCE_DIR}/src/journal/testing/memory_disk.cpp)
+add_test(NAME sim_test_sample COMMAND varpulis_sim_test --gtest_filter=Chaos.violates_nothing:Partitions.independent_* --seeds=5)
 add_executable(varpulis_fleet ${PROJECT_SOURCE_DIR}/apps/fleet/main.cpp)
 target_link_libraries(varpulis_fleet PRIVATE varpulis_sim)

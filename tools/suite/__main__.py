@@ -13,7 +13,7 @@ import sys
 import threading
 import time
 
-from . import discovery, jobs, results, sanitizers, timings, windows
+from . import discovery, jobs, oracles, results, sanitizers, timings, windows
 from .discovery import ROOT, Kind, Test
 from .plan import TIERS, Plan, Selection
 from .progress import Progress
@@ -22,6 +22,7 @@ from .results import Case, Outcome
 LOG_TAIL = 12_000  # characters
 BUILD_LIMIT = 3600  # seconds
 RELEASE = "build/release"
+WAITING_TESTS_MAX = 16  # more could exhaust the blocks of tests/integration/port_blocks.py
 
 
 class Suite:
@@ -30,13 +31,15 @@ class Suite:
         self.plan = Plan.read(ROOT / "tests" / "plan.toml")
         self.build = ROOT / options.build
         self.reports = self.build / "reports" / options.tier
+        # The record is about the release build.
+        self.unchanged = oracles.unchanged(ROOT, self.plan.when_changed) if (options.tier, options.build) == ("gate", RELEASE) else []
         self.cancelled = threading.Event()
         self.seconds: dict[str, float] = {}
         # Taken out of the environment, so that a suite that a test starts does not inherit it.
         self.progress = Progress(os.environ.pop("VARPULIS_PROGRESS", None), options.build)
 
     def selection(self, test: Test) -> Selection | None:
-        return self.plan.selection(test.name, self.options.tier, self.options.variant)
+        return None if test.name in self.unchanged else self.plan.selection(test.name, self.options.tier, self.options.variant)
 
     def named_tests(self) -> list[Test]:
         name = self.options.name
@@ -91,7 +94,7 @@ class Suite:
         self.reports.mkdir(parents=True)
         compiled = (Kind.GTEST, Kind.PROGRAM, Kind.FUZZER)
         # Most integration tests wait more than they compute, so there are two for each processor. The compiler runs beside them, then what it built.
-        waiting, computing = (concurrent.futures.ThreadPoolExecutor(count * self.options.jobs) for count in (2, 1))
+        waiting, computing = map(concurrent.futures.ThreadPoolExecutor, (min(2 * self.options.jobs, WAITING_TESTS_MAX), self.options.jobs))
         try:
             tests = self.tests()
             alone = [test for test in tests if test.kind not in compiled and test.name in self.plan.alone]
@@ -171,7 +174,7 @@ def main() -> int:
         cases.append(Case(options.name or options.tier, "", Outcome.FAILED, "no test and no scenario topic matches"))
     if options.build == RELEASE:  # other presets do not build every test
         cases += suite.check_plan(cases)
-    lines = [""]
+    lines = ["", *(f"not run: {name}, whose inputs have not changed since it passed (./dev ci --full {oracles.STAGE})" for name in suite.unchanged)]
     if options.phases is not None:
         lines += [*timings.compilation(suite.build / ".ninja_log"), *timings.phases(options.phases, time.monotonic() - start)]
     print("\n".join([*lines, f"slowest tests: {timings.slowest(suite.seconds)}", suite.breakdown(cases), *results.summary(cases)]))

@@ -38,6 +38,7 @@ class Selection:
 @dataclasses.dataclass(frozen=True)
 class Plan:
     slow: dict[str, str] = dataclasses.field(default_factory=dict)
+    when_changed: dict[str, list[str]] = dataclasses.field(default_factory=dict)  # the inputs of each test
     limits: dict[str, int] = dataclasses.field(default_factory=dict)
     skips: dict[str, str] = dataclasses.field(default_factory=dict)
     quarantine: dict[str, str] = dataclasses.field(default_factory=dict)
@@ -59,4 +60,5 @@ class Plan:
         return self.limits.get(test, FUZZER_LIMIT if test.endswith("_fuzzer") else LIMIT)
 
     def all_keys(self) -> Iterable[str]:
-        return (*self.slow, *self.limits, *self.skips, *self.quarantine, *self.alone, *(key for table in self.not_under.values() for key in table))
+        return (*self.slow, *self.when_changed, *self.limits, *self.skips, *self.quarantine, *self.alone,
+                *(key for table in self.not_under.values() for key in table))

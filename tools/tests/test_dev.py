@@ -28,7 +28,7 @@ class Dev(unittest.TestCase):
     def test_rejects_an_unknown_stage_before_it_runs_any(self):
         result = dev("ci", "--full", "sim", "asn")
         self.assertEqual(result.returncode, 1)
-        self.assertRegex(result.stderr, r"^error: unknown stage 'asn'. Hint: the stages are parsers gate .* asan ")
+        self.assertRegex(result.stderr, r"^error: unknown stage 'asn'. Hint: the stages are parsers oracles gate .* asan ")
 
     def test_refuses_unknown_options(self):
         for command in [("build", "--relase"), ("fmt", "--chekc"), ("bench", "--sav"), ("bench", "--compar"), ("setup", "--servics"),

@@ -7,7 +7,8 @@ import time
 import unittest
 
 from tools.stages import parsers, records
-from tools.suite import fuzzers
+from tools.suite import fuzzers, oracles
+from tools.suite.plan import Plan
 from tools.tests.clone_case import CloneCase
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -131,6 +132,25 @@ class Stages(CloneCase):
         self.assertEqual(phase(), "0 frame_fuzzer\n")
         self.commit({})
         self.assertEqual(phase(), "0 frame_fuzzer\n")
+
+
+class Oracles(unittest.TestCase):
+    def omitted(self, *changed):
+        return oracles.unaffected(ROOT, Plan.read(ROOT / "tests/plan.toml").when_changed, changed)
+
+    def test_a_long_test_runs_after_a_change_of_its_inputs(self):
+        self.assertEqual(self.omitted("src/server/route.cpp", "tests/integration/api.py"), ["oracle", "sim_test", "trend_oracle"])
+        self.assertEqual(self.omitted("src/cluster/election/election.cpp"), ["oracle", "trend_oracle"])
+        self.assertEqual(self.omitted("tests/oracle/matcher.cpp"), ["sim_test"])
+        for file in ("src/pattern/matcher.cpp", "src/ops/window.cpp", "src/base/result.h", "cmake/toolchain.cmake"):
+            self.assertEqual(self.omitted(file), [], file)
+
+    def test_it_runs_without_a_usable_record(self):
+        self.assertEqual(oracles.unaffected(ROOT, {"oracle": ["engine"]}, None), [])
+
+    def test_a_misspelled_input_is_an_error(self):
+        with self.assertRaisesRegex(SystemExit, "unknown input 'egnine'"):
+            oracles.unaffected(ROOT, {"oracle": ["egnine"]}, [])
 
 
 class Fuzzers(unittest.TestCase):

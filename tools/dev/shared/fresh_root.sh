@@ -40,12 +40,19 @@ fresh_root() {
   echo "$root"
 }
 
+# trust_host_authorities <folder>: the package registries may be behind a proxy. pip and Node have to be pointed to $authorities.
+authorities=/etc/ssl/certs/ca-certificates.crt
+trust_host_authorities() {
+  cp -rL /usr/local/share/ca-certificates/. "$1/usr/local/share/ca-certificates/"
+  in_root "$1" update-ca-certificates >"$roots/certificates.log"
+}
+
 # in_root <folder> <command>...: runs it there as root. Mounts are in a name space of their own and go with the command.
 in_root() {
   local root=$1
   shift
   env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 TERM=dumb DEBIAN_FRONTEND=noninteractive \
     unshare --mount --pid --fork --kill-child bash -c 'set -e; root=$1; shift
-      mount -t proc proc "$root/proc"; mount --rbind /dev "$root/dev"
+      mount -t proc proc "$root/proc"; mount --rbind /dev "$root/dev"; mount --rbind /sys "$root/sys"
       exec chroot "$root" "$@"' in_root "$root" "$@" </dev/null
 }

@@ -2,11 +2,17 @@
 . tools/dev/shared/sanitizers.sh
 . tools/dev/shared/test_tools.sh
 
-stages=(parsers gate docs slow sigma sql python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm
-  windows macos portable workflow)
+stages=(parsers oracles gate docs slow sigma sql python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source
+  fresh arm windows macos portable workflow)
 last_release=$(<tools/last_release)
 
 stage_parsers() { sanitize_changed_parsers; }
+
+stage_oracles() {
+  require build gtest
+  build ci varpulis_oracle varpulis_trend_oracle varpulis_sim_test
+  suite ci --kinds unit,programs '^(oracle|trend_oracle|sim_test)$'
+}
 
 stage_gate() { ./dev test; }
 
@@ -90,6 +96,10 @@ stage_demo() {
   require lint
   "$python" tools/group_conflicts.py build/demo
   "$python" tests/integration/demo_test.py build/demo/varpulis
+  # The README's commands print the same with this build.
+  cp README.md build/demo/
+  VARPULIS=$PWD/build/demo/varpulis "$python" tools/readme.py --rewrite build/demo/README.md
+  diff README.md build/demo/README.md
 }
 
 # The preset for editing, with the checks that NDEBUG removes.
@@ -121,6 +131,22 @@ stage_containers() {
 }
 
 stage_from_source() { run_trials from_source; }
+
+# The committed state, as a newcomer on Debian 13 meets it.
+stage_fresh() {
+  . tools/dev/shared/fresh_root.sh
+  root=$(fresh_root trixie)
+  trap 'rm -rf --one-file-system "$root"' EXIT
+  trust_host_authorities "$root"
+  git clone --quiet --no-hardlinks . "$root/varpulis"
+  local command start log=build/roots/readme.log
+  for command in demo test; do
+    start=$SECONDS
+    in_root "$root" env --chdir /varpulis CI=true PIP_CERT=$authorities NODE_EXTRA_CA_CERTS=$authorities ./dev $command 2>&1 | tee "$log"
+    ! grep -E '^\S+:[0-9]+:[0-9]+: warning: .*\[-W' "$log" || fail "the compiler warned during ./dev $command. Hint: see $log"
+    say "./dev $command took $(((SECONDS - start + 30) / 60)) min"
+  done
+}
 
 stage_arm() {
   ./dev arm
