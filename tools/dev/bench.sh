@@ -1,5 +1,5 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `sql`: compare MATCH_RECOGNIZE with Flink SQL and Trino; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; `large-state`: only the large state; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `kafka`: compare with Flink from Kafka to Kafka; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `sql`: compare MATCH_RECOGNIZE with Flink SQL and Trino; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; `large-state`: only the large state; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
 real_data() {
   require build test
   . tools/dev/shared/test_tools.sh
@@ -39,6 +39,16 @@ if [ "${1:-}" = live ]; then
   kafka_server
   build bench varpulis varpulis_client_kafka kafka_loop
   exec python3 bench/live.py "$@"
+fi
+
+if [ "${1:-}" = kafka ]; then
+  shift
+  require build clients test jdk
+  . tools/dev/shared/test_tools.sh
+  kafka_server
+  from_maven build/flink-sql/jars bench/sql/flink.xml
+  [[ " $* " = *" --program"[\ =]* ]] || build release product
+  exec "$python" -m bench.kafka_to_kafka --program "$(program release)" "$@"
 fi
 
 if [ "${1:-}" = python ]; then
