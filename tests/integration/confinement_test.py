@@ -121,7 +121,7 @@ class Confinement(Program):
                     program = api.deploy(f'connector C = {connector}\nstream S = T .enrich(C, key: id, fields: [name], timeout: 5s, fallback: "none") .emit(status: enrich_status)')
                     before = listener.calls
                     self.assertEqual([row["status"] for row in api.inject(program, "T", id="a")], ["error"])
-                    wait_until(lambda: not reaches or listener.calls > before)
+                    wait_until(lambda reaches=reaches, before=before: not reaches or listener.calls > before)
                     self.assertEqual(listener.calls > before, reaches)
             api.kill()
 
