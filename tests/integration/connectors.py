@@ -1,11 +1,12 @@
 """What every connector has to do, for the tests of each: a subclass says how its server is started, fed and read by clients that are not ours."""
 import collections
+import contextlib
 import json
 import pathlib
 import random
 import subprocess
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
 from program import Program, Row, terminate
@@ -39,6 +40,18 @@ class Run:
     def stop(self) -> int:
         terminate(self.process)
         return self.process.wait(60)
+
+
+@contextlib.contextmanager
+def output_rolled_back(path: str) -> Iterator[None]:
+    """Around the restart of a killed program: waits until it has cut its output file back to the checkpoint.
+
+    Until then the file has rows that the program has yet to write again, and a wait for them would end too early."""
+    marker = b'{"event_type": "Uncommitted"}\n'  # the program removes only what looks like its own rows
+    with open(path, "ab") as file:
+        file.write(marker)
+    yield
+    wait_until(lambda: marker not in pathlib.Path(path).read_bytes(), f"the rollback of {path}")
 
 
 class Conformance(Part):

@@ -20,6 +20,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from connectors import output_rolled_back
 from program import SLOWDOWN, Program, Row, assert_names, main, terminate
 from receiver import Receiver
 from sources import installed
@@ -416,7 +417,8 @@ class Streams(HttpProgram):
         wait_until(lambda: len(feed.asked_from) >= 2 and len(self.rows("out.jsonl")) > 50, "the second request")
         process.kill()
         process.wait()
-        process = self.begin_again(*KEPT)
+        with output_rolled_back(self.path("out.jsonl")):
+            process = self.begin_again(*KEPT)
         wait_until(lambda: len(self.rows("out.jsonl")) >= 100, "all rows")
         self.end(process)
         self.assertEqual([row["id"] for row in self.rows("out.jsonl")], list(range(1, 101)), feed.asked_from)

@@ -4,7 +4,7 @@ import pathlib
 import time
 
 from brokers import Mosquitto
-from connectors import Run
+from connectors import Run, output_rolled_back
 from program import Program, Row, main
 from waiting import wait_until
 
@@ -72,7 +72,8 @@ class Formats(Program):
             sent += 500
             time.sleep(0.3)
             run.kill()
-        run = self.begin(rules)
+        with output_rolled_back(self.path("out.jsonl")):
+            run = self.begin(rules)
         wait_until(lambda: any(row["a"] == sent - 1 for row in self.rows("out.jsonl")), run.said())
         self.assertEqual(run.stop(), 0, run.said())
         self.assertEqual([row["a"] for row in self.rows("out.jsonl")], list(range(sent)))

@@ -10,7 +10,7 @@ import unittest
 from collections.abc import Iterable, Mapping
 
 import databases
-from connectors import SourceConformance
+from connectors import SourceConformance, output_rolled_back
 from database_servers import PostgreSql
 from databases import ORDERS
 from program import Program, Row, main
@@ -101,7 +101,8 @@ class Changes(SourceConformance, SourceBacklog, Program):
         self.database.run("INSERT INTO orders SELECT i, 'order ' || i FROM generate_series(0, 19999) i;")
         self.wait_for(run, 0)
         run.kill()
-        run = self.begin(self.rules())
+        with output_rolled_back(self.path("out.jsonl")):
+            run = self.begin(self.rules())
         self.wait_for(run, 19999)
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(20000, run.said())

@@ -8,7 +8,7 @@ import random
 import subprocess
 
 from arrow_tables import ALL, TableProgram, pa, pq, times
-from connectors import Run
+from connectors import Run, output_rolled_back
 from program import assert_names, main
 from waiting import wait_until
 
@@ -233,7 +233,8 @@ class FileConnector(TableProgram):
         self.parquet("new", {"ts": times(range(5000)), "v": range(5000), "type": ["x"] * 5000}).rename(self.path("in"))
         self.wait_for(run, 1)
         run.kill()
-        run = Run(self, "--state-dir", "state")
+        with output_rolled_back(self.path("out.jsonl")):
+            run = Run(self, "--state-dir", "state")
         self.wait_for(run, 5000)
         self.parquet("new", {"ts": times([7200]), "v": [5000], "type": ["y"]}).rename(self.path("in"))
         output = self.wait_for(run, 5001)
