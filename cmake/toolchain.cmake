@@ -59,9 +59,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   if(CMAKE_CXX_FLAGS MATCHES "-O[23]" OR CMAKE_BUILD_TYPE MATCHES "^Rel")
     # At -O3 g++ 12 sees overflows in operations on std::string where there are none (its bug 105651 and relatives).
     add_compile_options(-Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds)
-    # These misjudge std::variant and std::optional, depending on what the optimizer inlines, and so on the compiler's version and on
-    # the group of a file. The presets dev and demo keep them.
-    add_compile_options(-Wno-maybe-uninitialized -Wno-free-nonheap-object)
+    # These depend on what the optimizer inlines, and so on the compiler's version and on the group of a file.
+    add_compile_options(-Wno-error=maybe-uninitialized -Wno-error=free-nonheap-object)
   endif()
   # Collecting its garbage less often saves the compiler a tenth of its time.
   add_compile_options(--param=ggc-min-heapsize=786432)

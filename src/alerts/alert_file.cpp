@@ -122,7 +122,8 @@ Result<void> AlertFile::open() {
                     table.error().message(), path()));
     table = AlertTable::open(path());
   }
-  VARPULIS_TRY(table_, std::move(table));
+  if (!table) return table.error();
+  table_ = std::move(*table);
   std::vector<std::string> tenants;
   for (const auto& each : table_->tenants()) tenants.push_back(each.first);
   Result<void> summarized = summarize(tenants, true);

@@ -28,7 +28,7 @@ class Link {
 template <typename Call, typename Serve>
 void serve_call(std::string_view bytes, std::function<void(std::string)> reply, const Serve& serve) {
   using Answer = typename Call::Answer;
-  Done<Answer> done = [reply = std::move(reply)](Result<Answer> answer) {
+  Done<Answer> done = [reply = std::move(reply)](Result<Answer>&& answer) {
     reply(wire_bytes(Outcome<Answer>::of(std::move(answer))));
   };
   if (Result<Call> asked = wire_value<Call>(bytes)) serve(std::move(*asked), std::move(done));

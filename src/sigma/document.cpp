@@ -139,8 +139,13 @@ std::vector<Document> read_documents(std::span<const SourceFile> files, const Pa
   std::vector<std::vector<Document>> by_file(files.size());
   parallel_for(files.size(), [&](std::size_t i) {
     auto read = documents_of(files[i]);
-    if (read) by_file[i] = std::move(*read);
-    else by_file[i].push_back({.file = files[i].name, .fault = std::move(read).error()});
+    if (read) {
+      by_file[i] = std::move(*read);
+      return;
+    }
+    Document& unreadable = by_file[i].emplace_back();
+    unreadable.file = files[i].name;
+    unreadable.fault = std::move(read).error();
   });
   std::vector<Document> documents;
   documents.reserve(files.size());

@@ -101,7 +101,7 @@ void RemoteWorkers::ask(std::string_view id, const Call& call, Done<typename Cal
   const Result<Located> located = reachable(id);
   if (!located) return done(located.error());
   coordinator_.link().call(located->machine->endpoint, call,
-                           [done = std::move(done)](Result<typename Call::Answer> answer) {
+                           [done = std::move(done)](Result<typename Call::Answer>&& answer) {
                              if (answer || answer.error().code() != ErrorCode::io) done(std::move(answer));
                              else done(Error(ErrorCode::unavailable, answer.error().message()));
                            });
@@ -142,7 +142,7 @@ void RemoteWorkers::ask(std::string_view id, const hosting::NumbersCall& request
   ask<hosting::NumbersCall>(
       id, request,
       [this, program = located ? located->placement.program : nullptr,
-       done = std::move(done)](Result<hosting::Numbers> numbers) {
+       done = std::move(done)](Result<hosting::Numbers>&& numbers) {
         if (numbers && program) add_plan(program, std::move(*numbers), done);
         else
           done(numbers ? Error(ErrorCode::unavailable,
