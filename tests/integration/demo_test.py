@@ -28,6 +28,12 @@ class Demo(Program):
         self.assertIn("Leak did not match where room ==", said[2])
         self.assertIn("lab gets warmer although its heating is off", pathlib.Path(self.path("try"), "alerts.html").read_text(encoding="utf-8"))
 
+    def test_the_examples_of_the_help_use_commands_of_this_build(self) -> None:
+        commands = re.findall(r"varpulis ([a-z]+)", self.run_program("--help").stdout.partition("Usage:")[0])
+        self.assertGreaterEqual(len(commands), 3)
+        for command in commands:
+            self.run_program(command, "--help")
+
     def test_fits_eighty_columns_and_ends_with_its_numbers(self) -> None:
         for options in ([], ["--anomalies", "--degradation"], ["--seed", "7", "-d", "3"]):
             lines = self.run_program("demo", "--fast", *options).stdout.splitlines()

@@ -86,7 +86,9 @@ const std::vector<Example>& overview_examples() {
   static const std::vector<Example> examples = {
       {"filter events in a pipe",
        "cat e.jsonl | varpulis run -e 'stream Hot = Reading .where(value > 90) .emit(value: value)'"},
+#ifndef VARPULIS_DEMO
       {"run a program over a file of events, in virtual time", "varpulis simulate -p rules.vpl -e events.evt"},
+#endif
       {"check a program for errors", "varpulis check rules.vpl"},
       {"run a demo that needs no input data", "varpulis demo"},
   };
