@@ -103,7 +103,7 @@ class Memory(Crowded):
         tenant, other = Tenant(api, "one", HOARD), Tenant(api, "other", HOARD)
         second = api.deploy(HOARD, "second", x_api_key=tenant.key)
         self.assertEqual((self.feed(other, 34), self.feed(tenant, 32), self.feed(tenant, 24, second)), ("", "", ""))
-        self.until(lambda: tenant.cause() == {"code": "tenant_memory_limit", "limit_bytes": 40 * MB})
+        self.until(lambda: tenant.cause() == {"code": "tenant_memory_limit", "limit_bytes": 40 * MB}, 5)
         self.assertEqual((tenant.status(second), other.status()), ("running", "running"))
 
     @tries("--max-memory")
@@ -111,7 +111,7 @@ class Memory(Crowded):
         api = Api(self, "--max-memory", "300", "--max-tenant-memory", "1000", "--max-program-memory", "1000", key=KEY)
         large, small = Tenant(api, "large", HOARD), Tenant(api, "small", HOARD)
         self.assertEqual((self.feed(large, 130), self.feed(small, 90)), ("", ""))
-        self.until(lambda: large.cause() == {"code": "server_memory_limit", "limit_bytes": 300 * MB})
+        self.until(lambda: large.cause() == {"code": "server_memory_limit", "limit_bytes": 300 * MB}, 5)
         self.assertEqual(small.status(), "running")
 
     def test_bodies_under_way_are_limited(self) -> None:

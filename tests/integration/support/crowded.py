@@ -49,8 +49,8 @@ class Tenant:
 class Crowded(Program):
     said = ""
 
-    def until(self, condition: Callable[[], Any]) -> Any:
-        return wait_until(condition, lambda: self.said[-2000:], interval=0.05)
+    def until(self, condition: Callable[[], Any], seconds: float = 60) -> Any:
+        return wait_until(condition, lambda: self.said[-2000:], seconds, interval=0.05)
 
     def log_says(self, api: Api, pattern: str) -> None:
         """Waits for it, while the server goes on."""
