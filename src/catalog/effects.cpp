@@ -46,6 +46,8 @@ std::string_view describe(Counter counter) {
     case Counter::search_abandoned: return "row pattern searches abandoned at the step limit";
     case Counter::invalid_skip: return "matches with an invalid AFTER MATCH SKIP target";
     case Counter::released_early: return "rows released out of order because the reorder buffer was full";
+    case Counter::alert_withheld: return "alerts withheld because their stream lacks earlier events";
+    case Counter::throttle_key_expired: return "idle keys that expired in .throttle";
     case Counter::count_: break;
   }
   return "";
@@ -82,6 +84,8 @@ std::string_view name(Counter counter) {
     case Counter::search_abandoned: return "search_abandoned";
     case Counter::invalid_skip: return "invalid_skip";
     case Counter::released_early: return "released_early";
+    case Counter::alert_withheld: return "alert_withheld";
+    case Counter::throttle_key_expired: return "throttle_key_expired";
     case Counter::count_: break;
   }
   return "";

@@ -44,6 +44,8 @@ enum class Counter : std::uint8_t {
   search_abandoned,          // start rows at which MATCH_RECOGNIZE exceeded its step limit
   invalid_skip,              // matches whose AFTER MATCH SKIP target was absent or their first row
   released_early,            // rows that a reorder operator passed on early because its buffer was full
+  alert_withheld,            // alerts that events from before their stream began could disprove
+  throttle_key_expired,      // idle keys of `.throttle` that had no suppressed events to report
   count_
 };
 [[nodiscard]] std::string_view describe(Counter counter);

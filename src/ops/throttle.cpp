@@ -6,6 +6,7 @@
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
+#include "ops/rows/saturated_time.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -14,6 +15,11 @@ namespace {
 using namespace catalog;
 
 constexpr std::string_view suppressed_field = "_suppressed";
+constexpr std::string_view expiry_section = "expiry";
+
+// Without a watermark, an idle key suppresses late rows until both have passed. They are measured on the whole input,
+// so that shards agree.
+constexpr std::uint64_t late_rows_grace = 10 * ns_per_minute, late_rows_positions = KeyBudget::keys_guaranteed;
 
 struct ThrottlePlan {
   std::uint64_t time = 0;            // ns
@@ -47,7 +53,7 @@ class Throttle final : public Operator {
         budget_.add(keys_.key(found.id));
       }
       State& state = states_[found.id];
-      if (!found.added && !is_over(state, rows.time(i))) {
+      if (!found.added && !is_over(state, rows.time(i)) && !has_expired(state, rows.position(i), context.epoch)) {
         ++state.suppressed;
         continue;
       }
@@ -56,6 +62,10 @@ class Throttle final : public Operator {
         any = true;
       }
       state = {.passed = rows.time(i), .suppressed = 0};
+      // The engine clock says nothing about a stream that lags behind it.
+      if (later_by(state.passed.ns, late_rows_grace) >= context.epoch.clock[rows.position(i)])
+        state.expires_at = context.epoch.first_position + rows.position(i) + late_rows_positions;
+      retained_.remove(found.id);
       order_.touch(found.id);
       keep.set(i);
       ++passed;
@@ -75,21 +85,33 @@ class Throttle final : public Operator {
   [[nodiscard]] StateUsage usage() const override {
     return {.keys = keys_.size(),
             .rows = 0,
-            .bytes = keys_.resident_bytes() + order_.resident_bytes() + data::array_bytes(states_)};
+            .bytes = keys_.resident_bytes() + order_.resident_bytes() + retained_.resident_bytes() +
+                     data::array_bytes(states_)};
   }
   void save(state::SnapshotWriter& to) const override {
     state::begin_table(to, state::TableKind::keyed, keys_.size());
-    order_.for_each([&](std::uint32_t id) {
+    const auto save_state = [&](std::uint32_t id) {
       const state::Record record(to, {.key = keys_.key(id), .order = {states_[id].passed.ns, 0}});
       save_key(keys_.key(id), to);
       to.put(states_[id].passed);
       to.put(states_[id].suppressed);
-    });
+    };
+    retained_.for_each(save_state);
+    order_.for_each(save_state);
     account_.save(to);
+    if (plan_->expires_keys || plan_->keys.empty()) return;
+    to.section(expiry_section);  // earlier releases ignore it
+    state::begin_table(to, state::TableKind::keyed, keys_.size());
+    const auto save_expiry = [&](std::uint32_t id) {
+      const state::Record record(to, {.key = keys_.key(id), .order = {states_[id].passed.ns, 0}});
+      to.put(states_[id].expires_at);
+    };
+    retained_.for_each(save_expiry);
+    order_.for_each(save_expiry);
   }
   Result<void> load(state::SnapshotReader& from) override {
     keys_.clear();
-    order_ = {};
+    order_ = retained_ = {};
     states_.clear();
     budget_ = {};
     std::uint64_t count = 0;
@@ -107,33 +129,63 @@ class Throttle final : public Operator {
       VARPULIS_CHECK(from.get(states_[id].passed));
       VARPULIS_CHECK(from.get(states_[id].suppressed));
     }
-    return account_.load(from, budget_.bytes());
+    VARPULIS_CHECK(account_.load(from, budget_.bytes()));
+    if (from.at_end() || !state::SnapshotReader(from).section(expiry_section)) return {};
+    VARPULIS_CHECK(from.section(expiry_section));
+    VARPULIS_CHECK(from.get(count));
+    if (count != states_.size())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: the expiry of .throttle does not match its keys");
+    for (State& state : states_) VARPULIS_CHECK(from.get(state.expires_at));
+    return {};
   }
 
  private:
   struct State {
     EventTime passed = EventTime::min();
     std::uint64_t suppressed = 0;  // since then
+    std::uint64_t expires_at = UINT64_MAX;  // the first position at which it may expire
+
+    [[nodiscard]] bool may_expire() const { return suppressed == 0 && expires_at != UINT64_MAX; }
   };
   [[nodiscard]] bool is_over(const State& state, EventTime now) const {
     return now >= state.passed && static_cast<std::uint64_t>(now.ns) - static_cast<std::uint64_t>(state.passed.ns) >= plan_->time;
   }
 
-  /// An idle key still suppresses late rows and has a count to report. Unless neither applies, only the budget evicts it.
+  [[nodiscard]] bool has_expired(const State& state, std::uint32_t position, const data::Epoch& epoch) const {
+    return !plan_->expires_keys && !plan_->keys.empty() && state.suppressed == 0 &&
+           epoch.first_position + position >= state.expires_at &&
+           is_over(state, {earlier_by(epoch.clock[position], late_rows_grace)});
+  }
+
+  /// An idle key that has a count to report stays until the budget evicts it. The others only suppress late rows.
   void forget(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     while (order_.oldest() != data::KeyTable::none && is_over(states_[order_.oldest()], rows.time(i))) {
-      if (states_[order_.oldest()].suppressed > 0 || !plan_->expires_keys) {
-        if (!budget_.is_exceeded(account_, rows.position(i), context)) return;
-        context.effects.count(Counter::forgotten_key);
-        context.effects.warn_once(rows, i, "throttle forgets",
-                                  fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
-                                              "keys, whose next events lack `_suppressed` and pass even if they are "
-                                              "late. Hint: throttle by fewer keys, or raise --max-state-memory",
-                                              account_.limit(rows.position(i), context) / 1'000'000));
+      const State& oldest = states_[order_.oldest()];
+      if (plan_->expires_keys ? oldest.suppressed > 0 : !oldest.may_expire()) {
+        retained_.touch(order_.take_oldest());
+        continue;
       }
-      budget_.remove(keys_.key(order_.oldest()));
-      keys_.erase(order_.take_oldest());
+      if (!plan_->expires_keys && !has_expired(oldest, rows.position(i), context.epoch)) {
+        if (!budget_.is_exceeded(account_, rows.position(i), context)) break;
+        context.effects.count(Counter::throttle_key_expired);
+      }
+      erase(order_.take_oldest());
     }
+    while (retained_.oldest() != data::KeyTable::none && is_over(states_[retained_.oldest()], rows.time(i)) &&
+           budget_.is_exceeded(account_, rows.position(i), context)) {
+      context.effects.count(Counter::forgotten_key);
+      context.effects.warn_once(rows, i, "throttle forgets",
+                                fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
+                                            "keys, whose next events lack `_suppressed` and pass even if they are "
+                                            "late. Hint: throttle by fewer keys, or raise --max-state-memory",
+                                            account_.limit(rows.position(i), context) / 1'000'000));
+      erase(retained_.take_oldest());
+    }
+  }
+
+  void erase(std::uint32_t id) {
+    budget_.remove(keys_.key(id));
+    keys_.erase(id);
   }
 
   std::shared_ptr<const ThrottlePlan> plan_;
@@ -144,6 +196,7 @@ class Throttle final : public Operator {
                          "Hint: throttle by fewer keys"};
   KeyBudget budget_;
   LastUse order_;              // by the time of passing
+  LastUse retained_;           // likewise, the idle keys that do not expire
   std::vector<State> states_;  // by key id
 };
 

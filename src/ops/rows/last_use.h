@@ -27,6 +27,9 @@ class LastUse {
     newest_ = id;
     linked_[id] = true;
   }
+  void remove(std::uint32_t id) {
+    if (id < next_.size() && linked_[id]) unlink(id);
+  }
   /// data::KeyTable::none where there is none.
   [[nodiscard]] std::uint32_t oldest() const { return oldest_; }
   /// Requires that there is one.
