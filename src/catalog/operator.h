@@ -81,6 +81,8 @@ struct Firing {
   EventTime reached = EventTime::min();  // the latest time that the operator may reach at this position
 };
 
+struct MissingHistory;
+
 struct OperatorContext {
   Effects& effects;
   EvaluationContext& evaluation;
@@ -107,6 +109,8 @@ struct OperatorContext {
   std::span<const std::uint32_t> deadline_order = {};
   /// The rows belong to the same batch as those of the previous call.
   bool continues_batch = false;
+  /// Null unless the operator has to mark or withhold results (catalog/missing_history.h).
+  const MissingHistory* history = nullptr;
 };
 
 /// A number by which the `deadline` keys of one position can be compared. See OperatorContext::deadline_order.

@@ -10,6 +10,18 @@ namespace varpulis::catalog {
 /// PatternStep::within is the time in which no such event may have come.
 [[nodiscard]] inline bool is_silence(const PatternStep& step) { return step.max == 0; }
 
+/// In ns; 0: the pattern has no silence.
+[[nodiscard]] inline std::uint64_t longest_silence(const PatternDescription& pattern) {
+  std::uint64_t longest = 0;
+  for (const PatternStep& step : pattern.steps)
+    longest = std::max(longest, is_silence(step) ? step.within.value_or(0) : 0);
+  return longest;
+}
+
+[[nodiscard]] inline bool has_negation(const PatternDescription& pattern) {
+  return !pattern.negations.empty() || std::ranges::any_of(pattern.steps, is_silence);
+}
+
 /// `A -> (B AND C)`: a conjunction whose parts come one after the other. It has a gap between each two of them, with a negation or none; what must
 /// stay away behind the last part is in `absent`.
 [[nodiscard]] inline bool is_succession(const PatternPart& part) { return part.kind == PatternPart::Kind::conjunction && !part.gaps.empty(); }

@@ -99,6 +99,8 @@ struct SinkHost {
   /// Recovery skips all rows up to the number that a destination has stored, including rejected ones. If this is set,
   /// such a sink sends nothing after a rejected row until Sink::confirm_refusals().
   bool confirms_refusals = false;
+  /// The most bytes of undelivered rows before the program waits. Null: the sink's own limit applies.
+  std::function<std::size_t()> buffer_bytes_max = nullptr;
 };
 
 /// What can become of rows when the process that writes them ends, or the other side does.

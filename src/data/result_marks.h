@@ -14,6 +14,8 @@ inline constexpr std::uint8_t early_result = 8;
 inline constexpr std::uint8_t partial_result = 16;
 /// A result of the history that a backfill has supplied.
 inline constexpr std::uint8_t backfill_result = 32;
+/// With `partial_result`: it reaches back before its stream began, or a stream before it. Outputs do not show it.
+inline constexpr std::uint8_t lacks_history = 64;
 
 struct ResultMark {
   std::uint8_t bit;

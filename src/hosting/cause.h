@@ -23,7 +23,8 @@ inline constexpr auto cause_codes = std::to_array<std::string_view>(
      "starting", "metrics_unavailable", "critical_alerts", "open_alerts", "source_silent", "source_idle", "bad_records",
      "rows_dropped", "rows_rejected", "dead_letters", "quota_limited", "quota_exhausted", "disk_low", "out_of_order",
      "source_unread", "source_stalled", "merge_overflow", "backfill_ahead", "state_evicted", "alerts_evicted",
-     "clock_ahead", "memory_near_limit", "wrong_partitioning", "no_rule_applies", "rule_fields_missing"});
+     "clock_ahead", "memory_near_limit", "wrong_partitioning", "no_rule_applies", "rule_fields_missing",
+     "alerts_withheld"});
 
 /// One of `cause_codes`. Any other literal does not compile.
 struct CauseCode {

@@ -3,7 +3,9 @@
 // effects sees to the rest.
 #include "catalog/alert.h"
 #include "catalog/alert_envelope.h"
+#include "catalog/missing_history.h"
 #include "data/column_builder.h"
+#include "data/result_marks.h"
 #include "data/text.h"
 #include "ops/rows/alert_key.h"
 #include "ops/rows/derived_rows.h"
@@ -38,6 +40,27 @@ class Alert final : public Operator {
  public:
   explicit Alert(std::shared_ptr<const AlertPlan> plan) : plan_(std::move(plan)) {}
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+    if (context.history == nullptr) raise(rows, context);
+    else if (const data::Rows certain = without_doubtful(rows, context); !certain.empty()) raise(certain, context);
+    out.emit(rows);
+  }
+
+ private:
+  [[nodiscard]] static data::Rows without_doubtful(const data::Rows& rows, OperatorContext& context) {
+    data::Bitmap certain(rows.size(), true);
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if ((rows.flags(i) & data::lacks_history) == 0) continue;
+      certain.reset(i);
+      context.effects.count(Counter::alert_withheld);
+      context.effects.warn_once(rows, i, "withheld",
+                                "an alert was withheld, because it depends on events from before the rule was added or "
+                                "reset. Hint: no action is needed; alerts resume when the rule has seen a whole "
+                                "period, and its results are marked `_partial` until then");
+    }
+    return rows.where(certain);
+  }
+
+  void raise(const data::Rows& rows, OperatorContext& context) const {
     data::ColumnPtr messages;
     if (plan_->computed) {
       messages = evaluate(*plan_->computed, rows, context);
@@ -69,10 +92,8 @@ class Alert final : public Operator {
     if (!plan_->sinks.empty() && !rows.empty())
       send(rated, {.texts = sent.finish(rows.size()), .keys = keys, .labels = labels, .annotations = annotations},
            context);
-    out.emit(rows);
   }
 
- private:
   struct Sent {
     data::ColumnPtr texts, keys, labels, annotations;
   };

@@ -2,6 +2,7 @@
 #include <numeric>
 
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
 #include "data/event_times.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/explicit_cap.h"
@@ -87,7 +88,7 @@ class Collect final : public Operator {
   data::SchemaPtr schema_ = std::make_shared<const data::Schema>(std::vector<std::string>{"items"});
 };
 
-class CollectSpec final : public OperatorSpec, public CarriesKey {
+class CollectSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory {
  public:
   CollectSpec(RootNumbers roots, std::shared_ptr<const std::string> type, CollectOptions options)
       : roots_(roots), type_(std::move(type)), options_(std::move(options)) {}
@@ -123,6 +124,7 @@ class CollectSpec final : public OperatorSpec, public CarriesKey {
   [[nodiscard]] std::string state_key() const override { return "collect"; }
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return {.lists_rows = true}; }
 
  private:
   RootNumbers roots_;

@@ -5,6 +5,7 @@
 // (`timestamp`: as the event's time), because programs rely on it. Otherwise such fields are left out, and so are names that are sure to be fields:
 // those come in BoundArgument::names.
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/projection.h"
 
@@ -48,7 +49,7 @@ class Emit final : public Operator {
   ExpressionPtr key_;
 };
 
-class EmitSpec final : public OperatorSpec, public CarriesKey {
+class EmitSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory {
  public:
   EmitSpec(std::vector<OutputField> fields, const BoundCall& call)
       : as_type_(call.as_type), type_(std::make_shared<const std::string>(call.as_type.empty() ? call.stream : call.as_type)) {
@@ -84,6 +85,9 @@ class EmitSpec final : public OperatorSpec, public CarriesKey {
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
     if (projection_ && is_of_hidden_key(field)) return carried_key(key_, field);
     return projection_ ? projection_->carried(field) : OperatorSpec::carried(field);
+  }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    return projection_ ? projection_->history_use() : catalog::HistoryUse();
   }
 
  private:

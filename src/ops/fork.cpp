@@ -3,6 +3,7 @@
 #include "catalog/budget_account.h"
 #include "catalog/carried_key.h"
 #include "catalog/longest_wait.h"
+#include "catalog/missing_history.h"
 #include "catalog/rewrite.h"
 #include "data/merge_rows.h"
 #include "data/text.h"
@@ -248,6 +249,11 @@ class Fork final : public NestingOperator {
       for (Step& step : steps) {
         BranchEffects effects(context.effects, step.failed, step.place);
         OperatorContext inner = context_with(context, effects);
+        if (context.history != nullptr) {
+          const MissingHistory& own =
+              context.history->branches[results.size()][static_cast<std::size_t>(&step - steps.data())];
+          if (own.has_effect()) inner.history = &own;
+        }
         Collected collected;
         run_operator(*step.op, current, inner, collected);
         current = collected.take();

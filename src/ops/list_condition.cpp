@@ -1,5 +1,6 @@
 // .pattern(name: body): passes or drops each current list as a whole. Stateless.
 #include "catalog/field_hint.h"
+#include "catalog/missing_history.h"
 #include "data/column_builder.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
@@ -147,7 +148,7 @@ class TypePattern final : public Operator {
   std::shared_ptr<const TypeCondition> condition_;
 };
 
-class PatternSpec final : public OperatorSpec {
+class PatternSpec final : public OperatorSpec, public catalog::UsesHistory {
  public:
   explicit PatternSpec(const BoundArgument& body)
       : name_(body.name), condition_(body.expression), list_name_(body.list_name), types_(body.types) {}
@@ -161,6 +162,7 @@ class PatternSpec final : public OperatorSpec {
   void collect_fields(FieldUse& use) const override {
     if (!types_) use.everything = true;
   }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return {.selects = true}; }
 
  private:
   std::string name_;

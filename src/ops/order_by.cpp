@@ -1,6 +1,7 @@
 // .order_by(e [desc], ...): sorts each current list. Stateless; the list is all that it looks at.
 #include <numeric>
 
+#include "catalog/missing_history.h"
 #include "catalog/row_limit.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
@@ -70,7 +71,7 @@ class OrderBy final : public Operator {
   std::array<std::vector<std::uint32_t>, ordered_classes> places_, members_;
 };
 
-class OrderBySpec final : public RowLimitSpec {
+class OrderBySpec final : public RowLimitSpec, public catalog::UsesHistory {
  public:
   explicit OrderBySpec(std::vector<SortKey> keys) : keys_(std::make_shared<const std::vector<SortKey>>(std::move(keys))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<OrderBy>(keys_); }
@@ -91,6 +92,7 @@ class OrderBySpec final : public RowLimitSpec {
     return RowLimit{.rows = of_output->rows, .keys = {key}};
   }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return {.selects = true}; }
 
  private:
   std::shared_ptr<const std::vector<SortKey>> keys_;

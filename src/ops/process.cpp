@@ -1,5 +1,6 @@
 // .process(f(args)): calls f once per event; the events that it emits replace the event. What one call emits is one current list.
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
 #include "ops/rows/emitted_rows.h"
 
 namespace varpulis::ops {
@@ -26,7 +27,7 @@ class Process final : public Operator {
   EmittedRows emitted_;
 };
 
-class ProcessSpec final : public OperatorSpec, public CarriesKey {
+class ProcessSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory {
  public:
   explicit ProcessSpec(const BoundCall& call)
       : call_(call.arguments.front().expression), roots_(call), stream_(std::make_shared<const std::string>(call.stream)) {}
@@ -54,6 +55,7 @@ class ProcessSpec final : public OperatorSpec, public CarriesKey {
   [[nodiscard]] StateScope state_scope() const override {
     return {.rows = StateScope::Rows::none, .keeps_lists = false};
   }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return {.selects = true}; }
 
  private:
   ExpressionPtr call_;

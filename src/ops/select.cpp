@@ -1,5 +1,6 @@
 // .select(a: e, b): replaces every event by one with just these fields. Type, time and identity stay. Stateless.
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/original_events.h"
 #include "ops/rows/projection.h"
@@ -28,7 +29,7 @@ class Select final : public Operator {
   ExpressionPtr key_;
 };
 
-class SelectSpec final : public OperatorSpec, public CarriesKey {
+class SelectSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory {
  public:
   SelectSpec(std::shared_ptr<const Projection> projection, bool keeps_originals, ExpressionPtr key = nullptr)
       : projection_(std::move(projection)), keeps_originals_(keeps_originals), key_(std::move(key)) {}
@@ -57,6 +58,7 @@ class SelectSpec final : public OperatorSpec, public CarriesKey {
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
     return is_of_hidden_key(field) ? carried_key(key_, field) : projection_->carried(field);
   }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return projection_->history_use(); }
 
  private:
   std::shared_ptr<const Projection> projection_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "catalog/missing_history.h"
 #include "catalog/row_limit.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
@@ -77,7 +78,7 @@ class Top final : public Operator {
   std::vector<std::uint32_t> candidates_;  // of one list; kept for its memory
 };
 
-class TopSpec final : public catalog::RowLimitSpec {
+class TopSpec final : public catalog::RowLimitSpec, public catalog::UsesHistory {
  public:
   explicit TopSpec(TopPlan plan) : plan_(std::make_shared<const TopPlan>(std::move(plan))) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Top>(plan_); }
@@ -100,6 +101,7 @@ class TopSpec final : public catalog::RowLimitSpec {
     return limit;
   }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return {.selects = true}; }
 
  private:
   std::shared_ptr<const TopPlan> plan_;

@@ -6,9 +6,8 @@
 
 #include "catalog/carried_key.h"
 #include "catalog/correlation.h"
-#include "catalog/row_limit.h"
-#include "data/duration_text.h"
 #include "plan/earlier_state_keys.h"
+#include "plan/state_conversions.h"
 
 namespace varpulis::plan {
 namespace {
@@ -16,23 +15,20 @@ namespace {
 using state::BlobName;
 using Fate = StreamChange::Fate;
 
+constexpr std::string_view event_time_suffix = " in event time";
+
 /// The streams and types that a stage reads, and how its rows may be divided: for all others its state means nothing.
 std::string source_key(const Stage& stage) {
   std::vector<std::string> types;
   for (const Input& input : stage.inputs) types.push_back(input.type);
   if (stage.is_merge) std::ranges::sort(types);
-  return fmt::format("{}{}", fmt::join(types, ", "), stage.settings.event_time ? " in event time" : "");
+  return fmt::format("{}{}", fmt::join(types, ", "), stage.settings.event_time ? event_time_suffix : "");
 }
 
 /// `distinct 2` is the second of its word.
 std::string word_of(std::string_view part) { return std::string(part.substr(0, part.find(' '))); }
 
 bool is_always_empty(const BlobName& name) { return name.key.starts_with("window(1)"); }
-
-bool covers(const BlobName& stored, const std::string& key) {
-  const std::string saved = without_aggregate_items(stored.key);
-  return catalog::state_key_covers(saved, key) || catalog::state_key_covers(saved, data::with_durations_cut(key));
-}
 
 /// A window of rows and a window of aggregates have one key, and differ in the version of their state.
 bool has_other_contents(const BlobName& stored, const BlobName& name) {
@@ -65,14 +61,15 @@ class StreamMatch {
   StreamMatch(const Stage& stage, const StoredStream& stored) : stage_(stage), stored_(stored), names_(state_parts(stage)) {}
 
   [[nodiscard]] bool has_same_sources() const {
-    return stored_.own->key == names_.front().key || replaced_part() != nullptr;
+    return stored_.own->key == names_.front().key || adds_watermark() || replaced_part() != nullptr;
   }
 
   StreamChange run(std::vector<std::string>& operators) {
     change_.stream = stage_.name;
     const BlobName& own = names_.front();
     if (!has_same_sources()) {
-      begin_anew(fmt::format("the stream now reads {} instead of {}", own.key, stored_.own->key));
+      if (stored_.own->key == own.key + std::string(event_time_suffix)) begin_anew("`.watermark` was removed");
+      else begin_anew(fmt::format("the stream now reads {} instead of {}", own.key, stored_.own->key));
       return std::move(change_);
     }
     if (const BlobName* const replaced = replaced_part()) {
@@ -92,7 +89,8 @@ class StreamMatch {
         if (is_same && each->part != name.part) return false;
         if (is_same && !has_inherited_key(name.key)) return true;
         if (!is_same && has_other_contents(*each, name)) return false;
-        return covers(*each, name.key) || (earlier && (is_same || covers(*each, *earlier)));
+        if (!is_same && conversion_of(*each, *stage_.operators[op].spec)) return true;
+        return state_covers(*each, name.key) || (earlier && (is_same || state_covers(*each, *earlier)));
       };
       const auto found = std::ranges::find_if(stored_.operators, fits);
       if (found == stored_.operators.end()) continue;
@@ -112,6 +110,11 @@ class StreamMatch {
   }
 
  private:
+  /// Removing it resets the stream, because the operators would never get the rows that wait for the watermark.
+  [[nodiscard]] bool adds_watermark() const {
+    return names_.front().key == stored_.own->key + std::string(event_time_suffix);
+  }
+
   /// The state that an earlier release stored for the stream's Sigma correlation, or null.
   [[nodiscard]] const BlobName* replaced_part() const {
     if (stage_.operators.empty() || stored_.operators.empty()) return nullptr;
@@ -128,7 +131,7 @@ class StreamMatch {
   /// An operator that keeps something and finds nothing.
   void tell_missing(std::size_t op, const std::vector<std::string>& operators, std::set<const BlobName*>& taken) {
     if (!operators[op].empty() || stage_.operators[op].spec->state_bound() == "none") return;
-    if (stage_.operators[op].name == added_reorder_name) return;  // an empty queue loses nothing
+    if (stage_.operators[op].spec->flags().sorts_by != catalog::SortKey::none) return;  // an empty queue loses nothing
     const BlobName& name = names_[op + 1];
     const auto before = std::ranges::find_if(stored_.operators, [&](const BlobName* each) {
       return !taken.contains(each) && word_of(each->part) == word_of(name.part);

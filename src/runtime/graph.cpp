@@ -65,16 +65,21 @@ std::uint32_t Graph::shards_wanted(std::size_t component) const {
   return static_cast<std::uint32_t>(std::clamp<std::size_t>(workers, 1, division.shards_max.value_or(shards_limit)));
 }
 
-void Graph::arrange() {
-  workers_.reset();
-  used_.clear();
+void Graph::group_stages() {
   std::vector<std::uint32_t> whole;  // stages that take an epoch as a whole and with all its rows
   for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
     if (region_of(rank) != nullptr || plan::has_time_marks(state_.plan->stages[rank])) continue;
+    if (state_.stages[rank].lacks_history()) continue;  // its results differ from those of a stream that looks alike
     if (state_.plan->fast_paths && !is_stepped(component_of_[rank]) && shards_[component_of_[rank]] == 1)
       whole.push_back(rank);
   }
   groups_ = make_stage_groups(state_, whole);
+}
+
+void Graph::arrange() {
+  workers_.reset();
+  used_.clear();
+  group_stages();
   shards_most_ = 1;
   for (const std::uint32_t shards : shards_) shards_most_ = std::max(shards_most_, shards);
   state_.further.clear();
@@ -151,12 +156,15 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
   } else if (chain_schedulers_[component].empty()) {
     if (samples) sample_stage(stage, task);
     batch_scheduler_.run_stage(stage.rank, stage.shard, divided, task);
+    state_.stage(stage.shard, stage.rank).shrink_tables(task.epoch);
   } else if (state_.plan->components[component].stages.front() == stage.rank) {
     if (samples) {
       for (const std::uint32_t rank : state_.plan->components[component].stages)
         sample_stage({.rank = rank, .shard = stage.shard}, task);
     }
     chain_schedulers_[component][stage.shard].run(task, divided);
+    for (const std::uint32_t rank : state_.plan->components[component].stages)
+      state_.stage(stage.shard, rank).shrink_tables(task.epoch);
   }
 }
 

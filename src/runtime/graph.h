@@ -77,6 +77,7 @@ class Graph {
  private:
   /// Divides the components among as many shards as `shards_` says and sets threads up.
   void arrange();
+  void group_stages();
   [[nodiscard]] std::uint32_t shards_wanted(std::size_t component) const;
   [[nodiscard]] bool is_stepped(std::size_t component) const {
     return state_.plan->components[component].stepped || state_.options.step_everything;
@@ -106,6 +107,9 @@ class Graph {
   /// Loads one operator in all shards. `same_key`: the old shards were divided by the current key.
   [[nodiscard]] Result<void> load_operator(std::uint32_t rank, std::size_t op, std::span<const ShardBlob> saved,
                                            bool same_key);
+  /// The same for the parts of a saved state, which another definition of the operator may have written.
+  [[nodiscard]] Result<void> load_parts(std::uint32_t rank, std::size_t op, std::span<const state::Blob* const> parts,
+                                        bool same_key);
   [[nodiscard]] Result<void> load_stage(const state::SavedState& from, const plan::StateMatch& match, std::uint32_t rank);
 
   GraphState state_;

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "data/compare.h"
+#include "plan/state_conversions.h"
 #include "runtime/graph.h"
+#include "runtime/late_starts.h"
 #include "runtime/saved_counts.h"
 
 namespace varpulis::runtime {
@@ -54,6 +56,7 @@ void Graph::save(state::SavedStateWriter& to) const {
   state.timers.save(program);
   field_checker_.save(program);
   to.add({.stream = {}, .part = std::string(program_part), .version = program_version, .key = {}, .fingerprint = {}}, program.bytes());
+  save_late_starts(state.late_starts, *state.plan, to);
 
   for (const plan::Stage& stage : state.plan->stages) {
     std::vector<state::BlobName> names = plan::state_parts(stage);
@@ -138,6 +141,29 @@ Result<void> Graph::load_operator(std::uint32_t rank, std::size_t op, std::span<
   return {};
 }
 
+Result<void> Graph::load_parts(std::uint32_t rank, std::size_t op, std::span<const state::Blob* const> parts,
+                               bool same_key) {
+  const catalog::OperatorSpec& spec = *state_.plan->stages[rank].operators[op].spec;
+  const std::optional<catalog::StateConversion> conversion = plan::conversion_of(parts.front()->name, spec);
+  const bool is_whole = parts.size() == 1 && shards_[component_of_[rank]] == 1 && !runs_in_tasks(rank, op);
+  std::deque<std::string> converted;
+  std::vector<ShardBlob> saved;
+  for (const state::Blob* const part : parts) {
+    if (!conversion || !conversion->load) {
+      saved.push_back({.bytes = part->bytes, .version = part->name.version});
+      continue;
+    }
+    state::SnapshotReader reader(part->bytes, part->name.version);
+    if (is_whole) return conversion->load(state_.stages[rank].operator_at(op), reader);
+    const std::unique_ptr<catalog::Operator> shard = spec.make();
+    VARPULIS_CHECK(conversion->load(*shard, reader));
+    state::SnapshotWriter bytes;
+    shard->save(bytes);
+    saved.push_back({.bytes = converted.emplace_back(bytes.take()), .version = spec.state_version()});
+  }
+  return load_operator(rank, op, saved, same_key);
+}
+
 Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateMatch& match, std::uint32_t rank) {
   const plan::Stage& stage = state_.plan->stages[rank];
   const state::Blob* const own = from.find(stage.name, plan::stream_part);
@@ -154,7 +180,7 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
   const bool same_key = division == division_key(division_of(rank));
   for (std::size_t op = 0; op < stage.operators.size(); ++op) {
     const std::string& part = match.operators[rank][op];
-    std::vector<ShardBlob> saved;
+    std::vector<const state::Blob*> saved;
     for (const std::uint32_t number : part.empty() ? std::vector<std::uint32_t>() : from.of_stream(stage.name)) {
       const state::Blob& blob = from.blobs()[number];
       if (blob.name.part != part) continue;
@@ -165,10 +191,10 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
                         "to that release or a later one",
                         part, stage.name));
       }
-      saved.push_back({.bytes = blob.bytes, .version = blob.name.version});
+      saved.push_back(&blob);
     }
     if (saved.empty()) continue;
-    if (Result<void> loaded = load_operator(rank, op, saved, same_key); !loaded)
+    if (Result<void> loaded = load_parts(rank, op, saved, same_key); !loaded)
       return std::move(loaded).error().during(
           fmt::format("reading the saved state of operator `{}` in stream {}", part, stage.name));
   }
@@ -181,6 +207,9 @@ Result<std::vector<plan::StreamChange>> Graph::load(const state::SavedState& fro
   for (const state::Blob& blob : from.blobs()) names.push_back(blob.name);
   plan::StateMatch match = plan::match_state(names, *state_.plan);
   VARPULIS_CHECK(load_program(from));
+  VARPULIS_TRY(std::vector<plan::LateStart> starts, load_late_starts(from, *state_.plan, match, clock_));
+  state_.set_late_starts(std::move(starts));
+  if (!state_.late_starts.empty()) group_stages();
   for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
     const state::Blob* const own = from.find(state_.plan->stages[rank].name, plan::stream_part);
     if (own != nullptr) VARPULIS_CHECK(load_stage(from, match, rank));

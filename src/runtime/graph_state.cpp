@@ -24,6 +24,15 @@ GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOption
   positions_in_flight_max = positions_in_progress_max(*plan);
 }
 
+void GraphState::set_late_starts(std::vector<plan::LateStart> starts) {
+  late_starts = std::move(starts);
+  if (late_starts.empty()) return;
+  const std::vector<std::vector<catalog::MissingHistory>> histories = plan::missing_history(*plan, late_starts);
+  for (std::uint32_t shard = 0; shard <= further.size(); ++shard) {
+    for (std::uint32_t rank = 0; rank < stages.size(); ++rank) stage(shard, rank).set_history(histories[rank]);
+  }
+}
+
 catalog::EvaluationContext GraphState::evaluation(std::uint32_t rank, const data::Epoch& epoch) const {
   catalog::EvaluationContext context;
   context.epoch = &epoch;

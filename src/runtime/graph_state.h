@@ -5,6 +5,7 @@
 
 #include "base/parallel_for.h"
 #include "catalog/evaluation.h"
+#include "plan/missing_history.h"
 #include "plan/plan.h"
 #include "runtime/effect_buffer.h"
 #include "runtime/stage_runner.h"
@@ -46,6 +47,9 @@ struct GraphState {
     return shard == 0 ? stages[rank] : further[shard - 1][rank];
   }
 
+  /// Tells the stages of all shards what to mark and to withhold.
+  void set_late_starts(std::vector<plan::LateStart> starts);
+
   std::shared_ptr<const plan::Plan> plan;
   GraphOptions options;
   RawTypes raw_types;
@@ -55,6 +59,7 @@ struct GraphState {
   std::vector<StageTime> times;                  // by rank: the same in all shards
   std::vector<bool> is_read;                     // by rank: some other stage may get what it leaves
   Timers timers;
+  std::vector<plan::LateStart> late_starts;
   std::uint64_t budget_of_operator = 0;  // an equal share of options.memory_budget
   std::uint64_t positions_in_flight_max = 0;
 };

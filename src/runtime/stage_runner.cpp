@@ -201,7 +201,7 @@ class StageRunner::OperatorResults final : public catalog::GroupEmitter {
     Rows rows = std::exchange(group_, {}).take();
     for (std::uint32_t op = op_ + 1; op < next_ && !rows.empty(); ++op) {
       // Not begin_operator(): the notes still describe the running operator.
-      catalog::OperatorContext context = runner_.context(runner_.operator_effects_[op], call_);
+      catalog::OperatorContext context = runner_.context(op, call_);
       CollectedRows out;
       runner_.operators_[op]->process(rows, context, out);
       const std::size_t rows_in = rows.size();
@@ -250,7 +250,10 @@ StageRunner::StageRunner(const plan::Stage& stage, std::shared_ptr<Prefilter> pr
     operators_.push_back(prefiltered ? std::move(prefiltered) : each.spec->make());
     needs_time_ = flags_.emplace_back(each.spec->flags()).needs_time || needs_time_;
   }
-  for (std::uint32_t op = 0; op < operators_.size(); ++op) operator_effects_.emplace_back(*this, op);
+  for (std::uint32_t op = 0; op < operators_.size(); ++op) {
+    operator_effects_.emplace_back(*this, op);
+    if (flags_[op].needs_time || flags_[op].needs_order) shrinkers_.emplace_back(op, TableShrinker());
+  }
   counts_.operators.resize(operators_.size());
   progress_.resize(operators_.size() + 1);
   const auto is_plain = [](const plan::Input& input) { return input.filter == nullptr; };
@@ -277,8 +280,8 @@ Rows StageRunner::collect_input(std::span<const Rows* const> raw, const std::vec
   return shows_times_ ? data::with_event_times(std::move(rows)) : rows;
 }
 
-catalog::OperatorContext StageRunner::context(catalog::Effects& effects, const StageCall& call) {
-  return {.effects = effects,
+catalog::OperatorContext StageRunner::context(std::size_t op, const StageCall& call) {
+  return {.effects = operator_effects_[op],
           .evaluation = call.evaluation,
           .epoch = call.epoch,
           .stream = stage_.name,
@@ -287,7 +290,8 @@ catalog::OperatorContext StageRunner::context(catalog::Effects& effects, const S
           .end_of_input = call.end_of_input,
           .notes = call.notes,
           .is_read = call.is_read,
-          .deadline_order = deadline_order_of(call)};
+          .deadline_order = deadline_order_of(call),
+          .history = lacks_history() && history_[op].has_effect() ? &history_[op] : nullptr};
 }
 
 catalog::OperatorContext StageRunner::begin_operator(std::uint32_t op, const StageCall& call) {
@@ -295,7 +299,7 @@ catalog::OperatorContext StageRunner::begin_operator(std::uint32_t op, const Sta
     call.notes->origin = (std::uint64_t{stage_.rank} << 32U) + op + 1;
     call.notes->wave = call.timeline == nullptr ? op + 1 : 0;  // a timeline orders lists by moment
   }
-  return context(operator_effects_[op], call);
+  return context(op, call);
 }
 
 template <typename Invoke>
@@ -346,6 +350,10 @@ std::vector<catalog::StateUsage> StageRunner::usage() const {
   return usage;
 }
 
+void StageRunner::shrink_tables(const data::Epoch& epoch) {
+  for (auto& [op, shrinker] : shrinkers_) shrinker.check(*stage_.operators[op].spec, operators_[op], rows_seen_, epoch);
+}
+
 const forecast::Calibration* StageRunner::calibration() const {
   for (const std::unique_ptr<catalog::Operator>& each : operators_) {
     if (const forecast::Calibration* calibration = each->calibration()) return calibration;
@@ -387,7 +395,7 @@ void StageRunner::hear_failures(const StageCall& call, Produced& produced) {
     if (failed.empty() && effects[op].failed_rows().empty()) continue;
     std::ranges::sort(failed);
     failed.erase(std::ranges::unique(failed).begin(), failed.end());
-    catalog::OperatorContext operator_context = context(effects[op], call);
+    catalog::OperatorContext operator_context = context(op, call);
     operators_[op]->after_epoch(failed, operator_context, routed);
   }
   produced.routed = routed.take();
@@ -430,7 +438,7 @@ std::vector<catalog::TimeStep> StageRunner::predict_closings(Rows& rows, catalog
   cut_ = window + 1;
   rows = std::move(before.rows);
   resume_at(window, std::move(before.late));
-  catalog::OperatorContext operator_context = context(operator_effects_[window], call);
+  catalog::OperatorContext operator_context = context(window, call);
   return operators_[window]->predict_closings(steps, rows, operator_context);
 }
 
@@ -451,6 +459,7 @@ Produced StageRunner::process_by_type(std::span<const catalog::RowsOfType> raw, 
   for (const catalog::RowsOfType& each : raw) count += each.rows->size();
   counts_.rows_in += count;
   counts_.operators.front().first += count;
+  rows_seen_ += count;
   std::vector<Rows> timed;
   std::vector<catalog::RowsOfType> by_type(raw.begin(), raw.end());
   if (shows_times_) {

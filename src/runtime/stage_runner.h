@@ -8,12 +8,14 @@
 #include <utility>
 #include <vector>
 
+#include "catalog/missing_history.h"
 #include "catalog/operator.h"
 #include "plan/plan.h"
 #include "runtime/chain/progress.h"
 #include "runtime/effect_buffer.h"
 #include "runtime/input_rows.h"
 #include "runtime/stage_observer.h"
+#include "runtime/table_shrinker.h"
 
 namespace varpulis::runtime {
 
@@ -114,6 +116,11 @@ class StageRunner {
   [[nodiscard]] Produced advance_behind_first(data::Rows rows, const StageCall& call);
   /// Replaces an operator's state, for example by the one that its group has come to.
   void replace_operator(std::size_t op, std::unique_ptr<catalog::Operator> with) { operators_[op] = std::move(with); }
+  /// By operator, or empty.
+  void set_history(std::vector<catalog::MissingHistory> history) { history_ = std::move(history); }
+  [[nodiscard]] bool lacks_history() const { return !history_.empty(); }
+  /// After an epoch: releases the memory of operators whose entries have mostly expired.
+  void shrink_tables(const data::Epoch& epoch);
   /// In a task: runs only the first operators. Their results do not count as those of the stream.
   void cut_after(std::uint32_t operators) { cut_ = operators; }
   /// The rows of the next advance() or finish() have passed the operators before `op`, which found `late`.
@@ -148,11 +155,12 @@ class StageRunner {
   /// Counts the rows that enter the stream. Returns the first operator that has to run.
   [[nodiscard]] std::uint32_t enter(const data::Rows& rows, const StageCall& call);
   void hear_failures(const StageCall& call, Produced& produced);
-  [[nodiscard]] catalog::OperatorContext context(catalog::Effects& effects, const StageCall& call);
+  [[nodiscard]] catalog::OperatorContext context(std::size_t op, const StageCall& call);
   [[nodiscard]] catalog::OperatorContext begin_operator(std::uint32_t op, const StageCall& call);
   void count_operator(std::uint32_t op, std::uint64_t rows_in, std::uint64_t rows_out) {
     counts_.operators[op].first += rows_in;
     counts_.operators[op].second += rows_out;
+    rows_seen_ += rows_in;
   }
   [[nodiscard]] data::Rows take_late(const StageCall& call);
   [[nodiscard]] data::Rows with_passed_by(data::Rows rows, const StageCall& call);
@@ -164,6 +172,9 @@ class StageRunner {
   std::vector<std::unique_ptr<catalog::Operator>> operators_;
   std::vector<catalog::OperatorFlags> flags_;
   std::vector<OperatorProgress> progress_;
+  std::vector<catalog::MissingHistory> history_;
+  std::vector<std::pair<std::uint32_t, TableShrinker>> shrinkers_;  // of the operators whose state expires
+  std::uint64_t rows_seen_ = 0;                                     // by all operators; never reset, unlike `counts_`
   bool needs_time_ = false;
   bool may_accept_unmerged_inputs_ = false;
   bool is_settled_ = false;

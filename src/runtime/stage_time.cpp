@@ -474,6 +474,10 @@ Result<void> StageTime::load(state::SnapshotReader& from) {
     own->last_clock = stored.last_clock;
     own->seen = stored.seen;
   }
+  // The program has added `.watermark`. Its deadlines must pass even if no further event comes.
+  if (under_watermark_ && seen_ && watermark_ == EventTime::min() && std::ranges::none_of(sources_, &Source::seen)) {
+    for (Source& source : sources_) see(source, idle_base_, last_clock_);
+  }
   return {};
 }
 

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "base/assert.h"
+
 namespace varpulis::state {
 namespace {
 
@@ -81,11 +83,11 @@ std::optional<std::size_t> first_disagreement(const std::vector<OldShard>& shard
   return std::nullopt;
 }
 
-std::vector<OldShard> save_in_one_layout(std::span<const ShardSaver> savers, const KeyRouter& router) {
+std::vector<OldShard> save_in_one_layout(std::span<const ShardSaver> savers, const KeyRouter& router, bool is_whole) {
   std::vector<OldShard> shards(savers.size());
   for (std::vector<bool> forced;;) {
     for (std::size_t s = 0; s < shards.size(); ++s) {
-      shards[s].outline = {.router = &router, .is_whole = shards.size() == 1, .forced = forced};
+      shards[s].outline = {.router = &router, .is_whole = is_whole, .forced = forced};
       SnapshotWriter writer(shards[s].outline);
       savers[s](writer);
       shards[s].bytes = writer.take();
@@ -301,7 +303,14 @@ class Splicer {
 
 Result<std::vector<std::string>> redistribute(std::span<const ShardSaver> old_shards, const KeyRouter& router,
                                               std::uint32_t shards) {
-  return Splicer(save_in_one_layout(old_shards, router), shards).run();
+  return Splicer(save_in_one_layout(old_shards, router, old_shards.size() == 1), shards).run();
+}
+
+std::string renumbered(const ShardSaver& shard) {
+  const KeyRouter router = [](std::span<const data::Value>) { return 0U; };
+  Result<std::vector<std::string>> spliced = Splicer(save_in_one_layout({&shard, 1}, router, false), 1).run();
+  VARPULIS_ASSERT(spliced);  // only several shards can disagree
+  return std::move(spliced->front());
 }
 
 }  // namespace varpulis::state

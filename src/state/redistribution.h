@@ -11,4 +11,7 @@ using ShardSaver = std::function<void(SnapshotWriter& to)>;
 [[nodiscard]] Result<std::vector<std::string>> redistribute(std::span<const ShardSaver> old_shards,
                                                             const KeyRouter& router, std::uint32_t shards);
 
+/// The snapshot of one shard, with its slots numbered without gaps.
+[[nodiscard]] std::string renumbered(const ShardSaver& shard);
+
 }  // namespace varpulis::state

@@ -85,7 +85,8 @@ Command plan_command() {
           .description =
               "Reports for each stream whether it is unchanged, changed with its state preserved, or reset, and why. "
               "Changing conditions, numeric "
-              "values or outputs preserves state; changing keys, windows, steps or sources resets it. `run` applies "
+              "values or outputs preserves state; changing keys, steps or sources, or shortening a window, resets it. "
+              "`run` applies "
               "the same rules when it resumes "
               "from the checkpoint of another version and when --watch reloads the file.\n\n"
               "If events are specified, the command also reports which alerts would be gained, lost or changed, as "

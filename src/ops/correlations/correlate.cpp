@@ -1,5 +1,6 @@
 // .correlate(measure, value, within: d, per: k): measures the recent events of each key, by that key's own time.
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
 #include "data/duration_text.h"
 #include "ops/correlations/correlator.h"
 #include "ops/correlations/earlier_state.h"
@@ -12,7 +13,7 @@ constexpr auto measure_names =
     std::to_array<std::string_view>({"count", "distinct", "sum", "avg", "percentile", "rules", "sequence"});
 constexpr std::uint64_t correlated_span_max = 36'500 * ns_per_day;
 
-class CorrelateSpec final : public catalog::CorrelationSpec, public catalog::CarriesKey {
+class CorrelateSpec final : public catalog::CorrelationSpec, public catalog::CarriesKey, public catalog::UsesHistory {
  public:
   CorrelateSpec(Settings settings, RootNumbers roots) : settings_(std::move(settings)), roots_(roots) {}
 
@@ -79,6 +80,13 @@ class CorrelateSpec final : public catalog::CorrelationSpec, public catalog::Car
     return "the events of each key's last three timespans, up to the memory budget";
   }
   [[nodiscard]] std::size_t budget_shares() const override { return 1; }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    const bool is_mean = settings_.measure == Measure::avg || settings_.measure == Measure::percentile;
+    return {.reach = [span = settings_.span](EventTime time) { return EventTime{later_by(time.ns, span)}; },
+            .marks = true,
+            .looks_back = true,
+            .summaries = {{std::string(catalog::metric_field), is_mean ? catalog::Drift::any : catalog::Drift::up}}};
+  }
 
  private:
   /// The arguments that the stored events depend on.

@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
 #include "catalog/unknown_position.h"
 #include "data/column_builder.h"
 #include "data/fingerprint.h"
@@ -124,6 +125,7 @@ void Results::emit(catalog::OperatorContext& context, catalog::Emitter& out) {
   for (std::size_t i = 0; i < rows.size() && settings_.records(); ++i)
     context.effects.matched(rows, i, record(rows, i));
   pending_.clear();
+  catalog::mark_partial(rows, context);
   out.emit(std::move(rows));
 }
 

@@ -113,7 +113,7 @@ class AggregatedWindows final : public StoredWindows {
     stamps_.deadline.push_back(firing.deadline.ns);
     const bool is_partial = partial_slots_.erase(slot) > 0 || has_partial_row(key, extent.begin, extent.end);
     stamps_.flags.push_back(static_cast<std::uint8_t>((firing.inferred ? data::Keys::inferred : 0) |
-                                                      (is_partial ? data::partial_result : 0)));
+                                                      (is_partial ? data::partial_result : 0) | window.marks));
     key.folded = false;
     drop(key, window.last ? key.end() : clears ? extent.next : extent.begin);
   }
@@ -183,6 +183,7 @@ class AggregatedWindows final : public StoredWindows {
     }
     return false;
   }
+  void note_lacking_rows(std::uint32_t slot) override { partial_slots_.insert(slot); }
 
  private:
   /// The type of a stored row that lacks an argument, because an earlier version of the program did not need it.
@@ -272,7 +273,12 @@ class ReleasedWindows final : public StoredWindows {
 
   void close(std::uint32_t, KeyRows& key, const ClosingWindow& window, const Firing& firing) override {
     for (std::uint32_t i = window.extent.begin; i < window.extent.end; ++i) released_.push_back(key.rows[i].id);
-    stamps_.push_back({.rows_end = released_.size(), .list = window.list, .firing = firing, .ends = window.ends});
+    stamps_.push_back(
+        {.rows_end = released_.size(),
+         .list = window.list,
+         .firing = firing,
+         .ends = window.ends,
+         .marks = static_cast<std::uint8_t>((firing.inferred ? data::Keys::inferred : 0) | window.marks)});
     drop(key, window.last ? key.end() : window.extent.next);
   }
 
@@ -283,8 +289,8 @@ class ReleasedWindows final : public StoredWindows {
       keys.first_position = context.epoch.first_position;
       keys.list.resize(released_.size());
       keys.deadline.resize(released_.size());
-      const bool inferred = std::ranges::any_of(stamps_, [](const Stamp& stamp) { return stamp.firing.inferred; });
-      if (inferred) keys.flags.resize(released_.size(), 0);
+      if (std::ranges::any_of(stamps_, [](const Stamp& stamp) { return stamp.marks != 0; }))
+        keys.flags.resize(released_.size(), 0);
       data::Buffer<std::int64_t> start, end;
       std::size_t i = 0;
       for (const Stamp& stamp : stamps_) {
@@ -292,7 +298,7 @@ class ReleasedWindows final : public StoredWindows {
           keys.position[i] = stamp.firing.position;
           keys.list[i] = stamp.list;
           keys.deadline[i] = stamp.firing.deadline.ns;
-          if (stamp.firing.inferred) keys.flags[i] |= data::Keys::inferred;
+          if (stamp.marks != 0) keys.flags[i] |= stamp.marks;
           if (!tells_span_) continue;
           start.push_back(stamp.ends.start);
           end.push_back(stamp.ends.end);
@@ -320,6 +326,7 @@ class ReleasedWindows final : public StoredWindows {
     std::uint32_t list;
     Firing firing;
     WindowEnds ends;
+    std::uint8_t marks;
   };
   bool tells_span_;
   std::vector<std::uint32_t> indices_;

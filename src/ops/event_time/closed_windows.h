@@ -17,6 +17,7 @@ struct ClosingWindow {
   bool last = false;                                // the key has no later window
   bool is_empty = false;                            // it has no rows; only with aggregates
   std::optional<std::int64_t> time = std::nullopt;  // of its aggregate, with `time: end`
+  std::uint8_t marks = 0;                           // bits of Keys::flags
 };
 
 class ClosedWindows {
@@ -54,6 +55,8 @@ class ClosedWindows {
   /// After load() and load_row(), once for each key. True: the aggregates have missed rows of the key that were fed to
   /// them, because they are new or as in catalog::WindowedAggregate::has_missed().
   [[nodiscard]] virtual bool resume(std::uint32_t /*slot*/, const KeyRows& /*key*/) { return false; }
+  /// After load(): some aggregate lacks rows that were folded into the open window of the slot.
+  virtual void note_lacking_rows(std::uint32_t /*slot*/) {}
 };
 
 /// Each window becomes one event of aggregates. `overlapping`: a row may be in several windows.

@@ -7,6 +7,8 @@
 //   Extent extent(keys)                                  the rows of the next window
 //   void close(keys)                                     the next window has come out: on to the one behind it, dropping no rows yet
 //   WindowEnds ends(keys, extent)                        when the next window begins and ends
+//   std::int64_t reaches_back_to(keys)                   the earliest timestamp of a row that could be in the next window
+//   void lengthen(keys)                                  the next window was saved with a shorter length or gap
 #include "ops/event_time/event_time_rows.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/windows/local_grid.h"
@@ -56,6 +58,9 @@ struct GridWindows {
   [[nodiscard]] std::int64_t end_after(std::int64_t time) const { return grid.end_after(time); }
   [[nodiscard]] std::int64_t start_of(std::int64_t end) const { return grid.start_of(end); }
   [[nodiscard]] WindowEnds ends(const KeyRows& key, const WindowExtent&) const { return {.start = start_of(key.deadline), .end = key.deadline}; }
+
+  [[nodiscard]] std::int64_t reaches_back_to(const KeyRows& key) const { return start_of(key.deadline); }
+  void lengthen(KeyRows& key) const { key.deadline = end_after(key.deadline - 1); }
 
   [[nodiscard]] RowPlace place(const KeyRows& key, std::int64_t time, std::int64_t watermark) const {
     if (grid.covers_all() && time >= watermark) return RowPlace::open;
@@ -112,6 +117,8 @@ struct SessionWindows {
   std::uint64_t gap = 1;
 
   [[nodiscard]] bool near(std::int64_t earlier, std::int64_t later) const { return later_by(earlier, gap) >= later; }
+  [[nodiscard]] std::int64_t reaches_back_to(const KeyRows& key) const { return earlier_by(key.first, gap); }
+  void lengthen(KeyRows& key) const { extend(key); }
 
   [[nodiscard]] RowPlace place(const KeyRows& key, std::int64_t time, std::int64_t watermark) const {
     if (later_by(time, gap) >= watermark) return RowPlace::open;

@@ -1,6 +1,8 @@
 #include "ops/event_time/event_time_window.h"
 
+#include "catalog/missing_history.h"
 #include "ops/event_time/event_time_window_operator.h"
+#include "ops/windows/window_history.h"
 
 namespace varpulis::ops {
 namespace {
@@ -18,7 +20,7 @@ using catalog::WindowGrid;
 using event_time_windows::EventTimeWindowPlan;
 using event_time_windows::EventTimeWindows;
 
-class EventTimeWindowSpec final : public OperatorSpec {
+class EventTimeWindowSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::ConvertsState {
  public:
   /// Windows go on as lists.
   explicit EventTimeWindowSpec(std::shared_ptr<const EventTimeWindowPlan> plan) : plan_(std::move(plan)) {}
@@ -146,9 +148,36 @@ class EventTimeWindowSpec final : public OperatorSpec {
     return fmt::format("{} plus the out-of-order bound{}", plan_->holds,
                        plan_->partition ? fmt::format(" for each value of {}", plan_->partition->key->text()) : "");
   }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    const catalog::HistoryUse use = window_history_use(plan_->window, true, slides());
+    return aggregate_ ? aggregate_->history_use(use) : use;
+  }
+  [[nodiscard]] std::optional<catalog::StateConversion> conversion_from(const state::BlobName& saved) const override {
+    if (const auto change = length_change(plan_->window, true, slides(), saved.key, state_key())) {
+      const auto load = [](Operator& op, state::SnapshotReader& from) -> Result<void> {
+        VARPULIS_CHECK(op.load(from));
+        dynamic_cast<ContinuedWindows&>(op).lengthen();
+        return {};
+      };
+      return catalog::StateConversion{.load = load, .missing_until = change->missing_until};
+    }
+    if (!continues_arrival_windows(saved)) return std::nullopt;
+    return catalog::StateConversion{.load = [window = plan_->window](Operator& op, state::SnapshotReader& from) {
+      return dynamic_cast<ContinuedWindows&>(op).load_arrival_windows(window, from);
+    }};
+  }
 
  private:
   [[nodiscard]] const WindowGrid& grid() const { return plan_->window.windows.grid; }
+  [[nodiscard]] bool slides() const { return plan_->window.gap == 0 && grid().slide != grid().size; }
+  /// Without `.watermark`, other windows begin at their first row, and `early` changes the form of the aggregates.
+  [[nodiscard]] bool continues_arrival_windows(const state::BlobName& saved) const {
+    const std::string& text = plan_->window.windows.text;
+    const bool has_same_ends = plan_->window.gap > 0 || (plan_->window.is_aligned && !slides());
+    return aggregate_ && has_same_ends && !closes_keys_together() && text.find("early") == std::string::npos &&
+           saved.version == state_version() &&
+           saved.key == fmt::format("window({}){}", text, partition_state_text(plan_->partition));
+  }
   [[nodiscard]] UtcGrid utc_grid() const { return {.size = grid().size, .slide = grid().slide}; }
 
   std::shared_ptr<const EventTimeWindowPlan> plan_;

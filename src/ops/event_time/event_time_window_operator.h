@@ -9,6 +9,7 @@
 #include "data/container_bytes.h"
 #include "data/held_times.h"
 #include "data/text.h"
+#include "ops/event_time/arrival_windows.h"
 #include "ops/event_time/closed_windows.h"
 #include "ops/event_time/closing_prediction.h"
 #include "ops/event_time/due_windows.h"
@@ -68,7 +69,7 @@ class ObservedResults final : public Emitter {
 };
 
 template <typename Kind>
-class EventTimeWindows final : public KeyTimed {
+class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
  public:
   EventTimeWindows(Kind kind, const EventTimeWindowPlan& plan, std::unique_ptr<ClosedWindows> closed)
       : kind_(kind),
@@ -258,6 +259,23 @@ class EventTimeWindows final : public KeyTimed {
     return {};
   }
 
+  void lengthen() override {
+    for (std::uint32_t slot = 0; slot < windows_.size(); ++slot) {
+      if (windows_[slot].deadline == KeyRows::no_deadline) continue;
+      kind_.lengthen(windows_[slot]);
+      wait(slot);
+    }
+  }
+
+  Result<void> load_arrival_windows(const EventTimeWindow& window, state::SnapshotReader& from) override {
+    VARPULIS_TRY(const EventTime time, read_arrival_windows(window, from, keys_, *closed_, windows_));
+    closed_until_ = watermark_ = time.ns;
+    for (std::uint32_t slot = 0; slot < windows_.size(); ++slot) {
+      if (!windows_[slot].is_idle()) wait(slot);
+    }
+    return {};
+  }
+
  private:
   /// The rows of a call, kept.
   struct Arrival {
@@ -351,7 +369,7 @@ class EventTimeWindows final : public KeyTimed {
   }
 
   void pass(const TimeStep& step, OperatorContext& context) {
-    watermark_ = step.time.ns;
+    watermark_ = std::max(watermark_, step.time.ns);  // an added `.watermark` begins behind the emitted windows
     inferred_ = step.inferred;
     const auto reached = [&](std::int64_t deadline) {
       return watermark_ > deadline || ((Kind::inclusive || context.end_of_input) && watermark_ == deadline);
@@ -393,6 +411,8 @@ class EventTimeWindows final : public KeyTimed {
       return;
     }
     const std::int64_t end = key.deadline;
+    if (context.history != nullptr && kind_.reaches_back_to(key) <= context.history->input_until.ns)
+      window.marks = catalog::missing_history_marks();
     if (stamps_end_) window.time = end - 1;
     const bool continues_ranking = is_ranked_ && end == closed_until_;
     if (out_ != nullptr && results_ > 0 && !continues_ranking) end_group_if_full(context);

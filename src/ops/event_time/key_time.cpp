@@ -1,6 +1,7 @@
 #include "ops/event_time/key_time.h"
 
 #include "catalog/late_observer.h"
+#include "catalog/missing_history.h"
 #include "ops/event_time/key_clocks.h"
 #include "ops/event_time/released_rows.h"
 #include "ops/event_time/waiting_budget.h"
@@ -297,7 +298,7 @@ class KeyTime final : public NestingOperator {
   data::Bitmap late_;                                // of the arriving rows; empty: none is late
 };
 
-class KeyTimeSpec final : public OperatorSpec {
+class KeyTimeSpec final : public OperatorSpec, public catalog::UsesHistory {
  public:
   explicit KeyTimeSpec(KeyTimePlan plan) : plan_(std::move(plan)), inner_(*plan_.inner) {}
 
@@ -349,6 +350,10 @@ class KeyTimeSpec final : public OperatorSpec {
   [[nodiscard]] std::size_t budget_shares() const override { return plan_.out_of_order > 0 ? 1 : 0; }
   [[nodiscard]] std::uint32_t state_version() const override { return inner_.state_version(); }
   [[nodiscard]] ExpressionPtr grows_with() const override { return inner_.grows_with(); }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    const auto* const inner = dynamic_cast<const catalog::UsesHistory*>(&inner_);
+    return inner == nullptr ? catalog::HistoryUse() : inner->history_use();
+  }
 
  private:
   KeyTimePlan plan_;

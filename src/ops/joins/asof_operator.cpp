@@ -218,12 +218,7 @@ void AsofOperator::emit(const OperatorContext& context, catalog::Emitter& out) {
   if (results_.size() > 0) {
     result_keys_.first_position = context.epoch.first_position;
     if (std::ranges::max(result_keys_.flags) == 0) result_keys_.flags.clear();
-    Rows results;
-    results.keys = std::make_shared<data::Keys>(std::exchange(result_keys_, {}));
-    results.selection = data::Selection::all(results_.size());
-    results.batch = results_.take();
-    results.type = type_;
-    out.emit(std::move(results));
+    out.emit(results_.take(std::make_shared<data::Keys>(std::exchange(result_keys_, {})), type_, context));
   }
   stored_.release_removed();
 }

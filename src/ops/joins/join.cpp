@@ -1,5 +1,7 @@
 // .on(A.x == B.y, ...): what a join compares and how. The analysis makes it the first operator of every stream that joins, with the
 // sources at hand; the state is in join_operator.h or asof_operator.h.
+#include "catalog/missing_history.h"
+#include "catalog/state_conversion.h"
 #include "ops/joins/join_operator.h"
 
 #include "data/duration_text.h"
@@ -42,7 +44,21 @@ std::string keys_text(const JoinPlan& plan) {
   return text;
 }
 
-class JoinSpec final : public OperatorSpec {
+struct JoinLengths {
+  std::string rest;
+  std::uint64_t longest = 0;
+};
+
+JoinLengths lengths_in(std::string state_key) {
+  JoinLengths lengths{.rest = std::move(state_key)};
+  for (const std::string_view label : {", before: ", ", after: ", ", window: "}) {
+    if (std::optional<KeyDuration> found = split_duration(lengths.rest, label))
+      lengths = {.rest = std::move(found->rest), .longest = std::max(lengths.longest, found->ns)};
+  }
+  return lengths;
+}
+
+class JoinSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::ConvertsState {
  public:
   JoinSpec(JoinPlan plan, RootNumbers roots, std::shared_ptr<const std::string> type)
       : plan_(std::make_shared<const JoinPlan>(std::move(plan))), roots_(roots), type_(std::move(type)) {}
@@ -111,6 +127,21 @@ class JoinSpec final : public OperatorSpec {
   }
   [[nodiscard]] data::Rows rows_for_other_shards(const data::Rows& rows) const override {
     return rows_with_join_key(*plan_, rows);
+  }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    const bool is_outer = plan_->kind != JoinKind::inner;
+    return {.reach = [window = plan_->options.window](EventTime time) { return EventTime{later_by(time.ns, window)}; },
+            .marks = true,
+            .looks_back = is_outer,
+            .states_absence = is_outer};
+  }
+  /// Rows are stored with their timestamps, so they suit any window and bounds.
+  [[nodiscard]] std::optional<catalog::StateConversion> conversion_from(const state::BlobName& saved) const override {
+    const JoinLengths before = lengths_in(saved.key), now = lengths_in(state_key());
+    if (before.rest != now.rest) return std::nullopt;
+    if (before.longest >= now.longest) return StateConversion();
+    return StateConversion{
+        .missing_until = [kept = before.longest](EventTime clock) { return EventTime{earlier_by(clock.ns, kept)}; }};
   }
 
  private:

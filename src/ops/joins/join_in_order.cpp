@@ -141,12 +141,7 @@ void JoinOperator::take_by_type(std::span<const RowsOfType> by_type, OperatorCon
   if (count > 0) {
     result_keys->root.resize(count);
     roots_.next(result_keys->root.data(), count);
-    Rows results;
-    results.keys = std::move(result_keys);
-    results.selection = data::Selection::all(count);
-    results.batch = results_.take();
-    results.type = type_;
-    out.emit(std::move(results));
+    out.emit(results_.take(std::move(result_keys), type_, context));
   }
   for (std::uint32_t s = 0; s < rows.size(); ++s) {
     if (rows[s] == nullptr) continue;

@@ -87,12 +87,7 @@ void JoinOperator::take_logged(catalog::OperatorContext& context, catalog::Emitt
   log_rows(*keys);
   if (!keys->position.empty()) {
     number_results(*keys, context);
-    data::Rows results;
-    results.selection = data::Selection::all(keys->position.size());
-    results.keys = std::move(keys);
-    results.batch = results_.take();
-    results.type = type_;
-    out.emit(std::move(results));
+    out.emit(results_.take(std::move(keys), type_, context));
   }
   keep_logged(std::max(first, log_.begin()));
   logged_sources_ = {};

@@ -404,16 +404,12 @@ void JoinOperator::finish(OperatorContext& context, catalog::Emitter& out) {
 
 void JoinOperator::emit(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   if (!cause_of_result_.empty()) {
-    Rows results;
-    results.keys = keys_of_results(rows, context);
+    Rows results = results_.take(keys_of_results(rows, context), type_, context);
     for (std::size_t i = 0, expired = 0; context.notes != nullptr && expired < expired_positions_.size(); ++i) {
       if (cause_of_result_[i].index != Cause::no_row) continue;
       context.notes->add(results.keys->list[i], {time_of_result_[i]},
                          static_cast<std::int64_t>(expired_positions_[expired++]));
     }
-    results.selection = data::Selection::all(cause_of_result_.size());
-    results.batch = results_.take();
-    results.type = type_;
     cause_of_result_.clear();
     time_of_result_.clear();
     expired_positions_.clear();

@@ -1,5 +1,6 @@
 #include "ops/joins/join_results.h"
 
+#include "catalog/missing_history.h"
 #include "data/column_builder.h"
 #include "ops/joins/stored_fields.h"
 
@@ -96,7 +97,24 @@ void JoinResults::add_shapes(data::Batch& batch) {
   batch.shapes = shapes_;
 }
 
-data::BatchPtr JoinResults::take() {
+data::Rows JoinResults::take(data::KeysPtr keys, std::shared_ptr<const std::string> type,
+                             const catalog::OperatorContext& context) {
+  data::Rows results;
+  results.keys = std::move(keys);
+  results.selection = data::Selection::all(size());
+  results.type = std::move(type);
+  if (const catalog::MissingHistory* const history = context.history) {
+    catalog::mark_partial(results, [&](std::size_t i) {
+      const auto lacks_partner = [i](const std::vector<std::uint32_t>& ids) { return ids[i] == KeptRows::none; };
+      return results.time(i) <= history->results_until &&
+             (history->has_doubtful_input || std::ranges::any_of(ids_, lacks_partner));
+    });
+  }
+  results.batch = take_batch();
+  return results;
+}
+
+data::BatchPtr JoinResults::take_batch() {
   update_layout();
   any_absent_.assign(rows_.size(), false);
   gathered_.resize(rows_.size());

@@ -24,10 +24,12 @@ class JoinResults {
   }
   [[nodiscard]] std::uint32_t* rows_of(std::size_t source) { return ids_[source].data(); }
   [[nodiscard]] std::size_t size() const { return ids_.front().size(); }
-  /// The results so far as a batch; none are left.
-  [[nodiscard]] data::BatchPtr take();
+  /// The results so far as rows with these keys; none are left.
+  [[nodiscard]] data::Rows take(data::KeysPtr keys, std::shared_ptr<const std::string> type,
+                                const catalog::OperatorContext& context);
 
  private:
+  [[nodiscard]] data::BatchPtr take_batch();
   [[nodiscard]] data::ColumnPtr gather(const JoinField& field);
   [[nodiscard]] data::ColumnPtr build(const JoinColumn& column);
   [[nodiscard]] data::Value value(const JoinColumn& column, std::size_t result) const;

@@ -3,6 +3,7 @@
 #include "catalog/carried_key.h"
 #include "catalog/explained_pattern.h"
 #include "catalog/key_fields.h"
+#include "catalog/missing_history.h"
 #include "catalog/pattern_forms.h"
 #include "data/duration_text.h"
 #include "ops/forecasts/forecast_operator.h"
@@ -21,7 +22,7 @@ namespace {
 
 using namespace catalog;
 
-class MatchSpec final : public OperatorSpec {
+class MatchSpec final : public OperatorSpec, public catalog::UsesHistory {
  public:
   struct Settings {
     bool event_time = false;
@@ -164,10 +165,8 @@ class MatchSpec final : public OperatorSpec {
                               : fmt::format("all events of steps{}, indefinitely", partition);
     }
     if (keeps_silence_only()) {
-      std::uint64_t longest = 0;
-      for (const PatternStep& step : pattern_->steps) longest = std::max(longest, is_silence(step) ? step.within.value_or(0) : 0);
       return fmt::format("timestamps of the events of the leading NOT, for the last {}",
-                         data::described_duration(longest));
+                         data::described_duration(longest_silence(*pattern_)));
     }
     const std::string chain =
         plan()->is_chain && !pattern_->records_matches && !settings_.per_key ? ", in a chain" : "";
@@ -176,6 +175,15 @@ class MatchSpec final : public OperatorSpec {
                             : fmt::format("partial matches{} indefinitely{}", partition, chain);
   }
   [[nodiscard]] ExpressionPtr grows_with() const override { return pattern_->within || keeps_silence_only() ? nullptr : pattern_->partition; }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    const std::uint64_t silence = longest_silence(*pattern_), within = pattern_->within.value_or(0);
+    // In arrival order, everything after the first event of a match has been seen.
+    return {
+        .reach = [silence, within](EventTime time) { return EventTime{later_by(later_by(time.ns, silence), within)}; },
+        .marks = true,
+        .looks_back = silence > 0 || (has_negation(*pattern_) && settings_.event_time),
+        .states_absence = has_negation(*pattern_)};
+  }
 
  private:
   /// `NOT A within d -> B`: every match is complete with its first event.

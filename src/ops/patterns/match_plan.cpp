@@ -180,7 +180,8 @@ MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_ou
   for (std::uint32_t s = 0; s < steps; ++s) {
     if (shows_step(s)) common.shown |= std::uint64_t{1} << s;
   }
-  common.shows_first_time = shows("match_duration_ms") || shows("match_rate") || of_output.fields.contains(catalog::match_first_time);
+  common.shows_first_time = shows("match_duration_ms") || shows("match_rate") ||
+                            of_output.fields.contains(catalog::match_first_time) || catalog::has_negation(from);
   common.shows_events = shows("match_count") || shows("match_rate");
   common.shows_partition = !from.forecast && !from.partition_field.empty() && shows(from.partition_field);
   common.shows_key = common.partitioned && of_output.fields.contains(catalog::match_partition);

@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
+#include "catalog/pattern_forms.h"
 #include "data/blocks.h"
+#include "ops/rows/saturated_time.h"
 
 namespace varpulis::ops {
 
@@ -35,7 +38,8 @@ MatchResults::MatchResults(std::shared_ptr<const MatchPlan> plan, MatchEvents& e
       events_(events),
       stream_(std::move(stream)),
       reads_{.durations = plan_->shows("match_duration_ms") || plan_->shows("match_rate"),
-             .first_times = plan_->of_output.fields.contains(catalog::match_first_time),
+             .first_times = plan_->of_output.fields.contains(catalog::match_first_time) ||
+                            catalog::has_negation(*plan_->description),
              .events = plan_->programs.front().shows_events,
              .keys = plan_->programs.front().shows_key,
              .partitions = plan_->programs.front().shows_partition},
@@ -427,9 +431,18 @@ data::Rows MatchResults::take(const data::Rows& rows, RootNumbers& roots, const 
     results.batch =
         catalog::with_key_column(*results.batch, results.batch->columns[schema_->find(catalog::key_column)]);
   results.type = type;
+  if (context.history != nullptr) mark_partial(results, context);
   if (plan_->description->records_matches) record(results, context);
   clear();
   return results;
+}
+
+/// Only a pattern with a negation notes the time of its first event. Other matches are taken to have lasted for all of `.within`.
+void MatchResults::mark_partial(data::Rows& results, const catalog::OperatorContext& context) const {
+  if (!catalog::has_negation(*plan_->description)) return catalog::mark_partial(results, context);
+  const std::uint64_t silence = catalog::longest_silence(*plan_->description);
+  catalog::mark_partial(
+      results, [&](std::size_t i) { return earlier_by(first_times_[i], silence) <= context.history->input_until.ns; });
 }
 
 void MatchResults::clear() {

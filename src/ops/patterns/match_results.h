@@ -100,6 +100,7 @@ class MatchResults final : public pattern::Matches {
   void add_shapes(data::Batch& batch);
   [[nodiscard]] data::KeysPtr keys_by_row(const data::Rows& rows, RootNumbers& roots, catalog::OperatorContext& context);
   [[nodiscard]] data::KeysPtr keys(const data::Rows& rows, RootNumbers& roots, catalog::OperatorContext& context);
+  void mark_partial(data::Rows& results, const catalog::OperatorContext& context) const;
   void clear();
 
   std::shared_ptr<const MatchPlan> plan_;

@@ -122,6 +122,12 @@ void Projection::collect_fields(FieldUse& use) const {
   }
 }
 
+HistoryUse Projection::history_use() const {
+  HistoryUse use;
+  for (const OutputField& field : fields_) use.fields.emplace_back(field.name, field.expression);
+  return use;
+}
+
 std::optional<EmittedEvents> Projection::emitted(std::string type) const {
   if (schema_->size() < fields_.size()) return std::nullopt;
   EmittedEvents events{.type = std::move(type), .fields = {}};

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/operator.h"
+#include "catalog/missing_history.h"
 
 namespace varpulis::ops {
 
@@ -35,6 +35,7 @@ class Projection {
   void collect_fields(catalog::FieldUse& use) const;
   /// What it makes of an event where all fields have a value; none where several fields have one name.
   [[nodiscard]] std::optional<catalog::EmittedEvents> emitted(std::string type) const;
+  [[nodiscard]] catalog::HistoryUse history_use() const;
   /// The field of the incoming event whose value `field` gets, as of OperatorSpec::carried().
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const;
   /// "a: x + 1, b: \"text\""

@@ -1,4 +1,5 @@
 // `SELECT *, e AS x` over events of unknown fields: adds or replaces fields. Stateless.
+#include "catalog/missing_history.h"
 #include "ops/lookups/added_fields.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/projection.h"
@@ -19,7 +20,7 @@ class SqlExtend final : public catalog::Operator {
   std::shared_ptr<const Projection> fields_;
 };
 
-class SqlExtendSpec final : public catalog::OperatorSpec {
+class SqlExtendSpec final : public catalog::OperatorSpec, public catalog::UsesHistory {
  public:
   explicit SqlExtendSpec(const std::vector<OutputField>& fields)
       : fields_(std::make_shared<Projection>("SELECT", fields)) {
@@ -40,6 +41,7 @@ class SqlExtendSpec final : public catalog::OperatorSpec {
     return std::ranges::count(names_, field) > 0 ? fields_->carried(field) : OperatorSpec::carried(field);
   }
   [[nodiscard]] catalog::StateScope state_scope() const override { return catalog::StateScope::nothing(); }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return fields_->history_use(); }
 
  private:
   std::shared_ptr<const Projection> fields_;

@@ -2,10 +2,12 @@
 // over which steps is in the pattern's description.
 #include "catalog/carried_key.h"
 #include "catalog/longest_wait.h"
+#include "catalog/missing_history.h"
 #include "data/duration_text.h"
 #include "ops/patterns/pattern_text.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/trends/trend_operator.h"
+#include "ops/windows/window_history.h"
 
 namespace varpulis::ops {
 namespace {
@@ -32,7 +34,7 @@ std::string window_text(const TrendWindow& window) {
   return window.aligned ? window.aligned->text : data::described_duration(window.size);
 }
 
-class TrendSpec final : public OperatorSpec {
+class TrendSpec final : public OperatorSpec, public catalog::UsesHistory {
  public:
   TrendSpec(PatternPtr pattern, bool event_time, bool shows_stream, bool fast_paths, RootNumbers roots,
             std::shared_ptr<const std::string> type, bool carries_key = false)
@@ -124,6 +126,25 @@ class TrendSpec final : public OperatorSpec {
   /// Version 2 adds the empty windows of each partition.
   [[nodiscard]] std::uint32_t state_version() const override {
     return aligned() != nullptr && aligned()->empty.retained > 0 ? 2 : 1;
+  }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    const std::optional<TrendWindow>& window = pattern_->trends->window;
+    HistoryUse use{.marks = true, .looks_back = window ? window->aligned.has_value() : pattern_->within.has_value()};
+    if (window && window->aligned) {
+      use.reach = [grid = window->aligned->grid](EventTime time) { return last_instant_with(grid, time); };
+    } else {
+      const bool is_timed = window && window->kind != TrendWindow::Kind::count;
+      use.reach = [span = is_timed ? window->size : pattern_->within.value_or(0)](EventTime time) {
+        return EventTime{later_by(time.ns, span)};
+      };
+    }
+    for (const TrendValue& each : pattern_->trends->values) {
+      using Kind = TrendValue::Kind;
+      use.summaries.emplace_back(each.name, each.kind == Kind::avg   ? Drift::any
+                                            : each.kind == Kind::min ? Drift::down
+                                                                     : Drift::up);
+    }
+    return use;
   }
 
  private:

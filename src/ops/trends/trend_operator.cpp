@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "catalog/missing_history.h"
 #include "data/amount.h"
 #include "data/resident_bytes.h"
 #include "data/text.h"
@@ -350,6 +351,7 @@ void TrendOperator::end_batch(const Rows& rows, OperatorContext& context, catalo
 void TrendOperator::hand_on(OperatorContext& context, catalog::Emitter& out) {
   if (results_.empty()) return;
   Rows results = results_.take(roots_, type_, context);
+  catalog::mark_partial(results, context);
   if (context.notes != nullptr) {
     for (const Closed& each : turns_) context.notes->add(results.list(each.result), {each.end}, each.first);
   }

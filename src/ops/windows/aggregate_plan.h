@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "catalog/carried_key.h"
+#include "catalog/missing_history.h"
 #include "data/column_builder.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/windows/window_span.h"
@@ -31,6 +32,12 @@ struct AggregatePlan {
 
   [[nodiscard]] std::string describe() const;
   void collect_fields(catalog::FieldUse& use) const;
+  /// That of a window, with these aggregates.
+  [[nodiscard]] catalog::HistoryUse history_use(catalog::HistoryUse of_window) const {
+    of_window.calls = calls;
+    for (const Item& item : items) of_window.fields.emplace_back(item.alias, item.expression);
+    return of_window;
+  }
   [[nodiscard]] bool ignores_order() const {
     return std::ranges::all_of(calls,
                                [](const catalog::BoundAggregate& call) { return call.descriptor->ignores_order; });
@@ -90,7 +97,7 @@ void report_left_out(const AggregatePlan& plan, std::size_t call, std::uint64_t 
                      catalog::OperatorContext& context);
 
 /// The plan of `.aggregate` as an operator: what windows look for behind them.
-class AggregateSpec final : public catalog::OperatorSpec, public catalog::CarriesKey {
+class AggregateSpec final : public catalog::OperatorSpec, public catalog::CarriesKey, public catalog::UsesHistory {
  public:
   AggregateSpec(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots) : plan_(std::move(plan)), roots_(roots) {}
   [[nodiscard]] const std::shared_ptr<const AggregatePlan>& plan() const { return plan_; }
@@ -109,6 +116,7 @@ class AggregateSpec final : public catalog::OperatorSpec, public catalog::Carrie
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }
   [[nodiscard]] catalog::StateScope state_scope() const override { return catalog::StateScope::nothing(); }
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override { return carried_field(*plan_, field); }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return plan_->history_use({}); }
 
  private:
   std::shared_ptr<const AggregatePlan> plan_;

@@ -1,5 +1,6 @@
 #include "ops/windows/aggregated_window.h"
 
+#include "catalog/missing_history.h"
 #include "data/result_marks.h"
 #include "ops/windows/argument_rings.h"
 #include "ops/windows/grouped_script.h"
@@ -165,7 +166,7 @@ class AggregatedWindow final : public WindowedOperator {
   bool slides_, rejoins_;
 };
 
-class AggregatedWindowSpec final : public OperatorSpec {
+class AggregatedWindowSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::ConvertsState {
  public:
   AggregatedWindowSpec(std::shared_ptr<const WindowPlan> window, std::shared_ptr<const AggregatePlan> aggregate, RootNumbers roots)
       : window_(std::move(window)), aggregate_(std::move(aggregate)), roots_(roots) {}
@@ -199,6 +200,12 @@ class AggregatedWindowSpec final : public OperatorSpec {
     const std::string of_key = window_->partition ? fmt::format(" for each value of {}", window_->partition->key->text()) : "";
     if (window_->policy->slides()) return fmt::format("aggregate state for {}{}", window_->holds, of_key);
     return fmt::format("1 window of aggregates{}", of_key);
+  }
+  [[nodiscard]] catalog::HistoryUse history_use() const override {
+    return aggregate_->history_use(window_->history_use());
+  }
+  [[nodiscard]] std::optional<catalog::StateConversion> conversion_from(const state::BlobName& saved) const override {
+    return window_->conversion_from(saved.key, state_key());
   }
 
  private:

@@ -29,6 +29,8 @@ struct alignas(32) OpenWindow {  // two of them in a cache line
 ///   std::int64_t start(std::int64_t time)               of the same, for telling when the window began
 ///   std::int64_t span_end(const OpenWindow&)            and when it ends
 ///   std::int64_t end(std::int64_t time)                 of a window that a row at `time` opens
+///   std::int64_t start_of(const OpenWindow&)            of a tumbling window; a session has `gap` instead
+///   void lengthen(OpenWindow&, std::uint64_t added)     as WindowPolicy::lengthen()
 ///   void extend(OpenWindow&, std::int64_t time)         a row joins
 ///   bool past(const OpenWindow&, std::int64_t time)     a row at `time` belongs to the next window
 template <typename Kind>
@@ -50,6 +52,23 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     keeps_starts_ = keeps_starts_ || holds_every_row_;
   }
   void stamp_ends() override { stamps_end_ = true; }
+  /// Only the start of a session does not follow from its end.
+  void follow_history() override {
+    if (Kind::inclusive || std::exchange(keeps_starts_, true)) return;
+    for (const OpenWindow& window : windows_) starts_.push_back({.time = window.last});
+  }
+  /// The queue corrects its entries when they reach its front.
+  void lengthen(std::uint64_t added) override {
+    for (std::uint32_t slot = 0; slot < windows_.size(); ++slot) {
+      if (windows_[slot].serial == 0) continue;
+      kind_.lengthen(windows_[slot], added);
+      if (Kind::inclusive && keeps_starts_) starts_[slot].time = start_of(slot);
+    }
+  }
+  [[nodiscard]] WindowPolicy::Open open_window(std::uint32_t slot) const override {
+    return {.start = start_of(slot), .last = windows_[slot].last, .end = windows_[slot].end};
+  }
+  [[nodiscard]] EventTime time() const override { return {time_}; }
 
   /// Follows for_each_position(), but passes over the positions at which no window opens or closes in one loop.
   void advance(catalog::TimeSteps steps, const WindowRows& rows, const WindowEpoch& epoch,
@@ -117,7 +136,8 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     // An unsharded run orders the windows that one position opened by serial, which shards cannot compare.
     const bool adds_opened_by = state::divides_whole(to) && share_a_position();
     const bool has_opened_by = state::in_any_shard(to, adds_opened_by || !opened_by_.empty());
-    state::put_serial_counter(to, opened_, (keeps_starts_ ? with_starts : 0) | (has_opened_by ? with_opened_by : 0));
+    const bool has_starts = state::in_any_shard(to, keeps_starts_);
+    state::put_serial_counter(to, opened_, (has_starts ? with_starts : 0) | (has_opened_by ? with_opened_by : 0));
     state::begin_table(to, state::TableKind::some_slots, records);
     for_each_open([&](const DeadlineQueue::Entry& each) {
       const OpenWindow& window = windows_[each.slot];
@@ -133,8 +153,8 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       to.put(each.first);
       to.put(std::uint64_t{each.key_class});
       if (has_opened_by) to.put(tie_break);
-      if (!keeps_starts_) return;
-      const Start& start = starts_[each.slot];
+      if (!has_starts) return;
+      const Start start = keeps_starts_ ? starts_[each.slot] : Start{.time = window.last};
       to.put(start.time);
       to.put(holds_every_row_ && early_ == 0 ? start.oldest : start.result);
       to.put(start.waits);
@@ -151,6 +171,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     const bool has_starts = (opened_ & with_starts) != 0;
     const bool has_opened_by = (opened_ & with_opened_by) != 0;
     opened_ &= ~(with_starts | with_opened_by);
+    keeps_starts_ = keeps_starts_ || (has_starts && !Kind::inclusive);  // follow_history() comes later
     opened_by_.clear();
     starts_.clear();
     std::uint64_t size = 0;
@@ -355,7 +376,16 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     return stamps_end_ ? window.end - 1 : window.last;
   }
 
+  [[nodiscard]] std::int64_t start_of(std::uint32_t slot) const {
+    if constexpr (Kind::inclusive) return kind_.start_of(windows_[slot]);
+    else return starts_[slot].time;
+  }
+
   void tell_span(std::uint32_t slot, WindowChanges& changes) const {
+    if (changes.history != nullptr) {
+      if constexpr (Kind::inclusive) changes.reaches_back_to(start_of(slot));
+      else changes.reaches_back_to(earlier_by(start_of(slot), kind_.gap));
+    }
     if (changes.tells_spans) changes.span(starts_[slot].time, kind_.span_end(windows_[slot]));
   }
 

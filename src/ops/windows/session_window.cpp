@@ -15,6 +15,7 @@ struct Session {
   [[nodiscard]] static std::int64_t span_end(const OpenWindow& window) { return window.last; }
   void extend(OpenWindow& window, std::int64_t) const { window.end = end(window.last); }
   [[nodiscard]] bool past(const OpenWindow& window, std::int64_t time) const { return time > window.end; }
+  void lengthen(OpenWindow& window, std::uint64_t) const { window.end = end(window.last); }
 };
 
 }  // namespace

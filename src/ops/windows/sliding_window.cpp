@@ -236,6 +236,7 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
   /// The window has come out at `at`.
   void settle(std::uint32_t slot, Window& window, std::int64_t at, WindowChanges& changes) {
     changes.span(earlier_by(at, size_), at);
+    if (changes.history != nullptr) changes.reaches_back_to(later_by(earlier_by(at, size_), 1));
     window.any = true;
     window.waiting = false;
     window.fresh = 0;

@@ -16,6 +16,10 @@ struct Tumbling {
   [[nodiscard]] static std::int64_t span_end(const OpenWindow& window) { return window.end; }
   void extend(OpenWindow&, std::int64_t) const {}
   [[nodiscard]] bool past(const OpenWindow& window, std::int64_t time) const { return time >= window.end; }
+  [[nodiscard]] std::int64_t start_of(const OpenWindow& window) const { return earlier_by(window.end, size); }
+  void lengthen(OpenWindow& window, std::uint64_t added) const {
+    window.end = aligned ? end(window.end - 1) : later_by(window.end, added);
+  }
 
  private:
   [[nodiscard]] std::int64_t grid_start(std::int64_t time) const {
@@ -36,6 +40,8 @@ struct LocalTumbling {
   [[nodiscard]] static std::int64_t span_end(const OpenWindow& window) { return window.end; }
   void extend(OpenWindow&, std::int64_t) const {}
   [[nodiscard]] static bool past(const OpenWindow& window, std::int64_t time) { return time >= window.end; }
+  [[nodiscard]] std::int64_t start_of(const OpenWindow& window) const { return grid.start_of(window.end); }
+  void lengthen(OpenWindow& window, std::uint64_t) const { window.end = end(window.end - 1); }
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
 // .window(size), .window(size, sliding: slide), .window(session: gap), with times or numbers of events: collects rows into windows. The
 // kinds of windows are policies; what comes of a window is up to the operator behind it.
+#include "catalog/missing_history.h"
 #include "ops/windows/aggregated_window.h"
 #include "ops/windows/count_window.h"
 #include "ops/windows/ranked_window.h"
@@ -15,7 +16,7 @@ namespace {
 
 using namespace catalog;
 
-class WindowSpec final : public RowLimitSpec {
+class WindowSpec final : public RowLimitSpec, public catalog::UsesHistory, public catalog::ConvertsState {
  public:
   explicit WindowSpec(std::shared_ptr<const WindowPlan> plan, std::optional<RowLimit> limit = std::nullopt)
       : plan_(std::move(plan)), limit_(std::move(limit)) {}
@@ -76,6 +77,10 @@ class WindowSpec final : public RowLimitSpec {
   [[nodiscard]] ExpressionPtr grows_with() const override { return plan_->kept_for_ever(); }
   [[nodiscard]] std::string state_bound() const override {
     return plan_->holds + (plan_->partition ? fmt::format(" for each value of {}", plan_->partition->key->text()) : "");
+  }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return plan_->history_use(); }
+  [[nodiscard]] std::optional<catalog::StateConversion> conversion_from(const state::BlobName& saved) const override {
+    return plan_->conversion_from(saved.key, state_key());
   }
 
  private:

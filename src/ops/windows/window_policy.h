@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "catalog/operator.h"
+#include "catalog/missing_history.h"
 #include "catalog/windowed_aggregate.h"
 
 namespace varpulis::ops {
@@ -56,6 +56,7 @@ struct WindowChanges {
   bool tells_spans = false;
   std::uint64_t out_of_order = 0;
   catalog::ShardNotes* notes = nullptr;  // set where rows are divided among shards
+  const catalog::MissingHistory* history = nullptr;
 
   /// Forgets the last call, but not its memory.
   void begin(std::uint32_t& lists) {
@@ -108,6 +109,13 @@ struct WindowChanges {
     if (!tells_spans) return;
     start.push_back(from);
     end.push_back(to);
+  }
+
+  /// With `history`: the window just stamped depends on the rows from this timestamp on.
+  void reaches_back_to(std::int64_t earliest) {
+    if (earliest > history->input_until.ns) return;
+    if (!std::exchange(any_flags, true)) flags.resize(slot.size(), 0);
+    flags.back() |= catalog::missing_history_marks();
   }
 
   std::uint32_t* next_list = nullptr;
@@ -195,6 +203,16 @@ class WindowPolicy {
   virtual void hold_every_row() {}
   /// Before any row: results are to have the last instant of their window. Only for tumbling windows.
   virtual void stamp_ends() {}
+  /// From now on it has to call WindowChanges::reaches_back_to().
+  virtual void follow_history() {}
+  /// After load(): the windows were saved with a length or a gap that was so many ns shorter.
+  virtual void lengthen(std::uint64_t /*added*/) {}
+  /// After load(), of tumbling windows and sessions, for the windows under `.watermark` that take over.
+  struct Open {
+    std::int64_t start = 0, last = 0, end = 0;
+  };
+  [[nodiscard]] virtual Open open_window(std::uint32_t /*slot*/) const { return {}; }
+  [[nodiscard]] virtual EventTime time() const { return EventTime::min(); }
   /// Rows arrive; time does not move.
   virtual void arrive(const WindowRows& rows, WindowChanges& changes) = 0;
   /// Rows arrive and stream time moves by `steps`, merged by position: at one position first the deadlines that it reaches.

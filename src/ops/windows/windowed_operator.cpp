@@ -1,6 +1,7 @@
 #include "ops/windows/windowed_operator.h"
 
 #include "catalog/group_emitter.h"
+#include "ops/windows/window_history.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -44,6 +45,22 @@ StateScope WindowPlan::state_scope() const {
           .tumbling_size = tumbles ? aligned->grid.size : 0};
 }
 
+HistoryUse WindowPlan::history_use() const {
+  return event_time ? window_history_use(*event_time, event_time->is_aligned, policy->slides()) : HistoryUse();
+}
+
+std::optional<StateConversion> WindowPlan::conversion_from(std::string_view saved_key, std::string_view key) const {
+  if (!event_time) return std::nullopt;
+  const auto change = length_change(*event_time, event_time->is_aligned, policy->slides(), saved_key, key);
+  if (!change) return std::nullopt;
+  const auto load = [added = change->added](Operator& op, state::SnapshotReader& from) -> Result<void> {
+    VARPULIS_CHECK(op.load(from));
+    dynamic_cast<WindowedOperator&>(op).lengthen(added);
+    return {};
+  };
+  return StateConversion{.load = load, .missing_until = change->missing_until};
+}
+
 /// An outlier would close the window that all senders share, and open one that lasts until time reaches the outlier.
 data::KeysPtr WindowedOperator::without_outlier_times(data::Keys keys, const data::Epoch& epoch) {
   for (std::size_t i = 0; i < keys.time.size(); ++i) {
@@ -81,6 +98,8 @@ void WindowedOperator::begin_changes(const data::Rows& rows, OperatorContext& co
   seen.slots = keys_.slot_end();
   changes_.begin(context.next_list);
   changes_.notes = context.notes;
+  changes_.history = context.history;
+  if (context.history != nullptr) policy_->follow_history();
   seen_ = seen;
   seen_keys_ = std::move(row_keys);
 }

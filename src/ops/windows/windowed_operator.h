@@ -1,5 +1,6 @@
 #pragma once
 // What the two operators with windows share: they take rows and time to the policy, and give what happened to their consumer.
+#include "catalog/state_conversion.h"
 #include "catalog/timed_operator.h"
 #include "ops/event_time/event_time_window.h"
 #include "ops/windows/window_keys.h"
@@ -23,6 +24,10 @@ struct WindowPlan {
   /// describe() without `time:`, on which the stored state does not depend.
   [[nodiscard]] std::string state_key() const;
   [[nodiscard]] catalog::StateScope state_scope() const;
+  [[nodiscard]] catalog::HistoryUse history_use() const;
+  /// `key` is that of the operator, which may extend state_key().
+  [[nodiscard]] std::optional<catalog::StateConversion> conversion_from(std::string_view saved_key,
+                                                                        std::string_view key) const;
   /// The key of which something is kept for ever; null: time ends that, or there is one window.
   [[nodiscard]] catalog::ExpressionPtr kept_for_ever() const { return partition && policy->keeps_keys() ? partition->key : nullptr; }
 };
@@ -45,6 +50,8 @@ class WindowedOperator : public catalog::TimedOperator {
 
   void save(state::SnapshotWriter& to) const override;
   Result<void> load(state::SnapshotReader& from) override;
+  /// As WindowPolicy::lengthen().
+  void lengthen(std::uint64_t added) { policy_->lengthen(added); }
 
  protected:
   /// What the policy said of `rows` (none for deadlines and the end of input).

@@ -69,7 +69,8 @@ class MessageLayout {
 
   void one(std::vector<catalog::TimeStep>& steps) { wire_.item(steps); }
   void one(OperatorState& of) { all(of.rank, of.op, of.version, of.bytes); }
-  void one(TaskEnvironment& of) { all(of.variables, of.time_parser); }
+  void one(plan::LateStart& of) { all(of.rank, of.op, of.until); }
+  void one(TaskEnvironment& of) { all(of.variables, of.time_parser, of.late_starts); }
   void one(StageInput& of) { all(of.steps, of.time); }
   void one(RegionInput& of) { all(of.raw, of.front, of.stages, of.foreign); }
   void one(Produced& of) { all(of.rows, of.routed, of.late); }

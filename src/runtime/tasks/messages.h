@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "plan/missing_history.h"
 #include "runtime/chain/trace.h"
 #include "runtime/effect_buffer.h"
 #include "runtime/stage_runner.h"
@@ -14,7 +15,7 @@
 namespace varpulis::runtime {
 
 /// Raise it with every change of the messages, of a task's snapshot, or of the routing of rows.
-inline constexpr std::uint64_t task_protocol_version = 2;
+inline constexpr std::uint64_t task_protocol_version = 3;
 
 /// The saved state of one operator in one task.
 struct OperatorState {
@@ -26,6 +27,7 @@ struct OperatorState {
 struct TaskEnvironment {
   std::vector<data::Value> variables;  // the mutable ones, in order
   data::Value time_parser;             // codec::time_parser_value()
+  std::vector<plan::LateStart> late_starts = {};
 };
 
 struct StageInput {

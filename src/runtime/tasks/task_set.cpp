@@ -54,7 +54,8 @@ TaskRequest TaskSet::common_request(const EpochTask& task) {
   }
   if (!std::exchange(has_new_environment_, false) && time_parser_ == epoch.time_parser) return request;
   time_parser_ = epoch.time_parser;
-  request.environment = TaskEnvironment{.variables = {}, .time_parser = codec::time_parser_value(time_parser_.get())};
+  request.environment = TaskEnvironment{
+      .variables = {}, .time_parser = codec::time_parser_value(time_parser_.get()), .late_starts = state_->late_starts};
   for (const catalog::Globals::Entry& entry : state_->globals.entries) {
     if (entry.is_mutable) request.environment->variables.push_back(entry.value);
   }

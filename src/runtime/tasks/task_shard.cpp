@@ -47,6 +47,11 @@ Result<void> TaskShard::set_environment(TaskEnvironment environment) {
     if (entry.is_mutable) entry.value = *value++;
   }
   VARPULIS_TRY(epoch_.time_parser, codec::time_parser_of(environment.time_parser));
+  for (const plan::LateStart& start : environment.late_starts) {
+    if (start.rank >= state_.stages.size() || start.op >= state_.stages[start.rank].operator_count())
+      return corrupt_task_message("it has the start of an unknown operator");
+  }
+  state_.set_late_starts(environment.late_starts);
   environment_ = std::move(environment);
   return {};
 }
@@ -88,6 +93,7 @@ Result<void> TaskShard::run(TaskRequest request) {
     }
   }
   if (reply_.waits()) return {};
+  for (StageRunner& stage : state_.stages) stage.shrink_tables(epoch_);
   for (std::size_t r = 0; r < regions_.size(); ++r) reply_.regions[r] = regions_[r].take_output(*task_);
   task_ = nullptr;
   return {};

@@ -8,12 +8,15 @@
 namespace varpulis::server {
 namespace {
 
-/// Omits the cache of `.enrich`, whose evicted entries are looked up again.
-constexpr std::array eviction_counters = {catalog::Counter::forgotten_key, catalog::Counter::join_buffer_full,
-                                          catalog::Counter::run_evicted, catalog::Counter::search_abandoned,
-                                          catalog::Counter::released_early};
+/// Omits the cache of `.enrich`, whose evicted entries are looked up again. A withheld alert is a loss of the same kind.
+constexpr std::array eviction_counters = {catalog::Counter::forgotten_key,  catalog::Counter::join_buffer_full,
+                                          catalog::Counter::run_evicted,    catalog::Counter::search_abandoned,
+                                          catalog::Counter::released_early, catalog::Counter::alert_withheld};
 
 std::string eviction_message(const std::string& stream, catalog::Counter counter, std::uint64_t count) {
+  if (counter == catalog::Counter::alert_withheld)
+    return fmt::format("stream `{}` withheld {} {} that depended on events from before the rule was added or reset",
+                       stream, grouped(count), count == 1 ? "alert" : "alerts");
   if (counter == catalog::Counter::search_abandoned)
     return fmt::format("stream `{}` may be missing matches ({}: {})", stream, catalog::describe(counter),
                        grouped(count));
@@ -25,6 +28,8 @@ std::string eviction_message(const std::string& stream, catalog::Counter counter
 }
 
 std::string_view eviction_hint(catalog::Counter counter) {
+  if (counter == catalog::Counter::alert_withheld)
+    return "no action is needed; alerts resume when the rule has seen a whole period";
   if (counter == catalog::Counter::search_abandoned)
     return "make the conditions of repeated variables exclude each other, or add WITHIN";
   if (counter == catalog::Counter::released_early)
@@ -52,7 +57,10 @@ void EvictionWatch::observe(const hosting::Numbers& numbers, std::int64_t date) 
 void EvictionWatch::add_issues(std::vector<HealthIssue>& issues, std::int64_t date) const {
   for (const auto& [key, own] : evictions_) {
     if (date - own.last_at >= issue_duration) continue;
-    issues.push_back({.cause = {"state_evicted", eviction_message(key.first, key.second, own.count)},
+    const hosting::CauseCode code = key.second == catalog::Counter::alert_withheld
+                                        ? hosting::CauseCode("alerts_withheld")
+                                        : hosting::CauseCode("state_evicted");
+    issues.push_back({.cause = {code, eviction_message(key.first, key.second, own.count)},
                       .stream = key.first,
                       .counter = catalog::name(key.second),
                       .count = own.count});
