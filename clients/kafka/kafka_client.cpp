@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "client/prefetch_setting.h"
 #include "os/socket.h"
 
 #include "client/after_backfill.h"
@@ -39,6 +40,7 @@ constexpr std::array<std::string_view, 20> ours = {"accept_loss",
                                                    "trust_clocks",
                                                    "type_field",
                                                    client::after_backfill_setting,
+                                                   client::prefetch_setting,
                                                    client::TaskShare::setting};
 /// Those of message formats, which the host applies.
 constexpr std::array<std::string_view, 8> of_formats = {"columns", "decimal",    "encoding",    "multiline",

@@ -5,6 +5,8 @@
 #include <charconv>
 #include <chrono>
 
+#include "client/prefetch_setting.h"
+
 namespace varpulis::clients::kafka {
 namespace {
 
@@ -22,14 +24,17 @@ std::size_t size_setting(const Settings& settings, const std::string& name, std:
 
 }  // namespace
 
-PrefetchLimits::PrefetchLimits(const Settings& settings, std::size_t partition_count)
-    : partitions(partition_count), batch_bytes(std::max(4 * megabyte / partitions, 16 * kilobyte)) {
-  const auto share = [&](const std::string& name, std::size_t single, std::size_t total) {
-    return std::max<std::size_t>(size_setting(settings, name, partitions == 1 ? single : total) / partitions, 1);
+PrefetchLimits::PrefetchLimits(const Settings& settings, std::size_t partition_count) : partitions(partition_count) {
+  // Half of it is for the payload. The library needs about 300 bytes per message in addition.
+  const std::size_t budget = size_setting(settings, std::string(client::prefetch_setting), SIZE_MAX);
+  const auto share = [&](const std::string& name, std::size_t single, std::size_t total, std::size_t unit_bytes) {
+    const std::size_t usual = std::min(partitions == 1 ? single : total, budget / 2 / unit_bytes);
+    return std::max<std::size_t>(size_setting(settings, name, usual) / partitions, 1);
   };
-  // The library needs about 300 bytes per message in addition to the payload.
-  messages = share("queued_min_messages", 10'000'000, 262'144);
-  bytes = share("queued_max_messages_kbytes", 65'536, 32'768) * kilobyte;
+  const std::size_t fetch_bytes = std::clamp(budget / 4, megabyte, 4 * megabyte);
+  batch_bytes = std::max(fetch_bytes / partitions, 16 * kilobyte);
+  messages = share("queued_min_messages", 10'000'000, 262'144, 300);
+  bytes = share("queued_max_messages_kbytes", 65'536, 32'768, kilobyte) * kilobyte;
   options = {{"queued.min.messages", std::to_string(messages)},
              {"queued.max.messages.kbytes", std::to_string(bytes / kilobyte)}};
 
@@ -43,7 +48,7 @@ PrefetchLimits::PrefetchLimits(const Settings& settings, std::size_t partition_c
   set_unless({"max_partition_fetch_bytes", "fetch_message_max_bytes"}, "max.partition.fetch.bytes",
              std::clamp(bytes / 2, 32 * kilobyte, megabyte));
   // One queued message keeps its whole response in memory.
-  set_unless({"fetch_max_bytes", "message_max_bytes", "receive_message_max_bytes"}, "fetch.max.bytes", 4 * megabyte);
+  set_unless({"fetch_max_bytes", "message_max_bytes", "receive_message_max_bytes"}, "fetch.max.bytes", fetch_bytes);
   // Each broker has one fetch in flight. A long poll for idle partitions must end before a full queue runs empty.
   set_unless({"fetch_wait_max_ms"}, "fetch.wait.max.ms", std::clamp<std::size_t>(messages / 2'000, 10, 100));
 }

@@ -13,7 +13,7 @@ struct PrefetchLimits {
 
   std::size_t partitions;
   std::size_t messages = 0, bytes = 0;  // at which the library stops fetching for a queue
-  std::size_t batch_bytes;              // to read from a queue in one round
+  std::size_t batch_bytes = 0;          // to read from a queue in one round
   Client::Fixed options;
 };
 

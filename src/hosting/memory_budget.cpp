@@ -12,6 +12,10 @@ constexpr std::uint64_t noticed_growth = 64;  // after which programs estimate t
 constexpr std::uint64_t worth_stopping = 64;  // a tenant with less is not the cause
 constexpr std::uint64_t always_free = 1024;   // a claim of less is granted without a look
 
+// Each program gets a part of the prefetch memory that is left, because it cannot return any to later ones.
+constexpr std::uint64_t prefetch_divisor = 5, prefetch_bytes_min = 1U << 20U, prefetch_bytes_max = 160U << 20U;
+constexpr std::uint64_t buffer_bytes_min = 64U << 10U, pressed_buffer_bytes = 1U << 20U, buffer_bytes_max = 1U << 30U;
+
 std::uint64_t megabytes(std::uint64_t bytes) { return bytes >> 20U; }
 
 }  // namespace
@@ -74,7 +78,7 @@ std::optional<MemoryPressure> MemoryBudget::Account::pressure(const engine::Stat
   const std::uint64_t noted = all == budget_.tenants_.end() ? 0 : all->second;
   const MemoryPressure tenant{Scope::tenant, noted + unnoted, budget_.limits_.tenant};
   if (is_nearer(tenant) && (noted == 0 || own.used_bytes >= budget_.largest_of(tenant_).bytes())) nearest = tenant;
-  const MemoryPressure server{Scope::server, budget_.used(), budget_.share(tight_percent)};
+  const MemoryPressure server{Scope::server, budget_.without_buffers(budget_.used()), budget_.share(tight_percent)};
   if (is_nearer(server) && budget_.largest_of_process() == this) nearest = server;
   if (nearest) nearest->stream = stream;
   return nearest;
@@ -101,12 +105,19 @@ void MemoryBudget::Account::leave_out(Cause why) {
   if (!has_verdict_) budget_.give_verdict(*this, std::move(why));
 }
 
-bool MemoryBudget::Account::claim(std::uint64_t bytes) {
+std::optional<std::uint64_t> MemoryBudget::Account::claim_in_turn(std::uint64_t wanted, std::uint64_t needed) {
   const MutexLock lock(budget_.mutex_);
-  if (has_verdict_) return false;
-  if (budget_.take(*this, bytes)) return true;
-  if (budget_.claimed_ == 0) budget_.stop_largest(budget_.used() + bytes);
-  return false;
+  if (has_verdict_) return std::nullopt;
+  if (budget_.take(*this, wanted)) return wanted;
+  if (budget_.claimed_ > 0) return std::nullopt;
+  const std::uint64_t used = budget_.used(), most = budget_.share(claimed_percent);
+  if (const std::uint64_t free = most - std::min(most, used); free >= needed) {
+    claimed_ += free;
+    budget_.claimed_ += free;
+    return free;
+  }
+  if (budget_.without_buffers(used) + needed > most) budget_.stop_largest(budget_.without_buffers(used) + needed);
+  return std::nullopt;
 }
 
 Result<void> MemoryBudget::Account::claim_if_free(std::uint64_t bytes) {
@@ -126,9 +137,26 @@ void MemoryBudget::Account::release(std::uint64_t bytes) {
   if (bytes >= budget_.limits_.server / noticed_growth) budget_.process_.trim();
 }
 
+void MemoryBudget::Account::open_buffers() {
+  const MutexLock lock(budget_.mutex_);
+  if (prefetch_bytes_ > 0) return;
+  const std::uint64_t all = budget_.share(prefetch_percent), left = all - std::min(all, budget_.prefetch_bytes_);
+  prefetch_bytes_ = std::clamp(left / prefetch_divisor, prefetch_bytes_min, prefetch_bytes_max);
+  budget_.prefetch_bytes_ += prefetch_bytes_;
+  ++budget_.buffering_accounts_;
+}
+
+std::size_t MemoryBudget::buffer_share(std::uint64_t percent) const {
+  const std::uint64_t equal = share(percent) / std::max<std::uint64_t>(buffering_accounts_, 1);
+  return std::clamp(equal, buffer_bytes_min, is_under_pressure() ? pressed_buffer_bytes : buffer_bytes_max);
+}
+
 void MemoryBudget::Account::close() {
   release();
+  note_buffers(0);
   const MutexLock lock(budget_.mutex_);
+  if (prefetch_bytes_ > 0) --budget_.buffering_accounts_;
+  budget_.prefetch_bytes_ -= prefetch_bytes_.exchange(0);
   if (bytes_ >= budget_.limits_.server / always_free) budget_.process_.trim();
   budget_.count(*this, 0);
   budget_.check_tenant(tenant_);
@@ -197,8 +225,12 @@ void MemoryBudget::look() {
 
 void MemoryBudget::check_process() {
   const std::uint64_t most = share(claimed_ > 0 ? short_percent : tight_percent);
-  if (leaving_ > 0 || process_.used() <= most) return;
-  if (const std::uint64_t used = process_.trim(); used > most) stop_largest(used);
+  if (leaving_ > 0 || without_buffers(process_.used()) <= most) return;
+  const std::uint64_t used = without_buffers(process_.trim());
+  std::uint64_t states = 0;
+  for (const auto& [tenant, bytes] : tenants_) states += bytes;
+  // Otherwise requests or the allocator are the cause, and no pipeline is to blame.
+  if (used > most && 2 * states > used) stop_largest(used);
 }
 
 void MemoryBudget::stop_largest(std::uint64_t needed) {

@@ -21,8 +21,9 @@ struct MemoryLimits {
   std::uint64_t server = UINT64_MAX;                // resident bytes of the process
 };
 
-/// States count by what programs tell, the process by what the system tells. A tenant beyond its limit loses its
-/// largest program. A process that comes near its limit loses the largest pipeline of the tenant that has most. Any thread.
+/// Covers states, the buffers of connectors, and snapshots. States count by what programs tell, the process by what the
+/// system tells. Under pressure, sources are paused and states are saved in turn. A program is stopped only for its state:
+/// the largest of a tenant beyond its limit, or of the tenant that has most if states fill the process. Any thread.
 class MemoryBudget {
  public:
   struct Process {
@@ -56,13 +57,20 @@ class MemoryBudget {
     [[nodiscard]] Cause cause() const;
     /// The verdict for a program that is known not to fit.
     void leave_out(Cause why);
-    /// Asks for so many bytes more until release(), to save or load its state. False: not now. Then it asks again:
-    /// other claims end, or a program gets its verdict, perhaps this one.
-    [[nodiscard]] bool claim(std::uint64_t bytes);
-    /// The same for work that can be refused: no program is stopped for it.
+    /// Asks for `wanted` bytes more until release(), to save or load its state. If they are not free, it waits for the
+    /// other claims, and then gets what is free. None: not now; it asks again. If states leave less than `needed`, a
+    /// program gets its verdict, perhaps this one.
+    [[nodiscard]] std::optional<std::uint64_t> claim_in_turn(std::uint64_t wanted, std::uint64_t needed);
+    /// For work that can be refused: no program is stopped for it.
     [[nodiscard]] Result<void> claim_if_free(std::uint64_t bytes);
     /// Of all that it has claimed, or of one claim.
     void release(std::uint64_t bytes = UINT64_MAX);
+    /// It has connectors, and takes a share of the memory for their buffers until close().
+    void open_buffers();
+    /// After open_buffers(): the memory for what its sources fetch in advance. A client cannot change it later.
+    [[nodiscard]] std::uint64_t prefetch_bytes() const { return prefetch_bytes_; }
+    /// Its buffers hold about so many bytes, which are not blamed on any state.
+    void note_buffers(std::uint64_t bytes) { budget_.buffered_ += bytes - buffered_.exchange(bytes); }
     void close();
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
@@ -74,7 +82,7 @@ class MemoryBudget {
     std::list<Account*>::iterator place_;
     std::uint64_t used_then_ = 0;  // by the process, at note()
     StreamGrowth growth_;
-    std::atomic<std::uint64_t> bytes_ = 0;
+    std::atomic<std::uint64_t> bytes_ = 0, buffered_ = 0, prefetch_bytes_ = 0;
     std::atomic<bool> has_verdict_ = false, is_asked_ = false;
     // With the mutex of the budget, which clang cannot tell from that of another budget.
     std::uint64_t claimed_ = 0;
@@ -86,7 +94,12 @@ class MemoryBudget {
   void look();
   /// The process is so near its limit that no new work is taken.
   [[nodiscard]] bool is_short() const { return process_.used() > share(short_percent); }
-  /// For clients, while it is.
+  /// The process is nearer to its limit than buffers are worth.
+  [[nodiscard]] bool is_under_pressure() const { return process_.used() > share(pressure_percent); }
+  /// At present, of one program: the unread messages above which its sources pause, and the undelivered rows of one sink.
+  [[nodiscard]] std::size_t intake_bytes() const { return buffer_share(intake_percent); }
+  [[nodiscard]] std::size_t sink_bytes() const { return buffer_share(sink_percent); }
+  /// For clients, while it is short.
   [[nodiscard]] static Error refusal();
   [[nodiscard]] const MemoryLimits& limits() const { return limits_; }
   [[nodiscard]] std::uint64_t used() const { return process_.used(); }
@@ -96,10 +109,16 @@ class MemoryBudget {
   [[nodiscard]] std::uint64_t stopped() const { return stopped_; }
 
  private:
-  // Of the limit of the process. Beyond the first a program is stopped; claims may go up to the second.
-  static constexpr std::uint64_t tight_percent = 70, claimed_percent = 80, short_percent = 85;
+  // Of the limit of the process. Beyond `tight_percent`, without buffers, a program is stopped.
+  static constexpr std::uint64_t pressure_percent = 60, tight_percent = 70, claimed_percent = 80, short_percent = 85;
+  // For all programs together. An undelivered row is in memory up to three times.
+  static constexpr std::uint64_t intake_percent = 10, prefetch_percent = 15, sink_percent = 4;
 
   [[nodiscard]] std::uint64_t share(std::uint64_t percent) const { return limits_.server / 100 * percent; }
+  [[nodiscard]] std::size_t buffer_share(std::uint64_t percent) const;
+  [[nodiscard]] std::uint64_t without_buffers(std::uint64_t used) const {
+    return used - std::min(used, buffered_.load());
+  }
   void count(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] bool take(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] Account& largest_of(const std::string& tenant) const VARPULIS_REQUIRES(mutex_);
@@ -113,14 +132,15 @@ class MemoryBudget {
 
   const MemoryLimits limits_;
   const Process process_;
-  std::atomic<std::uint64_t> stopped_ = 0;
+  std::atomic<std::uint64_t> stopped_ = 0, buffered_ = 0, buffering_accounts_ = 0;
   mutable Mutex mutex_;
   std::list<Account*> accounts_ VARPULIS_GUARDED_BY(mutex_);  // the oldest first
   std::map<std::string, std::uint64_t> tenants_
       VARPULIS_GUARDED_BY(mutex_);                           // bytes of programs without a verdict; none has 0
   std::set<std::string> asked_ VARPULIS_GUARDED_BY(mutex_);  // tenants beyond their limit whose programs were asked
   std::uint64_t claimed_ VARPULIS_GUARDED_BY(mutex_) = 0;
-  std::uint64_t leaving_ VARPULIS_GUARDED_BY(mutex_) = 0;  // bytes of programs with a verdict
+  std::uint64_t prefetch_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;  // of all accounts
+  std::uint64_t leaving_ VARPULIS_GUARDED_BY(mutex_) = 0;         // bytes of programs with a verdict
 };
 
 }  // namespace varpulis::hosting

@@ -56,6 +56,53 @@ TEST(ServerLimit, warns_before_the_share_at_which_it_stops_a_pipeline) {
   EXPECT_FALSE(smaller.pressure({}, 0));
 }
 
+struct OneBudget : testing::Test {
+  std::uint64_t used = 100 * mb;
+  const std::function<std::uint64_t()> measure = [this] { return used; };
+  MemoryBudget budget{{.server = 1000 * mb}, {.used = measure, .trim = measure}};
+  MemoryBudget::Account first{budget, "one", [] {}}, second{budget, "other", [] {}};
+};
+
+TEST_F(OneBudget, saves_in_turn_and_stops_nothing_for_a_snapshot) {
+  used = 500 * mb;
+  first.note(400 * mb, {});
+  EXPECT_EQ(first.claim_in_turn(500 * mb, 0), 300 * mb);
+  EXPECT_EQ(second.claim_in_turn(500 * mb, 0), std::nullopt);
+  first.release();
+  used = 810 * mb;
+  EXPECT_EQ(second.claim_in_turn(500 * mb, 0), 0U);
+  EXPECT_EQ(budget.stopped(), 0U);
+}
+
+TEST_F(OneBudget, stops_a_pipeline_only_if_states_fill_the_process) {
+  first.note(300 * mb, {});
+  used = 900 * mb;
+  budget.look();
+  EXPECT_TRUE(first.verdict().ok());
+  first.note(500 * mb, {});
+  ASSERT_FALSE(first.verdict().ok());
+  first.close();
+  second.note_buffers(250 * mb);
+  second.note(500 * mb, {});
+  EXPECT_TRUE(second.verdict().ok());
+}
+
+TEST_F(OneBudget, divides_buffers_and_reduces_them_under_pressure) {
+  std::list<MemoryBudget::Account> accounts;
+  std::uint64_t prefetch = 0;
+  for (int i = 0; i < 20; ++i) {
+    accounts.emplace_back(budget, "one", [] {}).open_buffers();
+    prefetch += accounts.back().prefetch_bytes();
+  }
+  EXPECT_LE(prefetch + 20 * (budget.intake_bytes() + 3 * budget.sink_bytes()), 400 * mb);
+  EXPECT_EQ(budget.intake_bytes(), 5 * mb);
+  used = 650 * mb;
+  EXPECT_EQ(budget.intake_bytes(), mb);
+  used = 100 * mb;
+  accounts.clear();
+  EXPECT_EQ(budget.intake_bytes(), 100 * mb);
+}
+
 TEST(StreamGrowth, follows_the_recent_rate) {
   StreamGrowth growth;
   const auto rate = [&](std::int64_t seconds, std::uint64_t bytes) {

@@ -60,6 +60,7 @@ void Program::use(std::shared_ptr<const plan::Plan> plan) {
         return sema::input_settings_of(source.connector, plan_->sources, plan_->input).trust_clocks;
       });
   has_connectors_ = !plan_->sources.empty() || !plan_->sinks.empty() || live::asks_others(*plan_);
+  if (!plan_->sources.empty() || !plan_->sinks.empty()) account_->open_buffers();
 }
 
 
@@ -186,9 +187,10 @@ live::Instance::Options Program::instance_options() {
   // Tables grow by doubling, and other state needs memory too: eviction has to start well before the limit stops the pipeline.
   options.engine.memory_budget = surroundings_.memory.limits().program / 4;
   const auto write_aside = [this](std::function<Result<void>()> work) {
-    return saver_->begin([this, work = std::move(work), bytes = account_->bytes(), claimed = saving_bytes()] {
-      return write_checkpoint(work, bytes, claimed);
-    });
+    return saver_->begin(
+        [this, work = std::move(work), bytes = account_->bytes(), claimed = std::exchange(checkpoint_claim_, 0)] {
+          return write_checkpoint(work, bytes, claimed);
+        });
   };
   options.steps = {
       .epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
@@ -201,7 +203,7 @@ live::Instance::Options Program::instance_options() {
           },
       .checkpoint_interval = surroundings_.checkpoint_interval,
       .writer = write_aside,
-      .take_snapshot = [this] { return take_snapshot(saving_bytes()); },
+      .take_snapshot = [this] { return take_checkpoint_snapshot(); },
       .before_epoch =
           [this](const data::Epoch& epoch) {
             meter_.look_at(epoch, plan_->projection);
@@ -220,6 +222,12 @@ live::Instance::Options Program::instance_options() {
   intake.waiting_bytes_max =
       std::min<std::uint64_t>(intake.waiting_bytes_max, surroundings_.memory.limits().server / 32);
   intake.kept_bytes_max = unsafe_bytes_max;
+  intake.pause_bytes = [&memory = surroundings_.memory] { return memory.intake_bytes(); };
+  intake.prefetch_bytes = [this] {
+    account_->open_buffers();  // a new version opens its sources before use()
+    return account_->prefetch_bytes();
+  };
+  options.sink_buffer_bytes = [&memory = surroundings_.memory] { return memory.sink_bytes(); };
   intake.wake = [this] { wake(); };
   intake.holds_clock = [this] { return holds_clock(); };
   if (role().has_peers) intake.awaits_peers = [this] { return surroundings_.clock.now() < awaits_peers_until_; };
@@ -369,6 +377,7 @@ Result<Program::Next> Program::step() {
   sink_->timer().start();
   const Result<live::Deployment::Step> step = instance_->step();
   is_held_up_ = step && *step == live::Deployment::Step::held_up;
+  note_buffers();
   if (is_held_up_) return deployment.wakes_at();
   const bool has_gone_on = engine.next_position() != before;
   // The requests of a discarded epoch must not be answered as if it had no results.

@@ -249,7 +249,9 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
                                               std::uint64_t claimed_bytes);
   [[nodiscard]] bool wait_to_save_last();
   [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
-  [[nodiscard]] std::uint64_t saving_bytes() const;
+  /// Saving streams the state, except that of tasks.
+  [[nodiscard]] std::uint64_t serialized_bytes() const;
+  void note_buffers();
   void estimate_state(bool is_at_rest = false);
   [[nodiscard]] Next look_when_at_rest();
   void answer_budget();
@@ -258,6 +260,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void drop_state();
   // program_snapshots.cpp
   [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take_snapshot(std::uint64_t claimed_bytes);
+  [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take_checkpoint_snapshot();
   void read_state(const state::SavedStateWriter::Write& write, StateRead done);
   void finish_state_reads();
   /// Releases `claimed_bytes` when it is done.
@@ -277,6 +280,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] Next check_tasks(Next due);
   // program_changes.cpp
   [[nodiscard]] Result<void> check_changeable();
+  [[nodiscard]] Result<live::Instance::Transfer> claim_for_reload();
   [[nodiscard]] Result<void> prepare_reload(const std::shared_ptr<const plan::Plan>& plan, const TaskSet& tasks);
   [[nodiscard]] bool finish_reload();
   void abandon_reload();
@@ -350,7 +354,10 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::vector<std::function<void()>> changes_;  // of when_changeable(), that wait
   engine::Statistics last_statistics_;          // before its state was dropped
   StateScale scale_{surroundings_.clock, surroundings_.memory.noticed_bytes(), surroundings_.memory.used()};
-  std::uint64_t request_claim_ = 0;               // bytes
+  std::uint64_t request_claim_ = 0;     // bytes
+  std::uint64_t checkpoint_claim_ = 0;  // bytes, from may_save() until the writer takes over
+  std::int64_t buffers_noted_at_ = 0;
+  bool pauses_to_save_ = false;                   // the last checkpoint had no memory for a snapshot
   bool has_read_failed_ = false;                  // the next read_state() takes no snapshot
   bool is_weighed_ = false;                       // since the last estimate
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before

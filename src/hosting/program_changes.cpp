@@ -43,15 +43,24 @@ void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded
       });
 }
 
+Result<live::Instance::Transfer> Program::claim_for_reload() {
+  using Transfer = live::Instance::Transfer;
+  // The state is saved, and loaded into a second engine.
+  if (claim_for_request(3 * account_->bytes())) return Transfer::beside;
+  VARPULIS_CHECK(claim_for_request(std::max(serialized_bytes(), checkpoints_ ? 0 : 2 * account_->bytes())));
+  tell("the server has no memory for a second copy of the state, so the new version loads it after the old one ends");
+  return Transfer::in_place;
+}
+
 Result<void> Program::prepare_reload(const std::shared_ptr<const plan::Plan>& plan, const TaskSet& tasks) {
   VARPULIS_CHECK(check_changeable());
-  // The state is saved, and loaded into a second engine.
-  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
+  VARPULIS_TRY(const live::Instance::Transfer transfer, claim_for_reload());
   {
     const MutexLock lock(mutex_);
     is_replaced_ = instance_->changes_sources(*plan);
   }
-  Result<void> prepared = instance_->prepare(plan, live::Partitions{.count = tasks.count, .linker = tasks.group});
+  Result<void> prepared =
+      instance_->prepare(plan, live::Partitions{.count = tasks.count, .linker = tasks.group}, transfer);
   if (!prepared) end_change(false);
   return prepared;
 }
@@ -76,7 +85,7 @@ bool Program::finish_reload() {
   live::Instance::Changes changes = instance_->commit();
   use(instance_->plan());
   // This version may keep less.
-  if (scale_.bytes() > surroundings_.memory.noticed_bytes() || !state_reads_.empty()) {
+  if (instance_->check() && (scale_.bytes() > surroundings_.memory.noticed_bytes() || !state_reads_.empty())) {
     scale_.reset();
     weigh_state(sizes());
   }

@@ -12,8 +12,10 @@ namespace {
 
 constexpr std::int64_t look_interval = ns_per_s, asking_interval = 200 * ns_per_ms;
 // The state of tasks is not streamed: saving takes it up to three times more.
-// Loading takes the file up to three times, or twice the state.
-constexpr std::uint64_t task_saving_factor = 3, file_factor = 3, loading_factor = 2;
+constexpr std::uint64_t task_saving_factor = 3;
+// Tables that grow while they are loaded exist twice for a moment.
+constexpr std::uint64_t loading_factor = 2;
+constexpr std::uint64_t sink_copies = 3;
 // An answer is copied so often on its way out.
 constexpr std::uint64_t answer_factor = 4;
 
@@ -34,21 +36,33 @@ std::optional<Error> Program::lack_of_room() const {
   return std::nullopt;
 }
 
-/// For the pages that a snapshot copies. The claim also keeps a state from growing beyond what may_load() accepts.
-std::uint64_t Program::saving_bytes() const {
-  const std::uint64_t bytes = account_->bytes();
-  if (tasks_) return task_saving_factor * bytes;
-  return std::max(file_factor * std::min(scale_.bytes(), bytes), loading_factor * bytes) - bytes;
-}
+std::uint64_t Program::serialized_bytes() const { return tasks_ ? task_saving_factor * account_->bytes() : 0; }
 
 /// A checkpoint that is put off loses nothing: the journal has what it would have had.
 bool Program::may_save() {
   const std::int64_t now = surroundings_.clock.now();
   if (now < asks_to_save_at_ || (surroundings_.disk != nullptr && !surroundings_.disk->may_save())) return false;
   estimate_state();
-  if (account_->claim(saving_bytes())) return true;
-  asks_to_save_at_ = now + asking_interval;
-  return false;
+  // A snapshot copies the pages that any pipeline writes meanwhile, which may be all of them.
+  const std::uint64_t pages = snapshots_->is_worth_a_fork() ? surroundings_.memory.used() : 0;
+  const std::optional<std::uint64_t> claimed = account_->claim_in_turn(serialized_bytes() + pages, serialized_bytes());
+  if (!claimed) {
+    asks_to_save_at_ = now + asking_interval;
+    return false;
+  }
+  checkpoint_claim_ = *claimed;
+  return true;
+}
+
+/// The buffers of clients cannot be measured. They count as full while input or output is waiting.
+void Program::note_buffers() {
+  const std::int64_t now = surroundings_.clock.now();
+  if (account_->prefetch_bytes() == 0 || now - buffers_noted_at_ < asking_interval) return;
+  buffers_noted_at_ = now;
+  std::uint64_t bytes = instance_->intake()->waiting_bytes();
+  if (instance_->intake()->has_paused_source()) bytes += account_->prefetch_bytes();
+  if (is_held_up_) bytes += sink_copies * std::min<std::uint64_t>(surroundings_.memory.sink_bytes(), 16U << 20U);
+  account_->note_buffers(bytes);
 }
 
 /// On a thread of the savers.
@@ -67,11 +81,11 @@ Result<void> Program::write_checkpoint(const std::function<Result<void>()>& writ
   return {};
 }
 
-/// All programs save at the end, the large ones one after the other. False: there is no memory for it.
+/// All programs save at the end, those with tasks one after the other. False: there is no memory for it.
 bool Program::wait_to_save_last() {
   if (!checkpoints_) return true;
   const std::int64_t end = surroundings_.clock.now() + 10 * ns_per_s;
-  while (!account_->claim_if_free(saving_bytes())) {
+  while (!account_->claim_if_free(serialized_bytes())) {
     if (surroundings_.clock.now() >= end ||
         !surroundings_.clock.wait_until(surroundings_.clock.now() + asking_interval / 10))
       return false;
@@ -104,7 +118,9 @@ bool Program::may_load() {
   account_->note(
       surroundings_.opening == Opening::sources_first ? std::min(bytes, surroundings_.memory.limits().program) : bytes,
       {});
-  return account_->claim(std::max(file_factor * file_bytes, loading_factor * bytes));
+  // The checkpoint is mapped, and needs no memory of the process unless it is sent to tasks.
+  const std::uint64_t copy = tasks_ ? file_bytes : 0;
+  return account_->claim_in_turn(loading_factor * bytes + copy, bytes + copy).has_value();
 }
 
 /// Until the work of between_steps() is done.
@@ -150,6 +166,7 @@ void Program::estimate_state(bool is_at_rest) {
 
 /// No further step may come at which a state that has just grown would be noticed. Gives when to call it again.
 Program::Next Program::look_when_at_rest() {
+  if (!instance_->intake()->has_paused_source()) account_->note_buffers(0);
   if (!scale_.has_read_much(instance_->intake()->bytes_read())) return {};
   const std::int64_t now = surroundings_.clock.now();
   if (now < worked_at_ + look_interval) return worked_at_ + look_interval;

@@ -12,9 +12,20 @@ constexpr std::uint64_t state_copy_factor = 3, state_response_factor = 6;
 
 std::shared_ptr<live::EngineSnapshot> Program::take_snapshot(std::uint64_t claimed_bytes) {
   if (!saver_) return nullptr;
-  // The rest of the claim is for the serialized state of the tasks, which is not streamed.
-  const std::uint64_t page_bytes = tasks_ ? std::min(claimed_bytes, account_->bytes()) : claimed_bytes;
-  return snapshots_->take(instance_->engine(), tasks_.get(), page_bytes);
+  return snapshots_->take(instance_->engine(), tasks_.get(), claimed_bytes);
+}
+
+std::shared_ptr<live::EngineSnapshot> Program::take_checkpoint_snapshot() {
+  constexpr std::uint64_t copied_share_min = 8;  // with less, the snapshot would soon be abandoned
+  // A third of the claim of tasks is for pages, too.
+  const std::uint64_t page_bytes = checkpoint_claim_ - std::min(checkpoint_claim_, serialized_bytes() / 3 * 2);
+  const bool pauses = snapshots_->is_worth_a_fork() && page_bytes < account_->bytes() / copied_share_min;
+  if (!std::exchange(pauses_to_save_, pauses) && pauses)
+    warn(
+        fmt::format("checkpoints pause the pipeline, because only {} MB of memory are free for a snapshot of its {} MB "
+                    "of state. Hint: set --max-memory to three times the state of all pipelines",
+                    page_bytes >> 20U, account_->bytes() >> 20U));
+  return pauses ? nullptr : take_snapshot(page_bytes);
 }
 
 /// `done` is called between two steps, or when the program ends.

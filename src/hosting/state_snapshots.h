@@ -21,11 +21,11 @@ class StateSnapshots {
   [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take(const engine::Engine& engine, TaskGroup* tasks,
                                                            std::uint64_t claimed_bytes);
   [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take(const engine::PartitionTask& task);
+  [[nodiscard]] bool is_worth_a_fork() const;
   [[nodiscard]] bool is_active() const;
   void cancel();
 
  private:
-  [[nodiscard]] bool is_worth_a_fork() const;
   [[nodiscard]] live::EngineSnapshot::Options options(std::uint64_t claimed_bytes);
   [[nodiscard]] std::shared_ptr<live::EngineSnapshot> track(
       const Result<std::shared_ptr<live::EngineSnapshot>>& snapshot);

@@ -5,8 +5,10 @@
 #include "base/assert.h"
 #include "catalog/budget_account.h"
 #include "data/member_paths.h"
+#include "live/checkpoint_file.h"
 #include "live/pending_checkpoint.h"
 #include "live/route_records.h"
+#include "os/memory.h"
 
 namespace varpulis::live {
 namespace {
@@ -179,6 +181,17 @@ void Deployment::replace(std::unique_ptr<engine::Engine> engine, std::size_t whi
   renew_fallback();
   make_builder();
   go_on_from(next_position, clock);
+}
+
+Result<std::vector<plan::StreamChange>> Deployment::replace_from(const Checkpoint& saved,
+                                                                 std::unique_ptr<engine::Engine> engine) {
+  engines_.front() = std::move(engine);
+  os::release_freed_memory();
+  Result<std::vector<plan::StreamChange>> changes = std::vector<plan::StreamChange>();
+  if (saved.mapped) saved.mapped->file.scan([&] { changes = engines_.front()->load(saved.mapped->parts); });
+  else changes = engines_.front()->load(saved.engine);
+  if (changes) replace(std::move(engines_.front()));
+  return changes;
 }
 
 Result<void> Deployment::restore(std::unique_ptr<engine::Engine> engine, std::string_view snapshot) {

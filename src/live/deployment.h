@@ -148,6 +148,10 @@ class Deployment {
   /// positions go on.
   void replace(std::unique_ptr<engine::Engine> engine, std::size_t which = 0);
 
+  /// The same for a new engine, which loads the state once the old one has freed its memory. On error there is no state.
+  [[nodiscard]] Result<std::vector<plan::StreamChange>> replace_from(const Checkpoint& saved,
+                                                                     std::unique_ptr<engine::Engine> engine);
+
   /// Between two steps: the state becomes that of the snapshot, which another program may have saved, and events go on from where the input is. `engine`
   /// is new. On error nothing has changed.
   [[nodiscard]] Result<void> restore(std::unique_ptr<engine::Engine> engine, std::string_view snapshot);

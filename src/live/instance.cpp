@@ -119,7 +119,8 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
                                .tell = say,
                                .identity = surroundings_.identity,
                                .generation = surroundings_.generation,
-                               .permissions = surroundings_.permissions};
+                               .permissions = surroundings_.permissions,
+                               .buffer_bytes_max = options_.sink_buffer_bytes};
   const auto as_task = [this]() -> ProgressReporter::Task {
     if (!has_state() || !intake_ || !intake_->has_started()) return {};
     return {.engine = &engine(),

@@ -66,9 +66,10 @@ class Instance {
     std::function<data::Rows(const data::Rows& rows, std::size_t begin, std::size_t count)> rows_for_sinks = nullptr;
     /// While it says so, epochs begin although a sink has no room; their rows are held for the next checkpoint.
     std::function<bool()> must_go_on = nullptr;
-    std::shared_ptr<Backfill> backfill = nullptr;           // null: only what the state has recorded of one
-    std::optional<Partitions> partitions = {};              // overrides those of `engine`
-    std::shared_ptr<const AlertGate> alert_gate = nullptr;  // null: alerts are not stored
+    std::shared_ptr<Backfill> backfill = nullptr;              // null: only what the state has recorded of one
+    std::optional<Partitions> partitions = {};                 // overrides those of `engine`
+    std::shared_ptr<const AlertGate> alert_gate = nullptr;     // null: alerts are not stored
+    std::function<std::size_t()> sink_buffer_bytes = nullptr;  // as catalog::SinkHost::buffer_bytes_max
 
     /// The input is the rest of the journal, and no time passes. No sink holds it up: the version that follows may be the
     /// one that mends its address, and sees to the rows in the checkpoint.
@@ -103,10 +104,16 @@ class Instance {
   /// under the same ids. So a change waits while that is taken up. Gives when to ask again; none: it need not wait, or the
   /// program has not got on for so long that only a change can help it. Also before resume() is true.
   [[nodiscard]] std::optional<std::int64_t> change_waits_until();
+  /// How another version gets the state.
+  enum class Transfer : std::uint8_t {
+    beside,    // prepare() loads a copy
+    in_place,  // commit() frees the state, and loads the checkpoint; if that fails, so does check()
+  };
   /// A reload is a transaction. This opens all that the other version needs, gives it the state, and saves a checkpoint;
   /// then the driver stores the version, and calls commit() or roll_back() before anything else. On error this version
   /// goes on, unless check() fails. `partitions` rescales the state.
-  [[nodiscard]] Result<void> prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions = {});
+  [[nodiscard]] Result<void> prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions = {},
+                                     Transfer transfer = Transfer::beside);
   /// The other version runs, and check() says whether it can go on.
   [[nodiscard]] Changes commit();
   void roll_back();
@@ -178,6 +185,7 @@ class Instance {
     std::optional<SinkPorts> ports;
     std::unique_ptr<engine::Engine> engine;
     Changes changes;
+    std::optional<Checkpoint> state = {};  // that `engine` has yet to load
   };
 
   Instance(std::shared_ptr<const plan::Plan> plan, Surroundings surroundings, Options options);
@@ -186,6 +194,7 @@ class Instance {
   [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan,
                                                             bool owns_saved_state,
                                                             const std::optional<Partitions>& partitions);
+  [[nodiscard]] Result<Checkpoint> save_for_successor();
   [[nodiscard]] Result<void> start_sources(Successor& next);
   [[nodiscard]] Result<void> renew_intake(const std::vector<codec::InputPlace>& places);
   void tell(std::string_view text, Severity severity = Severity::note) const;

@@ -19,7 +19,8 @@ std::optional<std::int64_t> Instance::change_waits_until() {
   return now < end ? std::optional(end) : std::nullopt;
 }
 
-Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions) {
+Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions,
+                               Transfer transfer) {
   VARPULIS_ASSERT(!successor_);
   if (intake_) VARPULIS_CHECK(check_unbounded_input(*plan));
   VARPULIS_CHECK(pass_on());
@@ -29,16 +30,35 @@ Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::opti
   if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(next.plan)); }
   VARPULIS_TRY(next.ports, open_ports(*next.plan));
   next.engine = make_engine(next.plan, true, next.partitions);
-  Result<Changes> loaded = next.engine->load(engine().save());
-  VARPULIS_CHECK(engine().check());
-  VARPULIS_TRY(next.changes, std::move(loaded));
-  // Whichever version a crash leaves stored, it gets no event that this one has taken.
-  VARPULIS_CHECK(save());
+  // Whichever version a crash leaves stored, it gets no event that this one has taken, because both ways save.
+  if (transfer == Transfer::in_place) {
+    VARPULIS_TRY(next.state, save_for_successor());
+  } else {
+    Result<Changes> loaded = next.engine->load(engine().save());
+    VARPULIS_CHECK(engine().check());
+    VARPULIS_TRY(next.changes, std::move(loaded));
+    VARPULIS_CHECK(save());
+  }
   const Result<void> started = intake_ ? start_sources(next) : Result<void>();
   successor_.emplace(std::move(next));
   if (started) return {};
   roll_back();
   return Error(ErrorCode::unavailable, started.error().message());
+}
+
+Result<Checkpoint> Instance::save_for_successor() {
+  if (surroundings_.checkpoints == nullptr) {
+    Checkpoint state{.inputs = {}, .engine = engine().save(), .outputs = {}};
+    VARPULIS_CHECK(engine().check());
+    return state;
+  }
+  VARPULIS_CHECK(save());
+  std::vector<std::string> damaged;
+  VARPULIS_TRY(std::optional<Checkpoint> saved, surroundings_.checkpoints->latest(damaged));
+  if (saved && damaged.empty()) return *std::move(saved);
+  return Error(ErrorCode::io,
+               "cannot read back the checkpoint for the new version; nothing was changed. Hint: check the disk of "
+               "--state-dir for errors, then retry");
 }
 
 /// Nothing that came is lost, and nothing is read twice.
@@ -64,11 +84,18 @@ Instance::Changes Instance::commit() {
   } else if (intake_) {
     intake_->use(*next.plan);
   }
-  deployment_->replace(std::move(next.engine));
+  if (next.state) {
+    Result<Changes> loaded = deployment_->replace_from(*next.state, std::move(next.engine));
+    if (loaded) next.changes = std::move(*loaded);
+    else failure_ = std::move(loaded).error().during("loading the state into the new version");
+  } else {
+    deployment_->replace(std::move(next.engine));
+  }
   if (monitor_) monitor_->reset();
   options_.partitions = std::move(next.partitions);
   if (ports_) ports_->change_to(std::move(*next.ports));
   plan_ = std::move(next.plan);
+  if (failure_) return {};
   // The checkpoint before does not know where the files end that this version alone writes to.
   if (const Result<void> saved = save(); !saved) failure_ = saved.error();
   return std::move(next.changes);

@@ -107,6 +107,7 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
     origins_.push_back(std::make_unique<Origin>());
     origins_.back()->types.push_back(type_of_source("Event", nullptr));  // of none: they name theirs
   }
+  limit_prefetch();
   for (std::size_t i = 0; i < origins_.size(); ++i) {
     Origin& origin = *origins_[i];
     origin.port = std::make_unique<Port>(*this, i);

@@ -100,6 +100,10 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::vector<std::string> protected_inputs = {};  // of a replay without its start: see protected_inputs()
     /// True: other tasks may still advance time. Suppresses ticks, but unlike `holds_clock` it is not an outage.
     std::function<bool()> awaits_peers = nullptr;
+    /// Any thread. The sources also pause at this many waiting bytes, which may change at any time.
+    std::function<std::size_t()> pause_bytes = nullptr;
+    /// The memory for what the clients of all sources fetch in advance. Null: they use their defaults.
+    std::function<std::uint64_t()> prefetch_bytes = nullptr;
   };
 
   /// Opens the sources of the plan; they start with the first read(). All arguments outlive the reader.
@@ -123,6 +127,10 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::uint64_t take(std::span<const std::string_view> events, const RequestKeys& keys = {});
   /// False: so many wait already that no more should come. Any thread.
   [[nodiscard]] bool has_room();
+  /// Of messages that wait for the journal. Any thread.
+  [[nodiscard]] std::size_t waiting_bytes() const;
+  /// Whether that has paused a source. Any thread.
+  [[nodiscard]] bool has_paused_source() const;
   /// Those of them that do not count, by their keys.
   struct Repeats {
     std::uint64_t events = 0;
@@ -336,6 +344,10 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::size_t type_named(const std::string& name, const MessageReadingPtr& reading = nullptr);
   [[nodiscard]] std::size_t type_of_key(const std::string& key);
   [[nodiscard]] bool keeps() const { return options_.journal != nullptr && options_.keeps; }
+  [[nodiscard]] std::size_t pause_bytes() const {
+    return std::min(options_.waiting_bytes_max, options_.pause_bytes ? options_.pause_bytes() : SIZE_MAX);
+  }
+  void limit_prefetch();
   [[nodiscard]] bool all_can_be_read_again() const;
   [[nodiscard]] Error lacking(std::string what);
   [[nodiscard]] Result<void> begin();

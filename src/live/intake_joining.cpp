@@ -55,7 +55,7 @@ void Intake::note_silence(bool has_ended) {
   const std::int64_t now = arrivals_.at(clock_.date(), clock_.now());
   // A source that has just started, or that backpressure has paused, was not silent.
   static constexpr std::size_t backlog_share = 64;
-  if (!silent_since_ || waiting_bytes_ + kept_bytes_ > options_.waiting_bytes_max / backlog_share) silent_since_ = now;
+  if (!silent_since_ || waiting_bytes_ + kept_bytes_ > pause_bytes() / backlog_share) silent_since_ = now;
   // Nor was a split that the merge has paused, and its record must not pass the queued events.
   if (splits_->is_holding() && splits_->has_backlog()) silent_since_ = now;
   if (splits_->is_holding() && !has_ended) return;

@@ -47,7 +47,7 @@ Result<void> Intake::take_waiting() {
     }
     // Told again until something comes: a source may hear of it while it is about to pause.
     for (std::size_t i = 0; i < origins_.size(); ++i) {
-      if (origins_[i]->has_paused && waiting_bytes_ < options_.waiting_bytes_max / 2) to_resume.push_back(i);
+      if (origins_[i]->has_paused && waiting_bytes_ < pause_bytes() / 2) to_resume.push_back(i);
     }
   }
   for (const std::size_t origin : to_resume) {

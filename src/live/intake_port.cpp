@@ -15,7 +15,7 @@ bool Intake::Port::take(std::span<const catalog::SourceMessage> messages, const 
   }
   append(std::move(batch), messages.size());
   // A paused source may still deliver what it has read. It is resumed only at half the limit, so it stays paused.
-  origin.has_paused = intake_.waiting_bytes_ >= intake_.options_.waiting_bytes_max / (origin.has_paused ? 2 : 1);
+  origin.has_paused = intake_.waiting_bytes_ >= intake_.pause_bytes() / (origin.has_paused ? 2 : 1);
   // A short round wakes the reader at its end, so that one sync covers its batches and the list that releases them.
   constexpr std::size_t deferred_bytes_max = 64U << 10U;
   if (origin.has_paused || intake_.waiting_bytes_ > deferred_bytes_max || !intake_.splits_->is_round_held(origin_))

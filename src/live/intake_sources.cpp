@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "client/after_backfill.h"
+#include "client/prefetch_setting.h"
 #include "live/backfill.h"
 #include "live/calendar.h"
 #include "live/intake_merge.h"
@@ -32,6 +33,29 @@ bool default_to_oldest(catalog::ConnectorSettings& settings, const catalog::Conn
 void Intake::Origin::confirm(const Safe& safe) const {
   if (source && safe.message > before) source->confirm(safe.message - before);
   if (source && safe.call > calls_before) source->confirm_places(safe.call - calls_before);
+}
+
+/// Before the sources are opened. Only the client of Kafka fetches much in advance.
+void Intake::limit_prefetch() {
+  const auto is_kafka = [](const auto& origin) { return origin->type != nullptr && origin->type->name == "kafka"; };
+  const auto clients = static_cast<std::uint64_t>(std::ranges::count_if(origins_, is_kafka));
+  if (!options_.prefetch_bytes || clients == 0) return;
+  const data::Value share = data::Value::text(std::to_string(options_.prefetch_bytes() / clients));
+  for (const std::unique_ptr<Origin>& origin : origins_) {
+    if (!is_kafka(origin)) continue;
+    for (catalog::ConnectorSettings& each : origin->subscriptions)
+      each.parameters.emplace_back(client::prefetch_setting, share);
+  }
+}
+
+std::size_t Intake::waiting_bytes() const {
+  const MutexLock lock(mutex_);
+  return waiting_bytes_;
+}
+
+bool Intake::has_paused_source() const {
+  const MutexLock lock(mutex_);
+  return std::ranges::any_of(origins_, [](const auto& origin) { return origin->has_paused; });
 }
 
 /// What an earlier run had taken is read.

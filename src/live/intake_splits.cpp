@@ -25,7 +25,7 @@ void Intake::review_splits() {
     const MutexLock lock(mutex_);
     const bool has_connectors = !origins_.empty() && origins_.front()->type != nullptr;
     if (!has_connectors) return;
-    splits_->review(clock_.now(), lacks_room_ || waiting_bytes_ >= options_.waiting_bytes_max / 2, warnings_);
+    splits_->review(clock_.now(), lacks_room_ || waiting_bytes_ >= pause_bytes() / 2, warnings_);
     limit_task_rows();
     queue_wait_list();
     if (lines_.empty() && merge_->is_drained() && kept_.empty() && batches_.empty() && waiting_.empty())
