@@ -41,7 +41,7 @@ bool FileOutput::write(std::string_view text) {
 }
 
 bool FileOutput::flush() {
-  if (!error_) error_ = file_.write(buffer_);
+  if (!error_ && !buffer_.empty()) error_ = file_.write(buffer_);
   buffer_.clear();
   return !error_;
 }

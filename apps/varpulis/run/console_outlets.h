@@ -14,7 +14,10 @@ class ConsoleOutlets final : public live::Outlets {
 
   [[nodiscard]] Result<bool> pass_on(bool at_once) override {
     if (sink_.table() != nullptr) VARPULIS_CHECK(sink_.table()->check());
-    if (at_once) session_.out.flush();
+    if (at_once) {
+      session_.out.flush();
+      session_.error.flush();
+    }
     return session_.out.is_open();
   }
   [[nodiscard]] Result<bool> secure(std::uint64_t position) override {

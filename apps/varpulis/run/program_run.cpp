@@ -215,7 +215,10 @@ Result<void> ProgramRun::between_steps() {
     session_.error.write(statistics_table(instance_->engine().statistics()) + (live.empty() ? live : "\n" + live));
     session_.error.flush();
   }
-  return take_over_changes();
+  VARPULIS_CHECK(take_over_changes());
+  // The next step may wait for input indefinitely.
+  if (is_live(invocation_)) session_.error.flush();
+  return {};
 }
 
 int ProgramRun::finish(const Result<LoopResult>& result, double seconds) {
