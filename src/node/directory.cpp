@@ -46,14 +46,17 @@ Result<void> make_empty_folder(const std::string& folder) {
   return make_private_folder(folder);
 }
 
+std::optional<std::uint64_t> free_disk_space(const std::string& directory) {
+  const auto [available, error] =
+      os::available_bytes(os::exists(directory) ? directory : std::filesystem::path(directory).parent_path().string());
+  return error ? std::nullopt : std::optional(available);
+}
+
 Result<void> check_disk_space(const std::string& directory) {
-  // Low, because JetStream has to run in order to purge its own data.
-  constexpr std::uintmax_t required_megabytes = 4;
-  const auto [available, error] = os::available_bytes(directory);
-  if (error || available >= required_megabytes << 20U) return {};
+  if (free_disk_space(directory).value_or(UINT64_MAX) >= required_disk_bytes) return {};
   return Error(ErrorCode::io,
                fmt::format("the disk of {} has less than {} MB free. Hint: free some space; recovery is automatic",
-                           directory, required_megabytes));
+                           directory, required_disk_bytes >> 20U));
 }
 
 Result<void> write_private(const std::string& folder, std::string_view name, std::string_view text) {

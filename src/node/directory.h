@@ -21,6 +21,10 @@ inline constexpr std::string_view directory_file = "tenancy.db", role_file = "va
 [[nodiscard]] Result<void> make_private_folder(const std::string& folder);
 /// It is there afterwards, has nothing, and is for its owner alone.
 [[nodiscard]] Result<void> make_empty_folder(const std::string& folder);
+/// Low, because JetStream has to run in order to purge its own data.
+inline constexpr std::uint64_t required_disk_bytes = std::uint64_t{4} << 20U;
+/// Of the disk on which `directory` is or would be created. None: it is unknown, or the path is empty.
+[[nodiscard]] std::optional<std::uint64_t> free_disk_space(const std::string& directory);
 /// Fails only if the disk is known to be full: other faults of `directory` are reported by the code that uses it.
 [[nodiscard]] Result<void> check_disk_space(const std::string& directory);
 

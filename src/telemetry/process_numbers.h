@@ -96,6 +96,7 @@ struct PeerNumbers {
   std::uint64_t term = 0, commit_index = 0, etcd_restarts = 0;
   std::vector<std::pair<std::string, bool>> coordinators = {};  // by name: whether it is well
   std::vector<std::pair<std::string_view, bool>> probes = {};   // by store: whether the probe succeeds
+  std::optional<DiskNumbers> disk = {};                         // none: it has no state directory
 };
 
 struct ProcessNumbers {

@@ -21,6 +21,11 @@ void for_each_route(const Everything& all, Use use) {
   for (const auto& [key, route] : all.process.server->requests.routes()) use(key.first, key.second, route);
 }
 
+std::optional<DiskNumbers> disk_of(const ProcessNumbers& process) {
+  if (process.peers) return process.peers->disk;
+  return process.server ? process.server->disk : std::nullopt;
+}
+
 const Metric server_table[] = {
     {.group = server_group,
      .name = "varpulis_tenant_events_total",
@@ -139,20 +144,20 @@ const Metric server_table[] = {
      .name = "varpulis_disk_free_bytes",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Free space on the disk of --state-dir.",
+     .help = "Free space on the disk of --state-dir, or of a coordinator's --raft-data-dir if that has less.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->disk) samples.add({}, all.process.server->disk->free_bytes);
+           if (const auto disk = disk_of(all.process)) samples.add({}, disk->free_bytes);
          }},
     {.group = server_group,
      .name = "varpulis_disk_full",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "1 if events and deployments are rejected because the disk is full.",
+     .help =
+         "1 if the disk is full: a server or worker rejects events and deployments, and a coordinator is not ready.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->disk)
-             samples.add({}, std::uint64_t{all.process.server->disk->is_full});
+           if (const auto disk = disk_of(all.process)) samples.add({}, std::uint64_t{disk->is_full});
          }},
     {.group = server_group,
      .name = "varpulis_memory_used_bytes",

@@ -123,7 +123,7 @@ class CoordinatorRun {
                             .patience = invocation_.duration_ns("history-sync-timeout"),
                             .tell = context.tell});
     VARPULIS_CHECK(open_election());
-    health_.emplace(context, storage, *membership_, nats_.get());
+    health_.emplace(context, storage, *membership_, nats_.get(), invocation_.text("raft-data-dir"));
     peers_.emplace(*membership_, *election_, *history_, *health_, pool_, engine_clock_);
     settings_watch_.emplace(invocation_, session_);
     // The signal would end a process that does not watch it.

@@ -60,11 +60,13 @@ hosting::Cause CoordinatorHealth::reason_at(std::string_view path) const {
   return summary();
 }
 
-MemberProbes::MemberProbes(Context context, const StorageSettings& settings, Membership& membership, NatsMember* nats)
+MemberProbes::MemberProbes(Context context, const StorageSettings& settings, Membership& membership, NatsMember* nats,
+                           std::string etcd_directory)
     : context_(std::move(context)),
       servers_(settings.servers.value_or(std::vector<std::string>())),
       membership_(membership),
       nats_(nats),
+      etcd_directory_(std::move(etcd_directory)),
       etcd_(context_, "etcd",
             [this] { return etcd_round_trip(membership_.etcd(), context_.scheduler, membership_.own().url); }),
       node_(context_, "node", [this] { return check_node(); }) {
@@ -78,6 +80,7 @@ MemberProbes::MemberProbes(Context context, const StorageSettings& settings, Mem
 
 CoordinatorHealth MemberProbes::health() const {
   CoordinatorHealth result{.etcd = etcd_.error(), .local = node_.error(), .is_forming = is_forming()};
+  if (const std::uint64_t bytes = free_disk_bytes_; bytes != UINT64_MAX) result.free_disk_bytes = bytes;
   if (jetstream_) result.jetstream = jetstream_->error();
   if (replica_ && result.local.empty() && !result.is_forming) result.local = replica_->error();
   return result;
@@ -102,8 +105,11 @@ Result<void> MemberProbes::check_jetstream() {
   return round_trip_.run(storage_->stream());
 }
 
-Result<void> MemberProbes::check_node() const {
+Result<void> MemberProbes::check_node() {
+  free_disk_bytes_ = std::min(free_disk_space(context_.folder).value_or(UINT64_MAX),
+                              free_disk_space(etcd_directory_).value_or(UINT64_MAX));
   VARPULIS_CHECK(check_disk_space(context_.folder));
+  VARPULIS_CHECK(check_disk_space(etcd_directory_));
   const Membership::Condition etcd = membership_.condition();
   if (!etcd.trouble.empty()) return Error(ErrorCode::unavailable, etcd.trouble);
   if (etcd.is_learner)

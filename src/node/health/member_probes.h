@@ -44,6 +44,7 @@ struct CoordinatorHealth {
   std::optional<std::string> etcd = {}, jetstream = {};  // none: the cluster does not use that store
   std::string local = {};                                // this node's disk, etcd member and JetStream replica
   bool is_forming = false;                               // JetStream starts when more coordinators have joined
+  std::optional<std::uint64_t> free_disk_bytes = {};     // on the fullest of this node's disks; none: unknown
 
   /// The first error, for administrators. Ignores JetStream while the cluster is forming.
   [[nodiscard]] std::string error() const;
@@ -57,7 +58,9 @@ struct CoordinatorHealth {
 class MemberProbes {
  public:
   /// Starts immediately. `membership` and `nats` outlive it; `nats` is null if this coordinator runs no nats-server.
-  MemberProbes(Context context, const StorageSettings& settings, Membership& membership, NatsMember* nats);
+  /// `etcd_directory` is empty if etcd's data is in the context's directory.
+  MemberProbes(Context context, const StorageSettings& settings, Membership& membership, NatsMember* nats,
+               std::string etcd_directory);
   /// Stops the etcd probe early, so that the timeouts of the last checks overlap.
   ~MemberProbes() { etcd_.stop(); }
 
@@ -67,13 +70,15 @@ class MemberProbes {
   [[nodiscard]] bool is_forming() const { return nats_ != nullptr && !nats_->condition().lack.empty(); }
   [[nodiscard]] Result<void> connect();
   [[nodiscard]] Result<void> check_jetstream();
-  [[nodiscard]] Result<void> check_node() const;
+  [[nodiscard]] Result<void> check_node();
   [[nodiscard]] Result<void> check_replica() const;
 
   const Context context_;
   const std::vector<std::string> servers_;  // of an external NATS
   Membership& membership_;
   NatsMember* const nats_;
+  const std::string etcd_directory_;
+  std::atomic<std::uint64_t> free_disk_bytes_ = UINT64_MAX;  // at the last check of the node
   // Used by the thread of the JetStream probe.
   std::unique_ptr<ClusterStorage> storage_;
   JournalRoundTrip round_trip_{context_.scheduler};

@@ -126,6 +126,7 @@ CoordinatorHealth JournalService::health_of(const JournalService* journals, cons
   CoordinatorHealth health;
   if (journals != nullptr) health.jetstream = journals->probe_->error();
   if (const Result<void> space = check_disk_space(directory); !space) health.local = space.error().message();
+  health.free_disk_bytes = free_disk_space(directory);
   return health;
 }
 

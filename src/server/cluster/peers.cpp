@@ -1,5 +1,6 @@
 #include "server/cluster/peers.h"
 
+#include "node/directory.h"
 #include "server/overview_json.h"
 
 namespace varpulis::server {
@@ -86,6 +87,8 @@ telemetry::PeerNumbers measure_peers(const node::PeerWatch* peers, const node::C
     numbers.coordinators.emplace_back(each.name, each.trouble.empty());
   if (health.etcd) numbers.probes.emplace_back("etcd", health.etcd->empty());
   if (health.jetstream) numbers.probes.emplace_back("jetstream", health.jetstream->empty());
+  if (const std::optional<std::uint64_t> bytes = health.free_disk_bytes)
+    numbers.disk = {.free_bytes = *bytes, .is_full = *bytes < node::required_disk_bytes};
   return numbers;
 }
 
