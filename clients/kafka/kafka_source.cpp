@@ -242,7 +242,10 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
       continue;
     }
     topic->trouble.clear();
-    if (const std::string fault = share_.mismatch("topic " + topic->name, count); !fault.empty()) return never(fault);
+    const std::string remedy = "to keep the state, increase the topic to " +
+                               count_of(share_.next_multiple(count), "partition") + " and run `varpulis resume`";
+    if (const std::string fault = share_.mismatch("topic " + topic->name, count, remedy); !fault.empty())
+      return never(fault);
     has_topic = true;
     // Without a partition of its own, a task must still remember that those added later have only new messages.
     if (count <= share_.index && places_.emplace(topic->name + "/", 0).second) {
@@ -321,6 +324,7 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
     for (int i = 0; i < by_group->cnt && error == RD_KAFKA_RESP_ERR_NO_ERROR; ++i) {
       if (by_group->elems[i].offset >= 0) partition_at(by_group->elems[i])->next = by_group->elems[i].offset;
     }
+    report_skipped_history(found, taker);
   }
   const Owned<rd_kafka_topic_partition_list_t> by_end = listed([](const Partition&) { return true; });
   if (by_end->cnt > 0) {
@@ -352,6 +356,32 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
     places_[each.name] = each.next;
   }
   return {};
+}
+
+/// Of the partitions that start at an offset of the group although `auto_offset_reset` is "earliest".
+void Source::report_skipped_history(const std::vector<Partition>& found, const Taker& taker) const {
+  std::vector<const Partition*> resumed;
+  const Owned<rd_kafka_topic_partition_list_t> oldest(rd_kafka_topic_partition_list_new(0));
+  for (const Partition& each : found) {
+    if (each.next <= 0 || each.topic->begins_at_end || places_.contains(each.name)) continue;
+    resumed.push_back(&each);
+    rd_kafka_topic_partition_list_add(oldest.get(), each.topic->name.c_str(), each.id)->offset =
+        RD_KAFKA_OFFSET_BEGINNING;
+  }
+  if (resumed.empty()) return;
+  // A failed query must not delay the start. Its offsets stay negative, so those partitions are reported.
+  static_cast<void>(rd_kafka_offsets_for_times(client_->get(), oldest.get(), answer_ms));
+  std::int64_t skipping = 0;
+  for (std::size_t i = 0; i < resumed.size(); ++i) skipping += oldest->elems[i].offset < resumed[i]->next ? 1 : 0;
+  if (skipping == 0) return;
+  taker.tell("older messages in " + count_of(skipping, "partition") +
+             " are skipped despite `auto_offset_reset: \"earliest\"`, because another pipeline or an earlier run has "
+             "committed offsets to consumer group " +
+             group_ + ". Hint: to read those messages, set a new `group_id`" +
+             (has_state_
+                  ? " and start with empty state: undeploy the pipeline and deploy it again, or give `run` a new "
+                    "--state-dir"
+                  : ""));
 }
 
 Outcome Source::assign(Partition& partition) {

@@ -76,6 +76,7 @@ class Source {
   [[nodiscard]] Outcome find_partitions(const Taker& taker, int timeout_ms);
   [[nodiscard]] Outcome begin(std::vector<Partition>& found, const Taker& taker);
   [[nodiscard]] Outcome find_begin(std::vector<Partition>& found, const Taker& taker);
+  void report_skipped_history(const std::vector<Partition>& found, const Taker& taker) const;
   [[nodiscard]] Outcome assign(Partition& partition);
   [[nodiscard]] Outcome hand_over(const Taker& taker);
   void take(Partition& partition, std::span<rd_kafka_message_t* const> messages, const Taker& taker);

@@ -32,13 +32,16 @@ struct TaskShare {
 
   /// Empty if `input` can be divided. Producers choose `hash % partitions`, so a key has the same task in all inputs,
   /// and after partitions are added, only if each number of partitions is a multiple of the number of tasks.
-  [[nodiscard]] std::string mismatch(const std::string& input, std::int64_t partitions) const {
+  /// `remedy` says how to continue with next_multiple() partitions.
+  [[nodiscard]] std::string mismatch(const std::string& input, std::int64_t partitions,
+                                     const std::string& remedy) const {
     if (is_repartitioned || partitions % count == 0) return {};
     return "the partition count of " + input + " is " + std::to_string(partitions) +
-           ", which is not a multiple of the pipeline's " + std::to_string(count) +
-           " tasks. Hint: deploy with a --partitions that divides " + std::to_string(partitions) +
-           ", or remove `partitioned_by` to shuffle the events";
+           ", which is not a multiple of the pipeline's " + std::to_string(count) + " tasks. Hint: " + remedy +
+           "; or undeploy the pipeline, which discards its state, and deploy it with a " +
+           "--partitions that divides " + std::to_string(partitions);
   }
+  [[nodiscard]] std::int64_t next_multiple(std::int64_t partitions) const { return (partitions / count + 1) * count; }
 };
 
 }  // namespace varpulis::client

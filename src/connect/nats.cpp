@@ -46,7 +46,9 @@ Result<void> add_subjects(const ConnectorSettings& subscription, std::vector<Con
                  fmt::format("invalid `partitions` {} for subject `{}`. Hint: use an integer from 1 to {}",
                              given == nullptr ? "(none)" : data::display(*given), subject, partitions_max));
   }
-  if (std::string fault = share.mismatch("subject " + subject, partitions); !fault.empty())
+  const std::string remedy =
+      fmt::format("set `partitions` to {}, and publish to that many subjects", share.next_multiple(partitions));
+  if (std::string fault = share.mismatch("subject " + subject, partitions, remedy); !fault.empty())
     return Error(ErrorCode::invalid_argument, std::move(fault));
   for (std::int64_t partition = 0; partition < partitions; ++partition) {
     if (!share.includes(partition)) continue;

@@ -99,6 +99,45 @@ stream Pairs = T.from(Log, topic: "in", auto_offset_reset: "earliest", partition
                          lambda: rows_of(reader.read()), cluster.workers["w1"].kill)
         client.add_partitions("in", PARTITIONS + 1)
         wait_until(lambda: "not a multiple" in json.dumps(cluster.call("GET", "/api/v1/pipelines/rules").json), "the tasks to stop")
+        assert_names(cluster.pipelines()["rules"], "increase the topic to 12 partitions", "`varpulis resume`")
+        client.add_partitions("in", 12)
+        cluster.command("resume", "rules")
+        KafkaClient(broker.port).publish("in", [json.dumps({"user": -1, "v": v}) for v in (1, 2)], partition=11)
+        wait_until(lambda: len(rows_of(reader.read())) > 5 * USERS, "a row from a new partition")
+
+    def test_both_remedies_for_an_indivisible_partition_count(self):
+        broker = KafkaBroker()
+        self.addCleanup(broker.close)
+        client, server = KafkaClient(broker.port), Machine(self, "server")
+        client.make_topic("in", 3)
+        source = f"""connector Log = kafka(brokers: "127.0.0.1:{broker.port}", topic_metadata_refresh_interval_ms: 500)
+stream Pairs = T.from(Log, topic: "in", auto_offset_reset: "earliest", partitioned_by: "user") {PAIRS} .alert(message: "{{a}} {{b}}")"""
+
+        def send(*values):
+            client.publish("in", [json.dumps({"user": 1, "v": v}) for v in values], partition=0)
+
+        def wait_for_pair(text):
+            wait_until(lambda: text in [each["message"] for each in server.call("GET", "/api/v1/alerts").json["alerts"]], text)
+
+        def hint_after_growth(count):
+            client.add_partitions("in", count)
+            wait_until(lambda: "not a multiple" in server.pipelines()["rules"], "the tasks to stop")
+            return server.pipelines()["rules"]
+
+        self.assertEqual(deploy(server, source, 3).status, 201)
+        send(1)
+        wait_until(lambda: processed(server) == 1, "the open window")
+        assert_names(hint_after_growth(4), "increase the topic to 6 partitions", "`varpulis resume`")
+        client.add_partitions("in", 6)
+        server.command("resume", "rules")
+        send(2)
+        wait_for_pair("1 2")
+        wait_until(lambda: client.offsets("varpulis-Log", "in", 1) == [2], "the commit")
+        assert_names(hint_after_growth(8), "undeploy", "--partitions that divides 8")
+        server.command("undeploy", "rules")
+        self.assertEqual(deploy(server, source, 4).status, 201)
+        send(3, 4)
+        wait_for_pair("3 4")
 
 
 class OnePipeline(Program):
@@ -169,6 +208,14 @@ stream Pairs = T.from(Bus, stream: "IN", topic: "in.*", partitioned_by: "user", 
         self.assertEqual(successor.pipelines(), {"rules": "paused"})
         successor.command("resume", "rules")
         self.close_windows(successor, 5, "first")
+
+    def test_both_remedies_for_an_indivisible_subject_count(self):
+        server = Machine(self, "server")
+        assert_names(deploy(server, self.source, 3).json["error"], "set `partitions` to 9", "--partitions that divides 8")
+        self.assertEqual(deploy(server, self.source.replace("partitions: 8", "partitions: 9"), 3).status, 201)
+        self.send(server, 0)
+        server.command("undeploy", "rules")
+        self.assertEqual(deploy(server, self.source, 2).status, 201)
 
     def test_patterns_store_the_alerts_of_all_tasks(self):
         server = Machine(self, "server")
