@@ -32,6 +32,14 @@ bool reads_only_timers(const plan::Plan& plan) {
                              [&](const plan::Stage& stage) { return std::ranges::all_of(stage.input_types, is_tick); });
 }
 
+/// A pipeline that lags or is blocked has not seen the latest messages, so it cannot know that there are none.
+std::int64_t unread_time(const hosting::Numbers& numbers, const live::Intake::Statistics::Connector& connector) {
+  std::int64_t time = numbers.input.behind_ns;
+  if (std::ranges::none_of(connector.lags, [](const auto& part) { return part.second > 0; })) return time;
+  for (const live::SinkStatistics& sink : numbers.sinks) time = std::max(time, sink.waits_ns);
+  return time;
+}
+
 }  // namespace
 
 void SilenceWatch::observe(const hosting::Numbers& numbers, std::int64_t date) {
@@ -40,11 +48,13 @@ void SilenceWatch::observe(const hosting::Numbers& numbers, std::int64_t date) {
   for (const auto& connector : numbers.input.connectors) {
     // A route carries results, which may be rare. The sources of its sender are watched instead.
     if (connector.name.starts_with(live::route_connector_name({}))) continue;
+    const std::int64_t unread_ns = unread_time(numbers, connector);
     const auto watch = [&](const std::string& type, std::uint64_t messages) -> Source& {
       const Key key(connector.name, type);
       const auto known = sources_.find(key);
       const bool is_new = known == sources_.end();
-      Source source{.cadence = is_new ? Cadence(date) : known->second.cadence, .is_stored = false};
+      Source source{
+          .cadence = is_new ? Cadence(date) : known->second.cadence, .unread_ns = unread_ns, .is_stored = false};
       if (!is_new && known->second.is_stored) {
         // Recovery changes the counts without any arrival.
         const bool has_arrived = messages > 0 && (type.empty() || messages != source.cadence.messages());
@@ -77,7 +87,8 @@ std::optional<HealthIssue> SilenceWatch::issue_of(const Key& key, const Source& 
   const std::optional<std::int64_t> limit = source.expected ? source.expected : source.cadence.limit();
   const std::int64_t silence = date - source.cadence.silent_since();
   if (!limit && !source.is_required) return std::nullopt;
-  if (silence <= limit.value_or(source.cadence.has_received() ? idle_after : Cadence::limit_min)) return std::nullopt;
+  if (silence - source.unread_ns <= limit.value_or(source.cadence.has_received() ? idle_after : Cadence::limit_min))
+    return std::nullopt;
 
   std::string message =
       fmt::format("{} has been silent for {}",

@@ -27,6 +27,7 @@ class SilenceWatch {
     Cadence cadence;
     std::optional<std::int64_t> expected = {};  // `expect_every`
     bool is_required = false;                   // false: it may never deliver anything
+    std::int64_t unread_ns = 0;                 // how far back its messages may be waiting unread
     bool is_stored = true;                      // it was loaded, and its connector has not delivered anything since
 
     static auto wire_members(auto& of) { return std::tie(of.cadence); }

@@ -66,6 +66,20 @@ TEST_F(SilentSources, expect_every_applies_from_the_start_and_overrides_the_hist
   EXPECT_EQ(after(1), "warning Bus/");
 }
 
+TEST_F(SilentSources, the_time_for_which_input_is_unread_is_not_silence) {
+  subscribe("A", 10);
+  receive(1, 1);
+  numbers_.input.behind_ns = 55 * ns_per_s;
+  EXPECT_EQ(after(60), "");
+  EXPECT_EQ(after(6), "warning Bus/");
+
+  numbers_.input.behind_ns = 0;
+  numbers_.sinks.push_back({.connector = "Out", .waits_ns = 60 * ns_per_s, .state = {}});
+  EXPECT_EQ(after(0), "warning Bus/");
+  numbers_.input.connectors.back().lags["orders/0"] = 7;
+  EXPECT_EQ(after(0), "");
+}
+
 TEST_F(SilentSources, the_limit_is_four_usual_pauses) {
   receive(9, 60);
   EXPECT_EQ(after(240), "");
