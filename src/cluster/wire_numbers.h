@@ -43,7 +43,7 @@ auto members(Wire /*wire*/, A<live::SplitStatus> auto& of) {
 }
 auto members(Wire /*wire*/, A<live::SinkStatistics> auto& of) {
   return std::tie(of.connector, of.sent, of.waiting, of.refused, of.retries, of.waits_ns, of.state, of.kept, of.circuit,
-                  of.is_failing);
+                  of.is_failing, of.oldest_row_ns, of.batch_delay_ns);
 }
 auto members(Wire /*wire*/, A<live::Measured> auto& of) {
   return std::tie(of.events, of.outputs, of.steps, of.checkpoints, of.task_fallbacks, of.displaced_tasks);

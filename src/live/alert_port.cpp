@@ -33,6 +33,7 @@ void AlertPort::hold(std::string_view lines) {
     held_bytes_ += line.size();
     held_.emplace_back(line);
   }
+  ages_.extend(answered_ + held_.size(), clock_.now());
 }
 
 Result<void> AlertPort::check() const {
@@ -70,6 +71,7 @@ void AlertPort::take_answers() {
     held_.pop_front();
     --offered_;
   }
+  ages_.release(answered_);
   waiting_since_ = held_.empty() ? 0 : clock_.now();
 }
 
@@ -91,6 +93,7 @@ void AlertPort::offer() {
     held_bytes_ -= refused->size();
     refused_.add({.record = std::move(*refused), .cause = answer->cause});
     held_.erase(refused);
+    ages_.remove(answered_ + offered_);
   }
 }
 
@@ -150,6 +153,7 @@ void AlertPort::give_up(bool is_kept) {
     refused_.add(
         {.record = std::move(record), .cause = fmt::format("the pipeline stopped before delivery: {}", state())});
   held_.clear();
+  ages_ = {};
   held_bytes_ = offered_ = 0;
 }
 
@@ -175,7 +179,8 @@ SinkStatistics AlertPort::statistics() {
           .state = sink_->state(),
           .kept = refused_.kept(),
           .circuit = circuit_of(health),
-          .is_failing = health.is_cut_off || (!held_.empty() && health.failures > failures_before_)};
+          .is_failing = health.is_cut_off || (!held_.empty() && health.failures > failures_before_),
+          .oldest_row_ns = ages_.age_of(answered_, clock_.now())};
 }
 
 }  // namespace varpulis::live

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/time.h"
 #include "live/port.h"
+#include "live/row_ages.h"
 
 namespace varpulis::live {
 
@@ -51,6 +52,7 @@ class AlertPort final : public Port {
   Clock& clock_;
   catalog::SinkHost host_;
   std::deque<std::string> held_;  // not answered yet
+  RowAges ages_;                  // of held_, whose first row has the number answered_
   std::size_t held_bytes_ = 0;
   std::size_t offered_ = 0;       // the first ones of them: the sink has taken them
   std::uint64_t answered_ = 0, refused_later_ = 0;

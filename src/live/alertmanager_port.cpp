@@ -99,8 +99,13 @@ Result<void> AlertmanagerPort::flush() {
   }
   // Nothing is queued behind unanswered records, so an outage builds no backlog of outdated states.
   is_sending_ = queue_.statistics().waiting > 0;
-  if (!is_sending_ && open_.due() > 0 && !awaits_store())
+  if (!is_sending_) queued_due_since_.reset();
+  if (!due_since_) due_since_ = flushed_at_;
+  if (!is_sending_ && open_.due() > 0 && !awaits_store()) {
     take_up(open_.take_due(clock_.date(), lifetime(), AlertPort::held_bytes_max / 8));
+    queued_due_since_ = due_since_;
+  }
+  if (open_.due() == 0) due_since_.reset();
   return check();
 }
 
@@ -149,6 +154,9 @@ std::vector<std::string> AlertmanagerPort::losses() const {
 
 SinkStatistics AlertmanagerPort::statistics() {
   SinkStatistics all = queue_.statistics();
+  if (all.waiting > 0 && queued_due_since_)
+    all.oldest_row_ns = std::max(all.oldest_row_ns, clock_.now() - *queued_due_since_);
+  if (open_.due() > 0 && due_since_) all.oldest_row_ns = std::max(all.oldest_row_ns, clock_.now() - *due_since_);
   all.waiting += open_.due();
   return all;
 }

@@ -50,6 +50,8 @@ class AlertmanagerPort final : public Port {
   std::int64_t resend_interval_ = 60 * ns_per_s;
   std::int64_t resent_at_, flushed_at_, follows_at_;  // as Clock::now()
   std::int64_t recovers_until_;
+  // Since when alerts have been due without interruption, and the same for those that are now in queue_.
+  std::optional<std::int64_t> due_since_, queued_due_since_;
   std::uint64_t last_sequence_ = 0, overflowed_ = 0;
   bool is_sending_ = false, skips_ = false;
 };

@@ -27,6 +27,8 @@ struct SinkStatistics {
   };
   Circuit circuit = Circuit::closed;
   bool is_failing = false;  // the circuit is not closed, or rows wait and an attempt has failed since the last one arrived
+  std::int64_t oldest_row_ns = 0;   // age of the oldest undelivered row; 0: there is none
+  std::int64_t batch_delay_ns = 0;  // how long the sink deliberately holds rows, to send them together
 };
 
 /// Why rows have not arrived, for a sink that is not tried again.

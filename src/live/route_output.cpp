@@ -35,6 +35,8 @@ class RoutePort final : public SinkPort {
   }
   [[nodiscard]] Result<void> flush() override {
     VARPULIS_CHECK(route_.start());
+    row_ages_.extend(rows_, route_clock_.now());
+    row_ages_.release(route_.durable_rows());
     if (const auto progress = reporter_ ? reporter_->poll(route_clock_.now()) : std::nullopt)
       take_up(progress->encode() + '\n');
     VARPULIS_CHECK(SinkPort::flush());
@@ -48,6 +50,7 @@ class RoutePort final : public SinkPort {
     SinkStatistics all = SinkPort::statistics();
     all.sent = route_.durable_rows();
     all.waiting = rows_ - all.sent - all.refused;
+    all.oldest_row_ns = row_ages_.age_of(all.sent + all.refused, route_clock_.now());
     return all;
   }
 
@@ -57,6 +60,7 @@ class RoutePort final : public SinkPort {
   std::function<bool()> has_backlog_;
   std::unique_ptr<ProgressReporter> reporter_;
   std::uint64_t rows_ = 0;
+  RowAges row_ages_;  // numbered as rows_ counts them
 };
 
 /// Whether rows may leave the stream after its input has passed their time.

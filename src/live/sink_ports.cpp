@@ -7,6 +7,7 @@
 #include "catalog/alert_envelope.h"
 #include "live/alert_port.h"
 #include "live/alertmanager_port.h"
+#include "live/batch_delay.h"
 #include "live/redacted_connectors.h"
 #include "live/route_plan.h"
 #include "live/sink_target.h"
@@ -115,6 +116,7 @@ void SinkPort::note_durable(std::uint64_t durable) {
 
   if (std::exchange(durable_, durable) != durable) failures_before_ = sink_->health().failures;
   while (!on_the_way_.empty() && on_the_way_.front().end <= durable_) on_the_way_.pop_front();
+  ages_.release(durable_);
 }
 
 std::string SinkPort::unsent() {
@@ -153,6 +155,7 @@ void SinkPort::end_wait() {
 
 Result<void> SinkPort::write() {
   if (records_ == 0) return {};  // what it waits for may be that they arrive
+  ages_.extend(taken_ + records_, clock_.now());
   if (withholds_ || (retry_at_ && clock_.now() < *retry_at_)) return {};
   retry_at_.reset();
   std::string_view rest = lines_;
@@ -165,9 +168,11 @@ Result<void> SinkPort::write() {
       on_the_way_.push_back({.lines = std::string(behind == records_ ? rest : rest.substr(0, end_of_lines(rest, behind))), .first = taken_, .end = taken_ + behind});
     }
     taken_ += behind;
+    if (!sink_->delivers_later()) ages_.release(taken_);
     if (answer.outcome == Outcome::refused) {
       const std::string_view record = rest.substr(end_of_lines(rest, behind));
       refused_.add({.record = std::string(record.substr(0, record.find('\n'))), .cause = answer.cause});
+      ages_.remove(taken_);
       ++behind;
     }
     if (behind > 0) delay_ = std::min(delay_, delay_first);
@@ -225,16 +230,19 @@ void SinkPort::hand_over_refused(std::string_view target, codec::DeadLetters* fi
 SinkStatistics SinkPort::statistics() {
   take_answers();
   const catalog::SinkHealth health = sink_->health();
+  const std::int64_t now = clock_.now();
+  ages_.extend(taken_ + records_, now);
   return {.connector = connector_,
           .sent = durable_ - std::min(durable_, refused_later_),
           .waiting = records_ + taken_ - std::min(taken_, durable_),
           .refused = refused_.count(),
           .retries = retries_ + health.failures,
-          .waits_ns = waiting_since_ == 0 ? 0 : clock_.now() - waiting_since_,
+          .waits_ns = waiting_since_ == 0 ? 0 : now - waiting_since_,
           .state = sink_->state(),
           .kept = refused_.kept(),
           .circuit = circuit_of(health),
-          .is_failing = health.is_cut_off || (records_ + taken_ > durable_ && health.failures > failures_before_)};
+          .is_failing = health.is_cut_off || (records_ + taken_ > durable_ && health.failures > failures_before_),
+          .oldest_row_ns = ages_.age_of(std::min(taken_, durable_), now)};
 }
 
 void forget_row_numbers(std::vector<OutputPlace>& places, bool keeps_routes) {
@@ -290,7 +298,13 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
       port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host);
     else if (resends) port = std::make_unique<AlertmanagerPort>(settings, std::move(opened), clock, host, feed);
     else port = std::make_unique<AlertPort>(sink.connector, std::move(opened), clock, host);
-    ports.ports_.push_back({.connector = sink.connector, .target = target, .settings = settings_of(sink), .mark = target_mark(sink, *type), .is_awaited = is_awaited(sink, *type), .port = std::move(port)});
+    ports.ports_.push_back({.connector = sink.connector,
+                            .target = target,
+                            .settings = settings_of(sink),
+                            .mark = target_mark(sink, *type),
+                            .is_awaited = is_awaited(sink, *type),
+                            .port = std::move(port),
+                            .batch_delay = batch_delay_of(settings)});
     ports.by_sink_.push_back(ports.ports_.back().port.get());
   }
   return ports;
@@ -506,7 +520,7 @@ Result<void> SinkPorts::flush_letters(codec::DeadLetters& file, bool to_disk) {
 
 std::vector<SinkStatistics> SinkPorts::statistics() {
   std::vector<SinkStatistics> all;
-  for (const Named& each : ports_) all.push_back(each.port->statistics());
+  for (const Named& each : ports_) all.emplace_back(each.port->statistics()).batch_delay_ns = each.batch_delay;
   for (const Left& each : left_) {
     auto same = std::ranges::find(all, each.connector, &SinkStatistics::connector);
     if (same == all.end()) same = all.insert(same, {.connector = each.connector, .state = {}});

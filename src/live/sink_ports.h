@@ -13,6 +13,7 @@
 #include "live/outlets.h"
 #include "live/port.h"
 #include "live/receipts.h"
+#include "live/row_ages.h"
 #include "plan/plan.h"
 
 namespace varpulis::live {
@@ -74,6 +75,7 @@ class SinkPort : public Port {
   std::uint64_t taken_ = 0;  // by the sink
   std::uint64_t durable_ = 0, retries_ = 0;
   std::deque<OnTheWay> on_the_way_;  // bounded by what the sink takes before it says try_again
+  RowAges ages_;                     // numbered as taken_ counts them
   std::string place_of_unsent_;
   std::uint64_t failures_before_ = 0;  // the last row arrived
   RefusedRows refused_;
@@ -164,6 +166,7 @@ class SinkPorts {
     std::string mark;      // of the target, for dead letters
     bool is_awaited = true;
     std::unique_ptr<Port> port;
+    std::int64_t batch_delay = 0;  // as in SinkStatistics
     std::optional<Former> former = {};
   };
   /// Rows that never arrive, of ports that are gone.

@@ -79,6 +79,33 @@ TEST(SinkPort, gives_a_checkpoint_the_rows_that_have_not_arrived) {
   }
 }
 
+TEST(SinkPort, reports_the_age_of_the_oldest_undelivered_row) {
+  TestClock clock;
+  auto owned = std::make_unique<Later>();
+  Later& sink = *owned;
+  SinkPort port("Bus", std::move(owned), 0, clock);
+  port.add({}, 0, 2);
+  clock.pass(10 * ns_per_s);
+  port.add({}, 2, 3);
+  clock.pass(5 * ns_per_s);
+  for (const auto& [delivered, seconds] : {std::pair(0U, 15), {1U, 15}, {2U, 5}, {4U, 5}, {5U, 0}}) {
+    sink.delivered = delivered;
+    EXPECT_EQ(port.statistics().oldest_row_ns, seconds * ns_per_s) << delivered;
+  }
+  port.add({}, 5, 1);  // the sink is full
+  clock.pass(ns_per_s);
+  EXPECT_EQ(port.statistics().oldest_row_ns, ns_per_s);
+}
+
+TEST(RowAges, a_rejected_row_does_not_change_the_age_of_the_others) {
+  RowAges ages;
+  for (const std::int64_t row : {0, 1, 2}) ages.extend(static_cast<std::uint64_t>(row) + 1, row * ns_per_s);
+  ages.remove(1);
+  EXPECT_EQ(ages.age_of(0, 9 * ns_per_s), 9 * ns_per_s);
+  EXPECT_EQ(ages.age_of(1, 9 * ns_per_s), 7 * ns_per_s);
+  EXPECT_EQ(ages.age_of(2, 9 * ns_per_s), 0);
+}
+
 TEST(SinkPort, keeps_the_order_and_waits_longer_each_time) {
   TestClock clock;
   std::string got;

@@ -42,7 +42,8 @@ std::map<std::string, ConnectorState> connectors_of(const hosting::Numbers& numb
   }
   for (const live::SinkStatistics& sink : numbers.sinks) {
     const std::string why = sink.state.empty() ? std::string("the sink's endpoint is not accepting rows") : sink.state;
-    note(sink.connector, sink.waits_ns == 0 && !sink.is_failing ? Condition::up : Condition::down, why);
+    const Condition if_reachable = sink.waits_ns == 0 ? Condition::up : Condition::degraded;
+    note(sink.connector, sink.is_failing ? Condition::down : if_reachable, why);
   }
   return all;
 }

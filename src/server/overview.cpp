@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/digits.h"
+#include "base/hinted_message.h"
 #include "report/number_text.h"
 #include "server/health/coverage_issue.h"
 #include "server/health/order_watch.h"
@@ -16,6 +17,7 @@ using report::counted;
 constexpr std::int64_t told_after = 2 * ns_per_s;      // shorter trouble is not reported
 constexpr std::int64_t gathers_up_to = 15 * ns_per_s;  // a connector may hold rows back for so long, to send them together
 constexpr std::int64_t behind_max = 5 * ns_per_s;
+constexpr std::int64_t row_age_max = 30 * ns_per_s;  // beyond the sink's batch delay
 constexpr std::size_t named_max = 3;
 
 std::string because(std::string_view state) { return state.empty() ? std::string() : fmt::format(": {}", state); }
@@ -24,13 +26,18 @@ Judgement late(hosting::CauseCode code, const std::string& connector, std::strin
   return {Health::late, std::move(status), {.code = code, .message = std::move(brief), .connector = connector}};
 }
 
+Judgement late_for_sink(const live::SinkStatistics& sink, std::string status) {
+  if (sink.is_failing)
+    return late("sink_unreachable", sink.connector, std::move(status),
+                fmt::format("sink `{}` is not responding", sink.connector));
+  return late("sink_slow", sink.connector, std::move(status), fmt::format("sink `{}` is slow", sink.connector));
+}
+
 std::optional<Judgement> judge_sinks(const ProgramFacts& facts) {
   for (const live::SinkStatistics& sink : facts.numbers->sinks) {
     if (sink.waits_ns < told_after) continue;
-    return late("sink_slow", sink.connector,
-                fmt::format("Lagging: blocked by sink `{}` for {}{}", sink.connector, lasting(sink.waits_ns),
-                            because(sink.state)),
-                fmt::format("sink `{}` is slow", sink.connector));
+    return late_for_sink(sink, fmt::format("Lagging: blocked by sink `{}` for {}{}", sink.connector,
+                                           lasting(sink.waits_ns), because(sink.state)));
   }
   for (std::size_t i = 0; i < facts.numbers->sinks.size(); ++i) {
     const live::SinkStatistics& sink = facts.numbers->sinks[i];
@@ -41,12 +48,19 @@ std::optional<Judgement> judge_sinks(const ProgramFacts& facts) {
           fmt::format("sink `{}` is not responding", sink.connector));
     }
     // Stalls are counted from the first look, so that a page that was just opened knows of none.
-    const bool has_stalled = i < facts.stalls.size() && facts.stalls[i] >= (sink.state.empty() ? gathers_up_to : told_after);
+    const std::int64_t stall_max = sink.state.empty() ? gathers_up_to + sink.batch_delay_ns : told_after;
+    const bool has_stalled = i < facts.stalls.size() && facts.stalls[i] >= stall_max;
     if (sink.waiting == 0 || !(sink.is_failing || has_stalled)) continue;
     return late("sink_unreachable", sink.connector,
                 fmt::format("Results are delayed: {} {} for sink `{}`{}", counted(sink.waiting, "row"),
                             sink.waiting == 1 ? "waits" : "wait", sink.connector, because(sink.state)),
                 fmt::format("sink `{}` is not responding", sink.connector));
+  }
+  for (const live::SinkStatistics& sink : facts.numbers->sinks) {
+    if (sink.oldest_row_ns - sink.batch_delay_ns < row_age_max) continue;
+    return late_for_sink(
+        sink, fmt::format("Results are delayed by {}: {} {} for sink `{}`", lasting(sink.oldest_row_ns),
+                          counted(sink.waiting, "row"), sink.waiting == 1 ? "waits" : "wait", sink.connector));
   }
   return std::nullopt;
 }
@@ -100,8 +114,9 @@ Judgement judge_progress(const ProgramFacts& facts, std::int64_t date) {
   if (facts.state == State::stopped)
     return {Health::failed, "Stopped with an error: " + facts.failure.message, facts.failure};
   if (hosting::Cause brief = facts.waits_for; !brief.empty()) {
-    brief.message = fmt::format("`{}` is waiting for {}", facts.name,
-                                brief.code == "backlog" ? "its backfill" : "a worker or for JetStream");
+    brief.message = brief.code == "backlog"
+                        ? fmt::format("`{}` is blocked: {}", facts.name, without_hint(brief.message))
+                        : fmt::format("`{}` is waiting for a worker or for JetStream", facts.name);
     return {Health::late, "Lagging: " + facts.waits_for.message, std::move(brief)};
   }
   if (facts.state == State::starting)

@@ -115,6 +115,7 @@ JsonList sinks_json(const std::vector<live::SinkStatistics>& sinks) {
     text.set("connector", sink.connector).set("state", sink.waits_ns > 0 || sink.is_failing ? "waiting" : "open");
     if (!sink.state.empty()) text.set("trouble", sink.state);
     text.set("rows_sent", sink.sent).set("rows_waiting", sink.waiting).set("rows_refused", sink.refused).set("retries", sink.retries);
+    text.set("oldest_row_age_ms", sink.oldest_row_ns / ns_per_ms);
     list.add(text);
   }
   return list;

@@ -70,6 +70,20 @@ TEST(Overview, lets_connectors_gather_rows_for_a_while) {
               ContainsRegex("^late,sink_unreachable,Out:.* 1 row .*Out.*refused.* / .*Out"));
 }
 
+TEST(Overview, reports_old_rows_beyond_the_batch_delay) {
+  Numbers numbers = numbers_of_a_fine_one();
+  live::SinkStatistics& sink = numbers.sinks[0];
+  sink.waiting = 8;
+  sink.oldest_row_ns = 29 * ns_per_s;
+  EXPECT_THAT(status(numbers), ContainsRegex("^fine,,:"));
+  sink.oldest_row_ns = 70 * ns_per_s;
+  EXPECT_THAT(status(numbers), ContainsRegex("^late,sink_slow,Out:.* 1 min.* 8 rows .*Out.* / .*Out"));
+  sink.batch_delay_ns = 60 * ns_per_s;
+  EXPECT_THAT(status(numbers, {70 * ns_per_s}), ContainsRegex("^fine,,:"));
+  sink.oldest_row_ns = 90 * ns_per_s;
+  EXPECT_THAT(status(numbers), ContainsRegex("^late,sink_slow,Out:"));
+}
+
 TEST(Overview, tells_since_when_nothing_comes) {
   Numbers numbers = numbers_of_a_fine_one();
   numbers.input.connectors[0].last_message = date - 50 * ns_per_hour;

@@ -346,8 +346,9 @@ const std::vector<NamedShape>& named_shapes() {
        "processed event. `lag` counts its unread messages on the server, and `queued` its events that wait in the "
        "merge. `blocking_seconds` is how long other splits have waited for it."},
       {"SinkState",
-       R"({connector: text, state: "open" | "waiting", trouble?: text, rows_sent: int, rows_waiting: int, rows_refused: int, retries: int})",
-       "The status of a sink. `waiting` means that the endpoint is not currently accepting rows."},
+       R"({connector: text, state: "open" | "waiting", trouble?: text, rows_sent: int, rows_waiting: int, rows_refused: int, retries: int, oldest_row_age_ms: int})",
+       "The status of a sink. `waiting` means that the endpoint is not currently accepting rows. `oldest_row_age_ms` "
+       "is the age of the oldest undelivered row, or 0."},
       {"TopologyNode",
        R"({id: int, name: text, node_type: "Source" | "Stream" | "Join" | "Merge" | "Timer" | "Sink", operation_count: int, operation_summary: text, metrics: {events_received: int, events_emitted: int, events_filtered: int, processing_time_ns: int}})",
        "An event type, stream or sink. Only streams have metrics."},

@@ -38,7 +38,8 @@ TEST(Metrics, a_connector_with_several_connections_is_one_series) {
   run.program = "line\nend \xff";
   run.connector_types = {{"Bus", "mqtt"}};
   run.live.input.connectors = {{.name = "Bus", .is_connected = true}};
-  run.live.sinks = {{.connector = "Bus", .sent = 2, .state = {}}, {.connector = "Bus", .sent = 3, .waits_ns = 5, .state = {}}};
+  run.live.sinks = {{.connector = "Bus", .sent = 2, .state = {}},
+                    {.connector = "Bus", .sent = 3, .state = {}, .is_failing = true}};
   expect_lines(text_of({&run, 1}),
                {R"(varpulis_sink_events_total{sink="Bus",result="sent"} 5)", R"(varpulis_connector_healthy{connector="Bus",connector_type="mqtt"} 0)",
                 R"(varpulis_events_errors_total{pipeline="line\nend ?",stage="input"} 0)"});

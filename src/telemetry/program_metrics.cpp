@@ -37,6 +37,9 @@ std::map<std::string, live::SinkStatistics> sinks_by_connector(const ProgramNumb
     sum.retries += each.retries;
     sum.waits_ns = std::max(sum.waits_ns, each.waits_ns);
     sum.circuit = std::max(sum.circuit, each.circuit);
+    sum.is_failing = sum.is_failing || each.is_failing;
+    sum.oldest_row_ns = std::max(sum.oldest_row_ns, each.oldest_row_ns);
+    sum.batch_delay_ns = std::max(sum.batch_delay_ns, each.batch_delay_ns);
   }
   return sinks;
 }
@@ -191,12 +194,12 @@ const Metric program_table[] = {
      }},
 
     {Group::sources, "varpulis_connector_healthy", MetricKind::gauge, "connector, connector_type",
-     "Whether the source or sink is connected or needs no connection (1), or is unavailable (0).",
+     "0 while a source is disconnected or deliveries to a sink fail, otherwise 1. A sink that is only slow has 1.",
      [](const ProgramNumbers& run, Samples& samples) {
        std::map<std::string, bool> healthy;
        for (const auto& source : run.live.input.connectors) healthy[source.name] = source.is_connected.value_or(true);
        for (const auto& [name, sink] : sinks_by_connector(run))
-         healthy.try_emplace(name, true).first->second &= sink.waits_ns == 0;
+         healthy.try_emplace(name, true).first->second &= !sink.is_failing;
        for (const auto& [name, is_healthy] : healthy) {
          const auto type = run.connector_types.find(name);
          samples.add(
@@ -316,6 +319,26 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [name, sink] : sinks_by_connector(run)) samples.add({{"sink", name}}, sink.waiting);
      }},
+    {Group::sinks, "varpulis_sink_oldest_row_age_seconds", MetricKind::gauge, "sink",
+     "Age of the oldest row that awaits delivery to the sink; 0 if there is none.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& [name, sink] : sinks_by_connector(run))
+         samples.add_seconds({{"sink", name}}, sink.oldest_row_ns);
+     },
+     Together::greatest},
+    {Group::sinks, "varpulis_sink_batch_delay_seconds", MetricKind::gauge, "sink",
+     "How long the sink holds rows to send them together. Nonzero only for S3 and email.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& [name, sink] : sinks_by_connector(run))
+         samples.add_seconds({{"sink", name}}, sink.batch_delay_ns);
+     },
+     Together::greatest},
+    {Group::sinks, "varpulis_sink_blocking_seconds", MetricKind::gauge, "sink",
+     "How long the sink's full buffer has been blocking the pipeline; 0 if it is not.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       for (const auto& [name, sink] : sinks_by_connector(run)) samples.add_seconds({{"sink", name}}, sink.waits_ns);
+     },
+     Together::greatest},
     {Group::sinks, "varpulis_sink_retries_total", MetricKind::counter, "sink",
      "Delivery retries because the sink was unavailable.",
      [](const ProgramNumbers& run, Samples& samples) {

@@ -98,6 +98,8 @@ void add_task_sink(live::SinkStatistics& total, const live::SinkStatistics& task
   using Sink = live::SinkStatistics;
   add_members(total, task, &Sink::sent, &Sink::waiting, &Sink::refused, &Sink::retries, &Sink::kept);
   total.waits_ns = std::max(total.waits_ns, task.waits_ns);
+  total.oldest_row_ns = std::max(total.oldest_row_ns, task.oldest_row_ns);
+  total.batch_delay_ns = std::max(total.batch_delay_ns, task.batch_delay_ns);
   total.circuit = std::max(total.circuit, task.circuit);
   if (total.is_failing) return;
   total.is_failing = task.is_failing;
