@@ -88,7 +88,7 @@ groups:
           description: "{{ $labels.instance }} {{ $labels.pipeline }}: its timers are held, so windows and absence alerts are delayed."
           runbook: docs/runbook/alerts.md#varpulispipelinestalled
 
-      # The issues that the console shows. Failed pipelines, disks, memory and connectors have their own rules.
+      # The issues that the console shows. Failed pipelines, disks, memory and disconnected sources have their own rules.
       - alert: VarpulisHealthCritical
         expr: |
           varpulis_pipeline_issues{level="critical",cause="critical_alerts"} > 0
@@ -102,7 +102,7 @@ groups:
 
       - alert: VarpulisHealthWarning
         expr: |
-          varpulis_pipeline_issues{level="warning",cause!~"disk_low|(source|sink)_unreachable"} > 0
+          varpulis_pipeline_issues{level="warning",cause!~"disk_low|source_unreachable"} > 0
             or varpulis_tenant_issues{level="warning",cause=~"quota_.*|metrics_unavailable"} > 0
         for: 2m
         labels: {severity: warning}
@@ -311,6 +311,15 @@ groups:
           summary: A connector cannot reach its endpoint
           description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $labels.connector }} ({{ $labels.connector_type }}) is waiting for its endpoint to respond."
           runbook: docs/runbook/alerts.md#varpulisconnectorunhealthy
+
+      - alert: VarpulisSinkBehind
+        expr: varpulis_sink_oldest_row_age_seconds > 60 + varpulis_sink_batch_delay_seconds
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Results reach a sink late
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: the oldest row for {{ $labels.sink }} has waited for {{ $value | humanizeDuration }}."
+          runbook: docs/runbook/alerts.md#varpulissinkbehind
 
       - alert: VarpulisCircuitOpen
         expr: varpulis_circuit_breaker_state == 2

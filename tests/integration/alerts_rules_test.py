@@ -51,6 +51,7 @@ def of_cluster(name: str, worker: str = "") -> str:
 COORDINATOR, READY, FAILURES = 'up{role="coordinator"}', of_cluster('workers_total{status="ready"}'), of_cluster('migrations_total{result="failure"}')
 ETCD_PROBE, JETSTREAM_PROBE = of_cluster('probe_success{store="etcd"}'), of_cluster('probe_success{store="jetstream"}')
 STALLED = 'varpulis_pipeline_stalled{pipeline="rules"}'
+ROW_AGE, BATCH_DELAY = 'varpulis_sink_oldest_row_age_seconds{sink="Bus"}', 'varpulis_sink_batch_delay_seconds{sink="Bus"}'
 ENDS = "1+0x30 stale"  # a target that leaves service discovery
 HEALTHY_CLUSTER: Series = {
     COORDINATOR: stays(1), READY: stays(2), of_cluster("deployments_total"): stays(70), of_cluster("pipelines_waiting"): stays(0),
@@ -71,7 +72,7 @@ HEALTHY: Series = {
     "varpulis_numbers_age_seconds": stays(1), "varpulis_pipeline_up": stays(1), 'varpulis_matches_open{stream="Paid"}': stays(50), 'varpulis_state_bytes{stream="Paid"}': stays(1e6),
     'varpulis_connector_healthy{connector="Bus",connector_type="mqtt"}': stays(1), 'varpulis_circuit_breaker_state{sink="Bus"}': stays(0),
     'varpulis_sink_events_total{sink="Bus",result="refused"}': stays(0), 'varpulis_checkpoint_age_seconds{pipeline="rules"}': stays(60),
-    "varpulis_clock_jumps_total": stays(1),
+    "varpulis_clock_jumps_total": stays(1), ROW_AGE: stays(1), BATCH_DELAY: stays(0),
     "varpulis_journal_sync_seconds_total": grows(0.5), "varpulis_journal_syncs_total": grows(100), "process_resident_memory_bytes": stays(3e8),
     'varpulis_http_requests_total{status="200"}': grows(6_000), 'varpulis_http_requests_total{status="500"}': grows(1),
 }
@@ -91,6 +92,7 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({'varpulis_state_bytes{stream="Paid"}': stays(2e9)}, {"LargeState"}),
     ({'varpulis_connector_healthy{connector="Bus",connector_type="mqtt"}': stays(0)}, {"ConnectorUnhealthy"}),
     ({'varpulis_circuit_breaker_state{sink="Bus"}': stays(2)}, {"CircuitOpen"}),
+    ({ROW_AGE: stays(100)}, {"SinkBehind"}),
     ({'varpulis_sink_events_total{sink="Bus",result="refused"}': grows(1)}, {"RowsRefused"}),
     ({"varpulis_dlq_events_total": grows(30)}, {"DlqGrowing"}),
     ({"varpulis_dlq_events_total": grows(300)}, {"DlqGrowing", "DlqCritical"}),
@@ -221,6 +223,21 @@ class Rules(Program):
             ({worker: stays(1)}, {"RoleAbsent"}),
             ({COORDINATOR: stays(1), worker: stays(1), 'up{role="worker",pod="scaled-down"}': ENDS}, set())])
 
+    def test_sinks_that_are_late_or_unreachable(self) -> None:
+        self.check_cases([({"up": stays(1)} | series, alerts) for series, alerts in (
+            ({ROW_AGE: stays(100), BATCH_DELAY: stays(0)}, {"SinkBehind"}),
+            ({ROW_AGE: stays(100), BATCH_DELAY: stays(60)}, set[str]()),
+            ({'varpulis_pipeline_issues{cause="sink_unreachable",level="warning"}': stays(1)}, {"HealthWarning"}))])
+
+    def test_the_dashboard_counts_each_stalled_or_blocked_pipeline_once(self) -> None:
+        series: Series = {}
+        for name, stalled, blocking in (("healthy", 0, 0), ("blocked", 0, 900), ("stalled", 1, 0), ("both", 1, 900)):
+            series[f'varpulis_pipeline_stalled{{pipeline="{name}"}}'] = stays(stalled)
+            series |= {f'varpulis_sink_blocking_seconds{{pipeline="{name}",sink="{sink}"}}': stays(blocking) for sink in "AB"}
+        query = next(each for each in filled_in(DASHBOARD) if "varpulis_pipeline_stalled" in each)
+        self.check_tests(RULES[0], [{"interval": "1m", "input_series": of_instance(series),
+                                     "promql_expr_test": [{"expr": query, "eval_time": "1m", "exp_samples": [{"labels": "{}", "value": 3}]}]}])
+
     def test_memory_alerts_fire_below_the_limits_of_the_chart(self) -> None:
         values = yaml.safe_load((DEPLOY / "helm/varpulis/values.yaml").read_text())
         pod = 'container="varpulis",namespace="plant",pod="varpulis-coordinator-2"'
@@ -285,6 +302,9 @@ class Prometheus(Server):
 class Scraped(Program):
     def test_prometheus_finds_what_dashboards_ask_for(self) -> None:
         rules_text = "stream Large = Order .where(total > 10) .emit(total: total)\nstream Paid = Order as order -> Payment where id == order.id .within(1h) .emit(id: order.id)\n"
+        rules_text = 'connector In = file(path: "in.jsonl")\nconnector Out = file(path: "out.jsonl")\n' + rules_text
+        rules_text += "stream Copied = Order .from(In) .emit(id: id) .to(Out)\n"
+        orders = pathlib.Path(self.path("in.jsonl", ""))
         run = subprocess.Popen([self.program, "run", "-q", "--metrics", "0", "-e", rules_text], stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True, cwd=self.folder.name)
         self.addCleanup(run.communicate)
         self.addCleanup(run.kill)
@@ -293,12 +313,11 @@ class Scraped(Program):
         self.assertIn("metrics are at", said)
         prometheus = Prometheus("prometheus.yml", {"127.0.0.1:9090": said.split("//")[1].split("/")[0]})
         self.addCleanup(prometheus.close)
-        wanted = {query for query in filled_in(DASHBOARD) if "varpulis_pipeline_stalled" not in query}  # only servers export it
+        wanted = {query for query in filled_in(DASHBOARD) if "varpulis_pipeline_up" not in query}  # only servers export it
 
         def all_have_results() -> bool:
-            assert run.stdin is not None
-            run.stdin.write('{"type": "Order", "id": 1, "total": 15}\n')
-            run.stdin.flush()
+            with orders.open("a") as file:
+                file.write('{"type": "Order", "id": 1, "total": 15}\n')
             wanted.difference_update([query for query in wanted if prometheus.ask("query", query=query)["result"]])
             return not wanted
 
