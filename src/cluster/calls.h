@@ -82,6 +82,9 @@ auto members(Wire /*wire*/, A<hosting::Replay> auto& of) { return std::tie(of.fi
 auto members(Wire /*wire*/, A<hosting::Results> auto& of) { return std::tie(of.kind, of.text, of.count, of.program); }
 auto members(Wire /*wire*/, A<hosting::Sample> auto& of) { return std::tie(of.rows, of.seen); }
 auto members(Wire /*wire*/, A<hosting::CheckpointFile> auto& of) { return std::tie(of.name, of.bytes, of.saved_at); }
+auto members(Wire /*wire*/, A<state::BlobName> auto& of) {
+  return std::tie(of.stream, of.part, of.version, of.key, of.fingerprint);
+}
 auto members(Wire /*wire*/, A<hosting::Alert> auto& of) {
   return std::tie(of.rule, of.key, of.time, of.fingerprint, of.summary, of.details, of.values, of.position,
                   of.is_silenced, of.resolve_after, of.trackers);

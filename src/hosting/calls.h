@@ -8,6 +8,7 @@
 #include "letters/letters.h"
 #include "letters/replay.h"
 #include "live/recent_events.h"
+#include "state/saved_state.h"
 
 namespace varpulis::hosting {
 
@@ -87,6 +88,14 @@ struct ListCheckpointsCall {
   std::string program;
   static auto wire_members(auto& of) { return std::tie(of.program); }
 };
+/// The state that another version would inherit: that of the running version, or else that of the newest checkpoint,
+/// which may predate the stored version.
+struct StatePartsCall {
+  static constexpr std::string_view name = "state-parts";
+  using Answer = std::vector<state::BlobName>;  // empty: there is no state
+  std::string program;
+  static auto wire_members(auto& of) { return std::tie(of.program); }
+};
 
 // To any program, even one that was never started. Both see all dead letters that it has found so far.
 
@@ -111,8 +120,8 @@ struct CallList {
   /// One of the calls, with the callback for its answer.
   using Pending = std::variant<std::pair<Each, Runner::Done<typename Each::Answer>>...>;
 };
-using Calls =
-    CallList<SnapshotCall, RestoreCall, ReplayLettersCall, NumbersCall, RecentCall, RecentEventsCall, SampleCall,
-             ListCheckpointsCall, ReadLettersCall, RemoveLettersCall, RecordedInputCall, TaskProgressCall>;
+using Calls = CallList<SnapshotCall, RestoreCall, ReplayLettersCall, NumbersCall, RecentCall, RecentEventsCall,
+                       SampleCall, ListCheckpointsCall, ReadLettersCall, RemoveLettersCall, RecordedInputCall,
+                       TaskProgressCall, StatePartsCall>;
 
 }  // namespace varpulis::hosting

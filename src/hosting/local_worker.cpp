@@ -7,6 +7,7 @@
 #include "live/route_plan.h"
 #include "live/source_partitions.h"
 #include "live/task_plans.h"
+#include "plan/state_parts.h"
 #include "plan/time_marks.h"
 
 namespace varpulis::hosting {
@@ -18,6 +19,11 @@ std::shared_ptr<const std::vector<std::string>> stream_names_of(const plan::Plan
   auto names = std::make_shared<std::vector<std::string>>();
   for (const plan::Stage& stage : plan.stages) names->push_back(stage.name);
   return names;
+}
+
+/// Call it before the pipeline's thread uses the plan.
+std::shared_ptr<const std::vector<state::BlobName>> state_parts_of(const plan::Plan& plan) {
+  return std::make_shared<const std::vector<state::BlobName>>(plan::state_parts(plan));
 }
 
 Error paused_error(const Program& program) {
@@ -237,6 +243,7 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
   if (program.plan) plan = plan_of(program);
   else VARPULIS_CHECK(host_.prepare(program.id, [&] { plan = plan_of(program); }));
   if (!plan) return plan.error();
+  StateParts parts = state_parts_of(**plan);
   VARPULIS_TRY(std::shared_ptr<Program> started,
                host_.start(program.owner, program.id, program.name, program.number, *plan,
                            how == Start::new_attempt ? Opening::sources_first : Opening::plain,
@@ -245,12 +252,14 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
                             .awaits_backfill = program.awaits_backfill,
                             .tasks = host_.tasks_of(program),
                             .role = TaskRole::of(program)}));
-  add_run(program, **plan, started);
+  add_run(program, **plan, std::move(parts), started);
   return started;
 }
 
-void LocalWorker::add_run(const Assignment& assigned, const plan::Plan& plan, std::shared_ptr<Program> program) {
+void LocalWorker::add_run(const Assignment& assigned, const plan::Plan& plan, StateParts parts,
+                          std::shared_ptr<Program> program) {
   Run run{.program = std::move(program), .gate = std::make_shared<Gate>(), .streams = stream_names_of(plan)};
+  run.parts = std::move(parts);
   run.has_source_tasks = assigned.has_stateful_tasks && !assigned.task;
   const MutexLock lock(mutex_);
   run.number = ++runs_;
@@ -267,8 +276,9 @@ Result<std::unique_ptr<StateExport>> LocalWorker::export_state(const Assignment&
 
 Result<std::unique_ptr<StateImport>> LocalWorker::import_state(Assignment program, StateImport::Purpose purpose) {
   if (purpose == StateImport::Purpose::move) { VARPULIS_TRY(program.plan, plan_of(program)); }
-  auto adopt = [this, program](std::shared_ptr<Program> standby) {
-    add_run(program, *program.plan, std::move(standby));
+  const StateParts parts = program.plan ? state_parts_of(*program.plan) : nullptr;
+  auto adopt = [this, program, parts](std::shared_ptr<Program> standby) {
+    add_run(program, *program.plan, parts, std::move(standby));
   };
   return open_import({.host = host_, .clock = clock_, .ends_soon = ends_soon_}, std::move(program), purpose,
                      std::move(adopt));
@@ -306,11 +316,15 @@ void LocalWorker::reload_now(const Assignment& program, Keep keep, Done<void> do
   const Result<std::shared_ptr<const plan::Plan>> plan = plan_of(program);
   if (!plan) return done(plan.error());
   auto reloaded = [this, id = program.id, number = run->number, streams = stream_names_of(**plan),
+                   parts = state_parts_of(**plan),
                    done = std::move(done)](const Result<std::vector<plan::StreamChange>>& changes) {
     if (!changes) return done(changes.error());
     MutexLock lock(mutex_);
     const auto found = entries_.find(id);
-    if (found != entries_.end() && found->second.run.number == number) found->second.run.streams = streams;
+    if (found != entries_.end() && found->second.run.number == number) {
+      found->second.run.streams = streams;
+      found->second.run.parts = parts;
+    }
     lock.unlock();
     done({});
   };

@@ -79,11 +79,13 @@ class LocalWorker final : public Worker {
 
  private:
   class Gate;
+  using StateParts = std::shared_ptr<const std::vector<state::BlobName>>;
   /// One start of a program. A paused one stays, without its state, for its last numbers and results.
   struct Run {
     std::shared_ptr<Program> program = nullptr;  // null: there is none
     std::shared_ptr<Gate> gate = nullptr;
     std::shared_ptr<const std::vector<std::string>> streams = nullptr;
+    StateParts parts = nullptr;
     std::uint64_t number = 0;
     bool has_source_tasks = false;  // they hold all state, so the pipeline itself takes no events
   };
@@ -105,6 +107,7 @@ class LocalWorker final : public Worker {
   void answer(const TaskProgressCall& request, Done<TaskProgress> done);
   void answer(const SampleCall& request, Done<Sample> done);
   void answer(const ListCheckpointsCall& request, Done<std::vector<CheckpointFile>> done);
+  void answer(const StatePartsCall& request, Done<StatePartsCall::Answer> done);
   // local_worker_letters.cpp
   void answer(const ReadLettersCall& request, Done<letters::Letters::Page> done);
   void answer(const RemoveLettersCall& request, Done<std::uint64_t> done);
@@ -114,7 +117,7 @@ class LocalWorker final : public Worker {
   [[nodiscard]] Run run_of(std::string_view id) const;
   /// Errors: it is not here, or is paused.
   [[nodiscard]] Result<Run> unpaused(std::string_view id) const;
-  void add_run(const Assignment& assigned, const plan::Plan& plan, std::shared_ptr<Program> program);
+  void add_run(const Assignment& assigned, const plan::Plan& plan, StateParts parts, std::shared_ptr<Program> program);
   [[nodiscard]] static Status status_of(const Run& run);
   /// The id itself for a program that was never started here.
   [[nodiscard]] std::string owner_of(std::string_view id) const;

@@ -4,6 +4,7 @@
 
 #include "hosting/host.h"
 #include "hosting/local_worker.h"
+#include "live/checkpoint_file.h"
 #include "os/file_system.h"
 
 namespace varpulis::hosting {
@@ -16,6 +17,21 @@ Error recording_disabled() {
 
 Error too_many_replays() {
   return {ErrorCode::limit_exceeded, "too many requests for recorded events are queued. Hint: retry later"};
+}
+
+Result<std::vector<state::BlobName>> parts_of_checkpoint(const std::string& folder) {
+  std::vector<std::string> damaged;
+  VARPULIS_TRY(const std::optional<live::Checkpoint> newest,
+               live::CheckpointFolder(folder, checkpoints_name).latest(damaged));
+  const auto names_in = [](const state::SavedState& saved) {
+    std::vector<state::BlobName> names;
+    for (const state::Blob& blob : saved.blobs()) names.push_back(blob.name);
+    return names;
+  };
+  if (!newest) return std::vector<state::BlobName>();
+  if (newest->mapped) return names_in(newest->mapped->parts);
+  VARPULIS_TRY(const state::SavedState saved, state::SavedState::open(newest->engine));
+  return names_in(saved);
 }
 
 }  // namespace
@@ -87,6 +103,15 @@ void LocalWorker::answer(const ListCheckpointsCall& request, Done<std::vector<Ch
                       [](const CheckpointFile& file) { return std::pair(file.name.size(), file.name); });
     done(std::move(files));
   });
+}
+
+void LocalWorker::answer(const StatePartsCall& request, Done<StatePartsCall::Answer> done) {
+  const Run run = run_of(request.program);
+  if (run.program && (status_of(run).is_active() || !keeps_state())) return done(*run.parts);
+  if (!keeps_state()) return done(StatePartsCall::Answer());
+  const auto read = [folder = host_.folder_of(request.program), done] { done(parts_of_checkpoint(folder)); };
+  if (!replays_.try_add(owner_of(request.program), read))
+    done(Error(ErrorCode::limit_exceeded, "too many requests for stored state are queued. Hint: retry later"));
 }
 
 }  // namespace varpulis::hosting

@@ -45,13 +45,13 @@ Result<Json> deploy(McpServer& server, const Json& arguments) {
     return Error(error.code(), fmt::format("{}\n{}", error.message(),
                                            refusal["diagnostics"].dump(2, ' ', false, Json::error_handler_t::replace)));
   }
-  if (former)
-    return Json{{"id", former->id},
-                {"name", former->name},
-                {"status", former->is_paused() ? "paused" : "running"},
-                {"replaced", true}};
   Json result = json_of(answer.body);
-  result["replaced"] = false;
+  result["replaced"] = former.ok();
+  if (!former) return result;
+  result.erase("reloaded");
+  result["id"] = former->id;
+  result["name"] = former->name;
+  result["status"] = former->is_paused() ? "paused" : "running";
   return result;
 }
 

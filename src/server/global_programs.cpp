@@ -3,6 +3,7 @@
 #include <set>
 
 #include "data/fingerprint.h"
+#include "server/awaited.h"
 
 namespace varpulis::server {
 namespace {
@@ -59,6 +60,25 @@ Result<GlobalPrograms::ProgramPtr> GlobalPrograms::change(const std::string& id,
   }
   spread();
   return directory_.program(id);
+}
+
+StateChanges GlobalPrograms::preview(const std::string& id, const std::string& source) const {
+  StateChanges worst;
+  std::string uncertainty;
+  for (const std::shared_ptr<const tenancy::Tenant>& tenant : directory_.tenants()) {
+    const ProgramPtr copy = directory_.program(copy_id(id, tenant->id));
+    if (!copy || !tenant->is_open(clock_.date())) continue;
+    if (const std::optional<hosting::Status> status = worker_.status(copy->id); !status || !status->is_active())
+      uncertainty = fmt::format("the copy of tenant {} is not running, and may restart with empty state", tenant->id);
+    std::optional<StateChanges> changes = awaited<Programs::Deployed>([&](Programs::Answer done) {
+                                            programs_.preview(copy, source, std::move(done));
+                                          }).changes;
+    if (!changes) continue;
+    if (uncertainty.empty()) uncertainty = changes->uncertainty;
+    if (worst.streams.empty() || changes->lost.size() > worst.lost.size()) worst = std::move(*changes);
+  }
+  worst.uncertainty = std::move(uncertainty);
+  return worst;
 }
 
 /// Until one of them runs it: only a real start shows whether it can, and a port that one copy listens on is in use for all others. If the original
@@ -153,6 +173,8 @@ void GlobalPrograms::bring_up_to_date(const tenancy::Program& original, const st
   const bool can_take_over = status && status->is_active();
   if (copy && !can_take_over) {
     if (const Result<void> removed = programs_.remove(copy); !removed) return give_up(removed.error().message());
+    programs_.note(*copy, "was not running, so the new version has reset the state of all its streams",
+                   telemetry::LogLevel::warn);
   }
   const Programs::Deployed done = can_take_over ? programs_.reload_copy(*copy, original.source, Programs::Copying::for_good)
                                                 : programs_.deploy_copy({.id = id, .tenant = tenant, .name = original.name, .source = original.source}, Programs::Copying::for_good);

@@ -26,6 +26,8 @@ class GlobalPrograms {
   /// errors: it runs for none, for the reason of the first one, and nothing has changed.
   [[nodiscard]] Result<ProgramPtr> add(const std::string& name, const std::string& source);
   [[nodiscard]] Result<ProgramPtr> change(const std::string& id, std::optional<std::string> name, std::optional<std::string> source);
+  /// The effect of another version on the copy that loses the most state. Waits for the workers.
+  [[nodiscard]] StateChanges preview(const std::string& id, const std::string& source) const;
   [[nodiscard]] Result<void> remove(const std::string& id);
   /// Gives every open tenant what it lacks, and takes away what has no original any more. Now and then: there are new tenants.
   void spread();

@@ -13,6 +13,15 @@ using Start = hosting::Worker::Start;
 
 constexpr std::chrono::seconds copy_patience{5};  // with the copy of a pipeline of the administration
 
+Error refused_reset(const StateChanges& changes) {
+  const std::string fault =
+      changes.lost.empty()
+          ? fmt::format("cannot verify that this version preserves the state ({})", changes.uncertainty)
+          : fmt::format("this version would discard the state of {}", fmt::join(changes.lost, ", "));
+  return {ErrorCode::invalid_argument,
+          fault + ", so nothing was changed. Hint: to deploy it anyway, omit --refuse-reset or `refuse_reset`"};
+}
+
 }  // namespace
 
 Programs::Programs(tenancy::Directory& directory, hosting::Worker& worker, const Compiler& compiler,
@@ -259,7 +268,8 @@ Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const 
   const auto answer = std::make_shared<std::promise<Deployed>>();
   const auto is_decided = std::make_shared<std::atomic<bool>>(false);
   std::future<Deployed> deployed = answer->get_future();
-  reload(program, source, is_decided, [answer](Deployed result) { answer->set_value(std::move(result)); });
+  reload(program, source, Resets::allowed, is_decided,
+         [answer](Deployed result) { answer->set_value(std::move(result)); });
   if (deployed.wait_for(copy_patience) == std::future_status::ready) return deployed.get();
   if (copying == Copying::for_good)
     return {.error = Error(ErrorCode::unavailable,
@@ -271,7 +281,7 @@ Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const 
                     fmt::format("pipeline {} is busy with a long-running batch. Hint: retry later", program.name))};
 }
 
-void Programs::reload(const tenancy::Program& program, const std::string& source,
+void Programs::reload(const tenancy::Program& program, const std::string& source, Resets resets,
                       std::shared_ptr<std::atomic<bool>> is_decided, Answer done) {
   Compiler::Compiled compiled = compiler_.compile(program.tenant, program.name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
@@ -282,26 +292,45 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
   hosting::Assignment version = assignment_of(program);
   version.source = source;
   version.plan = compiled.plan;
-  turns_.take(program.id, [this, version = std::move(version), is_decided = std::move(is_decided),
+  turns_.take(program.id, [this, version = std::move(version), resets, is_decided = std::move(is_decided),
                            done = std::move(done)](const Turn& turn) mutable {
-    const auto end = [this, id = version.id, streams = version.plan->stages.size(), turn,
-                      done](const Result<void>& result) {
-      const ProgramPtr now = directory_.program(id);
-      if (!result || !now) return done({.error = result ? gone(id) : result.error()});
-      log(log_, *now, now->is_stopped ? "was reloaded, and stays paused" : "was reloaded");
-      done({.program = now, .streams = streams});
-    };
     const ProgramPtr before = directory_.program(version.id);
-    if (!before) return end({});
-    if (const Result<void> fits = check_fits(*version.plan, before->partitioning); !fits) return end(fits);
-    if (const Result<void> keys = check_same_task_keys(*before, *version.plan); !keys) return end(keys);
+    if (!before) return done({.error = gone(version.id)});
+    if (const Result<void> fits = check_fits(*version.plan, before->partitioning); !fits)
+      return done({.error = fits.error()});
+    if (const Result<void> keys = check_same_task_keys(*before, *version.plan); !keys)
+      return done({.error = keys.error()});
     version.partitions = before->partitioning.count;
     version.awaits_backfill = before->awaits_backfill;
-    if (before->is_stopped) return replace_paused(version, end);
-    const std::optional<hosting::Status> status = worker_.status(version.id);
-    if (status && status->is_active()) return replace_running(version, is_decided, end);
-    if (!is_decided || !is_decided->exchange(true)) replace_stopped(*before, version, end);
+    const Answer end = [turn, done](Deployed deployed) { done(std::move(deployed)); };
+    find_changes(before, version.plan, [this, before, version, resets, is_decided, end](StateChanges changes) {
+      if (resets == Resets::allowed || !changes.may_lose_state())
+        return replace(before, version, std::move(changes), is_decided, end);
+      const Error refusal = refused_reset(changes);
+      end({.error = refusal, .changes = std::move(changes)});
+    });
   });
+}
+
+void Programs::replace(const ProgramPtr& before, const hosting::Assignment& version, StateChanges changes,
+                       const std::shared_ptr<std::atomic<bool>>& is_decided, Answer done) {
+  const auto end = [this, before, streams = version.plan->stages.size(), changes = std::move(changes),
+                    done = std::move(done)](const Result<void>& result) {
+    const ProgramPtr now = directory_.program(before->id);
+    if (!now) return done({.error = result ? gone(before->id) : result.error()});
+    if (result) log(log_, *now, now->is_stopped ? "was reloaded, and stays paused" : "was reloaded");
+    // A pipeline can fail after it has committed the version.
+    if (result || now->source != before->source) {
+      for (const std::string& line : changes.log_lines(now->is_stopped))
+        log(log_, *now, line, telemetry::LogLevel::warn);
+    }
+    if (result) done({.program = now, .streams = streams, .changes = changes});
+    else done({.error = result.error()});
+  };
+  if (before->is_stopped) return replace_paused(version, end);
+  const std::optional<hosting::Status> status = worker_.status(version.id);
+  if (status && status->is_active()) return replace_running(version, is_decided, end);
+  if (!is_decided || !is_decided->exchange(true)) replace_stopped(*before, version, end);
 }
 
 void Programs::replace_running(const hosting::Assignment& version, std::shared_ptr<std::atomic<bool>> is_decided,

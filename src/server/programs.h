@@ -10,6 +10,7 @@
 #include "base/mutex.h"
 #include "hosting/worker.h"
 #include "server/compiler.h"
+#include "server/state_changes.h"
 #include "server/turns.h"
 #include "telemetry/log.h"
 #include "tenancy/directory.h"
@@ -43,6 +44,7 @@ class Programs {
     std::optional<Mistakes> mistakes = {};
     std::optional<Error> error = {};
     std::size_t streams = 0;
+    std::optional<StateChanges> changes = {};  // of another version; with `error`: it was refused for these
   };
   using Answer = std::function<void(Deployed)>;
   /// What is wrong with a program; nothing: all is well. It is not deployed.
@@ -52,10 +54,11 @@ class Programs {
   void deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
               std::string affinity = {}, const tenancy::Partitioning& partitioning = {}, bool awaits_backfill = false,
               const std::string& id = {});
+  enum class Resets : std::uint8_t { allowed, refused };
   /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused
   /// as by deploy(), and the version before stays as it is. A paused pipeline stays paused, and resumes with it.
-  void reload(const tenancy::Program& program, const std::string& source, Answer done) {
-    reload(program, source, nullptr, std::move(done));
+  void reload(const tenancy::Program& program, const std::string& source, Resets resets, Answer done) {
+    reload(program, source, resets, nullptr, std::move(done));
   }
   /// The same for copies of a pipeline of the administration, whose ids are given. A trial is no more than that: unless
   /// the version runs when the call returns, it never does.
@@ -69,6 +72,13 @@ class Programs {
   [[nodiscard]] Result<void> remove(const ProgramPtr& program);
   /// With its sub-tenants, its pipelines, its files and all that the pipelines have kept.
   [[nodiscard]] Result<void> remove_tenant(const std::string& id);
+
+  // programs_preview.cpp
+  void inspect_state(const std::string& id, std::function<void(HeldState)> done);
+  /// The changes that reload() would make now.
+  void preview(const ProgramPtr& program, const std::string& source, Answer done);
+  /// As WorkQueue::drain().
+  std::uint64_t drain() { return estimates_.drain(); }
 
   // programs_partitions.cpp
   /// Returns the partitioning that deploy() would store, or why it would refuse.
@@ -143,9 +153,12 @@ class Programs {
 
   /// `is_decided` is set by the first of two: the pipeline, which then takes the version, or the caller, which has
   /// waited long enough. May be null.
-  void reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided,
-              Answer done);
+  void reload(const tenancy::Program& program, const std::string& source, Resets resets,
+              std::shared_ptr<std::atomic<bool>> is_decided, Answer done);
+  void find_changes(const ProgramPtr& program, const Plan& next, std::function<void(StateChanges)> done);
   // With the turn of the pipeline.
+  void replace(const ProgramPtr& before, const hosting::Assignment& version, StateChanges changes,
+               const std::shared_ptr<std::atomic<bool>>& is_decided, Answer done);
   void replace_running(const hosting::Assignment& version, std::shared_ptr<std::atomic<bool>> is_decided, Done done);
   void replace_stopped(const tenancy::Program& before, const hosting::Assignment& version, Done done);
   void replace_paused(const hosting::Assignment& version, Done done);
@@ -176,6 +189,8 @@ class Programs {
   };
   std::map<std::uint64_t, Resume> resumes_ VARPULIS_GUARDED_BY(mutex_);  // that are not answered yet
   std::uint64_t last_resume_ VARPULIS_GUARDED_BY(mutex_) = 0;
+
+  hosting::WorkQueue estimates_{1};  // separate, because slow handlers wait for it
 };
 
 }  // namespace varpulis::server

@@ -19,7 +19,8 @@ std::string Services::random_word(const tenancy::Chance& chance) {
   return fmt::format("{:02x}", fmt::join(bytes, ""));
 }
 
-void Services::load_file(const std::string& tenant, const std::string& path, std::function<void(const Result<std::size_t>&)> done) {
+void Services::load_file(const std::string& tenant, const std::string& path,
+                         std::function<void(const Result<Programs::Deployed>&)> done) {
   const Error denied(ErrorCode::permission_denied, "Access denied: path outside allowed directory");
   if (path.ends_with(".sql"))  // a diagnostic could quote a database dump
     return done(Error(ErrorCode::unsupported, "`load_file` does not read SQL files. Hint: use `varpulis deploy`"));
@@ -33,12 +34,12 @@ void Services::load_file(const std::string& tenant, const std::string& path, std
   const auto finish = [done = std::move(done)](const Programs::Deployed& deployed) {
     if (deployed.mistakes) return done(Error(ErrorCode::invalid_data, deployed.mistakes->message));
     if (!deployed.program) return done(*deployed.error);
-    done(deployed.streams);
+    done(deployed);
   };
   const std::vector<std::shared_ptr<const tenancy::Program>> all = directory.programs_named(tenant, name);
   const auto known = std::ranges::find_if(all, [](const auto& program) { return !tenancy::is_copy(program->id); });
   if (known == all.end()) programs.deploy(tenant, name, *source, finish);
-  else programs.reload(**known, *source, finish);
+  else programs.reload(**known, *source, Programs::Resets::allowed, finish);
 }
 
 void Services::change(const CallPtr& call, tenancy::Command command, std::function<void()> then) {
@@ -52,7 +53,8 @@ void Services::drain() {
   // Each of them gives work to the others.
   const auto all_work = [this] {
     return work.drain() + probing.drain() + arrivals.work().drain() + departures.drain() + restores.drain() +
-           directory.drain() + worker.drain() + (cluster == nullptr ? waiting : cluster->waiting()).drain();
+           programs.drain() + directory.drain() + worker.drain() +
+           (cluster == nullptr ? waiting : cluster->waiting()).drain();
   };
   for (std::uint64_t before = 0, now = all_work(); now != before; now = all_work()) before = now;
 }

@@ -78,8 +78,9 @@ class Services {
                      .services = *this},
         started_at(clock.now()) {}
 
-  /// Deploys the file of that name in `files`, in place of what ran by its name. `done` gets the number of its streams.
-  void load_file(const std::string& tenant, const std::string& path, std::function<void(const Result<std::size_t>&)> done);
+  /// Deploys the file of that name in `files`, in place of what ran by its name.
+  void load_file(const std::string& tenant, const std::string& path,
+                 std::function<void(const Result<Programs::Deployed>&)> done);
 
   [[nodiscard]] bool is_disk_full() const { return worker.shortage().disk.has_value(); }
 

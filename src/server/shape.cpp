@@ -193,7 +193,14 @@ const std::vector<NamedShape>& named_shapes() {
        "{name: text, s3_key: text, format: text, inputs: [text], outputs: [text], size_bytes: int, uploaded_at: time, "
        "description: text, data_base64?: text}",
        "A model file for `.score` in a cluster. Programs refer to it by `s3_key`."},
-      {"GlobalPipeline", "{id: text, name: text, status: text, vpl_source: text, created_at: time, updated_at: time}",
+      {"StreamChange",
+       R"({stream: text, state: "unchanged" | "goes_on" | "begins_anew" | "new" | "gone", reasons: [text]})",
+       "The effect of another version on a stream's state: `goes_on` preserves it, and `begins_anew` resets it for "
+       "the `reasons`. Beside these `changes`, `state_lost` names the reset streams and the removed streams that had "
+       "state. `uncertainty` is present if both are only an estimate, and states why."},
+      {"GlobalPipeline",
+       "{id: text, name: text, status: text, vpl_source: text, created_at: time, updated_at: time, "
+       "changes?: [StreamChange], state_lost?: [text], uncertainty?: text}",
        "A pipeline that runs for all tenants. `status` is `running`, or `error: ` followed by the reason why it failed "
        "for a tenant."},
       {"PlaygroundDiagnostic",

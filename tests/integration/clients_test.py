@@ -58,7 +58,8 @@ class Clients(Program):
         self.assertEqual((saved["pipeline_id"], saved["events_processed"]), (made["id"], 3))
         self.assertEqual(self.ask("POST", path + "/restore", {"checkpoint": saved["checkpoint"]}), {"pipeline_id": made["id"], "restored": True, "events_restored": 3})
         self.assertEqual(self.ask("GET", path + "/metrics"), {"pipeline_id": made["id"], "events_processed": 3, "output_events_emitted": 3})
-        self.assertEqual(self.ask("POST", path + "/reload", {"source": ALL}), {"reloaded": True})
+        self.assertEqual(self.ask("POST", path + "/reload", {"source": ALL}),
+                         {"reloaded": True, "changes": [{"stream": "All", "state": "unchanged", "reasons": []}], "state_lost": []})
         usage = self.ask("GET", "/usage")
         self.assertEqual((usage["events_processed"], usage["output_events_emitted"], usage["active_pipelines"]), (3, 3, 1))
         self.assertLessEqual({"max_pipelines", "max_events_per_second", "max_streams_per_pipeline"}, set(usage["quota"]))

@@ -162,7 +162,7 @@ class Crash(Life):
         self.assertEqual((health["status"], health["components"]["pipelines"]["down"]), ("down", 1))
         # A changed version tries it again.
         reloaded = api.call("POST", f"/api/v1/pipelines/{slow}/reload", {"source": "stream Quick = T .emit(v: v)"})
-        self.assertEqual(reloaded.json, {"reloaded": True})
+        self.assertEqual((reloaded.json["reloaded"], reloaded.json["changes"][0]), (True, {"stream": "Quick", "state": "new", "reasons": []}))
         self.assertEqual([row["v"] for row in api.inject(slow, "T", v=8)], [8])
         self.assertIn("WARN server: pipeline slow (", api.stop())
 

@@ -72,7 +72,8 @@ class Server(Program):
         api.inject(program, "T", v=1)
         api.inject(program, "T", v=1)
         answer = api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": COUNTS + "stream All = T .emit(v: v)"})
-        self.assertEqual(answer.json, {"reloaded": True})
+        changes = [{"stream": "Counts", "state": "unchanged", "reasons": []}, {"stream": "All", "state": "new", "reasons": []}]
+        self.assertEqual(answer.json, {"reloaded": True, "changes": changes, "state_lost": []})
         api.kill()
         api.start()
         self.assertEqual([row["event_type"] for row in api.inject(program, "T", v=1)], ["Counts", "All"])
@@ -86,7 +87,7 @@ class Server(Program):
         (files / "b.jsonl").write_text('{"event_type": "T", "v": 10}\n{"event_type": "T", "v": 100}\n')
         wait_until(lambda: api.call("GET", f"/api/v1/pipelines/{program}/metrics").json["events_processed"] == 1)
         answer = api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": source.format("b.jsonl")})
-        self.assertEqual(answer.json, {"reloaded": True})
+        self.assertEqual(answer.json, {"reloaded": True, "changes": [{"stream": "Sums", "state": "unchanged", "reasons": []}], "state_lost": []})
         wait_until(lambda: api.call("GET", f"/api/v1/pipelines/{program}/metrics").json["events_processed"] == 3)
         self.assertEqual([row["sum"] for row in api.inject(program, "T", v=1000)], [1100])
 

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/member_options.h"
 #include "apps/varpulis/cluster/storage_options.h"
 #include "apps/varpulis/server/server_parts.h"
@@ -96,6 +97,7 @@ Result<std::unique_ptr<CoordinatorRole>> Coordination::open(const Parts& parts, 
   VARPULIS_CHECK(check_coordinator_options(parts.invocation));
   std::unique_ptr<Coordination> own(new Coordination(parts));
   server::Cluster::Options options = cluster_options_of(parts.invocation);
+  options.release = version();
   cluster::Welcome& welcome = options.coordinator.welcome;
   VARPULIS_TRY(welcome.cluster, own->find_id());
   welcome.own_tenant = own_tenant;

@@ -6,7 +6,8 @@
 namespace varpulis::cluster {
 namespace {
 
-constexpr std::int64_t counting_patience = ns_per_s;  // of dead letters, for a page that shows many programs
+constexpr std::int64_t counting_patience = ns_per_s;         // of dead letters, for a page that shows many programs
+constexpr std::int64_t state_parts_timeout = 10 * ns_per_s;  // the worker may have to read a large checkpoint
 
 }  // namespace
 
@@ -150,6 +151,29 @@ void RemoteWorkers::ask(std::string_view id, const hosting::NumbersCall& request
                                "still needed")
                        : numbers.error());
       });
+}
+
+void RemoteWorkers::ask(std::string_view id, const hosting::StatePartsCall& request,
+                        Done<hosting::StatePartsCall::Answer> done) {
+  using Parts = Result<hosting::StatePartsCall::Answer>;
+  const Result<Located> located = reachable(id);
+  if (!located) return done(located.error());
+  const auto failure = [worker = located->machine->id()](std::string_view what) {
+    return Error(ErrorCode::unavailable,
+                 fmt::format("worker {} {}. Hint: check `varpulis cluster status`", worker, what));
+  };
+  if (const std::string& release = located->machine->record->release; release != options_.release)
+    return done(failure(fmt::format("runs release {}, but the coordinator runs {}", release, options_.release)));
+  const auto is_answered = std::make_shared<std::atomic<bool>>(false);
+  // The callback is released at once, because it may block further changes of the pipeline.
+  const auto answer = [is_answered, pending = std::make_shared<decltype(done)>(std::move(done))](Parts parts) {
+    if (!is_answered->exchange(true)) std::exchange(*pending, nullptr)(std::move(parts));
+  };
+  ask<hosting::StatePartsCall>(id, request, answer);
+  wait_until(state_parts_timeout, [is_answered, answer, failure](bool is_late) {
+    if (is_late) answer(failure("is not responding"));
+    return is_answered->load();
+  });
 }
 
 std::shared_ptr<const plan::Plan> RemoteWorkers::known_plan(const tenancy::Program& program) const {

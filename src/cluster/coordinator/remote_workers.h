@@ -21,7 +21,8 @@ class RemoteWorkers final : public hosting::Worker {
     /// Both may take a while. Errors: the mistakes of the program; as those of check().
     std::function<Result<Compiled>(const hosting::Assignment& program)> compile;
     std::function<Result<void>(const plan::Plan& plan)> check_connectors;
-    std::string run;  // as for Deliveries
+    std::string run;           // as for Deliveries
+    std::string release = {};  // of this coordinator
   };
   /// The coordinator outlives it, and it outlives the rounds of the coordinator and the answers of the link.
   RemoteWorkers(Coordinator& coordinator, Options options);
@@ -91,6 +92,8 @@ class RemoteWorkers final : public hosting::Worker {
   // The calls that need more than forwarding.
   void ask(std::string_view id, const hosting::RecentCall& request, Done<hosting::Recent> done);
   void ask(std::string_view id, const hosting::NumbersCall& request, Done<hosting::Numbers> done);
+  /// Fails for a worker of another release, which may migrate state by other rules than the caller.
+  void ask(std::string_view id, const hosting::StatePartsCall& request, Done<hosting::StatePartsCall::Answer> done);
   [[nodiscard]] hosting::ResultFeed& feed_of(std::string_view owner);
   /// Null: this version has not been compiled. Tasks share the plan of their pipeline.
   [[nodiscard]] std::shared_ptr<const plan::Plan> known_plan(const tenancy::Program& program) const;

@@ -41,6 +41,14 @@ void answer_call(const CallService& service, const TakeCall& call, const Done<Ta
   }
 }
 
+void answer_call(const CallService& service, hosting::StatePartsCall call,
+                 const Done<hosting::StatePartsCall::Answer>& done) {
+  // After a failover, the checkpoint arrives together with the dead letters.
+  const std::shared_ptr<Holding> holding = service.agent.holding_of(call.program);
+  if (holding && holding->serves_letters()) return service.worker.call(std::move(call), done);
+  done(Error(ErrorCode::unavailable, "the worker has not loaded the pipeline's state. Hint: retry in a few seconds"));
+}
+
 void answer_call(const CallService& service, const CountLettersCall& call, const Done<CountLettersCall::Answer>& done) {
   service.worker.count_letters(call.programs, done);
 }

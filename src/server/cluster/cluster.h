@@ -32,6 +32,7 @@ class Cluster {
     /// Required for a coordinator without peers. Thread-safe.
     std::function<node::CoordinatorHealth()> health = nullptr;
     std::int64_t snapshot_ttl = 0;  // as cluster::RoutingSnapshot::ttl
+    std::string release = {};       // of this coordinator
   };
   /// All outlive it. `outside` is for what is no machine of the cluster.
   struct Parts {

@@ -267,6 +267,15 @@ class SourceTasks final : public hosting::Worker {
     });
   }
 
+  /// All tasks hold the same version. Each is asked, because its worker may run another release.
+  void call_all(const Parts& parts, const hosting::StatePartsCall& request,
+                const Done<hosting::StatePartsCall::Answer>& done) {
+    call_each(parts.without_readers().subspan(1), request, done,
+              [](const std::vector<hosting::StatePartsCall::Answer>& all) {
+                return *std::ranges::max_element(all, {}, [](const auto& each) { return each.size(); });
+              });
+  }
+
   void call_all(const Parts& parts, const hosting::SampleCall& request, const Done<hosting::Sample>& done) {
     call_each(parts.without_readers(), request, done, &sum_of_parts<hosting::Sample>);
   }

@@ -94,9 +94,11 @@ constexpr Route program_table[] = {
      .path = "/api/v1/pipelines/{id}/reload",
      .right = Right::deploy,
      .body_bytes_max = Route::large_body,
-     .summary = "Hot-reload a pipeline with a new version of its program, preserving all compatible state.",
-     .takes = "{source: text}",
-     .gives = "{reloaded: bool}",
+     .summary = "Hot-reload a pipeline with a new version of its program, preserving all compatible state. `changes` "
+                "reports the effect on each stream. With `refuse_reset`, a version that may lose state is rejected "
+                "with 409 `state_reset_refused`.",
+     .takes = "{source: text, refuse_reset?: bool}",
+     .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
      .handle = &with<own_program_of, reload_program>,
      .action = "pipeline_update"},
     {.method = "POST",
@@ -129,10 +131,11 @@ constexpr Route program_table[] = {
      .summary =
          "Roll back by deploying an earlier version (default: the previous one) as a new version. `changes` reports "
          "the effect on state, "
-         "and `dry_run` previews it. With `from_version`, the request is rejected if a different version is running.",
-     .takes = "{version?: count, from_version?: count, dry_run?: bool}",
-     .gives = "{rolled_back: bool, version: int, from_version: int, changes: [{stream: text, state: text, reasons: "
-              "[text]}]}",
+         "and `dry_run` previews it. With `from_version`, the request is rejected if a different version is running. "
+         "`refuse_reset` applies as for a reload.",
+     .takes = "{version?: count, from_version?: count, dry_run?: bool, refuse_reset?: bool}",
+     .gives = "{rolled_back: bool, version: int, from_version: int, changes: [StreamChange], state_lost: [text], "
+              "uncertainty?: text}",
      .handle = &with<own_program_of, roll_program_back>,
      .action = "pipeline_rollback"},
     {.method = "POST",

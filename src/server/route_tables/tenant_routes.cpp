@@ -139,7 +139,8 @@ constexpr Route tenant_table[] = {
     {.method = "PUT",
      .path = "/api/v1/admin/global-pipelines/{id}",
      .access = Access::administrator,
-     .summary = "Rename a global pipeline, or deploy a new version that inherits the state of each copy.",
+     .summary = "Rename a global pipeline, or deploy a new version that inherits the state of each copy. `changes` "
+                "then reports the effect on the copy that loses the most state.",
      .takes = "{name?: text, vpl_source?: text}",
      .gives = "GlobalPipeline",
      .handle = &change_global_program,

@@ -92,8 +92,7 @@ constexpr Route trial_table[] = {
      .summary = "Preview how reloading the pipeline with this program would affect the state of each stream. Nothing "
                 "is changed.",
      .takes = "{source: text}",
-     .gives = "{from_version: int, changes: [{stream: text, "
-              R"(state: "unchanged" | "goes_on" | "begins_anew" | "new" | "gone", reasons: [text]}]})",
+     .gives = "{from_version: int, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
      .handle = &with<program_of, plan_version>},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/verify",

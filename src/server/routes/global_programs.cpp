@@ -55,9 +55,12 @@ void change_global_program(Services& services, const CallPtr& call) {
   if (*source) {
     if (const std::optional<Mistakes> mistakes = services.programs.mistakes_in(std::string(tenancy::administration), program->name, **source)) return refuse_mistakes(*call, *mistakes);
   }
+  const StateChanges changes = *source ? services.global_programs.preview(program->id, **source) : StateChanges();
   const Result<std::shared_ptr<const tenancy::Program>> changed = services.global_programs.change(program->id, *name, *source);
   if (!changed) return call->refuse(changed.error());
-  call->answer(200, description(services, *changed ? **changed : *program).text());
+  JsonObject text = description(services, *changed ? **changed : *program);
+  if (*source) changes.add_to(text);
+  call->answer(200, text);
 }
 
 void remove_global_program(Services& services, const CallPtr& call) {

@@ -32,6 +32,9 @@ void list_programs_of(const Services& services, const Call& call, const std::str
 [[nodiscard]] std::string program_status(const Services& services, const tenancy::Program& program);
 /// With `status` and `text` if it was.
 void answer_deployed(const CallPtr& call, const Programs::Deployed& deployed, int status, std::string text);
+/// For another version of a pipeline: adds its effect on the state to `response`.
+[[nodiscard]] Programs::Answer answer_with_changes(const CallPtr& call, JsonObject response);
+[[nodiscard]] Result<Programs::Resets> requested_resets(const Body& body);
 void refuse_mistakes(const Call& call, const Mistakes& mistakes);
 
 // pause.cpp

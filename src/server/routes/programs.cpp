@@ -73,8 +73,27 @@ std::string program_status(const Services& services, const tenancy::Program& pro
 
 void answer_deployed(const CallPtr& call, const Programs::Deployed& deployed, int status, std::string text) {
   if (deployed.program) return call->answer(status, std::move(text));
+  if (deployed.changes) {
+    JsonObject refusal;
+    refusal.set("error", deployed.error->message()).set("code", "state_reset_refused");
+    if (!call->request_id.empty()) refusal.set("request_id", call->request_id);
+    return call->answer(409, deployed.changes->add_to(refusal).text());
+  }
   if (deployed.error) return call->refuse(*deployed.error);
   refuse_mistakes(*call, *deployed.mistakes);
+}
+
+Programs::Answer answer_with_changes(const CallPtr& call, JsonObject response) {
+  return [call, response = std::move(response)](const Programs::Deployed& deployed) {
+    JsonObject text = response;
+    if (deployed.program) deployed.changes->add_to(text);
+    answer_deployed(call, deployed, 200, text.text());
+  };
+}
+
+Result<Programs::Resets> requested_resets(const Body& body) {
+  VARPULIS_TRY(const std::optional<bool> is_refused, body.truth_if_given("refuse_reset"));
+  return is_refused.value_or(false) ? Programs::Resets::refused : Programs::Resets::allowed;
 }
 
 void refuse_mistakes(const Call& call, const Mistakes& mistakes) {
@@ -153,7 +172,9 @@ void reload_program(Services& services, const CallPtr& call, const ProgramPtr& p
   if (!source) return call->refuse(source.error());
   if (const Result<void> fits = check_upgraded_for_source(services.cluster, *source); !fits)
     return call->refuse(fits.error());
-  services.programs.reload(*program, *source, [call](const Programs::Deployed& deployed) { answer_deployed(call, deployed, 200, R"({"reloaded": true})"); });
+  const Result<Programs::Resets> resets = requested_resets(*body);
+  if (!resets) return call->refuse(resets.error());
+  services.programs.reload(*program, *source, *resets, answer_with_changes(call, JsonObject().set("reloaded", true)));
 }
 
 }  // namespace varpulis::server

@@ -179,14 +179,17 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     if (!path) return fail(path.error().message());
     if (!call_->caller.rights.has(tenancy::Right::deploy)) return deny(tenancy::Right::deploy);
     const bool is_taken = services_.work.try_add(call_->caller.tenant, [own = shared_from_this(), path = *path] {
-      own->services_.load_file(own->call_->caller.tenant, path, [own, path](const Result<std::size_t>& streams) {
-        JsonObject answer = message("load_result").set("success", streams.ok()).set("streams_loaded", streams ? *streams : 0);
-        if (streams) answer.set_json("error", "null");
-        else answer.set("error", streams.error().message());
+      own->services_.load_file(own->call_->caller.tenant, path, [own, path](const Result<Programs::Deployed>& loaded) {
+        JsonObject answer =
+            message("load_result").set("success", loaded.ok()).set("streams_loaded", loaded ? loaded->streams : 0);
+        if (loaded) answer.set_json("error", "null");
+        else answer.set("error", loaded.error().message());
+        if (loaded && loaded->changes) loaded->changes->add_to(answer);
         tenancy::AuditEntry entry = entry_of(*own->call_, "pipeline_deploy", path);
-        if (!streams) {
-          entry.outcome = streams.error().code() == ErrorCode::permission_denied ? tenancy::AuditEntry::Outcome::denied : tenancy::AuditEntry::Outcome::failure;
-          entry.detail = streams.error().message();
+        if (!loaded) {
+          entry.outcome = loaded.error().code() == ErrorCode::permission_denied ? tenancy::AuditEntry::Outcome::denied
+                                                                                : tenancy::AuditEntry::Outcome::failure;
+          entry.detail = loaded.error().message();
         }
         own->services_.audit.add(
             std::move(entry), [own, answer] { own->say(answer); },

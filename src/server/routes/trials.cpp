@@ -70,7 +70,11 @@ void plan_version(Services& services, const CallPtr& call, const ProgramPtr& pro
   const std::vector<tenancy::Version> versions = services.directory.versions(program->id);
   JsonObject head;
   head.set("kind", "plan").set("running", versions.empty() ? program->source : versions.back().source);
-  ask_for_tenant(services, call, head.set("version", versions.empty() ? 1 : versions.back().number));
+  head.set("version", versions.empty() ? 1 : versions.back().number);
+  services.programs.inspect_state(program->id, [&services, call, head](const HeldState& held) mutable {
+    held.add_to(head);
+    ask_for_tenant(services, call, std::move(head));
+  });
 }
 
 void verify_pipeline(Services& services, const CallPtr& call, const ProgramPtr& program) {

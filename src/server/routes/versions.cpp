@@ -1,6 +1,5 @@
 // `/api/v1/pipelines/{id}/versions` and `/rollback`: the last texts of a pipeline, and the way back to one of them.
 #include "base/time.h"
-#include "plan/changes_json.h"
 #include "server/body.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
@@ -13,6 +12,7 @@ struct Rollback {
   tenancy::Version to;
   std::uint64_t from = 0;
   bool only_plans = false;
+  Programs::Resets resets = Programs::Resets::allowed;
 };
 
 Result<Rollback> rollback_of(const Call& call, const tenancy::Program& program,
@@ -21,6 +21,7 @@ Result<Rollback> rollback_of(const Call& call, const tenancy::Program& program,
   VARPULIS_TRY(const std::optional<std::int64_t> wanted, body.number_if_given("version"));
   VARPULIS_TRY(const std::optional<std::int64_t> expected, body.number_if_given("from_version"));
   VARPULIS_TRY(const std::optional<bool> only_plans, body.truth_if_given("dry_run"));
+  VARPULIS_TRY(const Programs::Resets resets, requested_resets(body));
   if (versions.size() < 2)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("{} has no earlier version to roll back to. Hint: deploy the program that you want with "
@@ -43,7 +44,7 @@ Result<Rollback> rollback_of(const Call& call, const tenancy::Program& program,
             "cannot roll back to the requested version: {} is at version {}. Hint: choose a version from {} to {}",
             program.name, now, versions.front().number, versions.back().number));
   }
-  return Rollback{.to = std::move(*found), .from = now, .only_plans = only_plans.value_or(false)};
+  return Rollback{.to = std::move(*found), .from = now, .only_plans = only_plans.value_or(false), .resets = resets};
 }
 
 }  // namespace
@@ -64,24 +65,16 @@ void list_versions(Services& services, const CallPtr& call, const ProgramPtr& pr
 void roll_program_back(Services& services, const CallPtr& call, const ProgramPtr& program) {
   const Result<Rollback> rollback = rollback_of(*call, *program, services.directory.versions(program->id));
   if (!rollback) return call->refuse(rollback.error());
-  const Compiler& compiler = services.move_parts.compiler;
-  const Compiler::Compiled earlier = compiler.compile(program->tenant, program->name, rollback->to.source);
-  if (!earlier.plan) return refuse_mistakes(*call, earlier.mistakes);
-  const auto now = compiler.compile(program->tenant, program->name, program->source).plan;
-  const std::vector<state::BlobName> parts = now ? plan::state_parts(*now) : std::vector<state::BlobName>();
   JsonObject text;
   text.set("rolled_back", !rollback->only_plans)
       .set("version", rollback->to.number)
       .set("from_version", rollback->from);
-  text.set_json("changes", plan::changes_json(plan::match_state(parts, *earlier.plan).changes));
   if (call->entry)
     call->entry->detail =
         fmt::format("{} version {}", rollback->only_plans ? "planned for" : "to", rollback->to.number);
-  if (rollback->only_plans) return call->answer(200, text);
-  services.programs.reload(*program, rollback->to.source,
-                           [call, answer = text.text()](const Programs::Deployed& deployed) {
-                             answer_deployed(call, deployed, 200, answer);
-                           });
+  const Programs::Answer answer = answer_with_changes(call, std::move(text));
+  if (rollback->only_plans) services.programs.preview(program, rollback->to.source, answer);
+  else services.programs.reload(*program, rollback->to.source, rollback->resets, answer);
 }
 
 }  // namespace varpulis::server

@@ -216,7 +216,7 @@ class Questions(Served):
         plan = self.ask(f"/pipelines/{program}/plan", source=first)
         self.assertEqual({each["stream"]: each["state"] for each in plan["changes"]}, {"Kept": "unchanged", "Counts": "begins_anew", "Guessed": "new", "Hot": "gone"})
         way_back = self.tenant.call("POST", f"/pipelines/{program}/rollback", {"dry_run": True}).json
-        self.assertEqual(plan, {"from_version": 2, "changes": way_back["changes"]})
+        self.assertEqual(plan, {"from_version": 2, "changes": way_back["changes"], "state_lost": ["Counts"]})
         self.assertEqual(self.ask(f"/pipelines/{program}/plan", 400, source="stream S =")["diagnostics"][0]["line"], 1)
         self.assertEqual(Tenant(self.api, "Other").call("POST", f"/pipelines/{program}/plan", {"source": first}).status, 404)
 

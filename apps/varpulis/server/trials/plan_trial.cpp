@@ -1,6 +1,6 @@
 #include "apps/varpulis/server/trials/trial_kinds.h"
 #include "base/json_writer.h"
-#include "plan/changes_json.h"
+#include "server/state_changes.h"
 
 namespace varpulis::app {
 namespace {
@@ -18,12 +18,11 @@ Result<TrialAnswer> try_plan(const Trial& trial) {
   const engine::Compilation next = compiled_for_plan(trial, trial.source);
   if (!next.plan) return mistakes_of(next);
   VARPULIS_TRY(const std::string running, trial.head.text("running"));
-  const std::shared_ptr<const plan::Plan> now = compiled_for_plan(trial, running).plan;
-  const std::vector<state::BlobName> parts = now ? plan::state_parts(*now) : std::vector<state::BlobName>();
+  VARPULIS_TRY(const server::HeldState held, server::HeldState::from(trial.head));
+  const std::shared_ptr<const plan::Plan> stored = held.parts ? nullptr : compiled_for_plan(trial, running).plan;
   JsonObject answer;
   answer.set_json("from_version", trial.head.json("version"));
-  answer.set_json("changes", plan::changes_json(plan::match_state(parts, *next.plan).changes));
-  return TrialAnswer{.rest = answer.text()};
+  return TrialAnswer{.rest = server::StateChanges::of(held, stored.get(), *next.plan).add_to(answer).text()};
 }
 
 }  // namespace varpulis::app

@@ -11,7 +11,7 @@ namespace varpulis::app {
 [[nodiscard]] Result<TrialAnswer> try_comparison(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_backtest(const Trial& trial);
 [[nodiscard]] Result<TrialAnswer> try_scenario(const Trial& trial);
-/// The line of the server also has the text that is `running`, and its `version`.
+/// The line of the server also has the text that is `running`, its `version`, and a server::HeldState.
 [[nodiscard]] Result<TrialAnswer> try_plan(const Trial& trial);
 /// The line of the server also has the text that is `running`, and the members of a live::RecordedInput.
 [[nodiscard]] Result<TrialAnswer> try_verification(const Trial& trial);
