@@ -42,6 +42,38 @@ Result<void> check_running_rules(api_client::Client& server, const Pipeline& run
                            one_line(reason)));
 }
 
+Error refused_by_preview(const StateReport& planned) {
+  std::vector<std::string_view> names;
+  for (const plan::StreamChange& each : planned.lost) names.push_back(each.stream);
+  const std::string fault =
+      names.empty() ? fmt::format("cannot verify that this version preserves the state ({})", planned.uncertainty)
+                    : fmt::format("this version would discard the state of {}", fmt::join(names, ", "));
+  return {ErrorCode::invalid_argument,
+          fault + ", so nothing was changed. Hint: to deploy it anyway, omit --refuse-reset"};
+}
+
+/// The preview also covers earlier releases, which ignore `refuse_reset` and report no changes after a reload.
+Result<Deployed> deploy_version(api_client::Client& server, const Pipeline& former, const RemoteText& text,
+                                const Invocation& invocation, Session& session) {
+  const bool refuses = invocation.has("refuse-reset"), asks = is_attended(session) && !invocation.has("yes");
+  VARPULIS_TRY(const StateReport planned, preview_text(server, text, former, refuses || asks, session));
+  const bool is_refused = refuses && planned.may_lose_state();
+  if (is_refused || is_attended(session)) {
+    session.out.write(fmt::format("Update of {}:\n{}", one_line(former.name), planned.table()));
+    session.out.flush();
+  }
+  if (is_refused) return refused_by_preview(planned);
+  if (!agrees_to(planned, invocation, session))
+    return Error(ErrorCode::cancelled, "deployment canceled; nothing was changed");
+  JsonObject settings;
+  // A concurrent deployment must not cause a loss that the user was not asked about.
+  if (refuses || (asks && !planned.may_lose_state())) settings.set("refuse_reset", true);
+  VARPULIS_TRY(Deployed deployed, deploy_text(server, former.name, text, &former, session, settings));
+  if (deployed.state->streams.empty() && !planned.streams.empty()) deployed.state = planned;
+  session.error.write(deployed.state->warnings(former));
+  return deployed;
+}
+
 Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, const Remote& remote,
                         HistoryUpload* history, Session& session) {
   std::string name = invocation.has("name") ? invocation.text("name") : remote.program;
@@ -55,7 +87,7 @@ Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, co
   if (!former) return deploy_new_pipeline(*remote.server, name, text, settings, invocation, session);
   if (!invocation.has("skip-invalid")) VARPULIS_CHECK(check_running_rules(*remote.server, *former, text));
   if (history != nullptr) VARPULIS_CHECK(history->query(*remote.server, *former));
-  VARPULIS_TRY(Deployed deployed, deploy_text(*remote.server, name, text, &*former, session));
+  VARPULIS_TRY(Deployed deployed, deploy_version(*remote.server, *former, text, invocation, session));
   const Result<void> scaled = apply_partition_options(*remote.server, *former, invocation);
   if (scaled) return deployed;
   return Error(scaled.error().code(),
@@ -131,7 +163,7 @@ int run(const Invocation& invocation, Session& session) {
   session.out.write(fmt::format("Pipeline deployed successfully!\n  ID:     {}\n  Name:   {}\n  Status: {}\n",
                                 one_line(program.id), one_line(program.name),
                                 program.is_paused() ? "paused" : "running"));
-  if (deployed->is_reloaded) session.out.write("  State:  preserved from the previous version\n");
+  if (deployed->state) session.out.write(fmt::format("  State:  {}\n", deployed->state->summary()));
   if (!history.empty()) session.out.write(fmt::format("  Backfill: {}\n", history));
   return exit_fine;
 }
@@ -144,6 +176,8 @@ Command deploy_command() {
       .summary = "Deploy a program to a server as a pipeline",
       .description =
           "If a pipeline with the same name exists, the new version replaces it and preserves all compatible state. "
+          "A warning names each stream whose state is reset. On a terminal, the command first shows the effect on each "
+          "stream and asks for confirmation before discarding state. "
           "Imported files are uploaded "
           "with the program. A file or directory of Sigma rules becomes one pipeline. Any other .yaml, .yml or .json "
           "file describes a group of pipelines and their routes. "
@@ -160,10 +194,14 @@ Command deploy_command() {
            {.name = "skip-invalid",
             .summary = "Deploy even if this removes running Sigma rules or filters that have become invalid"},
            {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"},
+           {.name = "refuse-reset", .summary = "Fail without changing anything if the update may discard state"},
+           yes_option(),
            choice_option("partition-mode", "MODE", {"shuffle", "independent"},
                          "Whether one task merges the results of all, or each has its own journal, state and sinks. "
                          "Default: shuffle")})))),
-      .failure = "the program has errors, a running Sigma rule has become invalid, or the server rejected the program",
+      .failure =
+          "the program has errors, a running Sigma rule has become invalid, a loss of state was refused, or the server "
+          "rejected the program",
       .run = &run};
 }
 

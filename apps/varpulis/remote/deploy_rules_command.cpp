@@ -55,7 +55,9 @@ Result<int> run(const Invocation& invocation, Session& session) {
     }
     const auto result = text ? deploy_rule(*remote.server, existing, name, *text, resets_state, session) : text.error();
     ++(result ? deployed : failed);
-    const std::string_view state = result && result->is_reloaded ? ", state preserved from the previous version" : "";
+    const bool is_update = result && result->state;
+    if (is_update) session.error.write(result->state->warnings(result->program));
+    const std::string state = is_update ? ", state " + result->state->summary() : "";
     if (result) session.out.write(fmt::format("  {}: deployed{}\n", name, state));
     else fail(session, fmt::format("{}: {}", name, result.error().message()));
   }
@@ -69,7 +71,8 @@ Command deploy_rules_command() {
   return {.name = "deploy-rules",
           .summary = "Deploy all programs in a directory to a server",
           .description =
-              "Each file becomes a pipeline named after the file. An existing pipeline is updated and keeps its state. "
+              "Each file becomes a pipeline named after the file. An existing pipeline is updated and keeps all "
+              "compatible state; a warning names each reset stream. "
               "If a file fails, the "
               "others are still deployed.",
           .examples = {{"deploy a directory of rules", "varpulis deploy-rules -d rules/"}},

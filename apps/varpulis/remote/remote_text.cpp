@@ -38,6 +38,21 @@ std::vector<std::uint32_t> files_to_send(const engine::Compilation& compilation)
   return files;
 }
 
+/// Prints the diagnostics of an invalid program.
+Error rejection_of(const api_client::Client::Answer& answer, const RemoteText& text, Session& session) {
+  if (answer.rejection().code == "payload_too_large")
+    return {ErrorCode::limit_exceeded,
+            fmt::format("{} has {} bytes of VPL, which the server rejected: {}. Hint: divide the rules among "
+                        "several pipelines, or use `varpulis run`",
+                        text.path(), grouped(text.text().size()), without_hint(answer.refusal().message()))};
+  const std::string findings = text.findings(objects_member(answer.body, "diagnostics"), session.error.is_colored());
+  if (findings.empty()) return answer.refusal();
+  session.error.write(findings);
+  return {
+      ErrorCode::invalid_data,
+      text.path() + " is invalid, so nothing was changed on the server. Hint: fix the errors above and deploy again"};
+}
+
 }  // namespace
 
 Result<RemoteText> RemoteText::read(const std::string& path, Session& session) {
@@ -154,24 +169,21 @@ std::uint32_t RemoteText::offset_of(const Part& part, std::int64_t line, std::in
 Result<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
                              const api_client::Pipeline* former, Session& session, const JsonObject& settings) {
   VARPULIS_TRY(const api_client::Client::Answer answer, deploy_source(server, name, text.text(), former, settings));
-  if (answer.rejection().code == "payload_too_large")
-    return Error(ErrorCode::limit_exceeded,
-                 fmt::format("{} has {} bytes of VPL, which the server rejected: {}. Hint: divide the rules among "
-                             "several pipelines, or use `varpulis run`",
-                             text.path(), grouped(text.text().size()), without_hint(answer.refusal().message())));
-  if (answer.is_refusal()) {
-    const std::string findings = text.findings(objects_member(answer.body, "diagnostics"), session.error.is_colored());
-    if (findings.empty()) return answer.refusal();
-    session.error.write(findings);
-    return Error(
-        ErrorCode::invalid_data,
-        text.path() + " is invalid, so nothing was changed on the server. Hint: fix the errors above and deploy again");
-  }
+  if (answer.is_refusal()) return rejection_of(answer, text, session);
   session.error.write(text.warnings(session.error.is_colored()));
-  if (former != nullptr) return Deployed{.program = *former, .is_reloaded = true};
+  if (former != nullptr) return Deployed{.program = *former, .state = StateReport::of(answer.body, *former)};
   api_client::Pipeline program = api_client::pipeline_of(answer.body);
   if (program.id.empty()) return server.stranger();
   return Deployed{.program = std::move(program)};
+}
+
+Result<StateReport> preview_text(api_client::Client& server, const RemoteText& text, const api_client::Pipeline& former,
+                                 bool is_required, Session& session) {
+  const auto answer = server.call("POST", former.path("/plan"), JsonObject().set("source", text.text()).text());
+  if (answer && !answer->is_refusal()) return StateReport::of(answer->body, former);
+  if (is_required && answer && answer->rejection().code == "parse_error") return rejection_of(*answer, text, session);
+  const Error failure = answer ? answer->refusal() : answer.error();
+  return StateReport{.uncertainty = fmt::format("the preview failed: {}", one_line(without_hint(failure.message())))};
 }
 
 }  // namespace varpulis::app

@@ -5,6 +5,7 @@
 
 #include "api_client/pipelines.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/remote/state_report.h"
 #include "base/diagnostic.h"
 #include "data/value.h"
 
@@ -47,11 +48,15 @@ class RemoteText {
 
 struct Deployed {
   api_client::Pipeline program;
-  bool is_reloaded = false;  // it took over the state of the version before
+  std::optional<StateReport> state = {};  // none: the pipeline is new
 };
 /// Deploys a program, or a new version of `former`, and prints its diagnostics as `check` does.
 [[nodiscard]] Result<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
                                            const api_client::Pipeline* former, Session& session,
                                            const JsonObject& settings = {});
+/// The effect of deploying `text` as a new version of `former`. Only an invalid program is an error, and only if the
+/// preview `is_required`; any other failure is reported as an uncertainty.
+[[nodiscard]] Result<StateReport> preview_text(api_client::Client& server, const RemoteText& text,
+                                               const api_client::Pipeline& former, bool is_required, Session& session);
 
 }  // namespace varpulis::app

@@ -1,15 +1,13 @@
 // `varpulis versions` and `varpulis rollback`.
 #include <set>
 
-#include "apps/options/program_changes.h"
 #include "apps/options/text_table.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/remote/remote_options.h"
+#include "apps/varpulis/remote/state_report.h"
 #include "base/json_writer.h"
 #include "base/split.h"
 #include "data/members.h"
-#include "os/terminal.h"
-#include "plan/changes_json.h"
 
 namespace varpulis::app {
 namespace {
@@ -67,29 +65,6 @@ Result<int> run_versions(const Invocation& invocation, Session& session) {
   return on_named_pipeline(&versions_text)(invocation, session);
 }
 
-std::vector<plan::StreamChange> changes_in(const data::Map& answer) {
-  using enum plan::StreamChange::Fate;
-  std::vector<plan::StreamChange> changes;
-  for (const data::Map& each : objects_member(answer, "changes")) {
-    plan::StreamChange& change = changes.emplace_back();
-    change.stream = one_line(text_member(each, "stream"));
-    for (const std::string& reason : texts_member(each, "reasons")) change.reasons.push_back(one_line(reason));
-    for (const plan::StreamChange::Fate fate : {goes_on, begins_anew, is_new, is_gone}) {
-      if (plan::name(fate) == text_member(each, "state")) change.fate = fate;
-    }
-  }
-  return changes;
-}
-
-/// Scripts are not asked.
-bool agrees_to_loss(const Invocation& invocation, Session& session) {
-  if (invocation.has("yes") || !session.error.is_terminal() || !os::is_terminal(session.input)) return true;
-  session.error.write("The state of reset or removed streams will be lost. Continue? [y/N] ");
-  session.error.flush();
-  std::array<char, 64> line{};
-  return session.input.read(line).value > 0 && (line[0] == 'y' || line[0] == 'Y');
-}
-
 Result<std::string> roll_back(const Invocation& invocation, const std::string& wanted, Session& session) {
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   VARPULIS_TRY(const Pipeline program, find_pipeline(*remote.server, wanted));
@@ -98,18 +73,16 @@ Result<std::string> roll_back(const Invocation& invocation, const std::string& w
   VARPULIS_TRY(const data::Map planned,
                remote.server->ask("POST", path, JsonObject().set("version", to).set("dry_run", true).text()));
   const std::int64_t version = number_member(planned, "version"), from = number_member(planned, "from_version");
-  const std::vector<plan::StreamChange> changes = changes_in(planned);
-  session.out.write(fmt::format("Rollback from version {} of {} to version {}:\n{}", from, wanted, version,
-                                changes_text(changes, true)));
+  const StateReport report = StateReport::of(planned, program);
+  session.out.write(
+      fmt::format("Rollback from version {} of {} to version {}:\n{}", from, wanted, version, report.table()));
   session.out.flush();
   if (invocation.has("dry-run")) return std::string();
-  const auto loses_state = [](const plan::StreamChange& change) {
-    return change.fate == plan::StreamChange::Fate::begins_anew || change.fate == plan::StreamChange::Fate::is_gone;
-  };
-  if (std::ranges::any_of(changes, loses_state) && !agrees_to_loss(invocation, session))
+  if (!agrees_to(report, invocation, session))
     return Error(ErrorCode::cancelled, "rollback canceled; nothing was changed");
-  VARPULIS_CHECK(
-      remote.server->ask("POST", path, JsonObject().set("version", version).set("from_version", from).text()));
+  VARPULIS_TRY(const data::Map done,
+               remote.server->ask("POST", path, JsonObject().set("version", version).set("from_version", from).text()));
+  session.error.write(StateReport::of(done, program).warnings(program));
   return fmt::format("Pipeline {} rolled back to version {}.\n", wanted, version);
 }
 
@@ -148,7 +121,7 @@ Command rollback_command() {
           {integer_option("to", "N", "Version to roll back to, as listed by `versions`. Default: the previous version")
                .within(1, INT64_MAX),
            {.name = "dry-run", .summary = "Show the effect on the state without rolling back"},
-           {.name = "yes", .letter = 'y', .summary = "Do not ask for confirmation"}}),
+           yes_option()}),
       .failure = "the pipeline or version does not exist, or that version can no longer run",
       .run = on_named_pipeline(&roll_back)};
 }
