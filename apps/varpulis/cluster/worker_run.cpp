@@ -15,6 +15,7 @@
 #include "net/listener.h"
 #include "node/machine/machine_run.h"
 #include "node/own_addresses.h"
+#include "os/processors.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {
@@ -248,7 +249,7 @@ Result<void> WorkerRun::join() {
   const cluster::Registration registration{
       .machine = id_,
       .endpoint = {.url = advertised_url(invocation_, front_->port()), .token = token_},
-      .cores = std::max(std::thread::hardware_concurrency(), 1U),
+      .cores = os::available_processors(),
       .programs_max = static_cast<std::uint64_t>(invocation_.integer("max-pipelines")),
       .disk = kept.disk,
       .cluster = kept.cluster,

@@ -2,7 +2,6 @@
 
 #include <filesystem>
 #include <random>
-#include <thread>
 
 #include "apps/varpulis/cli/credentials.h"
 #include "apps/varpulis/cli/version.h"
@@ -11,6 +10,7 @@
 #include "connect/mqtt_settings.h"
 #include "net/egress.h"
 #include "os/memory.h"
+#include "os/processors.h"
 #include "os/text_file.h"
 
 namespace varpulis::app {
@@ -43,7 +43,7 @@ hosting::Host::Options host_options_of(const Invocation& invocation, std::string
   // With memory to spare, also keep blocks of the size of request and response bodies.
   if (constexpr auto plenty = std::uint64_t{4} << 30U; memory.server >= plenty) os::keep_freed_memory(32 << 20);
   return {.folder = std::move(folder),
-          .threads = std::thread::hardware_concurrency(),
+          .threads = os::available_processors(),
           .checkpoint_interval = invocation.duration_ns("checkpoint-interval"),
           .limits = {.idle_timeout = invocation.duration_ns("idle-timeout"),
                      .max_delay = invocation.has("max-delay") ? invocation.duration_ns("max-delay") : 0},
