@@ -3,14 +3,40 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <utility>
 
+#include <dirent.h>
+#include <fcntl.h>
 #include <linux/if_addr.h>
 #include <poll.h>
 #include <sys/prctl.h>
 
+#include "os/linux/proc_file.h"
 #include "os/process.h"
 
 namespace varpulis::os {
+namespace {
+
+/// Avoids a call for each possible descriptor, of which a container may allow a billion. Does not allocate, so it is
+/// safe after fork(). False: the list is unavailable.
+bool close_listed_descriptors_above(unsigned last_kept) {
+  const int directory = ::open(descriptor_directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (directory < 0) return false;
+  alignas(dirent64) char entries[4096];
+  ssize_t size = 0;
+  while ((size = ::getdents64(directory, entries, sizeof entries)) > 0) {
+    for (ssize_t at = 0; at < size;) {
+      const auto* const entry = reinterpret_cast<const dirent64*>(entries + at);
+      const auto number = static_cast<int>(number_at(entry->d_name, 0));
+      if (std::cmp_greater(number, last_kept) && number != directory) ::close(number);
+      at += entry->d_reclen;
+    }
+  }
+  ::close(directory);
+  return size == 0;
+}
+
+}  // namespace
 
 const int search_only_flag = O_PATH;
 const char* const descriptor_directory = "/proc/self/fd";
@@ -49,7 +75,11 @@ bool limit_memory_and_lifetime([[maybe_unused]] std::uint64_t memory_bytes) {
   return true;
 }
 
-void close_descriptors_above(unsigned last_kept) { ::close_range(last_kept + 1, ~0U, 0); }
+void close_descriptors_above(unsigned last_kept) {
+  // Kernels before 5.9 lack the call, and the seccomp filters of older container runtimes deny it.
+  if (::close_range(last_kept + 1, ~0U, 0) == 0 || close_listed_descriptors_above(last_kept)) return;
+  for (int number = ::getdtablesize() - 1; std::cmp_greater(number, last_kept); --number) ::close(number);
+}
 
 std::string running_executable() { return "/proc/self/exe"; }
 
