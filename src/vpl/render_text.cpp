@@ -22,6 +22,38 @@ std::string_view color_of(Severity severity) {
   return bold_blue;
 }
 
+/// The start of the character that contains the byte `at`.
+std::size_t character_start(std::string_view text, std::size_t at) {
+  if (at >= text.size()) return text.size();
+  for (int back = 0; back < 3 && at > 0 && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U; ++back) --at;
+  return at;
+}
+
+/// Omits the middle of a message that quotes a very long token.
+std::string abbreviated(std::string_view message) {
+  constexpr std::size_t bytes_max = 4000, end_bytes = 200;
+  if (message.size() <= bytes_max) return std::string(message);
+  return fmt::format("{}...{}", message.substr(0, character_start(message, end_bytes)),
+                     message.substr(character_start(message, message.size() - end_bytes)));
+}
+
+/// What is shown of a line, and the bytes of that to underline.
+struct Quotation {
+  std::string text;
+  std::size_t from = 0, to = 0;
+};
+
+/// Of a very long line, only the part around `from`.
+Quotation quotation(std::string_view line, std::size_t from, std::size_t to) {
+  constexpr std::size_t line_bytes_max = 500, bytes_before = 60, bytes_after = 100;
+  if (line.size() <= line_bytes_max) return {std::string(line), from, to};
+  const std::size_t begin = character_start(line, from - std::min(from, bytes_before));
+  const std::size_t end = character_start(line, from + bytes_after);
+  const std::string_view prefix = begin > 0 ? "..." : "";
+  return {fmt::format("{}{}{}", prefix, line.substr(begin, end - begin), end < line.size() ? "..." : ""),
+          prefix.size() + from - begin, prefix.size() + std::min(to, end) - begin};
+}
+
 /// A place to underline, with the text beside its carets.
 struct Annotation {
   SourceSpan at;
@@ -45,7 +77,7 @@ class Text {
     const std::string_view severity = name(diagnostic_.severity);
     if (style_.layout == TextLayout::framed) {
       paint(color_of(diagnostic_.severity), fmt::format("{}[{}]", severity, diagnostic_.code));
-      paint(bold, fmt::format(": {}", diagnostic_.message));
+      paint(bold, fmt::format(": {}", abbreviated(diagnostic_.message)));
       out_ += '\n';
       place("-->", diagnostic_.at);
       excerpts();
@@ -55,7 +87,7 @@ class Text {
     const std::string file = diagnostic_.at.file == 0 ? std::string() : sources_.name(diagnostic_.at.file) + ":";
     out_ += fmt::format("   {}{}:{}: ", file, at.line, at.column);
     paint(color_of(diagnostic_.severity), fmt::format("{}:", severity));
-    out_ += fmt::format(" [{}] {}\n", diagnostic_.code, diagnostic_.message);
+    out_ += fmt::format(" [{}] {}\n", diagnostic_.code, abbreviated(diagnostic_.message));
     if (style_.layout == TextLayout::check) {
       indent_ = "     ";
       excerpts();
@@ -85,7 +117,7 @@ class Text {
         diagnostic_.help.empty() && !diagnostic_.fixes.empty() ? diagnostic_.fixes.front().title : diagnostic_.help;
     if (remedy.empty()) return;
     out_ += prefix;
-    for (const char c : remedy) {
+    for (const char c : abbreviated(remedy)) {
       out_ += c;
       if (c == '\n') out_.append(width, ' ');
     }
@@ -106,36 +138,42 @@ class Text {
       std::ranges::stable_sort(here, {}, [](const Annotation* each) { return each->at.begin; });
       if (file != diagnostic_.at.file) place(":::", here.front()->at);
       std::uint32_t shown = 0;
+      std::string shown_text;
       for (const Annotation* each : here) {
         const std::uint32_t line = sources_.position(file, each->at.begin).line;
-        if (line != shown) {
+        const Quotation quoted = quote(each->at, line);
+        if (line != shown || quoted.text != shown_text) {
           if (shown != 0 && line > shown + 1) out_ += indent_ + std::string(gutter_, ' ') + "...\n";
-          source_line(file, line);
+          source_line(quoted, line);
         }
         shown = line;
-        underline(*each, line);
+        shown_text = quoted.text;
+        underline(*each, quoted, line);
       }
     }
   }
 
-  void source_line(std::uint32_t file, std::uint32_t line) {
+  [[nodiscard]] Quotation quote(SourceSpan at, std::uint32_t line) const {
+    const std::string_view text = sources_.line(at.file, line);
+    const std::size_t line_begin = sources_.line_begin(at.file, line);
+    return quotation(text, std::min<std::size_t>(at.begin - line_begin, text.size()),
+                     std::min<std::size_t>(std::max(at.end, at.begin) - line_begin, text.size()));
+  }
+
+  void source_line(const Quotation& quoted, std::uint32_t line) {
     out_ += indent_;
     paint(bold_blue, fmt::format("{:>{}} |", line, gutter_));
-    const std::string text = display_text(sources_.line(file, line), tab_columns);
+    const std::string text = display_text(quoted.text, tab_columns);
     if (!text.empty()) out_ += ' ' + text;
     out_ += '\n';
   }
 
-  void underline(const Annotation& annotation, std::uint32_t line) {
-    const std::string_view text = sources_.line(annotation.at.file, line);
-    const std::size_t line_begin = sources_.line_begin(annotation.at.file, line);
-    const std::size_t from = std::min<std::size_t>(annotation.at.begin - line_begin, text.size());
-    const std::size_t to =
-        std::min<std::size_t>(std::max(annotation.at.end, annotation.at.begin) - line_begin, text.size());
-    const std::size_t indent = display_columns(text.substr(0, from), tab_columns, 0);
-    const std::size_t width = display_columns(text.substr(from, to - from), tab_columns, indent);
+  void underline(const Annotation& annotation, const Quotation& quoted, std::uint32_t line) {
+    const std::string_view text = quoted.text;
+    const std::size_t indent = display_columns(text.substr(0, quoted.from), tab_columns, 0);
+    const std::size_t width = display_columns(text.substr(quoted.from, quoted.to - quoted.from), tab_columns, indent);
     std::string marks(std::max<std::size_t>(width, 1), annotation.primary ? '^' : '-');
-    std::string message(annotation.message);
+    std::string message = abbreviated(annotation.message);
     const std::uint32_t last_line = sources_.position(annotation.at.file, annotation.at.end).line;
     if (last_line > line) message += fmt::format("{}(to line {})", message.empty() ? "" : " ", last_line);
     if (!message.empty()) marks += ' ' + message;
