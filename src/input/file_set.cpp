@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/display_width.h"
 #include "input/format_guess.h"
 #include "input/glob.h"
 #include "input/live_files.h"
@@ -35,7 +36,7 @@ Result<std::vector<std::string>> selected_sheets(const ReaderOptions& file) {
 /// Adds the file, or each of its selected sheets, to `all`, and their indexes to `set`.
 Result<void> add_to_set(const ReaderOptions& file, std::vector<ReaderOptions>& all, std::vector<std::size_t>& set) {
   Result<std::vector<std::string>> sheets = selected_sheets(file);
-  if (!sheets) return std::move(sheets).error().during("reading " + file.path);
+  if (!sheets) return std::move(sheets).error().during("reading " + one_line(file.path));
   const bool has_sheets = !sheets->empty();
   if (!has_sheets) sheets->push_back(file.table.sheet);
   for (std::string& sheet : *sheets) {

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <span>
 
+#include "base/display_width.h"
 #include "os/file_system.h"
 #include "os/path.h"
 
@@ -79,7 +80,7 @@ class FileSearch {
         return Error(ErrorCode::unsupported,
                      fmt::format("{} belongs to a Delta Lake, Hudi or Iceberg table, whose files may contain deleted "
                                  "rows. Hint: export the table to plain Parquet files",
-                                 path));
+                                 one_line(path)));
       if (is_hidden_from_globs(name)) continue;
       if (patterns.empty() || patterns[0] == "**") VARPULIS_CHECK(add(base / name, patterns));
       else if (matches_wildcards(patterns[0], name)) VARPULIS_CHECK(add(base / name, patterns.subspan(1)));

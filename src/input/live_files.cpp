@@ -1,5 +1,6 @@
 #include "input/live_files.h"
 
+#include "base/display_width.h"
 #include "input/glob.h"
 #include "os/file_system.h"
 
@@ -21,7 +22,7 @@ Result<void> add_logged_files(const PathInTable& folder, std::string prefix, con
     if (!status.is_regular)
       return Error(ErrorCode::not_found,
                    fmt::format("{}: the log lists {}, but the file is missing. Hint: copy the whole table again",
-                               folder.table->name, path));
+                               folder.table->name, one_line(path)));
     files[path] = {.table = folder.table, .path = file->first};
     VARPULIS_CHECK(check_file_count(files.size()));
   }

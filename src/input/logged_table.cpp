@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/display_width.h"
 #include "base/split.h"
 #include "codec/bad_record.h"
 #include "codec/number.h"
@@ -9,9 +10,9 @@
 #include "formats/delta/log_text.h"
 #include "formats/delta/spark_log.h"
 #include "input/glob.h"
+#include "os/file.h"
 #include "os/file_system.h"
 #include "os/path.h"
-#include "os/text_file.h"
 
 namespace varpulis::codec {
 namespace {
@@ -29,7 +30,57 @@ Result<std::vector<std::string>> names_in_log(const std::string& folder) {
 
 Result<void> naming_log(std::string_view name, const Result<void>& result) {
   if (result.ok()) return {};
-  return Error(result.error().code(), fmt::format("{}: {}", name, result.error().message()));
+  return Error(result.error().code(), one_line(fmt::format("{}: {}", name, result.error().message())));
+}
+
+/// Passes each line, without its line break, to `take`. An empty file has no lines.
+Result<void> for_each_log_line(const std::string& path, const std::function<Result<void>(std::string_view)>& take) {
+  constexpr std::size_t line_bytes_max = 64U << 20U, chunk_bytes = 64U << 10U;
+  const auto [file, unopened] = os::File::open(path);
+  if (unopened) return os::file_error("read", path, unopened);
+  std::string chunk(chunk_bytes, '\0'), line;
+  const auto end_line = [&] {
+    if (line.ends_with('\r')) line.pop_back();
+    Result<void> taken = take(line);
+    line.clear();
+    return taken;
+  };
+  for (std::uint64_t number = 1;;) {
+    const auto [size, error] = file.read(chunk);
+    if (error) return os::file_error("read", path, error);
+    if (size == 0) return line.empty() ? Result<void>() : end_line();
+    for (std::string_view rest(chunk.data(), size);; ++number) {
+      const std::string_view part = rest.substr(0, rest.find('\n'));
+      if (line.size() + part.size() > line_bytes_max)
+        return Error(ErrorCode::limit_exceeded,
+                     fmt::format("line {} is longer than the limit of {} MB. Hint: copy the whole table again, or "
+                                 "export it to plain Parquet files",
+                                 number, line_bytes_max >> 20U));
+      line += part;
+      if (part.size() == rest.size()) break;
+      rest.remove_prefix(part.size() + 1);
+      VARPULIS_CHECK(end_line());
+    }
+  }
+}
+
+Result<void> read_delta_commit(const std::string& path, delta::LogReplay& replay) {
+  bool is_empty = true;
+  VARPULIS_CHECK(for_each_log_line(path, [&](std::string_view line) {
+    is_empty = false;
+    return replay.add_commit_line(line);
+  }));
+  if (is_empty) return delta::corrupt_log("the commit is empty");
+  replay.end_log_file();
+  return {};
+}
+
+Result<void> read_spark_batch(const std::string& path, std::set<std::string>& uris) {
+  bool has_version = false;
+  VARPULIS_CHECK(for_each_log_line(path, [&](std::string_view line) {
+    return std::exchange(has_version, true) ? delta::apply_spark_entry(line, uris) : delta::check_spark_version(line);
+  }));
+  return has_version ? Result<void>() : delta::check_spark_version("");
 }
 
 Result<void> read_delta_log(const std::string& root, delta::Snapshot& snapshot) {
@@ -42,8 +93,7 @@ Result<void> read_delta_log(const std::string& root, delta::Snapshot& snapshot) 
       VARPULIS_CHECK(naming_log(name, replay.add_checkpoint(random_access_to_path(log + name))));
       continue;
     }
-    VARPULIS_TRY(const std::string lines, os::read_file(log + name));
-    VARPULIS_CHECK(naming_log(name, replay.add_commit(lines)));
+    VARPULIS_CHECK(naming_log(name, read_delta_commit(log + name, replay)));
   }
   VARPULIS_TRY(snapshot, replay.snapshot());
   return {};
@@ -65,10 +115,7 @@ Result<void> read_spark_log(const std::string& root, delta::Snapshot& snapshot) 
   VARPULIS_TRY(const auto names, names_in_log(log));
   VARPULIS_TRY(const auto files, delta::spark_log_files(names));
   std::set<std::string> uris;
-  for (const std::string& name : files) {
-    VARPULIS_TRY(const std::string lines, os::read_file(log + name));
-    VARPULIS_CHECK(naming_log(name, delta::apply_spark_batch(lines, uris)));
-  }
+  for (const std::string& name : files) VARPULIS_CHECK(naming_log(name, read_spark_batch(log + name, uris)));
   for (const std::string& uri : uris) snapshot.files.try_emplace(path_in_spark_output(root, uri));
   return {};
 }
@@ -95,7 +142,7 @@ Result<std::shared_ptr<LoggedTable>> logged_table_at(const std::string& root) {
   const bool is_delta = os::exists(root + "_delta_log");
   if (is_delta || os::exists(root + "_spark_metadata")) {
     auto table = std::make_shared<LoggedTable>();
-    table->name = fmt::format("{} {}", is_delta ? "Delta Lake table" : "Spark output", root);
+    table->name = fmt::format("{} {}", is_delta ? "Delta Lake table" : "Spark output", one_line(root));
     table->is_delta = is_delta;
     VARPULIS_CHECK(naming_log(table->name, read_table_log(root, *table)));
     return table;
@@ -105,7 +152,7 @@ Result<std::shared_ptr<LoggedTable>> logged_table_at(const std::string& root) {
   return Error(ErrorCode::unsupported,
                fmt::format("{} is an Apache {} table, which is not supported: its files may contain deleted rows. "
                            "Hint: export the table to plain Parquet files",
-                           root, is_hudi ? "Hudi" : "Iceberg"));
+                           one_line(root), is_hudi ? "Hudi" : "Iceberg"));
 }
 
 }  // namespace

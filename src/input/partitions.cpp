@@ -4,6 +4,8 @@
 #include <charconv>
 #include <filesystem>
 
+#include "base/display_width.h"
+#include "base/time_zone.h"
 #include "codec/utf8.h"
 #include "data/typed_text.h"
 #include "formats/delta/log_text.h"
@@ -75,6 +77,18 @@ data::Value with_hive_reading(const data::Value& logged, const data::Value* hive
   return data::typed_text(text.as_text(), typed);
 }
 
+void apply_time_zone(const ReaderOptions& file, data::Map& fields) {
+  const formats::delta::LiveFile* const live = file.table.logged ? file.table.logged->live_file() : nullptr;
+  if (live == nullptr || file.decode.time_zone == nullptr) return;
+  for (const std::string& key : live->local_times) {
+    const data::Value time =
+        data::Value::timestamp(file.decode.time_zone->to_utc(live->partitions.find(key)->as_time()));
+    const data::Value* const field = fields.find(key);
+    const bool has_text = field != nullptr && field->kind() == data::Kind::text;
+    fields.set(key, has_text ? data::typed_text(field->as_text(), time) : time);
+  }
+}
+
 }  // namespace
 
 data::Map hive_partitions(std::string_view path) {
@@ -102,6 +116,7 @@ void assign_partitions(std::span<ReaderOptions* const> files) {
 
 data::Map constant_fields(const ReaderOptions& file) {
   data::Map fields = file.table.partitions ? *file.table.partitions : typed_hive_partitions(file.path, {});
+  apply_time_zone(file, fields);
   if (file.table.names_sheet) fields.set("_sheet", data::Value::text(file.table.sheet));
   if (!file.table.logged || !file.table.file) return fields;
   std::set<std::string_view> present = {"event_type"};  // which is not a field
@@ -121,7 +136,7 @@ void report_unparsed_partitions(const ReaderOptions& file, Faults& faults) {
         fmt::format("partition-time {} {}", table, key),
         fmt::format("{}: the value `{}` of partition `{}` is not a time in the years 1678 to 2261 and is read as "
                     "a string. Hint: compare it with a string, or correct it in the table",
-                    table, excerpt(live->partitions.find(key)->as_text()), key));
+                    table, excerpt(live->partitions.find(key)->as_text()), one_line(key)));
   }
 }
 

@@ -1,5 +1,6 @@
 #include "input/record_source.h"
 
+#include "base/display_width.h"
 #include "formats/core_formats.h"
 #include "formats/shared/log/log_decoder.h"
 #include "formats/shared/schema/row_source.h"
@@ -24,8 +25,8 @@ constexpr std::uint64_t usual_compression = 8;
 
 std::string source_name(const ReaderOptions& options) {
   if (options.text) return options.path.empty() ? "<text>" : options.path;
-  if (options.table.names_sheet) return fmt::format("{} (sheet {})", options.path, options.table.sheet);
-  return options.path == "-" ? "<stdin>" : options.path;
+  if (options.table.names_sheet) return one_line(fmt::format("{} (sheet {})", options.path, options.table.sheet));
+  return options.path == "-" ? "<stdin>" : one_line(options.path);
 }
 
 RecordSource::RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source)

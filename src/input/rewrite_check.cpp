@@ -1,5 +1,6 @@
 #include "input/rewrite_check.h"
 
+#include "base/display_width.h"
 #include "input/logged_table.h"
 
 namespace varpulis::codec {
@@ -31,7 +32,7 @@ Result<void> RewriteCheck::verify(const std::vector<InputPlace>& unmatched) cons
     return Error(ErrorCode::invalid_data,
                  fmt::format("the {} was rewritten since the checkpoint: {} was removed, and {} may repeat its rows. "
                              "Hint: use a new checkpoint directory",
-                             table.name, verdict.path_in_table, rewrite->second->logged()->path));
+                             table.name, one_line(verdict.path_in_table), one_line(rewrite->second->logged()->path)));
   }
   return {};
 }

@@ -1,6 +1,5 @@
 #include "formats/delta/snapshot.h"
 
-#include "base/split.h"
 #include "codec/json_value.h"
 #include "codec/number.h"
 #include "data/typed_text.h"
@@ -79,15 +78,11 @@ void LogReplay::end_log_file() {
   may_rewrite_ = false;
 }
 
-Result<void> LogReplay::add_commit(std::string_view lines) {
-  if (lines.empty()) return corrupt_log("the commit is empty");
-  for (const std::string_view line : split_at(lines, '\n')) {
-    if (line.empty() || line == "\r") continue;
-    const data::Value actions = codec::json_object_in(line);
-    if (actions.is_missing()) return corrupt_log(fmt::format("`{}` is not a JSON object", codec::excerpt(line)));
-    for (const auto& [kind, action] : actions.as_map().entries()) VARPULIS_CHECK(apply(kind, action));
-  }
-  end_log_file();
+Result<void> LogReplay::add_commit_line(std::string_view line) {
+  if (line.empty()) return {};
+  const data::Value actions = codec::json_object_in(line);
+  if (actions.is_missing()) return corrupt_log(fmt::format("`{}` is not a JSON object", codec::excerpt(line)));
+  for (const auto& [kind, action] : actions.as_map().entries()) VARPULIS_CHECK(apply(kind, action));
   return {};
 }
 
@@ -168,6 +163,8 @@ Result<Snapshot> LogReplay::snapshot() const {
                                        codec::excerpt(type->second)));
       if (is_logged_time(type->second) && value.kind() == data::Kind::text && !data::is_typed_text(value))
         file.unparsed_times.emplace_back(type->first);
+      if (type->second == "timestamp_ntz" && value.kind() == data::Kind::timestamp)
+        file.local_times.emplace_back(type->first);
       file.partitions.set(type->first, std::move(value));
     }
   }

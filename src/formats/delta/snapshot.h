@@ -11,6 +11,7 @@ struct LiveFile {
   data::Map partitions;
   bool may_be_rewrite = false;              // its commit also removed files, or a checkpoint has replaced that commit
   std::vector<std::string> unparsed_times;  // date and timestamp partitions that remain plain strings
+  std::vector<std::string> local_times;     // timestamp partitions without a zone, parsed as if they were in UTC
 };
 
 /// The latest version of a table.
@@ -24,7 +25,9 @@ struct Snapshot {
 class LogReplay {
  public:
   [[nodiscard]] Result<void> add_checkpoint(codec::RandomAccessPtr part);
-  [[nodiscard]] Result<void> add_commit(std::string_view lines);
+  /// A line of a commit, without its line break. end_log_file() follows the last one.
+  [[nodiscard]] Result<void> add_commit_line(std::string_view line);
+  void end_log_file();
   /// Errors: an unsupported feature, or invalid metadata.
   [[nodiscard]] Result<Snapshot> snapshot() const;
 
@@ -35,7 +38,6 @@ class LogReplay {
   };
   [[nodiscard]] Result<void> apply(std::string_view kind, const data::Value& action);
   [[nodiscard]] Result<void> check_features() const;
-  void end_log_file();
 
   data::Value protocol_, metadata_;
   std::map<std::string, AddedFile> files_;

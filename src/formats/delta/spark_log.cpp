@@ -1,6 +1,5 @@
 #include "formats/delta/spark_log.h"
 
-#include "base/split.h"
 #include "codec/bad_record.h"
 #include "codec/json_value.h"
 #include "formats/delta/log_text.h"
@@ -8,19 +7,20 @@
 
 namespace varpulis::formats::delta {
 
-Result<void> apply_spark_batch(std::string_view lines, std::set<std::string>& uris) {
-  const std::string_view version = lines.substr(0, lines.find_first_of("\r\n"));
-  if (!version.starts_with('v')) return corrupt_log("the batch does not begin with a version");
-  if (version != "v1") return unsupported_feature(fmt::format("log version `{}`", codec::excerpt(version)));
-  for (const std::string_view line : split_at(lines.substr(version.size()), '\n')) {
-    if (line.empty() || line == "\r") continue;
-    const data::Value entry = codec::json_object_in(line);
-    const std::string_view uri = text_member(entry, "path"), action = text_member(entry, "action");
-    if (uri.empty() || (action != "add" && action != "delete"))
-      return corrupt_log(fmt::format("the entry `{}` is invalid", codec::excerpt(line)));
-    if (action == "delete") uris.erase(percent_decoded(uri));
-    else if (!member_of(entry, "isDir").is_true()) uris.insert(percent_decoded(uri));
-  }
+Result<void> check_spark_version(std::string_view line) {
+  if (!line.starts_with('v')) return corrupt_log("the batch does not begin with a version");
+  if (line != "v1") return unsupported_feature(fmt::format("log version `{}`", codec::excerpt(line)));
+  return {};
+}
+
+Result<void> apply_spark_entry(std::string_view line, std::set<std::string>& uris) {
+  if (line.empty()) return {};
+  const data::Value entry = codec::json_object_in(line);
+  const std::string_view uri = text_member(entry, "path"), action = text_member(entry, "action");
+  if (uri.empty() || (action != "add" && action != "delete"))
+    return corrupt_log(fmt::format("the entry `{}` is invalid", codec::excerpt(line)));
+  if (action == "delete") uris.erase(percent_decoded(uri));
+  else if (!member_of(entry, "isDir").is_true()) uris.insert(percent_decoded(uri));
   return {};
 }
 

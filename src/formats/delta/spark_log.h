@@ -7,7 +7,9 @@
 
 namespace varpulis::formats::delta {
 
-/// Applies one file of spark_log_files() to `uris`, the decoded locations at which the files were written.
-[[nodiscard]] Result<void> apply_spark_batch(std::string_view lines, std::set<std::string>& uris);
+/// Checks the first line of a file of spark_log_files().
+[[nodiscard]] Result<void> check_spark_version(std::string_view line);
+/// Applies any other line to `uris`, the decoded locations at which the files were written.
+[[nodiscard]] Result<void> apply_spark_entry(std::string_view line, std::set<std::string>& uris);
 
 }  // namespace varpulis::formats::delta

@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <sys/file.h>
 
+#include "base/display_width.h"
 #include "os/file_system.h"
 #include "os/posix/native.h"
 
@@ -64,7 +65,7 @@ Error file_error(std::string_view action, const std::string& path, std::error_co
   if (error.value() == ENOENT) code = ErrorCode::not_found;
   if (error.value() == EACCES) code = ErrorCode::permission_denied;
   if (error.value() == ENOSPC || error.value() == EDQUOT) code = ErrorCode::limit_exceeded;
-  return {code, fmt::format("cannot {} {}: {}", action, path, error.message())};
+  return {code, fmt::format("cannot {} {}: {}", action, one_line(path), error.message())};
 }
 
 Attempt<File> File::open(const std::string& path, const OpenOptions& options) {

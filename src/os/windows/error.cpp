@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "base/display_width.h"
 #include "os/file_system.h"
 #include "os/windows/native.h"
 
@@ -77,7 +78,7 @@ Error file_error(std::string_view action, const std::string& path, std::error_co
   if (is_missing(error)) code = ErrorCode::not_found;
   if (error == std::errc::permission_denied) code = ErrorCode::permission_denied;
   if (error == std::errc::no_space_on_device) code = ErrorCode::limit_exceeded;
-  return {code, fmt::format("cannot {} {}: {}", action, path, error.message())};
+  return {code, fmt::format("cannot {} {}: {}", action, one_line(path), error.message())};
 }
 
 bool mentions_full_disk(std::string_view text) {

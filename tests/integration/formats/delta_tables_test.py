@@ -55,6 +55,32 @@ class Delta(TableProgram):
         rules = 'stream S = T .where(flag == false and flag == "false" and share > 1 and n == -3) .emit(id: id)'
         self.assertEqual(self.column("id", "T/**/*.parquet", rules=rules), [1])
 
+    def test_a_partition_without_a_zone_follows_the_time_zone(self):
+        local = datetime.datetime.fromisoformat("2026-03-02T09:00:00")
+        keys = {"local": [local], "fixed": [local.replace(tzinfo=datetime.UTC)]}
+        write_deltalake(self.path("T"), pa.table({"cell": [local], **keys}), partition_by=list(keys))
+        rules = "stream S = T .emit(hours: [hour(cell), hour(local), hour(fixed)])"
+        for path in ("T", "T/**/*.parquet"):
+            self.assertEqual(self.column("hours", path, rules=rules), [[9, 9, 9]])
+            self.assertEqual(self.column("hours", path, "--time-zone", "+01:00", rules=rules), [[8, 8, 9]])
+
+    def test_a_commit_is_read_by_line(self):
+        self.append([1])
+        self.log(0).write_bytes(self.log(0).read_bytes().replace(b"\n", b" " * 100_000 + b"\r\n\r\n"))
+        self.assertEqual(self.column("id", "T"), [1])
+        with self.log(1).open("w") as commit:
+            commit.write("\n")
+            commit.truncate(65 << 20)
+        assert_names(self.refusal("T"), self.log(1).name, "line 2", "64 MB")
+
+    def test_paths_are_escaped_in_messages(self):
+        self.append([1])
+        self.log(1).write_text(json.dumps({"add": {"path": "a%1B[31m%0Awarning: b.parquet"}}))
+        assert_names(self.refusal("T"), "a?[31m?warning: b.parquet", "missing")
+        self.path("T/a\x1b[31m\nwarning: b.parquet", "PAR1 and no more")
+        assert_names(self.refusal("T"), "a?[31m?warning: b.parquet")
+        assert_names(self.refusal("T/x\x1b\n.parquet"), "x??.parquet")
+
     def test_a_partition_that_is_not_a_time_is_reported(self):
         days = ["2026-03-02", "9999-12-30", "9999-12-31"]
         write_deltalake(self.path("T"), pa.table({"id": [1, 2, 3], "until": pa.array(days).cast(pa.date32())}), partition_by=["until"])
