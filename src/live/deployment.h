@@ -61,6 +61,7 @@ class Deployment {
     /// As Intake::holds_unjournaled_events() and Intake::release_held().
     std::function<bool()> holds_events = nullptr;
     std::function<Result<void>(data::EpochBuilder& builder, std::size_t positions_max)> release_held = nullptr;
+    std::function<void(std::string_view text)> warn = nullptr;  // when `saves_aside` falls back to a pause
   };
 
   Deployment(Engines engines, const Surroundings& surroundings, Options options);

@@ -17,6 +17,15 @@ std::string fingerprint_of(const std::vector<OutputPlace>& unsent) {
   return unsent.empty() ? bytes : data::fingerprint(bytes);
 }
 
+void warn_of_pause(const Deployment::Options& options, const Error& cause) {
+  if (options.warn) options.warn(fmt::format("the pipeline pauses to write a checkpoint: {}", cause.message()));
+}
+
+Result<os::SnapshotProcess> begin_snapshot_process(const os::SnapshotProcess::Work& work) {
+  VARPULIS_CHECK(PendingCheckpoint::check_free_memory(0));
+  return os::SnapshotProcess::begin(work);
+}
+
 }  // namespace
 
 Result<void> Deployment::load_found() {
@@ -125,8 +134,7 @@ Result<void> Deployment::take_saved(codec::EventReader& reader, const Result<voi
   if (result) return note_saved(reader, saved);
   if (!ended->has_lost_snapshot(result.error())) return result.error();
   has_lost_snapshot_ = true;
-  // Without a writer, nothing limits the memory that another attempt would copy.
-  options_.saves_aside = false;
+  if (!options_.writer) warn_of_pause(options_, result.error());  // the owner of a writer logs the failure
   next_checkpoint_ = surroundings_.clock->now();
   return {};
 }
@@ -140,7 +148,7 @@ bool Deployment::has_changed() {
 Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
   if (surroundings_.checkpoints == nullptr) return true;
   if (saving_) {
-    const std::optional<Result<void>> result = saving_->result();
+    const std::optional<Result<void>> result = saving_->result(surroundings_.clock->now());
     if (!result) return true;
     VARPULIS_CHECK(take_saved(reader, *result));
   }
@@ -193,8 +201,9 @@ Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits
       VARPULIS_CHECK(store->save(*checkpoint));
       return std::string();
     };
-    if (Result<os::SnapshotProcess> process = os::SnapshotProcess::begin(write))
-      saving_ = std::make_unique<PendingCheckpoint>(std::move(*process));
+    Result<os::SnapshotProcess> process = begin_snapshot_process(write);
+    if (process) saving_ = std::make_unique<PendingCheckpoint>(std::move(*process));
+    else if (process.error().code() != ErrorCode::unsupported) warn_of_pause(options_, process.error());
   }
   if (saving_) {
     being_saved_ = what;

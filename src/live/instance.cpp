@@ -54,6 +54,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   how.steps.has_replica = around.generation > 0;
   // A forked process has neither the threads nor the connections of the tasks.
   if (how.partitions || how.engine.task_linker != nullptr) how.steps.saves_aside = false;
+  how.steps.warn = [own = made.get()](std::string_view text) { own->tell(text, Severity::warning); };
   if (around.routes != nullptr) {
     how.steps.before_epoch = [out = made->exit_.get(), driver = how.steps.before_epoch](const data::Epoch& epoch) {
       if (driver) driver(epoch);

@@ -50,6 +50,12 @@ class Install(Program):
         told = subprocess.run([verify, "verify", "--man=no", path], capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual((told.returncode, told.stderr), (0, ""))
 
+    def test_services_survive_a_killed_child(self) -> None:
+        units = list((pathlib.Path(__file__).resolve().parents[2] / "cmake").glob("*.service"))
+        self.assertTrue(units)
+        for unit in units:
+            self.assertIn("\nOOMPolicy=continue\n", unit.read_text(), unit.name)
+
     def test_systemd_understands_the_service(self) -> None:
         self.verify_service("varpulis@.service", "varpulis@plant.service")
 

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "base/time.h"
+#include "os/free_memory.h"
 #include "os/memory.h"
 #include "os/posix/native.h"
 #include "os/processors.h"
@@ -30,6 +31,7 @@ std::size_t available_processors(const std::string& /*root*/) {
 }
 
 std::uint64_t memory_limit(const std::string& /*root*/) { return physical_memory(); }
+std::optional<std::uint64_t> free_memory(const std::string& /*root*/) { return std::nullopt; }
 void keep_freed_memory(int /*block_bytes_max*/) {}
 void discard_pages(void* /*memory*/, std::size_t /*bytes*/) {}
 void prefer_huge_pages(void* /*memory*/, std::size_t /*bytes*/) {}

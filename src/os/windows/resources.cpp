@@ -3,6 +3,7 @@
 #include <pthread.h>
 
 #include "os/cpu_time.h"
+#include "os/free_memory.h"
 #include "os/memory.h"
 #include "os/processors.h"
 #include "os/thread.h"
@@ -57,6 +58,7 @@ std::uint64_t memory_limit(const std::string& /*root*/) {
   return ::GlobalMemoryStatusEx(&memory) ? memory.ullTotalPhys : UINT64_MAX;
 }
 
+std::optional<std::uint64_t> free_memory(const std::string& /*root*/) { return std::nullopt; }
 void keep_freed_memory(int /*block_bytes_max*/) {}
 void release_freed_memory() { ::_heapmin(); }
 void discard_pages(void* /*memory*/, std::size_t /*bytes*/) {}
