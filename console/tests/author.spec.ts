@@ -16,6 +16,7 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
   const results = page.getByRole('region', { name: 'Sample results' });
   const findings = page.locator('[data-test=finding]');
   const fates = page.locator('[data-test=fate]');
+  const notice = page.locator('[data-test=notice]');
   const dialog = page.getByRole('dialog');
   const theirs = await south.deploy('southern-secret', counts);
   let id = '';
@@ -159,6 +160,7 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     await expect(dialog).toContainText('1 gained, 1 lost, 0 changed, 2 unchanged');
     expect(await deployed()).toContain('window(10)');
     await dialog.getByRole('button', { name: 'Deploy' }).click();
+    await expect(notice).toHaveText(/\. Counts was reset and lost its state\.$/);
     await expect(page.getByText('Version 2 is deployed.')).toBeVisible();
     await expect(page.getByText('draft, not deployed')).toBeHidden();
     await expect(fates).toHaveText([/unchanged/, /unchanged/]);
@@ -178,6 +180,7 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     await button('Roll back to version 1').click();
     await expect(dialog).toContainText(/as version 3.*Counts will be reset/s);
     await dialog.getByRole('button', { name: 'Roll back to version 1' }).click();
+    await expect(notice).toHaveText(/to version 1\. Counts was reset and lost its state\.$/);
     await expect(page.getByRole('link', { name: /^Version 3\s*deployed/ })).toBeVisible();
     expect(await deployed()).toContain('window(10)');
   });

@@ -6,19 +6,35 @@ import { t } from '@/frame/texts';
 import { comparisonInWords, comparisonOf } from './trying/comparison';
 import type { Sample } from './trying/sample';
 
-type Changes = { stream: string; state: string }[];
+type Report = { changes: Shape<'StreamChange'>[]; state_lost: string[]; uncertainty?: string | null };
 
-const losesState = (changes: Changes) => changes.some(({ state }) => state === 'begins_anew' || state === 'gone');
+const uncertaintyInWords = ({ uncertainty }: Report) =>
+  uncertainty ? [t('rules.plan.uncertain', { cause: uncertainty })] : [];
+
+const losesState = (report: Report) => report.state_lost.length > 0 || Boolean(report.uncertainty);
 
 /** A sentence for each fate that some streams have, the worst first. */
-function stateInWords(changes: Changes): string[] {
+function stateInWords(report: Report): string[] {
   const namedMax = 8;
-  return ['begins_anew', 'gone', 'goes_on', 'new', 'unchanged'].flatMap((fate) => {
-    const names = changes.filter(({ state }) => state === fate).map(({ stream }) => `\`${stream}\``);
+  const sentences = ['begins_anew', 'gone', 'goes_on', 'new', 'unchanged'].flatMap((fate) => {
+    const names = report.changes.filter(({ state }) => state === fate).map(({ stream }) => `\`${stream}\``);
     const streams =
       names.slice(0, namedMax).join(', ') + (names.length > namedMax ? ` (+${names.length - namedMax})` : '');
     return names.length ? [t(`rules.plan.words.${fate}`, { streams, count: names.length })] : [];
   });
+  return [...sentences, ...uncertaintyInWords(report)];
+}
+
+/** Shows `done`, and names each stream that has lost its state. A paused pipeline loses it when it resumes. */
+function notifyOfChange(done: string, report: Report, { status }: Shape<'Pipeline'>): void {
+  const tense = status === 'paused' ? 'words' : 'done';
+  const losses = ['begins_anew', 'gone'].flatMap((fate) => {
+    const names = report.changes
+      .filter(({ stream, state }) => state === fate && report.state_lost.includes(stream))
+      .map(({ stream }) => `\`${stream}\``);
+    return names.length ? [t(`rules.plan.${tense}.${fate}`, { streams: names.join(', '), count: names.length })] : [];
+  });
+  notify([done, ...losses, ...uncertaintyInWords(report)].join(' '));
 }
 
 /** What the text would have done to the alerts of the sample. One that cannot be tried may still be deployed. */
@@ -44,36 +60,39 @@ export async function deployPipeline(name: string, source: string, backfill?: st
 
 /** Whether it was deployed. Throws where there is no plan, as for a program with mistakes. */
 export async function deployVersion(
-  { id, name }: Shape<'Pipeline'>,
+  pipeline: Shape<'Pipeline'>,
   source: string,
   { begunFrom, running, sample }: { begunFrom?: number; running: string; sample?: Sample },
 ) {
+  const { id, name } = pipeline;
   const parts = { path: { id }, body: { source } };
-  const { from_version: version, changes } = await api.post('/api/v1/pipelines/{id}/plan', parts);
+  const planned = await api.post('/api/v1/pipelines/{id}/plan', parts);
+  const version = planned.from_version;
   const alerts = await alertsInWords(running, source, sample);
   const overtaken =
     begunFrom && begunFrom !== version ? [t('rules.draft.overtaken', { begun: begunFrom, version })] : [];
   const done = await confirmAndSend(request('post', '/api/v1/pipelines/{id}/reload', parts), {
     title: t('rules.deploy.versionTitle', { name, version: version + 1 }),
-    text: [...overtaken, t('rules.deploy.versionText', { version }), ...stateInWords(changes), alerts].join('\n'),
+    text: [...overtaken, t('rules.deploy.versionText', { version }), ...stateInWords(planned), alerts].join('\n'),
     action: t('rules.deploy.action'),
-    danger: losesState(changes) || overtaken.length > 0,
+    danger: losesState(planned) || overtaken.length > 0,
   });
-  if (done) notify(t('rules.deploy.done', { name }));
+  if (done) notifyOfChange(t('rules.deploy.done', { name }), done, pipeline);
   return done !== undefined;
 }
 
 /** Likewise for the text of an earlier version. */
-export async function goBack({ id, name }: Shape<'Pipeline'>, version: number, running: number) {
+export async function goBack(pipeline: Shape<'Pipeline'>, version: number, running: number) {
+  const { id, name } = pipeline;
   const path = '/api/v1/pipelines/{id}/rollback';
   const body = { version, from_version: running };
-  const { changes } = await api.post(path, { path: { id }, body: { ...body, dry_run: true } });
+  const planned = await api.post(path, { path: { id }, body: { ...body, dry_run: true } });
   const done = await confirmAndSend(request('post', path, { path: { id }, body }), {
     title: t('rules.versions.backTitle', { name, version }),
-    text: [t('rules.versions.backText', { version, next: running + 1 }), ...stateInWords(changes)].join('\n'),
+    text: [t('rules.versions.backText', { version, next: running + 1 }), ...stateInWords(planned)].join('\n'),
     action: t('rules.versions.back', { version }),
-    danger: losesState(changes),
+    danger: losesState(planned),
   });
-  if (done) notify(t('rules.versions.wentBack', { name, version }));
+  if (done) notifyOfChange(t('rules.versions.wentBack', { name, version }), done, pipeline);
   return done !== undefined;
 }
