@@ -4,6 +4,7 @@
 
 #include "data/amount.h"
 #include "data/text.h"
+#include "expr/limit_error.h"
 
 namespace varpulis::expr {
 namespace {
@@ -109,16 +110,19 @@ Value add(const Value& a, const Value& b, NoValue* why) {
   if (both_numbers(a, b)) return Value::real(a.as_double() + b.as_double());
   if (either_amount(a, b) && !concatenates(a, b)) return of_amounts(BinaryOperator::add, a, b, why);
   if (both(a, b, Kind::text)) {
+    const std::size_t size = a.as_text().size() + b.as_text().size();
+    if (size > data::computed_text_bytes_max) return explain_limit(data::exceeding(data::ValueLimit::text_bytes), why);
     std::string text;
-    text.reserve(a.as_text().size() + b.as_text().size());
+    text.reserve(size);
     text += a.as_text();
     text += b.as_text();
     return Value::text(text);
   }
   if ((a.kind() == Kind::text && joins_text(b)) || (joins_text(a) && b.kind() == Kind::text)) {
-    std::string text = data::display(a);
-    data::append_display(text, b);
-    return Value::text(text);
+    data::LimitedText text;
+    text.append_display(a);
+    text.append_display(b);
+    return explain_limit(text.finish(), why);
   }
   if (a.kind() == Kind::timestamp && b.kind() == Kind::duration)
     return shifted(a.as_time().ns, b.as_duration(), false, why);

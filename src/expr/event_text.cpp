@@ -2,13 +2,16 @@
 
 #include "data/raw_line.h"
 #include "data/text.h"
+#include "expr/batch_budget.h"
 #include "expr/code_writer.h"
+#include "expr/limit_error.h"
 #include "expr/node.h"
 
 namespace varpulis::expr {
 namespace {
 
 void append_value_lines(std::string& out, const data::Value& value) {
+  if (out.size() > data::computed_text_bytes_max + 1) return;
   if (value.kind() == data::Kind::array) {
     for (const data::Value& element : value.as_array()) append_value_lines(out, element);
   } else if (value.kind() == data::Kind::map) {
@@ -49,7 +52,7 @@ class EventTextWriter {
     if (!line.empty()) out.append(line) += '\n';
     batch_.for_each_field(row, [&](std::size_t index) {
       const data::Column* const column = columns_[index];
-      if (column == nullptr || column->is_null(row)) return;
+      if (column == nullptr || column->is_null(row) || out.size() > data::computed_text_bytes_max + 1) return;
       const std::size_t begin = out.size();
       if (column->kind == data::ColumnKind::text) out.append(column->texts[row].view()) += '\n';
       else append_value_lines(out, column->value(row));
@@ -76,13 +79,19 @@ class EventText final : public Node {
     std::string lines;
     for (std::size_t i = 0; i < scope.size(); ++i) {
       lines.clear();
-      writer.append(lines, scope.rows.row(i));
+      if (!BatchBudget::is_exhausted()) writer.append(lines, scope.rows.row(i));
+      if (lines.size() > data::computed_text_bytes_max) {
+        if (column->present.empty()) column->present.assign(scope.size(), true);
+        column->present.reset(i);
+        lines.clear();
+      }
+      BatchBudget::charge(lines.size());
       column->texts[i] = arena->add(lines);
     }
     column->owners.push_back(std::move(arena));
     return data::ColumnPtr(std::move(column));
   }
-  catalog::NoValue why(const Scope&) const override { return {catalog::NoValueCause::type_error, "no value"}; }
+  catalog::NoValue why(const Scope&) const override { return limit_error(data::ValueLimit::text_bytes); }
   void compile(CodeWriter& to, Register into) const override {
     to.append({.opcode = Opcode::field, .a = into, .b = to.field(reference_)});
   }
@@ -102,7 +111,7 @@ ExpressionPtr event_text() { return std::make_shared<EventText>(); }
 data::Value event_text_value(const data::Batch& batch, std::size_t row) {
   std::string lines;
   EventTextWriter(batch).append(lines, row);
-  return data::Value::text(lines);
+  return lines.size() <= data::computed_text_bytes_max ? data::Value::text(lines) : data::Value();
 }
 
 }  // namespace varpulis::expr

@@ -4,6 +4,7 @@
 #include "data/quantity.h"
 #include "expr/arithmetic.h"
 #include "expr/call_context.h"
+#include "expr/limit_error.h"
 #include "expr/machine_frame.h"
 #include "expr/operand_error.h"
 
@@ -131,7 +132,9 @@ void Machine::charge(const Value& value) { fuel_ -= std::min(fuel_, cost_of(valu
 Value Machine::field(const Frame& frame, std::uint32_t index) {
   Value value = frame.binding.fields[index].value(batch_row_);
   if (why_ != nullptr && value.is_missing()) {
-    *why_ = {NoValueCause::missing_field, fmt::format("field `{}` is missing", frame.code.fields[index].name)};
+    const std::string& name = frame.code.fields[index].name;
+    if (name == FieldReference::all_values) *why_ = limit_error(data::ValueLimit::text_bytes);
+    else *why_ = {NoValueCause::missing_field, fmt::format("field `{}` is missing", name)};
   }
   return value;
 }
@@ -156,6 +159,7 @@ Value Machine::call_builtin(const CallSite& site, const Value* arguments) {
     context = call_context(rows_, row_, context_, where, call_numbers_[site.call_site]++);
   }
   context.prepared = site.prepared.get();
+  if (why_ != nullptr) data::take_exceeded_limit();
   Value result = site.function->call(values, context);
   if (why_ != nullptr && result.is_missing()) *why_ = call_without_value(site.function->name, values);
   charge(result);
@@ -170,6 +174,7 @@ Value Machine::call_lambda(const LambdaCallSite& site, Frame& frame, const Value
     value = Value::null();
   }
   FrameLambda lambda(*this, frame, site);
+  if (why_ != nullptr) data::take_exceeded_limit();
   Value result = site.call.function->call_lambda(values, lambda);
   if (why_ != nullptr && result.is_missing()) *why_ = call_without_value(site.call.function->name, values);
   charge(result);
@@ -209,11 +214,14 @@ void Machine::emit(const Frame& frame, const Instruction& instruction) {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const Value& value = frame.registers[instruction.c + i];
     if (!value.is_missing()) fields.set(keys[i], value);
+    // Each event gets its own copy of a string, so a loop could otherwise multiply a large value.
+    fuel_ -= std::min(fuel_, data::estimated_bytes(value) / 64);
   }
   context_.emitted->push_back({origin_, frame.code.names[instruction.b], std::move(fields)});
 }
 
 catalog::NoValue call_without_value(std::string_view function, const std::vector<Value>& arguments) {
+  if (const std::optional<data::ValueLimit> limit = data::take_exceeded_limit()) return limit_error(*limit);
   std::string kinds;
   for (const Value& argument : arguments) {
     if (!kinds.empty()) kinds += ", ";

@@ -97,7 +97,7 @@ class Machine {
       call_numbers_;  // calls of impure builtins for this row, by call site
 };
 
-/// "`f` has no value for string".
+/// "`f` has no value for string", or the limit that the call has just exceeded (data::take_exceeded_limit()).
 [[nodiscard]] catalog::NoValue call_without_value(std::string_view function, const std::vector<data::Value>& arguments);
 
 }  // namespace varpulis::expr

@@ -1,5 +1,6 @@
 // The loop of the machine: fetches instructions and does them.
 #include "expr/arithmetic.h"
+#include "expr/limit_error.h"
 #include "expr/machine_frame.h"
 
 namespace varpulis::expr {
@@ -27,7 +28,7 @@ Value make_array(const Value* values, std::size_t count) {
   for (std::size_t i = 0; i < count; ++i) {
     if (!values[i].is_missing()) array.push_back(values[i]);
   }
-  return Value::array(std::move(array));
+  return data::if_within_limits(Value::array(std::move(array)));
 }
 
 Value make_map(const Value* values, const std::vector<std::string>& keys) {
@@ -36,7 +37,7 @@ Value make_map(const Value* values, const std::vector<std::string>& keys) {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (!values[i].is_missing()) map.set(keys[i], values[i]);
   }
-  return Value::map(std::move(map));
+  return data::if_within_limits(Value::map(std::move(map)));
 }
 
 // A loop lives in three registers: what it goes over (missing: ints), the index or int that is next, and the last one.
@@ -230,11 +231,11 @@ Value Machine::run(Frame& frame, std::size_t entry) {
       }
       case Opcode::array:
         hide_missing(r + at.b, at.c);
-        r[at.a] = make_array(r + at.b, at.c);
+        r[at.a] = explain_limit(make_array(r + at.b, at.c), why_);
         break;
       case Opcode::map:
         hide_missing(r + at.b, code.key_lists[at.c].size());
-        r[at.a] = make_map(r + at.b, code.key_lists[at.c]);
+        r[at.a] = explain_limit(make_map(r + at.b, code.key_lists[at.c]), why_);
         break;
       case Opcode::call:
         fuel_ = fuel;
@@ -295,7 +296,11 @@ Value Machine::run(Frame& frame, std::size_t entry) {
       case Opcode::jump_unless_emitting:
         if (context_.emitted == nullptr) next = program + at.c;
         break;
-      case Opcode::emit: emit(frame, at); break;
+      case Opcode::emit:
+        fuel_ = fuel;
+        emit(frame, at);
+        fuel = fuel_;
+        break;
       case Opcode::end_lambda:
       case Opcode::finish: fuel_ = fuel; return fetch(at.a, left);
     }

@@ -1,8 +1,11 @@
 #include "expr/node.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "base/assert.h"
+#include "data/column_builder.h"
+#include "expr/batch_budget.h"
 #include "expr/code_writer.h"
 #include "expr/row_pure.h"
 
@@ -36,10 +39,58 @@ NarrowedScope::NarrowedScope(const Scope& from, const data::Bitmap& keep)
   keep.for_each([&](std::size_t i) { *to++ = from.origin(i); });
 }
 
+namespace {
+
+template <typename Entry>
+std::size_t count_of_effects(const std::vector<Entry>* entries) {
+  return entries != nullptr ? entries->size() : 0;
+}
+
+template <typename Entry>
+void discard_effects(std::vector<Entry>* entries, std::size_t kept) {
+  if (entries != nullptr) entries->erase(entries->begin() + static_cast<std::ptrdiff_t>(kept), entries->end());
+}
+
+/// Null: the values of these rows exceed the BatchBudget, and the evaluation has left no effects.
+data::ColumnPtr run_within_budget(const Node& node, const Scope& scope) {
+  catalog::EvaluationContext& context = scope.context;
+  const std::size_t emitted = count_of_effects(context.emitted), exhausted = count_of_effects(context.exhausted),
+                    suspects = count_of_effects(context.suspects);
+  const BatchBudget budget(scope.size());
+  const Datum result = node.run(scope);
+  if (!BatchBudget::is_exhausted()) return result.materialize(scope.size());
+  discard_effects(context.emitted, emitted);
+  discard_effects(context.exhausted, exhausted);
+  discard_effects(context.suspects, suspects);
+  return nullptr;
+}
+
+/// Frees the intermediate values of each slice of the rows before it evaluates the next.
+data::ColumnPtr run_in_slices(const Node& node, const data::Rows& rows, catalog::EvaluationContext& context) {
+  std::vector<std::uint32_t> origins(rows.size());
+  std::iota(origins.begin(), origins.end(), 0U);
+  const auto smaller = [](std::size_t count) { return std::max<std::size_t>(count / 8, 1); };
+  data::ColumnBuilder builder;
+  for (std::size_t begin = 0, step = smaller(rows.size()); begin < rows.size();) {
+    const std::size_t count = std::min(step, rows.size() - begin);
+    const data::Rows slice = rows.slice(begin, count);
+    if (const data::ColumnPtr part = run_within_budget(node, Scope(slice, context, &origins[begin]))) {
+      builder.append(begin, part, 0, count);
+      begin += count;
+    } else {
+      step = smaller(count);
+    }
+  }
+  return builder.finish(rows.size());
+}
+
+}  // namespace
+
 data::ColumnPtr Node::evaluate(const data::Rows& rows, catalog::EvaluationContext& context) const {
   const std::size_t emitted = context.emitted ? context.emitted->size() : 0;
   const std::size_t exhausted = context.exhausted ? context.exhausted->size() : 0;
-  data::ColumnPtr result = run(Scope(rows, context)).materialize(rows.size());
+  data::ColumnPtr result = run_within_budget(*this, Scope(rows, context));
+  if (result == nullptr) result = run_in_slices(*this, rows, context);
   // Columns are evaluated operand by operand; what rows left behind goes in the order of the rows, as if they had come one by one.
   if (context.emitted && context.emitted->size() > emitted + 1) {
     std::stable_sort(context.emitted->begin() + static_cast<std::ptrdiff_t>(emitted), context.emitted->end(),
@@ -61,7 +112,10 @@ catalog::NoValue Node::explain(const data::Rows& rows, std::size_t i, catalog::E
 data::Bitmap Node::lacking_fields(const data::Rows& rows, const data::Bitmap& missing,
                                   catalog::EvaluationContext& context) const {
   catalog::EvaluationContext quiet = context.quiet();
-  return lacking(Scope(rows, quiet), missing);
+  const BatchBudget budget(rows.size());
+  data::Bitmap result = lacking(Scope(rows, quiet), missing);
+  if (BatchBudget::is_exhausted()) result.assign(rows.size(), false);
+  return result;
 }
 
 data::Bitmap Node::lacking(const Scope& scope, const data::Bitmap&) const { return data::Bitmap(scope.size(), false); }
@@ -167,6 +221,33 @@ data::Value value_of(const ExpressionPtr& expression, const Scope& scope) {
   return as_node(expression).run(scope).value(0);
 }
 
+namespace {
+
+/// A constant that is written as its expression, because messages and plans would otherwise quote megabytes.
+class FoldedLongText final : public Node {
+ public:
+  static constexpr std::size_t bytes_min = 256U << 10U;
+
+  FoldedLongText(data::Value value, const Node& expression)
+      : value_(literal(std::move(value))), text_(expression.text()), precedence_(expression.precedence()) {}
+
+  const data::Value* constant() const override { return value_->constant(); }
+  Datum run(const Scope& scope) const override { return as_node(value_).run(scope); }
+  catalog::NoValue why(const Scope& scope) const override { return as_node(value_).why(scope); }
+  void compile(CodeWriter& to, Register into) const override { as_node(value_).compile(to, into); }
+  Effort effort() const override { return Effort::cheap; }
+  void collect_fields(catalog::FieldUse&) const override {}
+  int precedence() const override { return precedence_; }
+  void write(std::string& out) const override { out += text_; }
+
+ private:
+  ExpressionPtr value_;
+  std::string text_;
+  int precedence_;
+};
+
+}  // namespace
+
 ExpressionPtr fold(ExpressionPtr expression, bool constant) {
   if (!constant) return expression;
   data::Rows row;
@@ -176,6 +257,8 @@ ExpressionPtr fold(ExpressionPtr expression, bool constant) {
   row.type = std::make_shared<const std::string>();
   catalog::EvaluationContext context;
   data::Value value = value_of(expression, Scope(row, context));
+  if (value.kind() == data::Kind::text && value.as_text().size() > FoldedLongText::bytes_min)
+    return std::make_shared<FoldedLongText>(std::move(value), as_node(expression));
   // What has no value stays as it is, so that explain() can say why.
   return value.is_missing() ? expression : literal(std::move(value));
 }

@@ -1,5 +1,6 @@
 // Calls of builtins, without and with a lambda.
 #include "data/text_codes.h"
+#include "data/value_limits.h"
 #include "expr/by_row.h"
 #include "expr/call_context.h"
 #include "expr/code_writer.h"
@@ -43,15 +44,20 @@ CallSite make_site(const FunctionDescriptor& function, const std::vector<Express
   return site;
 }
 
-/// Why a call has no value: because an argument has none (`sees_null` functions go on without), or because of the arguments' kinds.
-NoValue why_call(const FunctionDescriptor& function, const std::vector<ExpressionPtr>& arguments, bool sees_null, const Scope& scope) {
-  if (!sees_null) {
-    for (const ExpressionPtr& argument : arguments) {
-      if (auto reason = why_of_operands(scope, {&argument})) return *reason;
-    }
-  }
+/// Why a call has no value: because an argument has none (`sees_null` functions go on without), because of the arguments' kinds,
+/// or because of a limit, which call_again(values) reveals.
+template <typename CallAgain>
+NoValue why_call(const FunctionDescriptor& function, const std::vector<ExpressionPtr>& arguments, bool sees_null,
+                 const Scope& scope, CallAgain call_again) {
   std::vector<Value> values;
-  for (const ExpressionPtr& argument : arguments) values.push_back(value_of(argument, scope));
+  for (const ExpressionPtr& argument : arguments) {
+    values.push_back(value_of(argument, scope));
+    if (!values.back().is_missing()) continue;
+    if (!sees_null) return as_node(argument).why(scope);
+    values.back() = Value::null();
+  }
+  data::take_exceeded_limit();
+  call_again(values);
   return call_without_value(function.name, values);
 }
 
@@ -98,7 +104,11 @@ class Call final : public Node {
     return run_rows(arguments, scope.size(), scope);
   }
   NoValue why(const Scope& scope) const override {
-    return why_call(function_, arguments_, function_.sees_null, scope);
+    return why_call(function_, arguments_, function_.sees_null, scope, [this](const std::vector<Value>& values) {
+      catalog::CallContext context;
+      context.prepared = site_.prepared.get();
+      if (function_.pure) static_cast<void>(function_.call(values, context));
+    });
   }
   void compile(CodeWriter& to, Register into) const override {
     const CodeWriter::Temporaries temporaries(to);
@@ -196,7 +206,9 @@ class LambdaCallNode final : public Node {
     return by_row(scope.size(), [&](std::size_t i) { return machine.evaluate(code_, i, scope.origin(i)); });
   }
   NoValue why(const Scope& scope) const override {
-    return why_call(function_, arguments_, false, scope);
+    return why_call(function_, arguments_, false, scope, [&](const std::vector<Value>& values) {
+      if (!values.empty() && values.front().kind() == data::Kind::array) static_cast<void>(run(scope));
+    });
   }
   void compile(CodeWriter& to, Register into) const override {
     const CodeWriter::Temporaries temporaries(to);

@@ -5,6 +5,7 @@
 #include "expr/arithmetic.h"
 #include "expr/by_row.h"
 #include "expr/code_writer.h"
+#include "expr/limit_error.h"
 #include "expr/node.h"
 #include "expr/operator_text.h"
 #include "expr/suspects.h"
@@ -40,6 +41,13 @@ Register compile_all(CodeWriter& to, const std::vector<ExpressionPtr>& expressio
   return first;
 }
 
+/// Only a limit leaves an array or a map without a value.
+NoValue why_too_large(const Node& collection, const Scope& scope) {
+  NoValue reason{catalog::NoValueCause::type_error, "no value"};
+  static_cast<void>(explain_limit(collection.run(scope).value(0), &reason));
+  return reason;
+}
+
 class ArrayNode final : public Node {
  public:
   explicit ArrayNode(std::vector<ExpressionPtr> elements) : elements_(std::move(elements)) {}
@@ -52,10 +60,10 @@ class ArrayNode final : public Node {
         Value value = element.value(row);
         if (!value.is_missing()) array.push_back(std::move(value));
       }
-      return Value::array(std::move(array));
+      return data::if_within_limits(Value::array(std::move(array)));
     });
   }
-  NoValue why(const Scope&) const override { return {catalog::NoValueCause::type_error, "no value"}; }
+  NoValue why(const Scope& scope) const override { return why_too_large(*this, scope); }
   void compile(CodeWriter& to, Register into) const override {
     const CodeWriter::Temporaries temporaries(to);
     const Register first = compile_all(to, elements_);
@@ -92,10 +100,10 @@ class MapNode final : public Node {
         Value value = values[i].value(row);
         if (!value.is_missing()) map.set(keys_[i], std::move(value));
       }
-      return Value::map(std::move(map));
+      return data::if_within_limits(Value::map(std::move(map)));
     });
   }
-  NoValue why(const Scope&) const override { return {catalog::NoValueCause::type_error, "no value"}; }
+  NoValue why(const Scope& scope) const override { return why_too_large(*this, scope); }
   void compile(CodeWriter& to, Register into) const override {
     const CodeWriter::Temporaries temporaries(to);
     const Register first = compile_all(to, values_);

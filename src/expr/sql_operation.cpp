@@ -8,6 +8,7 @@
 #include "data/sql_value.h"
 #include "expr/arithmetic.h"
 #include "expr/kernel_sql.h"
+#include "expr/limit_error.h"
 #include "expr/node.h"
 
 namespace varpulis::expr {
@@ -93,8 +94,9 @@ Value number(const SqlSite&, SqlValues x, NoValue*) {
   return typed.is_number() || typed.is_null() ? typed : Value();
 }
 
-Value array(const SqlSite&, SqlValues x, NoValue*) {
-  return std::ranges::any_of(x, &Value::is_missing) ? Value() : Value::array({x.begin(), x.end()});
+Value array(const SqlSite&, SqlValues x, NoValue* why) {
+  if (std::ranges::any_of(x, &Value::is_missing)) return {};
+  return explain_limit(data::if_within_limits(Value::array({x.begin(), x.end()})), why);
 }
 
 /// An operand of arithmetic as a number, which is in nanoseconds for a time or an interval.
@@ -137,8 +139,9 @@ Value arithmetic(const SqlSite& site, SqlValues x, NoValue* why) {
   return calculated(site.operation.op, x[0], x[1], why);
 }
 
-Value function(const SqlSite& site, SqlValues x, NoValue*) {
-  return site.function->call(x, {.prepared = site.prepared.get()});
+Value function(const SqlSite& site, SqlValues x, NoValue* why) {
+  if (why != nullptr) data::take_exceeded_limit();
+  return explain_limit(site.function->call(x, {.prepared = site.prepared.get()}), why);
 }
 
 std::optional<std::size_t> coalesce(SqlValues x) {
@@ -209,6 +212,7 @@ std::string described(SqlValues values) {
   std::vector<std::string> parts;
   for (const Value& value : values.first(std::min(values.size(), values_max))) {
     std::string& part = parts.emplace_back(data::interval_ns(value) ? "interval" : data::name(value.kind()));
+    if (data::size_of(value).bytes > 100 * bytes_max) continue;
     std::string written;
     if (!value.is_absent()) write_literal(written += ' ', value);
     if (written.size() <= bytes_max) part += written;

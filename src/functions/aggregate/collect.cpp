@@ -1,10 +1,21 @@
 // collect(x): the values as an array.
+#include "data/value_limits.h"
 #include "functions/inputs.h"
 #include "functions/window/value_ring.h"
 #include "functions/window/windowed_values.h"
 
 namespace varpulis::functions {
 namespace {
+
+/// The first values, as many as fit into a computed array. Collecting collected arrays would multiply their size.
+std::size_t count_within_limit(const Array& values) {
+  std::uint64_t bytes = data::ValueSize::of_empty_container().bytes;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    bytes += values[i].kind() < Kind::text ? sizeof(Value) : data::size_of(values[i]).bytes;
+    if (bytes > data::computed_bytes_max) return i;
+  }
+  return values.size();
+}
 
 class Collect final : public catalog::Accumulator {
  public:
@@ -14,8 +25,12 @@ class Collect final : public catalog::Accumulator {
     if (values_.size() < values_max_) values_.push_back(arguments[0]);
     else ++left_out_;
   }
-  [[nodiscard]] Value result() const override { return Value::array(values_); }
-  [[nodiscard]] std::uint64_t left_out() const override { return left_out_; }
+  [[nodiscard]] Value result() const override {
+    return Value::array(Array(values_.data(), values_.data() + count_within_limit(values_)));
+  }
+  [[nodiscard]] std::uint64_t left_out() const override {
+    return left_out_ + values_.size() - count_within_limit(values_);
+  }
   void reset() override {
     values_.clear();
     left_out_ = 0;
@@ -45,9 +60,11 @@ struct Collecting {
 class Collected {
  public:
   void add(const Collecting& policy, const ValueReader& added, std::size_t i) {
+    Value value = added.at(i);
+    note_size(value);
     if (policy.sliding) {
-      values_.push_back(added.at(i));
-    } else if (Value value = added.at(i); !value.is_missing()) {
+      values_.push_back(std::move(value));
+    } else if (!value.is_missing()) {
       if (values_.size() < policy.values_max) values_.push_back(std::move(value));
       else ++left_out_;
     }
@@ -62,6 +79,10 @@ class Collected {
       if (array.size() < policy.values_max) array.push_back(values_[i]);
       else ++left_out;
     }
+    const bool is_small = array.size() < data::computed_bytes_max / 2 / largest_bytes_;
+    const std::size_t fitting = is_small ? array.size() : count_within_limit(array);
+    left_out += array.size() - fitting;
+    array.resize(fitting);
     if (left_out > 0) policy.left_out.push_back({.result = row, .values = left_out});
     results.value(row, Value::array(std::move(array)));
   }
@@ -72,12 +93,18 @@ class Collected {
   }
   Result<void> load(state::SnapshotReader& from) {
     VARPULIS_CHECK(values_.load(from));
+    for (std::uint64_t i = 0; i < values_.size(); ++i) note_size(values_[i]);
     return from.get(left_out_);
   }
 
  private:
+  void note_size(const Value& value) {
+    if (value.kind() >= Kind::text) largest_bytes_ = std::max(largest_bytes_, data::size_of(value).bytes);
+  }
+
   ValueRing values_;
   std::uint64_t left_out_ = 0;
+  std::uint64_t largest_bytes_ = sizeof(Value);  // of all values so far, so that most results need no measuring
 };
 
 std::size_t collected_max(Arguments constants) {

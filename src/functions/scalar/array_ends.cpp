@@ -1,4 +1,5 @@
 // first, last, push, pop: the ends of an array.
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -17,11 +18,14 @@ Value call_last(Arguments arguments, const CallContext&) {
 Value call_push(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array) return {};
   const Array& array = arguments[0].as_array();
+  data::ValueSize size = data::size_of(arguments[0]);
+  size.add_element(data::size_of(arguments[1]));
+  if (!data::is_within_limits(size)) return data::exceeding(size);
   Array result;
   result.reserve(array.size() + 1);
   result.insert(result.end(), array.begin(), array.end());
   result.push_back(arguments[1]);
-  return Value::array(std::move(result));
+  return data::array_of_size(std::move(result), size);
 }
 
 Value call_pop(Arguments arguments, const CallContext&) {

@@ -1,7 +1,7 @@
 // concat(x, ...): arrays to one array, anything else to one text.
 #include <algorithm>
 
-#include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -11,13 +11,16 @@ Value call(Arguments arguments, const CallContext&) {
   const bool all_arrays =
       !arguments.empty() && std::ranges::all_of(arguments, [](const Value& argument) { return argument.kind() == Kind::array; });
   if (all_arrays) {
+    data::ValueSize size = data::ValueSize::of_empty_container();
+    for (const Value& argument : arguments) size.add_elements_of(data::size_of(argument));
+    if (!data::is_within_limits(size)) return data::exceeding(size);
     Array result;
     for (const Value& argument : arguments) result.insert(result.end(), argument.as_array().begin(), argument.as_array().end());
-    return Value::array(std::move(result));
+    return data::array_of_size(std::move(result), size);
   }
-  std::string result;
-  for (const Value& argument : arguments) data::append_display(result, argument);
-  return Value::text(result);
+  data::LimitedText result;
+  for (const Value& argument : arguments) result.append_display(argument);
+  return result.finish();
 }
 
 }  // namespace

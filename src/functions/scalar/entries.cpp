@@ -1,4 +1,5 @@
 // keys, values, get, set: the entries of maps; get and set take arrays too.
+#include "data/value_limits.h"
 #include "functions/integers.h"
 #include "functions/vocabulary.h"
 
@@ -39,14 +40,20 @@ Value call_set(Arguments arguments, const CallContext&) {
   if (container.kind() == Kind::map && key.kind() == Kind::text) {
     Map result = container.as_map();
     result.set(key.as_text(), arguments[2]);
-    return Value::map(std::move(result));
+    return data::if_within_limits(Value::map(std::move(result)));
   }
   if (container.kind() == Kind::array && key.kind() == Kind::integer) {
     const auto index = element_index(key.as_integer(), container.as_array().size());
     if (!index) return {};
+    data::ValueSize size = data::size_of(container);
+    const data::ValueSize replaced = data::size_of(container.as_array()[*index]), added = data::size_of(arguments[2]);
     Array result = container.as_array();
     result[*index] = arguments[2];
-    return Value::array(std::move(result));
+    // Without the deepest element, only a traversal finds the depth.
+    if (added.depth < replaced.depth) return data::if_within_limits(Value::array(std::move(result)));
+    size.bytes -= replaced.bytes;
+    size.add_element(added);
+    return data::is_within_limits(size) ? data::array_of_size(std::move(result), size) : data::exceeding(size);
   }
   return {};
 }

@@ -1,5 +1,6 @@
 // extract(text, pattern): what the named groups of a regular expression match, as a map.
 #include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 #include "regex/named_groups.h"
 
@@ -20,10 +21,14 @@ Value call(Arguments arguments, const CallContext& context) {
   if (!groups->error().empty()) return {};
   std::vector<std::string_view> found(groups->names().size());
   if (!groups->match(arguments[0].as_text(), found)) return Value::null();
+  data::ValueSize size = data::ValueSize::of_empty_container();  // nested groups repeat the text
+  for (std::size_t i = 0; i < found.size(); ++i)
+    size.add_entry(groups->names()[i], data::ValueSize::of_text(found[i].size()));
+  if (!data::is_within_limits(size)) return data::exceeding(size);
   Map map;
   for (std::size_t i = 0; i < found.size(); ++i)
     map.set(groups->names()[i], found[i].data() == nullptr ? Value::null() : Value::text(found[i]));
-  return Value::map(std::move(map));
+  return data::if_within_limits(Value::map(std::move(map)));  // stores the size, by which a batch is charged
 }
 
 std::shared_ptr<const void> prepare(Constants constants) {

@@ -1,5 +1,5 @@
 // format(template, x, ...): display texts put into a template.
-#include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -10,16 +10,16 @@ constexpr std::string_view place = "{}";
 Value call(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::text) return {};
   std::string_view rest = arguments[0].as_text();
-  std::string result;
+  data::LimitedText result;
   for (const Value& argument : arguments.subspan(1)) {
     const std::size_t found = rest.find(place);
     if (found == std::string_view::npos) break;
-    result += rest.substr(0, found);
-    data::append_display(result, argument);
+    result.append(rest.substr(0, found));
+    result.append_display(argument);
     rest.remove_prefix(found + place.size());
   }
-  result += rest;
-  return Value::text(result);
+  result.append(rest);
+  return result.finish();
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "codec/json_value.h"
 #include "data/amount.h"
 #include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -10,14 +11,20 @@ namespace {
 Value call_parse_json(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::text) return {};
   const Value& bytes = data::for_calculation(arguments[0]);  // of an Avro or Protobuf field
-  return codec::parse_json((bytes.kind() == Kind::text ? bytes : arguments[0]).as_text());
+  const std::string_view json = (bytes.kind() == Kind::text ? bytes : arguments[0]).as_text();
+  Value parsed = codec::parse_json(json);
+  // Even an array of empty arrays is less than 64 times as large as its JSON.
+  if (json.size() < data::computed_bytes_max / 64) return parsed;
+  return data::if_within_limits(std::move(parsed));
 }
 
 Value call_to_json(Arguments arguments, const CallContext&) {
-  std::string json;
-  data::JsonLosses losses;
-  data::append_json(json, arguments[0], losses);
-  return Value::text(json);
+  data::LimitedText json;
+  json.append_written(arguments[0], [](std::string& out, const Value& value) {
+    data::JsonLosses losses;
+    data::append_json(out, value, losses);
+  });
+  return json.finish();
 }
 
 }  // namespace

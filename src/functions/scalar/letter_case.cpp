@@ -2,6 +2,7 @@
 #include "functions/case_mapping.h"
 
 #include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/kernel.h"
 
 namespace varpulis::functions {
@@ -43,8 +44,11 @@ ColumnPtr columns(ColumnArguments arguments, std::size_t rows) {
   ColumnDraft result = draft(ColumnKind::text, arguments, rows);
   auto arena = std::make_shared<data::TextArena>();
   std::string mapped;
+  std::uint64_t bytes = 0;
   for (std::size_t row = 0; row < rows; ++row) {
     const std::string_view from = text.texts[row].view();
+    bytes += from.size();
+    if (bytes > data::computed_bytes_max) return nullptr;  // row by row, the evaluator can split the batch
     std::array<char, data::TextView::inline_max> inline_text{};
     char* const to = from.size() <= inline_text.size() ? inline_text.data() : arena->allocate(from.size());
     if (Case::ascii(to, from)) {
@@ -78,7 +82,11 @@ Value casefolded(const Value& value) {
 }
 
 Value call_casefold(Arguments arguments, const CallContext&) {
-  return arguments[0].is_absent() ? Value() : casefolded(arguments[0]);
+  if (arguments[0].is_absent()) return {};
+  if (arguments[0].kind() < Kind::array) return casefolded(arguments[0]);
+  // The result shares nothing, so it really has the size that is counted.
+  const data::ValueSize size = data::size_of(arguments[0]);
+  return data::is_within_limits(size) ? data::if_within_limits(casefolded(arguments[0])) : data::exceeding(size);
 }
 
 template <typename Case>

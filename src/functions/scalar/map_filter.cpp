@@ -1,5 +1,6 @@
 // map and filter: a lambda over the elements of an array. A lambda of several parameters gets the elements of an element that is an
 // array; the evaluator unpacks it.
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -7,12 +8,12 @@ namespace {
 
 Value call_map(Arguments arguments, catalog::LambdaCall& lambda) {
   if (arguments[0].kind() != Kind::array) return {};
-  Array result;
+  data::LimitedArray result;
   for (const Value& element : arguments[0].as_array()) {
     Value mapped = lambda({&element, 1});
-    if (!mapped.is_missing()) result.push_back(std::move(mapped));
+    if (!mapped.is_missing() && !result.add(std::move(mapped))) break;
   }
-  return Value::array(std::move(result));
+  return result.finish();
 }
 
 Value call_filter(Arguments arguments, catalog::LambdaCall& lambda) {

@@ -1,6 +1,7 @@
 // zip and sliding_pairs: arrays of pairs.
 #include <algorithm>
 
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -12,17 +13,21 @@ Value call_zip(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array || arguments[1].kind() != Kind::array) return {};
   const Array& a = arguments[0].as_array();
   const Array& b = arguments[1].as_array();
-  Array result;
-  for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i) result.push_back(pair(a[i], b[i]));
-  return Value::array(std::move(result));
+  data::LimitedArray result;
+  for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
+    if (!result.add(pair(a[i], b[i]))) break;
+  }
+  return result.finish();
 }
 
 Value call_sliding_pairs(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array) return {};
   const Array& array = arguments[0].as_array();
-  Array result;
-  for (std::size_t i = 1; i < array.size(); ++i) result.push_back(pair(array[i - 1], array[i]));
-  return Value::array(std::move(result));
+  data::LimitedArray result;
+  for (std::size_t i = 1; i < array.size(); ++i) {
+    if (!result.add(pair(array[i - 1], array[i]))) break;
+  }
+  return result.finish();
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // range(n) and range(a, b): arrays of consecutive ints.
+#include "data/value_limits.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -14,7 +15,7 @@ Value call(Arguments arguments, const CallContext&) {
   const std::int64_t end = arguments.back().as_integer();
   if (end <= begin) return Value::array({});
   const std::uint64_t count = static_cast<std::uint64_t>(end) - static_cast<std::uint64_t>(begin);
-  if (count > elements_max) return {};
+  if (count > elements_max) return data::exceeding(data::ValueLimit::range_elements);
   Array result;
   result.reserve(count);
   for (std::int64_t i = begin; i < end; ++i) result.push_back(Value::integer(i));

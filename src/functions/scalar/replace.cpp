@@ -1,19 +1,19 @@
 // replace(text, from, to): all occurrences, from left to right.
+#include "data/value_limits.h"
 #include "functions/utf8.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
 namespace {
 
-std::string between_characters(std::string_view text, std::string_view to) {
-  std::string result(to);
-  for (std::size_t at = 0; at < text.size();) {
+Value between_characters(std::string_view text, std::string_view to) {
+  data::LimitedText result;
+  for (std::size_t at = 0; result.append(to) && at < text.size();) {
     const std::size_t next = next_character(text, at);
-    result += text.substr(at, next - at);
-    result += to;
+    result.append(text.substr(at, next - at));
     at = next;
   }
-  return result;
+  return result.finish();
 }
 
 Value call(Arguments arguments, const CallContext&) {
@@ -23,16 +23,15 @@ Value call(Arguments arguments, const CallContext&) {
   const std::string_view text = arguments[0].as_text();
   const std::string_view from = arguments[1].as_text();
   const std::string_view to = arguments[2].as_text();
-  if (from.empty()) return Value::text(between_characters(text, to));
-  std::string result;
+  if (from.empty()) return between_characters(text, to);
+  data::LimitedText result;
   std::size_t begin = 0;
   for (std::size_t found = text.find(from); found != std::string_view::npos; found = text.find(from, begin)) {
-    result += text.substr(begin, found - begin);
-    result += to;
+    if (!result.append(text.substr(begin, found - begin)) || !result.append(to)) break;
     begin = found + from.size();
   }
-  result += text.substr(begin);
-  return Value::text(result);
+  result.append(text.substr(begin));
+  return result.finish();
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
 // split(text, separator) and join(array, separator).
-#include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/utf8.h"
 #include "functions/vocabulary.h"
 
@@ -7,42 +7,43 @@ namespace varpulis::functions {
 namespace {
 
 /// An empty separator is found before every character and at the end.
-Array characters_between_empty_texts(std::string_view text) {
-  Array parts = {Value::text("")};
+Value characters_between_empty_texts(std::string_view text) {
+  data::LimitedArray parts;
+  parts.add_text("");
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t next = next_character(text, at);
-    parts.push_back(Value::text(text.substr(at, next - at)));
+    if (!parts.add_text(text.substr(at, next - at))) break;
     at = next;
   }
-  parts.push_back(Value::text(""));
-  return parts;
+  parts.add_text("");
+  return parts.finish();
 }
 
 Value call_split(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::text || arguments[1].kind() != Kind::text) return {};
   const std::string_view text = arguments[0].as_text();
   const std::string_view separator = arguments[1].as_text();
-  if (separator.empty()) return Value::array(characters_between_empty_texts(text));
-  Array parts;
+  if (separator.empty()) return characters_between_empty_texts(text);
+  data::LimitedArray parts;
   std::size_t begin = 0;
   for (std::size_t found = text.find(separator); found != std::string_view::npos; found = text.find(separator, begin)) {
-    parts.push_back(Value::text(text.substr(begin, found - begin)));
+    if (!parts.add_text(text.substr(begin, found - begin))) break;
     begin = found + separator.size();
   }
-  parts.push_back(Value::text(text.substr(begin)));
-  return Value::array(std::move(parts));
+  parts.add_text(text.substr(begin));
+  return parts.finish();
 }
 
 Value call_join(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array || arguments[1].kind() != Kind::text) return {};
-  std::string result;
+  data::LimitedText result;
   bool first = true;
   for (const Value& element : arguments[0].as_array()) {
-    if (!first) result += arguments[1].as_text();
+    if (!first) result.append(arguments[1].as_text());
     first = false;
-    data::append_display(result, element);
+    if (!result.append_display(element)) break;
   }
-  return Value::text(result);
+  return result.finish();
 }
 
 }  // namespace

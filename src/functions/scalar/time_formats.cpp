@@ -1,6 +1,7 @@
 // format_time(time, format, zone) and parse_time(text, format, zone).
 #include "base/time_format.h"
 #include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/instant.h"
 #include "functions/zone_argument.h"
 
@@ -52,7 +53,10 @@ Value call_with_format(Arguments arguments, const CallContext& context) {
 
 Value formatted_time(const Value& value, const TimeFormat& format, const TimeZone& zone) {
   const std::optional<EventTime> time = instant(value);
-  return time ? Value::text(format.write(*time, zone.offset_ns(*time))) : Value();
+  if (!time) return {};
+  const std::string text = format.write(*time, zone.offset_ns(*time));
+  return text.size() <= data::computed_text_bytes_max ? Value::text(text)
+                                                      : data::exceeding(data::ValueLimit::text_bytes);
 }
 
 Value parsed_time(const Value& value, const TimeFormat& format, const TimeZone& zone) {

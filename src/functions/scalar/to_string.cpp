@@ -1,6 +1,7 @@
 // to_string(x): the display text of any value.
 #include "data/column_builder.h"
 #include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/kernel.h"
 
 namespace varpulis::functions {
@@ -8,12 +9,15 @@ namespace {
 
 Value call(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() == Kind::text) return arguments[0];
-  return Value::text(data::display(arguments[0]));
+  data::LimitedText result;
+  result.append_display(arguments[0]);
+  return result.finish();
 }
 
 ColumnPtr columns(ColumnArguments arguments, std::size_t rows) {
   const Column& x = *arguments[0];
   if (x.kind == ColumnKind::text) return x.no_nulls() ? arguments[0] : nullptr;
+  if (x.kind == ColumnKind::dynamic) return nullptr;  // its values may be large
   data::ColumnBuilder builder;
   std::string display;
   for (std::size_t row = 0; row < rows; ++row) {

@@ -3,6 +3,7 @@
 
 #include "data/sql_value.h"
 #include "data/text.h"
+#include "data/value_limits.h"
 #include "functions/case_mapping.h"
 #include "functions/integers.h"
 #include "functions/vocabulary.h"
@@ -14,9 +15,9 @@ FunctionDescriptor to_float_function();
 
 namespace {
 
-/// False for types without a text.
-bool append_varchar(std::string& out, const Value& value) {
-  if (value.kind() > Kind::timestamp || data::is_negative_interval(value)) return false;
+bool has_varchar(const Value& value) { return value.kind() <= Kind::timestamp && !data::is_negative_interval(value); }
+
+void append_varchar(std::string& out, const Value& value) {
   if (value.kind() == Kind::timestamp) {
     std::string time = format_time(value.as_time());
     std::ranges::replace(time, 'T', ' ');
@@ -26,18 +27,19 @@ bool append_varchar(std::string& out, const Value& value) {
   } else {
     data::append_display(out, value);
   }
-  return true;
 }
 
 Value joined_varchars(Arguments values, std::string_view separator) {
-  std::string text;
+  data::LimitedText text;
   std::string_view before;
   for (const Value& value : values) {
     if (value.is_null()) continue;
-    text += std::exchange(before, separator);
-    if (!append_varchar(text, value)) return {};
+    if (!has_varchar(value)) return {};
+    text.append(std::exchange(before, separator));
+    if (value.kind() == Kind::text) text.append(value.as_text());
+    else text.append_written(value, &append_varchar);
   }
-  return Value::text(text);
+  return text.finish();
 }
 
 Value sql_concat(Arguments x, const CallContext&) { return joined_varchars(x, ""); }
