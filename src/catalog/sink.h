@@ -125,6 +125,8 @@ struct SinkSupport {
   std::string_view row_id = {};  // by what the other side knows rows again that come twice: "the header Idempotency-Key"; empty: by their content
   /// Not null: without `topic`, rows go to a topic named after their stream. Fails, with the rule, for a name that no topic may have.
   Result<void> (*check_stream_as_topic)(std::string_view stream) = nullptr;
+  /// How long it collects rows to send them together, in ns. They are not late during that time. Null: a second or less.
+  std::int64_t (*batch_delay)(const ConnectorSettings& settings) = nullptr;
 };
 
 }  // namespace varpulis::catalog

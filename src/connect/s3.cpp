@@ -1,4 +1,5 @@
 // s3: objects of Amazon S3 and stores that speak its language, in JSON Lines or CSV.
+#include "base/time.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
 #include "connect/parameters.h"
@@ -20,6 +21,7 @@ constexpr catalog::SinkSupport sinks = {
     .delivery = [](const catalog::ConnectorSettings&) { return catalog::Delivery::can_go_back; },
     .check = &check_s3_sink,
     .has_one_topic = true,
+    .batch_delay = [](const catalog::ConnectorSettings&) { return s3_batch_delay_ms * ns_per_ms; },
 };
 
 }  // namespace

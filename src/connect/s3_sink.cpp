@@ -173,7 +173,7 @@ const varpulis_sink_client s3_sink_client = {
     },
     .close = [](void* sink) { delete static_cast<S3Rows*>(sink); },
     .records_max = 200'000,
-    .gather_ms = 60'000,
+    .gather_ms = s3_batch_delay_ms,
 };
 
 }  // namespace

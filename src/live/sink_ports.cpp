@@ -7,7 +7,6 @@
 #include "catalog/alert_envelope.h"
 #include "live/alert_port.h"
 #include "live/alertmanager_port.h"
-#include "live/batch_delay.h"
 #include "live/redacted_connectors.h"
 #include "live/route_plan.h"
 #include "live/sink_target.h"
@@ -115,7 +114,8 @@ void SinkPort::note_durable(std::uint64_t durable) {
   if (durable != durable_ && !on_the_way_.empty()) delay_ = delay_arriving;
 
   if (std::exchange(durable_, durable) != durable) failures_before_ = sink_->health().failures;
-  while (!on_the_way_.empty() && on_the_way_.front().end <= durable_) on_the_way_.pop_front();
+  for (; !on_the_way_.empty() && on_the_way_.front().end <= durable_; on_the_way_.pop_front())
+    bytes_on_the_way_ -= on_the_way_.front().lines.size();
   ages_.release(durable_);
 }
 
@@ -153,6 +153,21 @@ void SinkPort::end_wait() {
   delay_ = delay_first;
 }
 
+Result<catalog::SinkAnswer> SinkPort::offer(std::string_view lines) {
+  const auto is_full = [this] {
+    return !on_the_way_.empty() && host_.buffer_bytes_max && bytes_on_the_way_ >= host_.buffer_bytes_max();
+  };
+  if (is_full()) {
+    sink_->hurry();  // it may be waiting for a larger batch than the buffer holds
+    take_answers();
+    VARPULIS_CHECK(check());
+  }
+  if (!is_full()) return sink_->write({.lines = lines, .count = records_});
+  return catalog::SinkAnswer{.outcome = catalog::SinkAnswer::Outcome::try_again,
+                             .taken = 0,
+                             .cause = "undelivered rows fill the sink's share of the memory limit"};
+}
+
 Result<void> SinkPort::write() {
   if (records_ == 0) return {};  // what it waits for may be that they arrive
   ages_.extend(taken_ + records_, clock_.now());
@@ -160,12 +175,13 @@ Result<void> SinkPort::write() {
   retry_at_.reset();
   std::string_view rest = lines_;
   while (records_ > 0) {
-    VARPULIS_TRY(const catalog::SinkAnswer answer, sink_->write({.lines = rest, .count = records_}));
+    VARPULIS_TRY(const catalog::SinkAnswer answer, offer(rest));
     using Outcome = catalog::SinkAnswer::Outcome;
     std::size_t behind = answer.outcome == Outcome::done ? records_ : answer.taken;
     if (behind > 0 && sink_->delivers_later()) {
       take_answers();
       on_the_way_.push_back({.lines = std::string(behind == records_ ? rest : rest.substr(0, end_of_lines(rest, behind))), .first = taken_, .end = taken_ + behind});
+      bytes_on_the_way_ += on_the_way_.back().lines.size();
     }
     taken_ += behind;
     if (!sink_->delivers_later()) ages_.release(taken_);
@@ -304,7 +320,7 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
                             .mark = target_mark(sink, *type),
                             .is_awaited = is_awaited(sink, *type),
                             .port = std::move(port),
-                            .batch_delay = batch_delay_of(settings)});
+                            .batch_delay = type->sinks->batch_delay == nullptr ? 0 : type->sinks->batch_delay(settings)});
     ports.by_sink_.push_back(ports.ports_.back().port.get());
   }
   return ports;

@@ -51,6 +51,8 @@ class SinkPort : public Port {
   };
 
   [[nodiscard]] Result<void> write();
+  /// Passes the held-back records to the sink, unless SinkHost::buffer_bytes_max is reached.
+  [[nodiscard]] Result<catalog::SinkAnswer> offer(std::string_view lines);
   void take_answers();
   void note_durable(std::uint64_t durable);
   void tell_wait(std::string_view cause);
@@ -75,6 +77,7 @@ class SinkPort : public Port {
   std::uint64_t taken_ = 0;  // by the sink
   std::uint64_t durable_ = 0, retries_ = 0;
   std::deque<OnTheWay> on_the_way_;  // bounded by what the sink takes before it says try_again
+  std::size_t bytes_on_the_way_ = 0;
   RowAges ages_;                     // numbered as taken_ counts them
   std::string place_of_unsent_;
   std::uint64_t failures_before_ = 0;  // the last row arrived
