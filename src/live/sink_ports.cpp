@@ -314,13 +314,14 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
       port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host);
     else if (resends) port = std::make_unique<AlertmanagerPort>(settings, std::move(opened), clock, host, feed);
     else port = std::make_unique<AlertPort>(sink.connector, std::move(opened), clock, host);
-    ports.ports_.push_back({.connector = sink.connector,
-                            .target = target,
-                            .settings = settings_of(sink),
-                            .mark = target_mark(sink, *type),
-                            .is_awaited = is_awaited(sink, *type),
-                            .port = std::move(port),
-                            .batch_delay = type->sinks->batch_delay == nullptr ? 0 : type->sinks->batch_delay(settings)});
+    ports.ports_.push_back(
+        {.connector = sink.connector,
+         .target = target,
+         .settings = settings_of(sink),
+         .mark = target_mark(sink, *type),
+         .is_awaited = is_awaited(sink, *type),
+         .port = std::move(port),
+         .batch_delay = type->sinks->batch_delay == nullptr ? 0 : type->sinks->batch_delay(settings)});
     ports.by_sink_.push_back(ports.ports_.back().port.get());
   }
   return ports;

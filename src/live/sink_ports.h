@@ -78,7 +78,7 @@ class SinkPort : public Port {
   std::uint64_t durable_ = 0, retries_ = 0;
   std::deque<OnTheWay> on_the_way_;  // bounded by what the sink takes before it says try_again
   std::size_t bytes_on_the_way_ = 0;
-  RowAges ages_;                     // numbered as taken_ counts them
+  RowAges ages_;  // numbered as taken_ counts them
   std::string place_of_unsent_;
   std::uint64_t failures_before_ = 0;  // the last row arrived
   RefusedRows refused_;
