@@ -56,6 +56,7 @@ class Later final : public catalog::Sink {
   Result<std::uint64_t> make_durable() override { return delivered; }
   [[nodiscard]] bool delivers_later() const override { return true; }
   Result<std::string> place() override { return fmt::format("behind {}", delivered); }
+  [[nodiscard]] std::size_t taken() const { return taken_; }
 
   std::uint64_t delivered = 0;
 
@@ -95,6 +96,24 @@ TEST(SinkPort, reports_the_age_of_the_oldest_undelivered_row) {
   port.add({}, 5, 1);  // the sink is full
   clock.pass(ns_per_s);
   EXPECT_EQ(port.statistics().oldest_row_ns, ns_per_s);
+}
+
+TEST(SinkPort, holds_rows_back_while_undelivered_ones_fill_its_share_of_memory) {
+  TestClock clock;
+  auto owned = std::make_unique<Later>();
+  Later& sink = *owned;
+  catalog::SinkHost host;
+  host.buffer_bytes_max = [] { return std::size_t{4}; };  // two rows
+  SinkPort port("Bus", std::move(owned), 0, clock, host);
+  port.add({}, 0, 2);
+  port.add({}, 2, 1);
+  EXPECT_FALSE(port.settle().value());
+  EXPECT_EQ(sink.taken(), 2U);
+  EXPECT_EQ(port.unsent(), "0\n1\n2\n");
+  sink.delivered = 2;
+  clock.pass(60 * ns_per_s);
+  EXPECT_FALSE(port.settle().value());
+  EXPECT_EQ(sink.taken(), 3U);
 }
 
 TEST(RowAges, a_rejected_row_does_not_change_the_age_of_the_others) {
