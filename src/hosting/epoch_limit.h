@@ -22,7 +22,9 @@ class EpochLimit {
   static constexpr std::int64_t local_slice = 5 * ns_per_ms, remote_slice = 200 * ns_per_ms;
   /// Epochs that take this long do not grow, because requests and checkpoints wait for their end.
   static constexpr std::int64_t elapsed_max = 500 * ns_per_ms;
-  static constexpr std::size_t initial = 64, largest = std::size_t{1} << 20U;
+  /// A new program starts with one position, because its rules may need megabytes for each. Up to `usual`, the limit
+  /// grows after every epoch that fits its slice.
+  static constexpr std::size_t usual = 64, largest = std::size_t{1} << 20U;
 
   [[nodiscard]] std::size_t positions() const { return positions_; }
 
@@ -32,6 +34,9 @@ class EpochLimit {
       const auto fitting =
           epoch.positions * static_cast<std::uint64_t>(slice) / static_cast<std::uint64_t>(*epoch.cpu_ns);
       positions_ = std::max<std::size_t>(fitting, 1);
+    } else if (is_starting_) {
+      positions_ = std::max(positions_, std::min<std::size_t>(4 * epoch.positions, usual));
+      is_starting_ = positions_ < usual;
     } else if (epoch.positions >= positions_ && epoch.cpu_ns.value_or(epoch.elapsed_ns) < slice / 2 &&
                epoch.elapsed_ns < elapsed_max) {
       positions_ = std::min(2 * positions_, largest);
@@ -39,7 +44,8 @@ class EpochLimit {
   }
 
  private:
-  std::size_t positions_ = initial;
+  std::size_t positions_ = 1;
+  bool is_starting_ = true;
 };
 
 }  // namespace varpulis::hosting

@@ -52,8 +52,15 @@ TEST(EpochLimit, long_waits_end_its_growth) {
 
 TEST(EpochLimit, epochs_that_are_not_full_do_not_raise_it) {
   EpochLimit limit;
-  limit.observe({.positions = EpochLimit::initial - 1, .elapsed_ns = 1, .cpu_ns = 1}, EpochLimit::local_slice);
-  EXPECT_EQ(limit.positions(), EpochLimit::initial);
+  ASSERT_EQ(settled(limit, {.cpu_per_position = 1'000}), 4096U);
+  limit.observe({.positions = 4095, .elapsed_ns = 1, .cpu_ns = 1}, EpochLimit::local_slice);
+  EXPECT_EQ(limit.positions(), 4096U);
+}
+
+TEST(EpochLimit, starts_with_one_position_and_is_not_held_there_by_waits) {
+  EpochLimit limit;
+  EXPECT_EQ(limit.positions(), 1U);
+  EXPECT_EQ(settled(limit, {.cpu_per_position = 1'000, .wait_per_epoch = ns_per_s}), EpochLimit::usual);
 }
 
 }  // namespace

@@ -345,6 +345,7 @@ Result<void> Program::resume() {
   if (!may_load()) return account_->verdict();
   VARPULIS_TRY(is_resumed_, instance_->resume());
   account_->release();
+  restart_epoch_limit();
   if (surroundings_.opening == Opening::sources_first) {
     // Another version may keep less than the checkpoint has.
     scale_.reset();
@@ -424,6 +425,11 @@ Program::Next Program::throttle() {
   }
   if (now >= throttled_until_) return {};
   return std::min(throttled_until_, instance_->looks_at().value_or(INT64_MAX));
+}
+
+void Program::restart_epoch_limit() {
+  epoch_limit_ = {};
+  instance_->deployment().set_positions_max(epoch_limit_.positions());
 }
 
 void Program::note_time(std::int64_t elapsed, std::uint64_t positions) {

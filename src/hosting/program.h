@@ -317,6 +317,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void tell(std::string_view text);
   /// Also writes to the log of the process.
   void warn(std::string_view text);
+  void restart_epoch_limit();
   void note_time(std::int64_t elapsed, std::uint64_t positions);
   [[nodiscard]] Next throttle();
 

@@ -84,6 +84,7 @@ bool Program::finish_reload() {
   }
   live::Instance::Changes changes = instance_->commit();
   use(instance_->plan());
+  restart_epoch_limit();
   // This version may keep less.
   if (instance_->check() && (scale_.bytes() > surroundings_.memory.noticed_bytes() || !state_reads_.empty())) {
     scale_.reset();

@@ -1,6 +1,7 @@
 """A computed value that exceeds a limit has no value, and the process stays within its memory."""
 import json
 
+from api import Api
 from program import Program, assert_names, main
 from small_machine import start_through
 
@@ -116,6 +117,22 @@ class Limits(Program):
         rows = self.evaluate(rules, [{"n": n} for n in range(2000)])
         self.assertEqual(rows, [{"size": n + MB + len(str(n))} for n in range(2000)])
         assert_names(self.said, "S: 2 evaluations that failed")
+
+    def test_a_server_survives_a_rule_that_makes_large_fields(self):
+        """Together, the strings of one request would need 2.4 GB. The cheap version has raised the size of batches."""
+        large = FUNCTIONS + "stream S = T .select(s: text(24 + n)) .emit(size: len(s))"
+        api = Api(self)
+
+        def sizes(name, count):
+            answer = api.call("POST", f"/api/v1/pipelines/{name}/events-batch", {"events": [{"event_type": "T", "fields": {"n": 0}}] * count})
+            return [row["fields"]["size"] for row in answer.json["output_events"]]
+
+        api.deploy("stream S = T .emit(size: n)", "reloaded")
+        self.assertEqual(sizes("reloaded", 2000), [0] * 2000)
+        self.assertEqual(api.call("POST", "/api/v1/pipelines/reloaded/reload", {"source": large}).status, 200)
+        self.assertEqual(sizes("reloaded", 150), [16 * MB] * 150)
+        api.deploy(large, "new")
+        self.assertEqual(sizes("new", 150), [16 * MB] * 150)
 
 
 if __name__ == "__main__":
