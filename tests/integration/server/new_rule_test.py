@@ -1,4 +1,5 @@
 """A rule that a reload adds marks its first results, and withholds false alerts.   usage: new_rule_test.py PROGRAM"""
+import re
 import time
 
 from api import Api
@@ -28,6 +29,7 @@ class NewRule(Program):
         for partitions in (1, 2):
             with self.subTest(partitions=partitions):
                 pager = Receiver()
+                self.addCleanup(pager.server_close)
                 self.addCleanup(pager.shutdown)
                 api = Api(self, "--state-dir", f"state{partitions}", "--allow-network", "127.0.0.1")
                 first = OLD + "stream Keyed = Sale .partition_by(shop) .window(1000) .aggregate(n: count())"
@@ -39,7 +41,7 @@ class NewRule(Program):
                 api.start()
                 self.assertEqual(self.sell(api, range(46, 73)), [(0, 40, True), (1, 4, True), (1, 24, False)])
                 pager.wait_for(3)
-                self.assertEqual(sorted(body.split('"')[3] for _, body, _ in pager.requests), ["high 2", "high 2", "low 1"])
+                self.assertEqual(sorted(re.search(r'"((?:high|low) \d)"', body)[1] for _, body, _ in pager.requests), ["high 2", "high 2", "low 1"])
                 issue = wait_until(lambda api=api: [each for each in api.call("GET", "/api/v1/overview").json["issues"] if each["cause"]["code"] == "alerts_withheld"], "the health issue")
                 assert_names(issue[0]["message"], "Low", "2 alerts")
                 api.stop()

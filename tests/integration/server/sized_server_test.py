@@ -20,7 +20,7 @@ config input { trust_clocks: true }"""
 FORWARD = """connector Bus = kafka(brokers: "127.0.0.1:{broker}", auto_offset_reset: "earliest", group_id: "{name}")
 connector Desk = http(url: "http://127.0.0.1:{desk}/{name}", batch_size: 500)
 stream Out = Note.from(Bus, topic: "notes") .emit(id: id, text: text) .to(Desk)"""
-BEGIN = int(time.time()) - 600
+BEGIN = int(time.time()) - 5 * 86_400
 
 
 def order(key):
@@ -98,6 +98,7 @@ class Large(Sized):
         states = [self.state_mb(rule, keys) for rule in (PAID.format(1), TOTALS)]
         broker, desk = KafkaBroker(), Outage()
         self.addCleanup(broker.close)
+        self.addCleanup(desk.server_close)
         self.addCleanup(desk.shutdown)
         client = KafkaClient(broker.port)
         client.make_topic("notes", 6)
