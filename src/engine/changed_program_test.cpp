@@ -1,9 +1,9 @@
 // A changed program is compared with one that has had the new rules from the first event.
-#include <random>
 #include <set>
 
 #include "data/result_marks.h"
 #include "engine/testing/program_run.h"
+#include "pattern/testing/chance.h"
 
 namespace varpulis::engine {
 namespace {
@@ -42,8 +42,8 @@ struct Way {
 };
 
 /// Every 5 s an A, or sometimes a B, of one of four keys. The key 3 pauses now and then.
-void add_event(data::EpochBuilder& builder, std::int64_t second, std::mt19937& random) {
-  const auto below = [&](std::uint32_t end) { return static_cast<std::int64_t>(random() % end); };
+void add_event(data::EpochBuilder& builder, std::int64_t second, pattern::testing::Chance& random) {
+  const auto below = [&](std::uint32_t end) { return static_cast<std::int64_t>(random.below(end)); };
   data::TypeBuilder& to = builder.type(below(4) == 0 ? "B" : "A");
   const std::int64_t key = below(second / 300 % 2 == 0 ? 3 : 4), value = 1 + below(9);
   if (auto* column = to.field("k")) column->integer(to.row(), key);
@@ -52,7 +52,7 @@ void add_event(data::EpochBuilder& builder, std::int64_t second, std::mt19937& r
 }
 
 void run_changed(const std::string& before, const std::string& after, const Way& way, Results& results) {
-  std::mt19937 random(7);
+  pattern::testing::Chance random(7);
   std::unique_ptr<Engine> engine;
   std::optional<data::EpochBuilder> builder;
   const auto start = [&](const std::string& program) {
@@ -221,8 +221,7 @@ TEST(AddedWatermark, keeps_the_state) {
         "stream S = A as a -> NOT B .within(60s) .partition_by(k) {} .emit(k: a.k)",
         "stream S = A as a -> all A where v > a.v as m -> B .within(100s) .partition_by(k) {} .emit(n: count(m))",
         "stream S = join(A, B) .on(A.k == B.k) .window(100s) {} .emit(a: A.v, b: B.v)",
-        "stream S = A {} .partition_by(k) .window(5m, align: true) .aggregate(n: count(), m: median(v)) .emit(n: n, m: "
-        "m)",
+        "stream S = A {} .partition_by(k) .window(5m, align: true) .aggregate(m: median(v)) .emit(m: m)",
         "stream S = A {} .window(1d, align: true, zone: \"Asia/Tokyo\") .aggregate(n: count()) .emit(n: n)",
         "stream S = A {} .partition_by(k) .window(5m, sliding: 1m, align: true) .aggregate(n: count()) .emit(n: n)",
         "stream S = A {} .partition_by(k) .window(5m, align: true, empty: true) .aggregate(n: count()) .emit(n: n)",

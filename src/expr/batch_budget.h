@@ -10,20 +10,20 @@ namespace varpulis::expr {
 class BatchBudget {
  public:
   /// A single row has no budget, because it cannot be split.
-  explicit BatchBudget(std::size_t rows) : outer_(std::exchange(left_, rows > 1 ? bytes_max : unlimited)) {}
-  ~BatchBudget() { left_ = outer_; }
+  explicit BatchBudget(std::size_t rows) : outer_(std::exchange(remaining, rows > 1 ? bytes_max : unlimited)) {}
+  ~BatchBudget() { remaining = outer_; }
   BatchBudget(const BatchBudget&) = delete;
   BatchBudget& operator=(const BatchBudget&) = delete;
 
-  [[nodiscard]] static std::uint64_t bytes_left() { return left_; }
-  [[nodiscard]] static bool is_exhausted() { return left_ == 0; }
+  [[nodiscard]] static std::uint64_t bytes_left() { return remaining; }
+  [[nodiscard]] static bool is_exhausted() { return remaining == 0; }
   static void charge(std::uint64_t bytes) {
-    if (left_ != unlimited) left_ -= std::min(left_, bytes);
+    if (remaining != unlimited) remaining -= std::min(remaining, bytes);
   }
 
  private:
   static constexpr std::uint64_t bytes_max = 256U << 20U, unlimited = UINT64_MAX;
-  static constinit inline thread_local std::uint64_t left_ = unlimited;
+  static constinit inline thread_local std::uint64_t remaining = unlimited;
 
   std::uint64_t outer_;
 };

@@ -107,7 +107,7 @@ class LocalWorker final : public Worker {
   void answer(const TaskProgressCall& request, Done<TaskProgress> done);
   void answer(const SampleCall& request, Done<Sample> done);
   void answer(const ListCheckpointsCall& request, Done<std::vector<CheckpointFile>> done);
-  void answer(const StatePartsCall& request, Done<StatePartsCall::Answer> done);
+  void answer(const StatePartsCall& request, const Done<StatePartsCall::Answer>& done);
   // local_worker_letters.cpp
   void answer(const ReadLettersCall& request, Done<letters::Letters::Page> done);
   void answer(const RemoveLettersCall& request, Done<std::uint64_t> done);

@@ -105,7 +105,7 @@ void LocalWorker::answer(const ListCheckpointsCall& request, Done<std::vector<Ch
   });
 }
 
-void LocalWorker::answer(const StatePartsCall& request, Done<StatePartsCall::Answer> done) {
+void LocalWorker::answer(const StatePartsCall& request, const Done<StatePartsCall::Answer>& done) {
   const Run run = run_of(request.program);
   if (run.program && (status_of(run).is_active() || !keeps_state())) return done(*run.parts);
   if (!keeps_state()) return done(StatePartsCall::Answer());

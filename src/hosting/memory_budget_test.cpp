@@ -58,7 +58,7 @@ TEST(ServerLimit, warns_before_the_share_at_which_it_stops_a_pipeline) {
 
 struct OneBudget : testing::Test {
   std::uint64_t used = 100 * mb;
-  const std::function<std::uint64_t()> measure = [this] { return used; };
+  std::function<std::uint64_t()> measure = [this] { return used; };
   MemoryBudget budget{{.server = 1000 * mb}, {.used = measure, .trim = measure}};
   MemoryBudget::Account first{budget, "one", [] {}}, second{budget, "other", [] {}};
 };

@@ -44,6 +44,7 @@ Result<void> check_running_rules(api_client::Client& server, const Pipeline& run
 
 Error refused_by_preview(const StateReport& planned) {
   std::vector<std::string_view> names;
+  names.reserve(planned.lost.size());
   for (const plan::StreamChange& each : planned.lost) names.push_back(each.stream);
   const std::string fault =
       names.empty() ? fmt::format("cannot verify that this version preserves the state ({})", planned.uncertainty)
