@@ -66,7 +66,10 @@ class SourceTasks final : public hosting::Worker {
       return start_all(program, how, std::move(opened), std::move(started));
     // An attempt may bring another version, which is taken back if it fails. Cluster workers follow the stored version;
     // on a single server, no task may stay on the other one.
-    end(program.id, [] {});
+    for (const std::string& id : ids_of(program.id)) {
+      // The worker does not order the end of a pipeline that it does not know before the start.
+      if (inner_.status(id)) inner_.end(id, [] {});
+    }
     const auto ending_on_error = [&inner = inner_, ids = ids_of(program.id)](const auto& done) {
       return [&inner, ids, done](const auto& result) {
         for (std::size_t i = 1; !result && i < ids.size(); ++i) {
