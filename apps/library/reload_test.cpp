@@ -6,6 +6,7 @@
 #include <map>
 #include <random>
 
+#include "data/result_marks.h"
 #include "data/text.h"
 #include "engine/compile.h"
 #include "engine/engine.h"
@@ -23,9 +24,9 @@ struct Versions {
 constexpr Versions streams[] = {
     {"A .partition_by(k) .window(2s) .aggregate(k: last(k), s: sum(v), c: count()) .emit(k: k, s: s, c: c)",
      "A .partition_by(k) .window(2s) .aggregate(k: last(k), s: sum(v), c: count()) .emit(k: k, s: s * 2, d: c)",
-     "A .partition_by(k) .window(3s) .aggregate(k: last(k), s: sum(v), c: count()) .emit(k: k, s: s, c: c)"},
+     "A .partition_by(k) .window(1s) .aggregate(k: last(k), s: sum(v), c: count()) .emit(k: k, s: s, c: c)"},
     {"A .window(3s, sliding: 1s) .aggregate(s: sum(v), m: max(n)) .emit(s: s, m: m)", "A .window(3s, sliding: 1s) .aggregate(s: sum(v), m: max(n)) .emit(m: m + 1)",
-     "A .window(4s, sliding: 1s) .aggregate(s: sum(v), m: max(n)) .emit(s: s, m: m)"},
+     "A .partition_by(j) .window(4s, sliding: 1s) .aggregate(s: sum(v), m: max(n)) .emit(s: s, m: m)"},
     {"A .distinct(k, within: 3s) .emit(n: n)", "A .distinct(k, within: 3s) .emit(n: n, k: k)", "A .distinct(j, within: 3s) .emit(n: n)"},
     {"A .limit(60) .emit(n: n)", "A .limit(60) .emit(n: n + 1)", "A .limit(20, per: k) .emit(n: n)"},
     {"A .throttle(2s, per: k) .emit(n: n)", "A .throttle(2s, per: k) .emit(n: n * 3)", "A .throttle(2s, per: j) .emit(n: n)"},
@@ -75,7 +76,9 @@ class Results final : public engine::OutputSink {
  public:
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
     for (std::size_t i = begin; i < begin + count; ++i) {
-      std::string line = fmt::format("{} {} ", rows.time(i).ns / ns_per_ms, rows.flags(i));
+      const bool lacks_history = (rows.flags(i) & data::lacks_history) != 0;
+      std::string line = fmt::format("{} {} ", rows.time(i).ns / ns_per_ms, lacks_history ? 0 : rows.flags(i));
+      if (lacks_history) ++partial[std::string(rows.type_of(i))];
       data::append_debug(line, data::Value::map(data::row_as_map(*rows.batch, rows.row(i))));
       of[std::string(rows.type_of(i))].push_back(std::move(line));
     }
@@ -86,6 +89,7 @@ class Results final : public engine::OutputSink {
   void warning(std::string_view, std::string_view) override {}
   void write(std::size_t, const data::Rows&, std::size_t, std::size_t) override {}
   std::map<std::string, std::vector<std::string>> of;
+  std::map<std::string, int> partial;  // rows that reach back before their stream began; `of` omits their marks
 };
 
 class Program {
@@ -111,6 +115,7 @@ class Program {
     engine_.drain();
   }
   engine::Engine& engine() { return engine_; }
+  [[nodiscard]] bool has_partial_results(const std::string& stream) const { return results_.partial.contains(stream); }
   /// What came since the last time.
   std::map<std::string, std::vector<std::string>> take() { return std::exchange(results_.of, {}); }
 
@@ -168,6 +173,7 @@ TEST(Reload, gives_what_the_versions_promise) {
     for (std::size_t s = 0; s < fates.size(); ++s) {
       const std::string name = fmt::format("S{}", s);
       const auto& expected = fates[s] == Fate::unchanged ? unchanged : fates[s] == Fate::goes_on ? from_the_beginning : anew;
+      EXPECT_TRUE(fates[s] == Fate::begins_anew || !run.has_partial_results(name)) << "seed " << seed << ", " << name;
       const auto wanted = expected.find(name);
       EXPECT_EQ(found[name], wanted == expected.end() ? std::vector<std::string>() : wanted->second)
           << "seed " << seed << ", " << name << ", cut " << cut << ", fate " << static_cast<int>(fates[s]);

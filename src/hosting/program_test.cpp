@@ -162,6 +162,9 @@ TEST(Program, tells_apart_what_comes_of_requests_that_share_an_epoch) {
   const auto plan = plan_of(
       "stream High = T .where(v > 2) .emit(v: v)\nstream Pairs = U .window(2) .aggregate(v: sum(v)) .emit(v: v)");
   const std::shared_ptr<Program> program = host->start("owner", "a", "high", 1, plan).value();
+  // The first epochs of a pipeline are small.
+  ASSERT_EQ(outcome(*program, std::vector<std::string_view>(200, R"({"event_type": "T", "v": 1})")), "");
+  const std::uint64_t steps_before = steps_of(*program);
   const std::vector<std::string> heard = heard_of(
       *program, {{R"({"event_type": "T", "v": 3})", R"({"event_type": "U", "v": 1})", R"({"event_type": "T", "v": 4})"},
                  {"{"},
@@ -171,7 +174,7 @@ TEST(Program, tells_apart_what_comes_of_requests_that_share_an_epoch) {
   const std::vector<std::string> expected = {"given 34", "answer 34, 0 bad", "answer , 1 bad", "answer , 0 bad",
                                              "given 75", "answer 75, 2 bad", "given 9",        "answer 9, 0 bad"};
   EXPECT_EQ(heard, expected);
-  EXPECT_EQ(steps_of(*program), 1U);
+  EXPECT_EQ(steps_of(*program), steps_before + 1);
 }
 
 TEST(Program, answers_with_what_an_event_releases_or_closes_of_earlier_requests) {
@@ -411,7 +414,7 @@ TEST(Program, takes_from_connectors_what_is_allowed_and_the_rest_later) {
     EXPECT_EQ(owner, "plant");
     EXPECT_LE(events, 2U);
     brought += events;
-    if (is_generous || brought < 4) return {.events_max = 2};
+    if (is_generous || brought < 5) return {.events_max = 2};
     if (++refusals == 5) is_refused_often.set_value();
     return {.wait_ns = ns_per_ms, .events_max = 2, .why = "too much"};
   };
@@ -424,7 +427,7 @@ TEST(Program, takes_from_connectors_what_is_allowed_and_the_rest_later) {
   const std::string text = fmt::format("connector F = file(path: \"{}\")\nstream S = T.from(F) .emit(v: v)", folder / "events.jsonl");
   const std::shared_ptr<Program> program = host->start("plant", "a", "reads", 1, plan_of(text)).value();
   is_refused_often.get_future().wait();
-  EXPECT_EQ(program->events(), 4U);
+  EXPECT_EQ(program->events(), 5U);  // one in the first epoch, then two in each
   EXPECT_EQ(notes, 1);
   is_generous = true;
   is_done.get_future().wait();

@@ -45,11 +45,11 @@ class Budget(Program):
         rows, _ = self.run_rules("stream S = A .throttle(1m, per: id) .where(_suppressed is not null) .emit(id: id)", lines)
         self.assertEqual(len(rows), count)
 
-    def test_throttle_reports_an_evicted_key_that_suppressed_nothing(self):
-        lines = [f'{{"type":"A","timestamp":{START + 1000 * i},"id":{i}}}\n' for i in range(120_000)]
+    def test_throttle_counts_an_evicted_key_that_suppressed_nothing(self):
+        lines = [f'{{"type":"A","timestamp":{START + 4 * i},"id":{i}}}\n' for i in range(120_000)]
         rows, said = self.run_rules("stream S = A .throttle(1m, per: id) .where(id == 0) .emit(id: id)", [*lines, lines[0]], "--max-state-memory", "1")
         self.assertEqual(len(rows), 2)
-        self.assertIn(".throttle reached its memory budget", said)
+        self.assertIn("idle keys that expired in .throttle", said)
 
     def test_a_join_with_a_busy_key_loses_no_pair(self):
         for bounds in ("", ", before: 1s, after: 5m"):

@@ -107,6 +107,8 @@ stream Out = Events .emit(v: v, version: {version}, ballast: range(40000)) .to(H
 
         driver = self.kind(self, 200)
         driver.start(large(1))
+        if isinstance(driver, ByServer):  # the first epochs are small, and the request would wait for the sink between two
+            driver.server().call("POST", "/api/v1/pipelines/rules/events-batch", {"events": [{"event_type": "Other"}] * 200})
         driver.feed([(v, "a", v) for v in range(50)])  # their rows are more than the sink holds
         wait_until(lambda: driver.says("Hook: the pipeline is blocked until the sink accepts rows"), "it says that it waits")
         wait_until(lambda: any(path.stat().st_size > 10_000_000 for path in driver.checkpoints()), "a checkpoint has the rows")
