@@ -261,7 +261,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   // program_snapshots.cpp
   [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take_snapshot(std::uint64_t claimed_bytes);
   [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take_checkpoint_snapshot();
-  void read_state(const state::SavedStateWriter::Write& write, StateRead done);
+  void read_state(const state::SavedStateWriter::Write& write, StateRead done, std::uint64_t page_bytes = 0);
   void finish_state_reads();
   /// Releases `claimed_bytes` when it is done.
   void weigh_state(const StateScale::Sizes& now, std::uint64_t claimed_bytes = 0);

@@ -43,9 +43,8 @@ bool Program::may_save() {
   const std::int64_t now = surroundings_.clock.now();
   if (now < asks_to_save_at_ || (surroundings_.disk != nullptr && !surroundings_.disk->may_save())) return false;
   estimate_state();
-  // A snapshot copies the pages that any pipeline writes meanwhile, which may be all of them.
-  const std::uint64_t pages = snapshots_->is_worth_a_fork() ? surroundings_.memory.used() : 0;
-  const std::optional<std::uint64_t> claimed = account_->claim_in_turn(serialized_bytes() + pages, serialized_bytes());
+  const std::optional<std::uint64_t> claimed =
+      account_->claim_in_turn(serialized_bytes() + snapshots_->page_bytes_max(), serialized_bytes());
   if (!claimed) {
     asks_to_save_at_ = now + asking_interval;
     return false;
@@ -146,9 +145,13 @@ void Program::estimate_state(bool is_at_rest) {
   const engine::Engine& engine = instance_->engine();
   for (const engine::StreamStatistics& stream : engine.statistics().streams) add(stream.name, stream.state.bytes);
   const StateScale::Sizes now = sizes(bytes);
-  if (const std::uint64_t needed = (tasks_ ? task_saving_factor : 1) * scale_.bytes();
-      (scale_.is_due(engine, now) || is_at_rest) && !snapshots_->is_active() && account_->claim_if_free(needed))
-    weigh_state(now, needed);
+  if ((scale_.is_due(engine, now) || is_at_rest) && !snapshots_->is_active()) {
+    // In turn with the checkpoints, whose claims would leave nothing for the pages of this snapshot.
+    const std::uint64_t needed = (tasks_ ? task_saving_factor : 1) * scale_.bytes();
+    const std::optional<std::uint64_t> claimed = account_->claim_in_turn(needed + snapshots_->page_bytes_max(), 0);
+    if (claimed && *claimed >= needed) weigh_state(now, *claimed);
+    else if (claimed) account_->release(*claimed);
+  }
   is_weighed_ = false;
   if (scale_.bytes() > bytes) {
     // Where several streams keep something, the estimate does not say which of them has what it misses.

@@ -29,9 +29,9 @@ std::shared_ptr<live::EngineSnapshot> Program::take_checkpoint_snapshot() {
 }
 
 /// `done` is called between two steps, or when the program ends.
-void Program::read_state(const state::SavedStateWriter::Write& write, StateRead done) {
+void Program::read_state(const state::SavedStateWriter::Write& write, StateRead done, std::uint64_t page_bytes) {
   const std::shared_ptr<live::EngineSnapshot> snapshot =
-      std::exchange(has_read_failed_, false) ? nullptr : take_snapshot(0);
+      std::exchange(has_read_failed_, false) ? nullptr : take_snapshot(page_bytes);
   if (!snapshot) {
     state::SavedStateWriter to(write);
     instance_->engine().save(to);
@@ -85,7 +85,7 @@ void Program::weigh_state(const StateScale::Sizes& now, std::uint64_t claimed_by
     account_->release(claimed_bytes);
     is_weighed_ = true;
   };
-  read_state([bytes](std::string_view more) { *bytes += more.size(); }, note);
+  read_state([bytes](std::string_view more) { *bytes += more.size(); }, note, claimed_bytes);
 }
 
 }  // namespace varpulis::hosting

@@ -22,6 +22,8 @@ class StateSnapshots {
                                                            std::uint64_t claimed_bytes);
   [[nodiscard]] std::shared_ptr<live::EngineSnapshot> take(const engine::PartitionTask& task);
   [[nodiscard]] bool is_worth_a_fork() const;
+  /// A snapshot copies the pages that any pipeline writes meanwhile, which may be all of them.
+  [[nodiscard]] std::uint64_t page_bytes_max() const { return is_worth_a_fork() ? budget_.used() : 0; }
   [[nodiscard]] bool is_active() const;
   void cancel();
 

@@ -73,6 +73,27 @@ class Small(Sized):
         self.assertEqual(self.send(api, "paid", "Payment", [order(keys - 1) | {"amount": 3}], BEGIN + 2), [{"n": keys - 1}])
 
 
+class InTurn(Sized):
+    def test_no_snapshot_is_abandoned_for_another(self):
+        keys, names, chance = 500_000, ("first", "second", "third"), random.Random(1)
+        limit = 3 * len(names) * self.state_mb(TOTALS, keys) + 100
+        api = Api(self, "--state-dir", "state", "--checkpoint-interval", "2s", "--max-program-memory", str(limit), "--max-memory", str(limit), key=KEY)
+        for name in names:
+            api.deploy(TOTALS, name)
+        for first in range(0, keys, 10_000):
+            for name in names:
+                self.send(api, name, "Order", [order(key) for key in range(first, first + 10_000)])
+        wanted = {name: self.checkpoints(api, name) + 6 for name in names}
+
+        def has_saved_under_load():
+            for name in names:
+                self.send(api, name, "Order", [order(chance.randrange(keys)) for _ in range(2000)])
+            return all(self.checkpoints(api, name) >= wanted[name] for name in names)
+
+        self.until(has_saved_under_load)
+        self.assertNotIn("pause", api.stop())
+
+
 class Outage(Receiver):
     """Counts the rows that it accepts, by path, and keeps no requests."""
 
