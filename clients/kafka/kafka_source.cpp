@@ -457,6 +457,16 @@ void Source::take(Partition& partition, std::span<rd_kafka_message_t* const> mes
   taker.take(given_, partition.name, std::to_string(partition.next));
 }
 
+/// Transaction markers and aborted messages have offsets. If the stored offset stayed before them, their removal by
+/// retention would look like a loss.
+void Source::skip_to_end(Partition& partition, const Taker& taker) {
+  if (partition.end <= partition.next) return;
+  partition.next = partition.end;
+  const auto unconfirmed = std::ranges::find(taken_.rbegin(), taken_.rend(), &partition, &Taken::partition);
+  (unconfirmed == taken_.rend() ? partition.confirmed : unconfirmed->next) = partition.next;
+  taker.take({}, partition.name, std::to_string(partition.next));
+}
+
 Outcome Source::look_into(const rd_kafka_message_t& failure, const Taker& taker) {
   Partition* const partition = partition_of(failure);
   if (failure.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && partition != nullptr) return go_on_behind_loss(*partition, taker);
@@ -464,6 +474,7 @@ Outcome Source::look_into(const rd_kafka_message_t& failure, const Taker& taker)
     if (partition == nullptr) return {};
     partition->end = failure.offset;
     partition->is_at_eof = true;
+    skip_to_end(*partition, taker);
     return {};
   }
   // A topic that was deleted, or is forbidden from now on: the next look tells more.

@@ -80,6 +80,7 @@ class Source {
   [[nodiscard]] Outcome assign(Partition& partition);
   [[nodiscard]] Outcome hand_over(const Taker& taker);
   void take(Partition& partition, std::span<rd_kafka_message_t* const> messages, const Taker& taker);
+  void skip_to_end(Partition& partition, const Taker& taker);
   [[nodiscard]] Outcome look_into(const rd_kafka_message_t& failure, const Taker& taker);
   [[nodiscard]] Outcome go_on_behind_loss(Partition& partition, const Taker& taker);
   [[nodiscard]] Partition* partition_of(const rd_kafka_message_t& message);

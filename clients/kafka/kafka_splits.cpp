@@ -73,6 +73,7 @@ Outcome Source::read(Partition& partition, std::vector<Partition*>& to_refill, c
     const auto position = end_request({&partition});
     if (rd_kafka_position(client_->get(), position.get()) == RD_KAFKA_RESP_ERR_NO_ERROR)
       partition.end = std::max(partition.end, position->elems[0].offset);
+    if (outcome.result != varpulis_never) skip_to_end(partition, taker);
   }
   return outcome;
 }

@@ -355,6 +355,31 @@ class KafkaDetails(KafkaTest):
         run = self.begin("stream Seen = Order.from(C) .emit(id: id)", "--metrics", "0", auto_offset_reset='"earliest"')
         wait_until(lambda: self.lag(run) == {f"{self.topic}/0": 0}, f"{self.lag(run)}: {run.said()}")
 
+    def test_deleted_transaction_markers_are_not_a_loss(self):
+        rules = 'connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .emit(id: id) .to(Out)'
+        for options in (("--state-dir", "state"), ("--durability", "none")):
+            with self.subTest(options):
+                self.topic += ".next"
+                self.client.make_topic(self.topic)
+                pathlib.Path(self.path("out.jsonl")).unlink(missing_ok=True)
+                settings = {"auto_offset_reset": '"earliest"', "group_id": f'"{self.topic}"'}
+                run = self.begin(rules, *options, **settings)
+                producer = self.client.make_producer({"transactional.id": self.topic})
+                producer.init_transactions(60)
+                for key, finish in enumerate((producer.commit_transaction, producer.abort_transaction)):
+                    producer.begin_transaction()
+                    producer.produce(self.topic, json.dumps({"id": key}))
+                    producer.flush()
+                    finish(60)
+                self.wait_for_place(4)  # two messages and two markers
+                self.assertEqual(run.stop(), 0, run.said())
+                self.assertEqual(self.ids_of_rows(), [0])
+                self.client.delete_before(self.topic, 4)
+                self.client.publish(self.topic, ['{"id": 2}'])
+                run = self.begin(rules, *options, **settings)
+                wait_until(lambda run=run: 2 in self.ids_of_rows() or run.process.poll() is not None, "the new row")
+                self.assertEqual(run.stop(), 0, run.said())
+
     def test_messages_that_were_deleted_before_they_were_read(self) -> None:
         rules = 'connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .emit(id: id) .to(Out)'
         run = self.begin(rules, auto_offset_reset='"earliest"')
