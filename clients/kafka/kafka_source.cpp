@@ -14,7 +14,6 @@ namespace {
 
 constexpr std::chrono::seconds leader_election_max(30);
 constexpr std::chrono::seconds missing_interval(2), note_interval(1);
-constexpr std::chrono::seconds renewal_interval_max(30);  // brokers keep places for a minute at least
 
 /// Parameters in which `.from` of one connector may differ.
 constexpr std::array<std::string_view, 10> of_subscription = {"accept_loss",    "auto_offset_reset",
@@ -67,7 +66,10 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
   source->share_ = client::TaskShare::parse(first.get(std::string(client::TaskShare::setting)));
   source->has_state_ = !host.identity.empty();
   if (!source->open_client(cause)) return nullptr;
-  if (std::int64_t interval = 0; read_number(first.get("topic_metadata_refresh_interval_ms"), interval)) source->look_interval_ = std::chrono::milliseconds(interval);
+  if (std::int64_t interval = 0; read_number(first.get("topic_metadata_refresh_interval_ms"), interval)) {
+    source->look_interval_ = std::chrono::milliseconds(interval);
+    source->renewal_interval_ = std::min(source->renewal_interval_, source->look_interval_);
+  }
   for (const Settings& each : subscriptions) {
     if (!source->add(each, cause)) return nullptr;
   }
@@ -550,7 +552,7 @@ void Source::commit() {
   // The program is no member of the group, so the broker forgets each place `offsets.retention.minutes` after its last commit.
   const Time now = std::chrono::steady_clock::now();
   const bool renews = now >= next_renewal_;
-  if (renews) next_renewal_ = now + std::min<std::chrono::milliseconds>(look_interval_, renewal_interval_max);
+  if (renews) next_renewal_ = now + renewal_interval_;
   const Owned<rd_kafka_topic_partition_list_t> list(rd_kafka_topic_partition_list_new(static_cast<int>(partitions_.size())));
   for (const auto& [key, partition] : partitions_) {
     if ((partition.confirmed == partition.committed && !renews) || !partition.topic->trouble.empty()) continue;

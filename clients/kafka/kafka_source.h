@@ -116,7 +116,9 @@ class Source {
   Partitions partitions_;
   Heartbeat heartbeat_;
   bool has_to_look_ = true;
-  std::chrono::milliseconds look_interval_{30'000};
+  // The events of a new partition are late by the time that it takes to find it.
+  std::chrono::milliseconds look_interval_{1'000};
+  std::chrono::milliseconds renewal_interval_{30'000};  // brokers keep offsets for a minute at least
   Time next_look_, next_note_, next_renewal_;
   Time ends_queried_, next_burst_check_;
   Time watch_leaders_until_;  // after a connection failure

@@ -249,6 +249,20 @@ class KafkaDetails(KafkaTest):
         wait_until(lambda: len(self.rows()) == 1, f"a row: {run.said()}")
         self.assertEqual(run.stop(), 0, run.said())
 
+    def test_added_partitions_are_found_within_the_watermark(self):
+        run = self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .watermark(out_of_order: 20s) .emit(id: id) .to(Out)')
+        wait_until(lambda: "connected" in run.said(), run.said)
+        self.client.add_partitions(self.topic, 2)
+
+        def publish(key, partition, age=3600):
+            self.client.publish(self.topic, [json.dumps({"id": key, "timestamp": int(time.time()) - age})], partition=partition)
+
+        publish(1, partition=1)
+        wait_until(lambda: publish(0, partition=0) or "1 more partition" in run.said(), "the new partition")
+        publish(0, partition=1, age=3500)  # advances the watermark
+        wait_until(lambda: 1 in self.ids_of_rows() or "is late" in run.said(), "the row of the new partition")
+        self.assertIn(1, self.ids_of_rows(), run.said())
+
     def test_rows_without_topic_go_to_that_of_their_stream(self) -> None:
         large, small = f"Large{next(self.numbers)}", f"Small{next(self.numbers)}"
         for topic in large, small:
