@@ -39,6 +39,7 @@ struct Shard {
   std::string iterator;  // empty: to be asked for
   Clock::time_point next_read;                               // after throttling
   std::optional<varpulis_split_state> state = std::nullopt;  // as reported
+  bool is_closed = false;  // it was split or merged, so its children may have a backlog
 };
 
 class Shards {
@@ -97,7 +98,6 @@ class Shards {
 
   bool list(const varpulis_taker& taker, std::string& cause) {
     std::vector<Shard> found;
-    std::vector<std::string> closed;
     std::string members;
     KinesisStream::Failure failure;
     do {
@@ -107,7 +107,7 @@ class Shards {
         found.push_back({.id = std::string(text_in(*each, "ShardId")), .parents = {std::string(text_in(*each, "ParentShardId")), std::string(text_in(*each, "AdjacentParentShardId"))},
                          .place = {}, .iterator = {}, .next_read = {}});
         const data::Value* const range = each->find("SequenceNumberRange");
-        if (range != nullptr && range->kind() == data::Kind::map && !text_in(range->as_map(), "EndingSequenceNumber").empty()) closed.push_back(found.back().id);
+        found.back().is_closed = range != nullptr && range->kind() == data::Kind::map && !text_in(range->as_map(), "EndingSequenceNumber").empty();
       }
       const std::string_view token = text_in(answer, "NextToken");
       members = token.empty() ? std::string() : member("NextToken", token);
@@ -117,13 +117,13 @@ class Shards {
       const auto known = std::ranges::find(shards_, shard.id, &Shard::id);
       if (known != shards_.end()) {
         known->parents = shard.parents;
+        known->is_closed = shard.is_closed;
         continue;
       }
       if (is_new_ && begins_at_end_) {
-        const bool is_closed = std::ranges::find(closed, shard.id) != closed.end();
         const auto now = std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch());
         // A run that is killed early is to begin here, too.
-        shard.place = is_closed ? std::string(all_taken) : fmt::format("{}{}", since_mark, now.count());
+        shard.place = shard.is_closed ? std::string(all_taken) : fmt::format("{}{}", since_mark, now.count());
         taker.take(taker.to, nullptr, 0, {.part = part_text(shard.id), .place = part_text(shard.place)});
       }
       shards_.push_back(std::move(shard));
@@ -185,7 +185,7 @@ class Shards {
     // An empty response does not mean the end of a shard, and the lag is too coarse to rule out more after a full one.
     const data::Value* const lag = answer.find("MillisBehindLatest");
     const bool is_at_end = lag != nullptr && lag->is_number() ? lag->as_double() <= 0 : records.empty();
-    if (is_at_end && !is_over && std::ssize(records) < records_max_) shard.state = varpulis_caught_up;
+    if (is_at_end && !is_over && !shard.is_closed && std::ssize(records) < records_max_) shard.state = varpulis_caught_up;
     if (!records.empty() || is_over) hand_over(shard, records, taker);
     return true;
   }

@@ -128,13 +128,33 @@ class ReshardedStream(AwsMock):
         return 200, json.dumps({"Records": records, "MillisBehindLatest": 1000 * len(pages), "NextShardIterator": shard if pages or shard != "a" else None})
 
 
+class ParentWithoutLag(ReshardedStream):
+    """The last records of `a` have a lag of 0, and only the next response ends the shard."""
+
+    def execute(self, operation, name, query, body):
+        was_open = bool(self.pages["a"])
+        status, text = super().execute(operation, name, query, body)
+        answer = json.loads(text)
+        if operation == "ListShards":
+            answer["Shards"][0]["SequenceNumberRange"] = {"EndingSequenceNumber": "1"}
+        elif was_open and json.loads(body).get("ShardIterator") == "a":
+            answer["NextShardIterator"] = "a"
+        return status, json.dumps(answer)
+
+
 class Resharding(Conformance, Program):
     def declaration(self, **changes: str) -> str:
         return f'connector C = kinesis(url: "{self.stream.url}", stream: "s", begin: "start", access_key: "static", secret_key: "secret")'
 
     def test_backlog_across_a_split_within_the_rate_limit(self) -> None:
+        self.check_backlog(ReshardedStream)
+
+    def test_a_closed_shard_is_behind_until_it_ends(self):
+        self.check_backlog(ParentWithoutLag)
+
+    def check_backlog(self, mock):
         events, expected = backlog.shop(500)
-        self.stream, start = ReshardedStream(self, events), time.monotonic()
+        self.stream, start = mock(self, events), time.monotonic()
         run = self.begin("stream Orders = Order.from(C)\nstream Payments = Payment.from(C)\n" + backlog.rules())
         wait_until(lambda: len(backlog.results(self.rows())) >= len(expected), "all results")
         self.assertEqual(run.stop(), 0, run.said())
