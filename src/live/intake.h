@@ -411,7 +411,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   // intake_merge.cpp, intake_merge_state.cpp
   [[nodiscard]] bool is_merging() const;
   [[nodiscard]] std::vector<std::int64_t> scan_times(const std::deque<Lines>& batch, const SplitKey& split);
-  void admit(Origin& origin, std::string_view part, std::deque<Lines> lines);
+  void admit(Origin& origin, std::string_view part, bool breaks_ties, std::deque<Lines> lines);
   void enqueue(std::unique_ptr<QueuedBatch> batch);
   void open_wait_list(WaitList list, std::uint64_t entry, EventTime arrival);
   void expect_tasks(const plan::Plan& plan) VARPULIS_REQUIRES(mutex_);
@@ -423,7 +423,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   void limit_clock(data::EpochBuilder& builder, std::uint32_t first, EventTime before, bool holds_clock);
   [[nodiscard]] bool release_clock(data::EpochBuilder& builder);
   [[nodiscard]] std::string save_merge_index() const;
-  [[nodiscard]] Result<void> load_merge_index(std::string_view index);
+  [[nodiscard]] Result<void> load_merge_index(std::string_view index, std::string_view ties);
   // intake_clocks.cpp
   [[nodiscard]] ClockGuard& guard_of(const Lines& lines);
   void preview_clocks(Origin& origin, const std::deque<Lines>& lines, std::span<const std::int64_t> times);

@@ -37,7 +37,7 @@ std::vector<std::int64_t> Intake::scan_times(const std::deque<Lines>& batch, con
 }
 
 /// Puts the lines of a new batch into the merge, or behind the lines to be read.
-void Intake::admit(Origin& origin, std::string_view part, std::deque<Lines> lines) {
+void Intake::admit(Origin& origin, std::string_view part, bool breaks_ties, std::deque<Lines> lines) {
   auto batch = std::make_unique<QueuedBatch>();
   batch->split = merge_->split_of(origin.connector, part);
   const bool is_previewed = !lines.empty() && lines.front().is_guarded && origin.guard.needs_preview();
@@ -53,6 +53,7 @@ void Intake::admit(Origin& origin, std::string_view part, std::deque<Lines> line
   }
   if (!is_previewed) batch->times = scan_times(lines, batch->split);
   batch->lines = std::move(lines);
+  batch->breaks_ties = breaks_ties && !is_from_task;
   set_merge_times(*batch, merge_->last_time(batch->split).value_or(TimeScanner::no_event));
   if (is_from_task) batch->sort();
   enqueue(std::move(batch));

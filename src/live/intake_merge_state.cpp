@@ -33,8 +33,8 @@ std::string Intake::save_merge_index() const {
   return to.take();
 }
 
-/// Moves the first restored lines into the merge.
-Result<void> Intake::load_merge_index(std::string_view index) {
+/// Moves the first restored lines into the merge. `ties` has Batch::breaks_ties as digits, or is empty.
+Result<void> Intake::load_merge_index(std::string_view index, std::string_view ties) {
   state::SnapshotReader from(index);
   std::uint64_t version = 0;
   std::string_view encoded;
@@ -60,6 +60,8 @@ Result<void> Intake::load_merge_index(std::string_view index) {
       restored += static_cast<std::uint64_t>(std::ranges::count(lines.text, '\n'));
     }
     if (restored != count) return corrupt_merge_index();
+    batch->breaks_ties = ties.starts_with('1');
+    ties.remove_prefix(ties.empty() ? 0 : 1);
     enqueue(std::move(batch));
   }
   return {};

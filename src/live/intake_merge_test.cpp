@@ -98,6 +98,26 @@ TEST(LiveMerge, is_needed_for_that_promise) {
   EXPECT_GE(wrong, 30);
 }
 
+TEST(LiveMerge, equal_times_keep_the_order_of_the_broker_through_crashes) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    Random random(seed);
+    const auto pipeline = random_pipeline(random, "X", "");
+    pipeline->crash();
+    std::vector<SplitEvent> events;
+    for (std::int64_t number = 0; number < 200; ++number) {
+      events.push_back(random_split_event(random, number / 10 * 3'000, events.size()));
+      pipeline->publish(0, events.back(), random.below(pipeline->brokers[0].partitions.size()),
+                        (first_event_ms + events.back().ms) * ns_per_ms + number);
+    }
+    for (int step = 0; step < 40; ++step) {
+      pipeline->step();
+      if (random.one_in(8)) pipeline->crash();
+    }
+    pipeline->process(events.size());
+    ASSERT_EQ(pipeline->outputs.file, sorted_output(pipeline->plan, events)) << "seed " << seed;
+  }
+}
+
 TEST(LiveMerge, recovery_repeats_the_order_despite_ties_races_expired_waits_and_overflows) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     Random random(seed);

@@ -27,6 +27,8 @@ constexpr std::string_view open_records_place = "open records";
 constexpr std::string_view arrival_line = "\tarrival ", answers_line = "\tanswers ";
 /// Likewise, in base64: see intake_merge_state.cpp.
 constexpr std::string_view merge_line = "\tmerge ";
+/// A digit for each batch of that index. It is a line of its own, so that earlier releases skip it.
+constexpr std::string_view ties_line = "\tties ";
 
 template <typename Number>
 void read_number(std::string_view line, std::string_view name, Number& number) {
@@ -59,7 +61,7 @@ std::uint64_t first_entry_of(const std::vector<codec::InputPlace>& places) {
 Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec::Resumption& resumption) {
   bool was_kept = false;
   std::uint64_t repairs = 0;
-  std::string_view merge_index;
+  std::string_view merge_index, ties;
   for (const codec::InputPlace& place : places) {
     std::string_view front = place.front;
     if (front == journal_place || front == unkept_place) {
@@ -75,6 +77,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
         input_times_.load(verdict);
         if (verdict.starts_with(guard_line)) VARPULIS_CHECK(load_guard(verdict));
         if (verdict.starts_with(merge_line)) merge_index = verdict.substr(merge_line.size());
+        if (verdict.starts_with(ties_line)) ties = verdict.substr(ties_line.size());
         const std::size_t end = verdict.find(' ');
         for (const std::unique_ptr<Type>& type : types_) {
           if (end != std::string_view::npos && type->key() == verdict.substr(0, end)) type->faults.times.load(verdict.substr(end + 1));
@@ -101,7 +104,7 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       resumption.other_inputs.emplace_back("the program's connectors");
     }
   }
-  if (!merge_index.empty()) VARPULIS_CHECK(load_merge_index(from_base64(merge_index).value_or("")));
+  if (!merge_index.empty()) VARPULIS_CHECK(load_merge_index(from_base64(merge_index).value_or(""), ties));
   follow_probations();
   if (was_kept && number_ > 0 && options_.journal == nullptr)
     return lacking(
@@ -134,6 +137,8 @@ std::vector<codec::InputPlace> Intake::places() const {
   if (last_arrival_ != INT64_MIN) verdicts += save_guards() + input_times_.save();
   if (is_merging()) {
     append_base64(verdicts += merge_line, save_merge_index());
+    (verdicts += '\n') += ties_line;
+    for (const SplitMerge::Batch* const batch : merge_->batches()) verdicts += batch->breaks_ties ? '1' : '0';
     verdicts += '\n';
   }
   // The entry of the next line, and how many of its lines are left.

@@ -17,6 +17,7 @@ namespace {
 constexpr unsigned new_topic = 1, new_time = 2, new_members = 4;
 // In the first message only.
 constexpr unsigned current_decoding = 8, guarded_times = 16, current_rules = current_decoding | guarded_times;
+constexpr unsigned broker_ties = 32;  // of a connector
 
 /// Sources mostly hand over the very same topic with each message.
 bool differ(std::string_view one, std::string_view other) {
@@ -33,12 +34,13 @@ void spell(const MessageBatchView& head, std::span<const catalog::SourceMessage>
   };
   put_number(head.arrival);
   for (const std::string_view text : {head.connector, head.part, head.place}) put_text(text);
+  const unsigned rules = head.has_legacy_rules ? 0 : current_rules | (head.connector.empty() ? 0 : broker_ties);
   const catalog::SourceMessage* before = &head.last;
   for (const catalog::SourceMessage& message : messages) {
     const unsigned news = (differ(message.topic, before->topic) ? new_topic : 0) |
                           (message.time != before->time ? new_time : 0) |
                           (differ(message.members, before->members) ? new_members : 0);
-    put_number(static_cast<std::uint8_t>(news | (before == &head.last && !head.has_legacy_rules ? current_rules : 0)));
+    put_number(static_cast<std::uint8_t>(news | (before == &head.last ? rules : 0)));
     if ((news & new_topic) != 0) put_text(message.topic);
     if ((news & new_time) != 0) put_number(message.time);
     if ((news & new_members) != 0) put_text(message.members);
@@ -118,6 +120,7 @@ MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes)
       !bytes.empty() && (kind != messages_entry || (static_cast<unsigned char>(bytes.front()) & current_decoding) == 0);
   view.is_guarded =
       !bytes.empty() && !view.has_legacy_rules && (static_cast<unsigned char>(bytes.front()) & guarded_times) != 0;
+  view.breaks_ties = view.is_guarded && (static_cast<unsigned char>(bytes.front()) & broker_ties) != 0;
   return view;
 }
 

@@ -42,7 +42,7 @@ inline constexpr std::string_view silence_connector = "(silence)", final_silence
 /// connector, part and place. Then for each message a byte that says which of topic, time (8 bytes) and members differ
 /// from those of the message before, these, and the payload. A text has its size in front of it (4 bytes).
 /// A further bit in that byte of the first message is unset in batches of releases that had DecodeOptions::has_legacy_rules,
-/// and another in those of releases without a ClockGuard.
+/// and another in those of releases without a ClockGuard. A third is set if the merge orders equal times by the broker.
 struct MessageBatch {
   std::size_t origin = 0;       // in the intake
   std::uint64_t last = 0;       // number of its last message, for the source
@@ -74,6 +74,7 @@ struct MessageBatchView {
   catalog::SourceMessage last = {};  // that was taken
   bool has_legacy_rules = false;     // by which the run that journaled it has read it
   bool is_guarded = false;           // that run had a ClockGuard
+  bool breaks_ties = false;          // see SplitMerge::Batch
 
   /// `kind`: one that has messages.
   [[nodiscard]] static MessageBatchView of(std::uint8_t kind, std::string_view bytes);

@@ -73,7 +73,7 @@ SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
   Batch& batch = *first.queue->batches.front();
   const std::size_t limit = std::min(count_max, batch.left());
   std::size_t count = 1;
-  while (count < limit && second > Head{.time = batch.times[batch.next + count], .serial = batch.serial}) ++count;
+  while (count < limit && second > Head{.time = batch.times[batch.next + count], .broker_time = first.broker_time, .serial = batch.serial}) ++count;
   return {.batch = &batch, .count = count, .group = first.queue->group};
 }
 
@@ -81,7 +81,7 @@ void SplitMerge::pop(const Run& run, std::size_t count) {
   std::vector<Head>& heads = groups_[run.group].heads;
   if (run.is_fast) {
     const auto head = std::ranges::find(heads, run.batch->serial, &Head::serial);
-    *head = {.time = INT64_MIN, .serial = 0, .queue = head->queue};
+    *head = {.time = INT64_MIN, .broker_time = INT64_MIN, .serial = 0, .queue = head->queue};
     std::push_heap(heads.begin(), head + 1, std::greater<>());  // lifts it to the top
   }
   Queue& queue = *heads.front().queue;
@@ -139,7 +139,7 @@ std::vector<const SplitMerge::Batch*> SplitMerge::batches() const {
 
 SplitMerge::Head SplitMerge::head_of(Queue& queue) {
   const Batch& batch = *queue.batches.front();
-  return {.time = batch.times[batch.next], .serial = batch.serial, .queue = &queue};
+  return {.time = batch.times[batch.next], .broker_time = batch.breaks_ties ? batch.broker_time() : INT64_MAX, .serial = batch.serial, .queue = &queue};
 }
 
 /// One pass, where pop_heap() and push_heap() would take two.

@@ -10,8 +10,8 @@
 
 namespace varpulis::live {
 
-/// Releases the earliest head of all splits, unless an awaited split is empty. Equal times keep the order of push().
-/// An event costs O(log splits).
+/// Releases the earliest head of all splits, unless an awaited split is empty. Equal times are ordered by
+/// Batch::broker_time(), and then keep the order of push(). An event costs O(log splits).
 class SplitMerge {
  public:
   /// The split name of a sorted batch from an independent task. Its batches overlap in time, so each becomes a split.
@@ -29,8 +29,9 @@ class SplitMerge {
     std::vector<std::int64_t> times;
     std::size_t next = 0;      // the first event that was not released
     std::uint64_t serial = 0;  // set by push()
+    bool breaks_ties = false;  // false: broker_time() does not affect its order, as in the journals of earlier releases
   };
-  /// The events from Batch::next on that precede all others.
+  /// The events from Batch::next on that precede all others, as long as they have the same broker time.
   struct Run {
     Batch* batch = nullptr;  // null: nothing can be released
     std::size_t count = 0;
@@ -80,12 +81,13 @@ class SplitMerge {
     const WaitList::Split* awaited = nullptr;  // in list_
   };
   struct Head {
-    std::int64_t time = 0;
+    std::int64_t time = 0, broker_time = INT64_MAX;
     std::uint64_t serial = 0;
     Queue* queue = nullptr;
 
     [[nodiscard]] bool operator>(const Head& other) const {
-      return time != other.time ? time > other.time : serial > other.serial;
+      if (time != other.time) return time > other.time;
+      return broker_time != other.broker_time ? broker_time > other.broker_time : serial > other.serial;
     }
   };
   struct Group {

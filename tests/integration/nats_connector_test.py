@@ -11,6 +11,7 @@ import subprocess
 import sys
 from collections.abc import Iterable, Mapping
 
+import backlog
 from connectors import Conformance, SinkConformance, SourceConformance
 from frozen import freeze
 from nats_keys import Key, credentials
@@ -143,6 +144,15 @@ class Backlog(OnNats, SourceBacklog, Program):
 
     def test_subjects_are_merged(self) -> None:
         self.check("", "")
+
+    def test_equal_times_keep_the_order_of_the_stream(self):
+        events, expected = backlog.shop(3000)
+        ordered_at = {each["id"]: each["timestamp"] for each in events if each["event_type"] == "Order"}
+        events = sorted((each | {"timestamp": ordered_at[each["id"]]} for each in events), key=backlog.timestamp_of)
+        self.server.add_stream("SHOP", "shop.*")
+        with self.server.client() as client:
+            client.ask_all([(f"shop.{each['event_type']}", json.dumps(each)) for each in events])
+        self.check_results(self.begin_shop('C, stream: "SHOP", topic: "shop.Order"', 'C, stream: "SHOP", topic: "shop.Payment"'), expected)
 
     def test_durable_consumers_are_merged(self) -> None:
         self.check(', durable: "orders"', ', durable: "payments"')
