@@ -107,7 +107,8 @@ class Shards {
         found.push_back({.id = std::string(text_in(*each, "ShardId")), .parents = {std::string(text_in(*each, "ParentShardId")), std::string(text_in(*each, "AdjacentParentShardId"))},
                          .place = {}, .iterator = {}, .next_read = {}});
         const data::Value* const range = each->find("SequenceNumberRange");
-        found.back().is_closed = range != nullptr && range->kind() == data::Kind::map && !text_in(range->as_map(), "EndingSequenceNumber").empty();
+        found.back().is_closed = range != nullptr && range->kind() == data::Kind::map &&
+                                 !text_in(range->as_map(), "EndingSequenceNumber").empty();
       }
       const std::string_view token = text_in(answer, "NextToken");
       members = token.empty() ? std::string() : member("NextToken", token);
@@ -185,7 +186,8 @@ class Shards {
     // An empty response does not mean the end of a shard, and the lag is too coarse to rule out more after a full one.
     const data::Value* const lag = answer.find("MillisBehindLatest");
     const bool is_at_end = lag != nullptr && lag->is_number() ? lag->as_double() <= 0 : records.empty();
-    if (is_at_end && !is_over && !shard.is_closed && std::ssize(records) < records_max_) shard.state = varpulis_caught_up;
+    if (is_at_end && !is_over && !shard.is_closed && std::ssize(records) < records_max_)
+      shard.state = varpulis_caught_up;
     if (!records.empty() || is_over) hand_over(shard, records, taker);
     return true;
   }

@@ -190,7 +190,8 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
                       .parsed = parsed,
                       .scanned = scanned});
   }
-  if (admitted) admit(*origin, origin->type == nullptr ? std::string_view() : batch.part, batch.breaks_ties, std::move(*admitted));
+  if (admitted)
+    admit(*origin, origin->type == nullptr ? std::string_view() : batch.part, batch.breaks_ties, std::move(*admitted));
   return repeats;
 }
 

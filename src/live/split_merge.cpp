@@ -73,7 +73,10 @@ SplitMerge::Run SplitMerge::peek(std::size_t count_max) const {
   Batch& batch = *first.queue->batches.front();
   const std::size_t limit = std::min(count_max, batch.left());
   std::size_t count = 1;
-  while (count < limit && second > Head{.time = batch.times[batch.next + count], .broker_time = first.broker_time, .serial = batch.serial}) ++count;
+  while (count < limit &&
+         second >
+             Head{.time = batch.times[batch.next + count], .broker_time = first.broker_time, .serial = batch.serial})
+    ++count;
   return {.batch = &batch, .count = count, .group = first.queue->group};
 }
 
@@ -139,7 +142,10 @@ std::vector<const SplitMerge::Batch*> SplitMerge::batches() const {
 
 SplitMerge::Head SplitMerge::head_of(Queue& queue) {
   const Batch& batch = *queue.batches.front();
-  return {.time = batch.times[batch.next], .broker_time = batch.breaks_ties ? batch.broker_time() : INT64_MAX, .serial = batch.serial, .queue = &queue};
+  return {.time = batch.times[batch.next],
+          .broker_time = batch.breaks_ties ? batch.broker_time() : INT64_MAX,
+          .serial = batch.serial,
+          .queue = &queue};
 }
 
 /// One pass, where pop_heap() and push_heap() would take two.

@@ -56,7 +56,8 @@ struct SplitBroker {
       Partition& partition = partitions[i];
       std::vector<catalog::SourceMessage> batch;
       for (auto count = 1 + random.below(12); count > 0 && partition.next < partition.messages.size(); --count) {
-        batch.push_back({.payload = partition.messages[partition.next], .topic = "t", .time = partition.times[partition.next]});
+        batch.push_back(
+            {.payload = partition.messages[partition.next], .topic = "t", .time = partition.times[partition.next]});
         ++partition.next;
       }
       if (!batch.empty()) static_cast<void>(port->take(batch, {.part = name, .text = std::to_string(partition.next)}));
@@ -151,7 +152,8 @@ class SplitPipeline {
     for (int limit = 20'000; limit > 0 && deployment->engine().events() < events; --limit) step();
     EXPECT_EQ(deployment->engine().events(), events);
   }
-  void publish(std::size_t server, const SplitEvent& event, std::size_t partition = 0, std::int64_t broker_time = catalog::SourceMessage::no_time) {
+  void publish(std::size_t server, const SplitEvent& event, std::size_t partition = 0,
+               std::int64_t broker_time = catalog::SourceMessage::no_time) {
     brokers[server].partitions[partition].times.push_back(broker_time);
     brokers[server].partitions[partition].messages.push_back(event.json());
   }
