@@ -13,7 +13,7 @@ constexpr std::int64_t probation_max = 3 * ns_per_s;
 template <typename Batch, typename Use>
 void for_each_line(const Batch& batch, std::size_t first, Use use) {
   for (const auto& lines : batch) {
-    for (auto left = std::ranges::count(lines.text, '\n'); left > 0; --left)
+    for (std::size_t end = lines.text.find('\n'); end != std::string_view::npos; end = lines.text.find('\n', end + 1))
       use(ClockGuard::Arrival{.at = lines.arrival, .written = lines.time}, first++);
   }
 }

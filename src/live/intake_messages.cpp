@@ -251,6 +251,7 @@ std::span<const std::size_t> Intake::types_among(std::span<const std::size_t> of
 bool Intake::names_type(Type& type, std::string_view payload) {
   const std::optional<std::string_view> json = type.reader.json_of(payload);
   if (!json || type.is_fixed() || type.decoding.ignores_type_members) return false;
+  if (has_plain_type_member(*json, !type.decoding.selectable_types)) return true;
   std::string line;
   append_message(line, *json, {});
   const std::shared_ptr<const std::string> kept = padded(std::move(line));

@@ -182,6 +182,19 @@ void append_typed_object(std::string& lines, std::string_view object, std::strin
 
 }  // namespace
 
+bool has_plain_type_member(std::string_view payload, bool counts_type) {
+  std::string_view rest = trimmed(payload);
+  if (!rest.starts_with('{')) return false;
+  while (!rest.empty() && rest.front() != '}') {
+    rest = trimmed(rest.substr(1));
+    if (!rest.starts_with('"')) return false;
+    const std::string_view name = rest.substr(1, end_of_text(rest, 0) - 1);
+    if (name == "event_type" || name == "_event_type" || (counts_type && name == "type")) return true;
+    rest.remove_prefix(end_of_value(rest, 0));
+  }
+  return false;
+}
+
 void append_typed_message(std::string& lines, std::string_view payload, std::string_view type, std::string_view members,
                           bool is_nested) {
   const std::string_view text = trimmed(payload);

@@ -16,4 +16,8 @@ void append_nested_message(std::string& lines, std::string_view payload, std::st
 void append_typed_message(std::string& lines, std::string_view payload, std::string_view type, std::string_view members,
                           bool is_nested);
 
+/// Whether the payload is an object with a member `event_type` or `_event_type`, or with `counts_type` a member `type`.
+/// It stops at that member and validates nothing. False may be wrong, for example if the name has an escape.
+[[nodiscard]] bool has_plain_type_member(std::string_view payload, bool counts_type);
+
 }  // namespace varpulis::live

@@ -17,6 +17,16 @@ TEST(append_message, takes_objects_as_they_are) {
   EXPECT_EQ(lines_of("{\"v\": "), "{\"v\":\n") << "what is no JSON is left to the decoder";
 }
 
+TEST(has_plain_type_member, finds_only_members_of_the_object_itself) {
+  EXPECT_TRUE(has_plain_type_member(R"( {"a": [1, {"b": "},"}], "c": "\"", "type" : "A"})", true));
+  EXPECT_TRUE(has_plain_type_member(R"({"type": "A", "event_type": "B"})", false));
+  EXPECT_TRUE(has_plain_type_member(R"({"_event_type": "B"})", false));
+  EXPECT_FALSE(has_plain_type_member(R"({"type": "A"})", false));
+  for (const std::string_view payload : {R"({"a": {"type": "A"}})", R"({"a": "type", "b": "\", \"type\": 1"})",
+                                         R"([{"type": "A"}])", R"({"a": 1} "type")", R"({"a": 1,)", R"({")", "{}", ""})
+    EXPECT_FALSE(has_plain_type_member(payload, true)) << payload;
+}
+
 TEST(append_message, takes_each_object_of_a_list) {
   EXPECT_EQ(lines_of("[{\"v\": [1, 2]}, {\"w\": \"],\"} ]"), "{\"v\": [1, 2]}\n{\"w\": \"],\"}\n");
   EXPECT_EQ(lines_of("[{\"v\": 1}, 2]"), "{\"value\": [{\"v\": 1}, 2]}\n") << "a list of something else is a value";
