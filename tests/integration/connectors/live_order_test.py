@@ -129,7 +129,13 @@ class LiveOrder(Program):
         self.assertEqual([json.loads(line) for line in self.run_program("replay", "recording").stdout.splitlines()], self.rows())
 
     def test_stored_waiting_events_resume(self):
-        (example,) = STORED.glob("*/merge.tar.gz")
+        self.check_stored_merge("merge")
+
+    def test_the_same_with_the_order_of_equal_times(self):
+        self.check_stored_merge("merge-ties")
+
+    def check_stored_merge(self, name):
+        (example,) = STORED.glob(f"*/{name}.tar.gz")
         unpack(example, self.folder.name)
         self.expected = [("Paid", 1), ("Paid", 2), ("Paid", 4), ("Unpaid", 3)]
         self.assertEqual(self.finish(self.begin(sources(), *STATE)), self.expected)
