@@ -102,7 +102,7 @@ struct LiveEngine::Implementation {
   }
 
   live::Instance::Options instance_options(const plan::Plan& plan) {
-    live::Instance::Options how{.opens_sinks = true, .must_go_on = [this] { return has_guests; }};
+    live::Instance::Options how{.opens_sinks = true, .must_go_on = [this] { return has_request; }};
     how.engine.seed = options.seed;
     how.steps = {
         .epoch_size = engine::EpochSize::for_streams(plan.stages.size()).at_most(engine::epoch_events_max(plan)),
@@ -111,7 +111,7 @@ struct LiveEngine::Implementation {
         .checkpoint_interval = static_cast<std::int64_t>(options.checkpoint_interval.ns)};
     live::Intake::Options& intake = how.intake.emplace();
     intake.input.idle_wait_ms = 0;
-    intake.takes_guests = true;
+    intake.takes_requests = true;
     intake.wake = [this] { alarm.ring(); };
     return how;
   }
@@ -152,14 +152,14 @@ struct LiveEngine::Implementation {
     for (const Event& event : events) texts.push_back(event.json());
     const std::vector<std::string_view> views(texts.begin(), texts.end());
     const std::uint64_t last = instance->intake()->take(views);
-    has_guests = true;
+    has_request = true;
     Result<bool> stepped = true;
     // Bad records are read without taking a position, so the step itself does not wait.
-    while (stepped && instance->intake()->guests().read < last) {
+    while (stepped && instance->intake()->requests().read < last) {
       if (!*stepped) alarm.wait(ns_per_s / 10);
       stepped = step(0);
     }
-    has_guests = false;
+    has_request = false;
     return stepped ? Result<void>() : stepped.error();
   }
 
@@ -193,7 +193,7 @@ struct LiveEngine::Implementation {
   std::unique_ptr<live::StateFolder> state;  // null: nothing is kept
   std::optional<codec::DeadLetterFile> dead_letters;
   std::unique_ptr<live::Instance> instance;
-  bool has_guests = false;           // feed() waits for its events
+  bool has_request = false;          // feed() waits for its events
   std::optional<std::string> ended;  // why
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// What `.from` takes of every type: how its messages are written. live/message_reading.h reads them.
+// What `.from` takes of every type: how its messages are written. live/decode/message_reading.h reads them.
 #include <string_view>
 
 #include "catalog/connector.h"

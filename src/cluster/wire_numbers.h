@@ -31,10 +31,10 @@ auto members(Wire /*wire*/, A<codec::ReadCounts> auto& of) {
                   of.cells_unfit, of.times_unread, of.times_back, of.times_forward, of.times_ambiguous,
                   of.times_nonexistent, of.values_not_finite);
 }
-auto members(Wire /*wire*/, A<live::Intake::Statistics> auto& of) {
+auto members(Wire /*wire*/, A<live::IntakeStatistics> auto& of) {
   return std::tie(of.connectors, of.waiting_bytes, of.behind_ns);
 }
-auto members(Wire /*wire*/, A<live::Intake::Statistics::Connector> auto& of) {
+auto members(Wire /*wire*/, A<live::IntakeStatistics::Connector> auto& of) {
   return std::tie(of.name, of.messages, of.last_message, of.is_connected, of.since, of.bad_records, of.waiting, of.lags,
                   of.splits, of.waits_expired, of.overflows);
 }

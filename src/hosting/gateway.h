@@ -3,6 +3,7 @@
 #include "hosting/lend.h"
 #include "hosting/results.h"
 #include "hosting/worker_values.h"
+#include "live/request_keys.h"
 
 namespace varpulis::hosting {
 

@@ -12,6 +12,7 @@
 #include "hosting/memory_budget.h"
 #include "hosting/memory_watch.h"
 #include "hosting/program.h"
+#include "live/input_watch.h"
 
 namespace varpulis::hosting {
 

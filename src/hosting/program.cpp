@@ -217,7 +217,7 @@ live::Instance::Options Program::instance_options() {
       .may_save = [this] { return may_save(); }};
   live::Intake::Options& intake = options.intake.emplace();
   intake.input.idle_wait_ms = 0;
-  intake.takes_guests = true;
+  intake.takes_requests = true;
   intake.recording = surroundings_.recent_input.get();
   intake.waiting_bytes_max =
       std::min<std::uint64_t>(intake.waiting_bytes_max, surroundings_.memory.limits().server / 32);
@@ -388,7 +388,7 @@ Result<Program::Next> Program::step() {
   if (role().gets_marks() ? events > 0 : has_gone_on)
     meter_.add_step(static_cast<double>(surroundings_.clock.now() - begun) / static_cast<double>(ns_per_s));
   // What the journal gives again was counted when it came, and events that were handed over are counted by their route.
-  const std::uint64_t requested = guest_events() - std::exchange(requested_marks_, 0);
+  const std::uint64_t requested = request_events() - std::exchange(requested_marks_, 0);
   if (intake.has_started()) brought_ += events - requested;
   bad_records_ += intake.counts().bad_records - bad_before;
   give_results();

@@ -30,6 +30,7 @@
 #include "journal/shared_journal.h"
 #include "letters/letter_journal.h"
 #include "live/checkpoints.h"
+#include "live/input_watch.h"
 #include "live/instance.h"
 #include "live/meter.h"
 #include "live/recent_events.h"
@@ -274,7 +275,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void observe_times(const data::Epoch& epoch);
   void count_requested(const std::vector<std::string_view>& elements) VARPULIS_REQUIRES(mutex_);
   void count_requested_marks(const data::Epoch& epoch);
-  void omit_marks(live::Intake::Statistics& input) const;
+  void omit_marks(live::IntakeStatistics& input) const;
   // program_tasks.cpp
   /// Returns `due`, or the time of the next check if that is earlier.
   [[nodiscard]] Next check_tasks(Next due);
@@ -295,7 +296,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] std::optional<Error> refusal() const VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] bool is_step_brief() const;
   Next run_briefly() override;
-  [[nodiscard]] std::uint64_t guest_events() const;
+  [[nodiscard]] std::uint64_t request_events() const;
   void give_results();
 
   Next run() override;
@@ -374,7 +375,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::int64_t throttled_until_ = INT64_MIN;
   std::string told_throttle_;                    // why
   std::int64_t awaits_peers_until_ = INT64_MAX;  // only if it has peers
-  std::uint64_t requested_marks_ = 0;            // among the guest_events() of this step
+  std::uint64_t requested_marks_ = 0;            // among the request_events() of this step
   bool trusts_clocks_ = false;                   // of all its sources
 
   std::recursive_mutex

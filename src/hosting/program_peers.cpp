@@ -1,5 +1,6 @@
 // How an independent task keeps time with the other tasks of its pipeline.
 #include "hosting/program.h"
+#include "live/clock_guard.h"
 #include "live/peer_marks.h"
 #include "plan/time_marks.h"
 
@@ -38,7 +39,7 @@ void Program::count_requested(const std::vector<std::string_view>& elements) {
 
 void Program::count_requested_marks(const data::Epoch& epoch) {
   if (instance_->intake() == nullptr) return;
-  for (const live::Intake::Guests::Part& part : instance_->intake()->guests().parts) {
+  for (const live::RequestPart& part : instance_->intake()->requests().parts) {
     for (std::size_t position = part.begin; position < std::min<std::size_t>(part.end, epoch.positions); ++position) {
       const std::uint32_t type = epoch.type_of_position[position];
       if (type == data::Epoch::no_type ||
@@ -48,8 +49,8 @@ void Program::count_requested_marks(const data::Epoch& epoch) {
   }
 }
 
-void Program::omit_marks(live::Intake::Statistics& input) const {
-  live::Intake::Statistics::Connector& api = input.connectors.back();
+void Program::omit_marks(live::IntakeStatistics& input) const {
+  live::IntakeStatistics::Connector& api = input.connectors.back();
   const MutexLock lock(mutex_);
   api.messages = requested_events_;
   api.last_message = requested_at_;

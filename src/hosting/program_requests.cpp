@@ -75,16 +75,16 @@ Program::Next Program::run_briefly() {
 }
 
 /// In the last epoch.
-std::uint64_t Program::guest_events() const {
+std::uint64_t Program::request_events() const {
   std::uint64_t events = 0;
-  for (const live::Intake::Guests::Part& part : instance_->intake()->guests().parts) events += part.end - part.begin;
+  for (const live::RequestPart& part : instance_->intake()->requests().parts) events += part.end - part.begin;
   return events;
 }
 
 /// Listeners get the results of a request before it is answered, and those of the next one afterwards.
 void Program::give_results() {
   live::Intake& intake = *instance_->intake();
-  const live::Intake::Guests& guests = intake.guests();
+  const live::RequestProgress& progress = intake.requests();
   std::vector<Sink::Piece> pieces = sink_->take();
   events_ = instance_->engine().events();
   for (const Sink::Piece& piece : pieces) outputs_ += piece.results.count;
@@ -93,23 +93,23 @@ void Program::give_results() {
   {
     const MutexLock lock(mutex_);
     auto piece = pieces.cbegin();
-    auto part = guests.parts.begin();
+    auto part = progress.parts.begin();
     for (; !requests_.empty(); requests_.pop_front()) {
       Request& first = requests_.front();
       for (; piece != pieces.cend() && piece->call <= first.last; ++piece) {
         if (piece->call == first.last) first.answer.results += piece->results.text;
       }
-      for (; part != guests.parts.end() && part->call <= first.last; ++part) {
+      for (; part != progress.parts.end() && part->call <= first.last; ++part) {
         if (part->call != first.last) continue;
         first.answer.bad_records += part->bad_records;
         first.answer.repeated += part->repeats.events;
         first.answer.is_conflict = first.answer.is_conflict || part->repeats.is_conflict;
       }
-      if (first.last > guests.read) break;
+      if (first.last > progress.read) break;
       answered.push_back(std::move(first));
     }
   }
-  intake.forget_guest_parts();
+  intake.clear_request_parts();
 
   auto request = answered.begin();
   for (Sink::Piece& piece : pieces) {

@@ -7,7 +7,7 @@ namespace varpulis::hosting {
 Program::Sink::Stretch Program::Sink::stretch_at(std::size_t position) const {
   const live::Intake* const intake = program_.instance_->intake();
   if (intake == nullptr) return {};
-  const std::vector<live::Intake::Guests::Part>& parts = intake->guests().parts;
+  const std::vector<live::RequestPart>& parts = intake->requests().parts;
   const auto part =
       std::partition_point(parts.begin(), parts.end(), [&](const auto& each) { return each.end <= position; });
   if (part == parts.end()) return {};

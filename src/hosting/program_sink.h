@@ -12,7 +12,7 @@ class Program::Sink final : public engine::OutputSink, public catalog::AlertLife
  public:
   /// Rows that follow each other, of one request or of none.
   struct Piece {
-    std::uint64_t call = 0;  // as in live::Intake::Guests::Part; 0: none
+    std::uint64_t call = 0;  // as in live::RequestPart; 0: none
     Results results;
   };
 

@@ -3,6 +3,7 @@
 #include "base/mutex.h"
 #include "hosting/worker_values.h"
 #include "live/peer_marks.h"
+#include "live/request_keys.h"
 
 namespace varpulis::live {
 class RequestSplitter;

@@ -14,10 +14,12 @@
 #include "hosting/memory_pressure.h"
 #include "journal/journal.h"
 #include "letters/filter.h"
-#include "live/intake.h"
+#include "live/input_times.h"
+#include "live/intake_statistics.h"
 #include "live/key_sampler.h"
 #include "live/meter.h"
 #include "live/port.h"
+#include "live/route_spec.h"
 #include "live/source_quality.h"
 #include "plan/plan.h"
 
@@ -107,7 +109,7 @@ struct Snapshot {
 struct Numbers {
   engine::Statistics engine;
   codec::ReadCounts read;
-  live::Intake::Statistics input;
+  live::IntakeStatistics input;
   std::vector<live::SinkStatistics> sinks;
   live::Measured measured = {};
   /// Ns for which the newest checkpoint has lacked something; none: nothing is kept.

@@ -120,7 +120,7 @@ class Instance {
   /// All of it at once, for drivers that may wait for `keep`, which stores the version.
   [[nodiscard]] Result<Changes> reload(std::shared_ptr<const plan::Plan> plan,
                                        const std::function<Result<void>()>& keep = nullptr);
-  /// Whether that version has another intake(). Then this one must get no guests from prepare() on.
+  /// Whether that version has another intake(). Then this one must get no requests from prepare() on.
   [[nodiscard]] bool changes_sources(const plan::Plan& plan) const;
   /// The state becomes that of a snapshot of an engine; events go on from where the input is. Errors as of prepare().
   [[nodiscard]] Result<void> restore(std::string_view snapshot);

@@ -19,7 +19,7 @@ Result<void> Instance::deliver(bool is_hurried) {
 }
 
 Result<Instance::Closed> Instance::close(bool saves) {
-  const Result<bool> is_saved = saves ? deployment_->close(intake_ && intake_->is_taking_up()) : Result<bool>(true);
+  const Result<bool> is_saved = saves ? deployment_->close(intake_ && intake_->is_recovering()) : Result<bool>(true);
   // Without a last checkpoint the next run goes on from an older one, and makes the rows again.
   const bool is_kept = deployment_->keeps_state() && is_saved && *is_saved;
   Closed closed{.is_saved = is_saved && *is_saved};

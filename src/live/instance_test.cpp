@@ -133,7 +133,7 @@ class Lives : public ::testing::Test {
                                  bool is_standby) {
     Instance::Options options{
         .steps = {.epoch_size = engine::EpochSize::fixed(epoch_size), .answers_at_once = true, .is_live = true},
-        .intake = Intake::Options{.input = {.idle_wait_ms = 0}, .takes_guests = true},
+        .intake = Intake::Options{.input = {.idle_wait_ms = 0}, .takes_requests = true},
         .opens_sinks = true,
         .is_standby = is_standby};
     const Instance::Surroundings around{.results = outputs,

@@ -201,7 +201,7 @@ TEST(LiveMerge, waits_for_an_unreachable_source_until_max_wait) {
   pipeline.publish(0, {.type = 'A', .ms = 20'000, .key = 2});
   pipeline.steps(550, 100 * ns_per_ms);
   EXPECT_EQ(pipeline.outputs.file, "");
-  Intake::Statistics statistics = pipeline.intake->statistics();
+  IntakeStatistics statistics = pipeline.intake->statistics();
   EXPECT_EQ(statistics.connectors[0].splits.at(0).queued, 2U);
   EXPECT_EQ(statistics.connectors[1].splits.at(0).state, SplitState::unreachable);
   EXPECT_GT(statistics.connectors[1].splits.at(0).blocking_ns, 50 * ns_per_s);

@@ -12,6 +12,7 @@
 #include "journal/testing/memory_disk.h"
 #include "live/deployment.h"
 #include "live/input_declarations.h"
+#include "live/message_batch.h"
 #include "live/testing/clock.h"
 #include "live/testing/written.h"
 #include "ops/register.h"

@@ -106,6 +106,8 @@ void MessageBatch::encode(std::string_view connector, std::int64_t arrival, cons
   });
 }
 
+MessageBatchView MessageBatch::view() const { return MessageBatchView::of(kind, bytes); }
+
 void MessageBatch::set_arrival(std::int64_t arrival) { std::memcpy(bytes.data(), &arrival, sizeof arrival); }
 
 MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes) {

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@ struct ScanCursor;
 
 namespace varpulis::live {
 
+struct MessageBatchView;
 struct SplitMeter;
 
 /// What an entry of the journal is.
@@ -44,21 +46,20 @@ inline constexpr std::string_view silence_connector = "(silence)", final_silence
 /// A further bit in that byte of the first message is unset in batches of releases that had DecodeOptions::has_legacy_rules,
 /// and another in those of releases without a ClockGuard. A third is set if the merge orders equal times by the broker.
 struct MessageBatch {
-  std::size_t origin = 0;       // in the intake
+  std::optional<std::size_t> input = std::nullopt;  // InputSpec::index; none: a tick, a wait list or a silence
   std::uint64_t last = 0;       // number of its last message, for the source
   std::uint8_t kind = messages_entry;
   std::string bytes;
   std::uint64_t following = 0;  // messages of the same call of Intake::take(), in the next batches
-  std::uint64_t call = 0;       // its number among the batches of its origin
+  std::uint64_t call = 0;       // its number among the batches of its input
 
   bool has_legacy_rules = false;                // for encode()
-  bool is_silence = false;                      // see silence_connector; it has no origin
-  bool is_wait_list = false;                    // see wait_list.h; it has no origin
   std::shared_ptr<SplitMeter> meter = nullptr;  // of a connector's batch with messages
 
   std::shared_ptr<codec::ScanCursor> scanned = nullptr;  // of a request; not journaled
 
-  [[nodiscard]] bool has_origin() const { return !is_silence && !is_wait_list; }
+  /// Requires a kind that has messages.
+  [[nodiscard]] MessageBatchView view() const;
 
   /// Sets `kind` and `bytes`.
   void encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages);

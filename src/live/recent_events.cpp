@@ -64,7 +64,7 @@ Result<std::unique_ptr<Intake>> open_replay(journal::ProgramJournal& input, cons
                                             Intake::Options options = {}) {
   use_declarations(options.input, plan);
   options.journal = &input;
-  options.is_replay = options.takes_guests = true;
+  options.is_replay = options.takes_requests = true;
   return Intake::open(plan, catalog, clock, std::move(options));
 }
 

@@ -10,7 +10,7 @@
 namespace varpulis::live {
 namespace {
 
-/// The first journal entry that Intake::replay() records after a start from this checkpoint.
+/// The first journal entry that InputJournal::recover() records after a start from this checkpoint.
 std::uint64_t first_rerecorded_entry(const Checkpoint& checkpoint) {
   const JournalRecord next = known_places(checkpoint.inputs).next.value_or(JournalRecord());
   return next.left > 0 ? next.entry : next.entry + 1;

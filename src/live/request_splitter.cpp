@@ -8,7 +8,7 @@
 #include "live/input_declarations.h"
 #include "live/message_lines.h"
 #include "live/route_records.h"
-#include "live/type_selection.h"
+#include "live/decode/type_selection.h"
 #include "plan/make_plan.h"
 
 namespace varpulis::live {

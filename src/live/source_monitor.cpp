@@ -35,9 +35,9 @@ SourceMonitor::Source& SourceMonitor::source_named(std::string_view connector) {
   return sources_.emplace_back(Source{.quality = {.connector = std::string(connector)}});
 }
 
-void SourceMonitor::observe(const data::Epoch& epoch, std::span<const Intake::SourceRun> runs, const plan::Plan& plan,
+void SourceMonitor::observe(const data::Epoch& epoch, std::span<const SourceRun> runs, const plan::Plan& plan,
                             const engine::Engine& engine) {
-  for (const Intake::SourceRun& run : runs) {
+  for (const SourceRun& run : runs) {
     if (Source& source = source_named(run.connector); !source.quality.is_read) find_unread(source, epoch, run, plan);
   }
   note_ticks(epoch);
@@ -86,7 +86,7 @@ void SourceMonitor::observe_outliers(const data::Epoch& epoch, Intake& intake, c
   }
 }
 
-void SourceMonitor::find_unread(Source& source, const data::Epoch& epoch, const Intake::SourceRun& run,
+void SourceMonitor::find_unread(Source& source, const data::Epoch& epoch, const SourceRun& run,
                                 const plan::Plan& plan) {
   // A stray request to a pipeline with connectors would otherwise be reported forever.
   if (run.connector.empty() && !plan.sources.empty()) return;
@@ -116,14 +116,14 @@ void SourceMonitor::find_unread(Source& source, const data::Epoch& epoch, const 
 }
 
 void SourceMonitor::find_delayed(const data::Rows& rows, const data::Epoch& epoch,
-                                 std::span<const Intake::SourceRun> runs) {
+                                 std::span<const SourceRun> runs) {
   auto run = runs.end();
   Delayed* delayed = nullptr;  // of that run
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::int64_t time = rows.time(i).ns, clock = epoch.clock[rows.position(i)];
     if (time >= clock) continue;
     const std::uint64_t position = epoch.first_position + rows.position(i);
-    const auto has_ended = [position](const Intake::SourceRun& each) { return each.first + each.count <= position; };
+    const auto has_ended = [position](const SourceRun& each) { return each.first + each.count <= position; };
     if (delayed == nullptr || has_ended(*run)) {
       run = std::ranges::partition_point(runs, has_ended);
       if (run == runs.end()) return;

@@ -21,7 +21,7 @@ class SourceMonitor {
   SourceMonitor(Clock& clock, LateEvents& late_events) : clock_(clock), late_events_(late_events) {}
 
   /// Call before the engine gets the epoch.
-  void observe(const data::Epoch& epoch, std::span<const Intake::SourceRun> runs, const plan::Plan& plan,
+  void observe(const data::Epoch& epoch, std::span<const SourceRun> runs, const plan::Plan& plan,
                const engine::Engine& engine);
   /// Likewise, after the intake has found outliers.
   void observe_outliers(const data::Epoch& epoch, Intake& intake, const plan::Plan& plan);
@@ -50,8 +50,8 @@ class SourceMonitor {
   };
 
   [[nodiscard]] Source& source_named(std::string_view connector);
-  void find_unread(Source& source, const data::Epoch& epoch, const Intake::SourceRun& run, const plan::Plan& plan);
-  void find_delayed(const data::Rows& rows, const data::Epoch& epoch, std::span<const Intake::SourceRun> runs);
+  void find_unread(Source& source, const data::Epoch& epoch, const SourceRun& run, const plan::Plan& plan);
+  void find_delayed(const data::Rows& rows, const data::Epoch& epoch, std::span<const SourceRun> runs);
   void assess(const plan::Plan& plan, const engine::Engine& engine, std::vector<std::string>& warnings);
   void note_ticks(const data::Epoch& epoch);
   void attribute(const plan::Stage& stage, std::uint64_t count);

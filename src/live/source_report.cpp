@@ -40,7 +40,7 @@ std::vector<const SplitStatus*> reported_splits(std::span<const SplitStatus> spl
   return chosen;
 }
 
-void add_order_members(JsonObject& to, const Intake::Statistics::Connector& source,
+void add_order_members(JsonObject& to, const IntakeStatistics::Connector& source,
                        std::span<const SourceQuality> qualities) {
   if (!source.splits.empty()) {
     JsonList splits;

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/json_writer.h"
-#include "live/intake.h"
+#include "live/intake_statistics.h"
 #include "live/source_quality.h"
 
 namespace varpulis::live {
@@ -19,7 +19,7 @@ inline constexpr std::size_t reported_splits_max = 100;  // per connector
                                                               std::size_t count = reported_splits_max);
 
 /// Adds the members that describe a source's splits and disorder. Omits those that are empty or 0.
-void add_order_members(JsonObject& to, const Intake::Statistics::Connector& source,
+void add_order_members(JsonObject& to, const IntakeStatistics::Connector& source,
                        std::span<const SourceQuality> qualities);
 
 }  // namespace varpulis::live

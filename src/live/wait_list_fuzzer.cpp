@@ -2,7 +2,7 @@
 #include "live/wait_list.h"
 
 #include "base/assert.h"
-#include "live/split_merge.h"
+#include "live/merge/split_merge.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
   namespace live = varpulis::live;

@@ -66,7 +66,7 @@ std::optional<Judgement> judge_sinks(const ProgramFacts& facts) {
 }
 
 std::optional<Judgement> judge_sources(const ProgramFacts& facts, std::int64_t date) {
-  const live::Intake::Statistics& input = facts.numbers->input;
+  const live::IntakeStatistics& input = facts.numbers->input;
   for (const auto& source : input.connectors) {
     if (source.is_connected.value_or(true) || date - source.since < told_after) continue;
     return late(
@@ -87,7 +87,7 @@ std::optional<Judgement> judge_sources(const ProgramFacts& facts, std::int64_t d
               fmt::format("`{}` cannot keep up with its input", facts.name));
 }
 
-Judgement judge_input(const live::Intake::Statistics& input, std::int64_t date) {
+Judgement judge_input(const live::IntakeStatistics& input, std::int64_t date) {
   std::int64_t last = 0;
   for (const auto& source : input.connectors) last = std::max(last, source.last_message);
   if (last == 0) return {.health = Health::silent, .status = "Ready: no events received since startup", .cause = {}};

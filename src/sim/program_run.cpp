@@ -145,7 +145,7 @@ Result<void> ProgramRun::open() {
                    .checkpoint_interval = world.about(500 * ns_per_ms, 16 * ns_per_s),
                    .before_epoch = [this](const data::Epoch& epoch) { alerts_->begin_epoch(epoch, *instance_); },
                    .may_save = [this] { return !premises_.folder.is_full && !premises_.lacks_memory; }};
-  options.intake = {.input = {.idle_wait_ms = 0}, .takes_guests = true, .wake = [this] { wake(); }};
+  options.intake = {.input = {.idle_wait_ms = 0}, .takes_requests = true, .wake = [this] { wake(); }};
   if (!world.lacks(Rule::outages_hold_timers))
     options.intake->holds_clock = [this] {
       return !premises_.has_idle_clock || premises_.leader_watch.holds_clock(process_.now());
@@ -209,11 +209,11 @@ Result<std::optional<std::int64_t>> ProgramRun::step() {
   if (step && *step == live::Deployment::Step::held_up) return instance_->deployment().wakes_at();
   status_.events = instance_->engine().events();
   live::Intake& intake = *instance_->intake();
-  for (const live::Intake::Guests::Part& part : intake.guests().parts)
+  for (const live::RequestPart& part : intake.requests().parts)
     process_.world().count("events known by their keys", part.repeats.events);
-  intake.forget_guest_parts();
+  intake.clear_request_parts();
   // As in hosting::Program, also where the step has failed behind them.
-  answer_up_to(intake.guests().read);
+  answer_up_to(intake.requests().read);
   if (!step) return step.error();
   if (premises_.lacks_memory && process_.world().one_in(4)) {
     process_.world().count("pipelines stopped at the memory limit");

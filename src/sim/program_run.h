@@ -7,6 +7,7 @@
 #include "hosting/runner.h"
 #include "journal/shared_journal.h"
 #include "letters/letter_journal.h"
+#include "live/input_watch.h"
 #include "live/instance.h"
 #include "sim/programs.h"
 #include "sim/state_folder.h"

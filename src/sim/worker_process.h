@@ -3,6 +3,7 @@
 #include "cluster/calls.h"
 #include "cluster/worker/agent.h"
 #include "cluster/worker/alert_relay.h"
+#include "live/input_watch.h"
 #include "sim/coordinator_process.h"
 #include "sim/runner.h"
 

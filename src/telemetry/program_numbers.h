@@ -9,7 +9,7 @@
 
 #include "codec/bad_record.h"
 #include "engine/engine.h"
-#include "live/intake.h"
+#include "live/intake_statistics.h"
 #include "live/meter.h"
 #include "live/sink_ports.h"
 #include "live/source_quality.h"
@@ -19,7 +19,7 @@ namespace varpulis::telemetry {
 
 /// Its way in and out: connectors, checkpoints.
 struct LiveStatistics {
-  live::Intake::Statistics input;
+  live::IntakeStatistics input;
   std::vector<live::SinkStatistics> sinks;
   std::optional<journal::Journal::Statistics> journal;  // none: there is no journal
   std::optional<std::int64_t> sync_age;                 // ns since it was last synced; none: it was not yet

@@ -12,6 +12,7 @@
 #include "hosting/host.h"
 #include "hosting/local_worker.h"
 #include "library/run_clock.h"
+#include "live/input_watch.h"
 #include "node/nats/cluster_storage.h"
 #include "server/cluster/data_path.h"
 #include "server/cluster/worker_front.h"

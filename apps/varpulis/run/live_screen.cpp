@@ -69,7 +69,7 @@ std::string LiveStatus::counted() {
   events_ = events;
   looked_ = Clock::now();
   if (instance_.intake() != nullptr) {
-    const live::Intake::Statistics input = instance_.intake()->statistics();
+    const live::IntakeStatistics input = instance_.intake()->statistics();
     counted_ += fmt::format(" · {:.1f} s behind", static_cast<double>(input.behind_ns) / static_cast<double>(ns_per_s));
     for (const auto& connector : input.connectors) {
       if (!connector.is_connected.value_or(true)) counted_ += fmt::format(" · {} is not connected", connector.name);

@@ -16,7 +16,7 @@ double seconds(std::int64_t ns) { return static_cast<double>(ns) / static_cast<d
 
 std::string time_text(std::int64_t ns) { return ns == 0 ? std::string() : format_time(EventTime{ns}); }
 
-std::string state_text(const live::Intake::Statistics::Connector& connector) {
+std::string state_text(const live::IntakeStatistics::Connector& connector) {
   if (!connector.is_connected) return "open";
   return fmt::format("{} since {}", *connector.is_connected ? "connected" : "waiting", time_text(connector.since));
 }
@@ -28,20 +28,20 @@ std::string state_text(const live::SinkStatistics& sink) {
   return sink.state.empty() ? "open" : sink.state;
 }
 
-std::uint64_t messages(const live::Intake::Statistics& input) {
+std::uint64_t messages(const live::IntakeStatistics& input) {
   std::uint64_t sum = 0;
   for (const auto& connector : input.connectors) sum += connector.messages;
   return sum;
 }
 
 /// Messages that are still at the other side.
-std::uint64_t lag_of(const live::Intake::Statistics::Connector& connector) {
+std::uint64_t lag_of(const live::IntakeStatistics::Connector& connector) {
   std::uint64_t sum = 0;
   for (const auto& [part, lag] : connector.lags) sum += lag;
   return sum;
 }
 
-std::string sources_table(const live::Intake::Statistics& input) {
+std::string sources_table(const live::IntakeStatistics& input) {
   TableColumn from{.heading = "from", .cells = {}}, came{.heading = "messages", .cells = {}, .is_number = true},
       lag{.heading = "lag", .cells = {}, .is_number = true, .is_optional = true}, last{.heading = "last message", .cells = {}, .is_optional = true},
       state{.heading = "state", .cells = {}};
@@ -56,7 +56,7 @@ std::string sources_table(const live::Intake::Statistics& input) {
 }
 
 /// By partition, the largest ones first.
-std::string lags_text(const live::Intake::Statistics::Connector& connector) {
+std::string lags_text(const live::IntakeStatistics::Connector& connector) {
   static constexpr std::size_t shown_max = 8;
   std::vector<std::pair<std::uint64_t, std::string_view>> lags;
   for (const auto& [part, lag] : connector.lags) {
@@ -79,7 +79,7 @@ std::string split_state_text(const live::SplitStatus& split) {
 }
 
 /// Empty for a single split, which the table of sources describes.
-std::string splits_table(const live::Intake::Statistics& input) {
+std::string splits_table(const live::IntakeStatistics& input) {
   static constexpr std::size_t shown_max = 16;  // per connector
   TableColumn from{.heading = "from", .cells = {}}, name{.heading = "split", .cells = {}, .is_optional = true},
       time{.heading = "event time", .cells = {}, .is_optional = true},
@@ -122,7 +122,7 @@ std::string order_counts_text(const LiveStatistics& statistics) {
   return text.empty() ? text : "\n" + text;
 }
 
-JsonObject live_source_json(const live::Intake::Statistics::Connector& connector,
+JsonObject live_source_json(const live::IntakeStatistics::Connector& connector,
                             std::span<const live::SourceQuality> quality) {
   JsonObject json;
   json.set("connector", connector.name);

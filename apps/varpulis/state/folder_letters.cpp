@@ -8,6 +8,7 @@
 #include "letters/event.h"
 #include "letters/sender.h"
 #include "library/run_clock.h"
+#include "live/message_batch.h"
 #include "live/state_folder.h"
 #include "os/text_file.h"
 

@@ -5,6 +5,7 @@
 
 #include "cluster/calls.h"
 #include "cluster/worker/holding.h"
+#include "live/input_watch.h"
 
 namespace varpulis::cluster {
 

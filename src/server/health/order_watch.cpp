@@ -33,7 +33,7 @@ void add_quality_issues(std::vector<HealthIssue>& issues, const live::SourceQual
 
 }  // namespace
 
-std::optional<HealthIssue> split_issue(const live::Intake::Statistics::Connector& source) {
+std::optional<HealthIssue> split_issue(const live::IntakeStatistics::Connector& source) {
   auto split = std::ranges::max_element(source.splits, {}, &live::SplitStatus::blocking_ns);
   if (split == source.splits.end() || split->blocking_ns < blocking_reported_after)
     split = std::ranges::find_if(source.splits, &live::SplitStatus::is_wait_expired);

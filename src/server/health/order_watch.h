@@ -11,7 +11,7 @@
 namespace varpulis::server {
 
 /// For the split that has blocked the merge longest, or else for one whose `max_wait` has expired.
-[[nodiscard]] std::optional<HealthIssue> split_issue(const live::Intake::Statistics::Connector& source);
+[[nodiscard]] std::optional<HealthIssue> split_issue(const live::IntakeStatistics::Connector& source);
 
 class OrderWatch {
  public:

@@ -34,7 +34,7 @@ class InputOrder : public ::testing::Test {
   }
 
   hosting::Numbers numbers_;
-  live::Intake::Statistics::Connector& source_ = numbers_.input.connectors.emplace_back();
+  live::IntakeStatistics::Connector& source_ = numbers_.input.connectors.emplace_back();
   OrderWatch watch_;
 };
 

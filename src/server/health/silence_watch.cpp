@@ -33,7 +33,7 @@ bool reads_only_timers(const plan::Plan& plan) {
 }
 
 /// A pipeline that lags or is blocked has not seen the latest messages, so it cannot know that there are none.
-std::int64_t unread_time(const hosting::Numbers& numbers, const live::Intake::Statistics::Connector& connector) {
+std::int64_t unread_time(const hosting::Numbers& numbers, const live::IntakeStatistics::Connector& connector) {
   std::int64_t time = numbers.input.behind_ns;
   if (std::ranges::none_of(connector.lags, [](const auto& part) { return part.second > 0; })) return time;
   for (const live::SinkStatistics& sink : numbers.sinks) time = std::max(time, sink.waits_ns);

@@ -81,8 +81,8 @@ void add_task_split(live::SplitStatus& total, const live::SplitStatus& task) {
   total.is_wait_expired = total.is_wait_expired || task.is_wait_expired;
 }
 
-void add_task_source(live::Intake::Statistics::Connector& total, const live::Intake::Statistics::Connector& task) {
-  using Connector = live::Intake::Statistics::Connector;
+void add_task_source(live::IntakeStatistics::Connector& total, const live::IntakeStatistics::Connector& task) {
+  using Connector = live::IntakeStatistics::Connector;
   add_members(total, task, &Connector::messages, &Connector::bad_records, &Connector::waiting,
               &Connector::waits_expired, &Connector::overflows);
   total.last_message = std::max(total.last_message, task.last_message);
@@ -109,7 +109,7 @@ void add_task_sink(live::SinkStatistics& total, const live::SinkStatistics& task
 /// What tasks and readers have in common.
 void add_task_input(hosting::Numbers& total, const hosting::Numbers& task) {
   total.read += task.read;
-  add_by_name(total.input.connectors, task.input.connectors, &live::Intake::Statistics::Connector::name,
+  add_by_name(total.input.connectors, task.input.connectors, &live::IntakeStatistics::Connector::name,
               &add_task_source);
   total.input.waiting_bytes += task.input.waiting_bytes;
   total.input.behind_ns = std::max(total.input.behind_ns, task.input.behind_ns);
@@ -156,7 +156,7 @@ void add_readers(hosting::Numbers& total, std::span<hosting::Numbers> readers) {
     for (const live::SinkStatistics& route : reader.sinks) in_transit += route.waiting;
   }
   // A routed row does not name its connector.
-  for (live::Intake::Statistics::Connector& source : total.input.connectors) {
+  for (live::IntakeStatistics::Connector& source : total.input.connectors) {
     if (source.name.empty()) continue;
     source.waiting += std::exchange(in_transit, 0);
     disorder.connector += (disorder.connector.empty() ? "" : ", ") + source.name;

@@ -1,6 +1,7 @@
 #pragma once
 // Decides which peer marks the independent tasks of one pipeline get, and whose idle clocks are held.
 #include "hosting/worker_values.h"
+#include "live/input_watch.h"
 
 namespace varpulis::server {
 
