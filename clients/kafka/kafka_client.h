@@ -16,6 +16,7 @@ struct Release {
   void operator()(rd_kafka_conf_t* it) const { rd_kafka_conf_destroy(it); }
   void operator()(rd_kafka_topic_t* it) const { rd_kafka_topic_destroy(it); }
   void operator()(rd_kafka_queue_t* it) const { rd_kafka_queue_destroy(it); }
+  void operator()(rd_kafka_message_t* it) const { rd_kafka_message_destroy(it); }
   void operator()(rd_kafka_event_t* it) const { rd_kafka_event_destroy(it); }
   void operator()(rd_kafka_error_t* it) const { rd_kafka_error_destroy(it); }
   void operator()(rd_kafka_topic_partition_list_t* it) const { rd_kafka_topic_partition_list_destroy(it); }

@@ -97,7 +97,10 @@ bool Source::open_client(std::string& cause) {
   options.insert(options.end(), limits_.options.begin(), limits_.options.end());
   std::unique_ptr<Client> client = Client::open(settings_, host_, Client::Use::source, options, cause);
   if (client == nullptr) return false;
-  for (auto& [key, partition] : partitions_) partition.queue.reset();
+  for (auto& [key, partition] : partitions_) {
+    partition.unjudged.clear();
+    partition.queue.reset();
+  }
   for (const std::unique_ptr<Topic>& topic : topics_)
     topic->handle.reset(rd_kafka_topic_new(client->get(), topic->name.c_str(), nullptr));
   messages_.reset(rd_kafka_queue_get_consumer(client->get()));
@@ -393,6 +396,7 @@ Outcome Source::assign(Partition& partition) {
     if (queue == nullptr) return not_now(partition.name + ": " + client_->why(RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION));
     partition.queue = std::make_unique<PartitionQueue>(*client_, std::move(queue), signal_);
   }
+  partition.unjudged.clear();
   partition.end = 0;
   partition.is_at_eof = false;
   partition.is_end_stale = has_stale_ends_ = true;
@@ -438,18 +442,21 @@ void Source::take(Partition& partition, std::span<rd_kafka_message_t* const> mes
   given_.clear();
   members_.clear();
   ends_.clear();
+  auto append_time = append_times_.begin() + (messages.data() - batch_.data());
   for (const rd_kafka_message_t* const message : messages) {
+    const std::int64_t time = *append_time++;
     // After a broker has come back, the client may ask for messages that it has given already.
     if (message->offset < partition.next) continue;
     partition.next = message->offset + 1;
-    rd_kafka_timestamp_type_t type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
-    const std::int64_t time = rd_kafka_message_timestamp(message, &type);
-    partition.latest_time = std::max(partition.latest_time, time);
+    partition.latest_time = std::max(partition.latest_time, rd_kafka_message_timestamp(message, nullptr));
     pack_members(members_, *message);
     ends_.push_back(members_.size());
     // What has a key and no payload says that there is nothing under this key any more.
     const std::string_view payload = message->payload == nullptr ? std::string_view("null") : std::string_view(static_cast<const char*>(message->payload), message->len);
-    given_.push_back({.payload = text(payload), .topic = text(partition.topic->name), .time = type == RD_KAFKA_TIMESTAMP_NOT_AVAILABLE ? varpulis_no_time : time * 1'000'000, .members = {}});
+    given_.push_back({.payload = text(payload),
+                      .topic = text(partition.topic->name),
+                      .time = time < 0 ? varpulis_no_time : time * 1'000'000,
+                      .members = {}});
   }
   if (given_.empty()) return;
   std::size_t begin = 0;
@@ -462,7 +469,7 @@ void Source::take(Partition& partition, std::span<rd_kafka_message_t* const> mes
 /// Transaction markers and aborted messages have offsets. If the stored offset stayed before them, their removal by
 /// retention would look like a loss.
 void Source::skip_to_end(Partition& partition, const Taker& taker) {
-  if (partition.end <= partition.next) return;
+  if (partition.end <= partition.next || !partition.unjudged.empty()) return;
   partition.next = partition.end;
   const auto unconfirmed = std::ranges::find(taken_.rbegin(), taken_.rend(), &partition, &Taken::partition);
   (unconfirmed == taken_.rend() ? partition.confirmed : unconfirmed->next) = partition.next;
@@ -521,6 +528,7 @@ Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
   if (released != nullptr) return not_now(client_->why(*released));
   partition.next = partition.confirmed = begin;
   partition.latest_time = -1;
+  partition.append_times = {};
   return assign(partition);
 }
 

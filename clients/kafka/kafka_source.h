@@ -4,6 +4,7 @@
 #include <map>
 #include <span>
 
+#include "client/append_times.h"
 #include "client/task_share.h"
 #include "clients/heartbeat.h"
 #include "clients/kafka/kafka_client.h"
@@ -50,6 +51,8 @@ class Source {
 
     std::unique_ptr<PartitionQueue> queue = nullptr;
     std::int64_t latest_time = -1;  // the greatest timestamp of the messages that were taken, in ms
+    client::AppendTimes append_times = {};
+    std::vector<Owned<rd_kafka_message_t>> unjudged = {};  // they precede the queue, and wait for their successors
     std::int32_t leader = -1;
     std::int64_t readable_end = 0;  // at the last query; excludes open transactions
     bool is_end_stale = true;
@@ -97,6 +100,8 @@ class Source {
   [[nodiscard]] static Owned<rd_kafka_topic_partition_list_t> end_request(const std::vector<Partition*>& partitions);
   [[nodiscard]] Outcome read_round(std::int64_t wait_ms, const Taker& taker);
   [[nodiscard]] Outcome read(Partition& partition, std::vector<Partition*>& to_refill, const Taker& taker);
+  [[nodiscard]] bool expects_successors(const Partition& partition, const rd_kafka_message_t& last) const;
+  void estimate_append_times(Partition& partition);
   void suspect_burst(const Taker& taker);
   [[nodiscard]] varpulis_split_state state_of(const Partition& partition) const;
   [[nodiscard]] Outcome refresh_ends(const Taker& taker);
@@ -131,6 +136,7 @@ class Source {
   std::uint64_t count_ = 0;  // of messages
   // Kept for their memory.
   std::vector<rd_kafka_message_t*> batch_;
+  std::vector<std::int64_t> append_times_;  // of batch_, in ms; negative: unknown
   std::vector<varpulis_message> given_;
   std::string members_;
   std::vector<std::size_t> ends_;

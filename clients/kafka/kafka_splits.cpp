@@ -37,13 +37,15 @@ Outcome Source::read_round(std::int64_t wait_ms, const Taker& taker) {
   // Errors that belong to no partition queue.
   if (rd_kafka_message_t* const message = rd_kafka_consume_queue(messages_.get(), 0)) {
     batch_.assign(1, message);
+    append_times_.assign(1, rd_kafka_message_timestamp(message, nullptr));
     outcome = hand_over(taker);
     has_progress = true;
   }
   std::vector<Partition*> to_refill;
   for (auto& [key, partition] : partitions_) {
     if (outcome.result == varpulis_never) return outcome;
-    const bool is_readable = !partition.queue->empty() && !taker.is_paused(partition.name);
+    const bool is_complete = !partition.unjudged.empty() && !expects_successors(partition, *partition.unjudged.back());
+    const bool is_readable = (is_complete || !partition.queue->empty()) && !taker.is_paused(partition.name);
     if (is_readable) {
       if (Outcome result = read(partition, to_refill, taker); result.result != varpulis_fine)
         outcome = std::move(result);
@@ -66,7 +68,8 @@ Outcome Source::read(Partition& partition, std::vector<Partition*>& to_refill, c
     partition.is_end_stale = has_stale_ends_ = true;
   if (partition.state == varpulis_caught_up && (result.has_more || time_span_ms(batch_) >= burst_span_ms))
     suspect_burst(taker);
-  const bool ends_with_data = !batch_.empty() && is_data(batch_.back());
+  estimate_append_times(partition);
+  const bool ends_with_data = !batch_.empty() && is_data(batch_.back()) && partition.unjudged.empty();
   Outcome outcome = hand_over(taker);
   if (ends_with_data && !result.has_more && state_of(partition) == varpulis_behind) {
     // The position includes a final transaction marker. EOF would report it only after a long poll.
@@ -76,6 +79,38 @@ Outcome Source::read(Partition& partition, std::vector<Partition*>& to_refill, c
     if (outcome.result != varpulis_never) skip_to_end(partition, taker);
   }
   return outcome;
+}
+
+/// Whether another message or an EOF is about to be fetched.
+bool Source::expects_successors(const Partition& partition, const rd_kafka_message_t& last) const {
+  if (!is_data(&last) || partition.leader < 0 || partition.is_unresponsive || partition.topic->is_suspended)
+    return false;
+  std::int64_t low = 0, high = 0;
+  rd_kafka_get_watermark_offsets(client_->get(), partition.topic->name.c_str(), partition.id, &low, &high);
+  return last.offset + 1 < std::max(high, partition.readable_end);
+}
+
+/// Puts the unjudged messages before batch_, and takes those off its end that need more successors.
+void Source::estimate_append_times(Partition& partition) {
+  constexpr std::size_t unjudged_bytes_max = 1U << 20U;
+  batch_.insert(batch_.begin(), partition.unjudged.size(), nullptr);
+  std::ranges::transform(partition.unjudged, batch_.begin(), [](auto& each) { return each.release(); });
+  partition.unjudged.clear();
+  append_times_.clear();
+  for (const rd_kafka_message_t* const message : batch_)
+    append_times_.push_back(rd_kafka_message_timestamp(message, nullptr));
+  const std::size_t judged = partition.append_times.correct(append_times_, false);
+  const std::span rest = std::span(batch_).subspan(judged);
+  if (rest.empty()) return;
+  std::size_t bytes = 0;
+  for (const rd_kafka_message_t* const message : rest) bytes += message->len;
+  if (bytes > unjudged_bytes_max || !std::ranges::all_of(rest, is_data) ||
+      !expects_successors(partition, *rest.back())) {
+    static_cast<void>(partition.append_times.correct(std::span(append_times_).subspan(judged), true));
+    return;
+  }
+  for (rd_kafka_message_t* const message : rest) partition.unjudged.emplace_back(message);
+  batch_.resize(judged);
 }
 
 /// A sudden backlog in one partition suggests one in the others, whose fetch responses may not have arrived yet.
@@ -92,7 +127,7 @@ void Source::suspect_burst(const Taker& taker) {
 }
 
 varpulis_split_state Source::state_of(const Partition& partition) const {
-  if (!partition.queue->empty()) return varpulis_behind;
+  if (!partition.queue->empty() || !partition.unjudged.empty()) return varpulis_behind;
   if (partition.is_deleted()) return varpulis_caught_up;
   if (partition.leader < 0 || partition.is_unresponsive) return varpulis_unreachable;
   const std::int64_t position = std::max(partition.next, partition.end);
