@@ -169,6 +169,18 @@ TEST(RouteProtocol, ReportsABacklogAndAStopWithoutWaitingForATick) {
   EXPECT_FALSE(pair.is_connected);
 }
 
+TEST(RouteProtocol, IsBehindWhileTheReceiversJournalStalls) {
+  RoutePair pair;
+  pair.run();
+  pair.write("R0");
+  pair.to.end->receive(pair.from.sent.back());
+  EXPECT_FALSE(pair.is_behind);
+  for (int i = 0; i < 2; ++i) pair.to.end->tick();
+  EXPECT_TRUE(pair.is_behind);
+  pair.run();
+  EXPECT_FALSE(pair.is_behind);
+}
+
 TEST(RouteProtocol, APauseIsNoOutageAndEndsAtOnce) {
   RoutePair pair;
   pair.run();

@@ -50,7 +50,7 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
 
  private:
   /// During a pause only retries arrive, which are less frequent than heartbeats.
-  static constexpr std::uint64_t silent_ticks_max = 8, paused_ticks_max = 20;
+  static constexpr std::uint64_t silent_ticks_max = 8, paused_ticks_max = 20, pending_ticks_max = 2;
   /// A delayed frame of an earlier series must still be recognized.
   static constexpr std::size_t series_max = 8, series_name_bytes_max = 64;
 
@@ -161,6 +161,7 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
     for (const Series& each : series_) offsets += fmt::format("{} {} ", each.next_row, each.name);
     note_frame(frame, false);
     pending_ = newest_;
+    pending_ticks_ = 0;
     ++calls_;
     // The merge must never see the route as empty and caught up before its last rows.
     const bool is_behind = frame.has_backlog || !frame.is_current;
@@ -196,7 +197,12 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
   void tick() override {
     const MutexLock lock(mutex_);
     request_declined_frame();
-    if (channel_ == nullptr || pending_) return;
+    if (channel_ == nullptr) return;
+    if (pending_) {
+      // The sender cannot say that it has more while its last frame waits for a slow journal.
+      if (++pending_ticks_ == pending_ticks_max) set_behind(true);
+      return;
+    }
     if (++silent_ticks_ != (is_declined_ ? paused_ticks_max : silent_ticks_max)) return;
     waits_.report(*this, {}, {});
     port_->set_connected(false);
@@ -219,6 +225,7 @@ class RouteReceiver final : public catalog::Source, RouteEnd {
   bool is_requested_ VARPULIS_GUARDED_BY(mutex_) = false;  // again, after it was declined
   std::uint64_t calls_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::uint64_t silent_ticks_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t pending_ticks_ VARPULIS_GUARDED_BY(mutex_) = 0;
   RouteChannel* channel_ VARPULIS_GUARDED_BY(mutex_) = nullptr;
   std::unique_ptr<RouteChannel> owned_channel_;  // last: its calls use the other members
 };
