@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "data/column.h"
+#include "data/watermark_limits.h"
 
 namespace varpulis::data {
 
@@ -169,6 +170,7 @@ struct Epoch {
   Buffer<std::int64_t> clock;                // engine clock at each position, ns (running maximum of event time in simulation)
   std::shared_ptr<const TimeParser> time_parser;  // of the inputs; null: the events were not read from text
   std::vector<std::uint32_t> outliers;  // ascending positions of events from a fast clock, which do not advance time
+  std::vector<LimitChange> watermark_limits;  // by position; there are none before the first
 
   /// Whether a row with this position and timestamp is an outlier, or was derived from one.
   [[nodiscard]] bool is_outlier(std::uint32_t position, EventTime time) const {

@@ -385,6 +385,12 @@ void EpochBuilder::hold_clock(std::uint32_t first, EventTime clock) {
   in_order_ = false;
 }
 
+void EpochBuilder::limit_watermarks(const WatermarkLimits& limits) {
+  if (!limit_changes_.empty() && limit_changes_.back().position == positions()) limit_changes_.pop_back();
+  if (limit_changes_.empty() ? !limits.empty() : limit_changes_.back().limits != limits)
+    limit_changes_.push_back({.position = positions(), .limits = limits});
+}
+
 void EpochBuilder::resume(std::uint64_t next_position, EventTime clock) {
   first_position_ = next_position;
   clock_ = clock;
@@ -447,6 +453,13 @@ void EpochBuilder::finish(Epoch& epoch) {
   }
   epoch.in_order = std::exchange(in_order_, true);
   epoch.outliers = std::exchange(outliers_, {});
+  std::swap(epoch.watermark_limits, limit_changes_);
+  limit_changes_.clear();
+  if (!epoch.watermark_limits.empty()) {
+    if (const WatermarkLimits& last = epoch.watermark_limits.back().limits; !last.empty())
+      limit_changes_.push_back({.position = 0, .limits = last});
+    if (epoch.watermark_limits.back().position == epoch.positions) epoch.watermark_limits.pop_back();
+  }
   first_position_ += epoch.positions;
   std::swap(epoch.type_of_position, type_of_position_);
   std::swap(epoch.clock, clocks_);

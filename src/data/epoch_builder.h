@@ -187,10 +187,16 @@ class EpochBuilder {
   void tick(EventTime clock) {
     if (clock <= clock_) return;
     clock_ = clock;
+    add_empty_position();
+  }
+  /// A position without event, at which new watermark limits take effect.
+  void add_empty_position() {
     type_of_position_.push_back(Epoch::no_type);
     ++ticks_;
     clocks_.push_back(clock_.ns);
   }
+  /// They apply from the next position on, also in later epochs.
+  void limit_watermarks(const WatermarkLimits& limits);
   /// Sets the clock back to `clock` for the positions from `first` on, whose events must not advance it. The epoch then
   /// does not count as ordered.
   void hold_clock(std::uint32_t first, EventTime clock);
@@ -254,6 +260,7 @@ class EpochBuilder {
   TimeGuard* guard_ = nullptr;
   std::span<const Map::Entry> defaults_;  // owned by the caller of set_defaults()
   std::vector<std::uint32_t> outliers_;
+  std::vector<LimitChange> limit_changes_;
   std::vector<std::uint32_t> epoch_index_;  // of types_: index in the epoch being finished, from 1 on; 0: no event is of it
   std::shared_ptr<const TimeParser> time_parser_;
   std::optional<Epoch> taken_;              // but for what is in the buffers above

@@ -27,7 +27,7 @@ bool Program::holds_clock() const {
 bool Program::is_current() const {
   const MutexLock lock(mutex_);
   if (state_ != State::running || failure_ || is_replaced_ || is_closing_ || is_held_up_) return false;
-  return !instance_->intake()->holds_clock();
+  return !instance_->intake()->holds_clock() && !instance_->intake()->is_stalled();
 }
 
 void Program::hold_clock_after_failover() {

@@ -2,6 +2,7 @@
 #include "live/intake.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/format.h>
 
@@ -76,9 +77,22 @@ Result<void> Intake::review() {
         overflow->bytes >> 10U, format_time({overflow->time})));
   }
   fetcher.review({.is_empty = journal.empty() && merger.is_drained(), .is_full = journal.is_disk_full()}, warnings_);
+  request_checks();
   if (!stages_->parser.open_records().empty()) queue_silence(false);
   if (!merger.has_ready()) VARPULIS_CHECK(expire_probation(false));
   return fetch(journal.free_bytes());
+}
+
+/// Asks whether the splits that hold the watermarks are still active.
+void Intake::request_checks() {
+  const SplitWatermarks& watermarks = stages_->merger.watermarks();
+  if (watermarks.empty()) return;
+  // Arrival times may be ahead of the system clock.
+  const std::int64_t now = std::max(stages_->clock.date(), last_arrival_);
+  for (const InputSpec& input : stages_->inputs) {
+    const std::optional<std::int64_t> due = watermarks.inactive_from(input.connector);
+    if (due && (*due <= now || now == last_arrival_)) stages_->fetcher.request_check(input.index, *due);
+  }
 }
 
 Result<void> Intake::fetch(std::size_t bytes_max) {
@@ -108,8 +122,9 @@ Result<Intake::Progress> Intake::wait() {
 
 std::optional<std::int64_t> Intake::looks_at() const {
   constexpr std::int64_t interval = 100 * ns_per_ms;
-  const bool is_due =
-      !stages_->parser.open_records().empty() || stages_->merger.probation_end() || stages_->fetcher.needs_review();
+  const Merger& merger = stages_->merger;
+  const bool is_due = !stages_->parser.open_records().empty() || merger.probation_end() ||
+                      !merger.watermarks().empty() || stages_->fetcher.needs_review();
   return is_due && !stages_->options.is_replay ? std::optional(stages_->clock.now() + interval) : std::nullopt;
 }
 
@@ -172,6 +187,11 @@ void Intake::open_batch(MessageBatch batch, std::uint64_t number, std::optional<
   const std::size_t bytes = batch.bytes.size();
   if (number == 0 && !before_first_ && !view.messages.empty()) before_first_ = places();
   last_arrival_ = std::max(last_arrival_, view.arrival);
+  if (view.connector == checked_connector) {
+    std::int64_t time = 0;
+    std::from_chars(view.place.data(), view.place.data() + view.place.size(), time);
+    return merger.note_checked(view.part, time);
+  }
   bytes_read_ += bytes;
   if (view.connector == wait_list_connector) {
     std::optional<WaitList> list = WaitList::decode(view.place);

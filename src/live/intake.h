@@ -85,8 +85,10 @@ class Intake final : public codec::EventReader {
   /// Of the messages that wait for the journal.
   [[nodiscard]] std::size_t waiting_bytes() const;
   [[nodiscard]] bool has_paused_source() const;
-  /// Whether a merged split is behind or unreachable, or the events of such a period are not all processed.
+  /// Whether a merged split is behind or unreachable, or old input is not all processed.
   [[nodiscard]] bool has_backlog() const;
+  /// Whether input has been stuck for a second, for example behind a journal that does not respond.
+  [[nodiscard]] bool is_stalled() const;
   /// Whether an outage or its grace period suppresses ticks: see InputWatch.
   [[nodiscard]] bool holds_clock() const;
   void hold_clock_until(std::int64_t moment);
@@ -120,7 +122,7 @@ class Intake final : public codec::EventReader {
   [[nodiscard]] std::uint64_t key_bytes() const;
   /// Messages for the operator since the last call.
   [[nodiscard]] std::vector<std::string> news();
-  [[nodiscard]] std::vector<std::string> warnings() { return std::exchange(warnings_, {}); }
+  [[nodiscard]] std::vector<std::string> warnings();
 
  private:
   struct Stages;
@@ -128,6 +130,7 @@ class Intake final : public codec::EventReader {
   explicit Intake(std::unique_ptr<Stages> stages);
   [[nodiscard]] Result<bool> read_events(data::EpochBuilder& builder, std::size_t positions_max);
   [[nodiscard]] Result<void> review();
+  void request_checks();
   [[nodiscard]] Result<void> fetch(std::size_t bytes_max);
   enum class Progress : std::uint8_t { made, none, ended };
   [[nodiscard]] Result<Progress> wait();

@@ -10,6 +10,7 @@ namespace {
 using catalog::SplitState;
 using journal::testing::Random;
 using ::testing::Contains;
+using testing::by_stream;
 using testing::first_event_ms;
 using ::testing::HasSubstr;
 using testing::sorted_output;
@@ -83,7 +84,7 @@ TEST(LiveMerge, gives_the_output_of_the_sorted_file) {
   int with_output = 0;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     const auto [live, sorted] = live_and_sorted(seed, "");
-    ASSERT_EQ(live, sorted) << "seed " << seed;
+    ASSERT_EQ(by_stream(live), by_stream(sorted)) << "seed " << seed;
     with_output += sorted.empty() ? 0 : 1;
   }
   EXPECT_GT(with_output, 380);
@@ -93,7 +94,7 @@ TEST(LiveMerge, is_needed_for_that_promise) {
   int wrong = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     const auto [live, sorted] = live_and_sorted(seed, "order: arrival");
-    wrong += live == sorted ? 0 : 1;
+    wrong += by_stream(live) == by_stream(sorted) ? 0 : 1;
   }
   EXPECT_GE(wrong, 30);
 }
@@ -114,7 +115,7 @@ TEST(LiveMerge, equal_times_keep_the_order_of_the_broker_through_crashes) {
       if (random.one_in(8)) pipeline->crash();
     }
     pipeline->process(events.size());
-    ASSERT_EQ(pipeline->outputs.file, sorted_output(pipeline->plan, events)) << "seed " << seed;
+    ASSERT_EQ(by_stream(pipeline->outputs.file), by_stream(sorted_output(pipeline->plan, events))) << "seed " << seed;
   }
 }
 

@@ -13,7 +13,9 @@ std::size_t Intake::waiting_bytes() const { return stages_->fetcher.waiting_byte
 
 bool Intake::has_paused_source() const { return stages_->fetcher.has_paused_source(); }
 
-bool Intake::has_backlog() const { return stages_->fetcher.has_backlog(); }
+bool Intake::has_backlog() const { return stages_->fetcher.has_backlog() || stages_->fetcher.is_lagging(); }
+
+bool Intake::is_stalled() const { return stages_->fetcher.is_stalled(); }
 
 bool Intake::holds_clock() const {
   if (stages_->options.holds_clock && stages_->options.holds_clock()) return true;
@@ -79,6 +81,11 @@ std::vector<std::string> Intake::news() {
   std::vector<std::string> notes = stages_->fetcher.take_notes();
   std::ranges::move(stages_->journal.take_notes(), std::back_inserter(notes));
   return notes;
+}
+
+std::vector<std::string> Intake::warnings() {
+  std::ranges::move(stages_->merger.take_warnings(), std::back_inserter(warnings_));
+  return std::exchange(warnings_, {});
 }
 
 }  // namespace varpulis::live

@@ -41,12 +41,15 @@ bool declares_type(const sema::BoundSource& source, std::string_view type) {
   return matches_event_type(route_in(source.parameters).event_types, type);
 }
 
+/// Messages may name their own type, so a type without a `.from` can come from any connector.
+bool is_undeclared(const plan::Plan& plan, std::string_view type) {
+  return std::ranges::count(plan.timers, type, &plan::Timer::type) == 0 &&
+         std::ranges::none_of(plan.sources, [&](const auto& source) { return declares_type(source, type); });
+}
+
 ConnectorNames connectors_feeding(const plan::Plan& plan, const plan::Stage& stage) {
-  // Messages may name their own type, so a type without a `.from` can come from any connector.
-  const bool has_undeclared = std::ranges::any_of(stage.input_types, [&](const std::string& type) {
-    return std::ranges::count(plan.timers, type, &plan::Timer::type) == 0 &&
-           std::ranges::none_of(plan.sources, [&](const auto& source) { return declares_type(source, type); });
-  });
+  const bool has_undeclared =
+      std::ranges::any_of(stage.input_types, [&](const std::string& type) { return is_undeclared(plan, type); });
   ConnectorNames names;
   for (const sema::BoundSource& source : plan.sources) {
     if ((has_undeclared && source.type != route_type) ||
@@ -108,10 +111,32 @@ std::vector<MergePolicy> merge_policies(const plan::Plan& plan) {
     }
   }
   for (const ConnectorNames& names : inputs) unite_groups(policies, names);
+  for (const plan::Stage& stage : plan.stages) {
+    if (!stage.settings.event_time) continue;
+    const ConnectorNames names = connectors_feeding(plan, stage);
+    for (MergePolicy& policy : policies) policy.limits_watermarks |= policy.is_merged && names.contains(policy.connector);
+  }
   if (!inputs.empty() && tolerates_early_events(plan)) {
     for (MergePolicy& policy : policies) policy.lookahead = 100;
   }
   return policies;
+}
+
+std::vector<std::string> watermarked_types(const plan::Plan& plan) {
+  std::set<std::string> types;
+  for (const plan::Stage& stage : plan.stages) {
+    if (!stage.settings.event_time) continue;
+    types.insert(stage.input_types.begin(), stage.input_types.end());
+    // A stream may produce the type that a `.from` declares.
+    for (const sema::BoundSource& source : plan.sources) {
+      if (std::ranges::binary_search(stage.raw_types, source.event)) types.insert(source.event);
+    }
+  }
+  return {types.begin(), types.end()};
+}
+
+bool may_come_from_any_split(const plan::Plan& plan, const sema::BoundSource& source, std::string_view type) {
+  return source.type == route_type ? declares_type(source, type) : is_undeclared(plan, type);
 }
 
 const plan::Stage* first_sensitive_to_disorder(const plan::Plan& plan, std::uint64_t delay) {

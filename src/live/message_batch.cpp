@@ -18,6 +18,7 @@ constexpr unsigned new_topic = 1, new_time = 2, new_members = 4;
 // In the first message only.
 constexpr unsigned current_decoding = 8, guarded_times = 16, current_rules = current_decoding | guarded_times;
 constexpr unsigned broker_ties = 32;  // of a connector
+constexpr unsigned active_connector = 64, active_part = 128;
 
 /// Sources mostly hand over the very same topic with each message.
 bool differ(std::string_view one, std::string_view other) {
@@ -110,6 +111,13 @@ MessageBatchView MessageBatch::view() const { return MessageBatchView::of(kind, 
 
 void MessageBatch::set_arrival(std::int64_t arrival) { std::memcpy(bytes.data(), &arrival, sizeof arrival); }
 
+void MessageBatch::set_activity(Activity activity) {
+  if (activity == Activity::none) return;
+  char& flags = bytes[bytes.size() - view().messages.size()];
+  flags = static_cast<char>(static_cast<unsigned char>(flags) |
+                            (activity == Activity::of_part ? active_part : active_connector));
+}
+
 MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes) {
   MessageBatchView view;
   view.kind = kind;
@@ -123,6 +131,8 @@ MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes)
   view.is_guarded =
       !bytes.empty() && !view.has_legacy_rules && (static_cast<unsigned char>(bytes.front()) & guarded_times) != 0;
   view.breaks_ties = view.is_guarded && (static_cast<unsigned char>(bytes.front()) & broker_ties) != 0;
+  if (const unsigned flags = view.is_guarded ? static_cast<unsigned char>(bytes.front()) : 0; flags >= active_connector)
+    view.activity = (flags & active_part) != 0 ? Activity::of_part : Activity::of_connector;
   return view;
 }
 

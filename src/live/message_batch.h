@@ -40,13 +40,21 @@ enum EntryKind : std::uint8_t {
 /// this place, the sources have ended.
 inline constexpr std::string_view silence_connector = "(silence)", final_silence_place = "end";
 
+/// In place of a connector, in a batch without messages: the connector in its part has delivered what it had at the
+/// arrival time in its place. See merge/split_watermarks.h.
+inline constexpr std::string_view checked_connector = "(checked)";
+
+/// The split that a batch makes active, so that watermarks wait for it.
+enum class Activity : std::uint8_t { none, of_connector, of_part };
+
 /// Messages that a source handed over at once, in the form in which the journal keeps them: arrival (8 bytes),
 /// connector, part and place. Then for each message a byte that says which of topic, time (8 bytes) and members differ
 /// from those of the message before, these, and the payload. A text has its size in front of it (4 bytes).
 /// A further bit in that byte of the first message is unset in batches of releases that had DecodeOptions::has_legacy_rules,
 /// and another in those of releases without a ClockGuard. A third is set if the merge orders equal times by the broker.
+/// Two more store `activity`.
 struct MessageBatch {
-  std::optional<std::size_t> input = std::nullopt;  // InputSpec::index; none: a tick, a wait list or a silence
+  std::optional<std::size_t> input = std::nullopt;  // InputSpec::index; none: it was recovered, or no source made it
   std::uint64_t last = 0;       // number of its last message, for the source
   std::uint8_t kind = messages_entry;
   std::string bytes;
@@ -64,6 +72,8 @@ struct MessageBatch {
   /// Sets `kind` and `bytes`.
   void encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages);
   void set_arrival(std::int64_t arrival);
+  /// Requires a message.
+  void set_activity(Activity activity);
 };
 
 /// What encode() was given. The views are into its result.
@@ -76,6 +86,7 @@ struct MessageBatchView {
   bool has_legacy_rules = false;     // by which the run that journaled it has read it
   bool is_guarded = false;           // that run had a ClockGuard
   bool breaks_ties = false;          // see SplitMerge::Batch
+  Activity activity = Activity::none;
 
   /// `kind`: one that has messages.
   [[nodiscard]] static MessageBatchView of(std::uint8_t kind, std::string_view bytes);

@@ -128,6 +128,8 @@ void StageTime::idle(EventTime clock) {
   time_inferred_ = true;
 }
 
+EventTime StageTime::watermark_max() const { return minus(limit_, stage_.watermark_bound); }
+
 void StageTime::advance_watermark(EventTime clock, bool end_of_input) {
   bool any_live = false, any_idle = false;
   EventTime watermark = EventTime::max();
@@ -150,6 +152,10 @@ void StageTime::advance_watermark(EventTime clock, bool end_of_input) {
       watermark = std::min(watermark, plus(reached, end_of_input ? pause : idle_part(pause)));
     }
   }
+  if (limit_ != EventTime::max() && !end_of_input && watermark > watermark_max()) [[unlikely]] {
+    watermark = watermark_max();
+    any_idle = false;
+  }
   if (watermark <= watermark_) return;
   watermark_ = watermark;
   watermark_inferred_ = any_idle && !end_of_input;
@@ -161,6 +167,7 @@ std::optional<EventTime> StageTime::earliest_clock(EventTime to, EventTime clock
     if (!seen_) return std::nullopt;
     return plus(last_clock_, std::max(idle_timeout_, plus({between(idle_base_, to)}, delay_).ns));
   }
+  if (limit_ != EventTime::max() && watermark_max() < to) return std::nullopt;  // live input ends that wait itself
   bool any_seen = false;
   EventTime held_until = EventTime::min();      // by names that are not there yet: then these are idle
   EventTime any_live_until = EventTime::min();  // of the others
@@ -213,8 +220,10 @@ void StageTime::observe(const Arrivals& arrivals, const RawRows::List& own, std:
                         std::vector<catalog::TimeStep>& steps) {
   if (!under_watermark_) return observe_own(arrivals.epoch, own, begin, end, steps);
   const std::vector<Meaning> meanings = meanings_of(arrivals.epoch);
+  data::LimitReader limits = limits_in(arrivals.epoch);
   for (std::uint32_t p = begin; p < end; ++p) {
     const EventTime before = watermark_;
+    limit_ = limits.at(p);
     arrive_at(arrivals, meanings, p);
     if (watermark_ != before) add_time_step(steps, p, watermark_, watermark_inferred_);
   }
@@ -227,8 +236,10 @@ void StageTime::observe(const Arrivals& arrivals, std::span<const data::Rows* co
   std::vector<std::size_t> next_tick(ticks.size(), 0);
   std::size_t row = follows_rows() ? 0 : rows.size();
   auto source = sources_.begin();
+  data::LimitReader limits = limits_in(epoch);
   for (std::uint32_t p = begin; p < end; ++p) {
     const EventTime before = time(), clock{epoch.clock[p]};
+    limit_ = limits.at(p);
     arrive_at(arrivals, meanings, p);
     for (std::size_t t = 0; t < ticks.size(); ++t) {
       std::size_t& i = next_tick[t];
@@ -416,7 +427,7 @@ std::string_view StageTime::held_back_by() const {
 bool StageTime::is_like(const StageTime& other) const {
   const auto members = [](const StageTime& of) {
     return std::tie(of.delay_, of.under_watermark_, of.time_, of.time_inferred_, of.seen_, of.idle_base_,
-                    of.last_clock_, of.watermark_, of.watermark_inferred_, of.sources_, of.stage_.raw_types);
+                    of.last_clock_, of.watermark_, of.watermark_inferred_, of.limit_, of.sources_, of.stage_.raw_types);
   };
   return members(*this) == members(other) &&
          (!under_watermark_ ||
@@ -432,6 +443,7 @@ void StageTime::follow(const StageTime& other) {
   sources_ = other.sources_;
   watermark_ = other.watermark_;
   watermark_inferred_ = other.watermark_inferred_;
+  limit_ = other.limit_;
 }
 
 void StageTime::save(state::SnapshotWriter& to) const {

@@ -65,6 +65,10 @@ class StageTime {
   /// it does not hold the watermark back until all are idle.
   [[nodiscard]] std::optional<EventTime> next_idle_name(EventTime clock) const;
   [[nodiscard]] bool under_watermark() const { return under_watermark_; }
+  /// The limits that the epoch sets for the watermark, if there is one.
+  [[nodiscard]] data::LimitReader limits_in(const data::Epoch& epoch) const {
+    return under_watermark_ ? data::LimitReader(epoch.watermark_limits, stage_.raw_types) : data::LimitReader();
+  }
   /// A row with this timestamp comes too late when the watermark stands at `watermark`.
   [[nodiscard]] bool is_late(EventTime row, EventTime watermark) const;
   [[nodiscard]] bool inferred() const { return under_watermark_ ? watermark_inferred_ : time_inferred_; }
@@ -116,6 +120,7 @@ class StageTime {
   /// The part of a pause by which time advances.
   [[nodiscard]] std::int64_t idle_part(std::int64_t pause) const { return std::max<std::int64_t>(pause - delay_, 0); }
   void see(Source& source, EventTime time, EventTime clock);
+  [[nodiscard]] EventTime watermark_max() const;
   void advance_watermark(EventTime clock, bool end_of_input);
 
   const plan::Stage& stage_;
@@ -131,6 +136,7 @@ class StageTime {
   std::shared_ptr<const std::map<std::string_view, std::vector<std::uint32_t>>> sources_of_type_;
   EventTime watermark_ = EventTime::min();
   bool watermark_inferred_ = false;
+  EventTime limit_ = EventTime::max();  // at the last position. It is not saved, because each epoch repeats it
 };
 
 }  // namespace varpulis::runtime

@@ -21,10 +21,13 @@ class RecordedEvents::Reader final : public codec::EventReader, public compare::
     for (; next_ < count && builder.positions() < positions_max && !builder.full(); ++next_) {
       const std::uint32_t index = order_ == Order::time ? events_.by_time_[next_] : next_;
       const std::uint32_t before = builder.positions();
+      if (const auto limits = events_.limits_.find(index); order_ != Order::time && limits != events_.limits_.end())
+        builder.limit_watermarks(limits->second);
       give(events_.items_[index], builder);
       if (builder.positions() > before) given_.push_back(index);
     }
     if (next_ < count) return true;
+    builder.limit_watermarks({});
     if (count > 0) builder.tick({std::min(builder.clock().ns, EventTime::max().ns - idle_ns_ - 1) + idle_ns_});
     return false;
   }
@@ -45,7 +48,7 @@ class RecordedEvents::Reader final : public codec::EventReader, public compare::
   static constexpr std::string_view unread_type = "(unread)";
 
   void give(const Item& item, data::EpochBuilder& builder) {
-    if (item.is_tick) return builder.tick(item.clock);
+    if (item.is_tick) return item.clock > builder.clock() ? builder.tick(item.clock) : builder.add_empty_position();
     if (item.rows == nullptr) return builder.end_event(builder.type(unread_type), item.clock);
     if (order_ == Order::time) return chaos::copy_event(*item.rows, item.row, item.time, builder);
     clock_ = item.clock;
@@ -84,6 +87,8 @@ Result<RecordedEvents> RecordedEvents::read(codec::EventReader& reader, const da
 void RecordedEvents::add(const data::Epoch& epoch) {
   time_parser_ = epoch.time_parser;
   const std::size_t first = items_.size();
+  if (!limits_.empty()) limits_[first] = {};
+  for (const data::LimitChange& change : epoch.watermark_limits) limits_[first + change.position] = change.limits;
   for (std::uint32_t position = 0; position < epoch.positions; ++position) {
     const EventTime clock{epoch.clock[position]};
     items_.push_back(

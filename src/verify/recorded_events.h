@@ -1,5 +1,6 @@
 #pragma once
 #include <deque>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -45,6 +46,7 @@ class RecordedEvents {
   std::deque<data::Rows> rows_;
   std::vector<Item> items_;
   std::vector<std::uint32_t> by_time_;
+  std::map<std::size_t, data::WatermarkLimits> limits_;  // by the index of the item from which they apply
   std::shared_ptr<const data::TimeParser> time_parser_;
   bool is_cut_ = false;
 };

@@ -249,6 +249,59 @@ class KafkaDetails(KafkaTest):
         wait_until(lambda: len(self.rows()) == 1, f"a row: {run.said()}")
         self.assertEqual(run.stop(), 0, run.said())
 
+    def begin_unpaid(self, topic, watermark=""):
+        return self.begin('connector Out = file(path: "out.jsonl")\n'
+                          f'stream Orders = Order.from(C, topic: "{topic}")\nstream Payments = Payment.from(C, topic: "{topic}")\n'
+                          f"stream Unpaid = Orders as o -> NOT Payments {watermark} .partition_by(id) .within(40s) .emit(id: o.id) .to(Out)",
+                          auto_offset_reset='"earliest"', queued_max_messages_kbytes="128")
+
+    def test_a_fast_producer_in_a_backlog_is_judged_by_its_successors(self):
+        start = int(time.time() * 1000) - 4_000_000
+        events = [(1000 * i + delay, kind, i, 0) for i in range(3000) for kind, delay in (("Order", 0), ("Payment", 30_500))]
+        events += [(37_000 * i + 100, "Payment", -1, 600_000) for i in range(3, 70)]
+        events += [(3_100_000, "Order", -2, 0), (3_150_000, "Payment", -3, 0)]
+        for partitions in (1, 4):
+            with self.subTest(partitions):
+                topic = f"{self.topic}.{partitions}"
+                self.client.make_topic(topic, partitions)
+                producer = self.client.make_producer({"batch.num.messages": 37})
+                for at, kind, key, error in sorted(events):
+                    stamp = start + at + error
+                    producer.produce(topic, json.dumps({"event_type": kind, "id": key, "timestamp": stamp}), timestamp=stamp, partition=key % partitions)
+                producer.flush(60)
+                before = len(self.rows())
+                run = self.begin_unpaid(topic)
+                wait_until(lambda before=before: -2 in [row["id"] for row in self.rows()[before:]], run.said)
+                self.assertEqual(run.stop(), 0, run.said())
+                self.assertEqual([row["id"] for row in self.rows()[before:]], [-2])
+
+    def test_the_watermark_waits_for_an_active_partition(self):
+        self.client.add_partitions(self.topic, 2)
+        producer = self.client.make_producer({"linger.ms": 0})
+        start = int(time.time()) - 7200
+
+        def send(kind, key, second, partition):
+            producer.produce(self.topic, json.dumps({"event_type": kind, "id": key, "timestamp": start + second}), partition=partition)
+
+        def send_next():
+            key = next(keys)
+            send("Order", key, 10 * key, 0)
+            send("Payment", key - 20, 10 * (key - 20) + 5, 1)  # 195 s behind the other partition
+            producer.flush(60)
+            return key
+
+        keys = itertools.count()
+        send_next()
+        run = self.begin_unpaid(self.topic, ".watermark(out_of_order: 1s)")
+        wait_until(lambda: "connected" in run.said(), run.said)
+        wait_until(lambda: send_next() >= 60, "the events")
+        send("Payment", -1, 3600, 0)
+        send("Order", -2, 3600, 0)
+        producer.flush(60)
+        wait_until(lambda: 60 in self.ids_of_rows(), run.said)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual([row["id"] for row in self.rows()], list(range(41, 61)), run.said())
+
     def test_added_partitions_are_found_within_the_watermark(self):
         run = self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .watermark(out_of_order: 20s) .emit(id: id) .to(Out)')
         wait_until(lambda: "connected" in run.said(), run.said)

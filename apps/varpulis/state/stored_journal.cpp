@@ -58,7 +58,7 @@ Result<std::optional<StoredJournal>> stored_journal(const std::string& folder) {
     stored.given_up += entry.kind == live::lost_entry ? 1 : 0;
     if (!live::has_messages(entry.kind)) return;
     live::MessageBatchView batch = live::MessageBatchView::of(entry.kind, entry.bytes);
-    if (batch.connector == live::wait_list_connector) return;
+    if (batch.connector == live::wait_list_connector || batch.connector == live::checked_connector) return;
     StoredJournal::Part& part = stored.parts[{std::string(batch.connector), std::string(batch.part)}];
     part.last = batch.arrival;
     if (!batch.place.empty()) part.place = batch.place;

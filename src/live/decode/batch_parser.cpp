@@ -37,7 +37,8 @@ RecordBatch BatchParser::parse_messages(const std::shared_ptr<MessageBatch>& who
                              .arrival = {view.arrival},
                              .has_legacy_rules = view.has_legacy_rules,
                              .is_guarded = view.is_guarded,
-                             .breaks_ties = view.breaks_ties};
+                             .breaks_ties = view.breaks_ties,
+                             .activity = view.activity};
   TakenKeys::Verdict verdict;
   if (view.connector.empty()) {
     // A request has its keys in place of an offset.
@@ -66,6 +67,7 @@ RecordBatch BatchParser::parse_messages(const std::shared_ptr<MessageBatch>& who
   const Repeats repeats = write_messages(input, view, verdict, records);
   RecordBatch parsed(std::move(header), std::move(records), context.keeps_messages ? whole : nullptr);
   parsed.repeats = repeats;
+  parsed.declared_types = std::exchange(declared_types_, {});
   return parsed;
 }
 
@@ -110,11 +112,20 @@ Repeats BatchParser::write_messages(const InputSpec* input, MessageBatchView mes
     } else if (is_route) {
       records.lines_for(input, types_.default_of(*input), messages.arrival).append(message.payload) += '\n';
     } else {
-      if (of_topic.empty() || message.topic != topic) of_topic = types_.of_topic(*input, topic = message.topic);
+      if (of_topic.empty() || message.topic != topic) {
+        of_topic = types_.of_topic(*input, topic = message.topic);
+        if (messages.activity != Activity::none) note_declared(of_topic);
+      }
       write_message(*input, of_topic, message, messages, records);
     }
   }
   return repeats;
+}
+
+void BatchParser::note_declared(MessageTypes::List types) {
+  for (const MessageType* const type : types) {
+    if (std::ranges::count(declared_types_, type->name) == 0) declared_types_.push_back(type->name);
+  }
 }
 
 /// May also take messages from `rest`.

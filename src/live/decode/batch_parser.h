@@ -34,6 +34,7 @@ class BatchParser {
   [[nodiscard]] bool write_plain_request(const InputSpec& api, MessageBatch& batch, RecordWriter& records);
   [[nodiscard]] Repeats write_messages(const InputSpec* input, MessageBatchView messages,
                                        const TakenKeys::Verdict& verdict, RecordWriter& records);
+  void note_declared(MessageTypes::List types);
   void write_message(const InputSpec& input, MessageTypes::List of_topic, const catalog::SourceMessage& message,
                      MessageBatchView& rest, RecordWriter& records);
   void join_lines(MessageType& type, const OpenRecords::Key& key, std::string_view payload,
@@ -45,6 +46,7 @@ class BatchParser {
   SourceOffsets& offsets_;
   OpenRecords open_records_;
   TakenKeys keys_;
+  std::vector<std::string> declared_types_;  // of the current batch
   std::uint64_t orphaned_messages_ = 0;
 };
 

@@ -70,6 +70,7 @@ class RecordBatch {
     std::uint64_t entry = 0;           // in the journal; 0: it is not there
     EventTime arrival;
     bool has_legacy_rules = false, is_guarded = true, breaks_ties = false;  // as in MessageBatchView
+    Activity activity = Activity::none;                                     // likewise
     std::shared_ptr<const OpenRecords> open_before = nullptr;               // before this entry; null: none
     std::optional<HistoryPart> history = std::nullopt;                      // none: live events
   };
@@ -96,6 +97,7 @@ class RecordBatch {
   void set_records(RecordWriter records);
 
   Header header;
+  std::vector<std::string> declared_types;  // of the `.from` clauses of its topics; only with an activity
   std::shared_ptr<SplitMeter> meter;
   OriginSearch search;  // its own, because the merge alternates between batches
 

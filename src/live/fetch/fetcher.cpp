@@ -5,6 +5,11 @@
 #include "live/fetch/fetcher_port.h"
 
 namespace varpulis::live {
+namespace {
+
+constexpr std::int64_t lag_min = ns_per_s;
+
+}  // namespace
 
 Fetcher::Fetcher(std::span<const InputSpec> inputs, Clock& clock, const IntakeOptions& options)
     : clock_(clock),
@@ -38,6 +43,7 @@ std::uint64_t Fetcher::queue(Input& input, MessageBatch batch, std::size_t messa
   batch.set_arrival(input.statistics.last_message = arrival_time());
   queue_bytes_ += batch.bytes.size();
   queue_.push_back(std::move(batch));
+  unopened_.push_back(clock_.now());
   return input.statistics.messages;
 }
 
@@ -52,6 +58,26 @@ bool Fetcher::queue_wait_list() {
   std::optional<std::string> list = splits_.take_wait_list(clock_.now());
   if (list) queue_control(wait_list_connector, {.part = {}, .text = std::move(*list)});
   return list || splits_.is_waiting() != was_waiting;
+}
+
+void Fetcher::request_check(std::size_t input, std::int64_t time) {
+  const MutexLock lock(mutex_);
+  inputs_[input].check_due = time;
+  queue_wait_list();
+  queue_check(inputs_[input]);
+}
+
+/// Follows queue_wait_list(), whose list protects the awaited splits.
+bool Fetcher::queue_check(Input& input) {
+  if (!input.check_due || input.is_check_queued || input.is_paused) return false;
+  const std::int64_t now = clock_.now();
+  const std::optional<std::int64_t> checked = splits_.checked_until(input.spec.index, now);
+  if (!checked) return false;
+  const std::int64_t time = arrival_time() - (now - *checked);
+  if (time < *input.check_due) return false;
+  queue_control(checked_connector, {.part = input.spec.connector, .text = std::to_string(time)});
+  input.check_due.reset();
+  return input.is_check_queued = true;
 }
 
 void Fetcher::queue_silence(const std::function<std::int64_t(std::int64_t)>& due, std::size_t journal_bytes,
@@ -115,8 +141,21 @@ void Fetcher::note_durable(const MessageBatch& batch) {
 
 void Fetcher::note_opened(const MessageBatch& batch) {
   note_durable(batch);
-  if (batch.input) inputs_[*batch.input].opened = batch.last;
-  else if (batch.view().connector == silence_connector) is_silence_queued_ = false;
+  const MessageBatchView view = batch.view();
+  if (view.connector == wait_list_connector) return;
+  if (view.connector == silence_connector) is_silence_queued_ = false;
+  const MutexLock lock(mutex_);
+  if (batch.input) {
+    inputs_[*batch.input].opened = batch.last;
+    unopened_.pop_front();
+    opened_at_ = clock_.now();
+  } else if (view.connector == checked_connector) {
+    for (Input& input : inputs_) {
+      if (input.spec.connector != view.part) continue;
+      input.is_check_queued = false;
+      input.check_due.reset();
+    }
+  }
 }
 
 void Fetcher::acknowledge() {
@@ -177,6 +216,18 @@ bool Fetcher::has_paused_source() const {
 bool Fetcher::has_backlog() const {
   const MutexLock lock(mutex_);
   return splits_.has_backlog();
+}
+
+bool Fetcher::is_lagging() const {
+  const MutexLock lock(mutex_);
+  return !unopened_.empty() && clock_.now() - unopened_.front() > lag_min;
+}
+
+bool Fetcher::is_stalled() const {
+  const MutexLock lock(mutex_);
+  const std::int64_t now = clock_.now();
+  if (!unopened_.empty()) return now - std::max(unopened_.front(), opened_at_) > lag_min;
+  return splits_.has_stale_source(now);
 }
 
 std::shared_ptr<SplitMeter> Fetcher::meter_of(const SplitKey& split) {

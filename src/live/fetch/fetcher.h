@@ -64,11 +64,18 @@ class Fetcher {
   /// the time since which the sources could have delivered. `journal_bytes` are not decoded yet.
   void queue_silence(const std::function<std::int64_t(std::int64_t)>& due, std::size_t journal_bytes, bool has_ended);
 
+  /// Queues a `checked_connector` batch as soon as the input has delivered what it had at this arrival time.
+  void request_check(std::size_t input, std::int64_t time);
+
   /// Any thread.
   [[nodiscard]] std::size_t waiting_bytes() const;
   [[nodiscard]] bool has_paused_source() const;
   /// Whether a merged split is behind or unreachable, or the events of such a period are not all processed.
   [[nodiscard]] bool has_backlog() const;
+  /// Whether a message has waited for the later stages for over a second.
+  [[nodiscard]] bool is_lagging() const;
+  /// Whether those stages have also opened nothing for that long, or a polling source has stopped calling.
+  [[nodiscard]] bool is_stalled() const;
   /// The name of a connector that has been unreachable for at least that many ns, or empty.
   [[nodiscard]] std::string unreachable_source(std::int64_t duration_min) const;
   [[nodiscard]] InputWatch& outages() { return outages_; }
@@ -104,6 +111,8 @@ class Fetcher {
     Numbers durable;           // for the next acknowledge()
     std::uint64_t opened = 0;  // messages
     // Guarded by `mutex_`.
+    std::optional<std::int64_t> check_due;  // of request_check()
+    bool is_check_queued = false;
     std::uint64_t batches = 0;
     bool is_paused = false;
     std::optional<std::int64_t> unreachable_since;  // as Clock::now()
@@ -119,6 +128,7 @@ class Fetcher {
   void queue_control(std::string_view connector, const catalog::SourcePlace& place) VARPULIS_REQUIRES(mutex_);
   /// True: the reading thread has something to do.
   bool queue_wait_list() VARPULIS_REQUIRES(mutex_);
+  bool queue_check(Input& input) VARPULIS_REQUIRES(mutex_);
   void end_outage(Input& input) VARPULIS_REQUIRES(mutex_);
   void notify();
 
@@ -135,6 +145,9 @@ class Fetcher {
   ArrivalClock arrivals_ VARPULIS_GUARDED_BY(mutex_);
   std::deque<MessageBatch> queue_ VARPULIS_GUARDED_BY(mutex_);
   std::size_t queue_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  /// When the batches that are not opened yet arrived, as Clock::now().
+  std::deque<std::int64_t> unopened_ VARPULIS_GUARDED_BY(mutex_);
+  std::int64_t opened_at_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::size_t open_sources_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<std::string> notes_ VARPULIS_GUARDED_BY(mutex_);

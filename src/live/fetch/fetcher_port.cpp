@@ -10,6 +10,7 @@ bool Fetcher::Port::take(std::span<const catalog::SourceMessage> messages, const
   const MutexLock lock(fetcher_.mutex_);
   if (!messages.empty()) {
     batch.meter = tracker().add_batch(index_, place.part, batch.bytes.size());
+    batch.set_activity(fetcher_.splits_.activity_of(index_));
     fetcher_.queue_wait_list();
   }
   fetcher_.queue(input_, std::move(batch), messages.size());
@@ -85,7 +86,8 @@ void Fetcher::Port::end_round(bool is_complete) {
   const MutexLock lock(fetcher_.mutex_);
   const bool was_held = fetcher_.splits_.is_round_held(index_);
   tracker().end_round(index_, is_complete);
-  if (fetcher_.queue_wait_list() || was_held) fetcher_.notify();
+  const bool has_changed = fetcher_.queue_wait_list();
+  if (fetcher_.queue_check(input_) || has_changed || was_held) fetcher_.notify();
 }
 
 void Fetcher::Port::set_state(std::string_view split, catalog::SplitState state) {

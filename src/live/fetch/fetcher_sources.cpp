@@ -137,13 +137,14 @@ void Fetcher::close() {
     // A later wait list would claim that the dropped messages were delivered.
     if (batch.input ? !inputs_[*batch.input].spec.redelivers() : rest.connector == silence_connector) return false;
     queue_bytes_ -= batch.bytes.size();
+    if (batch.input) unopened_.pop_back();
     if (batch.meter) batch.meter->arriving_bytes -= batch.bytes.size();
     for (catalog::SourceMessage message; rest.next(message);) --inputs_[*batch.input].statistics.messages;
     return true;
   });
   for (Input& input : inputs_) {
     input.closed = {.message = input.statistics.messages, .batch = input.batches};
-    input.is_paused = false;
+    input.is_paused = input.is_check_queued = false;
     end_outage(input);
   }
 }

@@ -71,6 +71,7 @@ void SplitTracker::check_stale(Source& source, std::int64_t now) {
 bool SplitTracker::begin_round(std::size_t source) {
   Source& own = sources_[source];
   own.is_in_round = true;
+  own.round_began_at = own.called_at;
   own.is_surveying = own.is_unknown;
   std::size_t bytes = 0;
   for (const auto& [split, known] : meters_) {
@@ -84,6 +85,7 @@ void SplitTracker::end_round(std::size_t source, bool is_complete) {
   Source& own = sources_[source];
   own.is_in_round = false;
   change(own.is_round_held, false);
+  if (is_complete) own.checked_at = own.round_began_at;
   if (!own.is_surveying || !is_complete) return;
   change(own.is_unknown, false);
   if (!own.is_unreachable) own.wait = {};
@@ -139,6 +141,28 @@ std::shared_ptr<SplitMeter> SplitTracker::add_batch(std::size_t source, std::str
   if (own.policy.is_merged && own.is_in_round && own.splits.size() > 1) change(own.is_round_held, true);
   bytes_since_list_ += bytes;
   return split.meter;
+}
+
+Activity SplitTracker::activity_of(std::size_t source) const {
+  const Source& own = sources_[source];
+  if (!own.policy.limits_watermarks || own.is_task() || merged_splits() < 2) return Activity::none;
+  return own.splits_by_part() ? Activity::of_part : Activity::of_connector;
+}
+
+std::optional<std::int64_t> SplitTracker::checked_until(std::size_t source, std::int64_t now) const {
+  const Source& own = sources_[source];
+  if (!is_running_ || own.is_round_held) return std::nullopt;
+  // After `max_wait` nothing waits for the source any more.
+  if (own.wait.is_expired || !own.policy.limits_watermarks) return now;
+  if (own.is_unknown || own.is_unreachable) return std::nullopt;
+  return own.has_rounds ? own.checked_at : now;
+}
+
+bool SplitTracker::has_stale_source(std::int64_t now) const {
+  return is_running_ && std::ranges::any_of(sources_, [now](const Source& source) {
+           return source.has_rounds && source.policy.is_merged && !source.wait.is_expired &&
+                  now - source.called_at > stale_after;
+         });
 }
 
 SplitTracker::Split& SplitTracker::split_named(Source& source, std::string_view name) {

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "live/merge_policy.h"
+#include "live/message_batch.h"
 #include "live/split_meter.h"
 #include "live/split_status.h"
 #include "live/task_progress.h"
@@ -45,6 +46,13 @@ class SplitTracker {
   void set_progress(std::size_t source, const TaskProgressPort::Report& report, std::int64_t now);
   /// Adds a batch with messages to SplitMeter::arriving_bytes.
   [[nodiscard]] std::shared_ptr<SplitMeter> add_batch(std::size_t source, std::string_view part, std::size_t bytes);
+
+  /// For the next batch of the source.
+  [[nodiscard]] Activity activity_of(std::size_t source) const;
+  /// Until when the source is known to have delivered its messages, except those of awaited splits. None: not known.
+  [[nodiscard]] std::optional<std::int64_t> checked_until(std::size_t source, std::int64_t now) const;
+  /// Whether a polling source has stopped calling.
+  [[nodiscard]] bool has_stale_source(std::int64_t now) const;
 
   /// The encoded list, if it has to be journaled before the next batch.
   [[nodiscard]] std::optional<std::string> take_wait_list(std::int64_t now);
@@ -98,7 +106,8 @@ class SplitTracker {
     bool may_exceed_share = false;  // most of the budget is unused, as when few of many splits have a backlog
     bool is_round_held = false;     // the rest of the round may have earlier events
     bool is_unknown = false, is_unreachable = false, is_overflowing = false;
-    std::int64_t called_at = 0;
+    std::int64_t called_at = 0, round_began_at = 0;
+    std::optional<std::int64_t> checked_at = {};  // when its last complete round began
     Wait wait = {};  // while it is unknown or unreachable
     std::uint64_t waits_expired = 0, overflows = 0;
     // Of an awaited route.

@@ -16,6 +16,7 @@ void Merger::configure(const plan::Plan& plan) {
       is_merged_[input->index] = policy.is_merged;
   }
   find_task_types(plan);
+  watermarks_.configure(plan);
 }
 
 bool Merger::is_merging() const {
@@ -26,8 +27,9 @@ void Merger::push(RecordBatch batch) {
   const InputSpec* const input = batch.header.input;
   if (input == nullptr || batch.empty()) return push_ready(std::move(batch));
   const bool is_previewed = batch.header.is_guarded && parts_.clocks.of(input).needs_preview();
+  const Activity activity = watermarks_.is_enabled() ? batch.header.activity : Activity::none;
   // A client waits for the results of its request, so that is never merged.
-  if (!is_previewed && (input->is_api() || !is_merging())) return push_ready(std::move(batch));
+  if (!is_previewed && (input->is_api() || (!is_merging() && activity == Activity::none))) return push_ready(std::move(batch));
 
   auto queued = std::make_unique<QueuedBatch>(std::move(batch));
   queued->split = merge_.split_of(input->connector, input->is_api() ? "" : queued->records.header.part);
@@ -37,13 +39,18 @@ void Merger::push(RecordBatch batch) {
     preview_clocks(*queued);
   }
   const bool is_sorted = is_from_task(*input);
-  if (input->is_api() || !(is_sorted || (is_merging() && merge_.must_queue(queued->split))))
+  const bool needs_times = is_sorted || activity != Activity::none;
+  if (input->is_api() || !(needs_times || (is_merging() && merge_.must_queue(queued->split))))
     return push_ready(std::move(queued->records));
   if (!is_previewed) queued->times = parts_.decoder.read_times(queued->records, previous);
   queued->breaks_ties = queued->records.header.breaks_ties && !is_sorted;
   // The end of a probation may have changed the queued times.
   set_merge_times(*queued, merge_.last_time(queued->split).value_or(TimeScanner::no_event));
   if (is_sorted) sort_task_rows(*queued);
+  if (const RecordBatch::Header& header = queued->records.header; activity != Activity::none) {
+    const SplitKey split{header.connector, activity == Activity::of_part ? header.part : std::string()};
+    queued->active = &watermarks_.add_batch(split, header.arrival.ns, queued->records.declared_types);
+  }
   enqueue(std::move(queued));
 }
 
@@ -73,8 +80,15 @@ void Merger::wait_for(WaitList list, std::uint64_t entry, EventTime arrival) {
   if (time > before) add_time_marks(time, entry, arrival);
 }
 
+void Merger::note_checked(std::string_view connector, std::int64_t time) {
+  const data::WatermarkLimits before = watermarks_.limits();
+  watermarks_.note_checked(connector, time, wait_list());
+  has_raised_limits_ = has_raised_limits_ || watermarks_.limits() != before;
+}
+
 bool Merger::stop_waiting() {
   end_probations();
+  watermarks_.clear_holds();
   const bool was_waiting = merge_.is_waiting() || merge_.horizon();
   merge_.wait_for({});
   return was_waiting;
@@ -92,6 +106,7 @@ const RecordBatch* Merger::first_journaled() const {
 }
 
 Result<void> Merger::release(const RecordDecoder::Target& target, std::uint64_t last_entry) {
+  target.builder.limit_watermarks(watermarks_.limits());
   if (ready_.empty()) return release_queued(target, last_entry);
   ReadyBatch& batch = ready_.front();
   const std::uint32_t first = target.builder.positions();
@@ -108,20 +123,38 @@ Result<void> Merger::release_queued(const RecordDecoder::Target& target, std::ui
   do {
     const SplitMerge::Run run = merge_.peek(std::min(run_max, target.positions_max - builder.positions()));
     if (run.batch == nullptr) break;
-    auto& batch = static_cast<QueuedBatch&>(*run.batch);
-    const std::uint32_t first = builder.positions();
-    const EventTime clock = builder.clock();
-    const Result<std::size_t> count = parts_.decoder.decode_merged(batch.records, run.count, last_entry, target);
-    limit_clock(builder, first, clock, merge_.is_waiting());
-    if (!count) return count.error();
-    if (*count == 0) continue;
-    SplitMeter& meter = *batch.records.meter;
-    meter.queued -= *count;
-    meter.queued_bytes -= *count * batch.bytes_per_record;
-    if (const std::int64_t time = batch.times[batch.next + *count - 1]; time != TimeScanner::no_event)
-      meter.event_time = time;
-    merge_.pop(run, *count);
+    VARPULIS_CHECK(release_run(run, target, last_entry));
   } while (!parts_.isolation.is_active() && builder.positions() < target.positions_max && !builder.full());
+  return {};
+}
+
+/// May release only the first events of the run.
+Result<void> Merger::release_run(const SplitMerge::Run& run, const RecordDecoder::Target& target,
+                                 std::uint64_t last_entry) {
+  data::EpochBuilder& builder = target.builder;
+  auto& batch = static_cast<QueuedBatch&>(*run.batch);
+  SplitWatermarks::Split* const active = batch.active;
+  // Limits change at the last event of a batch, so that their position does not depend on where an epoch ends.
+  const bool is_last = batch.left() == 1;
+  if (active != nullptr && is_last) {
+    watermarks_.end_batch(*active, batch.times.back());
+    builder.limit_watermarks(watermarks_.limits());
+  }
+  const std::size_t count_max = active == nullptr || is_last ? run.count : std::min(run.count, batch.left() - 1);
+  const std::uint32_t first = builder.positions();
+  const EventTime clock = builder.clock();
+  const Result<std::size_t> count = parts_.decoder.decode_merged(batch.records, count_max, last_entry, target);
+  limit_clock(builder, first, clock, merge_.is_waiting());
+  if (!count) return count.error();
+  if (*count == 0) return {};
+  const std::span times = std::span(batch.times).subspan(batch.next, *count);
+  SplitMeter& meter = *batch.records.meter;
+  meter.queued -= *count;
+  meter.queued_bytes -= *count * batch.bytes_per_record;
+  if (times.back() != TimeScanner::no_event) meter.event_time = times.back();
+  if (active != nullptr) watermarks_.note_released(*active, times);
+  if (active != nullptr && is_last) watermarks_.remove_batch(*active);
+  merge_.pop(run, *count);
   return {};
 }
 
@@ -137,6 +170,11 @@ void Merger::limit_clock(data::EpochBuilder& builder, std::uint32_t first, Event
 }
 
 bool Merger::advance_time(data::EpochBuilder& builder) {
+  builder.limit_watermarks(watermarks_.limits());
+  if (std::exchange(has_raised_limits_, false)) {
+    builder.add_empty_position();
+    return true;
+  }
   if (!passed_time_ || merge_.is_waiting() || !merge_.empty()) return false;
   builder.tick(*std::exchange(passed_time_, std::nullopt));
   return true;

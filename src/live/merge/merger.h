@@ -6,6 +6,7 @@
 #include "live/decode/record_decoder.h"
 #include "live/intake_statistics.h"
 #include "live/merge/split_merge.h"
+#include "live/merge/split_watermarks.h"
 #include "live/split_meter.h"
 
 namespace varpulis::live {
@@ -31,6 +32,8 @@ class Merger {
   /// Bypasses the merge: the rest of the entry at which a checkpoint was taken.
   void push_ready(RecordBatch batch);
   void wait_for(WaitList list, std::uint64_t entry, EventTime arrival);
+  /// Applies a `checked_connector` batch.
+  void note_checked(std::string_view connector, std::int64_t time);
   /// Ends all waits. True: there was one.
   bool stop_waiting();
 
@@ -49,6 +52,8 @@ class Merger {
   [[nodiscard]] bool is_drained() const { return ready_.empty() && merge_.is_drained(); }
   [[nodiscard]] bool admits_tick(EventTime clock) const { return !is_merging() || merge_.horizon_admits(clock.ns); }
   [[nodiscard]] const WaitList& wait_list() const { return merge_.wait_list(); }
+  [[nodiscard]] const SplitWatermarks& watermarks() const { return watermarks_; }
+  [[nodiscard]] std::vector<std::string> take_warnings() { return watermarks_.take_warnings(); }
   /// Adds its records to the waiting ones.
   void add_statistics(IntakeStatistics& statistics) const;
 
@@ -87,10 +92,13 @@ class Merger {
 
     RecordBatch records;
     std::size_t bytes_per_record = 0;
+    SplitWatermarks::Split* active = nullptr;  // null: it has no activity
   };
 
   void enqueue(std::unique_ptr<QueuedBatch> batch);
   [[nodiscard]] Result<void> release_queued(const RecordDecoder::Target& target, std::uint64_t last_entry);
+  [[nodiscard]] Result<void> release_run(const SplitMerge::Run& run, const RecordDecoder::Target& target,
+                                         std::uint64_t last_entry);
   void limit_clock(data::EpochBuilder& builder, std::uint32_t first, EventTime before, bool holds_clock);
 
   void preview_clocks(const QueuedBatch& batch);
@@ -103,11 +111,15 @@ class Merger {
   void add_time_marks(std::int64_t time, std::uint64_t entry, EventTime arrival);
 
   [[nodiscard]] Result<void> load_index(std::string_view index, std::string_view ties, std::deque<RecordBatch>& stored);
+  [[nodiscard]] std::string save_watermarks() const;
+  [[nodiscard]] bool load_watermarks(std::string_view bytes);
 
   Parts parts_;
   std::vector<bool> is_merged_;  // by input, as in MergePolicy
   std::deque<ReadyBatch> ready_;
   SplitMerge merge_;
+  SplitWatermarks watermarks_;
+  bool has_raised_limits_ = false;  // and no position has carried them yet
   std::optional<EventTime> passed_time_;  // the latest event that was kept from advancing the engine clock
   std::optional<std::int64_t> probation_end_;
   std::vector<std::string> task_types_;  // that awaited routes deliver

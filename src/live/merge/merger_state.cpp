@@ -14,6 +14,8 @@ constexpr std::uint64_t merge_index_version = 1;
 constexpr std::string_view index_line = "\tmerge ";
 /// Batch::breaks_ties as a digit for each batch. It is a line of its own, so that earlier releases skip it.
 constexpr std::string_view ties_line = "\tties ";
+/// Likewise, in base64: the active splits, and that of each batch.
+constexpr std::string_view watermarks_line = "\tactive ";
 
 Error corrupt_merge_index() {
   return {ErrorCode::invalid_data,
@@ -42,7 +44,12 @@ std::optional<RecordBatch> join_stored(RecordBatch::Header header, std::uint64_t
 }  // namespace
 
 std::string Merger::save() const {
-  if (!is_merging()) return {};
+  std::string lines;
+  if (!watermarks_.empty() || has_raised_limits_) {
+    append_base64(lines += watermarks_line, save_watermarks());
+    lines += '\n';
+  }
+  if (!is_merging()) return lines;
   state::SnapshotWriter index;
   std::string ties;
   index.put(merge_index_version);
@@ -56,9 +63,32 @@ std::string Merger::save() const {
     for (std::size_t i = batch->next; i < batch->times.size(); ++i) index.put(batch->times[i]);
     ties += batch->breaks_ties ? '1' : '0';
   }
-  std::string lines(index_line);
-  append_base64(lines, index.take());
+  append_base64(lines += index_line, index.take());
   return lines.append("\n").append(ties_line).append(ties).append("\n");
+}
+
+std::string Merger::save_watermarks() const {
+  state::SnapshotWriter to;
+  to.put(has_raised_limits_);
+  watermarks_.save(to);
+  for (const SplitMerge::Batch* const batch : merge_.batches()) {
+    const SplitWatermarks::Split* const active = static_cast<const QueuedBatch*>(batch)->active;
+    to.put(active != nullptr);
+    if (active != nullptr) to.put(active->key.split);
+  }
+  return to.take();
+}
+
+bool Merger::load_watermarks(std::string_view bytes) {
+  state::SnapshotReader from(bytes);
+  if (!from.get(has_raised_limits_) || !watermarks_.load(from)) return false;
+  for (SplitMerge::Batch* const batch : merge_.batches()) {
+    bool is_active = false;
+    SplitKey split{batch->split.connector, {}};
+    if (!from.get(is_active) || (is_active && !from.get(split.split))) return false;
+    if (is_active) static_cast<QueuedBatch*>(batch)->active = watermarks_.restore_batch(split);
+  }
+  return true;
 }
 
 std::vector<const RecordBatch*> Merger::stored_batches() const {
@@ -74,6 +104,8 @@ std::vector<const RecordBatch*> Merger::stored_batches() const {
 Result<void> Merger::load(std::span<const std::string_view> lines, std::deque<RecordBatch> stored) {
   if (const std::string_view index = value_of_line(lines, index_line); !index.empty())
     VARPULIS_CHECK(load_index(from_base64(index).value_or(""), value_of_line(lines, ties_line), stored));
+  const std::string_view watermarks = value_of_line(lines, watermarks_line);
+  if (!watermarks.empty() && !load_watermarks(from_base64(watermarks).value_or(""))) return corrupt_merge_index();
   for (RecordBatch& batch : stored) ready_.push_back({.records = std::move(batch)});
   follow_probations();
   return {};

@@ -131,8 +131,8 @@ std::optional<std::int64_t> SplitMerge::last_time(const SplitKey& split) const {
   return found->second.batches.back()->times.back();
 }
 
-std::vector<const SplitMerge::Batch*> SplitMerge::batches() const {
-  std::vector<const Batch*> all;
+std::vector<SplitMerge::Batch*> SplitMerge::batches() const {
+  std::vector<Batch*> all;
   for (const auto& [key, queue] : queues_) {
     for (const std::unique_ptr<Batch>& batch : queue.batches) all.push_back(batch.get());
   }

@@ -69,7 +69,7 @@ class SplitMerge {
   /// The time of the split's last queued event.
   [[nodiscard]] std::optional<std::int64_t> last_time(const SplitKey& split) const;
   /// In the order of push().
-  [[nodiscard]] std::vector<const Batch*> batches() const;
+  [[nodiscard]] std::vector<Batch*> batches() const;
 
  private:
   /// A head is fast while the other splits are before this time. The serial of its batch makes the key unique.

@@ -146,11 +146,12 @@ class SplitPipeline {
   void steps(int count, std::int64_t interval = 0) {
     for (; count > 0; --count, clock.pass(interval)) step();
   }
-  /// Fails if the merge holds any of that many events back.
+  /// Fails if the merge holds any of that many events back. Then lets all splits become inactive.
   void process(std::size_t events) {
     for (SplitBroker& each : brokers) each.is_down = false;
     for (int limit = 20'000; limit > 0 && deployment->engine().events() < events; --limit) step();
     EXPECT_EQ(deployment->engine().events(), events);
+    for (int limit = 2'000; limit > 0 && intake->looks_at(); --limit) steps(1, 50 * ns_per_ms);
   }
   void publish(std::size_t server, const SplitEvent& event, std::size_t partition = 0,
                std::int64_t broker_time = catalog::SourceMessage::no_time) {
@@ -189,6 +190,14 @@ class SplitPipeline {
   std::unique_ptr<Intake> intake;  // destroyed before the journal
   std::optional<Deployment> deployment;
 };
+
+/// The lines of each stream. Streams with a watermark may trail the others.
+inline std::map<std::string, std::string> by_stream(std::string_view output) {
+  std::map<std::string, std::string> streams;
+  for (; !output.empty(); output.remove_prefix(output.find('\n') + 1))
+    streams[std::string(output.substr(0, output.find(' ')))] += output.substr(0, output.find('\n') + 1);
+  return streams;
+}
 
 /// The oracle: the engine alone, on the events in time order.
 inline std::string sorted_output(const std::shared_ptr<const plan::Plan>& plan, const std::vector<SplitEvent>& events) {

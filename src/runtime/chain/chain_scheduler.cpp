@@ -185,8 +185,9 @@ void ChainScheduler::observe_time(StageState& stage, const Slice& slice, const d
   if (!stage.holds_rows || !stage.plan().has_timed_readers) return;
   stage.frontier_time.clear();
   stage.frontier_time.append(time_.data(), time_.size());
+  data::LimitReader limits = time.limits_in(epoch);
   for (std::uint32_t event = 0; event < time_.size() && time_[event] == EventTime::min(); ++event) {
-    const EventTime clock{epoch.clock[slice.begin + event]};
+    const EventTime clock = std::min(EventTime{epoch.clock[slice.begin + event]}, limits.at(slice.begin + event));
     // At the end of input, nothing waits for the idle timeout.
     stage.frontier_time[event] = epoch.positions == 0 ? time.frontier_without_events(clock, EventTime::min())
                                                       : frontier_time_of(stage, time_[event], clock);
@@ -201,6 +202,7 @@ void ChainScheduler::find_time_sources(StageState& stage) {
               .frontier_lag = own.frontier_lag,
               .idle_timeout = stage.time->idle_timeout()};
   for (const StageState* holder : stage.holders) {
+    if (holder->time->under_watermark()) sources_.limits = {task_->epoch.watermark_limits, own.raw_types};
     for (const FrontierHistory& history : holder->frontiers) sources_.frontiers.push_back(&history);
     for (std::size_t event = 0; event < time_.size(); ++event)
       time_[event] = std::min(time_[event], minus(holder->frontier_time[event], own.frontier_lag));

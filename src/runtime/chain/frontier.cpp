@@ -1,7 +1,5 @@
 #include "runtime/chain/frontier.h"
 
-#include "runtime/time_arithmetic.h"
-
 namespace varpulis::runtime {
 
 FrontierReader::FrontierReader(std::span<const FrontierHistory* const> histories, const Timeline& timeline)
@@ -28,11 +26,11 @@ void FrontierReader::seek(std::uint32_t index) {
   }
 }
 
-catalog::DueTime FrontierReader::overdue(EventTime clock, std::int64_t idle_timeout) const {
+catalog::DueTime FrontierReader::first_pending(EventTime from, EventTime to) const {
   catalog::DueTime first = catalog::DueTime::never();
   for (const Cursor& cursor : cursors_) {
     const catalog::DueTime& pending = cursor.value.pending;
-    if (pending.time <= clock && plus(pending.time, idle_timeout) >= clock) first = std::min(first, pending);
+    if (pending.time >= from && pending.time <= to) first = std::min(first, pending);
   }
   return first;
 }

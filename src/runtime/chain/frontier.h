@@ -36,8 +36,8 @@ class FrontierReader {
   void seek(std::uint32_t index);
   /// The least of the bounds.
   [[nodiscard]] EventTime bound() const { return bound_; }
-  /// The earliest pending deadline that is overdue at `clock`, but not by more than `idle_timeout`.
-  [[nodiscard]] catalog::DueTime overdue(EventTime clock, std::int64_t idle_timeout) const;
+  /// The earliest pending deadline that is due in this closed interval.
+  [[nodiscard]] catalog::DueTime first_pending(EventTime from, EventTime to) const;
 
  private:
   struct Cursor {

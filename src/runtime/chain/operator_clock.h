@@ -14,6 +14,7 @@ struct TimeSources {
   std::int64_t frontier_lag = 0;   // of all earlier operators
   std::int64_t lag_in_stream = 0;  // of those in its own stream, which `time` does not include
   std::int64_t idle_timeout = 0;
+  data::LimitReader limits = {};  // of upstream watermarks
 };
 
 [[nodiscard]] inline std::int64_t lag_of(const catalog::OperatorFlags& flags) {
@@ -25,7 +26,7 @@ class OperatorClock {
  public:
   /// All three outlive the clock.
   OperatorClock(const TimeSources& sources, const Timeline& timeline, OperatorProgress& progress)
-      : sources_(sources), timeline_(timeline), progress_(progress), upstream_(sources.frontiers, timeline) {
+      : sources_(sources), timeline_(timeline), progress_(progress), upstream_(sources.frontiers, timeline), limits_(sources.limits) {
     bound_ = held_bound();
   }
 
@@ -65,8 +66,11 @@ class OperatorClock {
   [[nodiscard]] bool is_blocked(const catalog::Deadline& deadline) const {
     return !deadline.reached(std::max(bound_, progress_.time), false);
   }
-  [[nodiscard]] catalog::DueTime overdue(EventTime engine_clock) const {
-    return upstream_.overdue(engine_clock, sources_.idle_timeout);
+  [[nodiscard]] catalog::DueTime overdue(const data::Epoch& epoch, std::uint32_t position) {
+    const EventTime clock{epoch.clock[position]};
+    // A watermark that waits for a partition is not idle, so that wait does not count.
+    const EventTime oldest = minus(std::min(clock, limits_.at(position)), sources_.idle_timeout);
+    return upstream_.first_pending(oldest, clock);
   }
 
  private:
@@ -79,6 +83,7 @@ class OperatorClock {
   const Timeline& timeline_;
   OperatorProgress& progress_;
   FrontierReader upstream_;
+  data::LimitReader limits_;
   EventTime bound_;
 };
 

@@ -50,7 +50,7 @@ void OperatorPass::run(const data::Rows& rows, catalog::Emitter& out) {
     const std::uint32_t first = row;
     while (of_row == id) of_row = moment_of(++row);
     context_.due = moment.due;
-    if (sorts_by_due_time_) context_.overdue = clock_.overdue({context_.epoch.clock[moment.position]});
+    if (sorts_by_due_time_) context_.overdue = clock_.overdue(context_.epoch, moment.position);
     timed_.take_rows(first, row, context_);
     after_step(id);
   }
@@ -68,7 +68,7 @@ void OperatorPass::fire_before(std::uint32_t index, EventTime reachable) {
     std::optional<catalog::Deadline> deadline = timed_.next_deadline();
     horizon_ = deadline ? deadline->time : EventTime::max();
     if (!deadline || !deadline->reached(reachable, is_final)) return;
-    if (sorts_by_due_time_ && deadline->row_due > clock_.overdue({context_.epoch.clock[position]})) return;
+    if (sorts_by_due_time_ && deadline->row_due > clock_.overdue(context_.epoch, position)) return;
     const catalog::DueTime own =
         sorts_by_due_time_ ? deadline->row_due : clock_.own_due_time(*deadline, setup_.stage.rank);
     if (!precedes(*deadline, own, next)) return;

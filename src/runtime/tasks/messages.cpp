@@ -17,7 +17,8 @@ class MessageLayout {
     choice(of.kind, TaskRequest::Kind::load);
     wire_.epoch(of.first_position, of.positions);
     all(of.reports_late_rows, of.reports_stage_rows, of.environment, of.clock, of.timeline, of.regions, of.states);
-    // Omitted if there are none, so that a worker of an earlier release can read the other requests.
+    one(of.watermark_limits);
+    wire_.require(std::ranges::is_sorted(of.watermark_limits, {}, &data::LimitChange::position));
     if constexpr (Wire::reads) {
       for (std::uint32_t position = 0; wire_.is_valid() && !wire_.is_complete(); of.outliers.push_back(position))
         wire_.position(position);
@@ -68,6 +69,8 @@ class MessageLayout {
   }
 
   void one(std::vector<catalog::TimeStep>& steps) { wire_.item(steps); }
+  void one(data::WatermarkLimit& of) { all(of.type, of.time); }
+  void one(data::LimitChange& of) { all(of.position, of.limits); }
   void one(OperatorState& of) { all(of.rank, of.op, of.version, of.bytes); }
   void one(plan::LateStart& of) { all(of.rank, of.op, of.until); }
   void one(TaskEnvironment& of) { all(of.variables, of.time_parser, of.late_starts); }

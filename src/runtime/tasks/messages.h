@@ -55,6 +55,7 @@ struct TaskRequest {
   std::vector<RegionInput> regions = {};
   std::vector<OperatorState> states = {};    // load
   std::vector<std::uint32_t> outliers = {};  // as in data::Epoch
+  std::vector<data::LimitChange> watermark_limits = {};  // likewise
 };
 
 /// What the merging task knows of an operator between epochs.

@@ -48,7 +48,8 @@ TaskRequest TaskSet::common_request(const EpochTask& task) {
                       .reports_late_rows = state_->options.late_observer != nullptr,
                       .reports_stage_rows = task.stage_observer != nullptr,
                       .clock = {{.position = 0, .time = {epoch.clock[0]}}},
-                      .outliers = epoch.outliers};
+                      .outliers = epoch.outliers,
+                      .watermark_limits = epoch.watermark_limits};
   for (const data::Rows& rows : epoch.types) {
     if (!rows.empty() && timeline_types_.contains(*rows.type)) request.timeline.push_back(without_fields(rows));
   }

@@ -66,6 +66,7 @@ void TaskShard::begin_epoch(TaskRequest& request) {
   epoch_.clock.resize(std::max<std::uint32_t>(request.positions, 1), clock);
   epoch_.types = std::move(request.timeline);
   epoch_.outliers = std::move(request.outliers);
+  epoch_.watermark_limits = std::move(request.watermark_limits);
   epoch_.type_of_position.clear();
   epoch_.type_of_position.resize(request.positions, data::Epoch::no_type);
   for (std::uint32_t t = 0; t < epoch_.types.size(); ++t) {
