@@ -1,5 +1,5 @@
 #pragma once
-// Keeps watermarks from passing the slowest active partition of a live input (docs/adr/0055).
+// Keeps watermarks from passing the slowest active partition of a live input (docs/adr/0070).
 #include <span>
 #include <string>
 #include <vector>

@@ -9,8 +9,8 @@ namespace {
 
 using catalog::SplitState;
 using journal::testing::Random;
-using ::testing::Contains;
 using testing::by_stream;
+using ::testing::Contains;
 using testing::first_event_ms;
 using ::testing::HasSubstr;
 using testing::sorted_output;

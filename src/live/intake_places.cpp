@@ -51,10 +51,11 @@ Result<RecordBatch> stored_records(const codec::InputPlace& place, MessageTypes&
 void add_record_places(const RecordBatch& batch, std::vector<codec::InputPlace>& places) {
   for (const RecordRun& run : batch.runs()) {
     const std::string* const parsed = batch.text()->parsed.get();
-    places.push_back({.front = std::string(lines_place) + run.type->key(),
-                      .events = static_cast<std::uint64_t>(batch.header.arrival.ns),
-                      .bytes = static_cast<std::uint64_t>(run.time.ns),
-                      .verdict = parsed != nullptr ? MessageReader::as_json(run.text, *parsed) : std::string(run.text)});
+    places.push_back(
+        {.front = std::string(lines_place) + run.type->key(),
+         .events = static_cast<std::uint64_t>(batch.header.arrival.ns),
+         .bytes = static_cast<std::uint64_t>(run.time.ns),
+         .verdict = parsed != nullptr ? MessageReader::as_json(run.text, *parsed) : std::string(run.text)});
   }
 }
 
@@ -143,10 +144,11 @@ std::vector<codec::InputPlace> Intake::places() const {
   const RecordBatch* const next = stages_->merger.first_journaled();
   const std::uint64_t entry = next == nullptr ? journal.last_number() : next->header.entry;
   std::vector<codec::InputPlace> places;
-  places.push_back({.front = std::string(journal.is_written() || stages_->options.is_replay ? journal_place : unkept_place),
-                    .events = entry,
-                    .bytes = journal.records_left().value_or(next == nullptr ? 0 : next->records_left()),
-                    .verdict = journal_place_text()});
+  places.push_back(
+      {.front = std::string(journal.is_written() || stages_->options.is_replay ? journal_place : unkept_place),
+       .events = entry,
+       .bytes = journal.records_left().value_or(next == nullptr ? 0 : next->records_left()),
+       .verdict = journal_place_text()});
   for (const auto& [source, offset] : stages_->offsets)
     places.push_back({.front = fmt::format("{}{}\n{}", source_place, source.first, source.second), .verdict = offset});
   for (const RecordBatch* const batch : stages_->merger.stored_batches()) add_record_places(*batch, places);

@@ -114,7 +114,8 @@ std::vector<MergePolicy> merge_policies(const plan::Plan& plan) {
   for (const plan::Stage& stage : plan.stages) {
     if (!stage.settings.event_time) continue;
     const ConnectorNames names = connectors_feeding(plan, stage);
-    for (MergePolicy& policy : policies) policy.limits_watermarks |= policy.is_merged && names.contains(policy.connector);
+    for (MergePolicy& policy : policies)
+      policy.limits_watermarks |= policy.is_merged && names.contains(policy.connector);
   }
   if (!inputs.empty() && tolerates_early_events(plan)) {
     for (MergePolicy& policy : policies) policy.lookahead = 100;

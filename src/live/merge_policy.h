@@ -10,8 +10,8 @@ namespace varpulis::live {
 
 struct MergePolicy {
   std::string connector;
-  bool is_merged = false;  // false: `order: arrival`, or no rule of the program depends on order
-  bool is_needed = false;  // it may feed an order-dependent rule, so its outage holds its group
+  bool is_merged = false;          // false: `order: arrival`, or no rule of the program depends on order
+  bool is_needed = false;          // it may feed an order-dependent rule, so its outage holds its group
   bool limits_watermarks = false;  // it may feed a stream with `.watermark`
   std::uint64_t group = 0;
   std::int64_t wait_max = 300 * ns_per_s;

@@ -5,10 +5,10 @@
 #include "data/xxh3.h"
 #include "formats/json/scanned_lines.h"
 #include "input/record_source.h"
+#include "live/decode/type_selection.h"
 #include "live/input_declarations.h"
 #include "live/message_lines.h"
 #include "live/route_records.h"
-#include "live/decode/type_selection.h"
 #include "plan/make_plan.h"
 
 namespace varpulis::live {

@@ -115,8 +115,7 @@ void SourceMonitor::find_unread(Source& source, const data::Epoch& epoch, const 
   }
 }
 
-void SourceMonitor::find_delayed(const data::Rows& rows, const data::Epoch& epoch,
-                                 std::span<const SourceRun> runs) {
+void SourceMonitor::find_delayed(const data::Rows& rows, const data::Epoch& epoch, std::span<const SourceRun> runs) {
   auto run = runs.end();
   Delayed* delayed = nullptr;  // of that run
   for (std::size_t i = 0; i < rows.size(); ++i) {

@@ -249,31 +249,33 @@ class KafkaDetails(KafkaTest):
         wait_until(lambda: len(self.rows()) == 1, f"a row: {run.said()}")
         self.assertEqual(run.stop(), 0, run.said())
 
-    def begin_unpaid(self, topic, watermark=""):
+    def begin_unpaid(self, watermark=""):
         return self.begin('connector Out = file(path: "out.jsonl")\n'
-                          f'stream Orders = Order.from(C, topic: "{topic}")\nstream Payments = Payment.from(C, topic: "{topic}")\n'
+                          "stream Orders = Order.from(C)\nstream Payments = Payment.from(C)\n"
                           f"stream Unpaid = Orders as o -> NOT Payments {watermark} .partition_by(id) .within(40s) .emit(id: o.id) .to(Out)",
                           auto_offset_reset='"earliest"', queued_max_messages_kbytes="128")
 
     def test_a_fast_producer_in_a_backlog_is_judged_by_its_successors(self):
+        self.check_fast_producer(1)
+
+    def test_a_fast_producer_in_one_of_four_partitions(self):
+        self.client.add_partitions(self.topic, 4)
+        self.check_fast_producer(4)
+
+    def check_fast_producer(self, partitions):
         start = int(time.time() * 1000) - 4_000_000
         events = [(1000 * i + delay, kind, i, 0) for i in range(3000) for kind, delay in (("Order", 0), ("Payment", 30_500))]
         events += [(37_000 * i + 100, "Payment", -1, 600_000) for i in range(3, 70)]
         events += [(3_100_000, "Order", -2, 0), (3_150_000, "Payment", -3, 0)]
-        for partitions in (1, 4):
-            with self.subTest(partitions):
-                topic = f"{self.topic}.{partitions}"
-                self.client.make_topic(topic, partitions)
-                producer = self.client.make_producer({"batch.num.messages": 37})
-                for at, kind, key, error in sorted(events):
-                    stamp = start + at + error
-                    producer.produce(topic, json.dumps({"event_type": kind, "id": key, "timestamp": stamp}), timestamp=stamp, partition=key % partitions)
-                producer.flush(60)
-                before = len(self.rows())
-                run = self.begin_unpaid(topic)
-                wait_until(lambda before=before: -2 in [row["id"] for row in self.rows()[before:]], run.said)
-                self.assertEqual(run.stop(), 0, run.said())
-                self.assertEqual([row["id"] for row in self.rows()[before:]], [-2])
+        producer = self.client.make_producer({"batch.num.messages": 37})
+        for at, kind, key, error in sorted(events):
+            stamp = start + at + error
+            producer.produce(self.topic, json.dumps({"event_type": kind, "id": key, "timestamp": stamp}), timestamp=stamp, partition=key % partitions)
+        producer.flush(60)
+        run = self.begin_unpaid()
+        wait_until(lambda: -2 in self.ids_of_rows(), run.said)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual([row["id"] for row in self.rows()], [-2], run.said())
 
     def test_the_watermark_waits_for_an_active_partition(self):
         self.client.add_partitions(self.topic, 2)
@@ -292,7 +294,7 @@ class KafkaDetails(KafkaTest):
 
         keys = itertools.count()
         send_next()
-        run = self.begin_unpaid(self.topic, ".watermark(out_of_order: 1s)")
+        run = self.begin_unpaid(".watermark(out_of_order: 1s)")
         wait_until(lambda: "connected" in run.said(), run.said)
         wait_until(lambda: send_next() >= 60, "the events")
         send("Payment", -1, 3600, 0)

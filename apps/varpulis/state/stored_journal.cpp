@@ -6,6 +6,7 @@
 #include "apps/options/text_table.h"
 #include "apps/varpulis/text/listing.h"
 #include "base/digits.h"
+#include "live/message_batch.h"
 #include "live/message_lines.h"
 #include "live/state_folder.h"
 #include "live/wait_list.h"

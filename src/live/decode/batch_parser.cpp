@@ -139,10 +139,11 @@ void BatchParser::write_message(const InputSpec& input, MessageTypes::List of_to
     const bool is_alone = std::exchange(is_first, false);
     std::string members = types_.members_of(message);
     if (type->reading && type->reading->joins_lines()) {
-      join_lines(*type, {.type = type->key(), .connector = input.connector, .topic = std::string(message.topic)},
-                 message.payload,
-                 {.text = {}, .members = std::move(members), .time = time, .arrival = rest.arrival, .is_alone = is_alone},
-                 records);
+      join_lines(
+          *type, {.type = type->key(), .connector = input.connector, .topic = std::string(message.topic)},
+          message.payload,
+          {.text = {}, .members = std::move(members), .time = time, .arrival = rest.arrival, .is_alone = is_alone},
+          records);
       continue;
     }
     std::string& lines = records.lines_for(&input, *type, time);

@@ -46,7 +46,8 @@ TEST_F(BatchParserTest, drops_a_repeated_request) {
   const std::string_view events[] = {R"({"event_type":"A"})"};
   const RequestKeys keys{.request = "key"};
   const auto parse = [&](std::uint64_t entry) {
-    return parser_.parse(request_batch({.part = {}, .text = KeyWriter(keys, events).next(1)}, events), {.entry = entry});
+    return parser_.parse(request_batch({.part = {}, .text = KeyWriter(keys, events).next(1)}, events),
+                         {.entry = entry});
   };
   EXPECT_EQ(parse(1).records_left(), 1U);
   const RecordBatch repeated = parse(2);

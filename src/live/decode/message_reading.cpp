@@ -15,8 +15,8 @@
 #include "formats/shared/schema/framing.h"
 #include "formats/shared/text/encoding.h"
 #include "input/record_source.h"
-#include "live/message_lines.h"
 #include "live/decode/message_schemas.h"
+#include "live/message_lines.h"
 
 namespace varpulis::live {
 namespace {
@@ -33,7 +33,8 @@ std::string columns_of(const catalog::ConnectorSettings& settings) {
   std::string header;
   for (const data::Value& name : value->as_array()) {
     std::string text = data::display(name);
-    for (std::size_t quote = text.find('"'); quote != std::string::npos; quote = text.find('"', quote + 2)) text.insert(quote, 1, '"');
+    for (std::size_t quote = text.find('"'); quote != std::string::npos; quote = text.find('"', quote + 2))
+      text.insert(quote, 1, '"');
     header += fmt::format("{}\"{}\"", header.empty() ? "" : ",", text);
   }
   return header;
@@ -143,7 +144,9 @@ Result<void> use_type_field(const catalog::ConnectorSettings& subscription, Mess
 
 }  // namespace
 
-Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input, std::string_view usual_format) {
+Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::ConnectorSettings& subscription,
+                                                                 const codec::ReaderOptions& input,
+                                                                 std::string_view usual_format) {
   auto reading = std::make_shared<MessageReading>();
   std::string given, format = text_of(subscription, "format");
   if (catalog::reads_as_table(subscription.type,
@@ -188,8 +191,11 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   }
   codec::ReaderOptions options = input;
   codec::TimeWords times;
-  if (const auto general = std::ranges::find(options.times, std::string(), &codec::TimeWords::event); general != options.times.end()) times = *general;
-  for (const auto& [name, word] : {std::pair("time_field", &times.field), std::pair("time_format", &times.format), std::pair("time_zone", &times.zone)}) {
+  if (const auto general = std::ranges::find(options.times, std::string(), &codec::TimeWords::event);
+      general != options.times.end())
+    times = *general;
+  for (const auto& [name, word] : {std::pair("time_field", &times.field), std::pair("time_format", &times.format),
+                                   std::pair("time_zone", &times.zone)}) {
     if (std::string text = text_of(subscription, name); !text.empty()) *word = std::move(text);
   }
   options.times.push_back(std::move(times));

@@ -19,8 +19,9 @@ struct SchemaReading;
 /// The parameters `format`, `columns`, `decimal`, `records`, `multiline`, `encoding`, `type_field`, `time_field`, `time_format` and `time_zone`.
 struct MessageReading {
   /// Null: none is given, so messages are JSON. `input` says what counts for all, `usual_format` how messages are written where no parameter says it. Errors: an unknown value.
-  [[nodiscard]] static Result<std::shared_ptr<const MessageReading>> of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input,
-                                                                              std::string_view usual_format = {});
+  [[nodiscard]] static Result<std::shared_ptr<const MessageReading>> of(const catalog::ConnectorSettings& subscription,
+                                                                        const codec::ReaderOptions& input,
+                                                                        std::string_view usual_format = {});
 
   /// Whether a record may span several messages (open_records.h).
   [[nodiscard]] bool joins_lines() const { return words.is_multiline || has_partial_lines; }

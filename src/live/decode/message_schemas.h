@@ -5,8 +5,8 @@
 #include <map>
 
 #include "formats/shared/schema/event_decoder.h"
-#include "live/message_batch.h"
 #include "live/decode/message_reading.h"
+#include "live/message_batch.h"
 
 namespace varpulis::live {
 

@@ -97,7 +97,8 @@ Result<void> RecordDecoder::decode(RecordBatch& batch, const Target& target) {
     VARPULIS_CHECK(consume(batch, lines.size(), target));
     if (batch.empty() && batch.meter) {
       if (run.type->is_route) batch.meter->event_time = route_record_time(without_line_feed(lines));
-      else if (run.type->faults.times.last != EventTime::min()) batch.meter->event_time = run.type->faults.times.last.ns;
+      else if (run.type->faults.times.last != EventTime::min())
+        batch.meter->event_time = run.type->faults.times.last.ns;
     }
   }
   if (batch.empty() && batch.request > 0) requests_.read = batch.request - batch.following;

@@ -14,7 +14,8 @@ namespace {
 /// None: the record was copied.
 std::optional<std::size_t> offset_in(const RecordText& text, std::string_view record) {
   const char* const begin = text.lines.data();
-  const bool is_inside = !std::less<>()(record.data(), begin) && std::less<>()(record.data(), begin + text.lines.size());
+  const bool is_inside =
+      !std::less<>()(record.data(), begin) && std::less<>()(record.data(), begin + text.lines.size());
   return is_inside ? std::optional(static_cast<std::size_t>(record.data() - begin)) : std::nullopt;
 }
 

@@ -108,7 +108,7 @@ class SplitTracker {
     bool is_unknown = false, is_unreachable = false, is_overflowing = false;
     std::int64_t called_at = 0, round_began_at = 0;
     std::optional<std::int64_t> checked_at = {};  // when its last complete round began
-    Wait wait = {};  // while it is unknown or unreachable
+    Wait wait = {};                               // while it is unknown or unreachable
     std::uint64_t waits_expired = 0, overflows = 0;
     // Of an awaited route.
     std::string task_of = {};

@@ -1,8 +1,8 @@
 // The horizon of two tasks, from their reports to the rows that the merge releases.
 #include <gtest/gtest.h>
 
-#include "live/merge/split_merge.h"
 #include "live/fetch/split_tracker.h"
+#include "live/merge/split_merge.h"
 
 namespace varpulis::live {
 namespace {

@@ -29,7 +29,8 @@ void Merger::push(RecordBatch batch) {
   const bool is_previewed = batch.header.is_guarded && parts_.clocks.of(input).needs_preview();
   const Activity activity = watermarks_.is_enabled() ? batch.header.activity : Activity::none;
   // A client waits for the results of its request, so that is never merged.
-  if (!is_previewed && (input->is_api() || (!is_merging() && activity == Activity::none))) return push_ready(std::move(batch));
+  if (!is_previewed && (input->is_api() || (!is_merging() && activity == Activity::none)))
+    return push_ready(std::move(batch));
 
   auto queued = std::make_unique<QueuedBatch>(std::move(batch));
   queued->split = merge_.split_of(input->connector, input->is_api() ? "" : queued->records.header.part);

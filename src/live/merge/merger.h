@@ -119,7 +119,7 @@ class Merger {
   std::deque<ReadyBatch> ready_;
   SplitMerge merge_;
   SplitWatermarks watermarks_;
-  bool has_raised_limits_ = false;  // and no position has carried them yet
+  bool has_raised_limits_ = false;        // and no position has carried them yet
   std::optional<EventTime> passed_time_;  // the latest event that was kept from advancing the engine clock
   std::optional<std::int64_t> probation_end_;
   std::vector<std::string> task_types_;  // that awaited routes deliver

@@ -36,7 +36,8 @@ std::optional<RecordBatch> join_stored(RecordBatch::Header header, std::uint64_t
   for (; joined < count && !stored.empty(); stored.pop_front()) {
     header.arrival = stored.front().header.arrival;
     joined += stored.front().records_left();
-    for (const RecordRun& run : stored.front().runs()) records.lines_for(header.input, *run.type, run.time.ns) += run.text;
+    for (const RecordRun& run : stored.front().runs())
+      records.lines_for(header.input, *run.type, run.time.ns) += run.text;
   }
   return joined == count ? std::optional(RecordBatch(std::move(header), std::move(records))) : std::nullopt;
 }
@@ -127,8 +128,8 @@ Result<void> Merger::load_index(std::string_view index, std::string_view ties, s
     std::uint64_t entry = 0, count = 0;
     if (!from.get(split.connector) || !from.get(split.split) || !from.get(entry) || !from.get(count))
       return corrupt_merge_index();
-    std::optional<RecordBatch> records =
-        join_stored({.input = find_input(parts_.inputs, split.connector), .entry = entry, .arrival = {}}, count, stored);
+    std::optional<RecordBatch> records = join_stored(
+        {.input = find_input(parts_.inputs, split.connector), .entry = entry, .arrival = {}}, count, stored);
     if (!records) return corrupt_merge_index();
     auto batch = std::make_unique<QueuedBatch>(std::move(*records));
     batch->split = std::move(split);

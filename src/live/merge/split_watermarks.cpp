@@ -77,12 +77,14 @@ void SplitWatermarks::end_batch(Split& split, std::int64_t time) {
 /// The end of a backlog lags too, but only for a moment.
 void SplitWatermarks::report_lag(Split& split) {
   constexpr std::int64_t lag_min = ns_per_minute, duration_min = 10 * ns_per_s;
-  if (!split.held_at || split.limited_types.empty() || latest_ - *split.held_at < lag_min) return split.lags_since.reset();
+  if (!split.held_at || split.limited_types.empty() || latest_ - *split.held_at < lag_min)
+    return split.lags_since.reset();
   if (!split.lags_since) split.lags_since = split.last_arrival;
   if (split.last_arrival - duration_min < *split.lags_since) return;
   split.lags_since = INT64_MAX;
   warnings_.push_back(fmt::format(
-      "{}: the timestamps of {} are {} behind the other input, which delays the rules with a watermark by as much. Hint: "
+      "{}: the timestamps of {} are {} behind the other input, which delays the rules with a watermark by as much. "
+      "Hint: "
       "check the clock and the backlog of its producer",
       split.key.connector, split.key.split.empty() ? "this source" : fmt::format("split `{}`", split.key.split),
       rough_duration(latest_ - *split.held_at)));

@@ -24,11 +24,11 @@ class SplitWatermarks {
     SplitKey key;
     std::set<std::string> types = {};  // that the `.from` clauses of its topics declare
     std::int64_t last_arrival = 0;
-    std::int64_t reached = INT64_MIN;                  // the latest time of its released events
+    std::int64_t reached = INT64_MIN;  // the latest time of its released events
     std::optional<std::int64_t> held_at = std::nullopt;
     bool is_active = true;
-    std::size_t batches = 0;                           // in the merge
-    std::vector<std::size_t> limited_types = {};       // indices into types_
+    std::size_t batches = 0;                                // in the merge
+    std::vector<std::size_t> limited_types = {};            // indices into types_
     std::optional<std::int64_t> lags_since = std::nullopt;  // an arrival time; INT64_MAX: it was reported
   };
 
@@ -64,10 +64,10 @@ class SplitWatermarks {
   void update_limits();
   void report_lag(Split& split);
 
-  std::vector<std::string> types_;                                      // that reach a watermark; sorted
+  std::vector<std::string> types_;                                       // that reach a watermark; sorted
   std::map<std::string, std::set<std::string>, std::less<>> any_split_;  // by connector: types that no topic selects
-  std::map<SplitKey, Split> splits_;                                    // active, or with batches
-  std::int64_t latest_ = INT64_MIN;                                     // of all released events
+  std::map<SplitKey, Split> splits_;                                     // active, or with batches
+  std::int64_t latest_ = INT64_MIN;                                      // of all released events
   data::WatermarkLimits limits_;
   std::vector<std::int64_t> least_;  // scratch space, by type
   std::vector<std::string> warnings_;

@@ -26,7 +26,11 @@ class OperatorClock {
  public:
   /// All three outlive the clock.
   OperatorClock(const TimeSources& sources, const Timeline& timeline, OperatorProgress& progress)
-      : sources_(sources), timeline_(timeline), progress_(progress), upstream_(sources.frontiers, timeline), limits_(sources.limits) {
+      : sources_(sources),
+        timeline_(timeline),
+        progress_(progress),
+        upstream_(sources.frontiers, timeline),
+        limits_(sources.limits) {
     bound_ = held_bound();
   }
 

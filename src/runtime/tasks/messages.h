@@ -53,8 +53,8 @@ struct TaskRequest {
   std::vector<catalog::TimeStep> clock = {};  // exact wherever the task can have a row
   std::vector<data::Rows> timeline = {};      // for stepped regions: the events of all tasks, without fields
   std::vector<RegionInput> regions = {};
-  std::vector<OperatorState> states = {};    // load
-  std::vector<std::uint32_t> outliers = {};  // as in data::Epoch
+  std::vector<OperatorState> states = {};                // load
+  std::vector<std::uint32_t> outliers = {};              // as in data::Epoch
   std::vector<data::LimitChange> watermark_limits = {};  // likewise
 };
 

@@ -140,6 +140,24 @@ class LiveOrder(Program):
         self.expected = [("Paid", 1), ("Paid", 2), ("Paid", 4), ("Unpaid", 3)]
         self.assertEqual(self.finish(self.begin(sources(), *STATE)), self.expected)
 
+    def test_a_stored_split_still_holds_the_watermark(self):
+        """The checkpoint has order 1 and a payment at 0 s, and order 2 at 60 s. The journal has order 3 at 120 s."""
+        (example,) = STORED.glob("*/active-splits.tar.gz")
+        unpack(example, self.folder.name)
+        with open(self.path("Payment.log"), "a") as log:
+            log.writelines(json.dumps({"id": key, "timestamp": 1_700_000_000 + second}) + "\n" for key, second in ((1, 5), (3, 125), (0, 200)))
+        with open(self.path("Order.log"), "a") as log:
+            log.write(json.dumps({"id": 4, "timestamp": 1_700_000_200}) + "\n")
+        self.expected = [("Paid", 1), ("Paid", 3), ("Unpaid", 2)]
+        self.assertEqual(self.finish(Run(self, *STATE)), self.expected)
+
+    def test_a_replay_repeats_the_wait_of_a_watermark(self):
+        self.write()
+        self.path("rules.vpl", sources() + backlog.rules().replace(".partition_by", ".watermark(out_of_order: 0s) .partition_by"))
+        self.assertEqual(self.finish(Run(self, "--record", "recording")), self.expected)
+        self.assertEqual([json.loads(line) for line in self.run_program("replay", "recording").stdout.splitlines()], self.rows())
+        self.run_program("verify", "recording")
+
     def test_the_journal_of_a_release_replays_in_arrival_order(self):
         """It has the orders 1 and 2, a minute apart, and then their payments."""
         (example,) = STORED.glob("*/arrival-order.tar.gz")
