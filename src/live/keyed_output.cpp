@@ -1,5 +1,6 @@
 #include "live/keyed_output.h"
 
+#include "live/merge_policy.h"
 #include "live/route_records.h"
 #include "live/task_plans.h"
 
@@ -13,14 +14,22 @@ std::unique_ptr<KeyedOutput> KeyedOutput::of(const std::shared_ptr<const plan::P
 }
 
 KeyedOutput::KeyedOutput(const plan::Plan& program, std::uint32_t tasks, bool has_other_readers)
-    : tasks_(tasks), has_other_readers_(has_other_readers), keys_(program, tasks), marks_(program, tasks) {}
+    : tasks_(tasks),
+      has_other_readers_(has_other_readers),
+      keys_(program, tasks),
+      marks_(program, tasks),
+      watermarked_types_(watermarked_types(program)) {}
 
 void KeyedOutput::write(const data::Epoch& epoch, SinkPorts& ports) {
   const PeerMarks::Send send = [&ports](std::uint32_t task, std::string_view record) {
     ports.port(task).take_up(record);
   };
   assign(epoch);
+  std::vector<data::LimitReader> limits;
+  limits.reserve(watermarked_types_.size());
+  for (const std::string& type : watermarked_types_) limits.emplace_back(epoch.watermark_limits, std::span(&type, 1));
   for (std::uint32_t position = 0; position < epoch.positions; ++position) {
+    if (!limits.empty()) write_limits(limits, position, {epoch.clock[position]}, ports);
     if (epoch.type_of_position[position] != data::Epoch::no_type) write_event(epoch, position, ports, send);
   }
   for (std::uint32_t task = 0; task < tasks_; ++task) {
@@ -42,6 +51,21 @@ void KeyedOutput::assign(const data::Epoch& epoch) {
     cursor.mark = marks_.index_of(*rows.type);
     cursor.next_row = 0;
   }
+}
+
+/// A task sees this reader as one split, so it has to learn which partitions trail the others.
+void KeyedOutput::write_limits(std::span<data::LimitReader> readers, std::uint32_t position, EventTime clock,
+                               SinkPorts& ports) {
+  limits_.clear();
+  for (std::size_t i = 0; i < readers.size(); ++i) {
+    if (const EventTime limit = readers[i].at(position); limit < clock)
+      limits_.push_back({.type = watermarked_types_[i], .time = limit});
+  }
+  if (sent_limits_ == limits_) return;
+  sent_limits_ = limits_;
+  std::string record;
+  append_route_limits(record, limits_, clock);
+  for (std::uint32_t task = 0; task < tasks_; ++task) ports.port(task).take_up(record);
 }
 
 void KeyedOutput::write_event(const data::Epoch& epoch, std::uint32_t position, SinkPorts& ports,

@@ -23,14 +23,18 @@ class KeyedOutput {
   };
 
   void assign(const data::Epoch& epoch);
+  void write_limits(std::span<data::LimitReader> readers, std::uint32_t position, EventTime clock, SinkPorts& ports);
   void write_event(const data::Epoch& epoch, std::uint32_t position, SinkPorts& ports, const PeerMarks::Send& send);
 
   std::uint32_t tasks_;
   bool has_other_readers_;
   TaskKeys keys_;
   PeerMarks marks_;
-  std::vector<Cursor> cursors_;  // by type of the current epoch
-  std::vector<bool> has_rows_;   // by task, in the current epoch
+  std::vector<std::string> watermarked_types_;
+  std::optional<data::WatermarkLimits> sent_limits_;  // none: an earlier run may have sent some
+  data::WatermarkLimits limits_;                      // scratch space
+  std::vector<Cursor> cursors_;                       // by type of the current epoch
+  std::vector<bool> has_rows_;                        // by task, in the current epoch
 };
 
 }  // namespace varpulis::live

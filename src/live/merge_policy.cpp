@@ -59,6 +59,11 @@ ConnectorNames connectors_feeding(const plan::Plan& plan, const plan::Stage& sta
   return names;
 }
 
+/// A reader routes all of its input to tasks.
+bool is_reader(const plan::Plan& plan) {
+  return plan.stages.empty() && std::ranges::count(plan.sinks, route_type, &sema::BoundSink::type) > 0;
+}
+
 /// The connectors of each order-dependent rule. An outgoing route counts as one, because its receiver may be.
 std::set<ConnectorNames> ordered_inputs(const plan::Plan& plan) {
   std::set<ConnectorNames> inputs;
@@ -73,7 +78,7 @@ std::set<ConnectorNames> ordered_inputs(const plan::Plan& plan) {
     for (const plan::Stage& stage : plan.stages) {
       if (std::ranges::any_of(output_types(stage), is_routed)) names.merge(connectors_feeding(plan, stage));
     }
-    if (plan.stages.empty()) {  // a reader routes all of its input
+    if (is_reader(plan)) {
       for (const sema::BoundSource& source : plan.sources) names.insert(source.connector);
     }
     inputs.insert(std::move(names));
@@ -117,6 +122,7 @@ std::vector<MergePolicy> merge_policies(const plan::Plan& plan) {
     for (MergePolicy& policy : policies)
       policy.limits_watermarks |= policy.is_merged && names.contains(policy.connector);
   }
+  for (MergePolicy& policy : policies) policy.limits_watermarks |= policy.is_merged && is_reader(plan);
   if (!inputs.empty() && tolerates_early_events(plan)) {
     for (MergePolicy& policy : policies) policy.lookahead = 100;
   }
@@ -124,6 +130,7 @@ std::vector<MergePolicy> merge_policies(const plan::Plan& plan) {
 }
 
 std::vector<std::string> watermarked_types(const plan::Plan& plan) {
+  if (is_reader(plan)) return plan.projection.types();
   std::set<std::string> types;
   for (const plan::Stage& stage : plan.stages) {
     if (!stage.settings.event_time) continue;

@@ -20,7 +20,7 @@ struct MergePolicy {
 
 /// One for each connector, in the order of their first `.from`.
 [[nodiscard]] std::vector<MergePolicy> merge_policies(const plan::Plan& plan);
-/// The event types that reach a stream with `.watermark`, sorted.
+/// The event types that reach a stream with `.watermark`, sorted. For a reader, all that its tasks read.
 [[nodiscard]] std::vector<std::string> watermarked_types(const plan::Plan& plan);
 /// Whether the source can deliver this type whatever the topic: it is a route for it, or no `.from` declares it.
 [[nodiscard]] bool may_come_from_any_split(const plan::Plan& plan, const sema::BoundSource& source,

@@ -11,7 +11,7 @@ namespace varpulis::live {
 namespace {
 
 constexpr std::string_view route_gap_prefix = "missing rows: ";
-constexpr std::string_view route_outlier_type = "(outlier)";
+constexpr std::string_view route_outlier_type = "(outlier)", route_limits_type = "(limits)";
 
 struct RouteRecord {
   std::string type;
@@ -64,6 +64,28 @@ void append_route_outlier(std::string& lines, EventTime trusted) {
 std::optional<EventTime> route_outlier(std::string_view record) {
   const std::optional<RouteRecord> mark = is_route_time(record) ? parse_route_record(record, false) : std::nullopt;
   return mark && mark->type == route_outlier_type ? std::optional(mark->time) : std::nullopt;
+}
+
+void append_route_limits(std::string& lines, const data::WatermarkLimits& limits, EventTime clock) {
+  state::SnapshotWriter to;
+  to.put(route_limits_type);
+  to.put(clock);
+  for (const data::WatermarkLimit& each : limits) {
+    to.put(each.type);
+    to.put(data::Value::integer(each.time.ns));
+  }
+  append_base64(lines += 'T', to.bytes());
+  lines += '\n';
+}
+
+std::optional<data::WatermarkLimits> route_limits(std::string_view record) {
+  const std::optional<RouteRecord> mark = is_route_time(record) ? parse_route_record(record) : std::nullopt;
+  if (!mark || mark->type != route_limits_type) return std::nullopt;
+  data::WatermarkLimits limits;
+  for (const auto& [type, time] : mark->fields) {
+    if (time.kind() == data::Kind::integer) limits.push_back({.type = type, .time = {time.as_integer()}});
+  }
+  return limits;
 }
 
 std::optional<EventTime> route_peer_time(std::string_view record) {

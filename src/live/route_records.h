@@ -21,6 +21,10 @@ void append_route_time(std::string& lines, std::string_view type, EventTime time
 void append_route_outlier(std::string& lines, EventTime trusted);
 /// The time that append_route_outlier() was given. None: the record is of another kind.
 [[nodiscard]] std::optional<EventTime> route_outlier(std::string_view record);
+/// The watermark limits of a reader, from here on. It counts as a time mark, which earlier releases ignore.
+void append_route_limits(std::string& lines, const data::WatermarkLimits& limits, EventTime clock);
+/// None: the record is of another kind.
+[[nodiscard]] std::optional<data::WatermarkLimits> route_limits(std::string_view record);
 /// The time of a peer mark (plan/time_marks.h). None: the record is of another kind.
 [[nodiscard]] std::optional<EventTime> route_peer_time(std::string_view record);
 /// Becomes a bad record that reports missing rows. Has no line feed.

@@ -31,6 +31,7 @@ from kafka_broker import (
     KafkaReader,
     rows_of,
 )
+from machines import Machine
 from program import Program, Row, assert_names, main
 from source_backlog import SourceBacklog, assert_results, of_type
 from waiting import wait_until
@@ -249,11 +250,10 @@ class KafkaDetails(KafkaTest):
         wait_until(lambda: len(self.rows()) == 1, f"a row: {run.said()}")
         self.assertEqual(run.stop(), 0, run.said())
 
-    def begin_unpaid(self, watermark=""):
-        return self.begin('connector Out = file(path: "out.jsonl")\n'
-                          "stream Orders = Order.from(C)\nstream Payments = Payment.from(C)\n"
-                          f"stream Unpaid = Orders as o -> NOT Payments {watermark} .partition_by(id) .within(40s) .emit(id: o.id) .to(Out)",
-                          auto_offset_reset='"earliest"', queued_max_messages_kbytes="128")
+    @staticmethod
+    def unpaid_rules(sink, watermark=""):
+        return (f"connector Out = {sink}\nstream Orders = Order.from(C)\nstream Payments = Payment.from(C)\n"
+                f"stream Unpaid = Order as o -> NOT Payment where id == o.id {watermark} .partition_by(id) .within(40s) .emit(id: o.id) .to(Out)")
 
     def test_a_fast_producer_in_a_backlog_is_judged_by_its_successors(self):
         self.check_fast_producer(1)
@@ -272,7 +272,7 @@ class KafkaDetails(KafkaTest):
             stamp = start + at + error
             producer.produce(self.topic, json.dumps({"event_type": kind, "id": key, "timestamp": stamp}), timestamp=stamp, partition=key % partitions)
         producer.flush(60)
-        run = self.begin_unpaid()
+        run = self.begin(self.unpaid_rules('file(path: "out.jsonl")'), auto_offset_reset='"earliest"', queued_max_messages_kbytes="128")
         wait_until(lambda: -2 in self.ids_of_rows(), run.said)
         self.assertEqual(run.stop(), 0, run.said())
         self.assertEqual([row["id"] for row in self.rows()], [-2], run.said())
@@ -287,22 +287,31 @@ class KafkaDetails(KafkaTest):
 
         def send_next():
             key = next(keys)
-            send("Order", key, 10 * key, 0)
             send("Payment", key - 20, 10 * (key - 20) + 5, 1)  # 195 s behind the other partition
+            if key >= 10:  # by then, every pipeline has seen that partition
+                send("Order", key, 10 * key, 0)
             producer.flush(60)
             return key
 
         keys = itertools.count()
-        send_next()
-        run = self.begin_unpaid(".watermark(out_of_order: 1s)")
-        wait_until(lambda: "connected" in run.said(), run.said)
+        server, readers, mark = Machine(self, "one"), {}, ".watermark(out_of_order: 1s)"
+        for name, settings in ("single", {}), ("shuffle", {"partitions": 2}), ("readers", {"partitions": 2, "partition_mode": "independent"}):
+            topic = f"{self.topic}.{name}"
+            self.client.make_topic(topic)
+            readers[name] = KafkaReader(self.broker.port, topic)
+            self.addCleanup(readers[name].close)
+            rules = self.unpaid_rules(f'kafka(brokers: "127.0.0.1:{self.broker.port}", topic: "{topic}")', mark)
+            rules += f"\nstream Paid = Order as o -> Payment {mark} .partition_by(id) .within(40s) .emit(id: o.id) .to(Out)"
+            source = self.declaration(auto_offset_reset='"earliest"', group_id=f'"{topic}"') + "\n" + rules
+            answer = server.call("POST", "/api/v1/pipelines", {"name": name, "source": source} | settings)
+            self.assertEqual(answer.status, 201, answer)
         wait_until(lambda: send_next() >= 60, "the events")
         send("Payment", -1, 3600, 0)
         send("Order", -2, 3600, 0)
         producer.flush(60)
-        wait_until(lambda: 60 in self.ids_of_rows(), run.said)
-        self.assertEqual(run.stop(), 0, run.said())
-        self.assertEqual([row["id"] for row in self.rows()], list(range(41, 61)), run.said())
+        for name, reader in readers.items():
+            wait_until(lambda reader=reader: len(rows_of(reader.read())) >= 51, name)
+            self.assertEqual(backlog.results(rows_of(reader.read())), [("Paid" if key <= 40 else "Unpaid", key) for key in range(10, 61)], name)
 
     def test_added_partitions_are_found_within_the_watermark(self):
         run = self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .watermark(out_of_order: 20s) .emit(id: id) .to(Out)')

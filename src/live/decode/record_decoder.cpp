@@ -202,6 +202,10 @@ std::size_t RecordDecoder::decode_lines(const RecordBatch& batch, const RecordRu
   std::string_view text = run.text;
   if (type.is_route) {
     const std::string_view record = without_line_feed(text);
+    if (std::optional<data::WatermarkLimits> limits = route_limits(record)) {
+      if (run.input != nullptr) reader_limits_ = {.route = run.input, .limits = std::move(*limits)};
+      return record.size() + 1;
+    }
     if (run.input != nullptr && !screen_route_record(record, clocks_.of(run.input), target.builder))
       return record.size() + 1;
     const Result<void> decoded = decode_route_record(record, target.builder);

@@ -28,6 +28,13 @@ class RecordDecoder {
   /// One time for each record, or TimeScanner::no_event. `previous`: the time before the batch in its split.
   [[nodiscard]] std::vector<std::int64_t> read_times(const RecordBatch& batch, std::optional<std::int64_t> previous);
 
+  struct ReaderLimits {
+    const InputSpec* route = nullptr;
+    data::WatermarkLimits limits;
+  };
+  /// Set if the last record had the watermark limits of a reader.
+  [[nodiscard]] std::optional<ReaderLimits>& reader_limits() { return reader_limits_; }
+
   /// Whether RecordText::messages are needed.
   [[nodiscard]] bool needs_messages() const { return notes_origins_ || options_.input.bad_records != nullptr; }
   /// Clears the following lists.
@@ -62,6 +69,7 @@ class RecordDecoder {
   RequestProgress requests_;
   std::vector<std::uint64_t> bad_records_;  // by input
   std::optional<JournalRecord> refused_;
+  std::optional<ReaderLimits> reader_limits_;
 };
 
 }  // namespace varpulis::live

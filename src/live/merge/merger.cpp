@@ -114,6 +114,7 @@ Result<void> Merger::release(const RecordDecoder::Target& target, std::uint64_t 
   const EventTime clock = target.builder.clock();
   Result<void> decoded = parts_.decoder.decode(batch.records, target);
   limit_clock(target.builder, first, clock, batch.holds_clock);
+  apply_reader_limits(batch.records.header.arrival, target.builder);
   if (decoded && batch.records.empty()) ready_.pop_front();
   return decoded;
 }
@@ -146,6 +147,7 @@ Result<void> Merger::release_run(const SplitMerge::Run& run, const RecordDecoder
   const EventTime clock = builder.clock();
   const Result<std::size_t> count = parts_.decoder.decode_merged(batch.records, count_max, last_entry, target);
   limit_clock(builder, first, clock, merge_.is_waiting());
+  apply_reader_limits(batch.records.header.arrival, builder);
   if (!count) return count.error();
   if (*count == 0) return {};
   const std::span times = std::span(batch.times).subspan(batch.next, *count);
@@ -157,6 +159,16 @@ Result<void> Merger::release_run(const SplitMerge::Run& run, const RecordDecoder
   if (active != nullptr && is_last) watermarks_.remove_batch(*active);
   merge_.pop(run, *count);
   return {};
+}
+
+void Merger::apply_reader_limits(EventTime arrival, data::EpochBuilder& builder) {
+  std::optional<RecordDecoder::ReaderLimits>& received = parts_.decoder.reader_limits();
+  if (!received) return;
+  const bool has_changed = watermarks_.forward(received->route->connector, arrival.ns, std::move(received->limits));
+  received.reset();
+  if (!has_changed) return;
+  builder.limit_watermarks(watermarks_.limits());
+  builder.add_empty_position();
 }
 
 /// Events that pass a waiting merge must not advance the engine clock: the waiting rules would take that for idle time.

@@ -99,6 +99,7 @@ class Merger {
   [[nodiscard]] Result<void> release_queued(const RecordDecoder::Target& target, std::uint64_t last_entry);
   [[nodiscard]] Result<void> release_run(const SplitMerge::Run& run, const RecordDecoder::Target& target,
                                          std::uint64_t last_entry);
+  void apply_reader_limits(EventTime arrival, data::EpochBuilder& builder);
   void limit_clock(data::EpochBuilder& builder, std::uint32_t first, EventTime before, bool holds_clock);
 
   void preview_clocks(const QueuedBatch& batch);

@@ -21,6 +21,12 @@ bool is_awaited(const SplitKey& split, const WaitList& list) {
 
 }  // namespace
 
+void SplitWatermarks::Split::deactivate() {
+  is_active = false;
+  held_at.reset();
+  forwarded.clear();
+}
+
 void SplitWatermarks::configure(const plan::Plan& plan) {
   types_ = watermarked_types(plan);
   any_split_.clear();
@@ -94,6 +100,20 @@ void SplitWatermarks::remove_batch(Split& split) {
   if (--split.batches == 0 && !split.is_active) splits_.erase(SplitKey(split.key));
 }
 
+bool SplitWatermarks::forward(const std::string& route, std::int64_t arrival, data::WatermarkLimits limits) {
+  const SplitKey key{route, {}};
+  if (limits.empty() && !splits_.contains(key)) return false;
+  Split& split = splits_[key];
+  split.key = key;
+  split.last_arrival = std::max(split.last_arrival, arrival);
+  split.is_active = true;
+  split.forwarded = std::move(limits);
+  find_limited_types(split);
+  const data::WatermarkLimits before = limits_;
+  update_limits();
+  return limits_ != before;
+}
+
 void SplitWatermarks::set_hold(Split& split, std::optional<std::int64_t> time) {
   if (std::exchange(split.held_at, time) != time) update_limits();
 }
@@ -101,6 +121,10 @@ void SplitWatermarks::set_hold(Split& split, std::optional<std::int64_t> time) {
 void SplitWatermarks::update_limits() {
   least_.assign(types_.size(), INT64_MAX);
   for (const auto& [key, split] : splits_) {
+    for (const auto& [type, time] : split.forwarded) {
+      const auto index = static_cast<std::size_t>(std::ranges::find(types_, type) - types_.begin());
+      if (index < types_.size()) least_[index] = std::min(least_[index], time.ns);
+    }
     if (!split.held_at) continue;
     for (const std::size_t type : split.limited_types) least_[type] = std::min(least_[type], *split.held_at);
   }
@@ -114,31 +138,25 @@ std::optional<std::int64_t> SplitWatermarks::inactive_from(std::string_view conn
   std::optional<std::int64_t> first;
   for (auto each = splits_.lower_bound({std::string(connector), {}});
        each != splits_.end() && each->first.connector == connector; ++each) {
-    if (each->second.is_active) first = std::min(first.value_or(INT64_MAX), each->second.last_arrival + active_for);
+    if (each->second.is_active) first = std::min(first.value_or(INT64_MAX), each->second.active_until());
   }
   return first;
 }
 
 void SplitWatermarks::note_checked(std::string_view connector, std::int64_t time, const WaitList& awaited) {
   for (auto& [key, split] : splits_) {
-    if (key.connector != connector || !split.is_active || split.last_arrival + active_for > time) continue;
+    if (key.connector != connector || !split.is_active || split.active_until() > time) continue;
     // It has events to come that others may have passed.
-    if (is_awaited(key, awaited) || (split.held_at && split.batches > 0)) {
-      split.last_arrival = time;
-    } else {
-      split.is_active = false;
-      split.held_at.reset();
-    }
+    const bool has_queued = split.batches > 0 && (split.held_at || !split.forwarded.empty());
+    if (has_queued || is_awaited(key, awaited)) split.last_arrival = time;
+    else split.deactivate();
   }
   std::erase_if(splits_, [](const auto& each) { return !each.second.is_active && each.second.batches == 0; });
   update_limits();
 }
 
 void SplitWatermarks::clear_holds() {
-  for (auto& [key, split] : splits_) {
-    split.is_active = false;
-    split.held_at.reset();
-  }
+  for (auto& [key, split] : splits_) split.deactivate();
   limits_.clear();
 }
 
@@ -154,6 +172,11 @@ void SplitWatermarks::save(state::SnapshotWriter& to) const {
     to.put(split.is_active);
     to.put(std::uint64_t{split.types.size()});
     for (const std::string& type : split.types) to.put(type);
+    to.put(std::uint64_t{split.forwarded.size()});
+    for (const auto& [type, time] : split.forwarded) {
+      to.put(type);
+      to.put(time);
+    }
   }
 }
 
@@ -170,6 +193,11 @@ bool SplitWatermarks::load(state::SnapshotReader& from) {
     for (std::string type; types > 0; --types) {
       if (!from.get(type)) return false;
       split.types.insert(type);
+    }
+    if (!from.get(types)) return false;
+    for (; types > 0; --types) {
+      data::WatermarkLimit& limit = split.forwarded.emplace_back();
+      if (!from.get(limit.type) || !from.get(limit.time)) return false;
     }
     // Nothing could report that the splits of a removed connector have become inactive.
     if (!any_split_.contains(split.key.connector)) continue;

@@ -30,6 +30,11 @@ class SplitWatermarks {
     std::size_t batches = 0;                                // in the merge
     std::vector<std::size_t> limited_types = {};            // indices into types_
     std::optional<std::int64_t> lags_since = std::nullopt;  // an arrival time; INT64_MAX: it was reported
+    data::WatermarkLimits forwarded = {};  // of a reader's route: the limits of that reader's own splits
+
+    /// A reader lifts its limits itself, so they expire only after it has failed.
+    [[nodiscard]] std::int64_t active_until() const { return last_arrival + (forwarded.empty() ? 1 : 5) * active_for; }
+    void deactivate();
   };
 
   void configure(const plan::Plan& plan);
@@ -42,6 +47,8 @@ class SplitWatermarks {
   /// Precedes the release of a batch's last event, which has this time. A repeated call changes nothing.
   void end_batch(Split& split, std::int64_t time);
   void remove_batch(Split& split);
+  /// A reader has sent its limits over this route. True: limits() have changed.
+  bool forward(const std::string& route, std::int64_t arrival, data::WatermarkLimits limits);
 
   /// The arrival time from which an active split of the connector may have become inactive. None: it has no such split.
   [[nodiscard]] std::optional<std::int64_t> inactive_from(std::string_view connector) const;
