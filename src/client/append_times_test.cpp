@@ -42,7 +42,7 @@ TEST(AppendTimes, the_first_message_can_be_the_fast_one) {
 }
 
 TEST(AppendTimes, gaps_slow_clocks_and_missing_times_change_nothing) {
-  std::mt19937 random(1);
+  std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): the test is repeatable
   Times times;
   std::int64_t now = start_ms;
   for (int i = 0; i < 5'000; ++i) {

@@ -163,7 +163,8 @@ std::vector<codec::InputPlace> Intake::places() const {
 }
 
 std::vector<codec::InputPlace> Intake::described(std::vector<codec::InputPlace> begin) const {
-  return before_first_ ? *before_first_ : std::move(begin);
+  if (before_first_) return *before_first_;
+  return begin;
 }
 
 Result<void> Intake::forget_before(const std::vector<codec::InputPlace>& places) {

@@ -13,8 +13,8 @@ struct Intake::Stages {
       : clock(time), options(std::move(settings)), inputs(std::move(specs)) {}
 
   Clock& clock;
-  const Options options;
-  const std::vector<InputSpec> inputs;
+  Options options;
+  std::vector<InputSpec> inputs;
   RecordIsolation isolation{options};
 
   Fetcher fetcher{inputs, clock, options};

@@ -22,8 +22,8 @@ std::string random_watermarked_rules(Random& random) {
       "stream R = A {0} .window({1}s) .aggregate(n: count(), s: sum(v)) .emit(n: n, s: s)",
       "stream R = A {0} .window({1}) .aggregate(s: sum(v)) .emit(s: s)",
       "stream R = join(A, B) {0} .on(A.k == B.k) .window({1}s) .emit(a: A.v, b: B.v)",
-      "stream W = A {0} .partition_by(k) .window({1}s) .aggregate(s: sum(v))\n"
-      "stream R = W .window(30s) .aggregate(s: sum(s)) .emit(s: s)"};
+      ("stream W = A {0} .partition_by(k) .window({1}s) .aggregate(s: sum(v))\n"
+       "stream R = W .window(30s) .aggregate(s: sum(s)) .emit(s: s)")};
   return fmt::format(fmt::runtime(rules[random.below(std::size(rules))]), ".watermark(out_of_order: 2s)",
                      2 + random.below(20));
 }
