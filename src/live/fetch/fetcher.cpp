@@ -69,8 +69,10 @@ void Fetcher::request_check(std::size_t input, std::int64_t time) {
 
 /// Follows queue_wait_list(), whose list protects the awaited splits.
 bool Fetcher::queue_check(Input& input) {
-  if (!input.check_due || input.is_check_queued || input.is_paused) return false;
+  if (!input.check_due || input.is_check_queued) return false;
   const std::int64_t now = clock_.now();
+  // The silence of a paused source proves nothing until it has had time to deliver again.
+  if (input.is_paused && now - input.resumed_at.value_or(now) < lag_min) return false;
   const std::optional<std::int64_t> checked = splits_.checked_until(input.spec.index, now);
   if (!checked) return false;
   const std::int64_t time = arrival_time() - (now - *checked);
@@ -128,8 +130,10 @@ void Fetcher::take(std::deque<MessageBatch>& to, std::size_t bytes_max) {
       to.push_back(std::move(queue_.front()));
     }
     // Repeated until the source delivers, because it may have been about to pause.
-    for (const Input& input : inputs_) {
-      if (input.source && input.is_paused && queue_bytes_ < pause_bytes() / 2) resumable.push_back(input.source.get());
+    for (Input& input : inputs_) {
+      if (!input.source || !input.is_paused || queue_bytes_ >= pause_bytes() / 2) continue;
+      resumable.push_back(input.source.get());
+      if (!input.resumed_at) input.resumed_at = clock_.now();
     }
   }
   for (catalog::Source* const source : resumable) source->resume();

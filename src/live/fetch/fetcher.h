@@ -114,7 +114,8 @@ class Fetcher {
     std::optional<std::int64_t> check_due;  // of request_check()
     bool is_check_queued = false;
     std::uint64_t batches = 0;
-    bool is_paused = false;
+    bool is_paused = false;                         // until it delivers again
+    std::optional<std::int64_t> resumed_at;         // of a paused source, as Clock::now()
     std::optional<std::int64_t> unreachable_since;  // as Clock::now()
     IntakeStatistics::Connector statistics;
   };

@@ -16,6 +16,7 @@ bool Fetcher::Port::take(std::span<const catalog::SourceMessage> messages, const
   fetcher_.queue(input_, std::move(batch), messages.size());
   // A paused source may still deliver what it has read. It is resumed only at half the limit, so it stays paused.
   input_.is_paused = fetcher_.queue_bytes_ >= fetcher_.pause_bytes() / (input_.is_paused ? 2 : 1);
+  input_.resumed_at.reset();
   // A short round wakes the reader at its end, so that one sync covers its batches and the list that releases them.
   constexpr std::size_t deferred_bytes_max = 64U << 10U;
   if (input_.is_paused || fetcher_.queue_bytes_ > deferred_bytes_max || !fetcher_.splits_.is_round_held(index_))

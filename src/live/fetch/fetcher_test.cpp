@@ -52,6 +52,16 @@ TEST_F(FetcherTest, pauses_a_source_at_the_limit) {
   EXPECT_TRUE(deliver("{}"));
 }
 
+TEST_F(FetcherTest, checks_a_source_whose_last_batch_has_paused_it) {
+  EXPECT_FALSE(deliver(std::string(2'000, ' ')));
+  EXPECT_EQ(take().size(), 1U);
+  fetcher_.request_check(0, INT64_MIN);
+  EXPECT_TRUE(take().empty());
+  clock_.pass(ns_per_s);
+  fetcher_.request_check(0, INT64_MIN);
+  EXPECT_EQ(take().at(0).view().connector, checked_connector);
+}
+
 TEST_F(FetcherTest, distinguishes_slow_stages_from_stalled_ones) {
   deliver("{}");
   deliver("{}");

@@ -156,7 +156,10 @@ Result<void> Merger::release_run(const SplitMerge::Run& run, const RecordDecoder
   meter.queued_bytes -= *count * batch.bytes_per_record;
   if (times.back() != TimeScanner::no_event) meter.event_time = times.back();
   if (active != nullptr) watermarks_.note_released(*active, times);
-  if (active != nullptr && is_last) watermarks_.remove_batch(*active);
+  if (active != nullptr && is_last) {
+    watermarks_.remove_batch(*active);
+    has_raised_limits_ = has_raised_limits_ || builder.positions() == first;  // a bad record has no position
+  }
   merge_.pop(run, *count);
   return {};
 }
@@ -184,7 +187,7 @@ void Merger::limit_clock(data::EpochBuilder& builder, std::uint32_t first, Event
 
 bool Merger::advance_time(data::EpochBuilder& builder) {
   builder.limit_watermarks(watermarks_.limits());
-  if (std::exchange(has_raised_limits_, false)) {
+  if (std::exchange(has_raised_limits_, false) && builder.clock() != EventTime::min()) {
     builder.add_empty_position();
     return true;
   }
