@@ -1,5 +1,6 @@
 // States on their way out of a simulated worker and into one, as in hosting/state_export.cpp and state_import.cpp.
 #include "hosting/transfer.h"
+#include "live/message_batch.h"
 #include "sim/runner.h"
 #include "state/snapshot.h"
 
