@@ -9,7 +9,6 @@ namespace {
 
 using catalog::SplitState;
 using journal::testing::Random;
-using testing::by_stream;
 using ::testing::Contains;
 using testing::first_event_ms;
 using ::testing::HasSubstr;
@@ -17,6 +16,7 @@ using testing::sorted_output;
 using testing::SplitBroker;
 using testing::SplitEvent;
 using testing::SplitPipeline;
+using testing::watermarked_last;
 
 std::string random_ordered_rule(Random& random) {
   static constexpr std::string_view rules[] = {
@@ -77,14 +77,15 @@ std::pair<std::string, std::string> live_and_sorted(std::uint64_t seed, std::str
     }
   }
   pipeline->process(events.size());
-  return {pipeline->outputs.file, sorted_output(pipeline->plan, events)};
+  return {watermarked_last(*pipeline->plan, pipeline->outputs.file),
+          watermarked_last(*pipeline->plan, sorted_output(pipeline->plan, events))};
 }
 
 TEST(LiveMerge, gives_the_output_of_the_sorted_file) {
   int with_output = 0;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     const auto [live, sorted] = live_and_sorted(seed, "");
-    ASSERT_EQ(by_stream(live), by_stream(sorted)) << "seed " << seed;
+    ASSERT_EQ(live, sorted) << "seed " << seed;
     with_output += sorted.empty() ? 0 : 1;
   }
   EXPECT_GT(with_output, 380);
@@ -94,7 +95,7 @@ TEST(LiveMerge, is_needed_for_that_promise) {
   int wrong = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     const auto [live, sorted] = live_and_sorted(seed, "order: arrival");
-    wrong += by_stream(live) == by_stream(sorted) ? 0 : 1;
+    wrong += live == sorted ? 0 : 1;
   }
   EXPECT_GE(wrong, 30);
 }
@@ -115,7 +116,9 @@ TEST(LiveMerge, equal_times_keep_the_order_of_the_broker_through_crashes) {
       if (random.one_in(8)) pipeline->crash();
     }
     pipeline->process(events.size());
-    ASSERT_EQ(by_stream(pipeline->outputs.file), by_stream(sorted_output(pipeline->plan, events))) << "seed " << seed;
+    ASSERT_EQ(watermarked_last(*pipeline->plan, pipeline->outputs.file),
+              watermarked_last(*pipeline->plan, sorted_output(pipeline->plan, events)))
+        << "seed " << seed;
   }
 }
 

@@ -8,7 +8,6 @@ namespace varpulis::live {
 namespace {
 
 using journal::testing::Random;
-using testing::by_stream;
 using ::testing::Contains;
 using ::testing::HasSubstr;
 using testing::sorted_output;
@@ -75,7 +74,7 @@ TEST(SplitWatermarks, skew_and_disorder_give_the_results_of_the_sorted_file) {
     pipeline.process(events.size());
     std::ranges::sort(events, {}, &SplitEvent::ms);
     const std::string sorted = sorted_output(pipeline.plan, events);
-    ASSERT_EQ(by_stream(pipeline.outputs.file), by_stream(sorted)) << "seed " << seed;
+    ASSERT_EQ(pipeline.outputs.file, sorted) << "seed " << seed;
     with_output += sorted.empty() ? 0 : 1;
   }
   EXPECT_GT(with_output, 140);

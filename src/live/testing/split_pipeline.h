@@ -191,12 +191,18 @@ class SplitPipeline {
   std::optional<Deployment> deployment;
 };
 
-/// The lines of each stream. Streams with a watermark may trail the others.
-inline std::map<std::string, std::string> by_stream(std::string_view output) {
-  std::map<std::string, std::string> streams;
-  for (; !output.empty(); output.remove_prefix(output.find('\n') + 1))
-    streams[std::string(output.substr(0, output.find(' ')))] += output.substr(0, output.find('\n') + 1);
-  return streams;
+/// Moves the lines of each stream with a watermark to the end, because only those may trail the others.
+inline std::string watermarked_last(const plan::Plan& plan, std::string_view output) {
+  std::map<std::string_view, std::string> streams;
+  for (; !output.empty(); output.remove_prefix(output.find('\n') + 1)) {
+    const std::string_view name = output.substr(0, output.find(' '));
+    const auto stage = std::ranges::find(plan.stages, name, &plan::Stage::name);
+    const bool may_trail = stage != plan.stages.end() && stage->settings.event_time;
+    streams[may_trail ? name : std::string_view()] += output.substr(0, output.find('\n') + 1);
+  }
+  std::string lines;
+  for (const auto& [name, own] : streams) lines += own;
+  return lines;
 }
 
 /// The oracle: the engine alone, on the events in time order.
