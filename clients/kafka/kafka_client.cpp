@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/prefetch_setting.h"
+#include "client/start_time.h"
 #include "os/socket.h"
 
 #include "client/after_backfill.h"
@@ -21,7 +22,7 @@ constexpr std::array renamed = {Names{"brokers", "bootstrap.servers"},  Names{"u
                                 Names{"password", "sasl.password"},     Names{"ca_file", "ssl.ca.location"},
                                 Names{"certificate_file", "ssl.certificate.location"}, Names{"key_file", "ssl.key.location"}};
 /// Parameters that librdkafka is not told of, or only by the source or sink.
-constexpr std::array<std::string_view, 21> ours = {"accept_loss",
+constexpr std::array<std::string_view, 23> ours = {"accept_loss",
                                                    "auto_offset_reset",
                                                    "event_type",
                                                    "exactly_once",
@@ -40,7 +41,9 @@ constexpr std::array<std::string_view, 21> ours = {"accept_loss",
                                                    "trust_clocks",
                                                    "type_field",
                                                    client::after_backfill_setting,
+                                                   client::history_setting,
                                                    client::prefetch_setting,
+                                                   client::start_time_setting,
                                                    client::TaskShare::setting};
 /// Those of message formats, which the host applies.
 constexpr std::array<std::string_view, 8> of_formats = {"columns", "decimal",    "encoding",    "multiline",

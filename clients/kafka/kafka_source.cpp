@@ -8,6 +8,7 @@
 
 #include "client/after_backfill.h"
 #include "client/packed_members.h"
+#include "client/start_time.h"
 
 namespace varpulis::clients::kafka {
 namespace {
@@ -16,11 +17,17 @@ constexpr std::chrono::seconds leader_election_max(30);
 constexpr std::chrono::seconds missing_interval(2), note_interval(1);
 
 /// Parameters in which `.from` of one connector may differ.
-constexpr std::array<std::string_view, 10> of_subscription = {"accept_loss",    "auto_offset_reset",
-                                                              "event_type",     "partition",
-                                                              "partitioned_by", "topic",
-                                                              "order",          "max_wait",
-                                                              "type_field",     client::after_backfill_setting};
+constexpr std::array<std::string_view, 11> of_subscription = {"accept_loss",
+                                                              "auto_offset_reset",
+                                                              "event_type",
+                                                              "partition",
+                                                              "partitioned_by",
+                                                              "topic",
+                                                              "order",
+                                                              "max_wait",
+                                                              "type_field",
+                                                              client::after_backfill_setting,
+                                                              client::start_time_setting};
 
 bool read_number(std::string_view text, std::int64_t& number) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -58,13 +65,14 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
     cause =
         "the `.from` clauses of this connector have conflicting parameters. They share one connection and consumer "
         "group, so only `topic`, `partition`, `partitioned_by`, `order`, `max_wait`, `type_field`, "
-        "`auto_offset_reset` and `accept_loss` may differ. Hint: declare another connector";
+        "`auto_offset_reset`, `start_time` and `accept_loss` may differ. Hint: declare another connector";
     return nullptr;
   }
   std::unique_ptr<Source> source(new Source(first, host));
   source->group_ = first.get("group_id", "varpulis-" + host.connector);
   source->share_ = client::TaskShare::parse(first.get(std::string(client::TaskShare::setting)));
   source->has_state_ = !host.identity.empty();
+  source->is_history_ = !first.get(std::string(client::history_setting)).empty();
   if (!source->open_client(cause)) return nullptr;
   if (std::int64_t interval = 0; read_number(first.get("topic_metadata_refresh_interval_ms"), interval)) {
     source->look_interval_ = std::chrono::milliseconds(interval);
@@ -149,6 +157,7 @@ bool Source::add(const Settings& subscription, std::string& cause) {
     return false;
   }
   topic->begins_at_end = reset == "latest";
+  read_number(subscription.get(std::string(client::start_time_setting)), topic->start_ms);
   topic->accepts_loss = subscription.get("accept_loss") == "true";
   // Any earlier run with this connector name has committed to the default group.
   topic->ignores_group = !topic->begins_at_end && subscription.get("group_id").empty() &&
@@ -156,7 +165,9 @@ bool Source::add(const Settings& subscription, std::string& cause) {
   const auto known = std::find_if(topics_.begin(), topics_.end(), [&](const std::unique_ptr<Topic>& each) { return each->name == topic->name; });
   if (known != topics_.end()) {
     (*known)->ignores_group = (*known)->ignores_group || topic->ignores_group;
-    if ((*known)->only == topic->only && (*known)->begins_at_end == topic->begins_at_end && (*known)->accepts_loss == topic->accepts_loss) return true;
+    if ((*known)->only == topic->only && (*known)->begins_at_end == topic->begins_at_end &&
+        (*known)->accepts_loss == topic->accepts_loss && (*known)->start_ms == topic->start_ms)
+      return true;
     cause = "topic " + topic->name +
             " is read by two `.from` clauses of this connector with different parameters. Hint: declare another "
             "connector for one of them";
@@ -291,6 +302,7 @@ Outcome Source::begin(std::vector<Partition>& found, const Taker& taker) {
   for (Partition& each : found) {
     if (const auto place = places_.find(each.name); place != places_.end()) each.next = place->second;
   }
+  if (Outcome outcome = seek_start_times(found, taker); outcome.result != varpulis_fine) return outcome;
   if (Outcome outcome = find_begin(found, taker); outcome.result != varpulis_fine) return outcome;
   if (Outcome outcome = resize_queues(partitions_.size() + found.size()); outcome.result != varpulis_fine)
     return outcome;
@@ -556,7 +568,7 @@ void Source::confirm(std::uint64_t number) {
 /// For monitoring of the group's offsets, and for a program that keeps no state. One request at a time, so that the
 /// answers come in their order.
 void Source::commit() {
-  if (is_committing_) return;
+  if (is_committing_ || is_history_) return;
   // The program is no member of the group, so the broker forgets each place `offsets.retention.minutes` after its last commit.
   const Time now = std::chrono::steady_clock::now();
   const bool renews = now >= next_renewal_;

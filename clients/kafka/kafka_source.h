@@ -40,6 +40,7 @@ class Source {
     int partition_count = 0;         // in the latest metadata
     bool is_unreadable = false;      // it may exist, but its metadata is an error
     bool ignores_group = false;      // when choosing the initial offsets
+    std::int64_t start_ms = 0;       // of `start_time`; 0: there is none
   };
   struct Partition {
     Topic* topic;
@@ -91,6 +92,9 @@ class Source {
   void commit();
   void note_commits(const Taker* taker, int wait_ms);
 
+  // kafka_start_time.cpp
+  [[nodiscard]] Outcome seek_start_times(std::vector<Partition>& found, const Taker& taker);
+
   // kafka_recreation.cpp
   void suspend(Topic& topic);
   [[nodiscard]] Outcome resume_topics(const Taker& taker);
@@ -129,6 +133,7 @@ class Source {
   Time watch_leaders_until_;  // after a connection failure
   bool has_stale_ends_ = false, has_unresponsive_leader_ = false;
   bool has_state_ = false;      // of its own, with the places
+  bool is_history_ = false;     // see client::history_setting
   bool is_committing_ = false;  // an answer is to come
   std::string commit_trouble_;  // that was told
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/nats_subject.h"
+#include "client/start_time.h"
 
 #include "clients/nats/nats_connectors.h"
 #include "clients/nats/nats_message.h"
@@ -37,8 +38,11 @@ class StreamSource {
         cause =
             "invalid `stream` or `durable` name. Hint: "
             "remove dots, spaces, `*` and `>`";
-      if (const auto place = std::ranges::find(places, consumer.part(), &Place::part); place != places.end()) consumer.last = std::strtoull(place->place.c_str(), nullptr, 10);
-      consumer.is_new = consumer.last == 0;
+      const auto place = std::ranges::find(places, consumer.part(), &Place::part);
+      consumer.is_new = place == places.end();
+      if (!consumer.is_new) consumer.last = std::strtoull(place->place.c_str(), nullptr, 10);
+      consumer.start_ms = std::strtoll(each.get(std::string(client::start_time_setting)).c_str(), nullptr, 10);
+      source->is_history_ = !each.get(std::string(client::history_setting)).empty();
       consumer.split = consumer.durable.empty() ? consumer.part() : consumer.part() + " " + consumer.durable;
       if (std::ranges::count(source->consumers_, consumer.split, &Consumer::split) > 0) continue;
       source->consumers_.push_back(std::move(consumer));
@@ -79,6 +83,7 @@ class StreamSource {
   struct Consumer {
     std::string stream, filter, durable;
     bool begins_at_end = false, is_new = true;
+    std::int64_t start_ms = 0;  // of `start_time`; 0: there is none
     std::uint64_t last = 0;  // sequence in the stream that was taken
     std::string name = {};   // that the server knows it by
     std::string inbox_name = {};
@@ -105,6 +110,7 @@ class StreamSource {
     NatsMessage awaited = nullptr;
     natsStatus awaited_status = NATS_TIMEOUT;
 
+    [[nodiscard]] bool starts_by_time() const { return start_ms > 0 && (is_new || !durable.empty()); }
     [[nodiscard]] bool has_queued() const {
       std::uint64_t count = 0;
       return awaited_status != NATS_TIMEOUT || natsSubscription_QueuedMsgs(inbox.get(), &count) != NATS_OK || count > 0;
@@ -154,8 +160,9 @@ class StreamSource {
     consumer.takes_all = consumer.filter == ">" || (config.SubjectsLen == 1 && consumer.filter == config.Subjects[0]);
     consumer.first = first;
     jsStreamInfo_Destroy(info);
-    if (consumer.durable.empty()) find_place(consumer, first, last, taker);
+    if (consumer.durable.empty() && !consumer.starts_by_time()) find_place(consumer, first, last, taker);
     if (const natsStatus status = make_consumer(consumer, error); status != NATS_OK) return refused(consumer, status, error);
+    if (consumer.durable.empty() && consumer.starts_by_time()) report_start(consumer, taker);
     if (consumer.is_pushed) {
       static_cast<void>(lost(NATS_OK));
       return not_now(connection_.place() + ": the consumer " + consumer.name +
@@ -188,6 +195,18 @@ class StreamSource {
     } else if (consumer.last > 0 && first > consumer.last + 1) {
       tell_removed(consumer, first, taker);
     }
+  }
+  /// After the server has found the sequence for the start time.
+  void report_start(Consumer& consumer, const Taker& taker) const {
+    consumer.is_new = false;
+    const bool is_truncated = consumer.first > 1 && consumer.last < consumer.first;
+    if (is_history_ && (consumer.last > 0 || is_truncated))
+      taker.take({}, std::string(client::older_messages_part) + consumer.part(),
+                 std::string(is_truncated ? client::older_messages_deleted : client::older_messages_skipped));
+    if (is_truncated)
+      taker.tell("the server has removed the oldest messages of stream " + consumer.stream +
+                 ", possibly including some after the start time. Hint: raise the stream's limits");
+    taker.take({}, consumer.part(), std::to_string(consumer.last));
   }
   static void tell_removed(const Consumer& consumer, std::uint64_t next, const Taker& taker) {
     taker.tell("the retention limits of stream " + consumer.stream + " removed the messages between " +
@@ -226,6 +245,10 @@ class StreamSource {
       config.AckPolicy = js_AckExplicit;
       config.MaxAckPending = 10 * portion_max;
     }
+    if (consumer.starts_by_time()) {
+      config.DeliverPolicy = js_DeliverByStartTime;
+      config.OptStartTime = consumer.start_ms * 1'000'000;
+    }
     const auto add = [&] { return js_AddConsumer(&info, streams_.get(), consumer.stream.c_str(), &config, nullptr, &error); };
     natsStatus status = add();
     if (status != NATS_OK && (error == JSConsumerMaxPendingAckExcessErr || static_cast<int>(error) == inactive_threshold_excess)) {
@@ -233,6 +256,7 @@ class StreamSource {
       config.MaxAckPending = config.InactiveThreshold = 0;
       status = add();
     }
+    if (status == NATS_OK && consumer.starts_by_time()) consumer.last = info->Delivered.Stream;
     if (status == NATS_OK) adopt(consumer, info);
     return status;
   }
@@ -459,6 +483,7 @@ class StreamSource {
   JetStream streams_;
   std::vector<Consumer> consumers_;
   bool was_connected_ = false;
+  bool is_history_ = false;  // see client::history_setting
   bool may_inspect_ = true;  // the user may request consumer info
   std::uint64_t taken_ = 0;
   std::deque<Unconfirmed> unconfirmed_;

@@ -97,6 +97,9 @@ struct SourceSupport {
   /// Null: Recurrence::never.
   Recurrence (*recurrence)(const ConnectorSettings& subscription) = nullptr;
   std::string_view format = {};  // of messages where no format is given; empty: JSON
+  /// The place after a message, for a type whose places are increasing numbers and that implements
+  /// client/start_time.h. Null: it cannot be read for a backfill.
+  std::uint64_t (*offset_after)(const SourceMessage& message) = nullptr;
 };
 
 }  // namespace varpulis::catalog

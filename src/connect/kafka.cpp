@@ -1,6 +1,7 @@
 // kafka: Kafka topics: events as JSON records.
 #include <algorithm>
 
+#include "client/packed_members.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
@@ -8,6 +9,7 @@
 #include "connect/parameters.h"
 #include "connect/row_format.h"
 #include "connect/schemas/schema_formats.h"
+#include "connect/start_time.h"
 
 namespace varpulis::connect {
 namespace {
@@ -32,18 +34,27 @@ Result<void> check_topic_name(std::string_view name) {
   return {};
 }
 
+Result<std::unique_ptr<catalog::Source>> open_kafka_source(const std::vector<catalog::ConnectorSettings>& subscriptions,
+                                                           const catalog::SourceHost& host) {
+  // By a name of its own, so that a program that cannot read client/packed_members.h never gets them.
+  std::vector<catalog::ConnectorSettings> chosen = subscriptions;
+  chosen.front().type = "kafka, packed members";
+  VARPULIS_CHECK(resolve_start_times(chosen));
+  return open_loaded_source(part, chosen, host);
+}
+
+std::uint64_t kafka_offset_after(const catalog::SourceMessage& message) {
+  std::string_view members = message.members.substr(sizeof client::packed_members_mark + sizeof(std::int32_t));
+  return client::unpack_number<std::uint64_t>(members) + 1;
+}
+
 constexpr catalog::SourceSupport sources = {
-    .open =
-        [](const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
-          // By a name of its own, so that a program that cannot read client/packed_members.h never gets them.
-          std::vector<catalog::ConnectorSettings> chosen = subscriptions;
-          chosen.front().type = "kafka, packed members";
-          return open_loaded_source(part, chosen, host);
-        },
+    .open = &open_kafka_source,
     .matches = [](const catalog::ConnectorSettings& subscription,
                   std::string_view topic) { return text_of(subscription, "topic") == topic; },
     .recurrence =
         [](const catalog::ConnectorSettings& /*subscription*/) { return catalog::Recurrence::from_every_place; },
+    .offset_after = &kafka_offset_after,
 };
 constexpr catalog::SinkSupport sinks = {
     .target = &target_of_loaded,
@@ -83,6 +94,7 @@ catalog::ConnectorDescriptor kafka_connector() {
            source_only("auto_offset_reset", ParameterKind::text,
                        "Initial offset for a pipeline without saved state in a new group: "
                        "latest or earliest. Default: latest."),
+           start_time_parameter,
            source_only("accept_loss", ParameterKind::boolean,
                        "Resume with the remaining messages if the broker has deleted unread "
                        "ones. Default: the pipeline stops with an error."),

@@ -1,4 +1,6 @@
 // nats: NATS: subjects, and streams of JetStream.
+#include <charconv>
+
 #include "client/nats_subject.h"
 #include "client/task_share.h"
 #include "connect/loaded_connector.h"
@@ -8,6 +10,7 @@
 #include "connect/parameters.h"
 #include "connect/row_format.h"
 #include "connect/schemas/schema_formats.h"
+#include "connect/start_time.h"
 #include "data/text.h"
 
 namespace varpulis::connect {
@@ -62,7 +65,23 @@ Result<void> add_subjects(const ConnectorSettings& subscription, std::vector<Con
 Result<std::unique_ptr<catalog::Source>> open_source(const std::vector<ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   std::vector<ConnectorSettings> named;
   for (const ConnectorSettings& each : subscriptions) VARPULIS_CHECK(add_subjects(in_part(each), named));
+  for (const ConnectorSettings& each : named) {
+    if (!is_stored(each) && each.find(start_time_parameter.name) != nullptr)
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("connector {}: `start_time` needs JetStream, because core NATS retains no messages. "
+                               "Hint: set `stream`, or remove `start_time`",
+                               each.connector));
+  }
+  VARPULIS_CHECK(resolve_start_times(named));
   return open_loaded_source("nats", named, host);
+}
+
+/// The members of a JetStream message begin with its sequence number.
+std::uint64_t sequence_of(const catalog::SourceMessage& message) {
+  const std::string_view digits = message.members.substr(message.members.find(' ') + 1);
+  std::uint64_t sequence = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), sequence);
+  return sequence;
 }
 
 catalog::Recurrence recurrence(const ConnectorSettings& settings) {
@@ -72,11 +91,13 @@ catalog::Recurrence recurrence(const ConnectorSettings& settings) {
 
 constexpr catalog::SourceSupport sources = {
     .open = &open_source,
-    .matches = [](const ConnectorSettings& subscription, std::string_view topic) {
-      const std::string_view filter = text_of(subscription, "topic");
-      return client::matches_nats_subject(filter.empty() ? ">" : filter, topic);
-    },
+    .matches =
+        [](const ConnectorSettings& subscription, std::string_view topic) {
+          const std::string_view filter = text_of(subscription, "topic");
+          return client::matches_nats_subject(filter.empty() ? ">" : filter, topic);
+        },
     .recurrence = &recurrence,
+    .offset_after = &sequence_of,
 };
 constexpr catalog::SinkSupport sinks = {
     .target = &target_of_loaded,
@@ -116,13 +137,15 @@ catalog::ConnectorDescriptor nats_connector() {
                                  "pipeline receives all messages."),
                      source_only("begin", ParameterKind::text,
                                  "Initial position of `.from` in the stream: start or end. Default: start."),
+                     start_time_parameter,
                      source_only("partitioned_by", ParameterKind::text,
                                  "Field that determines the partition number at the first `*` of `topic`. With `deploy "
                                  "--partitions`, each task then reads its own subjects."),
                      source_only("partitions", ParameterKind::integer,
                                  "Number of partitions for `partitioned_by`, numbered from 0."),
                      sink_only("format", ParameterKind::text, format_summary),
-                     setting("username", ParameterKind::text, "User name."), secret("password", "Password."),
+                     setting("username", ParameterKind::text, "User name."),
+                     secret("password", "Password."),
                      secret("token", "Access token."),
                      names_file(setting("credentials", ParameterKind::text, "Path of a credentials file (.creds).")),
                      names_file(setting("nkey_file", ParameterKind::text, "Path of an NKey seed file (SU...).")),
