@@ -17,7 +17,7 @@ import tempfile
 import time
 
 from .broker import Broker
-from .engines import Job, Run, flink_command, running, varpulis_command
+from .engines import Job, Run, cpu_seconds_on_file, flink_command, running, varpulis_command
 from .rules import Result, model
 from .shop import RATE, Event, closing, shop
 
@@ -69,6 +69,12 @@ def at_steady_rate(run: Run, case: Case, broker: Broker, topic: str) -> tuple[fl
     broker.fill(topic, closing(case.events))
     run.consumer.resume(run.consumer.assignment())
     return cost, sent
+
+
+def on_file(program: str, case: Case, count: int) -> float:
+    """As on_backlog(), for the same events in a file, without Kafka and a journal."""
+    first, second = (cpu_seconds_on_file(program, CASES[case.name], case.events[:events]) for events in (count, 2 * count))
+    return (second - first) / count * 1e6
 
 
 def latency(results: list[tuple[float, Result]], sent: dict[int, float]) -> str:
@@ -124,6 +130,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # unwinds, and so stops Kafka and the engine
     gc.disable()  # its pauses would interrupt the pacing
     names, ratios, is_correct = [name for name in CASES if name in (options.only or CASES)], {}, True
+    over_file = {}
     events = shop(options.seed, 2 * options.events + TAIL, options.disorder)
     with contextlib.closing(Broker()) as broker:
         if set(names) - LIVE_CASES:
@@ -137,8 +144,12 @@ def main() -> int:
                     costs[engine], agrees = measure(options, broker, case, engine, pathlib.Path(folder))
                 is_correct &= agrees or engine == "Flink"  # a difference of Flink's is only printed
             ratios[name] = costs["Flink"] / costs["Varpulis"]
+            if name not in LIVE_CASES:
+                over_file[name] = costs["Varpulis"] / on_file(options.program, case, options.events)
     print(f"\nCPU time of Flink over that of Varpulis: {', '.join(f'{name} {ratio:.2f}' for name, ratio in ratios.items())}; "
           f"geometric mean {statistics.geometric_mean(ratios.values()):.2f}")
+    if over_file:
+        print(f"CPU time from Kafka over that from a file: {', '.join(f'{name} {ratio:.2f}' for name, ratio in over_file.items())}")
     if not is_correct:
         print("error: the results of Varpulis differ from those of the model. Hint: see the examples above", file=sys.stderr)
     return 0 if is_correct else 1

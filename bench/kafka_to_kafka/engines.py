@@ -4,13 +4,16 @@ import dataclasses
 import json
 import os
 import pathlib
+import resource
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Iterator
 from typing import Any
 
 from .rules import RULES, Result
+from .shop import Event
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -31,6 +34,22 @@ def varpulis_command(job: Job, program: str, options: list[str]) -> list[str]:
              *(f'stream {rule} = {RULES[rule].vpl} .to(Shop, topic: "{job.sink}", key: "account")' for rule in job.rules)]
     (job.folder / "rules.vpl").write_text("\n".join(lines) + "\n")
     return [program, "run", "rules.vpl", "--quiet", "--state-dir", "state", "--checkpoint-interval", "10s", *options]
+
+
+def cpu_seconds_on_file(program: str, rules: list[str], events: list[Event]) -> float:
+    """Of the best of three runs on one thread."""
+    types = sorted({name for rule in rules for name in RULES[rule].types})
+    source = "\n".join([*(f"stream {name}s = {name}" for name in types), *(f"stream {rule} = {RULES[rule].vpl}" for rule in rules)])
+    seconds = []
+    with tempfile.NamedTemporaryFile("w", suffix=".jsonl") as file:
+        file.writelines(event.json() + "\n" for event in events)
+        file.flush()
+        for _ in range(3):
+            before = resource.getrusage(resource.RUSAGE_CHILDREN)
+            subprocess.run([program, "run", "-e", source, file.name, "--workers", "1"], capture_output=True, check=True)
+            after = resource.getrusage(resource.RUSAGE_CHILDREN)
+            seconds.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+    return min(seconds)
 
 
 def flink_statements(job: Job, has_watermark: bool) -> list[str]:
