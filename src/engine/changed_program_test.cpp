@@ -4,6 +4,7 @@
 #include "data/result_marks.h"
 #include "engine/testing/program_run.h"
 #include "pattern/testing/chance.h"
+#include "runtime/backfilled_state.h"
 
 namespace varpulis::engine {
 namespace {
@@ -134,6 +135,52 @@ TEST(NewRule, marks_the_results_that_differ_and_only_within_its_reach) {
     EXPECT_NE(without(changed.partial, control.whole), Lines());
     EXPECT_LE(changed.last_partial_s, last);
     EXPECT_EQ(control.partial, Lines());
+  }
+}
+
+/// Feeds the events of the seconds from `first` to `last`, which are the same in every call.
+void feed_seconds(Engine& engine, std::int64_t first, std::int64_t last) {
+  pattern::testing::Chance random(7);
+  data::EpochBuilder builder(engine.projection()), skipped(engine.projection());
+  builder.resume(engine.next_position(), engine.clock());
+  for (std::int64_t second = 5; second <= last; second += 5) {
+    add_event(second < first ? skipped : builder, second, random);
+    if (builder.positions() == 30 || second == last) engine.feed(builder.finish());
+  }
+}
+
+TEST(NewRule, equals_one_that_ran_all_along_after_a_backfill) {
+  const auto plan_of = [](const std::string& rule) {
+    return compile("main.vpl", std::string(unrelated) + rule, testing::every_extension(), {}).plan;
+  };
+  for (const std::string& rule :
+       {totals("5m"), totals("7"), totals("5m, sliding: 1s"), totals("session: 90s"), totals("5m", watermark),
+        std::string("stream S = left_join(A, B) .on(A.k == B.k) .window(100s) .emit(k: A.k, b: B.v)"),
+        std::string("stream S = A as a -> B as b .within(5m) .partition_by(k) .emit(a: a.v, b: b.v)"),
+        std::string("stream S = A .distinct(v, within: 2m) .partition_by(k) .throttle(30s) .emit(v: v)"),
+        std::string("pattern P = SEQ(NOT A within 100s, A as a) partition by k\nstream S = P .emit(k: a.k)"),
+        fmt::format("stream S = A as a -> NOT B .within(1m) .partition_by(k) {} .emit(k: a.k)", watermark),
+        std::string("stream H = A .partition_by(k) .window(1m) .aggregate(n: count())\n"
+                    "stream S = H .window(5m) .aggregate(n: sum(n)) .emit(n: n)")}) {
+    Results control, muted;
+    run_changed(rule, rule, {}, control);
+    Engine history(plan_of(rule), {}, muted), running(plan_of(""), {}, muted);
+    feed_seconds(history, 0, change_s);
+    feed_seconds(running, change_s - 100, change_s);  // so it has fewer positions
+    const Result<std::string> state = runtime::with_backfilled_streams(
+        running.save(), {.state = history.save(), .streams = {"H", "S"}}, history.plan());
+    ASSERT_TRUE(state) << rule;
+    for (const EngineOptions& options : {EngineOptions(), EngineOptions{.partitions = 3}}) {
+      Results changed;
+      changed.is_recording = true;
+      Engine engine(plan_of(rule), options, changed);
+      ASSERT_TRUE(engine.load(*state)) << rule;
+      EXPECT_EQ(engine.events(), running.events());
+      feed_seconds(engine, change_s + 5, end_s);
+      engine.finish();
+      EXPECT_FALSE(changed.whole.empty()) << rule;
+      EXPECT_EQ(std::tie(changed.whole, changed.partial), std::tie(control.whole, control.partial)) << rule;
+    }
   }
 }
 

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <variant>
 
+#include "hosting/backfill_status.h"
 #include "hosting/runner.h"
 #include "letters/letters.h"
 #include "letters/replay.h"
@@ -34,6 +35,23 @@ struct ReplayLettersCall {
   std::string program;
   Replay replay = {};
   static auto wire_members(auto& of) { return std::tie(of.program, of.replay); }
+};
+/// Starts to warm up a version from the sources, in place of any other backfill. A reload with the same `source`
+/// completes it.
+struct StartBackfillCall {
+  static constexpr std::string_view name = "start-backfill";
+  using Answer = BackfillStatus;
+  std::string program, id, source;
+  EventTime from;
+  std::vector<std::string> streams;  // in addition to the new and reset ones
+  static auto wire_members(auto& of) { return std::tie(of.program, of.id, of.source, of.from, of.streams); }
+};
+/// A backfill that gets no such call for a minute is discarded.
+struct BackfillStatusCall {
+  static constexpr std::string_view name = "backfill-status";
+  using Answer = BackfillStatus;
+  std::string program;
+  static auto wire_members(auto& of) { return std::tie(of.program); }
 };
 
 // To a program of the worker, in any state.
@@ -122,6 +140,6 @@ struct CallList {
 };
 using Calls = CallList<SnapshotCall, RestoreCall, ReplayLettersCall, NumbersCall, RecentCall, RecentEventsCall,
                        SampleCall, ListCheckpointsCall, ReadLettersCall, RemoveLettersCall, RecordedInputCall,
-                       TaskProgressCall, StatePartsCall>;
+                       TaskProgressCall, StatePartsCall, StartBackfillCall, BackfillStatusCall>;
 
 }  // namespace varpulis::hosting

@@ -328,7 +328,7 @@ void LocalWorker::reload_now(const Assignment& program, Keep keep, Done<void> do
     lock.unlock();
     done({});
   };
-  run->program->reload(*plan, std::move(keep), std::move(reloaded), host_.tasks_of(program));
+  run->program->reload(*plan, std::move(keep), std::move(reloaded), host_.tasks_of(program), program.source);
 }
 
 void LocalWorker::pause(const std::string& id, std::function<void(std::vector<std::string>)> done) {
@@ -450,6 +450,27 @@ void LocalWorker::answer(const RecentCall& request, const Done<Recent>& done) {
   done(Recent{.results = feed.last(Results::Kind::events),
               .alerts = feed.last(Results::Kind::alert),
               .notes = feed.last(Results::Kind::note)});
+}
+
+void LocalWorker::answer(StartBackfillCall request, Done<BackfillStatus> done) {
+  const std::string owner = owner_of(request.program);
+  chores_.add(owner, [this, owner, request = std::move(request), done = std::move(done)] {
+    const Result<Run> run = unpaused(request.program);
+    if (!run) return done(run.error());
+    const auto plan =
+        plan_of({.id = request.program, .name = run->program->who().name, .owner = owner, .source = request.source});
+    if (!plan) return done(plan.error());
+    Program::BackfillRequest backfill{
+        .id = request.id, .source = request.source, .plan = *plan, .from = request.from, .streams = request.streams};
+    run->program->when_changeable(
+        [own = run->program.get(), backfill = std::move(backfill), done] { done(own->start_backfill(backfill)); });
+  });
+}
+
+void LocalWorker::answer(const BackfillStatusCall& request, Done<BackfillStatus> done) {
+  const Result<Run> run = unpaused(request.program);
+  if (!run) return done(run.error());
+  run->program->between_steps([own = run->program.get(), done = std::move(done)] { done(own->backfill_status()); });
 }
 
 /// The feed of the owner outlives its programs, so that a follower misses nothing of a new start.

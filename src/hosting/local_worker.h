@@ -101,6 +101,8 @@ class LocalWorker final : public Worker {
   void answer(RestoreCall request, Done<std::uint64_t> done);
   void answer(const NumbersCall& request, Done<Numbers> done);
   void answer(const RecentCall& request, const Done<Recent>& done);
+  void answer(StartBackfillCall request, Done<BackfillStatus> done);
+  void answer(const BackfillStatusCall& request, Done<BackfillStatus> done);
   // local_worker_looks.cpp
   void answer(const RecentEventsCall& request, Done<live::RecentEvents> done);
   void answer(const RecordedInputCall& request, Done<live::RecordedInput> done);

@@ -83,6 +83,8 @@ void Program::end() {
   // Listeners to its results keep this object alive, while its successor needs the memory and the files.
   finish_state_reads();
   abandon_reload();
+  cancel_backfill("the pipeline has stopped");
+  backfilling_.reset();
   static_cast<void>(release_changes());
   drop_state();
   instance_.reset();
@@ -314,8 +316,12 @@ Program::Next Program::run() {
     if (is_closing_) return {};
   }
   answer_budget();
-  const Next due = check_tasks(step_or_stop()), change = release_changes();
-  return due && (!change || *due < *change) ? due : change;
+  if (is_held_for_backfill()) return reload_ ? Next() : advance_backfill();
+  Next due = check_tasks(step_or_stop());
+  for (const Next other : {release_changes(), advance_backfill()}) {
+    if (other && (!due || *other < *due)) due = other;
+  }
+  return due;
 }
 
 Program::Next Program::step_or_stop() {

@@ -13,6 +13,7 @@
 #include "base/mutex.h"
 #include "engine/engine.h"
 #include "hosting/alert_collector.h"
+#include "hosting/backfill_status.h"
 #include "hosting/disk_room.h"
 #include "hosting/epoch_limit.h"
 #include "hosting/executor.h"
@@ -39,6 +40,7 @@
 
 namespace varpulis::hosting {
 
+class BackfillJob;
 class StateSnapshots;
 
 /// In the folder of a program: its checkpoints; how much memory their state needs, of which their size says little.
@@ -140,8 +142,9 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// Another version of the program takes its place, with all of the state that still has a meaning. `keep` is called
   /// when that version has everything open; until it answers the program takes no event, and needs no thread. Errors:
   /// those of start() and when_started() for that version, and those of `keep`; the version before goes on then, unless
-  /// its state cannot be saved.
-  void reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks = {});
+  /// its state cannot be saved. If a backfill for this `source` is ready, the version gets its state.
+  void reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks = {},
+              std::string source = {});
   /// For `work` of between_steps(), as are the next ones. The state as bytes, for restore(), here or elsewhere.
   void snapshot(const std::function<void(Result<Snapshot>)>& done);
   /// The state becomes that one. Streams that it does not know begin anew.
@@ -152,6 +155,16 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// What it could not read, or get rid of, so far is in its file of dead letters.
   void write_dead_letters();
   [[nodiscard]] std::shared_ptr<const plan::Plan> plan() const { return plan_; }
+
+  // program_backfill.cpp. For `work` of between_steps(); see StartBackfillCall.
+  struct BackfillRequest {
+    std::string id, source;
+    std::shared_ptr<const plan::Plan> plan;
+    EventTime from;
+    std::vector<std::string> streams;
+  };
+  [[nodiscard]] Result<BackfillStatus> start_backfill(BackfillRequest request);
+  [[nodiscard]] BackfillStatus backfill_status();
 
   // program_peers.cpp. For `work` of between_steps().
   [[nodiscard]] TaskProgress progress();
@@ -222,6 +235,28 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
     std::shared_ptr<Stored> stored;
     Reloaded done;
     std::shared_ptr<TaskGroup> tasks;
+    std::optional<live::BackfilledState> backfilled;  // without its saved state
+  };
+  struct ReloadRequest {
+    std::shared_ptr<const plan::Plan> plan;
+    Keep keep;
+    Reloaded done;
+    TaskSet tasks;
+    std::string source;
+  };
+  /// A backfill from the sources.
+  struct Backfilling {
+    Backfilling();
+    ~Backfilling();
+
+    std::unique_ptr<BackfillJob> job;
+    std::string source;
+    bool has_targets = false;
+    bool adds_sources = false;            // the job may read splits that the pipeline does not
+    std::optional<ReloadRequest> reload;  // waits for the last pass
+    bool needs_pass = false;              // before the last one
+    bool is_holding = false;              // the last pass is under way, so the pipeline takes no step
+    std::int64_t asked_at = 0, pass_began_at = 0, reload_deadline = 0;
   };
   using StateRead = std::function<void(const Result<void>&)>;
   struct PendingRead {
@@ -279,10 +314,19 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   // program_tasks.cpp
   /// Returns `due`, or the time of the next check if that is earlier.
   [[nodiscard]] Next check_tasks(Next due);
+  // program_backfill.cpp
+  void cancel_backfill(std::string_view reason);
+  /// True: it has taken the request.
+  [[nodiscard]] bool reload_with_backfill(ReloadRequest& request);
+  /// Before a step. Begins the reload when the last pass has ended.
+  [[nodiscard]] bool is_held_for_backfill();
+  /// After a step. Returns when to call it again.
+  [[nodiscard]] Next advance_backfill();
   // program_changes.cpp
+  void begin_reload(ReloadRequest request, std::optional<live::BackfilledState> backfilled);
   [[nodiscard]] Result<void> check_changeable();
   [[nodiscard]] Result<live::Instance::Transfer> claim_for_reload();
-  [[nodiscard]] Result<void> prepare_reload(const std::shared_ptr<const plan::Plan>& plan, const TaskSet& tasks);
+  [[nodiscard]] Result<void> prepare_reload(const ReloadRequest& request, const live::BackfilledState* backfilled);
   [[nodiscard]] bool finish_reload();
   void abandon_reload();
   void end_change(bool is_committed);
@@ -352,6 +396,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::unique_ptr<live::Instance> instance_;      // null: likewise
   std::optional<live::CrashNote> crash_note_;
   std::optional<Reload> reload_;
+  std::unique_ptr<Backfilling> backfilling_;
   std::shared_ptr<TaskGroup> tasks_ = surroundings_.tenure.tasks.group;
   std::vector<std::function<void()>> changes_;  // of when_changeable(), that wait
   engine::Statistics last_statistics_;          // before its state was dropped

@@ -1,5 +1,6 @@
 // Another version of a program, or another state, takes the place of the one that runs. The transaction is that of
 // live::Instance; here are its memory, the requests that come meanwhile, and the wait for the store.
+#include "hosting/backfill_job.h"
 #include "hosting/program.h"
 
 namespace varpulis::hosting {
@@ -27,20 +28,36 @@ Program::Next Program::release_changes() {
   return Next(Task::at_once);
 }
 
-void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks) {
-  when_changeable(
-      [this, plan = std::move(plan), keep = std::move(keep), done = std::move(done), tasks = std::move(tasks)] {
-        if (const Result<void> prepared = prepare_reload(plan, tasks); !prepared) return done(prepared.error());
-        const auto stored = std::make_shared<Stored>(this);
-        reload_ = Reload{.stored = stored, .done = done, .tasks = tasks.group};
-        const auto kept = [stored](Result<void> result) {
-          const MutexLock lock(stored->mutex);
-          stored->result = std::move(result);
-          if (stored->program != nullptr) stored->program->wake();
-        };
-        if (keep) keep(kept);
-        else kept({});
-      });
+void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done, TaskSet tasks,
+                     std::string source) {
+  ReloadRequest request{.plan = std::move(plan),
+                        .keep = std::move(keep),
+                        .done = std::move(done),
+                        .tasks = std::move(tasks),
+                        .source = std::move(source)};
+  when_changeable([this, request = std::move(request)]() mutable {
+    if (reload_with_backfill(request)) return;
+    cancel_backfill("the pipeline was changed during the backfill");
+    begin_reload(std::move(request), std::nullopt);
+  });
+}
+
+void Program::begin_reload(ReloadRequest request, std::optional<live::BackfilledState> backfilled) {
+  if (const Result<void> prepared = prepare_reload(request, backfilled ? &*backfilled : nullptr); !prepared)
+    return request.done(prepared.error());
+  if (backfilled) backfilled->engine.state = {};
+  const auto stored = std::make_shared<Stored>(this);
+  reload_ = Reload{.stored = stored,
+                   .done = std::move(request.done),
+                   .tasks = request.tasks.group,
+                   .backfilled = std::move(backfilled)};
+  const auto kept = [stored](Result<void> result) {
+    const MutexLock lock(stored->mutex);
+    stored->result = std::move(result);
+    if (stored->program != nullptr) stored->program->wake();
+  };
+  if (request.keep) request.keep(kept);
+  else kept({});
 }
 
 Result<live::Instance::Transfer> Program::claim_for_reload() {
@@ -52,15 +69,20 @@ Result<live::Instance::Transfer> Program::claim_for_reload() {
   return Transfer::in_place;
 }
 
-Result<void> Program::prepare_reload(const std::shared_ptr<const plan::Plan>& plan, const TaskSet& tasks) {
+Result<void> Program::prepare_reload(const ReloadRequest& request, const live::BackfilledState* backfilled) {
   VARPULIS_CHECK(check_changeable());
-  VARPULIS_TRY(const live::Instance::Transfer transfer, claim_for_reload());
+  auto transfer = live::Instance::Transfer::beside;
+  if (backfilled != nullptr) {
+    VARPULIS_CHECK(claim_for_request(3 * account_->bytes() + 2 * backfilling_->job->bytes()));
+  } else {
+    VARPULIS_TRY(transfer, claim_for_reload());
+  }
   {
     const MutexLock lock(mutex_);
-    is_replaced_ = instance_->changes_sources(*plan);
+    is_replaced_ = instance_->changes_sources(*request.plan);
   }
-  Result<void> prepared =
-      instance_->prepare(plan, live::Partitions{.count = tasks.count, .linker = tasks.group}, transfer);
+  const live::Partitions partitions{.count = request.tasks.count, .linker = request.tasks.group};
+  Result<void> prepared = instance_->prepare(request.plan, partitions, transfer, backfilled);
   if (!prepared) end_change(false);
   return prepared;
 }
@@ -75,7 +97,8 @@ bool Program::finish_reload() {
   }
   if (!kept) return false;
   if (*kept) tasks_ = reload_->tasks;
-  const Reloaded done = std::exchange(reload_, std::nullopt)->done;
+  const Reload reload = *std::exchange(reload_, std::nullopt);
+  const Reloaded& done = reload.done;
   if (!*kept) {
     instance_->roll_back();
     end_change(false);
@@ -85,6 +108,7 @@ bool Program::finish_reload() {
   live::Instance::Changes changes = instance_->commit();
   use(instance_->plan());
   restart_epoch_limit();
+  if (reload.backfilled && instance_->check()) backfilling_->job->complete(*reload.backfilled);
   // This version may keep less.
   if (instance_->check() && (scale_.bytes() > surroundings_.memory.noticed_bytes() || !state_reads_.empty())) {
     scale_.reset();
@@ -147,6 +171,7 @@ Result<void> Program::check_changeable() {
 Result<void> Program::restore(std::string_view snapshot) {
   VARPULIS_CHECK(check_changeable());
   VARPULIS_CHECK(claim_for_request(6 * snapshot.size()));
+  cancel_backfill("the pipeline's state was restored during the backfill");
   Result<void> restored = instance_->restore(snapshot);
   if (restored) {
     scale_.reset(snapshot.size());

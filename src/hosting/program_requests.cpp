@@ -60,7 +60,8 @@ bool Program::is_step_brief() const {
     const MutexLock lock(mutex_);
     if (!asked_.empty() || is_closing_) return false;
   }
-  if (state_ != State::running || reload_ || has_connectors_ || tasks_ || account_->bytes() > brief_state_bytes_max)
+  if (state_ != State::running || reload_ || backfilling_ || has_connectors_ || tasks_ ||
+      account_->bytes() > brief_state_bytes_max)
     return false;
   return !instance_->deployment().may_save_until(surroundings_.clock.now() + checkpoint_margin, instance_->input());
 }

@@ -48,7 +48,8 @@ Cause Program::stall() const {
   if (state_ != State::running || failure_ || is_replaced_ || is_closing_) return {};
   if (instance_->backfill().is_active())
     return {"backlog",
-            "the backfill is incomplete. Hint: if the upload has stopped, repeat `varpulis deploy --backfill`"};
+            "the backfill is incomplete. Hint: if `varpulis deploy` has stopped, repeat it with --backfill or "
+            "--backfill-from"};
   if (const EventTime end = instance_->backfill().skips_until(); end.ns > surroundings_.clock.date())
     return {"backfill_ahead",
             fmt::format("current events are skipped, because the history ends in the future, at {}. Hint: correct the "

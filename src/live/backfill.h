@@ -44,6 +44,11 @@ class Backfill final : public codec::ForwardingReader {
   /// The latest end of the history among the types whose last live event was skipped. Any thread.
   [[nodiscard]] EventTime skips_until() const { return EventTime{skips_until_.load()}; }
 
+  /// Stops waiting for an upload that has not begun.
+  void cancel() {
+    if (is_active()) phase_ = Phase::none;
+  }
+
   /// Sees each epoch before the engine. A removed event keeps its position, as one of a type that no stream reads.
   void filter(data::Epoch& epoch);
 

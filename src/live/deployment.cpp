@@ -173,9 +173,10 @@ Result<std::vector<plan::StreamChange>> Deployment::reload(std::shared_ptr<const
 
 void Deployment::replace(std::unique_ptr<engine::Engine> engine, std::size_t which) {
   VARPULIS_ASSERT(builder_->positions() == 0);
-  const std::uint64_t next_position = builder_->next_position();
-  const EventTime clock = builder_->clock();
-  VARPULIS_ASSERT(engine->next_position() == next_position);
+  // A backfill may have advanced both.
+  const std::uint64_t next_position = engine->next_position();
+  const EventTime clock = std::max(builder_->clock(), engine->clock());
+  VARPULIS_ASSERT(next_position >= builder_->next_position());
   engines_[which] = std::move(engine);
   options_.epoch_size = options_.epoch_size.at_most(budget_epoch_limit(engines_[which]->plan()));
   renew_fallback();

@@ -98,6 +98,8 @@ class Deployment {
   void wait_for_room();
   /// Saves a checkpoint now, and waits until it is there. False: not yet, for the outlets are not secure; nothing was saved.
   [[nodiscard]] Result<bool> save(codec::EventReader& reader);
+  /// Before save(): the state has got events in another way, so the places of the last checkpoint no longer apply.
+  void note_input_moved() { has_begun_ = true; }
   /// A checkpoint is due with the next step.
   void save_soon() { next_checkpoint_ = surroundings_.clock->now(); }
   /// The position of the newest checkpoint.

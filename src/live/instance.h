@@ -17,6 +17,7 @@
 #include "live/late_events.h"
 #include "live/sink_ports.h"
 #include "live/source_quality.h"
+#include "runtime/backfilled_state.h"
 
 namespace varpulis::live {
 
@@ -26,6 +27,12 @@ class SourceMonitor;
 struct Partitions {
   std::uint32_t count = 1;
   std::shared_ptr<engine::TaskLinker> linker = nullptr;
+};
+
+/// The result of a SourceBackfill.
+struct BackfilledState {
+  runtime::BackfilledStreams engine;
+  SourceOffsets offsets;  // up to which it has read
 };
 
 /// Used by one thread at a time. It never waits for a sink, but in deliver().
@@ -111,9 +118,10 @@ class Instance {
   };
   /// A reload is a transaction. This opens all that the other version needs, gives it the state, and saves a checkpoint;
   /// then the driver stores the version, and calls commit() or roll_back() before anything else. On error this version
-  /// goes on, unless check() fails. `partitions` rescales the state.
+  /// goes on, unless check() fails. `partitions` rescales the state. `backfilled` has reached the present offsets, and needs
+  /// Transfer::beside.
   [[nodiscard]] Result<void> prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions = {},
-                                     Transfer transfer = Transfer::beside);
+                                     Transfer transfer = Transfer::beside, const BackfilledState* backfilled = nullptr);
   /// The other version runs, and check() says whether it can go on.
   [[nodiscard]] Changes commit();
   void roll_back();
@@ -186,6 +194,7 @@ class Instance {
     std::unique_ptr<engine::Engine> engine;
     Changes changes;
     std::optional<Checkpoint> state = {};  // that `engine` has yet to load
+    std::optional<SourceOffsets> backfilled_offsets = {};
   };
 
   Instance(std::shared_ptr<const plan::Plan> plan, Surroundings surroundings, Options options);
@@ -194,6 +203,7 @@ class Instance {
   [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan,
                                                             bool owns_saved_state,
                                                             const std::optional<Partitions>& partitions);
+  [[nodiscard]] Result<Changes> copy_state(Successor& next, const BackfilledState* backfilled);
   [[nodiscard]] Result<Checkpoint> save_for_successor();
   [[nodiscard]] Result<void> start_sources(Successor& next);
   [[nodiscard]] Result<void> renew_intake(const std::vector<codec::InputPlace>& places);

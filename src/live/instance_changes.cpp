@@ -20,8 +20,8 @@ std::optional<std::int64_t> Instance::change_waits_until() {
 }
 
 Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::optional<Partitions> partitions,
-                               Transfer transfer) {
-  VARPULIS_ASSERT(!successor_);
+                               Transfer transfer, const BackfilledState* backfilled) {
+  VARPULIS_ASSERT(!successor_ && (backfilled == nullptr || transfer == Transfer::beside));
   if (intake_) VARPULIS_CHECK(check_unbounded_input(*plan));
   VARPULIS_CHECK(pass_on());
   update_monitor(true);
@@ -34,16 +34,24 @@ Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan, std::opti
   if (transfer == Transfer::in_place) {
     VARPULIS_TRY(next.state, save_for_successor());
   } else {
-    Result<Changes> loaded = next.engine->load(engine().save());
-    VARPULIS_CHECK(engine().check());
-    VARPULIS_TRY(next.changes, std::move(loaded));
+    VARPULIS_TRY(next.changes, copy_state(next, backfilled));
     VARPULIS_CHECK(save());
   }
+  if (backfilled != nullptr) next.backfilled_offsets = backfilled->offsets;
   const Result<void> started = intake_ ? start_sources(next) : Result<void>();
   successor_.emplace(std::move(next));
   if (started) return {};
   roll_back();
   return Error(ErrorCode::unavailable, started.error().message());
+}
+
+Result<Instance::Changes> Instance::copy_state(Successor& next, const BackfilledState* backfilled) {
+  std::string state = engine().save();
+  VARPULIS_CHECK(engine().check());
+  if (backfilled != nullptr && !backfilled->engine.streams.empty()) {
+    VARPULIS_TRY(state, runtime::with_backfilled_streams(state, backfilled->engine, *next.plan));
+  }
+  return next.engine->load(state);
 }
 
 Result<Checkpoint> Instance::save_for_successor() {
@@ -71,6 +79,7 @@ Result<void> Instance::start_sources(Successor& next) {
                  "the journal is full and cannot store the pending input. Hint: free disk space in --state-dir (on a "
                  "cluster, check JetStream in `varpulis cluster status`), then retry");
   VARPULIS_CHECK(next.intake->take_over_from(*intake_, intake_->places()));
+  if (next.backfilled_offsets) next.intake->add_offsets(*next.backfilled_offsets);
   return next.intake->start();
 }
 
@@ -96,6 +105,13 @@ Instance::Changes Instance::commit() {
   if (ports_) ports_->change_to(std::move(*next.ports));
   plan_ = std::move(next.plan);
   if (failure_) return {};
+  if (next.backfilled_offsets) deployment_->note_input_moved();
+  // A new pipeline starts its sources only now.
+  if (next.backfilled_offsets && backfill().is_active()) {
+    backfill().cancel();
+    intake_->add_offsets(*next.backfilled_offsets);
+    if (const Result<void> started = intake_->start(); !started) failure_ = started.error();
+  }
   // The checkpoint before does not know where the files end that this version alone writes to.
   if (const Result<void> saved = save(); !saved) failure_ = saved.error();
   return std::move(next.changes);

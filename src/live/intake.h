@@ -66,6 +66,8 @@ class Intake final : public codec::EventReader {
   [[nodiscard]] Result<bool> hand_over();
   /// Continues at these places, with the counts of `before`.
   [[nodiscard]] Result<void> take_over_from(const Intake& before, const std::vector<codec::InputPlace>& places);
+  /// Splits without an offset start at these.
+  void add_offsets(const SourceOffsets& offsets);
 
   // intake_places.cpp
   [[nodiscard]] std::vector<codec::InputPlace> places() const override;
@@ -115,6 +117,10 @@ class Intake final : public codec::EventReader {
   [[nodiscard]] IntakeStatistics statistics() const;
   /// Whether every split was read to its end, all input is processed, and no outage holds the clock.
   [[nodiscard]] bool is_caught_up();
+  /// The offsets before which all messages are processed, and no later ones. None: the merge holds events, or the
+  /// sources have a backlog, in which the splits have reached different times.
+  [[nodiscard]] std::optional<SourceOffsets> settled_offsets() const;
+  [[nodiscard]] const data::WatermarkLimits& watermark_limits() const;
   /// The connectors whose outliers do not advance time at present. An empty name stands for the API.
   [[nodiscard]] std::vector<std::string> protected_inputs() const;
   [[nodiscard]] std::uint64_t bytes_read() const { return bytes_read_; }

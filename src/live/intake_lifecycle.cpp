@@ -88,4 +88,6 @@ Result<void> Intake::take_over_from(const Intake& before, const std::vector<code
   return {};
 }
 
+void Intake::add_offsets(const SourceOffsets& offsets) { stages_->offsets.insert(offsets.begin(), offsets.end()); }
+
 }  // namespace varpulis::live

@@ -14,6 +14,7 @@ namespace varpulis::live {
 
 class AnswerJournal;
 class Backfill;
+class HistoryRange;
 class Receipts;
 class RouteConnector;
 
@@ -47,6 +48,7 @@ struct IntakeOptions {
   std::function<std::size_t()> pause_bytes = nullptr;
   /// The memory for what the clients of all sources fetch in advance. Null: they use their defaults.
   std::function<std::uint64_t()> prefetch_bytes = nullptr;
+  HistoryRange* history = nullptr;  // makes the sources end
 };
 
 }  // namespace varpulis::live

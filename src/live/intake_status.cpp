@@ -73,6 +73,17 @@ bool Intake::is_caught_up() {
   return stages_->fetcher.is_caught_up();
 }
 
+std::optional<SourceOffsets> Intake::settled_offsets() const {
+  const Fetcher& fetcher = stages_->fetcher;
+  const Merger& merger = stages_->merger;
+  if (!has_started_ || merger.has_ready() || merger.is_merging() || stages_->parser.open_records().has_event())
+    return std::nullopt;
+  if (fetcher.is_running() && (fetcher.is_lagging() || !fetcher.has_fetched_all())) return std::nullopt;
+  return stages_->offsets;
+}
+
+const data::WatermarkLimits& Intake::watermark_limits() const { return stages_->merger.watermarks().limits(); }
+
 std::vector<std::string> Intake::protected_inputs() const { return stages_->clocks.protected_inputs(); }
 
 std::uint64_t Intake::key_bytes() const { return stages_->parser.keys().bytes(); }

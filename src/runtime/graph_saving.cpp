@@ -7,11 +7,11 @@
 #include "runtime/graph.h"
 #include "runtime/late_starts.h"
 #include "runtime/saved_counts.h"
+#include "runtime/saved_position.h"
 
 namespace varpulis::runtime {
 namespace {
 
-constexpr std::string_view program_part = "program";
 constexpr std::uint32_t program_version = 2, stream_version = StageTime::saved_version;
 
 /// The first class of keys of a shard.
@@ -41,9 +41,7 @@ std::string division_key(const plan::Division& division) {
 void Graph::save(state::SavedStateWriter& to) const {
   const GraphState& state = synced();
   state::SnapshotWriter program;
-  program.put(next_position_);
-  program.put(ticks_);
-  program.put(clock_);
+  SavedPosition{.next = next_position_, .ticks = ticks_, .clock = clock_}.save(program);
   const std::vector<catalog::Globals::Entry>& initial = state.plan->globals.entries;
   program.put(static_cast<std::uint64_t>(std::ranges::count_if(initial, &catalog::Globals::Entry::is_mutable)));
   for (const catalog::Globals::Entry& entry : initial) {
@@ -95,9 +93,11 @@ Result<void> Graph::load_program(const state::SavedState& from) {
   if (blob == nullptr)
     return Error(ErrorCode::invalid_data, "the saved state is corrupt: its program section is missing");
   state::SnapshotReader program(blob->bytes, blob->name.version);
-  VARPULIS_CHECK(program.get(next_position_));
-  VARPULIS_CHECK(program.get(ticks_));
-  VARPULIS_CHECK(program.get(clock_));
+  SavedPosition position;
+  VARPULIS_CHECK(position.load(program));
+  next_position_ = position.next;
+  ticks_ = position.ticks;
+  clock_ = position.clock;
   std::uint64_t variables = 0;
   VARPULIS_CHECK(program.get(variables));
   for (; variables > 0; --variables) {

@@ -1,13 +1,12 @@
 #include "runtime/late_starts.h"
 
+#include <algorithm>
 #include <map>
 
 #include "plan/state_conversions.h"
 
 namespace varpulis::runtime {
 namespace {
-
-constexpr std::string_view late_starts_part = "late starts";
 
 /// By stream and part.
 using SavedStarts = std::map<std::pair<std::string, std::string>, EventTime>;
@@ -23,6 +22,17 @@ Result<SavedStarts> read_saved_starts(const state::SavedState& from) {
     VARPULIS_CHECK(reader.get(saved[{stream, part}]));
   }
   return saved;
+}
+
+void write_saved_starts(const SavedStarts& starts, state::SavedStateWriter& to) {
+  if (starts.empty()) return;
+  state::SnapshotWriter bytes;
+  for (const auto& [name, until] : starts) {
+    bytes.put(name.first);
+    bytes.put(name.second);
+    bytes.put(until);
+  }
+  to.add({.stream = {}, .part = std::string(late_starts_part), .key = {}, .fingerprint = {}}, bytes.bytes());
 }
 
 }  // namespace
@@ -52,15 +62,27 @@ Result<std::vector<plan::LateStart>> load_late_starts(const state::SavedState& f
 }
 
 void save_late_starts(std::span<const plan::LateStart> starts, const plan::Plan& plan, state::SavedStateWriter& to) {
-  if (starts.empty()) return;
-  state::SnapshotWriter bytes;
+  SavedStarts saved;
   for (const plan::LateStart& start : starts) {
     const state::BlobName name = plan::state_parts(plan.stages[start.rank])[start.op + 1];
-    bytes.put(name.stream);
-    bytes.put(name.part);
-    bytes.put(start.until);
+    saved[{name.stream, name.part}] = start.until;
   }
-  to.add({.stream = {}, .part = std::string(late_starts_part), .key = {}, .fingerprint = {}}, bytes.bytes());
+  write_saved_starts(saved, to);
+}
+
+Result<void> replace_late_starts(const state::SavedState& from, const plan::Plan& plan,
+                                 std::span<const std::string> streams, EventTime until, state::SavedStateWriter& to) {
+  VARPULIS_TRY(SavedStarts saved, read_saved_starts(from));
+  std::erase_if(saved, [&](const auto& each) { return std::ranges::count(streams, each.first.first) > 0; });
+  for (const plan::Stage& stage : plan.stages) {
+    if (until == EventTime::min() || std::ranges::count(streams, stage.name) == 0) continue;
+    const std::vector<state::BlobName> names = plan::state_parts(stage);
+    for (std::size_t op = 0; op < stage.operators.size(); ++op) {
+      if (plan::depends_on_start(*stage.operators[op].spec)) saved[{stage.name, names[op + 1].part}] = until;
+    }
+  }
+  write_saved_starts(saved, to);
+  return {};
 }
 
 }  // namespace varpulis::runtime

@@ -162,6 +162,18 @@ Result<std::optional<bool>> Body::truth_if_given(std::string_view name) const {
   return std::optional(member->get<bool>());
 }
 
+Result<std::vector<std::string>> Body::texts_if_given(std::string_view name) const {
+  const auto member = document_->json.find(name);
+  std::vector<std::string> texts;
+  if (member == document_->json.end() || member->is_null()) return texts;
+  if (!member->is_array()) return wrong_field_type(name, Shape::Kind::list, *member);
+  for (const auto& each : *member) {
+    if (!each.is_string()) return wrong_field_type(fmt::format("{}[{}]", name, texts.size()), Shape::Kind::text, each);
+    texts.push_back(each.get<std::string>());
+  }
+  return texts;
+}
+
 std::string Body::json(std::string_view name) const {
   const auto member = document_->json.find(name);
   return member == document_->json.end() ? std::string() : member->dump();

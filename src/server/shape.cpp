@@ -193,6 +193,9 @@ const std::vector<NamedShape>& named_shapes() {
        "{name: text, s3_key: text, format: text, inputs: [text], outputs: [text], size_bytes: int, uploaded_at: time, "
        "description: text, data_base64?: text}",
        "A model file for `.score` in a cluster. Programs refer to it by `s3_key`."},
+      {"SourceBackfill",
+       R"({state: "none" | "waiting" | "reading" | "ready" | "complete" | "failed", id: text, streams: [text], )"
+       "events: int, bad_records: int, notes: [text], reached?: time, missing_until?: time, failure?: text}"},
       {"StreamChange",
        R"({stream: text, state: "unchanged" | "goes_on" | "begins_anew" | "new" | "gone", reasons: [text]})",
        "The effect of another version on a stream's state: `goes_on` preserves it, and `begins_anew` resets it for "

@@ -25,6 +25,7 @@ NOT_RUN = {
     "varpulis logs": "goes on until it is stopped",
     "mcp --http": "goes on until it is stopped",
     "--tenant acme": "needs a tenant",
+    "--backfill-from": "needs a broker",
     "backup s3:": "needs a bucket",
     "state repair": "needs a journal that is damaged",
 }

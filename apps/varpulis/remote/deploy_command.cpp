@@ -8,11 +8,18 @@
 #include "apps/varpulis/remote/partition_options.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_text.h"
+#include "apps/varpulis/remote/source_backfill.h"
 #include "base/hinted_message.h"
 #include "detect/rule_manifest.h"
 
 namespace varpulis::app {
 namespace {
+
+/// At most one is set.
+struct Backfills {
+  HistoryUpload* files = nullptr;
+  SourceBackfillClient* sources = nullptr;
+};
 
 /// An earlier release ignores `settings`, and has no `/scaling`.
 Result<Deployed> deploy_new_pipeline(api_client::Client& server, const std::string& name, const RemoteText& text,
@@ -30,6 +37,16 @@ Result<Deployed> deploy_new_pipeline(api_client::Client& server, const std::stri
                fmt::format("the server supports neither partitions nor backfill, so {} is running without them. Hint: "
                            "undeploy it, upgrade the server, and deploy again",
                            name));
+}
+
+/// The pipeline does not read its sources before the backfill is complete.
+Result<Deployed> backfill_new_pipeline(api_client::Client& server, Deployed deployed, SourceBackfillClient& backfill) {
+  const Result<Deployed> backfilled = backfill.run(server, deployed.program, {});
+  if (backfilled) return deployed;
+  if (!backfill.has_started() && server.ask("DELETE", deployed.program.path(""))) return backfilled.error();
+  return Error(backfilled.error().code(),
+               add_to_hint(before_hint(backfilled.error().message(), ". The pipeline is deployed and waits"),
+                           "repeat the command, without --new, or undeploy the pipeline"));
 }
 
 Result<void> check_running_rules(api_client::Client& server, const Pipeline& running, const RemoteText& next) {
@@ -55,9 +72,10 @@ Error refused_by_preview(const StateReport& planned) {
 
 /// The preview also covers earlier releases, which ignore `refuse_reset` and report no changes after a reload.
 Result<Deployed> deploy_version(api_client::Client& server, const Pipeline& former, const RemoteText& text,
-                                const Invocation& invocation, Session& session) {
+                                const Invocation& invocation, SourceBackfillClient* backfill, Session& session) {
   const bool refuses = invocation.has("refuse-reset"), asks = is_attended(session) && !invocation.has("yes");
-  VARPULIS_TRY(const StateReport planned, preview_text(server, text, former, refuses || asks, session));
+  const bool needs_preview = refuses || asks || backfill != nullptr;
+  VARPULIS_TRY(const StateReport planned, preview_text(server, text, former, needs_preview, session));
   const bool is_refused = refuses && planned.may_lose_state();
   if (is_refused || is_attended(session)) {
     session.out.write(fmt::format("Update of {}:\n{}", one_line(former.name), planned.table()));
@@ -69,39 +87,54 @@ Result<Deployed> deploy_version(api_client::Client& server, const Pipeline& form
   JsonObject settings;
   // A concurrent deployment must not cause a loss that the user was not asked about.
   if (refuses || (asks && !planned.may_lose_state())) settings.set("refuse_reset", true);
-  VARPULIS_TRY(Deployed deployed, deploy_text(server, former.name, text, &former, session, settings));
+  VARPULIS_TRY(Deployed deployed, backfill != nullptr
+                                      ? backfill->run(server, former, settings)
+                                      : deploy_text(server, former.name, text, &former, session, settings));
   if (deployed.state->streams.empty() && !planned.streams.empty()) deployed.state = planned;
   session.error.write(deployed.state->warnings(former));
   return deployed;
 }
 
 Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, const Remote& remote,
-                        HistoryUpload* history, Session& session) {
+                        const Backfills& backfills, Session& session) {
   std::string name = invocation.has("name") ? invocation.text("name") : remote.program;
   if (name.empty()) name = std::filesystem::path(text.path()).stem().string();
   JsonObject settings = partition_settings(invocation);
-  if (history != nullptr) settings.set("backfill", true);
-  if (invocation.has("new")) return deploy_new_pipeline(*remote.server, name, text, settings, invocation, session);
+  if (backfills.files != nullptr || backfills.sources != nullptr) settings.set("backfill", true);
+  const auto deploy_new = [&]() -> Result<Deployed> {
+    VARPULIS_TRY(Deployed deployed, deploy_new_pipeline(*remote.server, name, text, settings, invocation, session));
+    if (backfills.sources == nullptr) return deployed;
+    return backfill_new_pipeline(*remote.server, std::move(deployed), *backfills.sources);
+  };
+  if (invocation.has("new")) return deploy_new();
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote.server));
   const Result<Pipeline> former = choose_pipeline(programs, name);
   if (!former && former.error().code() != ErrorCode::not_found) return former.error();
-  if (!former) return deploy_new_pipeline(*remote.server, name, text, settings, invocation, session);
+  if (!former) return deploy_new();
   if (!invocation.has("skip-invalid")) VARPULIS_CHECK(check_running_rules(*remote.server, *former, text));
-  if (history != nullptr) VARPULIS_CHECK(history->query(*remote.server, *former));
-  VARPULIS_TRY(Deployed deployed, deploy_version(*remote.server, *former, text, invocation, session));
+  if (backfills.files != nullptr) VARPULIS_CHECK(backfills.files->query(*remote.server, *former));
+  VARPULIS_TRY(Deployed deployed,
+               deploy_version(*remote.server, *former, text, invocation, backfills.sources, session));
   const Result<void> scaled = apply_partition_options(*remote.server, *former, invocation);
   if (scaled) return deployed;
   return Error(scaled.error().code(),
                "the new version was deployed, but its partitions are unchanged: " + scaled.error().message());
 }
 
-/// `history_summary` is set with --backfill.
+/// `history_summary` is set with --backfill and --backfill-from.
 Result<Deployed> deploy_file(const Invocation& invocation, const std::string& path, std::string& history_summary,
                              Session& session) {
   VARPULIS_TRY(const ProgramText program, read_rules(path, invocation, session));
   VARPULIS_TRY(const RemoteText text, RemoteText::of(program, session));
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
-  if (!invocation.has("backfill")) return deploy(invocation, text, remote, nullptr, session);
+  if (invocation.has("backfill-from")) {
+    VARPULIS_TRY(const EventTime from, backfill_start(invocation));
+    SourceBackfillClient backfill(from, text, session);
+    Result<Deployed> deployed = deploy(invocation, text, remote, {.sources = &backfill}, session);
+    history_summary = backfill.summary();
+    return deployed;
+  }
+  if (!invocation.has("backfill")) return deploy(invocation, text, remote, {}, session);
   // The declarations determine how the files are read.
   const auto plan =
       text.plan() ? text.plan() : load({.name = path, .text = text.text()}, sema::Purpose::simulate, session);
@@ -110,7 +143,7 @@ Result<Deployed> deploy_file(const Invocation& invocation, const std::string& pa
                  path + " must compile on this host for --backfill. Hint: fix the errors above");
   HistoryUpload history(invocation, session);
   VARPULIS_CHECK(history.open(*plan));
-  VARPULIS_TRY(Deployed deployed, deploy(invocation, text, remote, &history, session));
+  VARPULIS_TRY(Deployed deployed, deploy(invocation, text, remote, {.files = &history}, session));
   const Result<std::string> sent = history.send(*remote.server, deployed.program);
   if (!sent)
     return Error(sent.error().code(),
@@ -123,6 +156,9 @@ Result<Deployed> deploy_file(const Invocation& invocation, const std::string& pa
 
 /// The input options apply to the files of --backfill.
 std::vector<Option> with_history_options(std::vector<Option> own) {
+  own.push_back(text_option("backfill-from", "TIME",
+                            "Warm up new and reset streams from their Kafka or JetStream sources before the version "
+                            "takes effect: a duration such as 7d, or a time"));
   own = with_backfill_options(std::move(own));
   for (Option& option : input_options()) own.push_back(std::move(option));
   return own;
@@ -134,6 +170,8 @@ int deploy_as_group(const Invocation& invocation, const std::string& path, Sessi
         session,
         "--backfill does not apply to a group. Hint: deploy without --backfill, then send the history to POST "
         "/api/v1/cluster/pipeline-groups/ID/inject-batch; or deploy each pipeline separately with --backfill");
+  if (invocation.has("backfill-from"))
+    return usage_error(session, "--backfill-from does not apply to a group. Hint: deploy each pipeline separately");
   if (const std::string_view option = given_sigma_option(invocation); !option.empty())
     return usage_error(session, fmt::format("--{} does not apply to a group. Hint: remove the option", option));
   if (!partition_settings(invocation).empty())
@@ -152,6 +190,12 @@ int run(const Invocation& invocation, Session& session) {
   if (path == "-" && !invocation.has("name"))
     return usage_error(session, "--name is required when the program is read from standard input");
   if (const std::string_view wrong = backfill_misuse(invocation); !wrong.empty()) return usage_error(session, wrong);
+  if (invocation.has("backfill-from")) {
+    if (invocation.has("backfill"))
+      return usage_error(session, "--backfill and --backfill-from cannot be combined. Hint: choose files or sources");
+    if (const Result<EventTime> from = backfill_start(invocation); !from)
+      return usage_error(session, from.error().message());
+  }
   for (const Option& option : input_options()) {
     if (invocation.gave(option.name) && !invocation.has("backfill"))
       return usage_error(session, fmt::format("--{} requires --backfill", option.name));
@@ -184,6 +228,7 @@ Command deploy_command() {
           "file describes a group of pipelines and their routes. "
           "The options from --format on describe the files of --backfill.",
       .examples = {{"deploy or update a program", "varpulis deploy rules.vpl"},
+                   {"add a rule that needs a week of history", "varpulis deploy rules.vpl --backfill-from 7d"},
                    {"deploy under a different name", "varpulis deploy -f rules.vpl -n plant"}},
       .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "Program file, or - for standard input"}},
       .options = with_history_options(with_remote_options(with_partition_options(with_live_sigma_options(

@@ -1,7 +1,5 @@
 #include "apps/varpulis/remote/history_upload.h"
 
-#include <chrono>
-
 #include "apps/options/input_options.h"
 #include "apps/varpulis/input/input_findings.h"
 #include "apps/varpulis/input/progress_line.h"
@@ -17,7 +15,6 @@ namespace varpulis::app {
 namespace {
 
 constexpr std::size_t upload_events_max = 10'000, upload_bytes = std::size_t{2} << 20U;
-constexpr std::chrono::minutes upload_outage_max{2};
 
 data::Value as_uploaded(const data::Value& value) {
   if (value.kind() == data::Kind::duration) return data::Value::text(data::whole_duration(value.as_duration()));
@@ -41,14 +38,14 @@ void append_api_event(std::string& out, const data::Rows& rows, std::size_t i, d
   out += '}';
 }
 
+}  // namespace
+
 bool is_transient(const api_client::ApiResult<data::Map>& answer) {
   const api_client::Rejection& rejection = answer.rejection();
   if (rejection.status == 0) return answer.error().code() == ErrorCode::unavailable;
   if (rejection.status == 429) return rejection.code != "usage_limit_exceeded";
   return rejection.status == api_client::status_not_leader || rejection.status > 501;
 }
-
-}  // namespace
 
 Result<void> HistoryUpload::open(const plan::Plan& plan) {
   if (keeps_bad_records(invocation_)) dead_letters_.emplace(invocation_.text("dead-letter"));
@@ -82,7 +79,7 @@ Result<std::uint64_t> HistoryUpload::post(api_client::Client& server, const api_
   const std::string path = pipeline.path(fmt::format("/backfill?upload={}&offset={}&alerts={}&complete={}", name_,
                                                      offset_, invocation_.has("backfill-alerts"), completes));
   const std::string body = JsonObject().set_json("events", fmt::format("[{}]", events)).text();
-  for (const auto deadline = std::chrono::steady_clock::now() + upload_outage_max;;) {
+  for (const auto deadline = std::chrono::steady_clock::now() + server_outage_max;;) {
     const api_client::ApiResult<data::Map> answer = server.ask("POST", path, body);
     if (answer) {
       if (answer->find("offset") == nullptr) return server.stranger();

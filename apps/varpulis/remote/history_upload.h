@@ -1,10 +1,17 @@
 #pragma once
 // `deploy --backfill`: reads the history on the client and sends it to the pipeline.
+#include <chrono>
+
 #include "api_client/pipelines.h"
 #include "apps/varpulis/input/history_files.h"
 #include "codec/dead_letter.h"
 
 namespace varpulis::app {
+
+/// How long a backfill waits for a server that restarts or fails over.
+inline constexpr std::chrono::minutes server_outage_max{2};
+/// Whether a failed request may succeed when it is repeated.
+[[nodiscard]] bool is_transient(const api_client::ApiResult<data::Map>& answer);
 
 class HistoryUpload {
  public:

@@ -198,8 +198,13 @@ bool Fetcher::is_idle() {
 }
 
 bool Fetcher::is_caught_up() {
+  if (!has_fetched_all()) return false;
   const MutexLock lock(mutex_);
-  if (queue_wait_list() || !queue_.empty()) return false;
+  return !queue_wait_list() && queue_.empty();
+}
+
+bool Fetcher::has_fetched_all() const {
+  const MutexLock lock(mutex_);
   const auto is_open = [](const SplitStatus& split) { return split.state != catalog::SplitState::caught_up; };
   for (const Input& input : inputs_) {
     if (!input.spec.is_api() && std::ranges::any_of(splits_.status(input.spec.index).splits, is_open)) return false;

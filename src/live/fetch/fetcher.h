@@ -84,6 +84,8 @@ class Fetcher {
   [[nodiscard]] bool is_idle();
   /// Whether nothing is queued and every split was read to its end.
   [[nodiscard]] bool is_caught_up();
+  /// Whether every split was read to its end, although its last batches may still be queued.
+  [[nodiscard]] bool has_fetched_all() const;
   /// Whether review() has work even if nothing arrives.
   [[nodiscard]] bool needs_review() const;
 

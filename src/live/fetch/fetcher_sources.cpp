@@ -8,6 +8,7 @@
 #include "live/backfill.h"
 #include "live/calendar.h"
 #include "live/fetch/fetcher_port.h"
+#include "live/fetch/history_range.h"
 #include "live/redacted_connectors.h"
 #include "live/route_connector.h"
 #include "live/route_plan.h"
@@ -108,6 +109,7 @@ Result<void> Fetcher::start_source(Input& input, const SourceOffsets& offsets) {
   }
   if (spec.is_route()) input.source = options_.routes->open_source(spec.subscriptions.front());
   if (!input.source) { VARPULIS_TRY(input.source, open_source(*spec.type, spec.subscriptions, options_.host)); }
+  if (options_.history != nullptr) input.source = options_.history->limit(spec, std::move(input.source));
   std::vector<catalog::SourcePlace> places;
   for (const auto& [source, offset] : offsets) {
     if (source.first == spec.connector) places.push_back({.part = source.second, .text = offset});

@@ -69,6 +69,9 @@ Handler list_global_programs, add_global_program, change_global_program, remove_
 // backfill.cpp
 ProgramHandler take_history;
 
+// source_backfill.cpp
+ProgramHandler start_source_backfill, show_source_backfill;
+
 // events.cpp
 /// As program_of(); null also where it is paused or the worker does not have it.
 [[nodiscard]] ProgramPtr running_program(Services& services, const Call& call);
