@@ -106,7 +106,6 @@ BackfillStatus BackfillJob::status() const {
 }
 
 BackfillJob::Next BackfillJob::run() {
-  if (account_.is_asked()) account_.answer();
   if (has_ended(state())) {
     backfill_.reset();
     account_.close();
@@ -120,7 +119,7 @@ BackfillJob::Next BackfillJob::run() {
 }
 
 Result<BackfillJob::Next> BackfillJob::read() {
-  VARPULIS_CHECK(account_.verdict());
+  VARPULIS_CHECK(check_budget());
   if (!pass_) {
     {
       const MutexLock lock(mutex_);
@@ -183,7 +182,16 @@ Result<void> BackfillJob::report_progress() {
                              "shorter period, or give the server more memory",
                              memory.used() >> 20U, memory.limits().server >> 20U));
   account_.note(bytes, "the backfill");
-  return account_.verdict();
+  return check_budget();
+}
+
+/// The budget waits for an answer before it stops the tenant's largest pipeline. Closing the account removes the cause.
+Result<void> BackfillJob::check_budget() const {
+  if (!account_.is_asked()) return account_.verdict();
+  return Error(ErrorCode::limit_exceeded,
+               fmt::format("the backfill has {} MB of state, which puts the tenant over its memory limit of {} MB "
+                           "(--max-tenant-memory). Hint: backfill a shorter period, or raise the limit",
+                           account_.bytes() >> 20U, surroundings_.memory.limits().tenant >> 20U));
 }
 
 }  // namespace varpulis::hosting

@@ -58,6 +58,7 @@ class BackfillJob final : BackfillGroup, Executor::Task {
   [[nodiscard]] Result<Next> read();
   [[nodiscard]] Result<void> end_pass();
   [[nodiscard]] Result<void> report_progress();
+  [[nodiscard]] Result<void> check_budget() const;
   void add_note(std::string_view text);
 
   const Surroundings surroundings_;

@@ -261,6 +261,20 @@ class JetStream(Shop):
         done = server.command("deploy", self.rules(OLD + "stream Posted = Login .window(1h) .aggregate(n: count())"), "--backfill-from", "7d")
         assert_names(done.stderr, "Posted was not backfilled", "Login")
 
+    def test_the_backfill_fails_before_a_memory_limit_stops_the_pipeline(self):
+        hoard = "stream {} = Pays .where(id >= {}) .window(100000) .emit(pad: pad)\n"
+        self.publish([{"id": i, "card": 0, "pad": f"{i:05}" * 400} for i in range(3000)])
+        server = Machine(self, "state", "--max-tenant-memory", "9", *ALLOW)
+        server.command("deploy", self.rules(OLD + hoard.format("All", 0), start=self.earliest))
+        wait_until(lambda: len(self.rows("Seen")) == 3000, "the history", interval=0.2)
+        time.sleep(1.1)  # the size of the state is estimated once a second; a longer pause does no harm
+        self.publish([{"id": 3000, "card": 0}])
+        rules = self.rules(OLD + hoard.format("All", 0) + hoard.format("Most", 700), start=self.earliest)
+        assert_names(server.command("deploy", rules, "--backfill-from", "1h", code=1).stderr, "backfill failed", "memory")
+        self.publish([{"id": 3001, "card": 0}])
+        wait_until(lambda: len(self.rows("Seen")) == 3002, "the next row", interval=0.2)
+        self.assertEqual(server.pipelines(), {"rules": "running"})
+
     def test_a_shuffled_pipeline_on_a_cluster(self):
         self.pay_history(1000)
         cluster = Cluster(self, *ALLOW, worker_options=ALLOW)
