@@ -196,7 +196,7 @@ constexpr Route program_table[] = {
      .summary = "Start to warm up the new and reset streams of a program, and those in `streams`, from the pipeline's "
                 "Kafka and JetStream sources. The running version continues. When the backfill is `ready`, a reload "
                 "with the same `source` completes it.",
-     .takes = "{source: text, from: text, streams?: [text]}",
+     .takes = "{source: text, from: time, streams?: [text]}",
      .status = 202,
      .gives = "SourceBackfill",
      .handle = &with<own_program_of, start_source_backfill>,
