@@ -17,7 +17,14 @@ import tempfile
 import time
 
 from .broker import Broker
-from .engines import Job, Run, cpu_seconds_on_file, flink_command, running, varpulis_command
+from .engines import (
+    Job,
+    Run,
+    cpu_seconds_on_file,
+    flink_command,
+    running,
+    varpulis_command,
+)
 from .rules import Result, model
 from .shop import RATE, Event, closing, shop
 
