@@ -157,6 +157,18 @@ TEST(LoadedSink, commits_no_row_after_a_rejected_one_until_the_refusal_is_confir
   EXPECT_EQ(warnings, "");
 }
 
+TEST(LoadedSink, reports_a_restored_destination_on_the_thread_of_the_pipeline) {
+  Table rows;
+  table = &rows;
+  std::vector<std::thread::id> reporters;
+  const catalog::SinkHost host{.tell = [&](std::string_view) { reporters.push_back(std::this_thread::get_id()); }};
+  const std::unique_ptr<catalog::Sink> sink = make_loaded_sink(numbered, settings(), host).value();
+  ASSERT_TRUE(sink->go_back("run 5").ok());
+  ASSERT_EQ(sink->write({.lines = lines_of(0, 1), .count = 1})->taken, 1U);
+  wait_until_done(*sink, 1);
+  EXPECT_EQ(reporters, std::vector{std::this_thread::get_id()});
+}
+
 /// Gives the numbers behind the place, three at a time, until ten.
 struct Counter {
   std::uint64_t next = 0, confirmed = 0;

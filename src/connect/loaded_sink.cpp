@@ -55,11 +55,11 @@ class LoadedSink final : public catalog::Sink {
     if (sink_ != nullptr) client_.close(sink_);
   }
   /// Errors: what is wrong with the settings.
-  [[nodiscard]] Result<void> open(const std::function<void(void*)>& configure) {
+  [[nodiscard]] Result<void> open(const ConfigureSink& configure) {
     std::string cause;
     sink_ = client_.open(settings_.all().data(), &settings_.host(), &take_into, &cause);
     if (sink_ == nullptr) return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}", connector_, cause));
-    if (configure) configure(sink_);
+    if (configure) configure(sink_, [this](std::string_view text) { add_note(text); });
     return {};
   }
 
@@ -76,9 +76,12 @@ class LoadedSink final : public catalog::Sink {
     return SinkAnswer{.taken = records.count};
   }
   Result<std::uint64_t> make_durable() override {
-    const MutexLock lock(mutex_);
-    if (failure_) return *failure_;
-    return done_;
+    MutexLock lock(mutex_);
+    Result<std::uint64_t> done = failure_ ? Result<std::uint64_t>(*failure_) : done_;
+    const std::vector<std::string> notes = std::exchange(notes_, {});
+    lock.unlock();
+    if (tell_) std::ranges::for_each(notes, tell_);
+    return done;
   }
   [[nodiscard]] bool delivers_later() const override { return true; }
   void hurry() override {
@@ -141,6 +144,12 @@ class LoadedSink final : public catalog::Sink {
     std::size_t begin = 0;  // of the first line that is left
   };
 
+  /// The host takes notes only on its own thread.
+  void add_note(std::string_view text) {
+    const MutexLock lock(mutex_);
+    notes_.emplace_back(text);
+  }
+
   void work() {
     while (wait_for_records()) {
       std::string cause;
@@ -190,8 +199,8 @@ class LoadedSink final : public catalog::Sink {
     stores_numbers_ = last != varpulis_unknown_number;
     if (!stores_numbers_) return varpulis_fine;
     if (last > next) known_to_it_ = last;
-    if (last < stored && tell_)
-      tell_(
+    if (last < stored)
+      add_note(
           fmt::format("{}: the destination has {} rows from this pipeline but previously had {}. The destination was "
                       "restored to an older state, and the later rows are missing from it. Hint: they are not resent; "
                       "recover them from a newer backup of the destination, if there is one",
@@ -299,6 +308,7 @@ class LoadedSink final : public catalog::Sink {
   std::uint64_t rejected_tail_ VARPULIS_GUARDED_BY(mutex_) = 0;
   bool awaits_confirmation_ VARPULIS_GUARDED_BY(mutex_) = false;  // of the last refusal
   std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<std::string> notes_ VARPULIS_GUARDED_BY(mutex_);
   std::string state_ VARPULIS_GUARDED_BY(mutex_);
   std::uint64_t failures_ VARPULIS_GUARDED_BY(mutex_) = 0;
   int failures_in_a_row_ VARPULIS_GUARDED_BY(mutex_) = 0;
@@ -323,7 +333,7 @@ Result<std::unique_ptr<catalog::Sink>> make_loaded_sink(const varpulis_sink_clie
                                                         const catalog::ConnectorSettings& settings,
                                                         const catalog::SinkHost& host,
                                                         std::unique_ptr<codec::OutputWriter> writer,
-                                                        const std::function<void(void*)>& configure) {
+                                                        const ConfigureSink& configure) {
   if (writer == nullptr) { VARPULIS_TRY(writer, row_writer(settings)); }
   auto sink = std::make_unique<LoadedSink>(client, settings, host, std::move(writer));
   VARPULIS_CHECK(sink->open(configure));

@@ -161,16 +161,19 @@ const varpulis_sink_client s3_sink_client = {
       if (store) return new S3Rows(std::move(*store), settings);
       return refuse(store.error().message(), take, to);
     },
-    .last_number = [](void* sink, varpulis_text run, std::uint64_t* last, varpulis_take_text take, void* to) {
-      std::string cause;
-      const varpulis_result result = static_cast<S3Rows*>(sink)->find_last(text_of(run), *last, cause);
-      return result == varpulis_fine ? result : say(result, cause, take, to);
-    },
-    .send = [](void* sink, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken, varpulis_take_text take, void* to) {
-      std::string cause;
-      const varpulis_result result = static_cast<S3Rows*>(sink)->send(records, count, first, *taken, cause);
-      return result == varpulis_fine ? result : say(result, cause, take, to);
-    },
+    .last_number =
+        [](void* sink, varpulis_text run, std::uint64_t* last, varpulis_take_text take, void* to) {
+          std::string cause;
+          const varpulis_result result = static_cast<S3Rows*>(sink)->find_last(text_of(run), *last, cause);
+          return result == varpulis_fine ? result : say(result, cause, take, to);
+        },
+    .send =
+        [](void* sink, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken,
+           varpulis_take_text take, void* to) {
+          std::string cause;
+          const varpulis_result result = static_cast<S3Rows*>(sink)->send(records, count, first, *taken, cause);
+          return result == varpulis_fine ? result : say(result, cause, take, to);
+        },
     .close = [](void* sink) { delete static_cast<S3Rows*>(sink); },
     .records_max = 200'000,
     .gather_ms = s3_batch_delay_ms,
@@ -214,8 +217,9 @@ Result<std::unique_ptr<catalog::Sink>> open_s3_sink(const catalog::ConnectorSett
   VARPULIS_TRY(const codec::TableFileFormat format, table_file_format(settings));
   if (format.descriptor == nullptr) return make_loaded_sink(s3_sink_client, own, host);
   VARPULIS_CHECK(check_s3_sink(settings));
-  return make_loaded_sink(s3_sink_client, own, host, codec::make_staging_writer(),
-                          [&](void* rows) { static_cast<S3Rows*>(rows)->use_format(format, host.tell); });
+  return make_loaded_sink(s3_sink_client, own, host, codec::make_staging_writer(), [&](void* rows, auto tell) {
+    static_cast<S3Rows*>(rows)->use_format(format, std::move(tell));
+  });
 }
 
 }  // namespace varpulis::connect
