@@ -70,6 +70,7 @@ class Formats(Program):
             with path.open("a") as file:
                 file.writelines(f"{i},\"x\ty\"\nbad\n" for i in range(sent, sent + 500))
             sent += 500
+            wait_until(lambda: self.rows("out.jsonl"), "the first row")  # so that there is a checkpoint to return to
             time.sleep(0.3)
             run.kill()
         with output_rolled_back(self.path("out.jsonl")):
