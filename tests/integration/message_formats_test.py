@@ -16,7 +16,7 @@ class Formats(Program):
 
     def rows(self, name: str) -> list[Row]:
         path = pathlib.Path(self.path(name))
-        return [json.loads(line) for line in path.read_text().splitlines()] if path.exists() else []
+        return [json.loads(line) for line in path.read_text().splitlines(keepends=True) if line.endswith("\n")] if path.exists() else []
 
     def read(self, content: bytes, parameters: str, event: str = "", fields: str = "a: a, b: b", records: int = 0) -> list[Row]:
         """The events of a file whose lines are messages, without their type."""
