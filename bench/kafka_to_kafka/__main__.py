@@ -97,7 +97,8 @@ def measure(options: argparse.Namespace, broker: Broker, case: Case, engine: str
     if is_live:
         broker.create(job.source)
         broker.fill(job.source, case.events[:PRIMER])
-    command = flink_command(job, options.flink_option) if engine == "Flink" else varpulis_command(job, options.program, options.varpulis_option)
+    command = (flink_command(job, options.flink_option) if engine == "Flink"
+               else varpulis_command(job, options.program, options.varpulis_option, options.kafka_parameter))
     os.sync()  # earlier writes would delay the engine's own
     with contextlib.closing(broker.consumer(job.sink)) as consumer, running(command, folder, consumer) as run:
         if is_live:
@@ -125,6 +126,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--only", action="append", choices=list(CASES), help="run this case; can be repeated")
     parser.add_argument("--disorder", type=int, default=2000, metavar="MS", help="the longest delay; the watermark stays 2 s (default: 2000)")
     parser.add_argument("--varpulis-option", action="append", default=[], metavar="OPTION", help="as in --varpulis-option=--durability=none")
+    parser.add_argument("--kafka-parameter", action="append", default=[], metavar="TEXT", help="of the Varpulis connector, as in 'fetch_min_bytes: 65536'")
     parser.add_argument("--flink-option", action="append", default=[], metavar="KEY=VALUE", help="as in pipeline.object-reuse=false")
     options = parser.parse_args()
     if options.events % SLIDE or options.events < 4 * SLIDE:

@@ -27,9 +27,10 @@ class Job:
     folder: pathlib.Path
 
 
-def varpulis_command(job: Job, program: str, options: list[str]) -> list[str]:
+def varpulis_command(job: Job, program: str, options: list[str], parameters: list[str]) -> list[str]:
+    extra = "".join(f", {each}" for each in parameters)
     types = sorted({name for rule in job.rules for name in RULES[rule].types})
-    lines = [f'connector Shop = kafka(brokers: "{job.broker}", auto_offset_reset: "earliest", group_id: "{job.sink}")',
+    lines = [f'connector Shop = kafka(brokers: "{job.broker}", auto_offset_reset: "earliest", group_id: "{job.sink}"{extra})',
              *(f'stream {name}s = {name}.from(Shop, topic: "{job.source}")' for name in types),
              *(f'stream {rule} = {RULES[rule].vpl} .to(Shop, topic: "{job.sink}", key: "account")' for rule in job.rules)]
     (job.folder / "rules.vpl").write_text("\n".join(lines) + "\n")
