@@ -346,7 +346,7 @@ class Kafka(Shop):
         cluster = Cluster(self, *ALLOW, workers=3, worker_options=ALLOW)
         self.add_rules_under_load(cluster, lambda: cluster.owner().kill())
 
-    def test_a_new_pipeline_reads_only_the_period_and_commits_no_history(self):
+    def test_a_new_pipeline_reads_only_the_period(self):
         self.pay_history(900)
         server = Machine(self, "state", *ALLOW)
         done = server.command("deploy", self.rules(OLD + WEEK), "--backfill-from", stamp(self.events[150]["at"]))
@@ -356,14 +356,28 @@ class Kafka(Shop):
         self.assertEqual(self.rows("Seen")[0]["id"], 900)
         wait_until(lambda: sum(self.client.offsets("rules" + self.topic, self.topic, 6)) == 950, "the offsets of the group")
 
+    def test_a_backfill_commits_no_offsets(self):
+        self.pay_history(900)
+        server = Machine(self, "state", *ALLOW)
+        source = pathlib.Path(self.rules(OLD + WEEK)).read_text()
+        self.assertEqual(server.call("POST", "/api/v1/pipelines", {"name": "rules", "source": source, "backfill": True}).status, 201)
+        self.assertEqual(server.post("source-backfill", {"source": source, "from": stamp(self.events[150]["at"])}).status, 202)
+        wait_until(lambda: self.backfill(server)["state"] == "ready", "the backfill")
+        self.assertEqual(self.backfill(server)["events"], 750)
+        self.assertLess(max(self.client.offsets("rules" + self.topic, self.topic, 6)), 0)
+
     def test_a_source_starts_at_a_time(self):
+        """The second run finds the offsets that the first has committed."""
         self.pay_history(90)
+        connector = self.connector("rules")
+        self.connector = lambda _name: connector
         for name, start, first in (("relative", "73h", 60), ("absolute", f'"{self.events[85]["timestamp"]}"', 85)):
             self.path("rules.vpl", pathlib.Path(self.rules(OLD, name, f", start_time: {start}")).read_text())
             run = Run(self)
             self.wait_for_all(name)
             run.stop()
             self.assertEqual([row["id"] for row in self.rows("Seen", name)], list(range(first, 90)))
+            self.assertEqual(sum(self.client.offsets("rules" + self.topic, self.topic, 6)), 90)
 
 
 if __name__ == "__main__":
