@@ -14,8 +14,16 @@ std::string counted_word(std::uint64_t count, std::string_view what) {
 }  // namespace
 
 bool goes_by_arrival(const plan::Plan& plan) {
-  return std::ranges::any_of(plan.stages,
-                             [](const plan::Stage& stage) { return stage.depth == 0 && !stage.settings.event_time; });
+  const auto has_watermark = [&](std::uint32_t rank) { return plan.stages[rank].settings.event_time.has_value(); };
+  const auto needs_order = [](const catalog::BoundOperator& op) { return op.spec->flags().needs_order; };
+  std::vector<bool> has_readers(plan.stages.size());
+  for (const plan::Stage& stage : plan.stages) {
+    for (const std::uint32_t rank : stage.upstream) has_readers[rank] = true;
+  }
+  return std::ranges::any_of(plan.stages, [&](const plan::Stage& stage) {
+    if (has_watermark(stage.rank) || std::ranges::any_of(stage.upstream, has_watermark)) return false;
+    return !has_readers[stage.rank] || std::ranges::any_of(stage.operators, needs_order);
+  });
 }
 
 std::string summary_text(const RunSummary& summary) {

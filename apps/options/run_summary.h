@@ -22,7 +22,8 @@ struct RunSummary {
   std::optional<double> seconds;    // only where the output need not be the same twice
 };
 
-/// Whether some stream takes events of the input as they come, not under `.watermark`.
+/// Whether some stream takes events of the input as they come, not under `.watermark`. A stream that only passes rows
+/// on to others does not count.
 [[nodiscard]] bool goes_by_arrival(const plan::Plan& plan);
 
 /// `1,000,000 events · 212 outputs · 3.1 s · 0 bad records`, then one line for each kind of loss.

@@ -56,6 +56,18 @@ class Times(Program):
         done = self.run_program("run", "-e", "stream S = T .emit(n: len(Records))", *arguments)
         self.assertEqual([row["n"] for row in self.rows(done)], [3])
 
+    def test_disorder_is_reported_only_if_a_rule_lacks_a_watermark(self):
+        path = self.path("log.csv", "timestamp,v\n2026-03-02 10:00,1\n2026-03-02 11:00,2\n2026-03-02 09:00,3\n")
+        rule = "stream {} = All {} .window(1h) .aggregate(n: count()) .emit(n: n)\n"
+        ordered, unordered = rule.format("Ordered", ".watermark(out_of_order: 3h)"), rule.format("Unordered", "")
+        for source, is_reported in (("stream All = T .where(v > 0)\n" + ordered, False),
+                                    ("stream All = T\n" + ordered + "stream Last = Ordered .limit(1) .emit(n: n)", False),
+                                    ("stream All = T\n" + ordered + unordered, True),
+                                    ("stream All = T .limit(2)\n" + ordered, True)):
+            with self.subTest(source):
+                done = self.run_program("run", "--event-type", "T", "-e", source, path)
+                self.assertEqual("1 event is out of order" in done.stderr, is_reported, done.stderr)
+
     def test_order_of_a_file(self) -> None:
         path = self.path("log.csv", "case;timestamp;v\n2;2026-03-02 10:00;1\n2;2026-03-02 11:00;2\n1;2026-03-02 09:00;3\n")
         done = self.run_program("run", "--event-type", "T", "-e", ECHO, path)
