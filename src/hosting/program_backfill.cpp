@@ -29,14 +29,14 @@ Result<BackfillStatus> Program::start_backfill(BackfillRequest request) {
                              "undeploy the pipeline",
                              who_.name));
   cancel_backfill("another backfill has replaced this one");
-  live::SourceBackfill::Options options{.targets = {}, .from = request.from, .engine = instance_options().engine};
+  const live::Instance::Options own = instance_options();
+  live::SourceBackfill::Options options{.targets = {}, .from = request.from, .engine = own.engine};
   VARPULIS_TRY(options.targets, live::backfill_targets(upload.is_active() ? nullptr : plan_.get(),
                                                        instance_->engine().clock(), *request.plan, request.streams));
   options.needs_whole_objects = live::may_keep_events(*request.plan) || live::may_show_events(*request.plan);
   options.intake.input.idle_wait_ms = 0;
-  options.intake.pause_bytes = [&memory = surroundings_.memory] { return memory.intake_bytes(); };
-  options.intake.waiting_bytes_max =
-      std::min<std::uint64_t>(options.intake.waiting_bytes_max, surroundings_.memory.limits().server / 32);
+  options.intake.pause_bytes = own.intake->pause_bytes;
+  options.intake.waiting_bytes_max = own.intake->waiting_bytes_max;
   options.intake.protected_inputs = instance_->intake()->protected_inputs();
   auto next = std::make_unique<Backfilling>();
   next->has_targets = !options.targets.empty();

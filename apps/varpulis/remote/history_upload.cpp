@@ -40,9 +40,8 @@ void append_api_event(std::string& out, const data::Rows& rows, std::size_t i, d
 
 }  // namespace
 
-bool is_transient(const api_client::ApiResult<data::Map>& answer) {
-  const api_client::Rejection& rejection = answer.rejection();
-  if (rejection.status == 0) return answer.error().code() == ErrorCode::unavailable;
+bool is_transient(const Error& failure, const api_client::Rejection& rejection) {
+  if (rejection.status == 0) return failure.code() == ErrorCode::unavailable;
   if (rejection.status == 429) return rejection.code != "usage_limit_exceeded";
   return rejection.status == api_client::status_not_leader || rejection.status > 501;
 }
@@ -87,7 +86,8 @@ Result<std::uint64_t> HistoryUpload::post(api_client::Client& server, const api_
       return static_cast<std::uint64_t>(number_member(*answer, "offset"));
     }
     const bool may_wait = answer.rejection().code == "rate_limited" || std::chrono::steady_clock::now() < deadline;
-    if (!is_transient(answer) || !may_wait || !server.wait_for_retry()) return answer.error();
+    if (!is_transient(answer.error(), answer.rejection()) || !may_wait || !server.wait_for_retry())
+      return answer.error();
   }
 }
 

@@ -11,7 +11,7 @@ namespace varpulis::app {
 /// How long a backfill waits for a server that restarts or fails over.
 inline constexpr std::chrono::minutes server_outage_max{2};
 /// Whether a failed request may succeed when it is repeated.
-[[nodiscard]] bool is_transient(const api_client::ApiResult<data::Map>& answer);
+[[nodiscard]] bool is_transient(const Error& failure, const api_client::Rejection& rejection);
 
 class HistoryUpload {
  public:

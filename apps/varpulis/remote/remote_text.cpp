@@ -166,10 +166,11 @@ std::uint32_t RemoteText::offset_of(const Part& part, std::int64_t line, std::in
   return static_cast<std::uint32_t>(at);
 }
 
-Result<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
-                             const api_client::Pipeline* former, Session& session, const JsonObject& settings) {
+api_client::ApiResult<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
+                                            const api_client::Pipeline* former, Session& session,
+                                            const JsonObject& settings) {
   VARPULIS_TRY(const api_client::Client::Answer answer, deploy_source(server, name, text.text(), former, settings));
-  if (answer.is_refusal()) return rejection_of(answer, text, session);
+  if (answer.is_refusal()) return {rejection_of(answer, text, session), answer.rejection()};
   session.error.write(text.warnings(session.error.is_colored()));
   if (former != nullptr) return Deployed{.program = *former, .state = StateReport::of(answer.body, *former)};
   api_client::Pipeline program = api_client::pipeline_of(answer.body);

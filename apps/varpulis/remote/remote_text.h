@@ -51,9 +51,9 @@ struct Deployed {
   std::optional<StateReport> state = {};  // none: the pipeline is new
 };
 /// Deploys a program, or a new version of `former`, and prints its diagnostics as `check` does.
-[[nodiscard]] Result<Deployed> deploy_text(api_client::Client& server, const std::string& name, const RemoteText& text,
-                                           const api_client::Pipeline* former, Session& session,
-                                           const JsonObject& settings = {});
+[[nodiscard]] api_client::ApiResult<Deployed> deploy_text(api_client::Client& server, const std::string& name,
+                                                          const RemoteText& text, const api_client::Pipeline* former,
+                                                          Session& session, const JsonObject& settings = {});
 /// The effect of deploying `text` as a new version of `former`. Only an invalid program is an error, and only if the
 /// preview `is_required`; any other failure is reported as an uncertainty.
 [[nodiscard]] Result<StateReport> preview_text(api_client::Client& server, const RemoteText& text,

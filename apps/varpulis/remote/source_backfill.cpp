@@ -81,7 +81,8 @@ Result<Deployed> SourceBackfillClient::run(api_client::Client& server, const api
     const std::string state = status ? text_member(*status, "state") : "";
     if (state != "waiting" && state != "reading") progress.clear();
     if (!status) {
-      if (!is_transient(status) || Time::now() >= deadline || !server.wait_for_retry()) return status.error();
+      if (!is_transient(status.error(), status.rejection()) || Time::now() >= deadline || !server.wait_for_retry())
+        return status.error();
       continue;
     }
     deadline = Time::now() + server_outage_max;
@@ -109,9 +110,16 @@ Result<Deployed> SourceBackfillClient::run(api_client::Client& server, const api
       continue;
     }
     // The next status shows whether a reload without an answer has taken effect.
-    Result<Deployed> reloaded = deploy_text(server, pipeline.name, text_, &pipeline, session_, reload_settings);
-    if (!reloaded && ++reloads == backfilled_reloads_max) return reloaded;
-    if (reloaded && deployed.state->streams.empty()) deployed = *std::move(reloaded);
+    api_client::ApiResult<Deployed> reloaded =
+        deploy_text(server, pipeline.name, text_, &pipeline, session_, reload_settings);
+    if (reloaded) {
+      if (deployed.state->streams.empty()) deployed = *std::move(reloaded);
+      continue;
+    }
+    if (!is_transient(reloaded.error(), reloaded.rejection()) || ++reloads == backfilled_reloads_max)
+      return reloaded.error();
+    session_.error.write(fmt::format("note: the reload failed and will be repeated: {}\n",
+                                     one_line(without_hint(reloaded.error().message()))));
   }
 }
 

@@ -25,7 +25,7 @@ std::string backfill_text(const BackfillStatus& status) {
   return text.text();
 }
 
-Result<hosting::StartBackfillCall> backfill_call_of(const Call& call, const tenancy::Program& program) {
+Result<hosting::StartBackfillCall> backfill_call_of(const Call& call, const tenancy::Program& program, EventTime now) {
   if (program.partitioning.has_stateful_tasks)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("pipeline {} cannot be backfilled, because its tasks keep their own state. Hint: deploy "
@@ -38,6 +38,10 @@ Result<hosting::StartBackfillCall> backfill_call_of(const Call& call, const tena
   if (!time)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("invalid `from` \"{}\". Hint: write a timestamp such as \"2026-03-01T00:00:00Z\"", from));
+  if (*time > now)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`from` \"{}\" is in the future; the server's time is {}. Hint: give a past time", from,
+                             format_time(now)));
   VARPULIS_TRY(std::vector<std::string> streams, body.texts_if_given("streams"));
   std::string id = data::fingerprint(fmt::format("{} {} {}", time->ns, fmt::join(streams, ","), source));
   return hosting::StartBackfillCall{
@@ -47,7 +51,7 @@ Result<hosting::StartBackfillCall> backfill_call_of(const Call& call, const tena
 }  // namespace
 
 void start_source_backfill(Services& services, const CallPtr& call, const ProgramPtr& program) {
-  Result<hosting::StartBackfillCall> request = backfill_call_of(*call, *program);
+  Result<hosting::StartBackfillCall> request = backfill_call_of(*call, *program, EventTime{services.clock.date()});
   if (!request) return call->refuse(request.error());
   if (const auto mistakes = services.programs.mistakes_in(program->tenant, program->name, request->source))
     return refuse_mistakes(*call, *mistakes);

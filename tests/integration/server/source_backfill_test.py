@@ -260,6 +260,20 @@ class JetStream(Shop):
         self.deploy_old(server)
         done = server.command("deploy", self.rules(OLD + "stream Posted = Login .window(1h) .aggregate(n: count())"), "--backfill-from", "7d")
         assert_names(done.stderr, "Posted was not backfilled", "Login")
+        answer = server.post("source-backfill", {"source": pathlib.Path(self.rules(OLD + WEEK)).read_text(), "from": "2200-01-01T00:00:00Z"})
+        self.assertEqual(answer.status, 400)
+        assert_names(answer.json["error"], "2200-01-01", "future")
+
+    def test_a_refused_reload_is_not_repeated(self):
+        self.pay_history(100)
+        server = Machine(self, "state", *ALLOW)
+        self.deploy_old(server)
+        sink = 'connector Disk{0} = file(path: "{1}")\nstream Kept{0} = Pays .emit(id: id) .to(Disk{0})\n'
+        file_as_folder = sink.format(1, "rows") + sink.format(2, "rows/more.jsonl")
+        done = server.command("deploy", self.rules(OLD + WEEK + file_as_folder), "--backfill-from", "7d", code=1)
+        assert_names(done.stderr, "cannot open", "Disk")
+        entries = server.call("GET", "/api/v1/audit").json["entries"]
+        self.assertEqual([each["outcome"] for each in entries if each["action"] == "pipeline_update"], ["failure"])
 
     def test_the_backfill_fails_before_a_memory_limit_stops_the_pipeline(self):
         hoard = "stream {} = Pays .where(id >= {}) .window(100000) .emit(pad: pad)\n"
