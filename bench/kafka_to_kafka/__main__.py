@@ -80,7 +80,7 @@ def at_steady_rate(run: Run, case: Case, broker: Broker, topic: str) -> tuple[fl
 
 def on_file(program: str, case: Case, count: int) -> float:
     """As on_backlog(), for the same events in a file, without Kafka and a journal."""
-    first, second = (cpu_seconds_on_file(program, CASES[case.name], case.events[:events]) for events in (count, 2 * count))
+    first, second = cpu_seconds_on_file(program, CASES[case.name], [case.events[:count], case.events[:2 * count]])
     return (second - first) / count * 1e6
 
 

@@ -37,20 +37,25 @@ def varpulis_command(job: Job, program: str, options: list[str], parameters: lis
     return [program, "run", "rules.vpl", "--quiet", "--state-dir", "state", "--checkpoint-interval", "10s", *options]
 
 
-def cpu_seconds_on_file(program: str, rules: list[str], events: list[Event]) -> float:
-    """Of the best of three runs on one thread."""
+def cpu_seconds_on_file(program: str, rules: list[str], inputs: list[list[Event]]) -> list[float]:
+    """For each input, of the best of five runs on one thread. The inputs alternate, so that a slow period affects all."""
     types = sorted({name for rule in rules for name in RULES[rule].types})
     source = "\n".join([*(f"stream {name}s = {name}" for name in types), *(f"stream {rule} = {RULES[rule].vpl}" for rule in rules)])
-    seconds = []
-    with tempfile.NamedTemporaryFile("w", suffix=".jsonl") as file:
-        file.writelines(event.json() + "\n" for event in events)
-        file.flush()
-        for _ in range(3):
-            before = resource.getrusage(resource.RUSAGE_CHILDREN)
-            subprocess.run([program, "run", "-e", source, file.name, "--workers", "1"], capture_output=True, check=True)
-            after = resource.getrusage(resource.RUSAGE_CHILDREN)
-            seconds.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
-    return min(seconds)
+
+    def seconds(path: pathlib.Path) -> float:
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        subprocess.run([program, "run", "-e", source, path, "--workers", "1"], capture_output=True, check=True)
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+    with tempfile.TemporaryDirectory() as folder:
+        paths = [pathlib.Path(folder, f"{number}.jsonl") for number in range(len(inputs))]
+        for path, events in zip(paths, inputs, strict=True):
+            with path.open("w") as file:
+                file.writelines(event.json() + "\n" for event in events)
+        os.sync()
+        rounds = [[seconds(path) for path in paths] for _ in range(5)]
+    return [min(each) for each in zip(*rounds, strict=True)]
 
 
 def flink_statements(job: Job, has_watermark: bool) -> list[str]:
