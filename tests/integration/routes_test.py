@@ -134,7 +134,8 @@ def values() -> dict[str, Any]:
     """What members of requests are, by their names, where any text or number would not do."""
     return {"name": new_name(), "username": new_name(), "admin_username": new_name(), "email": f"{new_name()}@example.org",
             "password": PASSWORD, "admin_password": PASSWORD, "current_password": PASSWORD, "new_password": PASSWORD,
-            "source": SOURCE, "vpl": SOURCE, "vpl_source": SOURCE, "role": "viewer", "scopes": "read", "expires_in": "1d", "duration": "1h"}
+            "source": SOURCE, "vpl": SOURCE, "vpl_source": SOURCE, "role": "viewer", "scopes": "read", "expires_in": "1d", "duration": "1h",
+            "from": "2020-01-01T00:00:00Z"}
 
 
 class Caller(NamedTuple):
