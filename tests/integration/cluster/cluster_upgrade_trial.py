@@ -68,7 +68,10 @@ class UpgradeTrial(Adopting):
         self.upgrade_from(os.environ.get("VARPULIS_FIRST_CLUSTER") or self.built_from(FIRST_CLUSTER, OLDER))
 
     def test_from_the_last_release(self) -> None:
-        self.upgrade_from(self.built_from((ROOT / "tools/last_release").read_text().strip()))
+        program = self.built_from((ROOT / "tools/last_release").read_text().strip())
+        version = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
+        # Until the next version is set, both have the same number, and `cluster upgrade` would restart no node.
+        self.upgrade_from(self.older_copy(program) if version == self.release else program)
 
     def test_a_server_of_a_release_grows_to_three_nodes(self) -> None:
         self.grow_to_three_nodes(os.environ.get("VARPULIS_PLAINTEXT_RELEASE") or self.built_from(PLAINTEXT_RELEASE))

@@ -33,10 +33,10 @@ class Upgrades(Program):
         self.addCleanup(self.hook.shutdown)
         self.rules = SUMS.format(hook=self.hook.server_address[1])
 
-    def older_copy(self) -> str:
+    def older_copy(self, program: str | None = None) -> str:
         """The same program, but for the number of its release."""
         older = OLDER.encode().ljust(len(self.release), b"0")
-        path = pathlib.Path(self.path("older", pathlib.Path(self.newest).read_bytes().replace(self.release.encode() + b"\0", older + b"\0")))
+        path = pathlib.Path(self.path("older", pathlib.Path(program or self.newest).read_bytes().replace(self.release.encode() + b"\0", older + b"\0")))
         path.chmod(0o700)
         self.assertIn(older, subprocess.run([path, "--version"], capture_output=True, check=True).stdout)
         return str(path)
