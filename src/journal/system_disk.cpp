@@ -1,4 +1,3 @@
-#include <atomic>
 #include <charconv>
 #include <filesystem>
 #include <thread>
@@ -6,7 +5,6 @@
 #include "journal/disk.h"
 #include "os/disk_space.h"
 #include "os/file_system.h"
-#include "os/page_cache.h"
 #include "os/process.h"
 
 namespace varpulis::journal {
@@ -33,8 +31,7 @@ constexpr int lock_attempts_max = 500, lock_pause_ms = 10;
 
 class SystemFile final : public File {
  public:
-  SystemFile(os::File file, std::string path, bool is_new)
-      : file_(std::move(file)), path_(std::move(path)), is_new_(is_new) {}
+  SystemFile(os::File file, std::string path) : file_(std::move(file)), path_(std::move(path)) {}
 
   Result<std::size_t> read(std::uint64_t offset, std::span<char> into) override {
     return disk_result("read", path_, file_.read_at(offset, into));
@@ -42,19 +39,9 @@ class SystemFile final : public File {
   Result<std::size_t> write(std::uint64_t offset, std::string_view bytes) override {
     VARPULIS_CHECK(disk_result("write", path_, file_.write_at(offset, bytes)));
     if (bytes.size() >= early_bytes_min) file_.start_writeback(offset, bytes.size());
-    written_end_ = offset + bytes.size();
-    unsynced_bytes_ += bytes.size();
     return bytes.size();
   }
-  /// Bulk data is read again only by recovery. Dropping it lets the next write reuse the same pages, which is cheaper
-  /// than taking fresh ones. Reused files keep their pages: a small write to an uncached block would have to read it.
-  Result<void> sync() override {
-    const bool is_bulk = unsynced_bytes_.exchange(0) >= early_bytes_min;
-    const std::uint64_t end = written_end_;
-    VARPULIS_CHECK(disk_result("sync", path_, file_.sync_data()));
-    if (is_new_ && is_bulk) os::drop_cached_pages(file_, end);
-    return {};
-  }
+  Result<void> sync() override { return disk_result("sync", path_, file_.sync_data()); }
   Result<void> reserve(std::uint64_t bytes) override {
     return disk_result("allocate space for", path_, file_.reserve(bytes));
   }
@@ -69,14 +56,11 @@ class SystemFile final : public File {
 
   os::File file_;
   std::string path_;
-  const bool is_new_;
-  std::atomic<std::uint64_t> written_end_ = 0, unsynced_bytes_ = 0;
 };
 
 Result<std::unique_ptr<File>> open_system_file(std::string_view what, const std::string& path, os::OpenOptions how) {
   VARPULIS_TRY(os::File file, disk_result(what, path, os::File::open(path, how)));
-  const bool is_new = how.create == os::Create::or_truncate;
-  return std::unique_ptr<File>(std::make_unique<SystemFile>(std::move(file), path, is_new));
+  return std::unique_ptr<File>(std::make_unique<SystemFile>(std::move(file), path));
 }
 
 struct SystemLock final : Lock {

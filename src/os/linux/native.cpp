@@ -12,7 +12,6 @@
 #include <sys/prctl.h>
 
 #include "os/linux/proc_file.h"
-#include "os/page_cache.h"
 #include "os/process.h"
 
 namespace varpulis::os {
@@ -49,11 +48,6 @@ int poll_file(const File& file, short events, int timeout_ms) {
 
 void File::start_writeback(std::uint64_t offset, std::size_t size) const {
   ::sync_file_range(descriptor(*this), static_cast<off_t>(offset), static_cast<off_t>(size), SYNC_FILE_RANGE_WRITE);
-}
-
-void drop_cached_pages(const File& file, std::uint64_t size) {
-  // A size of 0 would mean the whole file.
-  if (size > 0) ::posix_fadvise(descriptor(file), 0, static_cast<off_t>(size), POSIX_FADV_DONTNEED);
 }
 
 std::error_code File::reserve(std::uint64_t size) const {

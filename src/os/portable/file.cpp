@@ -3,7 +3,6 @@
 #include <poll.h>
 #include <sys/select.h>
 
-#include "os/page_cache.h"
 #include "os/posix/native.h"
 
 namespace varpulis::os {
@@ -27,8 +26,6 @@ int poll_file(const File& file, short events, int timeout_ms) {
 }
 
 void File::start_writeback(std::uint64_t /*offset*/, std::size_t /*size*/) const {}
-
-void drop_cached_pages(const File& /*file*/, std::uint64_t /*size*/) {}
 
 // macOS has no posix_fallocate(), and ftruncate() allocates nothing.
 std::error_code File::reserve(std::uint64_t size) const {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "os/file_system.h"
-#include "os/page_cache.h"
 #include "os/path.h"
 #include "os/windows/native.h"
 
@@ -210,8 +209,6 @@ std::error_code File::sync_if_supported() const {
 }
 
 void File::start_writeback(std::uint64_t /*offset*/, std::size_t /*size*/) const {}
-
-void drop_cached_pages(const File& /*file*/, std::uint64_t /*size*/) {}
 
 std::error_code File::try_lock(LockMode mode) const {
   return lock_file(*this, LOCKFILE_FAIL_IMMEDIATELY | (mode == LockMode::exclusive ? LOCKFILE_EXCLUSIVE_LOCK : 0));
