@@ -14,15 +14,22 @@ std::string counted_word(std::uint64_t count, std::string_view what) {
 }  // namespace
 
 bool goes_by_arrival(const plan::Plan& plan) {
-  const auto has_watermark = [&](std::uint32_t rank) { return plan.stages[rank].settings.event_time.has_value(); };
   const auto needs_order = [](const catalog::BoundOperator& op) { return op.spec->flags().needs_order; };
-  std::vector<bool> has_readers(plan.stages.size());
+  std::vector<bool> has_readers(plan.stages.size()), is_unordered(plan.stages.size());
   for (const plan::Stage& stage : plan.stages) {
-    for (const std::uint32_t rank : stage.upstream) has_readers[rank] = true;
+    bool reads_unordered = stage.depth == 0;
+    for (const std::uint32_t rank : stage.upstream) {
+      has_readers[rank] = true;
+      const plan::Stage& producer = plan.stages[rank];
+      const auto is_produced = [&](const plan::Input& input) {
+        return input.type == producer.name || std::ranges::count(producer.routes, input.type) > 0;
+      };
+      reads_unordered = reads_unordered || (is_unordered[rank] && std::ranges::any_of(stage.inputs, is_produced));
+    }
+    is_unordered[stage.rank] = reads_unordered && !stage.settings.event_time;
   }
   return std::ranges::any_of(plan.stages, [&](const plan::Stage& stage) {
-    if (has_watermark(stage.rank) || std::ranges::any_of(stage.upstream, has_watermark)) return false;
-    return !has_readers[stage.rank] || std::ranges::any_of(stage.operators, needs_order);
+    return is_unordered[stage.rank] && (!has_readers[stage.rank] || std::ranges::any_of(stage.operators, needs_order));
   });
 }
 

@@ -63,6 +63,7 @@ class Times(Program):
         for source, is_reported in (("stream All = T .where(v > 0)\n" + ordered, False),
                                     ("stream All = T\n" + ordered + "stream Last = Ordered .limit(1) .emit(n: n)", False),
                                     ("stream All = T\n" + ordered + unordered, True),
+                                    ("stream All = T\n" + ordered + "stream Mixed = All as a -> Ordered as o .within(1h) .emit(n: o.n)", True),
                                     ("stream All = T .limit(2)\n" + ordered, True)):
             with self.subTest(source):
                 done = self.run_program("run", "--event-type", "T", "-e", source, path)
