@@ -72,7 +72,11 @@ stage_sensitivity() {
   "$python" -m tools.suite.sensitivity --jobs "$jobs"
 }
 
-stage_performance() { ./dev bench --compare "$last_release" --limit 10; }
+stage_performance() {
+  require build compare
+  ./dev bench cliffs --instructions
+  ./dev bench --compare "$last_release" --limit 10
+}
 
 stage_asan() { ./dev asan; }
 
