@@ -4,18 +4,30 @@
 
 namespace varpulis::data {
 
+namespace {
+
+/// A field that few rows have is mostly gaps, which are not worth a loop over their bits.
+void append_clear_bits(Bitmap& bits, std::size_t count) {
+  constexpr std::size_t long_gap = 64;
+  if (count < long_gap || count < bits.word_count()) {
+    for (; count > 0; --count) bits.push_back(false);
+    return;
+  }
+  Bitmap longer(bits.rows() + count, false);
+  std::copy_n(bits.words(), bits.word_count(), longer.words());
+  bits = std::move(longer);
+}
+
+}  // namespace
+
 // present_, nulls_ and integers_ are materialised only once a row deviates from the usual (present, not null, same kind of number).
 
 void ColumnBuilder::append_filler(std::size_t count) {
   if (!kind_) return;  // nothing stored yet: the first value catches up
   switch (*kind_) {
-    case ColumnKind::boolean:
-      for (std::size_t i = 0; i < count; ++i) truth_.push_back(false);
-      break;
+    case ColumnKind::boolean: append_clear_bits(truth_, count); break;
     case ColumnKind::number:
-      if (is_mixed()) {
-        for (std::size_t i = 0; i < count; ++i) integers_.push_back(false);
-      }
+      if (is_mixed()) append_clear_bits(integers_, count);
       [[fallthrough]];
     case ColumnKind::timestamp:
     case ColumnKind::duration: words_.resize(words_.size() + count, 0); break;
@@ -38,10 +50,8 @@ void ColumnBuilder::skip_to(std::size_t row) {
     present_.assign(rows_, true);
   }
   const std::size_t gap = row - rows_;
-  for (std::size_t i = 0; i < gap; ++i) present_.push_back(false);
-  if (any_null_) {
-    for (std::size_t i = 0; i < gap; ++i) nulls_.push_back(false);
-  }
+  append_clear_bits(present_, gap);
+  if (any_null_) append_clear_bits(nulls_, gap);
   append_filler(gap);
   rows_ = row;
 }

@@ -159,14 +159,20 @@ ColumnBuilder* TypeBuilder::field(std::string_view name) {
 }
 
 ColumnBuilder* TypeBuilder::search(std::string_view name) {
-  for (std::size_t i = cursor_; i < slots_.size(); ++i) {
-    if (slots_[i].name == name) {  // the fields in between are missing in this row
+  // In a wide layout, one hash costs less than comparing the names.
+  constexpr std::size_t wide = 64;
+  const auto known = slots_.size() < wide ? field_index_.end() : field_index_.find(name);
+  const std::uint32_t index = known == field_index_.end() ? unwanted : known->second;
+  const auto is_it = [&](const Slot& slot) { return index != unwanted ? slot.index == index : slot.name == name; };
+  const bool is_new = slots_.size() >= wide && known == field_index_.end() && wanted_->everything;
+  for (std::size_t i = cursor_; i < slots_.size() && !is_new; ++i) {
+    if (is_it(slots_[i])) {  // the fields in between are missing in this row
       cursor_ = i + 1;
       return slots_[i].column;
     }
   }
-  for (std::size_t i = 0; i < cursor_; ++i) {
-    if (slots_[i].name == name) {
+  for (std::size_t i = 0; i < cursor_ && !is_new; ++i) {
+    if (is_it(slots_[i])) {
       deviate();
       return deviating_field(name);
     }
@@ -298,7 +304,13 @@ std::shared_ptr<Batch> TypeBuilder::finish_batch() {
   batch->schema = schema_;
   batch->rows = static_cast<std::uint32_t>(count);
   batch->columns.reserve(fields_.size());
-  for (Field& field : fields_) batch->columns.push_back(field.column.finish(count));
+  ColumnPtr without_values;  // an input with many rare fields has hundreds of these, so they are one object
+  for (Field& field : fields_) {
+    const bool is_empty = field.column.rows() == 0 && count > recycled_rows_max;
+    ColumnPtr column = field.column.finish(is_empty && without_values ? 0 : count);
+    if (is_empty && !without_values) without_values = column;
+    batch->columns.push_back(is_empty ? without_values : std::move(column));
+  }
   set_shapes(*batch);
   // An idle builder keeps no input alive by it.
   const auto is_slight = [](const ColumnPtr& column) { return column->owners.empty() && column->kind != ColumnKind::dynamic; };

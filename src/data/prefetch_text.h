@@ -7,9 +7,9 @@ namespace varpulis::data {
 
 /// Prefetches a long string without reading its header, as as_text() would. Harmless for any other value.
 [[gnu::always_inline]] inline void prefetch_text(const Value& value) {
-  const void* block = nullptr;
-  std::memcpy(static_cast<void*>(&block), static_cast<const void*>(&value), sizeof block);
-  __builtin_prefetch(block);
+  const void* heap = nullptr;
+  std::memcpy(static_cast<void*>(&heap), static_cast<const void*>(&value), sizeof heap);
+  __builtin_prefetch(heap);
 }
 
 }  // namespace varpulis::data

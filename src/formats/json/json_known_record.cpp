@@ -116,6 +116,10 @@ void JsonRecordDecoder::read_recognised(const std::shared_ptr<const void>* owner
     for (JsonLayout::Member& member : members) {
       if (member.use.is_beside_data) member.use.is_field = is_named_by_program(member.name);
     }
+    if (known.objects && type_->wanted()) {
+      const data::Projection::Type& read = *builder.projection().find(type_->name());
+      known.objects->plan(known.layout, read.everything ? data::MemberPaths() : data::MemberPaths(read.fields));
+    }
   }
   expected_form_ = form_;
   if (!type_->wanted()) return;
@@ -126,6 +130,11 @@ void JsonRecordDecoder::read_recognised(const std::shared_ptr<const void>* owner
 void JsonRecordDecoder::write_span(data::ColumnBuilder& column, std::uint32_t value) {
   const ValueSpan& span = layouts_->values().spans[value];
   const std::size_t row = type_->row();
+  if (known_->objects && !known_->layout.members[value].path.empty()) {
+    if (!maps_) maps_ = std::make_unique<SharedMaps>();
+    return column.value(
+        row, known_->objects->field(value, layouts_->values(), scanner_, options_.limits.text_bytes_max, *maps_));
+  }
   if (span.shape == ValueSpan::Shape::integer || span.shape == ValueSpan::Shape::decimal) return write_number_of(span, column, row);
   const JsonLayout::Member& member = known_->layout.members[value];
   const bool may_be_number = declared_ != nullptr || member.use.converts_integers;
@@ -152,9 +161,26 @@ void JsonRecordDecoder::learn(std::string_view line) {
   if (!layouts_) layouts_ = std::make_unique<JsonLayouts>();
   KnownJsonLayout known;
   LineValues values;
-  if (known.layout.learn(line, has_data_, values) && find_uses(known, values)) return layouts_->add(std::move(known));
-  // Nested records never have a layout. The pause varies, so that it cannot hide a periodic record that has one.
+  if (known.layout.learn(line, has_data_, values) && find_uses(known, values) && plan_objects(known))
+    return layouts_->add(std::move(known), line, values);
+  // Records with arrays of objects never have a layout. The pause varies, so that it cannot hide a periodic record that has one.
   records_before_learning_ = static_cast<std::uint8_t>(++failures_to_learn_);
+}
+
+/// False: the index reads such records faster, because it builds the objects only of rows that may pass a filter.
+bool JsonRecordDecoder::plan_objects(KnownJsonLayout& known) const {
+  if (!known.layout.is_nested()) return true;
+  if (options_.limits.depth_max <= JsonLayout::depth_max) return false;
+  if (filters_ != nullptr && type_ != nullptr && filters_->first_filters.contains(type_->name())) {
+    const data::Projection::Type* const read = builder_->projection().find(type_->name());
+    const auto is_read_whole = [read](const JsonLayout::Member& member) {
+      return !member.path.empty() && read->wants(member.name) &&
+             (read->everything || !data::MemberPaths(read->fields).below(member.name).is_partial());
+    };
+    if (read != nullptr && std::ranges::any_of(known.layout.members, is_read_whole)) return false;
+  }
+  known.objects = std::make_unique<KnownObjects>();
+  return true;
 }
 
 /// Does what member() would do, where that does not depend on more of a line than its names.
@@ -171,10 +197,17 @@ bool JsonRecordDecoder::find_uses(KnownJsonLayout& known, const LineValues& valu
   bool has_asked = asked.empty(), has_underscored = false;
   for (std::uint32_t i = 0; i < layout.members.size(); ++i) {
     JsonLayout::Member& member = layout.members[i];
+    if (member.continues) {
+      member.use.is_field = false;
+      continue;
+    }
     // In `data` no name means anything.
     const Special special = !member.is_in_data && may_be_special(member.name)
                                 ? classify(member.name, options_.ignores_type_members)
                                 : Special::none;
+    // An object under such a name is for read(), which may find a time in it.
+    const bool is_object = !member.path.empty();
+    if (is_object && ((special != Special::none && special != Special::data) || is_asked(member))) return false;
     member.use = {.time_rank = rank_of(special), .is_field = member.is_in_data || !has_data_, .converts_integers = is_record};
     const auto hides_it = [&member](const JsonLayout::Member& other) {
       return other.is_in_data && other.name == member.name;
@@ -201,7 +234,9 @@ bool JsonRecordDecoder::find_uses(KnownJsonLayout& known, const LineValues& valu
       case Special::event_id:
         if (!is_envelope) return false;
         break;
-      case Special::data: return false;
+      case Special::data:
+        if (is_envelope || !is_object) return false;
+        break;
       case Special::channel:
       case Special::version:
       case Special::at_timestamp: member.use.is_field &= !is_record; break;

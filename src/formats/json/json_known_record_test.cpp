@@ -104,6 +104,34 @@ TEST(JsonKnownRecord, reads_the_same_as_the_general_way) {
   }
 }
 
+/// An object with the same names for the same `shape`. `values` supplies its values.
+std::string nested_object(Chance& shape, Chance& values, std::size_t depth) {
+  std::string text = "{";
+  for (std::size_t i = 1 + shape.below(3); i > 0; --i) {
+    text += fmt::format(R"("{}": )", shape.of(names));
+    if (depth < 5 && shape.one_in(3)) text += nested_object(shape, values, depth + 1);
+    else text += values.one_in(60) ? values.of(unusual_values) : values.of(usual_values);
+    text += i > 1 ? ", " : "}";
+  }
+  return text;
+}
+
+TEST(JsonKnownRecord, reads_nested_objects_and_many_types_the_same_as_the_general_way) {
+  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+    Chance chance(seed);
+    const std::size_t shapes = 1 + chance.below(seed % 10 == 0 ? 300 : 12), types = 1 + chance.below(20);
+    std::string text;
+    for (std::size_t i = seed % 10 == 0 ? 2000 : 150; i > 0; --i) {
+      Chance shape(seed * 1000 + chance.below(shapes));
+      const std::size_t type = chance.below(types);
+      text += fmt::format(R"({{"event_type": "Tick{}", "timestamp": {}, )", type == 0 ? "" : std::to_string(type),
+                          chance.of(times));
+      text += nested_object(shape, chance, 0).substr(1) + "\n";
+    }
+    ASSERT_EQ(testing::difference_of_ways(text, {}, chance, 3), "") << "seed " << seed;
+  }
+}
+
 TEST(JsonKnownRecord, counts_nothing_that_is_no_field_as_cut) {
   ReaderOptions options;
   options.decode.limits.text_bytes_max = 5;

@@ -1,67 +1,105 @@
 #include "formats/json/json_layout.h"
 
-#include <algorithm>
-
 #include "codec/json_scanner.h"
 #include "codec/utf8.h"
 
 namespace varpulis::codec {
+namespace {
+
+class LayoutLearner {
+ public:
+  LayoutLearner(JsonLayout& layout, std::string_view line, bool opens_data, LineValues& values)
+      : layout_(layout), values_(values), opens_data_(opens_data), behind_value_(line.data()) {
+    scanner_.at = line.data();
+  }
+
+  /// The object at the scanner, whose name is the last of `path_`.
+  [[nodiscard]] bool object(bool is_in_data) {
+    std::vector<std::string_view> names;
+    do {
+      ++scanner_.at;
+      scanner_.skip_space();
+      if (*scanner_.at != '"') return false;
+      const char* const name = scanner_.at + 1;
+      const char* const quote = find_text_end(name);
+      if (quote[0] != '"' || quote[1] != ':') return false;
+      if (std::ranges::count(names, std::string_view(name, quote)) > 0) return false;
+      if (!member(names.emplace_back(name, quote), is_in_data)) return false;
+      scanner_.skip_space();
+    } while (*scanner_.at == ',');
+    return *scanner_.at++ == '}';
+  }
+  [[nodiscard]] const char* behind_value() const { return behind_value_; }
+
+ private:
+  [[nodiscard]] bool member(std::string_view name, bool is_in_data) {
+    const char* const quote = name.data() + name.size();
+    scanner_.at = quote + 2;
+    scanner_.skip_space();
+    const std::uint32_t mark = layout_.last_mark++;
+    if (opens_data_ && !is_in_data && path_.empty() && name == "data") return *scanner_.at == '{' && object(true);
+    if (!path_.empty() && name.starts_with('$')) return false;  // an annotation, or a typed value of MongoDB
+    if (path_.empty()) continues_ = false;
+    path_.push_back(name);
+    const bool is_learnt =
+        has_members() ? path_.size() <= JsonLayout::depth_max && object(is_in_data) : value(quote, mark, is_in_data);
+    path_.pop_back();
+    return is_learnt;
+  }
+
+  [[nodiscard]] bool has_members() {
+    if (*scanner_.at != '{') return false;
+    const char* const begin = scanner_.at++;
+    scanner_.skip_space();
+    return *std::exchange(scanner_.at, begin) != '}';
+  }
+
+  [[nodiscard]] bool value(const char* quote, std::uint32_t mark, bool is_in_data) {
+    const char* const begin = scanner_.at;
+    const std::string_view before(behind_value_, begin);
+    if (layout_.members.size() == LineValues::count_max || !is_ascii(before) || !scanner_.skip_value()) return false;
+    const std::string_view text(begin, scanner_.at);
+    if (text.find("\":") != std::string_view::npos) return false;  // names within the value would be taken for members
+    values_.spans[layout_.members.size()] = {
+        .begin = begin, .size = static_cast<std::uint32_t>(text.size()), .shape = shape_of(begin, scanner_.at)};
+    layout_.members.push_back({.before = ExpectedBytes(before),
+                               .quote = static_cast<std::uint32_t>(quote - behind_value_),
+                               .mark = mark,
+                               .name = std::string(path_.front()),
+                               .path = {path_.begin() + 1, path_.end()},
+                               .is_in_data = is_in_data,
+                               .continues = std::exchange(continues_, true),
+                               .use = {}});
+    layout_.frame += before;
+    behind_value_ = scanner_.at;
+    return true;
+  }
+
+  JsonLayout& layout_;
+  LineValues& values_;
+  bool opens_data_;
+  const EventLimits limits_;
+  ReadCounts counts_;
+  JsonScanner scanner_{limits_, counts_};
+  const char* behind_value_;  // or the beginning of the line
+  std::vector<std::string_view> path_;
+  bool continues_ = false;
+};
+
+}  // namespace
 
 bool JsonLayout::learn(std::string_view line, bool opens_data, LineValues& values) {
   static constexpr std::size_t behind_max = 16;
   if (!line.starts_with('{') || !line.ends_with('\n')) return false;
-  const EventLimits limits;
-  ReadCounts counts;
-  JsonScanner scanner(limits, counts);
   members.clear();
+  frame.clear();
   last_mark = 0;
   values.has_others = false;
-  bool is_in_data = false, had_data = false;
-  const char* const end = line.data() + line.size();
-  const char* behind_value = line.data();  // or the beginning of the line
-  scanner.at = line.data() + 1;
-  for (;;) {
-    scanner.skip_space();
-    if (*scanner.at != '"') return false;
-    const char* const name = scanner.at + 1;
-    const char* const quote = find_text_end(name);
-    if (quote[0] != '"' || quote[1] != ':') return false;
-    scanner.at = quote + 2;
-    scanner.skip_space();
-    const char* const value = scanner.at;
-    const std::string_view name_text(name, static_cast<std::size_t>(quote - name));
-    const std::uint32_t mark = last_mark++;
-    if (opens_data && !is_in_data && name_text == "data") {
-      if (had_data || *value != '{') return false;
-      is_in_data = had_data = true;
-      ++scanner.at;
-      continue;
-    }
-    const std::string_view before(behind_value, static_cast<std::size_t>(value - behind_value));
-    const auto is_same = [&](const Member& member) { return member.is_in_data == is_in_data && member.name == name_text; };
-    if (members.size() == LineValues::count_max || !is_ascii(before) || std::ranges::any_of(members, is_same)) return false;
-    members.push_back({.before = ExpectedBytes(before),
-                       .quote = static_cast<std::uint32_t>(quote - behind_value),
-                       .mark = mark,
-                       .name = std::string(name_text),
-                       .is_in_data = is_in_data,
-                       .use = {}});
-    if (!scanner.skip_value()) return false;
-    behind_value = scanner.at;
-    const std::string_view text(value, behind_value);
-    if (text.find("\":") != std::string_view::npos) return false;  // names within the value would be taken for members
-    values.spans[members.size() - 1] = {.begin = value, .size = static_cast<std::uint32_t>(text.size()), .shape = shape_of(value, behind_value)};
-    scanner.skip_space();
-    if (*scanner.at == '}' && is_in_data) {
-      is_in_data = false;
-      ++scanner.at;
-      scanner.skip_space();
-    }
-    if (*scanner.at == '}') break;
-    if (*scanner.at++ != ',') return false;
-  }
-  const std::string_view rest(behind_value, static_cast<std::size_t>(end - behind_value));
+  LayoutLearner learner(*this, line, opens_data, values);
+  if (!learner.object(false)) return false;
+  const std::string_view rest(learner.behind_value(), line.data() + line.size());
   behind = ExpectedBytes(rest);
+  frame += rest;
   return rest.size() <= behind_max && is_ascii(rest) && rest.find('\n') == rest.size() - 1;
 }
 

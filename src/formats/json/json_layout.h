@@ -1,5 +1,6 @@
 #pragma once
 // JSON objects of which one looks like the other: the same names in the same order, with the same type and punctuation, as programs write them.
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -24,18 +25,20 @@ struct JsonLayout {
     std::uint32_t quote = 0;  // in `before`, the one that closes the name
     std::uint32_t mark = 0;   // the number of that quote among the marks of the line
     std::string name;
-    bool is_in_data = false;  // of the object `data`
+    std::vector<std::string> path;  // of a value in nested objects: the names below `name`
+    bool is_in_data = false;        // of the object `data`
+    bool continues = false;         // the member before is in the same field
     Use use;
   };
 
   /// Takes a line apart that a JSON parser has accepted, with its line feed. With `opens_data` the members of the object `data` are members of the line,
-  /// and `data` itself is none. False: names are repeated or written with escapes, or the like.
+  /// and `data` itself is none. Of other objects the innermost values are members. False: names are repeated or written with escapes, or the like.
   [[nodiscard]] bool learn(std::string_view line, bool opens_data, LineValues& values);
   /// The marks of a line, its line feed among them.
   [[nodiscard]] std::size_t marks() const { return last_mark + 1; }
 
   /// Finds the values of the line at `line`, whose marks (LineMarks) are `marks`, counted from `base`. Null: it is laid out in another way; else the
-  /// end of the line, behind the line feed. What the values are is for the caller to judge where their shape is `other`.
+  /// end of the line, behind the line feed. Its type may be another one. What the values are is for the caller to judge where their shape is `other`.
   [[nodiscard, gnu::always_inline]] const char* take_apart(const char* line, const char* base, const std::uint32_t* marks, LineValues& values) const {
     const char* from = line;
     bool has_others = false;
@@ -58,8 +61,15 @@ struct JsonLayout {
     if (last < from || !behind.are_at(last)) return nullptr;
     take(count - 1, from, last);
     values.has_others = has_others;
-    const bool is_of_type = type_member == no_member || (values.spans[type_member].size == type_text.size() && type_text.are_at(values.spans[type_member].begin));
-    return is_of_type ? end : nullptr;
+    return end;
+  }
+  /// Of a line that take_apart() has accepted.
+  [[nodiscard]] bool has_type_of(const LineValues& values) const {
+    return type_member == no_member ||
+           (values.spans[type_member].size == type_text.size() && type_text.are_at(values.spans[type_member].begin));
+  }
+  [[nodiscard]] bool is_nested() const {
+    return std::ranges::any_of(members, [](const Member& member) { return !member.path.empty(); });
   }
 
   std::vector<Member> members;
@@ -69,6 +79,9 @@ struct JsonLayout {
   std::size_t type_member = no_member;  // whose value is the type of all these events
   ExpectedBytes type_text;              // the value, with quotes
   std::string type;
+  std::string frame;  // the line without its values: equal for layouts that differ only in the type
+
+  static constexpr std::size_t depth_max = 4;  // of nested objects
 };
 
 }  // namespace varpulis::codec

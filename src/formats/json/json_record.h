@@ -13,6 +13,7 @@ namespace varpulis::codec {
 
 class IndexedJsonRecord;
 class JsonLayouts;
+class SharedMaps;
 struct KnownJsonLayout;
 struct PendingJsonField;
 struct RowFilters;
@@ -147,6 +148,7 @@ class JsonRecordDecoder {
   [[nodiscard]] bool find_known_time();
   [[nodiscard]] std::optional<EventTime> time_of_digits(const ValueSpan& span);
   [[nodiscard]] bool find_uses(KnownJsonLayout& known, const LineValues& values) const;
+  [[nodiscard]] bool plan_objects(KnownJsonLayout& known) const;
   void write_span(data::ColumnBuilder& column, std::uint32_t value);
   [[nodiscard]] std::size_t find_run_times(std::span<EventTime> times, TimeKeeper& keeper);
   void write_run(std::span<const EventTime> times);
@@ -169,6 +171,7 @@ class JsonRecordDecoder {
 
   std::unique_ptr<JsonLayouts> layouts_;       // null while there are none
   std::unique_ptr<IndexedJsonRecord> indexed_;  // null before the first long record
+  std::unique_ptr<SharedMaps> maps_;            // null before the first object of a layout
   KnownJsonLayout* known_ = nullptr;           // of the line that recognise() has found
 
   /// Times as numbers that begin with the same eight digits.

@@ -84,7 +84,7 @@ std::size_t JsonRecordDecoder::read_run(std::string_view text, std::size_t lines
   // For less a run costs more than it saves.
   static constexpr std::size_t text_bytes_min = 256;
   JsonRun& run = known_->run;
-  if (text.size() < text_bytes_min || known_->times.size() > 1 || !run.is_due()) return 0;
+  if (text.size() < text_bytes_min || known_->times.size() > 1 || known_->objects || !run.is_due()) return 0;
   if (!run.expect(known_->layout, layouts_->values(), end_)) {
     run.note_end();
     return 0;

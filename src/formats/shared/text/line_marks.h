@@ -36,6 +36,8 @@ class LineMarks {
     return look_at(offset, text, wanted);
   }
   [[nodiscard]] const char* base() const { return base_; }
+  /// Behind the marks that from() has returned.
+  [[nodiscard]] const std::uint32_t* end() const { return marks_.data() + count_; }
   /// So many of them are done with.
   void pass(std::size_t count) { next_ += count; }
 
