@@ -37,6 +37,7 @@ void Search::begin(Partition& partition) const {
   partition.furthest = partition.start;
   partition.start_context = shares_failures_ ? 1 : ++partition.contexts;
   partition.passed_joins = 0;
+  partition.start_link.reset();
   if (further_words_ > 0) clear_further_joins(partition, 0);
 }
 
@@ -106,6 +107,10 @@ inline Answer Search::map_row(Partition& partition, std::uint32_t index, const I
   Row& row = partition.rows[index];
   const Variables variable = only(test.operand);
   if ((row.possible & variable) == 0) return Answer::no;
+  if ((dependencies_.linked & variable) != 0) {
+    if (!partition.start_link) partition.start_link = conditions.start_link();
+    if (links_differ(row.link, *partition.start_link)) return Answer::no;
+  }
   partition.unchanged = std::min(partition.unchanged, index - partition.start);
   const std::uint8_t former = std::exchange(row.variable, static_cast<std::uint8_t>(test.operand));
   if ((row.certain & variable) == 0) {

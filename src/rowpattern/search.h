@@ -13,6 +13,7 @@ struct Row {
 
   std::uint8_t variable = 0;  // in the current match
   bool is_excluded = false;
+  std::uint16_t link = 0;  // see Dependencies::linked
   /// Identifies what conditions can see of the mapping up to this row; `parent`: up to the row before. 0: not mapped.
   std::uint32_t context = 0, parent = 0;
   std::uint64_t passed_joins = 0;  // after this row, in this context
@@ -37,6 +38,7 @@ struct Partition {
   std::uint32_t unchanged = 0;  // lowered to the offset from `start` of each row that is mapped again
   std::uint32_t furthest = 0, backtracks = 0;
   std::uint32_t contexts = 0, start_context = 0;
+  std::optional<std::uint16_t> start_link;
   std::uint64_t passed_joins = 0;            // before the start row
   std::vector<std::uint64_t> further_joins;  // beyond 64: before the start row, then after each row
 
@@ -61,6 +63,7 @@ class Conditions {
   virtual ~Conditions() = default;
   /// Whether the conditions of the variable hold to which the search has tentatively mapped the row.
   [[nodiscard]] virtual Answer test(std::uint32_t row) = 0;
+  [[nodiscard]] virtual std::uint16_t start_link() { return 0; }
 };
 
 /// What the conditions depend on. It determines which failures remain valid.
@@ -68,7 +71,15 @@ struct Dependencies {
   Variables on_match = 0;  // their conditions read more than the neighbors of the current row
   Variables observed = 0;  // some condition can tell which rows are mapped to them
   bool has_deadline = false;
+  /// A variable whose condition requires a value of its row to equal one of the start row. Row::link and
+  /// Conditions::start_link() are hashes of the two, or 0 if only the condition can tell.
+  Variables linked = 0;
 };
+
+/// Whether two such hashes prove that the values differ. Their top bit is the type, and comparing types is an error.
+[[nodiscard]] constexpr bool links_differ(std::uint16_t a, std::uint16_t b) {
+  return a != b && a != 0 && b != 0 && ((a ^ b) >> 15U) == 0;
+}
 
 /// Immutable; the state is in the partitions.
 class Search {

@@ -18,6 +18,9 @@ class MatchReader final : public rowpattern::Conditions {
     horizon_ = horizon;
   }
   [[nodiscard]] Answer test(std::uint32_t row) override;
+  [[nodiscard]] std::uint16_t start_link() override {
+    return store_.link(plan_.link_of_start, partition_->rows[partition_->start]);
+  }
 
   /// Selects the complete match of the partition. False: a measure needs a row that has not arrived.
   [[nodiscard]] bool select_match();

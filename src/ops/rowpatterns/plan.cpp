@@ -1,5 +1,7 @@
 #include "ops/rowpatterns/plan.h"
 
+#include <bit>
+
 namespace varpulis::ops::rowpatterns {
 
 Plan::Plan(catalog::BoundRowPattern of)
@@ -18,6 +20,7 @@ Plan::Plan(catalog::BoundRowPattern of)
       add_dependencies(condition.formula, rowpattern::only(variable));
     }
   }
+  find_link();
   std::set<std::uint32_t> readings;
   for (const rowpattern::Measure& measure : clause.measures) {
     add_formula(measure.formula, rowpattern::all_variables);
@@ -71,6 +74,34 @@ void Plan::add_dependencies(std::uint32_t formula, Variables defined) {
     if (reading.kind == Reading::Kind::classifier || reading.kind == Reading::Kind::formula_aggregate)
       dependencies.observed = rowpattern::all_variables;
     if (reading.variables != rowpattern::all_variables) dependencies.observed |= reading.variables;
+  }
+}
+
+/// Finds a condition such as `P AS url = O.url`, where O is the first row of every match and no other.
+void Plan::find_link() {
+  const Variables first = clause.program.first_variables;
+  const auto is_of_start = [&](const Reading& each) {
+    return each.kind == Reading::Kind::value && each.variables == first && std::has_single_bit(first) &&
+           (clause.program.repeated & first) == 0 && each.logical_offset == 0 && each.physical_offset == 0;
+  };
+  for (std::size_t variable = 0; variable < clause.variables.size(); ++variable) {
+    const Variables own = rowpattern::only(variable);
+    const auto is_of_row = [&](const Reading& each) {
+      return each.kind == Reading::Kind::value &&
+             (each.variables == own || each.variables == rowpattern::all_variables) && !each.is_from_first &&
+             !each.is_final && each.logical_offset == 0 && each.physical_offset == 0;
+    };
+    for (const rowpattern::Condition& condition : clause.variables[variable].conditions) {
+      const std::optional<rowpattern::Comparison>& test = condition.comparison;
+      if (own == first || !test || !test->if_equal || test->if_less || test->if_greater) continue;
+      const Reading *of_row = &clause.readings[test->left], *of_start = &clause.readings[test->right];
+      if (is_of_start(*of_row)) std::swap(of_row, of_start);
+      if (!is_of_row(*of_row) || !is_of_start(*of_start)) continue;
+      dependencies.linked = own;
+      link_of_row = of_row->expression;
+      link_of_start = of_start->expression;
+      return;
+    }
   }
 }
 

@@ -32,6 +32,8 @@ class Plan {
   std::vector<std::uint32_t> set_of;                    // by reading: its index in `sets`, or none
   rowpattern::Dependencies dependencies;
   std::uint32_t history = 0;  // the rows before a match that PREV can reach
+  /// The row expressions that Dependencies::linked compares.
+  std::uint32_t link_of_row = none, link_of_start = none;
   bool measures_look_ahead = false;
   bool keeps_keys = false;  // a partition has state even without rows
   /// A row that cannot begin a match has no effect on an empty partition.
@@ -41,6 +43,7 @@ class Plan {
   void add_formula(std::uint32_t formula, Variables current);
   void add_reading(std::uint32_t index, Variables current);
   void add_dependencies(std::uint32_t formula, Variables defined);
+  void find_link();
   void store(std::uint32_t expression);
 
   std::map<std::string_view, std::uint32_t> reading_named_;

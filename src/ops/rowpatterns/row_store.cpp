@@ -85,6 +85,14 @@ void RowStore::end_batch(std::span<Row* const> survivors) {
   events_.end();
 }
 
+std::uint16_t RowStore::link(std::uint32_t expression, const Row& row) const {
+  const data::Value own = value(expression, row);
+  const bool is_text = own.kind() == data::Kind::text && own.as_amount() == nullptr;
+  if (!is_text && own.kind() != data::Kind::integer) return 0;
+  constexpr std::uint64_t text_bit = 0x8000;
+  return static_cast<std::uint16_t>((is_text ? text_bit : 0) | (data::hash(own) % (text_bit - 1) + 1));
+}
+
 data::ColumnPtr RowStore::gather(std::uint32_t expression, std::span<const std::uint32_t> ids) const {
   const std::uint32_t field = plan_.field_of[expression];
   if (std::ranges::find(ids, Plan::none) == ids.end()) return values_.gather(field, ids);

@@ -16,6 +16,7 @@ class RowStore {
     row.possible = possible_[i];
     row.certain = possible_[i] & unconditional_;
     row.values = data::KeptRows::id_of(i);
+    if (plan_.link_of_row != Plan::none) row.link = link(plan_.link_of_row, row);
     row.event = event_ids_.empty() ? Plan::none : event_ids_[i];
     row.bytes = row_bytes_.empty() ? fixed_bytes_ : row_bytes_[i];
     bytes_ += row.bytes;
@@ -47,6 +48,8 @@ class RowStore {
       default: return column.value(i);
     }
   }
+  /// The hash of a value for rowpattern::Dependencies::linked.
+  [[nodiscard]] std::uint16_t link(std::uint32_t expression, const Row& row) const;
   /// `ids` are Row::values, or Plan::none for null.
   [[nodiscard]] data::ColumnPtr gather(std::uint32_t expression, std::span<const std::uint32_t> ids) const;
   /// Sorts rows of equal time by the further keys of ORDER BY, then by arrival.
