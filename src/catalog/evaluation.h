@@ -1,5 +1,6 @@
 #pragma once
 // What bound expressions are and what they see. The implementations are in expr/; operators only evaluate.
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -70,6 +71,13 @@ class Globals {
       if (entry.name == name) return &entry;
     }
     return nullptr;
+  }
+  [[nodiscard]] std::vector<std::size_t> mutable_slots() const {
+    std::vector<std::size_t> slots;
+    for (std::size_t slot = 0; slot < entries.size(); ++slot) {
+      if (entries[slot].is_mutable) slots.push_back(slot);
+    }
+    return slots;
   }
 };
 
@@ -161,6 +169,29 @@ struct Selector {
   ExpressionPtr rest;  // what else a condition asks where the field equals the constant; null: nothing
 };
 
+/// The outermost operator of a condition, if it is `and`, `or`, `==` or `in`.
+struct Junction {
+  enum class Kind : std::uint8_t { other, all, any, equal, member };
+  Kind kind = Kind::other;
+  ExpressionPtr left = nullptr, right = nullptr;
+};
+
+/// What the value of an expression depends on.
+struct Dependence {
+  std::vector<std::string> fields = {};                           // of the row, by bare name
+  std::vector<std::pair<std::string, std::string>> members = {};  // `alias.name`, also of the row
+  std::vector<std::uint32_t> captured = {};                       // slots
+  std::vector<std::size_t> variables = {};                        // slots in Globals
+  bool reads_time = false;  // it may read the event time, or parse a time as the input does
+  bool is_opaque = false;   // it has effects or reads more, such as a random number
+
+  [[nodiscard]] bool reads_row() const { return !fields.empty() || !members.empty(); }
+  /// Whether a second evaluation for the same row, at any later time, gives the same value.
+  [[nodiscard]] bool is_repeatable(std::span<const std::size_t> mutable_variables) const {
+    return !is_opaque && std::ranges::find_first_of(variables, mutable_variables) == variables.end();
+  }
+};
+
 /// A checked, bound expression. Immutable and thread-safe; the same object serves every shard.
 class BoundExpression {
  public:
@@ -195,6 +226,9 @@ class BoundExpression {
   /// behind those in `values` and count on from there: then expressions that differ in literals only are one expression, of events that hold
   /// these too. Null where it is made of more than fields, literals, comparisons, arithmetic, `and`, `or`, `not`.
   [[nodiscard]] virtual ExpressionPtr with_parameters(std::vector<data::Value>& /*values*/) const { return nullptr; }
+  [[nodiscard]] virtual Junction junction() const { return {}; }
+  /// Linear in the size of the expression.
+  [[nodiscard]] virtual Dependence dependence() const { return {.is_opaque = true}; }
   virtual void collect_fields(FieldUse& use) const = 0;
   /// The same expression row by row, if it can be evaluated so; it must outlive the result. Costs some 50 ns for each row, more for calls.
   [[nodiscard]] virtual std::unique_ptr<RowEvaluation> row_evaluation() const { return nullptr; }

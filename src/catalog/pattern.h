@@ -197,6 +197,10 @@ struct PatternDescription {
   bool records_matches = false;           // each match is told of with its events (Effects::matched), which are kept whole for it
   /// Of a longer match the record has the first event and the last one of each step, and costs no more than a short one.
   std::uint32_t recorded_events_max = PatternStep::unlimited;
+  /// The same for a match that the next `.where` rejects. 0: it has no record.
+  std::uint32_t rejected_events_max = PatternStep::unlimited;
+  /// The slots in Globals of the program's `var` declarations. An index cannot rely on their values.
+  std::vector<std::size_t> mutable_variables;
   /// Of MATCH_RECOGNIZE, which has a description only for its match records. The steps are its variables.
   bool is_row_pattern = false;
 };

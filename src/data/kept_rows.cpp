@@ -58,10 +58,18 @@ void KeptRows::clear() {
 
 // ---- Kept rows ----
 
+std::uint32_t KeptRows::find_field(std::string_view name) const {
+  for (std::uint32_t field = 0; field < std::min(fields_.size(), few_fields); ++field) {
+    if (fields_[field] == name) return field;
+  }
+  const auto found = later_fields_.find(name);
+  return found == later_fields_.end() ? none : found->second;
+}
+
 std::uint32_t KeptRows::field(std::string_view name, std::size_t guess) {
   if (guess < fields_.size() && fields_[guess] == name) return static_cast<std::uint32_t>(guess);
-  const auto found = std::ranges::find(fields_, name);
-  if (found != fields_.end()) return static_cast<std::uint32_t>(found - fields_.begin());
+  if (const std::uint32_t found = find_field(name); found != none) return found;
+  if (fields_.size() >= few_fields) later_fields_.emplace(name, static_cast<std::uint32_t>(fields_.size()));
   fields_.emplace_back(name);
   columns_.emplace_back();
   return static_cast<std::uint32_t>(fields_.size() - 1);
@@ -215,8 +223,8 @@ Value KeptRows::value(std::uint32_t field, std::uint32_t id) const {
 }
 
 Value KeptRows::value(std::string_view name, std::uint32_t id) const {
-  const auto found = std::ranges::find(fields_, name);
-  return found == fields_.end() ? Value() : value(static_cast<std::uint32_t>(found - fields_.begin()), id);
+  const std::uint32_t field = find_field(name);
+  return field == none ? Value() : value(field, id);
 }
 
 ColumnPtr KeptRows::gather(std::uint32_t field, std::span<const std::uint32_t> ids) const {

@@ -98,6 +98,7 @@ class KeptRows {
 
  private:
   static constexpr std::uint32_t of_epoch = 0x80000000;
+  static constexpr std::size_t few_fields = 16;
 
   /// A batch of the epoch.
   struct Part {
@@ -112,6 +113,7 @@ class KeptRows {
     [[nodiscard]] std::uint32_t row(std::uint32_t id) const { return (id ^ of_epoch) - first; }
   };
   [[nodiscard]] std::size_t part_of(std::uint32_t id) const;
+  [[nodiscard]] std::uint32_t find_field(std::string_view name) const;
   /// The field's number, which is likely to be `guess`.
   std::uint32_t field(std::string_view name, std::size_t guess);
   std::uint32_t add_field(Part& part, std::uint32_t column, std::size_t guess);
@@ -125,6 +127,7 @@ class KeptRows {
   std::function<bool(std::string_view)> wanted_;
   bool in_order_;
   std::vector<std::string> fields_;
+  std::map<std::string, std::uint32_t, std::less<>> later_fields_;  // the numbers of all but the first few
   std::vector<KeptColumn> columns_;      // of kept rows, by field
   std::uint32_t id_end_ = 0;
   std::vector<std::uint32_t> free_, erased_;

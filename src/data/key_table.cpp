@@ -167,6 +167,13 @@ std::uint32_t KeyTable::find(std::span<const ColumnPtr> columns, std::size_t row
   return slots_[slot] == 0 ? none : id_of(slots_[slot]);
 }
 
+std::uint32_t KeyTable::find(std::span<const Value> key) const {
+  if (used_ == 0) return none;
+  const std::size_t slot =
+      probe(hash(key), [&](std::uint32_t id) { return std::ranges::equal(key, this->key(id), same_key); });
+  return slots_[slot] == 0 ? none : id_of(slots_[slot]);
+}
+
 /// Looks up all rows. Tables that do not fit the cache are waited for ahead: a row's slot is fetched some rows before it is read, and the
 /// key that the slot points to a little later.
 template <typename Matches>

@@ -31,6 +31,8 @@ class KeyTable {
   Found find_or_add(std::span<const ColumnPtr> columns, std::size_t row, std::uint64_t hash);
   /// The id of the key in one row, or none.
   [[nodiscard]] std::uint32_t find(std::span<const ColumnPtr> columns, std::size_t row, std::uint64_t hash) const;
+  /// The id of a key whose values are given, or none.
+  [[nodiscard]] std::uint32_t find(std::span<const Value> key) const;
   /// Ids of the keys in all rows, new ones in order of first appearance.
   [[nodiscard]] Buffer<std::uint32_t> find_or_add(std::span<const ColumnPtr> columns, std::size_t rows) {
     return find_or_add(columns, hashes(columns, rows));

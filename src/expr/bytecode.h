@@ -107,6 +107,7 @@ struct Code {
   std::vector<SqlSite> sql_sites;
   std::vector<LambdaCallSite> lambda_calls;
   std::vector<UserCallSite> user_calls;
+  std::vector<std::uint32_t> captured;                     // the locals that the caller supplies and the code reads
   std::vector<std::optional<std::uint32_t>> local_fields;  // what an unbound local means: index into `fields`
   std::uint32_t locals = 0;                                // registers 0 to locals - 1
   std::uint32_t registers = 0;  // of a frame; register `locals` holds the result of the last expression statement

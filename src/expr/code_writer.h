@@ -53,6 +53,8 @@ class CodeWriter {
   [[nodiscard]] std::uint32_t user_call(UserCallSite site);
   /// The register of a local variable.
   [[nodiscard]] Register local(std::size_t slot);
+  /// The register of a captured value.
+  [[nodiscard]] Register captured(std::size_t slot) { return code_.captured.emplace_back(local(slot)); }
   /// Notes what an unbound local means; false when the slot has another meaning already.
   [[nodiscard]] bool bind_local(std::size_t slot, const FieldReference& reference);
   [[nodiscard]] std::uint32_t locals_seen() const { return locals_seen_; }

@@ -93,6 +93,8 @@ class Node : public catalog::BoundExpression {
   [[nodiscard]] std::vector<catalog::Remark> remarks(const data::Rows& rows, std::span<const catalog::Suspect> suspects,
                                                      const catalog::EvaluationContext& context) const final;
   [[nodiscard]] std::string text() const final;
+  [[nodiscard]] catalog::Junction junction() const final;
+  [[nodiscard]] catalog::Dependence dependence() const final;
 
   [[nodiscard]] virtual Datum run(const Scope& scope) const = 0;
   /// Why the only row of `scope` has no value; asked only where it has none.

@@ -20,9 +20,9 @@ class Captured final : public Node {
     return {catalog::NoValueCause::missing_field, fmt::format("field `{}` is missing", text_)};
   }
   void compile(CodeWriter& to, Register into) const override {
-    to.append({.opcode = Opcode::move, .a = into, .b = to.local(slot_)});
+    to.append({.opcode = Opcode::move, .a = into, .b = to.captured(slot_)});
   }
-  Operand operand(CodeWriter& to) const override { return to.local(slot_); }
+  Operand operand(CodeWriter& to) const override { return to.captured(slot_); }
   Effort effort() const override { return Effort::cheap; }
   void collect_fields(catalog::FieldUse&) const override {}
   void write(std::string& out) const override { out += text_; }

@@ -4,6 +4,7 @@
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/original_events.h"
 #include "ops/rows/projection.h"
+#include "ops/rows/row_wise.h"
 
 namespace varpulis::ops {
 namespace {
@@ -12,63 +13,77 @@ using namespace catalog;
 
 constexpr std::string_view clock_row_fields = "tick: true";
 
+struct SelectPlan {
+  std::shared_ptr<const Projection> projection;
+  bool keeps_originals = false;
+  ExpressionPtr key = nullptr;  // null: it carries none
+  std::string passed = {};      // a hidden column; empty: none
+};
+
 class Select final : public Operator {
  public:
-  Select(std::shared_ptr<const Projection> projection, bool keeps_originals, ExpressionPtr key)
-      : projection_(std::move(projection)), keeps_originals_(keeps_originals), key_(std::move(key)) {}
+  explicit Select(SelectPlan plan) : plan_(std::move(plan)) {}
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    data::BatchPtr batch = projection_->apply(rows, context);
-    if (keeps_originals_) batch = with_original_events(*batch, rows);
-    if (key_) batch = with_key_column(*batch, key_values(*key_, rows, context.evaluation));
+    data::BatchPtr batch = plan_.projection->apply(rows, context);
+    if (plan_.keeps_originals) batch = with_original_events(*batch, rows);
+    if (plan_.key) batch = with_key_column(*batch, key_values(*plan_.key, rows, context.evaluation));
+    const std::size_t passed = plan_.passed.empty() ? data::Schema::npos : rows.batch->schema->find(plan_.passed);
+    if (passed != data::Schema::npos)
+      batch = with_hidden_column(*batch, plan_.passed, data::gather(rows.batch->columns[passed], rows.selection));
     out.emit(with_events(rows, std::move(batch)));
   }
 
  private:
-  std::shared_ptr<const Projection> projection_;
-  bool keeps_originals_;
-  ExpressionPtr key_;
+  SelectPlan plan_;
 };
 
-class SelectSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory {
+class SelectSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory, public RowWise {
  public:
-  SelectSpec(std::shared_ptr<const Projection> projection, bool keeps_originals, ExpressionPtr key = nullptr)
-      : projection_(std::move(projection)), keeps_originals_(keeps_originals), key_(std::move(key)) {}
-  [[nodiscard]] std::unique_ptr<Operator> make() const override {
-    return std::make_unique<Select>(projection_, keeps_originals_, key_);
-  }
+  explicit SelectSpec(SelectPlan plan) : plan_(std::move(plan)) {}
+  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Select>(plan_); }
   [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
-    return std::make_shared<SelectSpec>(projection_, keeps_originals_, key);
+    auto changed = std::make_shared<SelectSpec>(plan_);
+    changed->plan_.key = key;
+    return changed;
   }
-  [[nodiscard]] std::string describe() const override { return fmt::format("select({})", projection_->describe()); }
+  [[nodiscard]] OperatorSpecPtr passing(std::string_view column) const override {
+    auto changed = std::make_shared<SelectSpec>(plan_);
+    changed->plan_.passed = column;
+    return changed;
+  }
+  [[nodiscard]] std::vector<ExpressionPtr> expressions() const override { return plan_.projection->expressions(); }
+  [[nodiscard]] std::string describe() const override {
+    return fmt::format("select({})", plan_.projection->describe());
+  }
   void collect_fields(FieldUse& use) const override {
-    projection_->collect_fields(use);
-    if (key_) key_->collect_fields(use);
-    if (!keeps_originals_) return;
+    plan_.projection->collect_fields(use);
+    if (plan_.key) plan_.key->collect_fields(use);
+    if (!plan_.keeps_originals) return;
     use.everything = true;
     use.fields.emplace(original_events_column);
   }
   /// Copying every event of the input into the clock rows of a correlation would be wasted.
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
-    if (!of_output.fields.contains(original_events_column) || projection_->describe() == clock_row_fields)
+    if (!of_output.fields.contains(original_events_column) || plan_.projection->describe() == clock_row_fields)
       return nullptr;
-    return std::make_shared<SelectSpec>(projection_, true, key_);
+    auto changed = std::make_shared<SelectSpec>(plan_);
+    changed->plan_.keeps_originals = true;
+    return changed;
   }
   [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false}; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
-    return is_of_hidden_key(field) ? carried_key(key_, field) : projection_->carried(field);
+    return is_of_hidden_key(field) ? carried_key(plan_.key, field) : plan_.projection->carried(field);
   }
-  [[nodiscard]] catalog::HistoryUse history_use() const override { return projection_->history_use(); }
+  [[nodiscard]] catalog::HistoryUse history_use() const override { return plan_.projection->history_use(); }
 
  private:
-  std::shared_ptr<const Projection> projection_;
-  bool keeps_originals_;
-  ExpressionPtr key_;  // null: it carries none
+  SelectPlan plan_;
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
-  return std::make_shared<SelectSpec>(
-      std::make_shared<Projection>(".select", output_fields(call.arguments, call.name, diagnostics)), false);
+  return std::make_shared<SelectSpec>(SelectPlan{
+      .projection = std::make_shared<Projection>(".select", output_fields(call.arguments, call.name, diagnostics))});
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // .where(e), .filter(e), .having(e): pass the rows for which e is true. Stateless; nothing is copied.
 #include "ops/rows/evaluate.h"
+#include "ops/rows/row_wise.h"
 
 namespace varpulis::ops {
 namespace {
@@ -19,12 +20,14 @@ class Where final : public Operator {
   ExpressionPtr condition_;
 };
 
-class WhereSpec final : public OperatorSpec {
+class WhereSpec final : public OperatorSpec, public RowWise {
  public:
   WhereSpec(std::string name, ExpressionPtr condition) : name_(std::move(name)), condition_(std::move(condition)) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Where>(condition_); }
   [[nodiscard]] std::string describe() const override { return fmt::format("{}({})", name_, condition_->text()); }
   [[nodiscard]] ExpressionPtr condition() const override { return condition_; }
+  [[nodiscard]] std::vector<ExpressionPtr> expressions() const override { return {condition_}; }
+  [[nodiscard]] OperatorSpecPtr passing(std::string_view /*column*/) const override { return nullptr; }
   void collect_fields(FieldUse& use) const override { condition_->collect_fields(use); }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
 

@@ -8,6 +8,17 @@
 
 namespace varpulis::pattern {
 
+/// A key by which an index narrows the search. The condition itself still decides.
+struct IndexKey {
+  enum class Kind : std::uint8_t {
+    hashed,     // equal keys have equal hashes
+    missing,    // it equals nothing, and the condition has no value
+    irregular,  // it may equal keys of any hash, as `$5.00` equals 5
+  };
+  Kind kind = Kind::irregular;
+  std::uint64_t hash = 0;
+};
+
 /// The events of an epoch as matchers see them, by index, and the copies that are kept of those that runs have taken.
 class Events {
  public:
@@ -61,6 +72,17 @@ class Events {
   [[nodiscard]] virtual bool holds(std::uint32_t item, std::uint32_t event, std::span<const data::Value> captured) = 0;
   /// The limit of a run in a condition that has one (Condition::limit), from its captured values.
   [[nodiscard]] virtual data::Value limit(std::uint32_t /*item*/, std::span<const data::Value> /*captured*/) { return {}; }
+  /// The two sides of one of Condition::probes.
+  [[nodiscard]] virtual IndexKey probe_of_event(std::uint32_t /*item*/, std::uint32_t /*probe*/,
+                                                std::uint32_t /*event*/) {
+    return {};
+  }
+  [[nodiscard]] virtual IndexKey probe_of_run(std::uint32_t /*item*/, std::uint32_t /*probe*/,
+                                              std::span<const data::Value> /*captured*/) {
+    return {};
+  }
+  /// The key of a kept event of one of Program::linked.
+  [[nodiscard]] virtual IndexKey link(std::uint32_t /*step*/, std::uint32_t /*row*/) { return {}; }
   /// Whether an element of a step that refers to itself follows another one, whose fields are in the step's own slots.
   [[nodiscard]] virtual bool related(std::uint32_t step, std::uint32_t event, std::span<const data::Value> captured) = 0;
 

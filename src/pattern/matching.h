@@ -19,6 +19,7 @@ struct Match {
   std::int64_t time = 0;
   std::uint64_t left_out = 0;                 // values that arrays among `values` could not hold
   std::span<const std::uint32_t> chosen = {};  // of a run's elements those that are part of the match; empty: all are
+  bool is_rejected = false;                    // by Matches::screen(); its late values are missing
 };
 
 /// Matches as arrays, in the order in which they come out: an entry for each match, or, where that is said, one for all. They are complete with
@@ -42,6 +43,8 @@ class Matches {
   Matches& operator=(const Matches&) = delete;
   virtual ~Matches() = default;
   virtual void match(const Match& match) = 0;
+  /// False if a later filter is sure to reject the match, whose late values are still missing (Program::screens).
+  [[nodiscard]] virtual bool screen(const Match& /*match*/) { return true; }
   /// Whether matches may come as arrays as well.
   [[nodiscard]] virtual bool takes_arrays() const { return false; }
   virtual void match_all(const MatchArrays& /*matches*/) {}

@@ -44,6 +44,12 @@ struct Condition {
     bool negated = false;         // `<`: both sides count with the other sign
   };
   std::optional<Limit> limit;
+  /// Alternative keys, of which one is equal for event and run whenever the condition holds: Events::probe_of_event.
+  struct Probes {
+    std::uint32_t count = 0;
+    std::vector<std::uint32_t> slots = {};  // that they read; these never change once they are set
+  };
+  Probes probes;
   /// Slots that hold a value over all events that a step has taken (Program::values), and the value.
   std::vector<std::pair<std::uint32_t, std::uint32_t>> values;
 };
@@ -94,6 +100,10 @@ struct SequenceValue {
   bool of_field = false;  // else of whole events
   std::int64_t index = 0;
   Fold fold = nullptr;  // of `collect`: replaces the array
+  /// What `fold` computes, if Spread can do so incrementally.
+  enum class Moment : std::uint8_t { other, variance, deviation };
+  Moment moment = Moment::other;
+  bool is_late = false;  // of results, only those have it that Matches::screen() accepts
 };
 
 enum class Emission : std::uint8_t { standard, each, longest, subsets };
@@ -133,6 +143,8 @@ struct Program {
   Selection selection = Selection::next;
   // By item, where equalities give all events of a match one key; else empty. Then the conditions hold the other equalities only.
   std::vector<KeySource> shared_key;
+  std::uint64_t linked =
+      0;  // of a selection: steps, the last one among them, whose events have one Events::link in a match
   bool partitioned = false;
   std::uint32_t correlation_slot = none;  // without partitions: the captured field by which runs are sharded, if any
   bool strict = false;             // a routed event that a run does not take ends it
@@ -147,6 +159,7 @@ struct Program {
   bool shows_first_time = false;   // results tell the time of the first event, or how long they took
   bool shows_events = false;       // results tell how many events were taken
   bool reports_timeouts = false;   // runs that expire after their first step are told of
+  bool screens = false;            // Matches::screen() is asked about each match
   bool fast_paths = true;          // off: an event is offered to every run by itself, and combinations are searched match by match
 
   [[nodiscard]] std::uint32_t items() const { return static_cast<std::uint32_t>(steps.size() + negations.size()); }

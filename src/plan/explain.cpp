@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "catalog/equalities.h"
 #include "catalog/longest_wait.h"
 #include "catalog/notice.h"
 #include "data/any_case.h"
@@ -93,6 +94,16 @@ std::string execution_text(const Plan& plan) {
   return text.empty() ? text : "\n" + text;
 }
 
+std::string scans_text(const catalog::PatternDescription& pattern) {
+  std::string text;
+  for (const catalog::ScanningItem& item : catalog::scanning_items(pattern)) {
+    const auto line = [](const auto& of) { return fmt::format("{} where {}", of.type, of.condition.text); };
+    text += fmt::format("    no index: {} is tested against every partial match\n",
+                        item.is_negation ? line(pattern.negations[item.number]) : line(pattern.steps[item.number]));
+  }
+  return text;
+}
+
 }  // namespace
 
 std::vector<FormerOperator> operators_of_release_0_1(const Stage& stage) {
@@ -152,6 +163,7 @@ std::string explain(const Plan& plan) {
       text += fmt::format("  .{}", shown_operator(each));
       if (!bound.empty()) text += fmt::format("   [state: {}]", bound);
       text += '\n';
+      if (const catalog::PatternPtr pattern = each.spec->pattern()) text += scans_text(*pattern);
     }
     if (const auto& wait = waits.longest[stage.rank]) text += fmt::format("  longest wait: {}\n", wait_text(*wait));
     if (stage.outputs_final) text += "  output: final rows\n";

@@ -9,6 +9,7 @@
 #include <unordered_map>
 
 #include "base/assert.h"
+#include "catalog/look_ahead.h"
 #include "catalog/notice.h"
 #include "catalog/rewrite.h"
 #include "catalog/row_limit.h"
@@ -275,6 +276,7 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
     stage.is_merge = stream.is_merge;
     stage.operators = catalog::rewrite(std::move(stream.operators), stage.settings, options.fast_paths);
     if (options.fast_paths && !options.explains) catalog::push_down_limits(stage.operators);
+    if (!options.explains) catalog::look_ahead(stage.operators, program.globals, options.fast_paths);
     stage.outputs_final = stream.outputs_final;
     stage.routes.assign(stream.routes.begin(), stream.routes.end());
     std::optional<Offers> unshadowed;

@@ -133,6 +133,11 @@ std::string markup(const Card& card) {
                      card.is_open ? " open=\"open\"" : "", card.time, card.mark, card.title, card.body);
 }
 
+std::string key_of(const catalog::MatchRecord& match) {
+  if (match.left_out == 0) return match.id;
+  return outline_key(match.stream, match.events.front().position, match.events.back().position);
+}
+
 Card card_of(const Finding& finding, const AlertPageFacts& facts) {
   Card card{.style = finding.is_alert() ? fmt::format("level{}", finding.severity()) : "held", .time = date_markup(finding.time), .mark = {}, .title = sentence(finding), .body = {}};
   if (!finding.level.is_default() || text_field(finding, "severity") != nullptr) {
@@ -140,7 +145,7 @@ Card card_of(const Finding& finding, const AlertPageFacts& facts) {
   }
   if (!finding.held_back_by.empty() && !finding.is_alert()) {
     card.body += fmt::format("<p>No output: suppressed by {}.</p>\n", escaped(finding.held_back_by));
-    const auto reasons = finding.match ? facts.stop_reasons.find(finding.match->id) : facts.stop_reasons.end();
+    const auto reasons = finding.match ? facts.stop_reasons.find(key_of(*finding.match)) : facts.stop_reasons.end();
     if (reasons != facts.stop_reasons.end()) card.body += list_markup(reasons->second, "reasons");
   }
   for (std::size_t i = 1; i < finding.messages.size(); ++i) card.body += fmt::format("<p>{}</p>\n", sentence_markup(finding.messages[i]));
@@ -153,7 +158,8 @@ Card card_of(const Finding& finding, const AlertPageFacts& facts) {
                              plural(finding.more, "more output or message", "more outputs or messages"));
   if (finding.match) {
     card.body += match_part(*finding.match);
-    card.body += fmt::format("<p class=\"note ids\">match <code>{}</code></p>\n", escaped(finding.match->id));
+    if (!finding.match->id.empty())
+      card.body += fmt::format("<p class=\"note ids\">match <code>{}</code></p>\n", escaped(finding.match->id));
   }
   return card;
 }
@@ -229,6 +235,10 @@ std::string tile(std::uint64_t count, std::string_view one, std::string_view man
 }
 
 }  // namespace
+
+std::string outline_key(std::string_view stream, std::uint64_t first, std::uint64_t last) {
+  return fmt::format("{} {} {}", stream, first, last);
+}
 
 std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const Collector& collector, const AddedFields& added) {
   const bool has_events = collector.times().has_value();

@@ -36,6 +36,9 @@ struct AlertPageFacts {
   std::map<std::string, std::vector<std::string>> stop_reasons;  // by match, with the values: "count(again) >= 2: 1 is 1 below 2"
 };
 
+/// The key in `stop_reasons` of a match that has no id because events were left out: by its first and last position.
+[[nodiscard]] std::string outline_key(std::string_view stream, std::uint64_t first, std::uint64_t last);
+
 /// Well-formed XML and HTML, nothing loaded from anywhere. Alerts first, then what was held back, what nearly matched, other outputs, and charts.
 [[nodiscard]] std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const Collector& collector, const AddedFields& added);
 

@@ -67,7 +67,9 @@ std::string facts_text(const catalog::MatchRecord& match) {
   const MatchLanes drawn = lanes_of(match);
   std::string text = length_text(drawn.length());
   if (match.pattern->within) text += " of " + length_text(*match.pattern->within);
-  text += fmt::format(", {} event{}", match.events.size(), match.events.size() == 1 ? "" : "s");
+  const std::uint64_t events = match.events.size() + match.left_out;
+  text += fmt::format(", {} event{}", events, events == 1 ? "" : "s");
+  if (match.left_out > 0) text += fmt::format(" ({} not shown)", match.left_out);
   if (!match.partition.is_missing()) {
     text += fmt::format(", {} {}", match.pattern->partition_field.empty() ? "partition" : match.pattern->partition_field, literal(match.partition));
   }

@@ -336,6 +336,7 @@ class PatternBinding {
     name_steps();
     find_skip_step();
     for (auto& [name, alias] : names_) alias.is_chosen = chooses_events();
+    pattern_->mutable_variables = analysis_.bound.globals.mutable_slots();
     StepConditions conditions(analysis_, *pattern_, names_);
     for (const PatternItem& item : parts_.items) {
       if (item.leads) {

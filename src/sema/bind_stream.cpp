@@ -179,6 +179,8 @@ class StreamBinding {
     if (runs()) pattern->rule = analysis_.rule_hashes.of(stream_.name.text);
     pattern->records_matches = analysis_.options.records_matches;
     pattern->recorded_events_max = analysis_.options.recorded_events_max;
+    // Those who limit records only look up the matches of results.
+    if (pattern->recorded_events_max != catalog::PatternStep::unlimited) pattern->rejected_events_max = 0;
     catalog::BoundCall call{.name = std::string(match->name),
                             .at = has_trends_ ? trends->at : stream_.source.at,
                             .stream = stream_.name.text,

@@ -295,6 +295,15 @@ constexpr CodeDescription texts[] = {
      "window, or `.within`\n"
      "to the pattern.",
      "", ""},
+    {code::condition_without_index, "a condition has no index",
+     "Each event of the step is compared with every partial match, so ten times the event rate costs a hundred times "
+     "the work. An index\n"
+     "needs `.partition_by`, or an equality between an expression of the event and one of earlier steps. In a join, it "
+     "needs an equality in\n"
+     "`.on`. This is a note of `check`: the results are correct, and low rates need no change.",
+     "stream Pair = Bid as a -> Bid where price + a.price > 100 as b .within(1m) .emit(item: b.item)",
+     "stream Pair = Bid as a -> Bid where item == a.item and price + a.price > 100 as b .within(1m) .emit(item: "
+     "b.item)"},
 };
 
 }  // namespace

@@ -121,6 +121,7 @@ inline constexpr std::string_view repeated_partition = "W177";
 inline constexpr std::string_view skip_without_effect = "W220";
 inline constexpr std::string_view topic_of_stream = "W221";
 inline constexpr std::string_view braces_in_text = "W222";
+inline constexpr std::string_view condition_without_index = "W230";
 }  // namespace code
 
 /// One code, told at length. Tests run both programs: the wrong one has the code, the corrected one has it not.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/equalities.h"
 #include "catalog/pattern_forms.h"
 #include "sema/check_pattern.h"
 
@@ -44,6 +45,7 @@ class PatternLint {
     lint_bound();
     lint_combinations();
     lint_overlap();
+    if (analysis_.options.purpose == Purpose::check) lint_scans();
   }
 
  private:
@@ -143,6 +145,18 @@ class PatternLint {
                                        pattern_.mode == EmissionMode::subsets || pattern_.policy == RunPolicy::strict ||
                                        pattern_.policy == RunPolicy::next_single;
     return ends_when_passed_over && !step.condition.text.empty();
+  }
+
+  void lint_scans() {
+    for (const catalog::ScanningItem& item : catalog::scanning_items(pattern_)) {
+      const std::string& type =
+          item.is_negation ? pattern_.negations[item.number].type : pattern_.steps[item.number].type;
+      Diagnostic& note = analysis_.warning(
+          code::condition_without_index, (item.is_negation ? text_.negations_at : text_.steps_at)[item.number],
+          fmt::format("this condition has no index: each `{}` event is compared with every partial match", type));
+      note.severity = Severity::note;
+      note.help = "at high event rates, add `.partition_by(key)`, or an equality with a step that takes one event";
+    }
   }
 
   // ---- Settings ----

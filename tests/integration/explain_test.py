@@ -115,6 +115,26 @@ class Explain(unittest.TestCase):
         self.assertIn("2 matches were not drawn: the limit is 500 per page", done.stderr)
         self.assertIn("500 matches; 2 more not shown", pathlib.Path(svg).read_text())
 
+    def test_a_report_outlines_long_suppressed_matches(self):
+        program = self.path("p.vpl", "stream M = all A as a .within(1h) .where(count(a) > 1000) .emit(n: count(a))\n")
+        events = self.path("e.evt", "".join(f'@{i}s A {{note: "note-{i}"}}\n' for i in range(200)))
+        page = pathlib.Path(self.folder, "m.html")
+        self.run_program("run", "-f", program, events, "--html", str(page))
+        text = page.read_text(encoding="utf-8")
+        for phrase in ("Showing the latest 50 of 200", "200 events (198 not shown)", "151 events (149 not shown)"):
+            self.assertIn(phrase, text)
+        for last in range(150, 200):
+            self.assertIn(f"note-{last}", text)
+
+    def test_check_notes_conditions_without_an_index(self):
+        scans = ("stream S = A as a -> B where v + a.v > 9 as b .within(1m) .emit(v: b.v)",
+                 "stream S = join(A, B) .on(A.k == B.k, pairs: all) .window(1m) .where(A.id == B.id) .emit(id: A.id)")
+        indexed = ("stream S = A as a -> B where lower(k) == lower(a.k) or j == a.j as b .within(1m) .emit(v: b.v)",
+                   "stream S = join(A, B) .on(A.k == B.k and A.id == B.id, pairs: all) .window(1m) .emit(id: A.id)")
+        for text in scans + indexed:
+            done = self.run_program("check", self.path("p.vpl", text + "\n"))
+            self.assertEqual("[W230]" in done.stdout + done.stderr, text in scans, text)
+
     def test_styles_that_exclude_each_other(self):
         self.assertIn("cannot be used together", self.run_program("simulate", "-p", SSH, "-e", ATTACK, "--json", "-o", "timeline", code=2).stderr)
 

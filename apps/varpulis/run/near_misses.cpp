@@ -130,7 +130,10 @@ void add_near_misses(const whynot::Case& of, const plan::Plan& plan, const repor
     }
     for (const whynot::FoundMatch& match : answer->matches) {
       if (!match.stop) continue;
-      for (const whynot::Reason& reason : match.stop->reasons) facts.stop_reasons[match.id].push_back(whynot::reason_text(reason));
+      std::vector<std::string>& reasons = facts.stop_reasons[match.id];
+      for (const whynot::Reason& reason : match.stop->reasons) reasons.push_back(whynot::reason_text(reason));
+      if (!match.positions.empty())
+        facts.stop_reasons[report::outline_key(stream, match.positions.front(), match.positions.back())] = reasons;
     }
     facts.why_not.push_back(told(*answer, pattern, added));
   }

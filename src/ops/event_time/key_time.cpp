@@ -1,6 +1,7 @@
 #include "ops/event_time/key_time.h"
 
 #include "catalog/late_observer.h"
+#include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
 #include "ops/event_time/key_clocks.h"
 #include "ops/event_time/released_rows.h"
@@ -298,7 +299,7 @@ class KeyTime final : public NestingOperator {
   data::Bitmap late_;                                // of the arriving rows; empty: none is late
 };
 
-class KeyTimeSpec final : public OperatorSpec, public catalog::UsesHistory {
+class KeyTimeSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::LooksAhead {
  public:
   explicit KeyTimeSpec(KeyTimePlan plan) : plan_(std::move(plan)), inner_(*plan_.inner) {}
 
@@ -321,6 +322,16 @@ class KeyTimeSpec final : public OperatorSpec, public catalog::UsesHistory {
     KeyTimePlan changed = plan_;
     changed.inner = inner_.in_chain(place);
     return changed.inner ? std::make_shared<KeyTimeSpec>(std::move(changed)) : nullptr;
+  }
+  void look_ahead(std::span<catalog::BoundOperator> operators, const catalog::Globals& globals,
+                  bool fast_paths) const override {
+    const auto* const inner = dynamic_cast<const catalog::LooksAhead*>(&inner_);
+    if (inner == nullptr) return;
+    KeyTimePlan changed = plan_;
+    operators.front().spec = plan_.inner;
+    inner->look_ahead(operators, globals, fast_paths);
+    changed.inner = operators.front().spec;
+    operators.front().spec = std::make_shared<KeyTimeSpec>(std::move(changed));
   }
   [[nodiscard]] Lineage lineage() const override { return inner_.lineage(); }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {

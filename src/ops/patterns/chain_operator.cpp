@@ -18,6 +18,7 @@ ChainOperator::ChainOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers 
 
 void ChainOperator::begin(std::span<const Rows* const> parts, OperatorContext& context) {
   EpochMatchOperator::begin(context);
+  events().begin({}, context);  // for the screen; the rows go to `input_`
   input_.begin(parts, context, events().rows(), chain_.size() > 0);
   chain_.begin_epoch(input_.events());
 }

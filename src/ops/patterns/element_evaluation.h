@@ -4,6 +4,7 @@
 
 #include "catalog/operator.h"
 #include "data/kept_rows.h"
+#include "ops/rows/detached_evaluation.h"
 
 namespace varpulis::ops {
 
@@ -26,10 +27,7 @@ class ElementEvaluation {
 
  private:
   const catalog::SequenceValue& value_;
-  data::Rows no_event_;
-  data::Epoch no_epoch_;
-  catalog::EvaluationContext context_;
-  std::unique_ptr<catalog::RowEvaluation> evaluation_;
+  DetachedEvaluation evaluation_;
   std::vector<catalog::Suspect> suspects_;
   std::vector<data::Value> fields_;  // of the event at hand, by slot
 };

@@ -3,6 +3,7 @@
 #include "catalog/carried_key.h"
 #include "catalog/explained_pattern.h"
 #include "catalog/key_fields.h"
+#include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
 #include "catalog/pattern_forms.h"
 #include "data/duration_text.h"
@@ -22,14 +23,15 @@ namespace {
 
 using namespace catalog;
 
-class MatchSpec final : public OperatorSpec, public catalog::UsesHistory {
+class MatchSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::LooksAhead {
  public:
   struct Settings {
     bool event_time = false;
     bool per_key = false;  // only the general matcher fires the deadlines of one key
     bool fast_paths = true;
     bool is_whole = false;  // the pattern is known as a whole, and what is read of its matches
-    bool is_explained = false;  // only the general matcher reports to a PatternObserver
+    bool is_explained = false;                // only the general matcher reports to a PatternObserver
+    std::vector<ExpressionPtr> filters = {};  // of the `.where` operators that directly follow
   };
   MatchSpec(PatternPtr pattern, FieldUse of_output, const Settings& settings, RootNumbers roots, std::shared_ptr<const std::string> type)
       : pattern_(std::move(pattern)), of_output_(std::move(of_output)), settings_(settings), roots_(roots), type_(std::move(type)) {
@@ -87,13 +89,16 @@ class MatchSpec final : public OperatorSpec, public catalog::UsesHistory {
     return ops::fields_read(*pattern_, std::move(of_output));
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
-    return std::make_shared<MatchSpec>(pattern_, of_output,
-                                       Settings{.event_time = settings_.event_time,
-                                                .per_key = settings_.per_key,
-                                                .fast_paths = settings_.fast_paths,
-                                                .is_whole = true,
-                                                .is_explained = settings_.is_explained},
-                                       roots_, type_);
+    Settings settings = settings_;
+    settings.is_whole = true;
+    return std::make_shared<MatchSpec>(pattern_, of_output, settings, roots_, type_);
+  }
+  void look_ahead(std::span<BoundOperator> operators, const Globals& /*globals*/, bool /*fast_paths*/) const override {
+    Settings settings = settings_;
+    for (std::size_t i = 1; i < operators.size() && operators[i].spec->condition(); ++i)
+      settings.filters.push_back(operators[i].spec->condition());
+    if (!settings.filters.empty())
+      operators.front().spec = std::make_shared<MatchSpec>(pattern_, of_output_, settings, roots_, type_);
   }
   [[nodiscard]] OperatorSpecPtr without_fast_paths() const override {
     return std::make_shared<MatchSpec>(pattern_, of_output_,
@@ -194,7 +199,8 @@ class MatchSpec final : public OperatorSpec, public catalog::UsesHistory {
     return std::ranges::any_of(pattern_->steps, is_silence) && std::ranges::all_of(pattern_->alternatives, takes_one);
   }
   [[nodiscard]] std::shared_ptr<const MatchPlan> compile() const {
-    auto compiled = std::make_shared<MatchPlan>(pattern_, of_output_, settings_.event_time, settings_.fast_paths);
+    auto compiled = std::make_shared<MatchPlan>(pattern_, of_output_, settings_.event_time, settings_.fast_paths,
+                                                settings_.filters);
     if (settings_.is_explained && pattern_->records_matches) compiled->is_chain = false;
     return compiled;
   }

@@ -102,6 +102,9 @@ void MatchEvents::begin(const data::Rows& rows, catalog::OperatorContext& contex
   for (const std::unique_ptr<ElementEvaluation>& each : computed_) {
     if (each) each->begin(context.evaluation);
   }
+  screen_.begin(context.evaluation);
+  index_keys_.begin(rows, context.evaluation);
+  warned_.clear();
   if (rows.empty()) return;
   rows_ = &rows;
   const std::size_t size = rows.size();
@@ -211,7 +214,8 @@ bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::Bo
   if (value.kind() == data::Kind::boolean) return value.as_boolean();
   if (value.is_null()) return false;
   catalog::Effects& effects = context_->effects;
-  const data::Rows rows = cause.is_row() ? *rows_ : row_of_deadline();
+  const data::Rows of_deadline = cause.is_row() ? data::Rows() : row_of_deadline();
+  const data::Rows& rows = cause.is_row() ? *rows_ : of_deadline;
   const std::size_t at = cause.is_row() ? cause.index : 0;
   effects.count(catalog::Counter::condition_without_value);
   if (!value.is_missing()) {
@@ -225,6 +229,9 @@ bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::Bo
     effects.count(catalog::Counter::type_error);
     if (cause.is_row()) effects.failed(rows, at);
   }
+  // Only the first warning of a topic is shown, and formatting one costs more than the condition.
+  if (std::ranges::count(warned_, std::pair(&expression, why.cause)) > 0) return false;
+  if (cause.is_row()) warned_.emplace_back(&expression, why.cause);
   effects.warn_once(rows, at, fmt::format("condition `{}`: {}", expression.text(), catalog::name(why.cause)),
                     catalog::no_value_warning(fmt::format("condition `{}`", expression.text()), why, rows));
   return false;

@@ -8,6 +8,7 @@
 
 #include "data/kept_rows.h"
 #include "ops/patterns/element_evaluation.h"
+#include "ops/patterns/index_keys.h"
 #include "ops/patterns/match_cause.h"
 #include "ops/patterns/match_plan.h"
 #include "pattern/events.h"
@@ -43,6 +44,21 @@ class MatchEvents final : public pattern::Events {
   [[nodiscard]] data::Value slot(std::uint32_t slot, std::uint32_t event) const override;
   [[nodiscard]] bool holds(std::uint32_t item, std::uint32_t event, std::span<const data::Value> captured) override;
   [[nodiscard]] data::Value limit(std::uint32_t item, std::span<const data::Value> captured) override;
+  [[nodiscard]] pattern::IndexKey probe_of_event(std::uint32_t item, std::uint32_t probe,
+                                                 std::uint32_t event) override {
+    return index_keys_.of_event(item, probe, event);
+  }
+  [[nodiscard]] pattern::IndexKey probe_of_run(std::uint32_t item, std::uint32_t probe,
+                                               std::span<const data::Value> captured) override {
+    return index_keys_.of_run(item, probe, captured);
+  }
+  [[nodiscard]] pattern::IndexKey link(std::uint32_t step, std::uint32_t row) override {
+    return index_keys_.of_link(step, kept_, row);
+  }
+  /// Whether a filter after the pattern is sure to reject the match.
+  [[nodiscard]] bool is_rejected(const pattern::Match& match, const pattern::MatchElements& elements) {
+    return screen_.rejects(match, elements, kept_);
+  }
   [[nodiscard]] bool related(std::uint32_t step, std::uint32_t event, std::span<const data::Value> captured) override;
   [[nodiscard]] std::uint32_t keep(std::uint32_t step, std::uint32_t event) override {
     return plan_->keeps_rows[step] ? keep_to_compare(event) : pattern::none;
@@ -88,6 +104,8 @@ class MatchEvents final : public pattern::Events {
   std::shared_ptr<const MatchPlan> plan_;
   KeptRows kept_;
   std::vector<Evaluations> evaluations_;          // by item
+  IndexKeys index_keys_{*plan_};
+  MatchScreen screen_{plan_->screen};
   std::vector<std::unique_ptr<ElementEvaluation>> computed_;  // by value; null where it is of a field
   std::vector<std::uint32_t> references_;         // by id of kept row
   std::vector<std::shared_ptr<EarlierRows>> earlier_;  // by id of kept row; null: in none yet
@@ -99,7 +117,8 @@ class MatchEvents final : public pattern::Events {
   const data::Rows* rows_ = nullptr;
   MatchCause cause_;
   catalog::OperatorContext* context_ = nullptr;
-  std::vector<catalog::Suspect> suspects_;  // of one evaluation
+  std::vector<catalog::Suspect> suspects_;                                                 // of one evaluation
+  std::vector<std::pair<const catalog::BoundExpression*, catalog::NoValueCause>> warned_;  // because of a row
   data::Buffer<std::uint64_t> items_, roots_, positions_;
   data::Buffer<std::int64_t> times_;
   data::Buffer<std::uint32_t> ids_;               // of rows

@@ -70,6 +70,13 @@ void MatchOperator::begin_batch(const Rows& rows, OperatorContext& context) {
     std::copy_n(events_.items, rows.size(), items_.data());
     events_.items = items_.data();
   }
+  const bool is_large = !matchers_.empty() && matchers_.front().runs().needs_prefetch();  // lookups in bulk prefetch
+  // Late events are counted by key, whether or not it has a run.
+  const bool has_late_events =
+      !context.epoch.in_order || plan_->programs.front().has_other_roots || events_.times[0] < time_;
+  adds_every_key_ = has_late_events || is_large || !plan_->programs.front().fast_paths || matchers_.size() != 1 ||
+                    matchers_.front().sees_every_event() || takes_rows_itself_ || !silences_.empty() ||
+                    context.evaluation.pattern_observer != nullptr;
   find_partitions(rows);
   begin_watch(rows, context);
 }
@@ -83,11 +90,35 @@ void MatchOperator::begin_watch(const Rows& rows, OperatorContext& context) {
 
 void MatchOperator::find_partitions(const Rows& rows) {
   if (!plan_->description->partition) return;
+  if (!adds_every_key_) return find_partitions_of_openers(rows);
   const std::vector<data::ColumnPtr> key{events_.partition_column};
   for (std::size_t m = 0; m < matchings_.size(); ++m) {
     partitions_[m] = matchings_[m]->partitions().find_or_add(key, rows.size());
     // Those of which nothing is kept are forgotten at the end of the epoch.
     matchings_[m]->may_be_empty({partitions_[m].data(), partitions_[m].size()});
+  }
+}
+
+/// Adds only the keys of events that may open a run. Other events lose their items if their key has no run.
+void MatchOperator::find_partitions_of_openers(const Rows& rows) {
+  pattern::Matcher& matcher = matchers_.front();
+  data::KeyTable& keys = matcher.partitions();
+  const std::span key(&events_.partition_column, 1);
+  const data::Buffer<std::uint64_t> hashes = keys.hashes(key, rows.size());
+  data::Buffer<std::uint32_t>& ids = partitions_.front();
+  ids.resize(rows.size());
+  items_.resize(rows.size());
+  std::copy_n(events_.items, rows.size(), items_.data());
+  events_.items = items_.data();
+  for (std::uint32_t event = 0; event < rows.size(); ++event) {
+    if ((items_[event] & matcher.openers()) != 0 || (items_[event] != 0 && key.front()->is_missing(event))) {
+      const data::KeyTable::Found found = keys.find_or_add(key, event, hashes[event]);
+      if (found.added) matcher.may_be_empty({&found.id, 1});
+      ids[event] = found.id;
+    } else {
+      ids[event] = items_[event] == 0 ? data::KeyTable::none : keys.find(key, event, hashes[event]);
+      if (ids[event] == data::KeyTable::none) items_[event] = 0;
+    }
   }
 }
 

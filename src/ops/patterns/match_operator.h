@@ -76,6 +76,7 @@ class MatchOperator : public KeyTimed {
   /// Fires the deadlines before `time` of one key. `partition_of(m)` is its partition in matcher m, or none.
   template <typename PartitionOf>
   void expire_key(PartitionOf partition_of, EventTime time, MatchCause cause);
+  void find_partitions_of_openers(const data::Rows& rows);
   void evict(std::uint32_t event);
   /// Prefetches the runs for the group of events that starts here. Changes Events::partitions.
   void prefetch(std::uint32_t event);
@@ -106,6 +107,7 @@ class MatchOperator : public KeyTimed {
   bool takes_rows_itself_ = false;
   bool emits_at_deadlines_ = false;          // it has absences or timeouts
   bool inferred_ = false;                    // it has gone on while its input was idle
+  bool adds_every_key_ = true;               // of the current batch, even those that no run can have
   std::uint64_t state_max_ = UINT64_MAX;
   std::uint64_t evicted_ = 0;        // in this epoch, the first after which event
   std::uint32_t evicted_at_ = 0;

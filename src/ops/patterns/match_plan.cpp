@@ -84,7 +84,8 @@ pattern::SequenceValue sequence_value(const catalog::SequenceValue& value) {
           .step = value.step,
           .of_field = !value.field.empty(),
           .index = value.index,
-          .fold = value.call.descriptor != nullptr ? fold_of(value.call) : nullptr};
+          .fold = value.call.descriptor != nullptr ? fold_of(value.call) : nullptr,
+          .moment = moment_of(value.call)};
 }
 
 pattern::Condition::Comparison::Order order_of(StepCondition::Comparison::Op op) {
@@ -144,14 +145,15 @@ bool is_field(const catalog::BoundExpression& expression) {
   return !use.everything && use.fields.size() == 1 && expression.text() == *use.fields.begin();
 }
 
-MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_output_in, bool event_time_in, bool fast_paths)
+MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_output_in, bool event_time_in,
+                     bool fast_paths, std::span<const catalog::ExpressionPtr> filters)
     : description(std::move(description_in)), of_output(std::move(of_output_in)), event_time(event_time_in) {
   const PatternDescription& from = *description;
   if (from.on_timeout) from.on_timeout->collect_fields(of_output);
   pattern::Program common;
   compile_steps(common.steps);
-  std::vector<bool> is_stable;
-  for (const catalog::CapturedField& slot : from.slots) is_stable.push_back(!from.steps[slot.step].repeats() && !value_in(from, slot));
+  std::vector<bool> is_stable(from.slots.size());
+  for (std::uint32_t slot = 0; slot < from.slots.size(); ++slot) is_stable[slot] = catalog::is_stable_slot(from, slot);
   const auto steps = static_cast<std::uint32_t>(from.steps.size());
   for (std::uint32_t s = 0; s < steps; ++s) compile_condition(s, common.steps[s].condition, is_stable);
   common.negations.resize(from.negations.size());
@@ -185,6 +187,8 @@ MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_ou
   common.shows_events = shows("match_count") || shows("match_rate");
   common.shows_partition = !from.forecast && !from.partition_field.empty() && shows(from.partition_field);
   common.shows_key = common.partitioned && of_output.fields.contains(catalog::match_partition);
+  if (fast_paths && !from.forecast) screen = plan_screen(from, filters, common);
+  if (!common.screens && (!from.records_matches || from.rejected_events_max == PatternStep::unlimited)) screen.clear();
   for (const PatternPart& alternative : from.alternatives) {
     pattern::Program program = common;
     program.root = compile_part(alternative, program);
@@ -213,6 +217,7 @@ MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_ou
       compares->collect_fields(of_conditions_);
     }
   }
+  compile_links(filters);
   // What came before the first event is compared with it then.
   for (std::uint32_t s = 0; s < steps; ++s) {
     if (!is_silence(from.steps[s]) || !from.steps[s].condition.residual) continue;
@@ -321,17 +326,47 @@ void MatchPlan::compile_condition(std::uint32_t item, pattern::Condition& to, co
     (is_stable[equality.slot] ? to.keys : to.equalities).push_back(compiled);
   }
   to.residual = from.residual != nullptr;
+  compile_probes(from, to);
   for (const std::uint32_t slot : from.slots_read) {
     if (const std::optional<std::uint32_t> value = value_in(*description, description->slots[slot])) to.values.emplace_back(slot, *value);
   }
   const bool is_kept = std::ranges::all_of(from.slots_read, [&](std::uint32_t slot) { return is_stable[slot]; });
-  if (from.limit && !from.to_previous && is_kept && description->selection == catalog::MatchSelection::next && is_field(*from.limit->candidate)) {
+  if (from.limit && to.probes.count == 0 && !from.to_previous && is_kept &&
+      description->selection == catalog::MatchSelection::next && is_field(*from.limit->candidate)) {
     using Op = StepCondition::Comparison::Op;
     to.limit = {.column = add_column(from.limit->candidate), .negated = from.limit->op == Op::less || from.limit->op == Op::less_equal};
   }
   // A field alone: to read it of events that are not compared has no effect, and of kept ones it lies there as it came.
   if (!compares_numbers() || !from.comparison || !is_field(*from.comparison->candidate)) return;
   to.comparison = {.order = order_of(from.comparison->op), .slot = from.comparison->slot, .column = add_column(from.comparison->candidate)};
+}
+
+/// Call it for each item in order.
+void MatchPlan::compile_probes(const StepCondition& from, pattern::Condition& to) {
+  std::vector<catalog::KeyAlternative>& own = probes.emplace_back();
+  if (description->selection != catalog::MatchSelection::next) return;
+  own = catalog::key_alternatives(*description, from);
+  for (const StepCondition::Equality& equality : from.equalities) {
+    if (catalog::is_stable_slot(*description, equality.slot) || equality.candidate->dependence().is_opaque) continue;
+    const std::optional<std::uint32_t> slot = catalog::stable_equal_of(*description, equality.slot);
+    if (slot && own.empty()) own.push_back({{.candidate = equality.candidate, .earlier = nullptr, .slots = {*slot}}});
+  }
+  to.probes.count = static_cast<std::uint32_t>(own.size());
+  for (const catalog::KeyAlternative& pairs : own) {
+    for (const catalog::KeyPair& pair : pairs)
+      to.probes.slots.insert(to.probes.slots.end(), pair.slots.begin(), pair.slots.end());
+  }
+}
+
+void MatchPlan::compile_links(std::span<const catalog::ExpressionPtr> filters) {
+  for (pattern::Program& program : programs) {
+    for (StepLink& link : find_links(*description, program, key_columns, filters)) {
+      program.linked |= std::uint64_t{1} << link.step;
+      keeps_rows[link.step] = true;
+      for (const StepLink::Read& read : link.reads) of_conditions_.fields.insert(read.field);
+      links.push_back(std::move(link));
+    }
+  }
 }
 
 bool MatchPlan::compares_numbers() const {

@@ -4,14 +4,19 @@
 #include <string>
 #include <vector>
 
+#include "catalog/equalities.h"
 #include "catalog/operator.h"
+#include "ops/patterns/match_screen.h"
+#include "ops/patterns/selection_links.h"
 #include "pattern/program.h"
 
 namespace varpulis::ops {
 
 struct MatchPlan {
   /// `of_output`: what is read of the matches. `event_time`: under `.watermark`. `fast_paths`: false where the general matcher is to run the pattern.
-  MatchPlan(catalog::PatternPtr description, catalog::FieldUse of_output, bool event_time, bool fast_paths = true);
+  /// `filters`: the conditions of the `.where` operators that directly follow.
+  MatchPlan(catalog::PatternPtr description, catalog::FieldUse of_output, bool event_time, bool fast_paths = true,
+            std::span<const catalog::ExpressionPtr> filters = {});
 
   catalog::PatternPtr description;
   catalog::FieldUse of_output;
@@ -19,6 +24,9 @@ struct MatchPlan {
   std::vector<pattern::Program> programs;             // one for each alternative
   std::vector<catalog::ExpressionPtr> key_columns;    // by Equality::column
   std::vector<std::uint32_t> key_items;               // likewise: the item whose events it is read of
+  std::vector<std::vector<catalog::KeyAlternative>> probes;  // by item: Condition::probes
+  std::vector<StepLink> links;                               // Program::linked, of all alternatives
+  std::vector<ScreenCondition> screen;                       // empty: nothing is built late
   std::vector<bool> keeps_rows;                       // by item: its events are read after they were taken
   bool keeps_whole_events = false;                    // all fields, in their order
   bool compares_kept_rows = false;                    // conditions are evaluated for events that are kept
@@ -49,6 +57,8 @@ struct MatchPlan {
   catalog::FieldUse of_conditions_;  // fields of kept events that conditions read
 
   void compile_condition(std::uint32_t item, pattern::Condition& condition, const std::vector<bool>& is_stable);
+  void compile_probes(const catalog::StepCondition& from, pattern::Condition& to);
+  void compile_links(std::span<const catalog::ExpressionPtr> filters);
   void compile_steps(std::vector<pattern::Step>& steps);
   void compile_slots_before(pattern::Program& program) const;
   void find_shared_key(pattern::Program& program) const;

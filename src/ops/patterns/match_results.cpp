@@ -87,21 +87,51 @@ void MatchResults::add(const pattern::Match& match, bool timed_out) {
   for (std::size_t v = 0; v < values_.size(); ++v) values_[v].value(size_, match.values[v]);
   if (reads_.keys) keys_.value(size_, elements_->key_of(match));
   if (reads_.partitions) partitions_.value(size_, elements_->partition_of(match));
-  if (plan_->names_matches) {
-    Named named{.identity = {},
-                .partition = {},
-                .deadline = cause_.is_of_key ? cause_.due : cause_.deadline,
-                .timed_out = timed_out};
-    if (plan_->description->partition) named.partition = elements_->key_of(match);
-    const bool is_outlined = match.events > plan_->description->recorded_events_max && !plan_->shows_identity;
-    named.identity =
-        is_outlined ? naming_.outline_of(match, *elements_) : naming_.of(match, *elements_, named.partition);
-    for (std::size_t i = 0; plan_->description->records_matches && i < named.identity.events.size(); ++i) {
-      named.identity.events[i].fields = whole_event(named.identity.rows[i]);
-    }
-    named_.push_back(std::move(named));
-  }
+  if (plan_->names_matches) named_.push_back(name(match, timed_out));
   ++size_;
+}
+
+MatchResults::Named MatchResults::name(const pattern::Match& match, bool timed_out) {
+  const catalog::PatternDescription& pattern = *plan_->description;
+  const bool is_rejected = !timed_out && pattern.rejected_events_max != catalog::PatternStep::unlimited &&
+                           (match.is_rejected || !screen(match));
+  Named named{.identity = {},
+              .partition = {},
+              .deadline = cause_.is_of_key ? cause_.due : cause_.deadline,
+              .timed_out = timed_out,
+              .is_recorded = pattern.records_matches && (!is_rejected || pattern.rejected_events_max > 0),
+              .is_rejected = is_rejected};
+  // Where events share positions, an id counts the equal matches before it, rejected or not.
+  const bool may_omit_id = is_rejected && !pattern.shares_positions && !plan_->shows_identity;
+  if (may_omit_id && !named.is_recorded) return named;
+  if (pattern.partition) named.partition = elements_->key_of(match);
+  const std::uint32_t events_max = may_omit_id ? pattern.rejected_events_max : pattern.recorded_events_max;
+  const bool is_outlined = match.events > events_max && !plan_->shows_identity;
+  named.identity = is_outlined ? naming_.outline_of(match, *elements_) : naming_.of(match, *elements_, named.partition);
+  if (named.is_recorded && !is_rejected) add_fields(named.identity);
+  return named;
+}
+
+void MatchResults::add_fields(MatchIdentity& identity) {
+  for (std::size_t i = 0; i < identity.events.size(); ++i) identity.events[i].fields = whole_event(identity.rows[i]);
+}
+
+/// A report shows only the latest rejected matches and counts the others, whose events therefore get no fields.
+void MatchResults::add_fields_of_rejected(const data::Rows& results) {
+  constexpr std::size_t shown_max = 64;  // at least report::AlertLog::held_back_max
+  std::vector<std::int64_t> times;
+  for (std::size_t i = 0; i < named_.size(); ++i) {
+    if (named_[i].is_recorded && named_[i].is_rejected) times.push_back(results.time(i).ns);
+  }
+  if (times.empty()) return;
+  const auto oldest_shown = times.end() - static_cast<std::ptrdiff_t>(std::min(times.size(), shown_max));
+  std::ranges::nth_element(times, oldest_shown);
+  for (std::size_t i = 0; i < named_.size(); ++i) {
+    if (!named_[i].is_recorded || !named_[i].is_rejected) continue;
+    MatchIdentity& identity = named_[i].identity;
+    if (results.time(i).ns < *oldest_shown) std::ranges::fill(identity.rows, pattern::none);
+    add_fields(identity);
+  }
 }
 
 std::shared_ptr<const data::Map> MatchResults::whole_event(std::uint32_t row) {
@@ -153,8 +183,10 @@ void MatchResults::left_out(std::uint64_t results) {
 
 /// Tells of the matches where that is asked for.
 void MatchResults::record(const data::Rows& results, catalog::OperatorContext& context) {
+  add_fields_of_rejected(results);
   for (std::size_t i = 0; i < named_.size(); ++i) {
     Named& named = named_[i];
+    if (!named.is_recorded) continue;
     catalog::MatchRecord record{.id = named.identity.id,
                                 .stream = stream_,
                                 .pattern = plan_->description,
@@ -190,16 +222,17 @@ void MatchResults::update_layout() {
   add("match_count", Column::Source::count);
   add("match_rate", Column::Source::rate);
   const catalog::PatternDescription& pattern = *plan_->description;
+  std::unordered_map<std::string, std::uint32_t> named;  // events may have thousands of different fields
+  for (std::uint32_t c = 0; c < columns_.size(); ++c) named.emplace(columns_[c].name, c);
+  column_of_field_.assign(pattern.steps.size(), std::vector(fields.size(), pattern::none));
   for (std::uint32_t step = 0; step < pattern.steps.size(); ++step) {
     for (std::uint32_t field = 0; field < fields.size(); ++field) {
       if (!plan_->shows(step, fields[field])) continue;
-      const std::string name = fmt::format("{}_{}", pattern.steps[step].alias, fields[field]);
-      auto column = find(name);
-      if (column == columns_.end()) {
-        columns_.push_back({.name = name, .source = Column::Source::field, .fields = {}});
-        column = columns_.end() - 1;
-      }
-      column->fields.emplace_back(step, field);
+      const auto [column, is_new] = named.try_emplace(fmt::format("{}_{}", pattern.steps[step].alias, fields[field]),
+                                                      static_cast<std::uint32_t>(columns_.size()));
+      if (is_new) columns_.push_back({.name = column->first, .source = Column::Source::field, .fields = {}});
+      columns_[column->second].fields.emplace_back(step, field);
+      column_of_field_[step][field] = column->second;
     }
   }
   if (plan_->programs.front().shows_partition && find(pattern.partition_field) == columns_.end()) {
@@ -300,9 +333,14 @@ ColumnPtr MatchResults::build_field(const Column& column) {
 
 /// The order of fields: those of a match, then each step's in the order of its event, then the partition.
 void MatchResults::add_shapes(data::Batch& batch) {
+  // Every batch copies all shapes, and rare fields make new ones all the time.
+  constexpr std::size_t shapes_kept_max = 64;
+  if (shapes_.size() > shapes_kept_max) {
+    shape_numbers_.clear();
+    shapes_.clear();
+  }
   batch.shape_of_row.resize(size_);
   std::vector<std::uint32_t> numbers(rows_.size());
-  const catalog::PatternDescription& pattern = *plan_->description;
   std::ranges::fill(numbers, pattern::none);
   for (std::size_t i = 0; i < size_; ++i) {
     for (const std::uint32_t step : shown_) {
@@ -321,9 +359,8 @@ void MatchResults::add_shapes(data::Batch& batch) {
       for (std::uint32_t step = 0; step < rows_.size(); ++step) {
         if (numbers[step] == pattern::none) continue;
         for (const std::uint32_t field : events_.rows().shape(numbers[step])) {
-          const std::string name = fmt::format("{}_{}", pattern.steps[step].alias, events_.rows().fields()[field]);
-          const auto column = std::ranges::find(columns_, name, &Column::name);
-          if (column != columns_.end()) add(static_cast<std::uint32_t>(column - columns_.begin()));
+          const std::vector<std::uint32_t>& columns = column_of_field_[step];
+          if (field < columns.size() && columns[field] != pattern::none) add(columns[field]);
         }
       }
       for (std::uint32_t c = 0; c < columns_.size(); ++c) {

@@ -35,6 +35,7 @@ class MatchResults final : public pattern::Matches {
     events_.set_cause(cause);
   }
   void match(const pattern::Match& match) override;
+  [[nodiscard]] bool screen(const pattern::Match& match) override { return !events_.is_rejected(match, *elements_); }
   /// The same as before, but for the row and its list.
   void set_row(std::uint32_t index, std::uint32_t list) {
     cause_.index = index;
@@ -82,16 +83,21 @@ class MatchResults final : public pattern::Matches {
     data::Value partition;
     std::int64_t deadline = 0;
     bool timed_out = false;
+    bool is_recorded = false;
+    bool is_rejected = false;  // by the screen
   };
   /// What the output reads of matches.
   struct Reads {
     bool durations = false, first_times = false, events = false, keys = false, partitions = false;
   };
   void add(const pattern::Match& match, bool timed_out);
+  [[nodiscard]] Named name(const pattern::Match& match, bool timed_out);
   void begin_match(const MatchCause& cause);
   void append(const pattern::MatchArrays& matches);
   /// All fields of a kept row: one copy, however many matches have the event.
   [[nodiscard]] std::shared_ptr<const data::Map> whole_event(std::uint32_t row);
+  void add_fields(MatchIdentity& identity);
+  void add_fields_of_rejected(const data::Rows& results);
   void record(const data::Rows& results, catalog::OperatorContext& context);
   void update_layout();
   [[nodiscard]] data::ColumnPtr build(const Column& column);
@@ -129,6 +135,7 @@ class MatchResults final : public pattern::Matches {
   // The layout, and for how many kept fields it was made.
   std::size_t fields_ = static_cast<std::size_t>(-1);
   std::vector<Column> columns_;
+  std::vector<std::vector<std::uint32_t>> column_of_field_;  // by step and kept field; none: it is not shown
   data::SchemaPtr schema_;
   std::map<std::vector<std::uint32_t>, std::uint32_t> shape_numbers_;
   std::vector<data::Shape> shapes_;

@@ -23,4 +23,10 @@ pattern::SequenceValue::Fold fold_of(const catalog::StepAggregate& aggregate) {
   };
 }
 
+pattern::SequenceValue::Moment moment_of(const catalog::StepAggregate& aggregate) {
+  using enum pattern::SequenceValue::Moment;
+  const std::string_view name = aggregate.descriptor == nullptr ? "" : aggregate.descriptor->name;
+  return name == "variance" ? variance : name == "stddev" ? deviation : other;
+}
+
 }  // namespace varpulis::ops

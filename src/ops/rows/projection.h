@@ -33,6 +33,11 @@ class Projection {
   /// field has to be, or lacks a value somewhere.
   [[nodiscard]] data::BatchPtr renamed(const data::Batch& batch) const;
   void collect_fields(catalog::FieldUse& use) const;
+  [[nodiscard]] std::vector<catalog::ExpressionPtr> expressions() const {
+    std::vector<catalog::ExpressionPtr> all(fields_.size());
+    std::ranges::transform(fields_, all.begin(), &OutputField::expression);
+    return all;
+  }
   /// What it makes of an event where all fields have a value; none where several fields have one name.
   [[nodiscard]] std::optional<catalog::EmittedEvents> emitted(std::string type) const;
   [[nodiscard]] catalog::HistoryUse history_use() const;

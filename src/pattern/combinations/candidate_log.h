@@ -68,6 +68,11 @@ class CandidateLog {
     if (lacks_some(numbers)) ++lacking_;
     return values_;
   }
+  /// Of a log without numbers, from which nothing was dropped. Keeps the memory.
+  void clear() {
+    entries_.clear();
+    values_.clear();
+  }
   /// Amortised O(1).
   void pop_front(std::size_t width, std::size_t numbers_width) {
     if (lacking_ > 0 && lacks_some(std::span(numbers_).subspan(head_ * numbers_width, numbers_width))) --lacking_;

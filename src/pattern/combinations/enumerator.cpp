@@ -55,7 +55,7 @@ Enumerator::Enumerator(const Program& program)
   for (std::uint32_t p = 0; p < steps_; ++p) latest_.emplace_back(places_[p].counts + 1);
   if (program.partitioned || !program.shared_key.empty()) return;
   logs_.resize(places_.size());
-  if (ranges_ && ranges_->is_of_pairs() && program.items() == steps_) triples_.emplace(program);
+  if (ranges_ && ranges_->is_of_pairs() && program.items() == steps_ && program.linked == 0) triples_.emplace(program);
 }
 
 void Enumerator::add_place(std::uint32_t item, const Condition& condition, const Step* step) {
@@ -398,6 +398,8 @@ void Enumerator::end_epoch(const Events& events) {
     keys_.erase(touched_);
     for (const std::uint32_t key : touched_) {
       if (key < counts_.size()) counts_[key].reset();
+      for (std::size_t at = key * places_.size(); at < std::min(links_.size(), (key + 1) * places_.size()); ++at)
+        links_[at].reset();
     }
   }
   touched_.clear();
@@ -418,6 +420,8 @@ Matching::Usage Enumerator::usage() const {
     std::uint64_t own = 0;
     for (std::size_t place = 0; place < places_.size(); ++place)
       own += logs_[key * places_.size() + place].heap_bytes();
+    for (std::size_t at = key * places_.size(); at < std::min(links_.size(), (key + 1) * places_.size()); ++at)
+      own += links_[at] ? links_[at]->bytes() : 0;
     return own;
   });
   // The sample may miss a key that has most of the candidates.

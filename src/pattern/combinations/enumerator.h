@@ -8,6 +8,7 @@
 #include "data/deadline_queue.h"
 #include "pattern/combinations/candidate_log.h"
 #include "pattern/combinations/combination_count.h"
+#include "pattern/combinations/link_index.h"
 #include "pattern/combinations/range_search.h"
 #include "pattern/combinations/triples.h"
 #include "pattern/expired_runs.h"
@@ -153,6 +154,12 @@ class Enumerator final : public Matching, public MatchElements {
   [[nodiscard]] bool is_run_open(Events& events);
 
   // ---- Combinations (match_enumeration.cpp) ----
+  /// Replaces the long logs of linked steps by their candidates that have the key of the completing event.
+  void narrow(Events& events);
+  /// The log of a place in the completion at hand.
+  [[nodiscard]] const CandidateLog& at_hand(std::size_t place) const {
+    return (narrowed_places_ >> place & 1U) != 0 ? narrowed_[place] : log(key_, place);
+  }
   [[nodiscard]] bool has_plain_ranges(const Matches& matches) const;
   void enumerate_ranges(Events& events, Matches& matches);
   void find_bounds();
@@ -209,6 +216,7 @@ class Enumerator final : public Matching, public MatchElements {
   std::vector<CandidateLog> logs_;         // by key and place
   std::vector<CombinationCount::Place> counted_places_;  // where all combinations can be counted; else empty
   std::vector<std::unique_ptr<CombinationCount>> counts_;  // by key; null: nothing was left out
+  std::vector<std::unique_ptr<LinkIndex>> links_;          // as logs_; null: the log has not been long
   std::vector<std::uint32_t> touched_;     // keys that may have nothing kept
   std::vector<std::pair<std::uint32_t, std::uint32_t>> recent_;  // key and place of candidates of this epoch
   std::uint64_t serial_ = 0;
@@ -225,6 +233,8 @@ class Enumerator final : public Matching, public MatchElements {
   // The completion at hand.
   std::uint32_t key_ = 0;
   std::uint64_t end_places_ = 0;           // that the completing event may take, as bits; 0: what is absent decides
+  std::uint64_t narrowed_places_ = 0;
+  std::vector<CandidateLog> narrowed_;  // by place
   std::uint32_t end_event_ = 0;
   Candidate end_;
   std::vector<std::vector<data::Value>> end_values_;  // by place
@@ -252,6 +262,7 @@ class Enumerator final : public Matching, public MatchElements {
   std::vector<data::Value> values_;
   std::vector<double> numbers_;
   std::vector<std::uint32_t> kept_;
+  std::vector<std::size_t> found_;
 };
 
 }  // namespace varpulis::pattern

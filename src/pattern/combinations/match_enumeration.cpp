@@ -27,7 +27,7 @@ void Enumerator::find_bounds() {
     const std::size_t place = steps_ + negation;
     if (!places_[place].is_local) return;
     // What happened later than the match ends may be later than the bound of whatever began it.
-    const CandidateLog& own = log(key_, place);
+    const CandidateLog& own = at_hand(place);
     std::size_t at = own.end();
     while (at > own.begin() && own[at - 1].time > time_) --at;
     if (at > own.begin()) bound = std::max(bound, own[at - 1].serial);
@@ -39,7 +39,7 @@ void Enumerator::find_bounds() {
   for (const std::uint32_t negation : sequence_.absent) last_local(negation, absent);
   for (std::uint32_t p = steps_; p-- > 0;) {
     const Place& place = places_[p];
-    const CandidateLog& own = log(key_, p);
+    const CandidateLog& own = at_hand(p);
     onward_[p] = 0;
     floor_[p] = 0;
     for (std::uint32_t next = p + 1; next <= place.reach; ++next) onward_[p] = std::max(onward_[p], latest_[next][1]);
@@ -140,7 +140,7 @@ bool Enumerator::fits(std::uint32_t place, const Candidate& candidate, const Val
 
 std::uint64_t Enumerator::first_negation(std::uint32_t negation, std::uint64_t after, Events& events) {
   const std::size_t place = steps_ + negation;
-  const CandidateLog& own = log(key_, place);
+  const CandidateLog& own = at_hand(place);
   const std::int64_t start = path_.front().candidate->time;
   for (std::size_t at = own.first_from(after + 1); at < own.end(); ++at) {
     if (program_.within && is_longer_than(start, own[at].time, *program_.within)) continue;
@@ -164,11 +164,36 @@ std::uint64_t Enumerator::barred_from(std::uint32_t place, Events& events) {
 
 // ---- The search ----
 
+void Enumerator::narrow(Events& events) {
+  constexpr std::size_t short_log = 8;
+  narrowed_places_ = 0;
+  std::optional<IndexKey> key;
+  for (std::uint32_t p = 0; p < steps_; ++p) {
+    const Place& place = places_[p];
+    const CandidateLog& all = log(key_, p);
+    if (!has(program_.linked, place.item) || all.size() <= short_log) continue;
+    if (!key) key = events.link(places_[steps_ - 1].item, end_.row);
+    links_.resize(logs_.size());
+    narrowed_.resize(steps_);
+    std::unique_ptr<LinkIndex>& index = links_[key_ * places_.size() + p];
+    if (!index) index = std::make_unique<LinkIndex>();
+    if (!index->find(all, place.item, *key, events, found_)) {
+      narrowed_places_ = 0;  // equality is not transitive for irregular keys
+      return;
+    }
+    narrowed_[p].clear();
+    for (const std::size_t at : found_)
+      std::copy_n(all.values(at, place.width), place.width, std::back_inserter(narrowed_[p].push(all[at], {})));
+    narrowed_places_ |= std::uint64_t{1} << p;
+  }
+}
+
 /// All matches of the completion at hand, or those that begin with one event.
 void Enumerator::enumerate(Events& events, Matches& matches, std::optional<std::uint64_t> start) {
   produced_ = 0;
   more_ = false;
-  if (ranges_ && has_plain_ranges(matches)) return enumerate_ranges(events, matches);
+  if (program_.linked != 0) narrow(events);
+  if (ranges_ && narrowed_places_ == 0 && has_plain_ranges(matches)) return enumerate_ranges(events, matches);
   read_end_values(events);
   if (program_.selection == Selection::last) return take_latest(events, matches);
   find_bounds();
@@ -180,17 +205,17 @@ void Enumerator::enumerate(Events& events, Matches& matches, std::optional<std::
     // What cannot begin a match because of a NOT behind it stands in front of everything else.
     const bool once = !places_[p].step->repeats();
     const std::uint64_t from = start ? *start : std::max(start_floor_, once && end_places_ != 0 ? floor_[p] : 0);
-    starts.push_back({.place = p, .at = log(key_, p).first_from(from)});
+    starts.push_back({.place = p, .at = at_hand(p).first_from(from)});
   }
   while (!more_) {
     Cursor* next = nullptr;
     for (Cursor& each : starts) {
-      const CandidateLog& own = log(key_, each.place);
+      const CandidateLog& own = at_hand(each.place);
       if (each.at == own.end() || (start && own[each.at].serial != *start)) continue;
-      if (next == nullptr || own[each.at].serial < log(key_, next->place)[next->at].serial) next = &each;
+      if (next == nullptr || own[each.at].serial < at_hand(next->place)[next->at].serial) next = &each;
     }
     if (next == nullptr) break;
-    const CandidateLog& own = log(key_, next->place);
+    const CandidateLog& own = at_hand(next->place);
     const std::size_t at = next->at++;
     const Candidate& candidate = own[at];
     if (!candidate.may_open || !can_reach_end(candidate.serial, next->place, 1)) continue;
@@ -213,7 +238,7 @@ void Enumerator::enumerate(Events& events, Matches& matches, std::optional<std::
 bool Enumerator::has_plain_ranges(const Matches& matches) const {
   if (!matches.takes_arrays() || end_.serial < ordered_from_) return false;
   for (std::uint32_t p = 0; p < steps_; ++p) {
-    const CandidateLog& own = log(key_, p);
+    const CandidateLog& own = at_hand(p);
     if (!own.has_all_numbers() || (!own.empty() && own[own.begin()].serial < ordered_from_)) return false;
   }
   return std::ranges::none_of(end_numbers_, [](double number) { return std::isnan(number); });
@@ -241,11 +266,11 @@ bool Enumerator::enumerate_from(const Candidate& start, const Value* values, std
     Cursor* next = nullptr;
     for (std::size_t c = last.cursors; c < cursors_.size(); ++c) {
       Cursor& each = cursors_[c];
-      const CandidateLog& own = log(key_, each.place);
+      const CandidateLog& own = at_hand(each.place);
       const std::uint32_t count = each.place == last.place ? last.count + 1 : 1;
       while (each.at < own.end() && own[each.at].serial < each.limit && !can_reach_end(own[each.at].serial, each.place, count)) ++each.at;
       if (each.at == own.end() || own[each.at].serial >= each.limit) continue;
-      if (next == nullptr || own[each.at].serial < log(key_, next->place)[next->at].serial) next = &each;
+      if (next == nullptr || own[each.at].serial < at_hand(next->place)[next->at].serial) next = &each;
     }
     if (next == nullptr) {
       if (!end_here(true, events, matches)) return false;
@@ -254,7 +279,7 @@ bool Enumerator::enumerate_from(const Candidate& start, const Value* values, std
       give_up();
       continue;
     }
-    const CandidateLog& own = log(key_, next->place);
+    const CandidateLog& own = at_hand(next->place);
     const std::size_t at = next->at++;
     const std::uint32_t to = next->place;
     const Value* own_values = own.values(at, places_[to].width);
@@ -273,7 +298,7 @@ void Enumerator::choose(std::uint32_t place, const Candidate& candidate, const V
   if (&candidate == &end_) return;
   const Place& own = places_[place];
   const auto add = [&](std::uint32_t next) {
-    const CandidateLog& from = log(key_, next);
+    const CandidateLog& from = at_hand(next);
     if (from.empty() || latest_[next][1] == 0) return;
     cursors_.push_back({.place = next, .at = from.first_from(candidate.serial + 1), .limit = barred_from(next, events)});
   };
@@ -383,14 +408,14 @@ std::vector<std::uint64_t> Enumerator::dead_end() const {
 /// that an event has one place.
 bool Enumerator::leaves_out(std::uint32_t place, const Candidate& candidate) const {
   const auto comes = [&](std::uint32_t step, std::uint64_t after) {
-    const CandidateLog& own = log(key_, step);
+    const CandidateLog& own = at_hand(step);
     const std::size_t first = own.first_from(after + 1);
     return first < own.end() && own[first].serial < candidate.serial;
   };
   if (path_.empty()) {
     for (std::uint32_t step = 0; step <= place; ++step) {
       if (step == place && places_[step].max != Step::unlimited) continue;
-      const CandidateLog& own = log(key_, step);
+      const CandidateLog& own = at_hand(step);
       for (std::size_t at = own.begin(); at < own.end() && own[at].serial < candidate.serial; ++at) {
         if (begins(step, own[at])) return true;
       }
@@ -415,7 +440,7 @@ bool Enumerator::is_maximal() const {
     const std::size_t count = at - begin;
     const std::uint64_t before = at < path_.size() ? path_[at].candidate->serial : end_.serial;
     if (count < places_[p].max) {
-      const CandidateLog& own = log(key_, p);
+      const CandidateLog& own = at_hand(p);
       std::size_t others = 0;
       for (std::size_t each = own.first_from(after + 1); each < own.end() && own[each].serial < before; ++each) {
         if (begin > 0 || (count > 0 && own[each].serial >= path_[begin].candidate->serial) || begins(p, own[each])) ++others;
@@ -436,7 +461,7 @@ bool Enumerator::begins(std::uint32_t place, const Candidate& candidate) const {
 
 /// How many matches the completion at hand has, where conditions on single events decide; else 0.
 std::uint64_t Enumerator::count_all() {
-  if (counted_places_.empty() || end_places_ == 0) return 0;
+  if (counted_places_.empty() || end_places_ == 0 || narrowed_places_ != 0) return 0;
   const std::span<const CandidateLog> logs = std::span(logs_).subspan(key_ * places_.size(), steps_);
   std::uint64_t first = never;
   for (std::uint32_t p = 0; p < steps_ && places_[p].opens; ++p) {

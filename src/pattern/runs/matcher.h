@@ -50,6 +50,8 @@ class Matcher final : public Matching, public MatchElements {
   void compact_expiries();
   /// Passes an open run on as if it matched now, with what it has taken so far.
   void show(std::uint32_t run, std::int64_t time, const Events& events, Matches& matches) { matches.match(view(run, time, events)); }
+  /// The items that may open a run.
+  [[nodiscard]] std::uint64_t openers() const { return openers_; }
   /// Whether an expiry can have a result.
   [[nodiscard]] bool expiry_matters() const { return expiry_matters_; }
   [[nodiscard]] std::int64_t output_time_lower_bound() override;
@@ -251,7 +253,8 @@ class Matcher final : public Matching, public MatchElements {
   // ---- Results (results.cpp) ----
   void report(std::uint32_t run, std::int64_t time, Events& events, Matches& matches);
   void report_subsets(std::uint32_t run, std::optional<std::int64_t> time, Events& events, Matches& matches);
-  [[nodiscard]] Match view(std::uint32_t run, std::int64_t time, const Events& events);
+  /// `screen`: null if the match needs all its values.
+  [[nodiscard]] Match view(std::uint32_t run, std::int64_t time, const Events& events, Matches* screen = nullptr);
   [[nodiscard]] data::Value value_of(const SequenceValue& of, std::size_t number, std::uint32_t run,
                                      const Events& events, std::uint64_t& left_out);
   void leave_out_others(std::uint32_t run, const Part& part, bool is_part);

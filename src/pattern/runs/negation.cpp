@@ -69,8 +69,15 @@ void Matcher::negate(std::uint32_t event, Events& events) {
       for (const std::uint32_t run : runs_.in_order()) {
         if (runs_.run(run).live && !runs_.run(run).is_past) negate(run, negation, event, events);
       }
+      continue;
+    }
+    const std::uint32_t partition = events.partitions == nullptr ? 0 : events.partitions[event];
+    if (const std::vector<std::uint32_t>* const found = runs_.probed(item, event, partition, events)) {
+      for (const std::uint32_t run : *found) {
+        if (runs_.run(run).live) negate(run, negation, event, events);
+      }
     } else {
-      each(runs_.first_waiting(item, event, events.partitions == nullptr ? 0 : events.partitions[event], events), item);
+      each(runs_.first_waiting(item, event, partition, events), item);
     }
   }
 }

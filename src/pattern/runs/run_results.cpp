@@ -26,7 +26,11 @@ Value Matcher::value_of(const SequenceValue& of, std::size_t number, std::uint32
     case last: return argument(runs_.last_of(run, of.step));
     case first:
     case element_at: return argument(runs_.element_at(run, number));
-    case collect: break;
+    case collect:
+      if (of.moment == SequenceValue::Moment::other) break;
+      if (std::optional<Value> result = runs_.result(run, number); result && !result->is_missing())
+        return std::move(*result);
+      break;
     default:
       if (std::optional<Value> result = runs_.result(run, number)) return std::move(*result);
   }
@@ -59,7 +63,7 @@ void Matcher::leave_out_others(std::uint32_t run, const Part& part, bool is_part
   }
 }
 
-Match Matcher::view(std::uint32_t run, std::int64_t time, const Events& events) {
+Match Matcher::view(std::uint32_t run, std::int64_t time, const Events& events, Matches* screen) {
   for (std::uint32_t step = 0; step < of_step_.size(); ++step) of_step_[step] = runs_.last_of(run, step);
   std::uint32_t events_taken = runs_.events_of(run);
   if (!is_sequence_ && is_complete(run)) {
@@ -67,20 +71,27 @@ Match Matcher::view(std::uint32_t run, std::int64_t time, const Events& events) 
     runs_.elements_of(run, elements_);
     events_taken = static_cast<std::uint32_t>(std::ranges::count_if(elements_, [&](std::uint32_t each) { return of_step_[runs_.element(each).step] != none; }));
   }
-  result_values_.clear();
-  std::uint64_t left_out = 0;
-  for (std::size_t v = 0; v < program_.values.size(); ++v) {
-    const SequenceValue& of = program_.values[v];
-    result_values_.push_back(of_step_[of.step] == none ? value_of_nothing(of) : value_of(of, v, run, events, left_out));
-  }
-  return {.run = run,
-          .first = runs_.first_of(run),
-          .last = runs_.last_of(run),
-          .events = events_taken,
-          .of_step = of_step_,
-          .values = result_values_,
-          .time = time,
-          .left_out = left_out};
+  result_values_.assign(program_.values.size(), Value());
+  Match match{.run = run,
+              .first = runs_.first_of(run),
+              .last = runs_.last_of(run),
+              .events = events_taken,
+              .of_step = of_step_,
+              .values = result_values_,
+              .time = time};
+  const auto compute = [&](bool late) {
+    for (std::size_t v = 0; v < program_.values.size(); ++v) {
+      const SequenceValue& of = program_.values[v];
+      if (of.is_late != late) continue;
+      result_values_[v] =
+          of_step_[of.step] == none ? value_of_nothing(of) : value_of(of, v, run, events, match.left_out);
+    }
+  };
+  compute(false);
+  if (!program_.screens) return match;
+  match.is_rejected = screen != nullptr && !screen->screen(match);
+  if (!match.is_rejected) compute(true);
+  return match;
 }
 
 void Matcher::elements_of(const Match& match, std::vector<std::uint32_t>& into) const {
@@ -99,7 +110,7 @@ void Matcher::report(std::uint32_t run, std::int64_t time, Events& events, Match
   if (program_.emission == Emission::subsets && repeats_ && is_sequence_) {
     report_subsets(run, waits_for_end_ ? std::nullopt : std::optional(time), events, matches);
   } else {
-    matches.match(view(run, time, events));
+    matches.match(view(run, time, events, &matches));
   }
 }
 

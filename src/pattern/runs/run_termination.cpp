@@ -42,6 +42,8 @@ std::uint64_t Matcher::position_to_skip_to(std::uint32_t run) {
 void Matcher::drop_begun_before(std::uint32_t partition, std::uint32_t matched, Events& events) {
   for (std::uint32_t run = runs_.first_of_partition(partition); run != none;) {
     const std::uint32_t next = runs_.next(run, runs_.all_runs());
+    if (program_.fast_paths && sliding_ == Sliding::no && runs_.position_of(run) >= skip_from_)
+      return;  // so did all newer ones
     if (run != matched && runs_.position_of(run) < skip_from_) end(run, RunObserver::End::superseded, events);
     run = next;
   }
@@ -55,6 +57,8 @@ void Matcher::note_first(std::uint32_t run) {
 
 /// `.skip(to_next)`: the other runs that began with the first event of a match.
 void Matcher::drop_same_first(std::uint32_t partition, Events& events) {
+  // An event opens one run, so only its siblings and runs that slide can begin with it too.
+  if (program_.fast_paths && program_.siblings == Siblings::absent && sliding_ == Sliding::no) return;
   for (std::uint32_t run = runs_.first_of_partition(partition); run != none;) {
     const std::uint32_t next = runs_.next(run, runs_.all_runs());
     const Run& other = runs_.run(run);

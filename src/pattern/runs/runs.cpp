@@ -13,6 +13,8 @@ using data::Value;
 Runs::Runs(const Program& program) : program_(program), items_(program.items()), links_each_(program.items() + 1) {
   tables_.resize(links_each_);
   for (std::uint32_t item = 0; item < items_; ++item) {
+    const Condition::Probes& probes = program.condition(item).probes;
+    if (probes.count > 0) tables_[item].probes = std::make_unique<ProbeIndex>(item, probes);
     const std::size_t keys = program.condition(item).keys.size();
     if (keys == 0) continue;
     // Beside equalities the partition is one key more.
@@ -215,7 +217,10 @@ bool Runs::holds_root(std::uint32_t run, std::uint64_t root, std::uint64_t from)
 
 void Runs::wait(std::uint32_t id, std::uint32_t item) {
   Table& table = tables_[item];
-  if (table.links[id].previous != none) return;
+  if (table.links[id].previous != none) {
+    if (table.probes) table.probes->add(id, runs_[id].serial, list_of(id, item));
+    return;
+  }
   std::uint32_t list = runs_[id].partition;
   if (table.width > 0) {
     key_.clear();
@@ -230,6 +235,22 @@ void Runs::wait(std::uint32_t id, std::uint32_t item) {
   link(id, item, table.first.edit(list));
   if (const std::uint32_t order = table.lists[list].by_limit; order != none)
     table.places.edit(id) = orders_[order].add(id);
+  if (table.probes) table.probes->add(id, runs_[id].serial, list);
+}
+
+const std::vector<std::uint32_t>* Runs::probe(std::uint32_t item, std::uint32_t list, std::uint32_t event,
+                                              Events& events) {
+  constexpr std::size_t short_list = 8;
+  Table& table = tables_[item];
+  std::uint32_t run = list == none ? none : table.first[list];
+  for (std::size_t count = 0; run != none && count < short_list; ++count) run = next(run, item);
+  if (run == none) return nullptr;
+  table.probes->update(captured_, program_.slots, events);
+  probed_.clear();
+  if (!table.probes->find(list, event, events, probed_)) return nullptr;
+  std::ranges::sort(probed_, {}, [this](std::uint32_t each) -> std::uint64_t { return runs_[each].serial; });
+  probed_.erase(std::ranges::unique(probed_).begin(), probed_.end());
+  return &probed_;
 }
 
 void Runs::order_by_limit(std::uint32_t item, std::uint32_t list) {
@@ -294,6 +315,7 @@ void Runs::stop_waiting(std::uint32_t id, std::uint32_t item) {
   if (shared != none && repetitions_[shared].step == item) return unlink(id, item, repetitions_[shared].first);
   Table& table = tables_[item];
   unlink(id, item, table.first.edit(list));
+  if (table.probes) table.probes->remove(id);
   if (const std::uint32_t order = table.lists[list].by_limit; order != none) {
     orders_[order].remove(table.places[id]);
     if (table.first[list] == none) free_orders_.push_back(std::exchange(table.lists.edit(list).by_limit, none));

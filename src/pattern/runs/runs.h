@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <optional>
 #include <span>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "pattern/events.h"
 #include "pattern/runs/backlog.h"
 #include "pattern/runs/lazy_array.h"
+#include "pattern/runs/probe_index.h"
 #include "pattern/runs/repetition.h"
 #include "pattern/runs/runs_by_limit.h"
 #include "pattern/runs/sequence_state.h"
@@ -244,9 +246,19 @@ class Runs {
   [[nodiscard]] double limit_of(std::uint32_t item, std::uint32_t run, Events& events) const;
   /// From now on, many runs that wait for an event beyond a limit of their own are kept by that limit: before the first run.
   void keep_by_limit(bool keeps) { keeps_by_limit_ = keeps; }
+  /// The runs that the index of an item's condition finds for an event, oldest first; valid until the next call.
+  /// Null: the condition has none, or few runs wait.
+  [[nodiscard]] const std::vector<std::uint32_t>* probed(std::uint32_t item, std::uint32_t event,
+                                                         std::uint32_t partition, Events& events) {
+    return tables_[item].probes ? probe(item, list_for(item, event, partition, events), event, events) : nullptr;
+  }
   /// Calls use(run) for those that may fit an event, in the order in which they came to wait, besides those whose limit it does not exceed.
   template <typename Use>
   void each_waiting(std::uint32_t item, std::uint32_t event, std::uint32_t partition, Events& events, Use use) {
+    if (const std::vector<std::uint32_t>* const found = probed(item, event, partition, events)) {
+      for (const std::uint32_t run : *found) use(run);
+      return;
+    }
     const std::uint32_t number = list_for(item, event, partition, events);
     if (number == none) return;
     const List& list = tables_[item].lists[number];
@@ -344,7 +356,10 @@ class Runs {
     LazyArray<Link> links;                 // by run
     LazyArray<std::uint32_t> key_of_run;   // unless the width is 0
     LazyArray<std::uint32_t> places;       // by run: in its RunsByLimit
+    std::unique_ptr<ProbeIndex> probes;    // null: the condition has none
   };
+  [[nodiscard]] const std::vector<std::uint32_t>* probe(std::uint32_t item, std::uint32_t list, std::uint32_t event,
+                                                        Events& events);
   void reserve(std::size_t runs);
   void store(std::uint32_t id, const Element& from) {
     elements_[id] = {.row = from.row,
@@ -473,7 +488,7 @@ class Runs {
   data::KeyTable partitions_{1};
   std::vector<std::uint32_t> emptied_;
   std::vector<data::Value> key_;  // scratch
-  std::vector<std::uint32_t> prefetched_;  // scratch
+  std::vector<std::uint32_t> prefetched_, probed_;  // scratch
 };
 
 }  // namespace varpulis::pattern

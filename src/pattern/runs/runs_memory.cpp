@@ -74,7 +74,8 @@ std::uint64_t Runs::bytes() const {
       return table.keys.holds(id) ? owned_bytes(table.keys.key(id)) : 0;
     });
     total += std::max(table.keys.resident_bytes(), shared) - shared + table.first.bytes() + table.lists.bytes() +
-             table.links.bytes() + table.key_of_run.bytes() + table.places.bytes();
+             table.links.bytes() + table.key_of_run.bytes() + table.places.bytes() +
+             (table.probes ? table.probes->bytes() : 0);
   }
   total += deep_bytes(values_, [](const SequenceState& each) { return each.heap_bytes(); });
   total += deep_bytes(orders_, [](const RunsByLimit& each) { return each.bytes(); });

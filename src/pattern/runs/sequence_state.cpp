@@ -33,6 +33,12 @@ class SequenceState::Distinct {
   std::unordered_multimap<std::uint64_t, Value> values_;
 };
 
+/// Behind one pointer, because the size of a SequenceState counts toward `--max-state-memory`.
+struct SequenceState::Extras {
+  Distinct distinct;
+  std::unique_ptr<Spread> spread;
+};
+
 SequenceState::SequenceState() = default;
 SequenceState::SequenceState(SequenceState&&) noexcept = default;
 SequenceState& SequenceState::operator=(SequenceState&&) noexcept = default;
@@ -42,7 +48,8 @@ bool is_summed(const Value& value) { return value.is_number() && !std::isnan(val
 
 std::uint64_t SequenceState::heap_bytes() const {
   return (sum_ ? data::allocation_bytes(sizeof(sums::Sum)) : 0) +
-         (distinct_ ? data::allocation_bytes(sizeof(Distinct)) + distinct_->bytes() : 0);
+         (extras_ ? data::allocation_bytes(sizeof(Extras)) + extras_->distinct.bytes() : 0) +
+         (extras_ && extras_->spread ? data::allocation_bytes(sizeof(Spread)) : 0);
 }
 
 void SequenceState::reset() { *this = SequenceState(); }
@@ -72,8 +79,8 @@ void SequenceState::add(const SequenceValue& of, const Value& value, std::uint32
     }
     case distinct_count:
       if (value.is_missing()) return;
-      if (!distinct_) distinct_ = std::make_unique<Distinct>();
-      distinct_->add(value);
+      if (!extras_) extras_ = std::make_unique<Extras>();
+      extras_->distinct.add(value);
       return;
     case first:
       if (place == 0) element_ = element;
@@ -81,8 +88,12 @@ void SequenceState::add(const SequenceValue& of, const Value& value, std::uint32
     case element_at:
       if (place == of.index) element_ = element;
       return;
-    case last:
-    case collect: return;
+    case collect:
+      if (of.moment == SequenceValue::Moment::other) return;
+      if (!extras_) extras_ = std::make_unique<Extras>(Extras{.distinct = {}, .spread = std::make_unique<Spread>()});
+      extras_->spread->add(value);
+      return;
+    case last: return;
   }
 }
 
@@ -90,7 +101,8 @@ Value SequenceState::result(const SequenceValue& of) const {
   using enum SequenceValue::Kind;
   const auto whole = [](std::uint64_t number) { return Value::integer(static_cast<std::int64_t>(number)); };
   if (of.kind == count) return whole(of.of_field ? present_ : events_);
-  if (of.kind == distinct_count) return whole(distinct_ ? distinct_->size() : 0);
+  if (of.kind == distinct_count) return whole(extras_ ? extras_->distinct.size() : 0);
+  if (of.kind == collect) return extras_ ? extras_->spread->result(of.moment) : Value();
   if (numbers_ == 0) return quantities_.result({});
   if (of.kind == sum)
     return quantities_.kind() == data::Quantity::number ? sum_->value()

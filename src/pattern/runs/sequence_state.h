@@ -6,6 +6,7 @@
 #include "data/compare.h"
 #include "data/quantity.h"
 #include "pattern/program.h"
+#include "pattern/runs/spread.h"
 #include "sums/exact_sum.h"
 
 namespace varpulis::pattern {
@@ -41,13 +42,14 @@ class SequenceState {
 
  private:
   class Distinct;
+  struct Extras;
   std::uint64_t events_ = 0, numbers_ = 0;
   std::uint64_t present_ = 0;              // neither missing nor null
   data::Value extreme_;
   std::uint32_t element_ = none;
   data::Quantities quantities_;
   std::unique_ptr<sums::Sum> sum_;  // made when it is asked for, as the other
-  std::unique_ptr<Distinct> distinct_;
+  std::unique_ptr<Extras> extras_;
 };
 
 /// A value over the elements [begin, end) of one step; `argument` gives an element's field, or the whole event. Values that an array cannot
@@ -59,6 +61,11 @@ template <typename Argument>
   if (of.kind == first || of.kind == last || of.kind == element_at) {
     const std::int64_t at = of.kind == first ? 0 : of.kind == last ? size - 1 : of.index < 0 ? size + of.index : of.index;
     return at >= 0 && at < size ? argument(begin + static_cast<std::uint32_t>(at)) : data::Value();
+  }
+  if (of.moment != SequenceValue::Moment::other && size > Spread::few) {
+    Spread spread;
+    for (std::uint32_t element = begin; element < end; ++element) spread.add(argument(element));
+    if (data::Value result = spread.result(of.moment); !result.is_missing()) return result;
   }
   if (of.kind == collect) {
     data::Array values;

@@ -73,6 +73,26 @@ class SuffixSum final : public SuffixValue {
   TruncatableDeque<Part> before_;
 };
 
+/// Its result is missing where that of Spread is.
+class SuffixSpread final : public SuffixValue {
+ public:
+  SuffixSpread(SequenceValue::Moment moment, std::uint64_t begin) : moment_(moment) { before_.start_at(begin); }
+  void add(const Value& value) override {
+    before_.push_back(all_);
+    all_.add(value);
+  }
+  void cut(std::uint64_t before) override { before_.cut(before); }
+  [[nodiscard]] std::optional<Value> result(std::uint64_t from) const override {
+    return (all_ - before_[from]).result(moment_);
+  }
+  [[nodiscard]] std::uint64_t bytes() const override { return before_.bytes(); }
+
+ private:
+  SequenceValue::Moment moment_;
+  Spread all_;
+  TruncatableDeque<Spread> before_;
+};
+
 /// The places that are the extreme of all that follow them: a stack, in which the extreme of a suffix is the first at or behind its begin.
 class SuffixExtreme final : public SuffixValue {
  public:
@@ -209,10 +229,11 @@ std::unique_ptr<SuffixValue> make_suffix_value(const SequenceValue& of, std::uin
     case min:
     case max: return std::make_unique<SuffixOfQuantities>(std::make_unique<SuffixExtreme>(of.kind == max, begin), begin);
     case distinct_count: return std::make_unique<SuffixDistinct>(begin);
+    case collect:
+      return of.moment == SequenceValue::Moment::other ? nullptr : std::make_unique<SuffixSpread>(of.moment, begin);
     case first:
     case last:
-    case element_at:
-    case collect: return nullptr;
+    case element_at: return nullptr;
   }
   return nullptr;
 }
