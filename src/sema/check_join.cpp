@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sema/check_pattern.h"
+#include "sema/conjuncts.h"
 #include "sema/constant_value.h"
 #include "sema/join_keys.h"
 #include "sema/remedies.h"
@@ -55,6 +56,7 @@ class JoinBinding {
                    "this join has no `.window`: by default, only events at most one minute apart are joined")
           .help = fmt::format("add `.window(...)` with {}", remedy::join_window);
     }
+    if (analysis_.options.purpose == Purpose::check) note_late_equalities();
     std::vector<SourceSpan> items;
     for (const vpl::SourceItem& item : source_.items) items.push_back(item.at);
     const std::vector<std::vector<std::string>> keys = keys_.by_source(analysis_, names_, items);
@@ -187,7 +189,7 @@ class JoinBinding {
   std::optional<JoinKeyField> key_field(const vpl::Expression& side) {
     const auto* member = std::get_if<vpl::Member>(&side.node);
     const std::string* name = member == nullptr ? nullptr : bare_name(*member->object);
-    if (name == nullptr) return std::nullopt;
+    if (name == nullptr) return computed_key(side);
     const std::optional<std::size_t> source = source_of(*name);
     if (!source) {
       Diagnostic& found =
@@ -198,6 +200,55 @@ class JoinBinding {
     }
     check_field(*source, member->name.text, member->name.at);
     return JoinKeyField{.source = *source, .field = member->name.text, .at = side.at};
+  }
+
+  /// An expression of the fields of one source. The operator gets it as an argument that has the key's name.
+  std::optional<JoinKeyField> computed_key(const vpl::Expression& side) {
+    const Shape open;
+    Scope scope;
+    scope.shape = &open;
+    for (const catalog::JoinSource& each : join_.sources) {
+      for (const std::string& prefix : each.prefixes)
+        scope.aliases[prefix] = {.shape = shapes_[*source_of(prefix)], .is_event = true, .is_declared = false};
+    }
+    const catalog::ExpressionPtr key = lower(analysis_, scope, side).expression;
+    const catalog::Dependence reads = key->dependence();
+    if (reads.members.empty() || !reads.fields.empty() || !reads.is_repeatable(analysis_.bound.globals.mutable_slots()))
+      return std::nullopt;
+    const std::optional<std::size_t> source = source_of(reads.members.front().first);
+    const auto is_of_source = [&](const auto& member) { return source_of(member.first) == source; };
+    if (!source || !std::ranges::all_of(reads.members, is_of_source)) return std::nullopt;
+    const std::string name = fmt::format("({})", key->text());
+    call_.arguments.push_back({.name = name, .at = side.at, .expression = key});
+    return JoinKeyField{.source = *source, .field = name, .at = side.at};
+  }
+
+  /// With `pairs: all`, an equality in the next `.where` is tested for every pair that `.on` finds.
+  void note_late_equalities() {
+    const catalog::BoundArgument* const pairs = call_.find("pairs");
+    if (pairs == nullptr || pairs->bare_name != "all" || join_.kind != catalog::JoinKind::inner || names_.size() != 2)
+      return;
+    const auto source_read = [this](const vpl::Expression& side) {
+      const auto* member = std::get_if<vpl::Member>(&side.node);
+      const std::string* name = member == nullptr ? nullptr : bare_name(*member->object);
+      return name == nullptr ? std::nullopt : source_of(*name);
+    };
+    for (const vpl::Link& link : stream_.links) {
+      const auto* call = std::get_if<vpl::Call>(&link);
+      if (call == nullptr || is_join_setting(*call) || call->name.text == "watermark") continue;
+      if (call->name.text != "where" || call->arguments.size() != 1) return;
+      for (const vpl::Expression* condition : conjuncts(call->arguments[0].value)) {
+        const auto* node = std::get_if<vpl::Binary>(&condition->node);
+        if (node == nullptr || node->op != vpl::BinaryOperator::equal) continue;
+        const std::optional<std::size_t> left = source_read(*node->left), right = source_read(*node->right);
+        if (!left || !right || left == right) continue;
+        Diagnostic& note =
+            analysis_.warning(code::condition_without_index, condition->at,
+                              "this equality has no index: it is tested for every pair that `.on` finds");
+        note.severity = Severity::note;
+        note.help = "move it into `.on`";
+      }
+    }
   }
 
   void check_field(std::size_t source, const std::string& field, SourceSpan at) {

@@ -38,7 +38,10 @@ std::string keys_text(const JoinPlan& plan) {
       if (s > 0) text += " == ";
       // Of several sources with one type the last name, a local one, tells which is meant.
       const bool is_repeated = std::ranges::count(plan.sources, source.type, &JoinSource::type) > 1;
-      text += fmt::format("{}.{}", is_repeated && source.prefixes.size() > 1 ? source.prefixes[1] : source.type, source.key[k]);
+      if (plan.computed_keys.contains(source.key[k])) text += source.key[k];
+      else
+        text += fmt::format("{}.{}", is_repeated && source.prefixes.size() > 1 ? source.prefixes[1] : source.type,
+                            source.key[k]);
     }
   }
   return text;
@@ -107,7 +110,7 @@ class JoinSpec final : public OperatorSpec, public catalog::UsesHistory, public 
     return std::make_shared<JoinSpec>(std::move(plan), roots_, type_);
   }
   [[nodiscard]] bool may_accept_unmerged_inputs() const override {
-    return (plan_->joins_latest() || plan_->logs_pairs()) && plan_->has_types_apart();
+    return (plan_->joins_latest() || plan_->logs_pairs()) && plan_->has_types_apart() && plan_->computed_keys.empty();
   }
   [[nodiscard]] OperatorSpecPtr without_fast_paths() const override {
     JoinPlan plan = *plan_;
@@ -226,6 +229,12 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (plan.is_asof() && !check_asof_options(call, diagnostics)) return nullptr;
   if (call.join->window) plan.options.window = *call.join->window;
   plan.of_output.everything = true;
+  for (const JoinSource& source : plan.sources) {
+    for (const std::string& key : source.key) {
+      const BoundArgument* const computed = key.starts_with('(') ? call.find(key) : nullptr;
+      if (computed != nullptr) plan.computed_keys[key] = computed->expression;
+    }
+  }
   // A filter is needed again only where several sources share a type: other rows have passed it when they come in.
   for (JoinSource& source : plan.sources) {
     if (std::ranges::count(plan.sources, source.type, &JoinSource::type) == 1) source.filter = nullptr;
@@ -292,7 +301,8 @@ OperatorDescriptor on_operator() {
                        "the memory budget allows."}},
       .summary = "Specifies the join condition.",
       .details =
-          "Every equality must cover every source. Without a condition, the field `symbol` is compared, with a "
+          "Every equality must cover every source. A side may be computed from one source, as in `lower(A.id)`. "
+          "Without a condition, the field `symbol` is compared, with a "
           "warning. Each arriving event joins "
           "with the latest event of every other source that has the same key and is not older than `.window` (default: "
           "1 minute). With `pairs: "

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "catalog/evaluate.h"
+#include "data/column_builder.h"
+
 namespace varpulis::ops {
 
 using catalog::Counter;
@@ -37,6 +40,20 @@ data::Buffer<std::uint32_t> indices_of(const JoinSource& source, const Rows& row
   return kept;
 }
 
+/// The values of a key for some rows, by row of their batch.
+data::ColumnPtr computed_key(const catalog::BoundExpression& key, const Rows& rows,
+                             std::span<const std::uint32_t> indices, OperatorContext& context) {
+  data::Buffer<std::uint32_t> batch_rows;
+  for (const std::uint32_t i : indices) batch_rows.push_back(rows.row(i));
+  Rows own = rows;
+  own.selection = data::Selection::of(std::move(batch_rows));
+  const data::ColumnPtr values = catalog::evaluate(key, own, context.evaluation, context.effects);
+  catalog::report_errors(key, *values, own, context.evaluation, context.effects, "key");
+  data::ColumnBuilder spread;
+  for (std::size_t i = 0; i < own.size(); ++i) spread.value(own.row(i), values->value(i));
+  return spread.finish(rows.batch->rows);
+}
+
 }  // namespace
 
 std::span<JoinArrival> JoinInput::arrivals(const Rows& rows, OperatorContext& context) {
@@ -61,8 +78,13 @@ void JoinInput::add_source(std::uint32_t source, const Rows& rows, OperatorConte
   data::Buffer<std::uint32_t> indices = indices_of(from, rows, context);
   if (indices.empty()) return;
   std::vector<const data::Column*> columns;
+  std::vector<data::ColumnPtr> computed;
   for (const std::string& field : from.key) {
-    columns.push_back(rows.batch->find(field));
+    const auto key = plan_.computed_keys.find(field);
+    if (key == plan_.computed_keys.end()) columns.push_back(rows.batch->find(field));
+    else
+      columns.push_back(
+          computed.emplace_back(computed_key(*key->second, rows, {indices.data(), indices.size()}, context)).get());
     if (columns.back() == nullptr) {
       report_keyless(source, rows, indices[0], indices.size(), context);
       return;

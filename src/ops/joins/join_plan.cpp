@@ -43,7 +43,11 @@ catalog::FieldUse JoinPlan::fields_read() const {
     }
   }
   for (const JoinSource& source : sources) {
-    use.fields.insert(source.key.begin(), source.key.end());
+    for (const std::string& key : source.key) {
+      if (const auto computed = computed_keys.find(key); computed != computed_keys.end())
+        computed->second->collect_fields(use);
+      else use.fields.insert(key);
+    }
     if (source.filter) source.filter->collect_fields(use);
   }
   return use;
@@ -66,7 +70,7 @@ JoinLayout::JoinLayout(const JoinPlan& plan, const std::vector<std::vector<std::
     }
     for (const std::string& key : source.key) {
       std::string name = fmt::format("{}.{}", source.type, key);
-      if (everything) column(std::move(name));
+      if (everything && !plan.computed_keys.contains(key)) column(std::move(name));
     }
   }
   for (std::uint32_t s = 0; s < count; ++s) {
@@ -111,7 +115,9 @@ data::Shape JoinLayout::shape(const std::vector<const data::Shape*>& rows) const
   for (std::size_t s = 0; s < rows.size(); ++s) {
     const JoinSource& source = plan_.sources[s];
     if (rows[s] == nullptr) {
-      for (const std::string& key : source.key) list(fmt::format("{}.{}", source.type, key));
+      for (const std::string& key : source.key) {
+        if (!plan_.computed_keys.contains(key)) list(fmt::format("{}.{}", source.type, key));
+      }
       continue;
     }
     for (const std::string& prefix : source.prefixes) {

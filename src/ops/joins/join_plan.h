@@ -2,6 +2,7 @@
 // The immutable plan of a join: sources, keys, options, and which fields its results have.
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -38,6 +39,8 @@ struct JoinPlan {
   catalog::JoinKind kind = catalog::JoinKind::inner;
   std::vector<catalog::JoinSource> sources;
   JoinOptions options;
+  /// The keys that are no fields, by their text in JoinSource::key.
+  std::map<std::string, catalog::ExpressionPtr, std::less<>> computed_keys;
   std::string condition;        // text of the equalities
   catalog::FieldUse of_output;  // what is read of the results
   bool event_time = false;      // under `.watermark`
@@ -55,7 +58,7 @@ struct JoinPlan {
   /// All pairs of two sources with a key of one field, which a PairLog can find as long as rows come in order of time.
   [[nodiscard]] bool logs_pairs() const {
     return fast_paths && options.all_pairs && !follows_time() && !options.bounds && width() == 2 &&
-           sources.front().key.size() == 1;
+           sources.front().key.size() == 1 && computed_keys.empty();
   }
   /// No two sources read the same rows.
   [[nodiscard]] bool has_types_apart() const;

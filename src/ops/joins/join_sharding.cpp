@@ -41,6 +41,7 @@ bool names_equality(const JoinPlan& plan, std::string_view field, std::size_t eq
 }  // namespace
 
 catalog::StateScope join_state_scope(const JoinPlan& plan) {
+  if (!plan.computed_keys.empty()) return {.hint = "compare fields in `.on`, not computed values"};
   for (const catalog::JoinSource& source : plan.sources) {
     if (std::ranges::find(plan.sources, source.type, &catalog::JoinSource::type)->key != source.key)
       return {.hint = "compare the same fields on both sides of a self-join, or move the join to a separate program"};
