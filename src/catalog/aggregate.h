@@ -58,6 +58,8 @@ struct AggregateDescriptor {
   bool (*warns_of_null)(std::span<const data::Value> constants) = nullptr;
   /// The result is the same for any order of the rows.
   bool ignores_order = false;
+  /// The last digit of a sliding result may depend on rows that have left, so the rows alone cannot restore it.
+  bool rounds_by_history = false;
 };
 
 }  // namespace varpulis::catalog

@@ -105,21 +105,21 @@ data::ColumnPtr key_values(const BoundExpression& key, const data::Rows& rows, c
   return composite_keys(parts, rows.size());
 }
 
-data::BatchPtr with_key_column(const data::Batch& batch, data::ColumnPtr keys) {
+data::BatchPtr with_hidden_column(const data::Batch& batch, std::string_view name, data::ColumnPtr values) {
   auto result = std::make_shared<data::Batch>(batch);
   if (result->shapes.empty()) {
     data::Shape& visible = result->shapes.emplace_back(batch.columns.size());
     std::iota(visible.begin(), visible.end(), 0U);
   }
-  if (const std::size_t column = batch.schema->find(key_column); column != data::Schema::npos) {
-    result->columns[column] = std::move(keys);
+  if (const std::size_t column = batch.schema->find(name); column != data::Schema::npos) {
+    result->columns[column] = std::move(values);
     for (data::Shape& shape : result->shapes) std::erase(shape, column);
     return result;
   }
   std::vector<std::string> names = batch.schema->names();
-  names.emplace_back(key_column);
+  names.emplace_back(name);
   result->schema = std::make_shared<const data::Schema>(std::move(names));
-  result->columns.push_back(std::move(keys));
+  result->columns.push_back(std::move(values));
   return result;
 }
 

@@ -79,8 +79,13 @@ class HasBranches {
 /// The key of each row, dense. Reports nothing, because the first operator that used the key has done so.
 [[nodiscard]] data::ColumnPtr key_values(const BoundExpression& key, const data::Rows& rows,
                                          const EvaluationContext& context);
+/// The batch with a column, dense, that is in no row's order of fields.
+[[nodiscard]] data::BatchPtr with_hidden_column(const data::Batch& batch, std::string_view name,
+                                                data::ColumnPtr values);
 /// The batch with `keys`, one for each of its rows, in `key_column`.
-[[nodiscard]] data::BatchPtr with_key_column(const data::Batch& batch, data::ColumnPtr keys);
+[[nodiscard]] inline data::BatchPtr with_key_column(const data::Batch& batch, data::ColumnPtr keys) {
+  return with_hidden_column(batch, key_column, std::move(keys));
+}
 
 // In OperatorSpec::carried(), `key_column` is the hidden key, and hidden_key_part(f) is its component f.
 [[nodiscard]] std::string hidden_key_part(std::string_view field);

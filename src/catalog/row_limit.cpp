@@ -39,6 +39,12 @@ void push_down_limits(std::span<BoundOperator> operators) {
   }
 }
 
+std::optional<RowLimit> limit_before(std::span<const BoundOperator> operators) {
+  const auto* const spec =
+      operators.empty() ? nullptr : dynamic_cast<const RowLimitSpec*>(operators.front().spec.get());
+  return spec == nullptr ? std::nullopt : spec->input_limit(limit_before(operators.subspan(1)));
+}
+
 std::string limited_state_key(std::string_view key, const RowLimit& limit) {
   std::vector<std::string> order;
   order.reserve(limit.keys.size());

@@ -26,6 +26,8 @@ class RowLimitSpec : public OperatorSpec {
 };
 
 void push_down_limits(std::span<BoundOperator> operators);
+/// The limit on the input of the first of the operators, which end a stream.
+[[nodiscard]] std::optional<RowLimit> limit_before(std::span<const BoundOperator> operators);
 
 /// The state key of an operator that has `key` without the limit.
 [[nodiscard]] std::string limited_state_key(std::string_view key, const RowLimit& limit);

@@ -147,6 +147,7 @@ AggregateDescriptor ema_aggregate() {
       .make = &make,
       .make_windowed = &make_windowed,
       .check = &check,
+      .rounds_by_history = true,
   };
 }
 

@@ -139,6 +139,7 @@ AggregateDescriptor variance_aggregate() {
       .example = "spread: variance(ms)",
       .make = &make<Wanted::variance>,
       .make_windowed = &make_windowed<Wanted::variance>,
+      .rounds_by_history = true,
   };
 }
 
@@ -154,6 +155,7 @@ AggregateDescriptor stddev_aggregate() {
       .example = "noise: stddev(ms)",
       .make = &make<Wanted::deviation>,
       .make_windowed = &make_windowed<Wanted::deviation>,
+      .rounds_by_history = true,
   };
 }
 

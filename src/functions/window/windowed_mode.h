@@ -73,7 +73,9 @@ class SlidingMode {
       rows_[found.extra.last - first_].next = position;
     }
     found.extra.last = position;
-    rows_.push_back({.value = std::move(value), .entry = entry});
+    const auto bytes = static_cast<std::uint32_t>(data::owned_bytes(value));
+    owned_bytes_ += bytes;
+    rows_.push_back({.value = std::move(value), .entry = entry, .bytes = bytes});
     sift_up(found.extra.place);
   }
   void add_absent() { rows_.push_back({.value = Value(), .entry = none}); }
@@ -81,6 +83,7 @@ class SlidingMode {
     for (; rows > 0; --rows) {
       const std::uint32_t entry = rows_[0].entry;
       const std::uint64_t next = rows_[0].next;
+      owned_bytes_ -= rows_[0].bytes;
       rows_.pop_front(1);
       ++first_;
       if (entry == none) continue;
@@ -102,11 +105,11 @@ class SlidingMode {
     table_.clear(interner);
     rows_.clear();
     heap_.clear();
-    first_ = 0;
+    first_ = owned_bytes_ = 0;
   }
   [[nodiscard]] std::uint64_t bytes() const {
     return table_.bytes() + data::array_bytes(heap_) + data::allocation_bytes(rows_.capacity() * sizeof(Row)) +
-           data::sampled_sum(rows_, [](const Row& row) { return data::owned_bytes(row.value); });
+           owned_bytes_;
   }
   /// The rows tell everything.
   void save(state::SnapshotWriter& to) const {
@@ -136,6 +139,7 @@ class SlidingMode {
     Value value;             // missing: the row does not count
     std::uint64_t next = 0;  // position of the next row of the same value, if there is one
     std::uint32_t entry = none;
+    std::uint32_t bytes = 0;  // that the value owns
   };
 
   [[nodiscard]] bool above(std::uint32_t a, std::uint32_t b) const {
@@ -174,6 +178,7 @@ class SlidingMode {
   Table table_;
   Ring<Row> rows_;
   std::uint64_t first_ = 0;  // position of the oldest row
+  std::uint64_t owned_bytes_ = 0;  // of the values in `rows_`
   std::vector<std::uint32_t> heap_;
 };
 

@@ -260,7 +260,7 @@ class AggregatedWindows final : public StoredWindows {
   data::Buffer<std::int64_t> start_, end_;      // likewise, if tells_span()
 };
 
-class ReleasedWindows final : public StoredWindows {
+class ReleasedWindows : public StoredWindows {
  public:
   explicit ReleasedWindows(bool tells_span) : tells_span_(tells_span) {}
   [[nodiscard]] bool tells_span() const override { return tells_span_; }
@@ -273,12 +273,7 @@ class ReleasedWindows final : public StoredWindows {
 
   void close(std::uint32_t, KeyRows& key, const ClosingWindow& window, const Firing& firing) override {
     for (std::uint32_t i = window.extent.begin; i < window.extent.end; ++i) released_.push_back(key.rows[i].id);
-    stamps_.push_back(
-        {.rows_end = released_.size(),
-         .list = window.list,
-         .firing = firing,
-         .ends = window.ends,
-         .marks = static_cast<std::uint8_t>((firing.inferred ? data::Keys::inferred : 0) | window.marks)});
+    stamp(window, firing);
     drop(key, window.last ? key.end() : window.extent.next);
   }
 
@@ -310,8 +305,10 @@ class ReleasedWindows final : public StoredWindows {
       }
       released_.clear();
       stamps_.clear();
+      complete(gathered.rows, context);
       out.emit(std::move(gathered.rows));
     }
+    stamps_.clear();
     store_.end();
   }
 
@@ -319,6 +316,26 @@ class ReleasedWindows final : public StoredWindows {
   [[nodiscard]] std::uint64_t bytes() const override { return store_.bytes(); }
   void save(state::SnapshotWriter&) const override {}
   Result<void> load(state::SnapshotReader&) override { return {}; }
+
+ protected:
+  virtual void complete(data::Rows& /*released*/, OperatorContext& /*context*/) {}
+  void stamp(const ClosingWindow& window, const Firing& firing) {
+    stamps_.push_back(
+        {.rows_end = released_.size(),
+         .list = window.list,
+         .firing = firing,
+         .ends = window.ends,
+         .marks = static_cast<std::uint8_t>((firing.inferred ? data::Keys::inferred : 0) | window.marks)});
+  }
+  /// Gives the stamped windows their rows.
+  void release(WindowDigest::Release rows) {
+    released_ = std::move(rows.ids);
+    std::size_t end = 0;
+    for (std::size_t emission = 0; emission < stamps_.size(); ++emission) {
+      while (end < released_.size() && rows.emission[end] == emission) ++end;
+      stamps_[emission].rows_end = end;
+    }
+  }
 
  private:
   struct Stamp {
@@ -334,12 +351,74 @@ class ReleasedWindows final : public StoredWindows {
   std::vector<Stamp> stamps_;
 };
 
+/// The rows from KeyRows::head to KeyRows::fed are in the digest's window.
+class DigestedWindows final : public ReleasedWindows {
+ public:
+  DigestedWindows(bool tells_span, const DigestPlan& plan) : ReleasedWindows(tells_span), digest_(make_digest(plan)) {}
+
+  void keep(const data::Rows& rows, OperatorContext& context, std::vector<std::uint32_t>& ids) override {
+    ReleasedWindows::keep(rows, context, ids);
+    digest_->admit(rows, std::span(ids).last(rows.size()), context);
+  }
+
+  void close(std::uint32_t slot, KeyRows& key, const ClosingWindow& window, const Firing& firing) override {
+    const WindowExtent& extent = window.extent;
+    if (std::exchange(key.stale, false) || extent.begin > key.head || key.fed > extent.end) {
+      script_.steps.push_back({.slot = slot, .evictions = 0, .what = WindowStep::clear});
+      key.fed = extent.begin;
+    }
+    for (; key.fed < extent.end; ++key.fed) {
+      joining_.push_back(key.rows[key.fed].id);
+      script_.steps.push_back({.slot = slot, .evictions = 0, .what = WindowStep::add});
+    }
+    const bool clears = window.last || extent.next >= extent.end;
+    script_.steps.push_back({.slot = slot, .evictions = 0, .what = WindowStep::emit});
+    script_.steps.push_back({.slot = slot,
+                             .evictions = clears ? 0 : extent.next - extent.begin,
+                             .what = clears ? WindowStep::clear : std::uint8_t{0}});
+    stamp(window, firing);
+    drop(key, window.last ? key.end() : extent.next);
+  }
+
+  void flush(const WindowKeys& keys, std::span<const data::Value> spelled, OperatorContext& context,
+             Emitter& out) override {
+    digest_->admit_loaded(store_, std::exchange(loaded_, {}), context);
+    script_.slots = keys.slot_end();
+    release(digest_->run(script_, joining_));
+    script_.steps.clear();
+    joining_.clear();
+    ReleasedWindows::flush(keys, spelled, context, out);
+  }
+
+  [[nodiscard]] std::size_t pending() const override { return script_.steps.size(); }
+  [[nodiscard]] std::uint64_t bytes() const override { return store_.bytes() + digest_->bytes(); }
+  Result<void> load_row(KeptRow& row, state::SnapshotReader& from) override {
+    VARPULIS_CHECK(ReleasedWindows::load_row(row, from));
+    loaded_.push_back(row.id);
+    return {};
+  }
+  [[nodiscard]] bool resume(std::uint32_t /*slot*/, const KeyRows& /*key*/) override { return true; }
+
+ protected:
+  void complete(data::Rows& released, OperatorContext& context) override { digest_->complete(released, context); }
+
+ private:
+  std::unique_ptr<WindowDigest> digest_;
+  std::vector<std::uint32_t> loaded_;  // ids that the digest has yet to see
+  // Since the last flush():
+  WindowScript script_;
+  std::vector<std::uint32_t> joining_;
+};
+
 }  // namespace
 
 std::unique_ptr<ClosedWindows> aggregated_windows(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool overlapping) {
   return std::make_unique<AggregatedWindows>(std::move(plan), roots, overlapping);
 }
 
-std::unique_ptr<ClosedWindows> released_windows(bool tells_span) { return std::make_unique<ReleasedWindows>(tells_span); }
+std::unique_ptr<ClosedWindows> released_windows(bool tells_span, const DigestPlanPtr& digest) {
+  if (digest) return std::make_unique<DigestedWindows>(tells_span, *digest);
+  return std::make_unique<ReleasedWindows>(tells_span);
+}
 
 }  // namespace varpulis::ops

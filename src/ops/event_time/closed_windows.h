@@ -5,6 +5,7 @@
 
 #include "ops/event_time/event_time_kinds.h"
 #include "ops/windows/aggregate_plan.h"
+#include "ops/windows/window_digest.h"
 #include "ops/windows/window_keys.h"
 
 namespace varpulis::ops {
@@ -61,7 +62,7 @@ class ClosedWindows {
 
 /// Each window becomes one event of aggregates. `overlapping`: a row may be in several windows.
 [[nodiscard]] std::unique_ptr<ClosedWindows> aggregated_windows(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool overlapping);
-/// Each window is one current list of its rows.
-[[nodiscard]] std::unique_ptr<ClosedWindows> released_windows(bool tells_span);
+/// Each window is one current list of its rows, or of those that a digest chooses.
+[[nodiscard]] std::unique_ptr<ClosedWindows> released_windows(bool tells_span, const DigestPlanPtr& digest);
 
 }  // namespace varpulis::ops

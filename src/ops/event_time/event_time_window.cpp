@@ -1,5 +1,6 @@
 #include "ops/event_time/event_time_window.h"
 
+#include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
 #include "ops/event_time/event_time_window_operator.h"
 #include "ops/windows/window_history.h"
@@ -20,7 +21,10 @@ using catalog::WindowGrid;
 using event_time_windows::EventTimeWindowPlan;
 using event_time_windows::EventTimeWindows;
 
-class EventTimeWindowSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::ConvertsState {
+class EventTimeWindowSpec final : public OperatorSpec,
+                                  public catalog::UsesHistory,
+                                  public catalog::ConvertsState,
+                                  public catalog::LooksAhead {
  public:
   /// Windows go on as lists.
   explicit EventTimeWindowSpec(std::shared_ptr<const EventTimeWindowPlan> plan) : plan_(std::move(plan)) {}
@@ -31,7 +35,8 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::UsesHisto
     const EventTimeWindow& window = plan_->window;
     const bool is_session = window.gap > 0;
     const bool overlapping = !is_session && grid().slide < grid().size;
-    std::unique_ptr<ClosedWindows> closed = aggregate_ ? aggregated_windows(aggregate_, *roots_, overlapping) : released_windows(plan_->tells_span);
+    std::unique_ptr<ClosedWindows> closed = aggregate_ ? aggregated_windows(aggregate_, *roots_, overlapping)
+                                                       : released_windows(plan_->tells_span, plan_->digest);
     if (is_session)
       return std::make_unique<EventTimeWindows<SessionWindows>>(SessionWindows{.gap = window.gap}, *plan_,
                                                                 std::move(closed));
@@ -132,6 +137,15 @@ class EventTimeWindowSpec final : public OperatorSpec, public catalog::UsesHisto
     const std::optional<PartitionKey>& grouping = aggregate->plan()->partition;
     const bool same_key = grouping ? plan_->partition && plan_->partition->key == grouping->key : !plan_->partition;
     return same_key ? std::make_shared<EventTimeWindowSpec>(plan_, *aggregate) : nullptr;
+  }
+  void look_ahead(std::span<catalog::BoundOperator> operators, const catalog::Globals& globals,
+                  bool fast_paths) const override {
+    // Ranked windows put the rows of all keys into one list.
+    const bool overlaps = plan_->window.gap == 0 && grid().slide < grid().size;
+    if (!fast_paths || aggregate_ || !overlaps || closes_keys_together()) return;
+    auto plan = std::make_shared<EventTimeWindowPlan>(*plan_);
+    plan->digest = plan_digest(operators, plan_->partition, globals);
+    if (plan->digest) operators.front().spec = std::make_shared<EventTimeWindowSpec>(std::move(plan));
   }
   /// Of the aggregates behind it: call by call (ops/windows/window_fold.h). Version 3 adds the last end and the empty windows of each key.
   [[nodiscard]] std::uint32_t state_version() const override {

@@ -12,6 +12,7 @@
 #include "ops/event_time/arrival_windows.h"
 #include "ops/event_time/closed_windows.h"
 #include "ops/event_time/closing_prediction.h"
+#include "ops/event_time/delayed_rows.h"
 #include "ops/event_time/due_windows.h"
 #include "ops/event_time/event_time_window.h"
 #include "ops/event_time/key_time.h"
@@ -45,6 +46,7 @@ struct EventTimeWindowPlan {
   bool holds_every_row = false;  // its readers wait for the oldest row, not for an aggregate
   std::string holds;
   std::optional<PartitionKey> partition;
+  DigestPlanPtr digest = nullptr;
 
   [[nodiscard]] std::string describe() const {
     return fmt::format("window({}{}) in event time{}{}", window.windows.text, window.time_text(),
@@ -180,6 +182,7 @@ class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
       // Asked after every row in a chain. Usually the next window ends with the newest row, which saves the search.
       if (Kind::has_grid && empty_.retained == 0 && key.head < key.end() && key.rows.back().time < key.deadline)
         return key.time_before(key.end());
+      delayed_.settle(windows_);
       const WindowExtent extent = kind_.extent(key);
       return has_no_rows(key, extent) ? kind_.ends(key, extent).start : key.time_before(extent.end);
     };
@@ -356,7 +359,10 @@ class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
       key.touched = true;
       touched_.push_back(slot);
     }
-    const std::uint32_t at = key.insert({.time = time, .id = ids_[i]});
+    const KeptRow row{.time = time, .id = ids_[i]};
+    if (Kind::has_grid && key.deadline != KeyRows::no_deadline && delayed_.add(slot, key, row)) return;
+    if (delayed_.may_overlap(time)) delayed_.settle(windows_);
+    const std::uint32_t at = key.insert(row);
     if (!kind_.joined(key, at, until)) return;
     held_.hold(slot, time);
     wait(slot);
@@ -401,6 +407,7 @@ class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
 
   void close_window(std::uint32_t slot, std::int64_t first, const Firing& firing, std::optional<std::uint32_t> cause,
                     OperatorContext& context) {
+    delayed_.settle(windows_);
     KeyRows& key = windows_[slot];
     const WindowExtent extent = kind_.extent(key);
     ClosingWindow window{.extent = extent, .ends = {}, .is_empty = has_no_rows(key, extent)};
@@ -462,6 +469,7 @@ class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
 
   /// What the windows closed in this call gave goes on; keys without rows are forgotten.
   void complete(const data::Rows& rows, OperatorContext& context, Emitter& out) {
+    delayed_.settle(windows_);
     for (const std::uint32_t slot : touched_) {
       windows_[slot].touched = false;
       fold(slot);
@@ -489,6 +497,7 @@ class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
 
   /// The rows of the next window that the watermark has reached are complete.
   void fold(std::uint32_t slot) {
+    delayed_.settle(windows_);
     KeyRows& key = windows_[slot];
     if (key.head == key.end()) return;
     const std::uint32_t window_end = kind_.extent(key).end;
@@ -576,6 +585,7 @@ class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
   std::vector<KeyRows> windows_;               // by slot
   std::optional<const std::uint32_t*> taken_;  // the slots of the rows that predict_closings() has already taken
   DueWindows due_;                             // entries whose serial is not that of their slot mean nothing any more
+  DelayedRows delayed_;                        // empty between batches
   data::HeldTimes held_;
   RowSpellings spellings_;
   std::int64_t watermark_ = EventTime::min().ns;

@@ -56,6 +56,10 @@ void AccumulatedWindow::result(Window& window, data::ColumnBuilder& results, std
   }
   const Accumulator& accumulator = sliding_ ? *accumulator_ : *window.accumulator;
   if (const std::uint64_t values = accumulator.left_out(); values > 0) left_out_.push_back({.result = row, .values = values});
+  if (const std::uint64_t rows = accumulator.of_other_kind(); rows > 0) {
+    other_kind_.rows += rows;
+    other_kind_.results.push_back(row);
+  }
   const data::Value value = accumulator.result();
   value.is_missing() ? results.null(row) : results.value(row, value);
 }

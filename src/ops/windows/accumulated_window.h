@@ -15,6 +15,8 @@ class AccumulatedWindow final : public catalog::WindowedAggregate {
   void run(const catalog::WindowScript& script, const catalog::WindowColumns& columns, data::ColumnBuilder& results,
            std::size_t first) override;
   [[nodiscard]] std::vector<LeftOut> take_left_out() override { return std::exchange(left_out_, {}); }
+  [[nodiscard]] bool takes_numbers() const override { return sliding_ && accumulator_->takes_numbers(); }
+  [[nodiscard]] OtherKind take_other_kind() override { return std::exchange(other_kind_, {}); }
   [[nodiscard]] std::uint64_t bytes() const override;
   void save(state::SnapshotWriter& to) const override;
   Result<void> load(state::SnapshotReader& from) override;
@@ -36,6 +38,7 @@ class AccumulatedWindow final : public catalog::WindowedAggregate {
   std::unique_ptr<catalog::Accumulator> accumulator_;   // of sliding windows, for one result
   std::vector<data::Value> row_;                        // scratch: arguments of one row
   std::vector<LeftOut> left_out_;
+  OtherKind other_kind_;
 };
 
 }  // namespace varpulis::ops

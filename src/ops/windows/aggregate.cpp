@@ -20,36 +20,14 @@ class Aggregate final : public Operator {
   }
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    // Arguments for all rows at once, then the groups one by one.
-    std::vector<std::vector<data::ColumnPtr>> arguments(plan_->calls.size());
-    for (std::size_t k = 0; k < plan_->calls.size(); ++k) {
-      for (const ExpressionPtr& argument : plan_->calls[k].arguments) {
-        arguments[k].push_back(argument ? evaluate_optional(*argument, rows, context) : nullptr);
-      }
-    }
-    report_skipped_of(arguments, rows, context);
-    for (std::size_t k = 0; k < arguments.size(); ++k) {
-      if (!arguments[k].empty() && arguments[k][0])
-        report_counted_null(plan_->calls[k], *arguments[k][0], rows, context.effects);
-    }
+    const Arguments arguments = plan_->is_digested ? Arguments() : evaluate_arguments(rows, context);
     const Groups groups = plan_->partition ? groups_by_key(rows, context) : groups_by_list(rows);
-    std::vector<data::ColumnPtr> results;
     std::vector<std::uint8_t> flags(groups.size(), 0);
-    for (std::size_t k = 0; k < plan_->calls.size(); ++k) {
-      data::ColumnBuilder result;
-      for (std::size_t g = 0; g < groups.size(); ++g) {
-        result.value(g, accumulate(k, arguments[k], groups.members(g)));
-        if (const std::uint64_t others = accumulators_[k]->of_other_kind(); others > 0) {
-          context.effects.count(Counter::type_error, others);
-          warn_of_kinds(plan_->calls[k].arguments[0]->text(), rows, groups.members(g).front(), context.effects);
-        }
-        const std::uint64_t left_out = accumulators_[k]->left_out();
-        if (left_out == 0) continue;
-        flags[g] |= data::Keys::truncated;
-        report_left_out(*plan_, k, left_out, rows, groups.members(g).front(), context);
-      }
-      results.push_back(result.finish(groups.size()));
-    }
+    std::vector<data::ColumnPtr> results;
+    results.reserve(plan_->calls.size());
+    for (std::size_t k = 0; k < plan_->calls.size(); ++k)
+      results.push_back(plan_->is_digested ? digested(k, rows, groups)
+                                           : computed(k, arguments[k], rows, groups, flags, context));
     auto keys = std::make_shared<data::Keys>();
     keys->first_position = rows.keys->first_position;
     for (std::size_t g = 0; g < groups.size(); ++g) add_summary_key(*keys, rows, groups.members(g), roots_, flags[g]);
@@ -72,6 +50,51 @@ class Aggregate final : public Operator {
       return {order.data() + begin[group], end - begin[group]};
     }
   };
+
+  using Arguments = std::vector<std::vector<data::ColumnPtr>>;  // by call
+
+  [[nodiscard]] Arguments evaluate_arguments(const data::Rows& rows, OperatorContext& context) const {
+    Arguments arguments(plan_->calls.size());
+    for (std::size_t k = 0; k < plan_->calls.size(); ++k) {
+      for (const ExpressionPtr& argument : plan_->calls[k].arguments) {
+        arguments[k].push_back(argument ? evaluate_optional(*argument, rows, context) : nullptr);
+      }
+    }
+    report_skipped_of(arguments, rows, context);
+    for (std::size_t k = 0; k < arguments.size(); ++k) {
+      if (!arguments[k].empty() && arguments[k][0])
+        report_counted_null(plan_->calls[k], *arguments[k][0], rows, context.effects);
+    }
+    return arguments;
+  }
+
+  /// The results of call k, by group.
+  data::ColumnPtr computed(std::size_t k, const std::vector<data::ColumnPtr>& arguments, const data::Rows& rows,
+                           const Groups& groups, std::vector<std::uint8_t>& flags, OperatorContext& context) {
+    data::ColumnBuilder result;
+    for (std::size_t g = 0; g < groups.size(); ++g) {
+      result.value(g, accumulate(k, arguments, groups.members(g)));
+      if (const std::uint64_t others = accumulators_[k]->of_other_kind(); others > 0) {
+        context.effects.count(Counter::type_error, others);
+        warn_of_kinds(plan_->calls[k].arguments[0]->text(), rows, groups.members(g).front(), context.effects);
+      }
+      const std::uint64_t left_out = accumulators_[k]->left_out();
+      if (left_out == 0) continue;
+      flags[g] |= data::Keys::truncated;
+      report_left_out(*plan_, k, left_out, rows, groups.members(g).front(), context);
+    }
+    return result.finish(groups.size());
+  }
+
+  /// The same where the window has computed them.
+  static data::ColumnPtr digested(std::size_t k, const data::Rows& rows, const Groups& groups) {
+    const data::Column* const digests = rows.batch->find(digest_column);
+    VARPULIS_ASSERT(digests != nullptr);
+    data::ColumnBuilder result;
+    for (std::size_t g = 0; g < groups.size(); ++g)
+      result.value(g, digests->value(rows.row(groups.members(g).front())).as_array()[k]);
+    return result.finish(groups.size());
+  }
 
   /// Once for each argument, however many calls have it.
   void report_skipped_of(const std::vector<std::vector<data::ColumnPtr>>& arguments, const data::Rows& rows,

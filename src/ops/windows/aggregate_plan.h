@@ -14,6 +14,9 @@
 
 namespace varpulis::ops {
 
+/// A hidden column: the results of all calls for the list of a row, as an array (window_digest.h).
+inline constexpr std::string_view digest_column = "#digest";
+
 struct AggregatePlan {
   struct Item {
     std::string alias;
@@ -28,6 +31,7 @@ struct AggregatePlan {
   bool shows_key = true;                           // the partition field is read
   std::vector<std::pair<std::string, std::size_t>> shown_keys;  // of a key of several fields, `[a, b]`, those that are read, with their places in it
   bool carries_key = false;                                     // the events have their key in catalog::key_column
+  bool is_digested = false;                                     // the results of the calls arrive in `digest_column`
   bool tells_span = false;                         // `window_start` or `window_end` is read, in an item or of the events
 
   [[nodiscard]] std::string describe() const;

@@ -211,10 +211,13 @@ bool is_known_on_arrival(const catalog::RowLimit::Key& key) {
 
 }  // namespace
 
+bool can_rank_on_arrival(const catalog::RowLimit& limit) {
+  return limit.rows > 0 && !limit.keys.empty() && std::ranges::all_of(limit.keys, is_known_on_arrival);
+}
+
 bool can_rank(const WindowPlan& plan, const catalog::RowLimit& limit) {
-  // In a sliding window, an outranked row rises again when better ones expire.
-  return !plan.policy->slides() && limit.rows > 0 && !limit.keys.empty() &&
-         std::ranges::all_of(limit.keys, is_known_on_arrival);
+  // In a sliding window, an outranked row rises again when better ones expire (window_digest.h).
+  return !plan.policy->slides() && can_rank_on_arrival(limit);
 }
 
 std::unique_ptr<catalog::Operator> make_ranked_window(const std::shared_ptr<const WindowPlan>& plan,

@@ -4,6 +4,8 @@
 
 namespace varpulis::ops {
 
+/// Whether a row has the same sort keys when it arrives as when it is released.
+[[nodiscard]] bool can_rank_on_arrival(const catalog::RowLimit& limit);
 /// Whether the window can tell, as rows arrive, which of them are beyond the limit.
 [[nodiscard]] bool can_rank(const WindowPlan& plan, const catalog::RowLimit& limit);
 

@@ -15,12 +15,15 @@ using namespace catalog;
 
 class ReleasedWindow final : public WindowedOperator {
  public:
-  explicit ReleasedWindow(const std::shared_ptr<const WindowPlan>& plan) : WindowedOperator(plan, plan->tells_span) {}
+  ReleasedWindow(const std::shared_ptr<const WindowPlan>& plan, DigestPlanPtr digest)
+      : WindowedOperator(plan, plan->tells_span), digest_plan_(std::move(digest)) {}
 
   [[nodiscard]] StateUsage usage() const override {
     const std::uint64_t ids =
         data::nested_bytes(windows_, [](const std::deque<std::uint32_t>& window) { return data::deque_bytes(window); });
-    return {.keys = keys_in_use(), .rows = store_.size(), .bytes = windows_bytes() + store_.bytes() + ids};
+    return {.keys = keys_in_use(),
+            .rows = store_.size(),
+            .bytes = windows_bytes() + store_.bytes() + ids + (digest_ ? digest_->bytes() : 0)};
   }
 
   void save(state::SnapshotWriter& to) const override {
@@ -34,6 +37,7 @@ class ReleasedWindow final : public WindowedOperator {
     VARPULIS_CHECK(WindowedOperator::load(from));
     windows_.clear();
     store_ = {};
+    digest_.reset();
     std::uint64_t slots = 0;
     VARPULIS_CHECK(from.get(slots));
     for (std::uint64_t slot = 0; slot < slots; ++slot) {
@@ -51,7 +55,8 @@ class ReleasedWindow final : public WindowedOperator {
  protected:
   void consume(const data::Rows& rows, WindowChanges& changes, OperatorContext& context, Emitter& out) override {
     if (changes.script.slots > windows_.size()) windows_.resize(changes.script.slots);
-    std::vector<std::uint32_t> released, left;  // ids
+    if (digest_plan_ && !digest_) begin_digest(context);
+    std::vector<std::uint32_t> released, left, joining;  // ids
     std::vector<std::uint32_t> added, ids;      // indices and ids of rows that are kept
     std::vector<std::size_t> release_of;        // by released row: which emission
     std::size_t joined = 0, emission = 0;
@@ -67,12 +72,13 @@ class ReleasedWindow final : public WindowedOperator {
           ids.push_back(store_.reserve());
         }
         window.push_back(again ? window.front() : ids.back());
+        if (digest_) joining.push_back(window.back());
       }
       for (std::uint32_t i = 0; i < step.evictions; ++i) {
         if (!again) left.push_back(window.front());
         window.pop_front();
       }
-      if ((step.what & WindowStep::emit) != 0) {
+      if ((step.what & WindowStep::emit) != 0 && !digest_) {
         released.insert(released.end(), window.begin(), window.end());
         release_of.resize(released.size(), emission++);
       }
@@ -82,12 +88,47 @@ class ReleasedWindow final : public WindowedOperator {
       }
     }
     store_.fill(rows, added, ids);
-    if (!released.empty()) out.emit(release_rows(store_, released, release_of, changes, context));
+    if (digest_) {
+      if (!added.empty())
+        digest_->admit(added.size() == rows.size() && std::ranges::is_sorted(added) ? rows : picked(rows, added), ids,
+                       context);
+      WindowDigest::Release release = digest_->run(changes.script, joining);
+      released = std::move(release.ids);
+      release_of = std::move(release.emission);
+    }
+    if (!released.empty()) {
+      data::Rows results = release_rows(store_, released, release_of, changes, context);
+      if (digest_) digest_->complete(results, context);
+      out.emit(std::move(results));
+    }
     store_.erase(left);
     store_.end();
   }
 
  private:
+  /// Also after load(), with the rows that are in windows.
+  void begin_digest(const OperatorContext& context) {
+    digest_ = make_digest(*digest_plan_);
+    WindowScript script{.steps = {}, .slides = {}, .slots = static_cast<std::uint32_t>(windows_.size())};
+    std::vector<std::uint32_t> ids;
+    for (std::uint32_t slot = 0; slot < windows_.size(); ++slot) {
+      ids.insert(ids.end(), windows_[slot].begin(), windows_[slot].end());
+      script.steps.resize(ids.size(), {.slot = slot, .evictions = 0, .what = WindowStep::add});
+    }
+    digest_->admit_loaded(store_, ids, context);
+    static_cast<void>(digest_->run(script, ids));
+  }
+
+  static data::Rows picked(const data::Rows& rows, std::span<const std::uint32_t> indices) {
+    data::Buffer<std::uint32_t> selection;
+    for (const std::uint32_t i : indices) selection.push_back(rows.row(i));
+    data::Rows some = rows;
+    some.selection = data::Selection::of(std::move(selection));
+    return compact(some);
+  }
+
+  DigestPlanPtr digest_plan_;  // null: all rows are released
+  std::unique_ptr<WindowDigest> digest_;
   data::KeptEvents store_;
   std::vector<std::deque<std::uint32_t>> windows_;  // by slot: rows in the order of arrival
 };
@@ -122,8 +163,8 @@ data::Rows release_rows(const data::KeptEvents& store, std::span<const std::uint
   return gathered.rows;
 }
 
-std::unique_ptr<Operator> make_released_window(std::shared_ptr<const WindowPlan> plan) {
-  return std::make_unique<ReleasedWindow>(plan);
+std::unique_ptr<Operator> make_released_window(const std::shared_ptr<const WindowPlan>& plan, DigestPlanPtr digest) {
+  return std::make_unique<ReleasedWindow>(plan, std::move(digest));
 }
 
 }  // namespace varpulis::ops

@@ -1,5 +1,6 @@
 // .window(size), .window(size, sliding: slide), .window(session: gap), with times or numbers of events: collects rows into windows. The
 // kinds of windows are policies; what comes of a window is up to the operator behind it.
+#include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
 #include "ops/windows/aggregated_window.h"
 #include "ops/windows/count_window.h"
@@ -16,12 +17,16 @@ namespace {
 
 using namespace catalog;
 
-class WindowSpec final : public RowLimitSpec, public catalog::UsesHistory, public catalog::ConvertsState {
+class WindowSpec final : public RowLimitSpec,
+                         public catalog::UsesHistory,
+                         public catalog::ConvertsState,
+                         public catalog::LooksAhead {
  public:
-  explicit WindowSpec(std::shared_ptr<const WindowPlan> plan, std::optional<RowLimit> limit = std::nullopt)
-      : plan_(std::move(plan)), limit_(std::move(limit)) {}
+  explicit WindowSpec(std::shared_ptr<const WindowPlan> plan, std::optional<RowLimit> limit = std::nullopt,
+                      DigestPlanPtr digest = nullptr)
+      : plan_(std::move(plan)), limit_(std::move(limit)), digest_(std::move(digest)) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
-    return limit_ ? make_ranked_window(plan_, *limit_) : make_released_window(plan_);
+    return limit_ ? make_ranked_window(plan_, *limit_) : make_released_window(plan_, digest_);
   }
   [[nodiscard]] std::string describe() const override { return plan_->describe(); }
   void collect_fields(FieldUse& use) const override {
@@ -38,13 +43,13 @@ class WindowSpec final : public RowLimitSpec, public catalog::UsesHistory, publi
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
     auto plan = std::make_shared<WindowPlan>(*plan_);
     plan->partition = key;
-    return std::make_shared<WindowSpec>(std::move(plan), limit_);
+    return std::make_shared<WindowSpec>(std::move(plan), limit_, digest_);
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     if (plan_->tells_span || !reads_window_span(of_output)) return nullptr;
     auto plan = std::make_shared<WindowPlan>(*plan_);
     plan->tells_span = true;
-    return std::make_shared<WindowSpec>(std::move(plan), limit_);
+    return std::make_shared<WindowSpec>(std::move(plan), limit_, digest_);
   }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings& settings) const override {
     if (!plan_->event_time) return nullptr;
@@ -64,10 +69,15 @@ class WindowSpec final : public RowLimitSpec, public catalog::UsesHistory, publi
     if (!place.has_waiting_readers) return nullptr;
     auto plan = std::make_shared<WindowPlan>(*plan_);
     plan->holds_every_row = true;
-    return std::make_shared<WindowSpec>(std::move(plan), limit_);
+    return std::make_shared<WindowSpec>(std::move(plan), limit_, digest_);
   }
   [[nodiscard]] OperatorSpecPtr with_limit(const RowLimit& limit) const override {
     return can_rank(*plan_, limit) ? std::make_shared<WindowSpec>(plan_, limit) : nullptr;
+  }
+  void look_ahead(std::span<BoundOperator> operators, const Globals& globals, bool fast_paths) const override {
+    if (!fast_paths || !plan_->policy->slides()) return;
+    if (DigestPlanPtr digest = plan_digest(operators, plan_->partition, globals))
+      operators.front().spec = std::make_shared<WindowSpec>(plan_, limit_, std::move(digest));
   }
   [[nodiscard]] std::string state_key() const override {
     return limit_ ? limited_state_key(plan_->state_key(), *limit_) : plan_->state_key();
@@ -86,6 +96,7 @@ class WindowSpec final : public RowLimitSpec, public catalog::UsesHistory, publi
  private:
   std::shared_ptr<const WindowPlan> plan_;
   std::optional<RowLimit> limit_;
+  DigestPlanPtr digest_;
 };
 
 class WindowBinding {

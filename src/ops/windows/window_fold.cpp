@@ -39,12 +39,12 @@ std::string text_of(const BoundAggregate& call, std::size_t given) {
 
 }  // namespace
 
-WindowFold::WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool sliding)
-    : plan_(std::move(plan)), roots_(roots), events_(plan_), results_(plan_->calls.size()) {
+WindowFold::WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool sliding, State state)
+    : plan_(std::move(plan)), roots_(roots), state_(state), events_(plan_), results_(plan_->calls.size()) {
   ArgumentPlaces places;
   for (const BoundAggregate& bound : plan_->calls) {
     Call call;
-    if (bound.descriptor->make_windowed != nullptr) {
+    if (bound.descriptor->make_windowed != nullptr && (state == State::saved || !bound.descriptor->rounds_by_history)) {
       call.aggregate = bound.descriptor->make_windowed(bound.constants, sliding);
     } else {
       call.aggregate = std::make_unique<AccumulatedWindow>(bound, sliding);
@@ -88,9 +88,10 @@ std::vector<data::ColumnPtr> WindowFold::evaluate_arguments(const data::Rows& ro
   return columns;
 }
 
-void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr> added, std::span<const data::ColumnPtr> evicted,
-                     WindowStamps stamps, OperatorContext& context, Emitter& out, std::span<const std::uint32_t> order) {
-  if (script.steps.empty()) return;
+std::vector<data::ColumnPtr> WindowFold::compute(const WindowScript& script, std::span<const data::ColumnPtr> added,
+                                                 std::span<const data::ColumnPtr> evicted) {
+  std::vector<data::ColumnPtr> results;
+  if (script.steps.empty()) return results;
   for (std::size_t k = 0; k < calls_.size(); ++k) {
     const Call& call = calls_[k];
     joining_.clear();
@@ -103,6 +104,17 @@ void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr
   }
   joining_.clear();
   leaving_.clear();
+  if (script.emitted == 0) return results;
+  results.reserve(results_.size());
+  for (data::ColumnBuilder& builder : results_) results.push_back(builder.finish(script.emitted));
+  return results;
+}
+
+void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr> added,
+                     std::span<const data::ColumnPtr> evicted, WindowStamps stamps, OperatorContext& context,
+                     Emitter& out, std::span<const std::uint32_t> order) {
+  if (script.steps.empty()) return;
+  std::vector<data::ColumnPtr> results = compute(script, added, evicted);
   if (script.emitted == 0) return report_other_kinds({}, order, context);
   VARPULIS_DCHECK(stamps.position.size() == script.emitted);
   auto keys = std::make_shared<data::Keys>();
@@ -126,11 +138,8 @@ void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr
     if (keys->flags.empty()) keys->flags.resize(script.emitted, 0);
     for (const LeftOut& each : left_out) keys->flags[each.result] |= data::Keys::truncated;
   }
-  std::vector<data::ColumnPtr> results;
-  results.reserve(results_.size());
-  for (data::ColumnBuilder& builder : results_) {
-    results.push_back(builder.finish(script.emitted));
-    if (!order.empty()) results.back() = data::gather(*results.back(), order.data(), order.size());
+  for (data::ColumnPtr& column : results) {
+    if (!order.empty()) column = data::gather(*column, order.data(), order.size());
   }
   if (!stamps.empty.empty() && stamps.key) fill_key_aggregates(*plan_, *stamps.key, stamps.empty, results);
   data::Rows events = events_.make(std::move(results), std::move(keys), stamps.key, stamps.span, context);
@@ -142,7 +151,9 @@ void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr
 void WindowFold::report_other_kinds(const data::Rows& events, std::span<const std::uint32_t> order, OperatorContext& context) {
   for (const Call& call : calls_) {
     const WindowedAggregate::OtherKind other = call.aggregate->take_other_kind();
-    if (other.rows > 0) context.effects.count(Counter::type_error, other.rows);
+    // A state that is rebuilt would count its rows again.
+    const std::uint64_t errors = state_ == State::saved ? other.rows : other.results.size();
+    if (errors > 0) context.effects.count(Counter::type_error, errors);
     if (other.results.empty()) continue;
     const auto has_both = [&](std::uint32_t result) { return std::ranges::binary_search(other.results, std::size_t{result}); };
     const std::size_t first = order.empty() ? other.results.front() : static_cast<std::size_t>(std::ranges::find_if(order, has_both) - order.begin());

@@ -25,8 +25,10 @@ struct WindowStamps {
 
 class WindowFold {
  public:
+  /// What a restart restores the aggregates from.
+  enum class State : std::uint8_t { saved, from_rows };
   /// `sliding`: rows leave windows other than by clearing them, or windows go on after a result.
-  WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool sliding);
+  WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool sliding, State state = State::saved);
 
   /// The different argument expressions of all calls; a window operator keeps values of these instead of rows.
   [[nodiscard]] std::size_t arguments() const { return arguments_.size(); }
@@ -40,6 +42,14 @@ class WindowFold {
   /// `stamps`: that of the steps, or, where `results` is given, results[i] is the number of the emitting step that the i-th event is of.
   void run(const catalog::WindowScript& script, std::span<const data::ColumnPtr> added, std::span<const data::ColumnPtr> evicted,
            WindowStamps stamps, catalog::OperatorContext& context, catalog::Emitter& out, std::span<const std::uint32_t> results = {});
+
+  /// The first half of run(): the results of each call, by emitting step.
+  [[nodiscard]] std::vector<data::ColumnPtr> compute(const catalog::WindowScript& script,
+                                                     std::span<const data::ColumnPtr> added,
+                                                     std::span<const data::ColumnPtr> evicted);
+  /// After compute(): reports numbers and durations that met in a window. `events` has a row for each result.
+  void report_other_kinds(const data::Rows& events, std::span<const std::uint32_t> order,
+                          catalog::OperatorContext& context);
 
   [[nodiscard]] const AggregatePlan& plan() const { return *plan_; }
   [[nodiscard]] std::uint64_t bytes() const;
@@ -85,10 +95,10 @@ class WindowFold {
   using ArgumentPlaces = std::unordered_map<std::string, std::size_t>;  // in arguments_, by text
   std::size_t argument_index(const catalog::ExpressionPtr& expression, ArgumentPlaces& places);
   [[nodiscard]] bool add_saved_arguments(std::string_view text, const Call* call, std::vector<std::string>& to) const;
-  void report_other_kinds(const data::Rows& events, std::span<const std::uint32_t> order, catalog::OperatorContext& context);
 
   std::shared_ptr<const AggregatePlan> plan_;
   RootNumbers roots_;
+  State state_;
   AggregateEvents events_;
   std::vector<Argument> arguments_;
   std::vector<Call> calls_;
