@@ -262,7 +262,8 @@ class AggregatedWindows final : public StoredWindows {
 
 class ReleasedWindows : public StoredWindows {
  public:
-  explicit ReleasedWindows(bool tells_span) : tells_span_(tells_span) {}
+  explicit ReleasedWindows(bool tells_span, std::uint8_t marks_of_rows = 0xff)
+      : tells_span_(tells_span), marks_of_rows_(marks_of_rows) {}
   [[nodiscard]] bool tells_span() const override { return tells_span_; }
   void fold(std::uint32_t, KeyRows&, std::uint32_t) override {}
   void keep(const data::Rows& rows, OperatorContext&, std::vector<std::uint32_t>& ids) override {
@@ -282,6 +283,7 @@ class ReleasedWindows : public StoredWindows {
       data::KeptEvents::Gathered gathered = store_.gather(released_);
       data::Keys& keys = *gathered.keys;
       keys.first_position = context.epoch.first_position;
+      for (std::uint8_t& marks : keys.flags) marks &= marks_of_rows_;
       keys.list.resize(released_.size());
       keys.deadline.resize(released_.size());
       if (std::ranges::any_of(stamps_, [](const Stamp& stamp) { return stamp.marks != 0; }))
@@ -346,6 +348,7 @@ class ReleasedWindows : public StoredWindows {
     std::uint8_t marks;
   };
   bool tells_span_;
+  std::uint8_t marks_of_rows_;
   std::vector<std::uint32_t> indices_;
   std::vector<std::uint32_t> released_;  // ids, since the last flush()
   std::vector<Stamp> stamps_;
@@ -416,9 +419,10 @@ std::unique_ptr<ClosedWindows> aggregated_windows(std::shared_ptr<const Aggregat
   return std::make_unique<AggregatedWindows>(std::move(plan), roots, overlapping);
 }
 
-std::unique_ptr<ClosedWindows> released_windows(bool tells_span, const DigestPlanPtr& digest) {
+std::unique_ptr<ClosedWindows> released_windows(bool tells_span, std::uint8_t marks_of_rows,
+                                                const DigestPlanPtr& digest) {
   if (digest) return std::make_unique<DigestedWindows>(tells_span, *digest);
-  return std::make_unique<ReleasedWindows>(tells_span);
+  return std::make_unique<ReleasedWindows>(tells_span, marks_of_rows);
 }
 
 }  // namespace varpulis::ops

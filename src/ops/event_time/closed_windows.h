@@ -63,6 +63,7 @@ class ClosedWindows {
 /// Each window becomes one event of aggregates. `overlapping`: a row may be in several windows.
 [[nodiscard]] std::unique_ptr<ClosedWindows> aggregated_windows(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool overlapping);
 /// Each window is one current list of its rows, or of those that a digest chooses.
-[[nodiscard]] std::unique_ptr<ClosedWindows> released_windows(bool tells_span, const DigestPlanPtr& digest);
+[[nodiscard]] std::unique_ptr<ClosedWindows> released_windows(bool tells_span, std::uint8_t marks_of_rows,
+                                                              const DigestPlanPtr& digest);
 
 }  // namespace varpulis::ops

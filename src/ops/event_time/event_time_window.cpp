@@ -35,8 +35,9 @@ class EventTimeWindowSpec final : public OperatorSpec,
     const EventTimeWindow& window = plan_->window;
     const bool is_session = window.gap > 0;
     const bool overlapping = !is_session && grid().slide < grid().size;
-    std::unique_ptr<ClosedWindows> closed = aggregate_ ? aggregated_windows(aggregate_, *roots_, overlapping)
-                                                       : released_windows(plan_->tells_span, plan_->digest);
+    std::unique_ptr<ClosedWindows> closed =
+        aggregate_ ? aggregated_windows(aggregate_, *roots_, overlapping)
+                   : released_windows(plan_->tells_span, plan_->marks_of_rows, plan_->digest);
     if (is_session)
       return std::make_unique<EventTimeWindows<SessionWindows>>(SessionWindows{.gap = window.gap}, *plan_,
                                                                 std::move(closed));
@@ -140,6 +141,13 @@ class EventTimeWindowSpec final : public OperatorSpec,
   }
   void look_ahead(std::span<catalog::BoundOperator> operators, const catalog::Globals& globals,
                   bool fast_paths) const override {
+    if (operators.size() > 1 && fused_with(*operators[1].spec)) {
+      // As in the fused operator, the aggregate has the marks of its window.
+      auto plan = std::make_shared<EventTimeWindowPlan>(*plan_);
+      plan->marks_of_rows = catalog::missing_history_marks();
+      operators.front().spec = std::make_shared<EventTimeWindowSpec>(std::move(plan));
+      return;
+    }
     // Ranked windows put the rows of all keys into one list.
     const bool overlaps = plan_->window.gap == 0 && grid().slide < grid().size;
     if (!fast_paths || aggregate_ || !overlaps || closes_keys_together()) return;

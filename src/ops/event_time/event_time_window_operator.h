@@ -47,6 +47,7 @@ struct EventTimeWindowPlan {
   std::string holds;
   std::optional<PartitionKey> partition;
   DigestPlanPtr digest = nullptr;
+  std::uint8_t marks_of_rows = 0xff;  // those that released rows keep
 
   [[nodiscard]] std::string describe() const {
     return fmt::format("window({}{}) in event time{}{}", window.windows.text, window.time_text(),

@@ -323,6 +323,11 @@ class KeyTimeSpec final : public OperatorSpec, public catalog::UsesHistory, publ
     changed.inner = inner_.in_chain(place);
     return changed.inner ? std::make_shared<KeyTimeSpec>(std::move(changed)) : nullptr;
   }
+  [[nodiscard]] OperatorSpecPtr fused_with(const OperatorSpec& next) const override {
+    KeyTimePlan changed = plan_;
+    changed.inner = inner_.fused_with(next);
+    return changed.inner ? std::make_shared<KeyTimeSpec>(std::move(changed)) : nullptr;
+  }
   void look_ahead(std::span<catalog::BoundOperator> operators, const catalog::Globals& globals,
                   bool fast_paths) const override {
     const auto* const inner = dynamic_cast<const catalog::LooksAhead*>(&inner_);

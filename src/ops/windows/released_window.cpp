@@ -16,7 +16,9 @@ using namespace catalog;
 class ReleasedWindow final : public WindowedOperator {
  public:
   ReleasedWindow(const std::shared_ptr<const WindowPlan>& plan, DigestPlanPtr digest)
-      : WindowedOperator(plan, plan->tells_span), digest_plan_(std::move(digest)) {}
+      : WindowedOperator(plan, plan->tells_span),
+        marks_of_rows_(plan->marks_of_rows),
+        digest_plan_(std::move(digest)) {}
 
   [[nodiscard]] StateUsage usage() const override {
     const std::uint64_t ids =
@@ -97,7 +99,7 @@ class ReleasedWindow final : public WindowedOperator {
       release_of = std::move(release.emission);
     }
     if (!released.empty()) {
-      data::Rows results = release_rows(store_, released, release_of, changes, context);
+      data::Rows results = release_rows(store_, released, release_of, changes, context, marks_of_rows_);
       if (digest_) digest_->complete(results, context);
       out.emit(std::move(results));
     }
@@ -127,6 +129,7 @@ class ReleasedWindow final : public WindowedOperator {
     return compact(some);
   }
 
+  std::uint8_t marks_of_rows_;
   DigestPlanPtr digest_plan_;  // null: all rows are released
   std::unique_ptr<WindowDigest> digest_;
   data::KeptEvents store_;
@@ -137,10 +140,11 @@ class ReleasedWindow final : public WindowedOperator {
 
 data::Rows release_rows(const data::KeptEvents& store, std::span<const std::uint32_t> ids,
                         std::span<const std::size_t> release_of, const WindowChanges& changes,
-                        const OperatorContext& context) {
+                        const OperatorContext& context, std::uint8_t marks_of_rows) {
   data::KeptEvents::Gathered gathered = store.gather(ids);
   data::Keys& to = *gathered.keys;
   to.first_position = context.epoch.first_position;
+  for (std::uint8_t& marks : to.flags) marks &= marks_of_rows;
   to.list.resize(ids.size());
   if (changes.any_deadline) to.deadline.resize(ids.size());
   if (changes.any_flags) to.flags.resize(ids.size(), 0);

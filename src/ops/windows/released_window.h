@@ -12,6 +12,6 @@ namespace varpulis::ops {
 /// The stored rows `ids` as output; `release_of` tells for each of them which emission of `changes` it belongs to.
 [[nodiscard]] data::Rows release_rows(const data::KeptEvents& store, std::span<const std::uint32_t> ids,
                                       std::span<const std::size_t> release_of, const WindowChanges& changes,
-                                      const catalog::OperatorContext& context);
+                                      const catalog::OperatorContext& context, std::uint8_t marks_of_rows = 0xff);
 
 }  // namespace varpulis::ops

@@ -75,6 +75,13 @@ class WindowSpec final : public RowLimitSpec,
     return can_rank(*plan_, limit) ? std::make_shared<WindowSpec>(plan_, limit) : nullptr;
   }
   void look_ahead(std::span<BoundOperator> operators, const Globals& globals, bool fast_paths) const override {
+    if (operators.size() > 1 && fused_with(*operators[1].spec)) {
+      // As in the fused operator, the aggregate has the marks of its window.
+      auto plan = std::make_shared<WindowPlan>(*plan_);
+      plan->marks_of_rows = missing_history_marks();
+      operators.front().spec = std::make_shared<WindowSpec>(std::move(plan), limit_);
+      return;
+    }
     if (!fast_paths || !plan_->policy->slides()) return;
     if (DigestPlanPtr digest = plan_digest(operators, plan_->partition, globals))
       operators.front().spec = std::make_shared<WindowSpec>(plan_, limit_, std::move(digest));
