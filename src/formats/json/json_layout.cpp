@@ -9,7 +9,11 @@ namespace {
 class LayoutLearner {
  public:
   LayoutLearner(JsonLayout& layout, std::string_view line, bool opens_data, LineValues& values)
-      : layout_(layout), values_(values), opens_data_(opens_data), behind_value_(line.data()) {
+      : layout_(layout),
+        values_(values),
+        opens_data_(opens_data),
+        behind_value_(line.data()),
+        is_wide_(line.size() > wide_bytes) {
     scanner_.at = line.data();
   }
 
@@ -32,6 +36,9 @@ class LayoutLearner {
   [[nodiscard]] const char* behind_value() const { return behind_value_; }
 
  private:
+  static constexpr std::size_t wide_bytes =
+      768;  // the index is faster for nested records above it: it skips unread objects
+
   [[nodiscard]] bool member(std::string_view name, bool is_in_data) {
     const char* const quote = name.data() + name.size();
     scanner_.at = quote + 2;
@@ -41,8 +48,8 @@ class LayoutLearner {
     if (!path_.empty() && name.starts_with('$')) return false;  // an annotation, or a typed value of MongoDB
     if (path_.empty()) continues_ = false;
     path_.push_back(name);
-    const bool is_learnt =
-        has_members() ? path_.size() <= JsonLayout::depth_max && object(is_in_data) : value(quote, mark, is_in_data);
+    const bool is_learnt = has_members() ? !is_wide_ && path_.size() <= JsonLayout::depth_max && object(is_in_data)
+                                         : value(quote, mark, is_in_data);
     path_.pop_back();
     return is_learnt;
   }
@@ -82,6 +89,7 @@ class LayoutLearner {
   ReadCounts counts_;
   JsonScanner scanner_{limits_, counts_};
   const char* behind_value_;  // or the beginning of the line
+  bool is_wide_;
   std::vector<std::string_view> path_;
   bool continues_ = false;
 };
