@@ -4,7 +4,7 @@
 namespace varpulis::ops {
 
 /// For evaluating a row that is reported elsewhere: by its own shard, or before a restart.
-class DiscardedEffects final : public catalog::Effects {
+class DiscardedEffects : public catalog::Effects {
  public:
   void output(const data::Rows&) override {}
   void write(std::size_t, const data::Rows&) override {}

@@ -6,24 +6,14 @@
 #include <span>
 
 #include "catalog/operator.h"
+#include "ops/rows/discarded_effects.h"
 
 namespace varpulis::ops::testing {
 
 /// Keeps the counters only.
-class SilentEffects : public catalog::Effects {
+class SilentEffects : public DiscardedEffects {
  public:
-  void output(const data::Rows&) override {}
-  void write(std::size_t, const data::Rows&) override {}
-  void print(const data::Rows&, std::size_t, std::string) override {}
-  void log(const data::Rows&, std::size_t, catalog::LogLevel, std::string) override {}
-  void alert(const data::Rows&, std::size_t, std::string, std::string_view) override {}
-  void warn_once(const data::Rows&, std::size_t, std::string_view, std::string) override {}
-  void warn_of_both(const data::Rows&, std::size_t, std::string_view, unsigned, std::string) override {}
   void count(catalog::Counter counter, std::uint64_t amount) override { counters[counter] += amount; }
-  void count_named(std::string_view, std::uint64_t) override {}
-  void late(const data::Rows&) override {}
-  void emit_past_remaining_operators(const data::Rows&) override {}
-  void failed(const data::Rows&, std::size_t) override {}
   std::map<catalog::Counter, std::uint64_t> counters;
 };
 
