@@ -22,7 +22,7 @@
   "Makes a backslash in a raw string an ordinary character.")
 
 (defconst vpl-mode-words
-  `((,(rx line-start (* space) (group (or "stream" "event" "type" "fn" "let" "var" "const" "connector" "context" "pattern" "config" "import")) (+ space)
+  `((,(rx line-start (* space) (group (or "stream" "table" "event" "type" "fn" "let" "var" "const" "connector" "context" "pattern" "config" "import")) (+ space)
           (group (+ (any word))))
      (1 font-lock-keyword-face) (2 font-lock-type-face))
     (,(rx "." (group (+ (any word))) (* space) "(") 1 font-lock-function-name-face)
@@ -43,7 +43,7 @@
              :language 'varpulis :feature 'number '([(integer) (float) (duration) (timestamp)] @font-lock-number-face)
              :language 'varpulis :feature 'constant '([(boolean) (null)] @font-lock-constant-face)
              :language 'varpulis :feature 'keyword
-             '(["stream" "event" "type" "fn" "let" "var" "const" "connector" "context" "pattern" "config" "import" "from" "if" "elif" "else" "then" "for" "while" "return" "emit"
+             '(["stream" "table" "event" "type" "fn" "let" "var" "const" "connector" "context" "pattern" "config" "import" "from" "if" "elif" "else" "then" "for" "while" "return" "emit"
                 "extends" "as" "where" "on" "within" "partition" "by" "all" "SEQ" "and" "or" "not" "in" "is" "AND" "OR" "NOT"] @font-lock-keyword-face)
              :language 'varpulis :feature 'definition
              '((stream_declaration name: (identifier) @font-lock-type-face)

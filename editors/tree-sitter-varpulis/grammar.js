@@ -15,9 +15,9 @@ const comma_separated = (item) => optional(seq(item, repeat(seq(',', item)), opt
 
 // Words that are keywords where the scanner says so: `_word_stream` is seen as "stream".
 const words = [
-  'stream', 'event', 'type', 'fn', 'let', 'var', 'const', 'connector', 'context', 'pattern', 'config', 'import', 'for', 'if', 'elif', 'else', 'while', 'return', 'break',
+  'stream', 'table', 'event', 'type', 'fn', 'let', 'var', 'const', 'connector', 'context', 'pattern', 'config', 'import', 'for', 'if', 'elif', 'else', 'while', 'return', 'break',
   'continue', 'emit', 'extends', 'from', 'as', 'where', 'on', 'asc', 'desc', 'within', 'partition', 'by', 'all', 'not', 'and', 'or', 'xor', 'in', 'is', 'then', 'true', 'false',
-  'null', 'SEQ', 'AND', 'OR', 'NOT', 'merge', 'join', 'left_join', 'right_join', 'full_join', 'asof_join', 'sequence', 'timer', 'Stream',
+  'null', 'SEQ', 'AND', 'OR', 'NOT', 'merge', 'join', 'left_join', 'right_join', 'full_join', 'asof_join', 'sequence', 'timer', 'file', 'Stream',
 ];
 const word = ($, text) => alias($['_word_' + text], text);
 
@@ -41,7 +41,7 @@ module.exports = grammar({
   rules: {
     source_file: ($) => repeat(seq($._top_statement, $._end)),
 
-    _top_statement: ($) => choice($._declaration, $.loop, $.assignment, alias($._top_call, $.expression_statement)),
+    _top_statement: ($) => choice($._declaration, $.table_declaration, $.loop, $.assignment, alias($._top_call, $.expression_statement)),
     _top_call: ($) => $.call_expression,
 
     identifier: ($) => $._name,
@@ -105,6 +105,10 @@ module.exports = grammar({
 
     stream_declaration: ($) =>
       seq(word($, 'stream'), field('name', $.identifier), optional(seq(':', field('type', $._type))), '=', field('source', $._source), repeat($._link)),
+
+    table_declaration: ($) =>
+      seq(word($, 'table'), field('name', $.identifier), '=', field('source', choice($._source, $.file_source)), repeat($._link)),
+    file_source: ($) => seq(word($, 'file'), field('arguments', $.arguments)),
 
     _source: ($) => choice($.step, $.composite_source, $.sequence_source, $.timer_source),
     _link: ($) => choice($.operator, seq(alias($._link_arrow, '->'), choice($.step, $.pattern_group))),

@@ -22,11 +22,11 @@ tree_sitter: Any = importlib.import_module("tree_sitter") if (LIBRARY / "tree_si
 
 
 # Kinds of nodes: as `varpulis parse` calls them, and the grammar.
-STATEMENTS = {"stream": "stream_declaration", "event": "event_declaration", "type": "type_declaration", "function": "function_declaration", "variable": "variable_declaration",
+STATEMENTS = {"stream": "stream_declaration", "table": "table_declaration", "event": "event_declaration", "type": "type_declaration", "function": "function_declaration", "variable": "variable_declaration",
               "connector": "connector_declaration", "context": "context_declaration", "pattern": "pattern_declaration", "config": "config_declaration", "import": "import_statement",
               "import_function": "import_function", "if": "if_statement", "for": "for_statement", "while": "while_statement", "return": "return_statement", "break": "break_statement",
               "continue": "continue_statement", "emit": "emit_statement", "assign": "assignment", "expression": "expression_statement"}
-PARTS = {"step": "step", "composite_source": "composite_source", "sequence_source": "sequence_source", "timer_source": "timer_source", "source_item": "source_item",
+PARTS = {"step": "step", "composite_source": "composite_source", "sequence_source": "sequence_source", "timer_source": "timer_source", "file_source": "file_source", "source_item": "source_item",
          "pattern_and": "pattern_and", "pattern_or": "pattern_or", "pattern_sequence": "pattern_sequence", "argument": "argument"}
 EXPRESSIONS = {"binary": "binary_expression", "unary": "unary_expression", "is_null": "null_test", "conditional": "conditional_expression", "member": "member_expression",
                "index": "index_expression", "slice": "slice_expression", "lambda": "lambda", "array": "array", "map": "map", "integer": "integer", "float": "float",

@@ -11,13 +11,13 @@
 (boolean) @boolean
 (null) @constant.builtin
 
-["stream" "event" "type" "fn" "let" "var" "const" "connector" "context" "pattern" "config"] @keyword
+["stream" "table" "event" "type" "fn" "let" "var" "const" "connector" "context" "pattern" "config"] @keyword
 ["import" "from"] @keyword.import
 ["if" "elif" "else" "then"] @keyword.conditional
 ["for" "while" (break_statement) (continue_statement)] @keyword.repeat
 "return" @keyword.return
 ["emit" "extends" "as" "where" "on" "asc" "desc" "within" "partition" "by" "all" "SEQ" "@time"] @keyword
-["merge" "join" "left_join" "right_join" "full_join" "asof_join" "sequence" "timer"] @function.builtin
+["merge" "join" "left_join" "right_join" "full_join" "asof_join" "sequence" "timer" "file"] @function.builtin
 ["and" "or" "xor" "not" "in" "is" "AND" "OR" "NOT"] @keyword.operator
 
 ["=" ":=" "==" "!=" "<" "<=" ">" ">=" "+" "-" "*" "/" "%" "**" "|" "^" "&" "~" "<<" ">>" ".." "..=" "->" "=>" "?"] @operator
@@ -28,6 +28,7 @@
 (event_declaration extends: (identifier) @type)
 (type_declaration name: (identifier) @type.definition)
 (stream_declaration name: (identifier) @type.definition)
+(table_declaration name: (identifier) @type.definition)
 (pattern_declaration name: (identifier) @type.definition)
 (context_declaration name: (identifier) @type.definition)
 (config_declaration name: (identifier) @type.definition)

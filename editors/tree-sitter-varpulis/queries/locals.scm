@@ -1,6 +1,7 @@
-[(function_declaration) (lambda) (block) (stream_declaration) (pattern_declaration)] @local.scope
+[(function_declaration) (lambda) (block) (stream_declaration) (table_declaration) (pattern_declaration)] @local.scope
 
 (stream_declaration name: (identifier) @local.definition.type)
+(table_declaration name: (identifier) @local.definition.type)
 (event_declaration name: (identifier) @local.definition.type)
 (type_declaration name: (identifier) @local.definition.type)
 (pattern_declaration name: (identifier) @local.definition.type)

@@ -13,10 +13,10 @@
 
 // The words of `words` in grammar.js, in the same order.
 #define WORDS(X)                                                                                                                                             \
-  X(stream) X(event) X(type) X(fn) X(let) X(var) X(const) X(connector) X(context) X(pattern) X(config) X(import) X(for) X(if) X(elif) X(else) X(while)        \
+  X(stream) X(table) X(event) X(type) X(fn) X(let) X(var) X(const) X(connector) X(context) X(pattern) X(config) X(import) X(for) X(if) X(elif) X(else) X(while)        \
   X(return) X(break) X(continue) X(emit) X(extends) X(from) X(as) X(where) X(on) X(asc) X(desc) X(within) X(partition) X(by) X(all) X(not) X(and) X(or)       \
   X(xor) X(in) X(is) X(then) X(true) X(false) X(null) X(SEQ) X(AND) X(OR) X(NOT) X(merge) X(join) X(left_join) X(right_join) X(full_join) X(asof_join)        \
-  X(sequence) X(timer) X(Stream)
+  X(sequence) X(timer) X(file) X(Stream)
 
 // `externals` of grammar.js, in the same order.
 enum Symbol {
@@ -281,7 +281,7 @@ static bool declares(Reader *reader, enum Symbol word, unsigned next) {
     case W_event: return mark == COLON || mark == LEFT_BRACE || word_is(reader, next + 1, W_extends);
     case W_fn: case W_context: return mark == LEFT_PAREN;
     case W_config: return mark == LEFT_BRACE;
-    case W_connector: case W_pattern: return mark == EQUALS;
+    case W_connector: case W_pattern: case W_table: return mark == EQUALS;
     default: return false;
   }
 }
@@ -340,6 +340,7 @@ static bool is_keyword(Reader *reader, enum Symbol word) {
   switch (word) {
     case W_stream: case W_event: case W_type: case W_fn: case W_let: case W_var: case W_const: case W_connector: case W_context: case W_pattern: case W_extends:
       return next.kind == WORD;
+    case W_table: return next.kind == WORD && kind_is(reader, 2, EQUALS);
     case W_config: return next.kind == WORD || next.kind == COLON;
     case W_import: return next.kind == TEXT || (word_is(reader, 1, W_fn) && kind_is(reader, 2, WORD));
     case W_for: return next.kind == WORD && word_is(reader, 2, W_in);
@@ -356,7 +357,7 @@ static bool is_keyword(Reader *reader, enum Symbol word) {
     case W_and: case W_or: case W_xor: case W_in: case W_is: return infix_operand(reader, 1);
     case W_true: case W_false: case W_null: return next.kind != FAT_ARROW;
     case W_SEQ: case W_merge: case W_join: case W_left_join: case W_right_join: case W_full_join: case W_asof_join:
-    case W_sequence: case W_timer: return next.kind == LEFT_PAREN;
+    case W_sequence: case W_timer: case W_file: return next.kind == LEFT_PAREN;
     case W_Stream: return next.kind == LESS;
     default: return true;
   }

@@ -89,7 +89,7 @@ export async function refreshPanels(file: string): Promise<void> {
 async function reveal(file: string, name: string): Promise<void> {
   const document = await vscode.workspace.openTextDocument(file);
   const plain = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  const found = new RegExp(`^[ \\t]*(?:stream|event|connector|pattern)\\s+\`?${plain}\`?(?![\\w\`])`, 'm').exec(document.getText());
+  const found = new RegExp(`^[ \\t]*(?:stream|table|event|connector|pattern)\\s+\`?${plain}\`?(?![\\w\`])`, 'm').exec(document.getText());
   const at = document.positionAt(found ? found.index : 0);
   await vscode.window.showTextDocument(document, { viewColumn: vscode.ViewColumn.One, selection: new vscode.Range(at, at) });
 }

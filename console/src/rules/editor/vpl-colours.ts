@@ -11,7 +11,7 @@ export const brackets: languages.LanguageConfiguration = {
   autoClosingPairs: ['()', '[]', '{}', '""'].map(([open, close]) => ({ open, close, notIn: ['string', 'comment'] })),
 };
 
-const words = `stream event type fn let var const connector pattern context config import if elif else then for while
+const words = `stream table event type fn let var const connector pattern context config import if elif else then for while
   return break continue and or xor not in is AND OR NOT SEQ as where on all within partition by PARTITION BY WITHIN
   extends from asc desc emit merge join left_join right_join full_join asof_join sequence timer true false null`;
 export const keywords = words.split(/\s+/);
