@@ -15,7 +15,7 @@ LAYERS = [
     ["client", "journal"],
     ["data", "vpl", "net"],
     ["codec", "state", "sums", "regex", "pattern", "rowpattern", "mqtt", "identity", "workloads"],
-    ["trend", "forecast", "api_client", "sigma", "sql"],
+    ["table", "trend", "forecast", "api_client", "sigma", "sql"],
     ["catalog"],
     ["expr", "functions", "formats", "input", "connect"],
     ["sema", "ops"],

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "client/changelog.h"
 #include "client/prefetch_setting.h"
 #include "client/start_time.h"
 #include "os/socket.h"
@@ -22,7 +23,7 @@ constexpr std::array renamed = {Names{"brokers", "bootstrap.servers"},  Names{"u
                                 Names{"password", "sasl.password"},     Names{"ca_file", "ssl.ca.location"},
                                 Names{"certificate_file", "ssl.certificate.location"}, Names{"key_file", "ssl.key.location"}};
 /// Parameters that librdkafka is not told of, or only by the source or sink.
-constexpr std::array<std::string_view, 23> ours = {"accept_loss",
+constexpr std::array<std::string_view, 25> ours = {"accept_loss",
                                                    "auto_offset_reset",
                                                    "event_type",
                                                    "exactly_once",
@@ -41,6 +42,8 @@ constexpr std::array<std::string_view, 23> ours = {"accept_loss",
                                                    "trust_clocks",
                                                    "type_field",
                                                    client::after_backfill_setting,
+                                                   client::all_partitions_setting,
+                                                   client::changelog_setting,
                                                    client::history_setting,
                                                    client::prefetch_setting,
                                                    client::start_time_setting,

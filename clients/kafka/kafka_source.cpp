@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "client/after_backfill.h"
+#include "client/changelog.h"
 #include "client/packed_members.h"
 #include "client/start_time.h"
 
@@ -17,7 +18,7 @@ constexpr std::chrono::seconds leader_election_max(30);
 constexpr std::chrono::seconds missing_interval(2), note_interval(1);
 
 /// Parameters in which `.from` of one connector may differ.
-constexpr std::array<std::string_view, 11> of_subscription = {"accept_loss",
+constexpr std::array<std::string_view, 13> of_subscription = {"accept_loss",
                                                               "auto_offset_reset",
                                                               "event_type",
                                                               "partition",
@@ -27,6 +28,8 @@ constexpr std::array<std::string_view, 11> of_subscription = {"accept_loss",
                                                               "max_wait",
                                                               "type_field",
                                                               client::after_backfill_setting,
+                                                              client::all_partitions_setting,
+                                                              client::changelog_setting,
                                                               client::start_time_setting};
 
 bool read_number(std::string_view text, std::int64_t& number) {
@@ -90,7 +93,14 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
       return nullptr;
     }
     source->places_[place.part] = offset;
-    for (const std::unique_ptr<Topic>& topic : source->topics_) topic->is_known = topic->is_known || place.part.starts_with(topic->name + "/");
+  }
+  for (const std::unique_ptr<Topic>& topic : source->topics_) {
+    const auto is_own = [&](const auto& place) { return place.first.starts_with(topic->name + "/"); };
+    const auto tables = source->places_.find(topic->tables_part());
+    // A new table needs the messages that were read before it existed.
+    if (topic->tables >= 0 && (tables == source->places_.end() || tables->second != topic->tables))
+      std::erase_if(source->places_, is_own);
+    topic->is_known = std::ranges::any_of(source->places_, is_own);
   }
   return source;
 }
@@ -157,20 +167,28 @@ bool Source::add(const Settings& subscription, std::string& cause) {
     return false;
   }
   topic->begins_at_end = reset == "latest";
-  read_number(subscription.get(std::string(client::start_time_setting)), topic->start_ms);
+  const bool is_changelog = read_number(subscription.get(std::string(client::changelog_setting)), topic->tables);
+  if (!is_changelog || !is_history_)
+    read_number(subscription.get(std::string(client::start_time_setting)), topic->start_ms);
+  if (subscription.get(std::string(client::all_partitions_setting)).empty()) topic->share = share_;
   topic->accepts_loss = subscription.get("accept_loss") == "true";
   // Any earlier run with this connector name has committed to the default group.
   topic->ignores_group = !topic->begins_at_end && subscription.get("group_id").empty() &&
                          !subscription.get(std::string(client::after_backfill_setting)).empty();
+  if (is_changelog) {
+    topic->begins_at_end = false;
+    topic->ignores_group = true;
+  }
   const auto known = std::find_if(topics_.begin(), topics_.end(), [&](const std::unique_ptr<Topic>& each) { return each->name == topic->name; });
   if (known != topics_.end()) {
     (*known)->ignores_group = (*known)->ignores_group || topic->ignores_group;
     if ((*known)->only == topic->only && (*known)->begins_at_end == topic->begins_at_end &&
-        (*known)->accepts_loss == topic->accepts_loss && (*known)->start_ms == topic->start_ms)
+        (*known)->accepts_loss == topic->accepts_loss && (*known)->start_ms == topic->start_ms &&
+        (*known)->tables == topic->tables && (*known)->share.count == topic->share.count)
       return true;
-    cause = "topic " + topic->name +
-            " is read by two `.from` clauses of this connector with different parameters. Hint: declare another "
-            "connector for one of them";
+    cause = "topic " + topic->name + " is read by two `.from` clauses of this connector with different parameters" +
+            (is_changelog != ((*known)->tables >= 0) ? ", since only one fills a table" : "") +
+            ". Hint: declare another connector for one of them";
     return false;
   }
   topic->handle.reset(rd_kafka_topic_new(client_->get(), topic->name.c_str(), nullptr));
@@ -259,17 +277,17 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
     }
     topic->trouble.clear();
     const std::string remedy = "to keep the state, increase the topic to " +
-                               count_of(share_.next_multiple(count), "partition") + " and run `varpulis resume`";
-    if (const std::string fault = share_.mismatch("topic " + topic->name, count, remedy); !fault.empty())
+                               count_of(topic->share.next_multiple(count), "partition") + " and run `varpulis resume`";
+    if (const std::string fault = topic->share.mismatch("topic " + topic->name, count, remedy); !fault.empty())
       return never(fault);
     has_topic = true;
     // Without a partition of its own, a task must still remember that those added later have only new messages.
-    if (count <= share_.index && places_.emplace(topic->name + "/", 0).second) {
+    if (count <= topic->share.index && places_.emplace(topic->name + "/", 0).second) {
       topic->is_known = true;
       taker.take({}, topic->name + "/", "0");
     }
     for (std::int32_t id = 0; id < count; ++id) {
-      if (!share_.includes(id)) continue;
+      if (!topic->share.includes(id)) continue;
       if ((topic->only != RD_KAFKA_PARTITION_UA && topic->only != id) || partitions_.contains({topic.get(), id})) continue;
       found.push_back({.topic = topic.get(), .id = id, .name = topic->name + "/" + std::to_string(id), .next = RD_KAFKA_OFFSET_INVALID, .confirmed = RD_KAFKA_OFFSET_INVALID, .committed = RD_KAFKA_OFFSET_INVALID});
     }
@@ -372,6 +390,11 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
     if (!places_.contains(each.name)) taker.take({}, each.name, std::to_string(each.next));
     places_[each.name] = each.next;
   }
+  // After the offsets, so that a crash in between cannot leave those of other tables.
+  for (const Partition& each : found) {
+    if (each.topic->tables >= 0 && places_.emplace(each.topic->tables_part(), each.topic->tables).second)
+      taker.take({}, each.topic->tables_part(), std::to_string(each.topic->tables));
+  }
   return {};
 }
 
@@ -380,7 +403,7 @@ void Source::report_skipped_history(const std::vector<Partition>& found, const T
   std::vector<const Partition*> resumed;
   const Owned<rd_kafka_topic_partition_list_t> oldest(rd_kafka_topic_partition_list_new(0));
   for (const Partition& each : found) {
-    if (each.next <= 0 || each.topic->begins_at_end || places_.contains(each.name)) continue;
+    if (each.next <= 0 || each.topic->begins_at_end || each.topic->tables >= 0 || places_.contains(each.name)) continue;
     resumed.push_back(&each);
     rd_kafka_topic_partition_list_add(oldest.get(), each.topic->name.c_str(), each.id)->offset =
         RD_KAFKA_OFFSET_BEGINNING;

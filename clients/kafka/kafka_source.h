@@ -41,6 +41,11 @@ class Source {
     bool is_unreadable = false;      // it may exist, but its metadata is an error
     bool ignores_group = false;      // when choosing the initial offsets
     std::int64_t start_ms = 0;       // of `start_time`; 0: there is none
+    std::int64_t tables = -1;        // client::changelog_setting; negative: it fills no table
+    client::TaskShare share = {};    // the partitions to read
+
+    /// The name of the place that stores `tables`.
+    [[nodiscard]] std::string tables_part() const { return name + "/(tables)"; }
   };
   struct Partition {
     Topic* topic;

@@ -11,7 +11,7 @@ std::vector<bool> read_stages(const plan::Plan& plan, const std::vector<Alerts>&
   std::vector<bool> is_read(plan.stages.size());
   for (const plan::Stage& stage : plan.stages) {
     if (alerts[stage.rank] == Alerts::none) continue;
-    for (const std::uint32_t rank : stage.upstream) is_read[rank] = true;
+    for (const std::uint32_t rank : stage.needed) is_read[rank] = true;
   }
   return is_read;
 }
@@ -76,6 +76,7 @@ class SharedStreams final : public Sweep {
 /// Why the stage cannot take epochs as a whole, at one time for all variants; empty: it can.
 std::string obstacle_of(const plan::Plan& plan, const plan::Stage& stage, Mask watermarks) {
   if (!plan.sql.tables.empty()) return "the program uses SQL";
+  if (stage.is_table || !stage.tables.empty()) return fmt::format("{} uses a table", stage.name);
   if (stage.settings.event_time && watermarks != 0) return "a watermark is varied";
   if (std::ranges::find(plan.timers, stage.rank, &plan::Timer::stage) != plan.timers.end()) {
     return fmt::format("{} is a timer", stage.name);

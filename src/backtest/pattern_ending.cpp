@@ -18,7 +18,7 @@ bool is_plain_sequence(const catalog::PatternDescription& pattern) {
   };
   return pattern.alternatives.size() == 1 &&
          pattern.alternatives.front().kind == catalog::PatternPart::Kind::sequence &&
-         std::ranges::all_of(pattern.steps, is_plain) && pattern.within &&
+         std::ranges::all_of(pattern.steps, is_plain) && pattern.within && !pattern.computed_limit &&
          (!pattern.partition || !pattern.partition_field.empty()) && pattern.mode == catalog::EmissionMode::unset &&
          pattern.policy != catalog::RunPolicy::strict && pattern.selection == catalog::MatchSelection::next &&
          !pattern.on_timeout && !pattern.trends && !pattern.forecast;

@@ -30,7 +30,8 @@ Result<TimeLimits> shared_time_limits(const Setting& setting, const plan::Stage&
   TimeLimits limits;
   const catalog::PatternPtr pattern = stage.operators.front().spec->pattern();
   // Rows of other streams need not come in the order of their times.
-  if (!pattern || !pattern->within || !stage.upstream.empty() || stage.settings.event_time) return limits;
+  if (!pattern || !pattern->within || pattern->computed_limit || !stage.upstream.empty() || stage.settings.event_time)
+    return limits;
   if (!has_independent_runs(*pattern) || !matches_at_events(*pattern)) return limits;
   limits.mask = setting.dependence.of_time_limit_alone(stage);
   for (std::size_t variant = 0; variant < setting.grid.variants(limits.mask); ++variant) {

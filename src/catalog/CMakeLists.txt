@@ -1,1 +1,1 @@
-varpulis_library(catalog DEPS codec data rowpattern state)
+varpulis_library(catalog DEPS codec data rowpattern state table)

@@ -40,6 +40,22 @@ class Accumulator {
   [[nodiscard]] virtual std::uint64_t of_other_kind() const { return 0; }
 };
 
+/// An aggregate of rows that are added and removed in any order, such as those of a table. Its result depends only on the
+/// rows that it holds. A change costs O(log n) at most.
+class RetractableAggregate {
+ public:
+  RetractableAggregate() = default;
+  RetractableAggregate(const RetractableAggregate&) = delete;
+  RetractableAggregate& operator=(const RetractableAggregate&) = delete;
+  virtual ~RetractableAggregate() = default;
+  /// As Accumulator::add(), with a `weight` of 1. With -1, removes a row that was added with these arguments.
+  virtual void change(std::span<const data::Value> arguments, int weight) = 0;
+  [[nodiscard]] virtual data::Value result() = 0;
+  /// It holds numbers and durations, and ignores the latter.
+  [[nodiscard]] virtual bool mixes_kinds() const { return false; }
+  [[nodiscard]] virtual std::uint64_t bytes() const = 0;
+};
+
 struct AggregateDescriptor {
   std::string_view name;
   std::vector<std::string_view> aliases;
@@ -52,6 +68,8 @@ struct AggregateDescriptor {
   std::unique_ptr<Accumulator> (*make)(std::span<const data::Value> constants) = nullptr;
   /// The same over windows. `sliding`: rows will be evicted. Null: windows keep their rows and fold them anew with make().
   std::unique_ptr<WindowedAggregate> (*make_windowed)(std::span<const data::Value> constants, bool sliding) = nullptr;
+  /// The same over a table. Null: the result depends on the order of the rows.
+  std::unique_ptr<RetractableAggregate> (*make_retractable)(std::span<const data::Value> constants) = nullptr;
   /// Optional check of the constant arguments, given as to `make`: what is wrong with them.
   std::optional<std::string> (*check)(std::span<const data::Value> constants) = nullptr;
   /// Optional: whether a null in the first argument deserves a warning, because it counts here and does not in SQL.

@@ -48,6 +48,9 @@ std::string_view describe(Counter counter) {
     case Counter::released_early: return "rows released out of order because the reorder buffer was full";
     case Counter::alert_withheld: return "alerts withheld because their stream lacks earlier events";
     case Counter::throttle_key_expired: return "idle keys that expired in .throttle";
+    case Counter::change_without_key: return "table changes ignored because their key had no value";
+    case Counter::invalid_time_limit: return "partial matches dropped because .within had no valid duration";
+    case Counter::lookup_missed: return "of the failed lookups, keys that are not in a file";
     case Counter::count_: break;
   }
   return "";
@@ -86,6 +89,9 @@ std::string_view name(Counter counter) {
     case Counter::released_early: return "released_early";
     case Counter::alert_withheld: return "alert_withheld";
     case Counter::throttle_key_expired: return "throttle_key_expired";
+    case Counter::change_without_key: return "change_without_key";
+    case Counter::invalid_time_limit: return "invalid_time_limit";
+    case Counter::lookup_missed: return "lookup_missed";
     case Counter::count_: break;
   }
   return "";
@@ -100,6 +106,7 @@ std::string_view name(NoValueCause cause) {
     case NoValueCause::out_of_range: return "out of range";
     case NoValueCause::fuel: return "fuel used up";
     case NoValueCause::recursion: return "recursion too deep";
+    case NoValueCause::absent_key: return "absent key";
   }
   return "unknown";
 }

@@ -46,6 +46,9 @@ enum class Counter : std::uint8_t {
   released_early,            // rows that a reorder operator passed on early because its buffer was full
   alert_withheld,            // alerts that events from before their stream began could disprove
   throttle_key_expired,      // idle keys of `.throttle` that had no suppressed events to report
+  change_without_key,        // changes that a table ignored because their key has no value
+  invalid_time_limit,        // partial matches ended because their computed `.within` was missing or negative
+  lookup_missed,             // of `lookup_failed`, the rows whose key is not in a file
   count_
 };
 [[nodiscard]] std::string_view describe(Counter counter);

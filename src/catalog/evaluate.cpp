@@ -31,6 +31,17 @@ void spare_nulls(const BoundExpression& expression, const data::Rows& rows, data
   candidates.subtract(with_null);
 }
 
+/// The rows that have no value in `column`, without those that are sure to have looked up an absent key.
+data::Bitmap unexpectedly_missing(const BoundExpression& expression, const data::Column& column, const data::Rows& rows,
+                                  EvaluationContext quiet) {
+  data::Bitmap missing = column.present;
+  missing.invert();
+  if (quiet.globals == nullptr || !quiet.globals->has_tables) return missing;
+  quiet.sought = NoValueCause::absent_key;
+  missing.subtract(expression.lacking_fields(rows, missing, quiet));
+  return missing;
+}
+
 }  // namespace
 
 void report_remark(const Remark& remark, const data::Rows& rows, std::size_t i, Effects& effects) {
@@ -42,8 +53,7 @@ void report_errors(const BoundExpression& expression, const data::Column& column
                    const EvaluationContext& context, Effects& effects, std::string_view role, std::string_view shown) {
   if (column.all_present()) return;
   EvaluationContext quiet = context.quiet();
-  data::Bitmap failed = column.present;
-  failed.invert();
+  data::Bitmap failed = unexpectedly_missing(expression, column, rows, quiet);
   failed.subtract(expression.lacking_fields(rows, failed, quiet));
   if (!failed.any()) return;
   spare_nulls(expression, rows, failed);
@@ -82,12 +92,10 @@ data::ColumnPtr evaluate(const BoundExpression& expression, const data::Rows& ro
 void report_missing(const BoundExpression& expression, const data::Column& column, const data::Rows& rows, const EvaluationContext& context,
                     Effects& effects, Counter counter, std::string_view what) {
   if (column.all_present()) return;
-  const std::size_t missing = column.rows - column.present.count();
-  if (missing == 0) return;
-  effects.count(counter, missing);
   EvaluationContext quiet = context.quiet();  // an explanation must not emit or run out a second time
-  data::Bitmap absent = column.present;
-  absent.invert();
+  const data::Bitmap absent = unexpectedly_missing(expression, column, rows, quiet);
+  std::size_t missing = absent.count();
+  if (missing == 0) return;
   // Rows that merely lack a field are told in bulk; of those only the first is explained one by one, for the warning.
   const data::Bitmap lacking = missing > 1 ? expression.lacking_fields(rows, absent, quiet) : data::Bitmap(rows.size(), false);
   std::uint64_t errors = 0;
@@ -98,6 +106,7 @@ void report_missing(const BoundExpression& expression, const data::Column& colum
     const NoValue why = expression.explain(rows, i, quiet);
     switch (why.cause) {
       case NoValueCause::missing_field: break;
+      case NoValueCause::absent_key: --missing; return;
       case NoValueCause::fuel:
       case NoValueCause::recursion: return;  // evaluate() reported the call
       default:
@@ -108,6 +117,7 @@ void report_missing(const BoundExpression& expression, const data::Column& colum
     warned = why.cause;
     effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)), no_value_warning(what, why, rows));
   });
+  if (missing > 0) effects.count(counter, missing);
   if (errors > 0) effects.count(Counter::type_error, errors);
 }
 

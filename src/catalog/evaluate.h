@@ -13,6 +13,7 @@ namespace varpulis::catalog {
 
 /// Counts the missing rows of `column` (the values of `expression`) under `counter`, warns once for each cause, and reports rows that
 /// miss their value for another reason than a missing field. `what` begins the warning: "condition `x > 1`". Free when nothing misses.
+/// A key that a table does not have is neither counted nor reported.
 void report_missing(const BoundExpression& expression, const data::Column& column, const data::Rows& rows, const EvaluationContext& context,
                     Effects& effects, Counter counter, std::string_view what);
 

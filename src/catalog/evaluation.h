@@ -17,10 +17,20 @@ namespace varpulis::catalog {
 class AnswerLog;
 class LateObserver;
 class PatternObserver;
+class TableAccess;
 
 /// Why something has no value. `missing_field` is ordinary life with irregular events; the others are counted as errors and seen
-/// by `.on_error`.
-enum class NoValueCause : std::uint8_t { missing_field, type_error, division_by_zero, overflow, out_of_range, fuel, recursion };
+/// by `.on_error`, except for `absent_key`, the regular result of a lookup in a table that has no such row.
+enum class NoValueCause : std::uint8_t {
+  missing_field,
+  type_error,
+  division_by_zero,
+  overflow,
+  out_of_range,
+  fuel,
+  recursion,
+  absent_key
+};
 [[nodiscard]] std::string_view name(NoValueCause cause);
 struct NoValue {
   NoValueCause cause = NoValueCause::missing_field;
@@ -30,7 +40,7 @@ struct NoValue {
   /// Whether it is more than irregular data, and not reported by itself as exhausted fuel and depth are.
   [[nodiscard]] bool is_error() const {
     return !is_expected && cause != NoValueCause::missing_field && cause != NoValueCause::fuel &&
-           cause != NoValueCause::recursion;
+           cause != NoValueCause::recursion && cause != NoValueCause::absent_key;
   }
 };
 
@@ -66,6 +76,7 @@ class Globals {
     data::Value value;
   };
   std::vector<Entry> entries;
+  bool has_tables = false;  // the program declares some
   [[nodiscard]] const Entry* find(std::string_view name) const {
     for (const Entry& entry : entries) {
       if (entry.name == name) return &entry;
@@ -106,9 +117,11 @@ struct EvaluationContext {
   std::uint64_t memory_budget = UINT64_MAX;  // bytes, about, at which an operator that evicts begins to do so
   std::uint32_t task_count = 1;              // tasks that divide the keys, and therefore `memory_budget`, equally
   std::span<const std::string> input_types;  // the types of input events that reach the stream
-  PatternObserver* pattern_observer = nullptr;   // null: no observer
-  AnswerLog* answers = nullptr;                  // null: those of lookups and models are not kept
-  LateObserver* late_observer = nullptr;         // null: late rows are only counted
+  PatternObserver* pattern_observer = nullptr;        // null: no observer
+  AnswerLog* answers = nullptr;                       // null: those of lookups and models are not kept
+  LateObserver* late_observer = nullptr;              // null: late rows are only counted
+  const TableAccess* tables = nullptr;                // null: the stream neither is nor reads a table that changes
+  NoValueCause sought = NoValueCause::missing_field;  // by BoundExpression::lacking_fields(): this or `absent_key`
   std::vector<EmittedEvent>* emitted = nullptr;  // where `emit T(...)` goes; null: it has no effect here
   // Rows (index in the evaluated Rows) whose user function ran out of fuel or depth; null: not collected.
   std::vector<std::pair<std::uint32_t, NoValueCause>>* exhausted = nullptr;
@@ -176,12 +189,19 @@ struct Junction {
   ExpressionPtr left = nullptr, right = nullptr;
 };
 
+/// A lookup in a table that changes with the input.
+struct TableRead {
+  std::size_t table = 0;        // by declaration order
+  ExpressionPtr key = nullptr;  // over the operator's input; null: it reads something else, such as a local
+};
+
 /// What the value of an expression depends on.
 struct Dependence {
   std::vector<std::string> fields = {};                           // of the row, by bare name
   std::vector<std::pair<std::string, std::string>> members = {};  // `alias.name`, also of the row
   std::vector<std::uint32_t> captured = {};                       // slots
   std::vector<std::size_t> variables = {};                        // slots in Globals
+  std::vector<TableRead> tables = {};                             // these make it opaque
   bool reads_time = false;  // it may read the event time, or parse a time as the input does
   bool is_opaque = false;   // it has effects or reads more, such as a random number
 
@@ -205,7 +225,7 @@ class BoundExpression {
   [[nodiscard]] virtual data::ColumnPtr evaluate(const data::Rows& rows, EvaluationContext& context) const = 0;
   /// Why the i-th row has no value; requires that it has none. Re-evaluates parts for this one row: not for hot paths.
   [[nodiscard]] virtual NoValue explain(const data::Rows& rows, std::size_t i, EvaluationContext& context) const = 0;
-  /// Of the rows in `missing`, for which evaluate() gave no value, those for which explain() is sure to say `missing_field`; it may leave
+  /// Of the rows in `missing`, for which evaluate() gave no value, those for which explain() is sure to say the cause `sought`; it may leave
   /// some out. Cost: like evaluate(), so ask it before explaining many rows one by one.
   [[nodiscard]] virtual data::Bitmap lacking_fields(const data::Rows& rows, const data::Bitmap&, EvaluationContext&) const {
     return data::Bitmap(rows.size(), false);

@@ -12,6 +12,10 @@
 #include "codec/format.h"
 #include "data/value.h"
 
+namespace varpulis::table {
+class Table;
+}
+
 namespace varpulis::catalog {
 
 /// A declared connector: `connector Crm = http(url: "...")`.
@@ -21,6 +25,8 @@ struct ConnectorSettings {
   std::vector<std::pair<std::string, data::Value>> parameters;
   /// What `format` may name: Catalog::formats(). Null: only JSON, CSV and lines.
   const codec::FormatRegistry* formats = nullptr;
+  /// Of a file that came with the program, in place of the one at `path`.
+  std::shared_ptr<const std::string> content = nullptr;
 
   /// The parameter's value, or null.
   [[nodiscard]] const data::Value* find(std::string_view name) const {
@@ -51,6 +57,13 @@ class LookupSource {
   [[nodiscard]] virtual std::vector<LookupAnswer> request(std::span<const data::Value> keys, std::uint64_t timeout_ns) = 0;
 };
 
+/// A file as the rows of a `table`.
+struct TableFile {
+  std::shared_ptr<const table::Table> rows;
+  std::shared_ptr<const std::string> content;
+  std::vector<std::string> warnings;
+};
+
 /// How a connector type answers lookups.
 struct LookupSupport {
   /// What is wrong with the declaration for lookups, beyond missing parameters. Does not connect.
@@ -60,6 +73,9 @@ struct LookupSupport {
   /// Requires check() and load().
   std::unique_ptr<LookupSource> (*open)(const ConnectorSettings& settings, const PermissionsPtr& permissions);
   std::string_view package;  // how to get what load() misses, in a few words
+  /// Reads all rows by these key columns; without any, each line is a key. Null: the type has no tables.
+  Result<TableFile> (*read_table)(const ConnectorSettings& settings, const PermissionsPtr& permissions,
+                                  std::span<const std::string> key_columns) = nullptr;
 };
 
 /// Answers that were recorded, in place of the source that gave them.

@@ -336,6 +336,7 @@ struct BoundOperator {
   OperatorSpecPtr spec;
   SourceSpan at;
   Conjuncts conjuncts = {};  // of its conditions, where explanations are asked for
+  std::vector<TableRead> table_reads = {};
 };
 
 /// One call of an aggregate function inside an `aggregate` argument. Its result is column `#k` of what the argument's expression reads.

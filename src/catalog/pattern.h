@@ -173,13 +173,23 @@ enum class Siblings : std::uint8_t {
   apart,     // they may come at any time
 };
 
+/// `.within(o.hours * 1h)`: evaluated once for each partial match, when it has all the steps that the expression reads.
+struct ComputedLimit {
+  static constexpr std::string_view field = "#limit";  // of the slot
+
+  ExpressionPtr expression;  // over captured fields
+  std::uint64_t steps = 0;   // that it reads, as bits
+  std::uint32_t slot = 0;    // stores the result, so a deadline survives a reload and a change of a table
+};
+
 struct PatternDescription {
   std::vector<PatternStep> steps;  // the positive ones of all parts, in the order of the text
   std::vector<PatternNegation> negations;
   std::vector<CapturedField> slots;
   std::vector<PatternPart> alternatives;  // matched independently of each other; results in this order
   std::vector<std::uint32_t> cancels;     // negations by `.not`
-  std::optional<std::uint64_t> within;    // ns
+  std::optional<std::uint64_t> within;    // ns; with `computed_limit` an upper bound, or else the maximum
+  std::optional<ComputedLimit> computed_limit;
   ExpressionPtr partition;                // null: one partition
   std::string partition_field;            // its name where it is a bare field
   EmissionMode mode = EmissionMode::unset;
@@ -203,6 +213,9 @@ struct PatternDescription {
   std::vector<std::size_t> mutable_variables;
   /// Of MATCH_RECOGNIZE, which has a description only for its match records. The steps are its variables.
   bool is_row_pattern = false;
+
+  /// The least time that a partial match can have. Requires `within`.
+  [[nodiscard]] std::uint64_t shortest_limit() const { return computed_limit ? 0 : *within; }
 };
 using PatternPtr = std::shared_ptr<PatternDescription>;
 

@@ -29,7 +29,7 @@ void push_down_limits(std::span<BoundOperator> operators) {
   std::optional<RowLimit> limit;
   for (std::size_t i = operators.size(); i-- > 0;) {
     const auto* const spec = dynamic_cast<const RowLimitSpec*>(operators[i].spec.get());
-    if (spec == nullptr) {
+    if (spec == nullptr || !operators[i].table_reads.empty()) {  // a lookup must not be made earlier
       limit.reset();
       continue;
     }

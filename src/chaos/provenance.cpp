@@ -125,6 +125,7 @@ void Provenance::add_untraced_operators() {
       if (std::exchange(is_followed, true) || !is_traced) inputs_.add_all(stage.name, op);
     }
     for (const std::uint32_t upstream : stage.upstream) feeds_state[upstream] = feeds_state[upstream] || is_followed;
+    for (const std::uint32_t table : stage.tables) feeds_state[table] = true;
   }
 }
 

@@ -81,6 +81,11 @@ auto members(Wire /*wire*/, A<hosting::Recent> auto& of) { return std::tie(of.re
 auto members(Wire /*wire*/, A<hosting::Replay> auto& of) { return std::tie(of.filter, of.all_to_input, of.mended); }
 auto members(Wire /*wire*/, A<hosting::Results> auto& of) { return std::tie(of.kind, of.text, of.count, of.program); }
 auto members(Wire /*wire*/, A<hosting::Sample> auto& of) { return std::tie(of.rows, of.seen); }
+auto members(Wire /*wire*/, A<engine::StateQuery> auto& of) { return std::tie(of.stream, of.key, of.after, of.limit); }
+auto members(Wire /*wire*/, A<engine::StateShare> auto& of) { return std::tie(of.task, of.tasks, of.is_hashed); }
+auto members(Wire /*wire*/, A<engine::StatePage> auto& of) { return std::tie(of.totals, of.entries, of.has_more); }
+auto members(Wire /*wire*/, A<engine::StatePage::Total> auto& of) { return std::tie(of.stream, of.kind, of.entries); }
+auto members(Wire /*wire*/, A<engine::StatePage::Entry> auto& of) { return std::tie(of.cursor, of.json); }
 auto members(Wire /*wire*/, A<hosting::CheckpointFile> auto& of) { return std::tie(of.name, of.bytes, of.saved_at); }
 auto members(Wire /*wire*/, A<state::BlobName> auto& of) {
   return std::tie(of.stream, of.part, of.version, of.key, of.fingerprint);

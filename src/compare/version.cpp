@@ -100,7 +100,7 @@ std::set<std::string, std::less<>> stages_behind(const plan::Plan& plan, std::st
   for (const plan::Stage& stage : plan.stages) {
     if (is_known ? !gives(stage) : std::ranges::none_of(stage.operators, may_give_any)) continue;
     names.insert(stage.name);
-    for (const std::uint32_t rank : stage.upstream) names.insert(plan.stages[rank].name);
+    for (const std::uint32_t rank : stage.needed) names.insert(plan.stages[rank].name);
   }
   return names;
 }

@@ -4,6 +4,7 @@
 #include "connect/loaded_lookup.h"
 #include "connect/parameters.h"
 #include "connect/reach.h"
+#include "connect/table_file.h"
 #include "connect/table_lookup.h"
 
 namespace varpulis::connect {
@@ -18,6 +19,7 @@ constexpr catalog::LookupSupport lookups = {
     .load = [] { return Result<void>(); },
     .open = &open_table_lookup,
     .package = {},
+    .read_table = &read_table_file,
 };
 
 constexpr catalog::SourceSupport sources = {

@@ -5,19 +5,57 @@
 #include "codec/byte_source.h"
 #include "codec/json_answer.h"
 #include "codec/utf8.h"
+#include "connect/loaded_lookup.h"
+#include "connect/open_file.h"
 #include "data/text.h"
 #include "formats/core_formats.h"
 #include "input/compression.h"
 #include "input/opened_input.h"
 #include "input/plain_text.h"
+#include "os/file_system.h"
 
 namespace varpulis::connect {
 namespace {
 
 constexpr std::size_t rows_per_read = 8192;
 
-/// The text in the bytes, decompressed. What is neither UTF-8 nor UTF-16 stays as it is, for the reader to tell.
-Result<std::string> unpacked(std::string bytes) {
+void append_oddity(std::string& to, std::uint64_t count, std::string_view one, std::string_view several) {
+  if (count == 0) return;
+  if (!to.empty()) to += ", ";
+  to += fmt::format("{} {}", count, count == 1 ? one : several);
+}
+
+void append_first_line(std::string& to, std::uint64_t line) {
+  if (line != 0) to += fmt::format(" (first: line {})", line);
+}
+
+struct FirstBadRecord final : codec::BadRecords {
+  void add(const codec::BadRecord& record) override { line = line == 0 ? record.line : line; }
+  std::uint64_t line = 0;
+};
+
+}  // namespace
+
+TablePath table_path_of(const catalog::ConnectorSettings& settings, const catalog::PermissionsPtr& permissions) {
+  return {.path = std::string(text_of(settings, settings.find("path") == nullptr ? "url" : "path")),
+          .sheet = std::string(text_of(settings, "sheet")),
+          .follows_links = permissions == nullptr,
+          .formats = &codec::or_core_formats(settings.formats),
+          .content = settings.content};
+}
+
+Result<std::string> bytes_of(const TablePath& file) {
+  if (file.content) return *file.content;
+  const auto [opened, error] = os::File::open(file.path, {.follows_links = file.follows_links, .blocks = false});
+  if (error)
+    return Error(os::is_missing(error) ? ErrorCode::not_found : ErrorCode::io, why_not_open(error, file.follows_links));
+  if (!opened.status().value.is_regular) return Error(ErrorCode::invalid_data, "not a regular file");
+  os::Attempt<std::string> bytes = opened.read_to_end();
+  if (bytes.error) return Error(ErrorCode::io, bytes.error.message());
+  return std::move(bytes.value);
+}
+
+Result<std::string> table_text(std::string bytes) {
   VARPULIS_TRY(std::unique_ptr<codec::ByteSource> packed, codec::decompressed(codec::memory_source(std::move(bytes))));
   VARPULIS_TRY(const codec::PlainText plain, codec::plain_text(std::move(packed)));
   std::string text;
@@ -30,25 +68,22 @@ Result<std::string> unpacked(std::string bytes) {
   return text;
 }
 
-void append_oddity(std::string& to, std::uint64_t count, std::string_view one, std::string_view several) {
-  if (count == 0) return;
-  if (!to.empty()) to += ", ";
-  to += fmt::format("{} {}", count, count == 1 ? one : several);
+std::string key_oddities(std::uint64_t missing, std::uint64_t repeated, std::string_view first_repeated) {
+  std::string text;
+  append_oddity(text, missing, "row has no key", "rows have no key");
+  append_oddity(text, repeated, "row has a duplicate key", "rows have duplicate keys");
+  if (repeated > 0) text += fmt::format(" (`{}`: the first row is used)", first_repeated);
+  return text;
 }
-
-}  // namespace
 
 Result<std::shared_ptr<const Table>> Table::read(std::string bytes, const TablePath& file) {
   const auto table = std::make_shared<Table>();
   if (const codec::FormatDescriptor* const format = codec::detect_table(*file.formats, bytes)) {
-    VARPULIS_CHECK(table->read_rows({.path = file.path,
-                                     .text = std::move(bytes),
-                                     .format = format,
-                                     .decode = {.ignores_type_members = true},
-                                     .table = {.sheet = file.sheet}}));
+    VARPULIS_CHECK(table->read_rows(
+        {.path = file.path, .text = std::move(bytes), .format = format, .table = {.sheet = file.sheet}}));
     return std::shared_ptr<const Table>(table);
   }
-  VARPULIS_TRY(std::string text, unpacked(std::move(bytes)));
+  VARPULIS_TRY(std::string text, table_text(std::move(bytes)));
   const std::size_t begin = text.find_first_not_of(" \t\r\n");
   if (begin == std::string::npos) return Error(ErrorCode::invalid_data, "the file is empty");
   const bool is_json = text[begin] == '{' || text[begin] == '[';
@@ -61,7 +96,14 @@ Result<void> Table::read_rows(codec::ReaderOptions options) {
   has_header_ = true;
   options.decode.event_type = "row";
   options.decode.finds_time = false;
+  options.decode.ignores_type_members = true;
   options.csv.always_has_header = true;  // lookups refer to its columns by name
+  options.csv.on_bad_cell = [this](std::uint64_t line, std::string_view column, std::string_view cell) {
+    BadCells& bad = bad_cells_[std::string(column)];
+    if (bad.count++ == 0) bad = {.count = 1, .first_line = line, .first = codec::excerpt(cell)};
+  };
+  FirstBadRecord first_bad;
+  options.bad_records = &first_bad;
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_reader(options));
   const data::Projection everything = data::Projection::all();
   data::EpochBuilder builder(everything);
@@ -79,6 +121,7 @@ Result<void> Table::read_rows(codec::ReaderOptions options) {
   }
   const codec::ReadCounts counts = reader->counts();
   append_oddity(oddities_, counts.bad_records, "line is not a valid row", "lines are not valid rows");
+  append_first_line(oddities_, first_bad.line);
   append_oddity(oddities_, counts.texts_cut, "string was truncated", "strings were truncated");
   append_oddity(oddities_, counts.arrays_cut + counts.fields_dropped + counts.values_too_deep,
                 "nested value was truncated", "nested values were truncated");
@@ -88,14 +131,14 @@ Result<void> Table::read_rows(codec::ReaderOptions options) {
 }
 
 Result<void> Table::read_json_lines(std::string_view text) {
-  std::uint64_t bad = 0;
-  while (!text.empty()) {
+  std::uint64_t bad = 0, first_bad = 0;
+  for (std::uint64_t number = 1; !text.empty(); ++number) {
     const std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
     const Result<data::Map> fields = codec::read_answer(line);
     if (!fields.ok()) {
-      ++bad;
+      if (bad++ == 0) first_bad = number;
       continue;
     }
     for (const auto& [name, value] : fields->entries()) add(name, value);
@@ -103,6 +146,7 @@ Result<void> Table::read_json_lines(std::string_view text) {
   }
   if (rows_ == 0) return Error(ErrorCode::invalid_data, "the file is neither JSON Lines nor CSV");
   append_oddity(oddities_, bad, "line is not a JSON object", "lines are not JSON objects");
+  append_first_line(oddities_, first_bad);
   return {};
 }
 
@@ -145,10 +189,20 @@ const Table::Index& Table::index(const std::string& column) const {
     const auto [place, is_first] = index.rows.try_emplace(data::display(keys->cells[row]), row);
     if (!is_first && ++repeated == 1) first_repeated = place->first;
   }
-  append_oddity(index.oddities, missing, "row has no key", "rows have no key");
-  append_oddity(index.oddities, repeated, "row has a duplicate key", "rows have duplicate keys");
-  if (repeated > 0) index.oddities += fmt::format(" (`{}`: the first row is used)", first_repeated);
+  index.oddities = key_oddities(missing, repeated, first_repeated);
   return index;
+}
+
+std::vector<std::string> Table::warnings(const std::function<bool(const std::string&)>& is_used) const {
+  std::vector<std::string> all;
+  if (!oddities_.empty()) all.push_back(oddities_);
+  for (const auto& [column, bad] : bad_cells_) {
+    if (!is_used(column)) continue;
+    all.push_back(fmt::format("line {}: `{}` in column `{}` does not have the type of the other cells{}",
+                              bad.first_line, bad.first, column,
+                              bad.count == 1 ? "" : fmt::format(" ({} such cells)", bad.count)));
+  }
+  return all;
 }
 
 data::Map Table::row(std::size_t row) const {

@@ -1,10 +1,11 @@
 #include "connect/table_lookup.h"
 
+#include <algorithm>
+
 #include "catalog/local_source.h"
 #include "connect/loaded_lookup.h"
 #include "connect/watched_table.h"
 #include "data/text.h"
-#include "formats/core_formats.h"
 
 namespace varpulis::connect {
 namespace {
@@ -14,12 +15,8 @@ using catalog::LookupAnswer;
 
 class TableLookup final : public catalog::LocalSource {
  public:
-  TableLookup(const ConnectorSettings& settings, bool follows_links)
-      : source_{.path = std::string(text_of(settings, settings.find("path") == nullptr ? "url" : "path")),
-                .sheet = std::string(text_of(settings, "sheet")),
-                .follows_links = follows_links,
-                .formats = &codec::or_core_formats(settings.formats)},
-        key_(text_of(settings, "key")) {}
+  TableLookup(const ConnectorSettings& settings, const catalog::PermissionsPtr& permissions)
+      : source_(table_path_of(settings, permissions)), key_(text_of(settings, "key")) {}
 
   Result<void> set_question(std::string_view key, std::span<const std::string> fields) override {
     fields_.assign(fields.begin(), fields.end());
@@ -57,10 +54,12 @@ class TableLookup final : public catalog::LocalSource {
     if (version.table == table_) return news;
     table_ = version.table;
     index_ = &table_->index(key_);
-    for (const std::string& oddities : {table_->oddities(), index_->oddities}) {
-      if (!oddities.empty())
-        news.push_back({.topic = fmt::format("file: {}: {}", source_.path, oddities),
-                        .text = fmt::format("{}: {}", source_.path, oddities)});
+    std::vector<std::string> warnings =
+        table_->warnings([&](const std::string& column) { return std::ranges::count(fields_, column) > 0; });
+    if (!index_->oddities.empty()) warnings.push_back(index_->oddities);
+    for (const std::string& warning : warnings) {
+      news.push_back({.topic = fmt::format("file: {}: {}", source_.path, warning),
+                      .text = fmt::format("{}: {}", source_.path, warning)});
     }
     return news;
   }
@@ -94,7 +93,7 @@ class TableLookup final : public catalog::LocalSource {
 }  // namespace
 
 std::unique_ptr<catalog::LookupSource> open_table_lookup(const ConnectorSettings& settings, const catalog::PermissionsPtr& permissions) {
-  return std::make_unique<TableLookup>(settings, permissions == nullptr);
+  return std::make_unique<TableLookup>(settings, permissions);
 }
 
 }  // namespace varpulis::connect

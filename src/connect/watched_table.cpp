@@ -5,7 +5,6 @@
 #include <map>
 
 #include "base/mutex.h"
-#include "connect/open_file.h"
 #include "os/file_system.h"
 
 namespace varpulis::connect {
@@ -16,25 +15,15 @@ constexpr std::chrono::nanoseconds settled_after = std::chrono::milliseconds(200
 /// More than there are epochs on their way at a time, so that no caller asks for one that is forgotten.
 constexpr std::size_t versions_kept = 16;
 
-Result<std::string> bytes_of(const std::string& path, bool follows_links) {
-  const auto [file, error] = os::File::open(path, {.follows_links = follows_links, .blocks = false});
-  if (error)
-    return Error(os::is_missing(error) ? ErrorCode::not_found : ErrorCode::io, why_not_open(error, follows_links));
-  if (!file.status().value.is_regular) return Error(ErrorCode::invalid_data, "not a regular file");
-  os::Attempt<std::string> bytes = file.read_to_end();
-  if (bytes.error) return Error(ErrorCode::io, bytes.error.message());
-  return std::move(bytes.value);
-}
-
 }  // namespace
 
 std::shared_ptr<WatchedTable> WatchedTable::of(const void* run, const TablePath& file) {
   static Mutex mutex;
-  static std::map<std::tuple<const void*, std::string, std::string>, std::weak_ptr<WatchedTable>> all
-      VARPULIS_GUARDED_BY(mutex);
+  static std::map<std::tuple<const void*, std::string, std::string, const std::string*>, std::weak_ptr<WatchedTable>>
+      all VARPULIS_GUARDED_BY(mutex);
   const MutexLock lock(mutex);
   std::erase_if(all, [](const auto& each) { return each.second.expired(); });
-  std::weak_ptr<WatchedTable>& place = all[{run, file.path, file.sheet}];
+  std::weak_ptr<WatchedTable>& place = all[{run, file.path, file.sheet, file.content.get()}];
   std::shared_ptr<WatchedTable> table = place.lock();
   if (table == nullptr) place = table = std::make_shared<WatchedTable>(file);
   return table;
@@ -48,7 +37,7 @@ void WatchedTable::need(const std::string& key, std::span<const std::string> fie
 
 WatchedTable::Version WatchedTable::at(std::uint64_t first_position) {
   const MutexLock lock(mutex_);
-  if (versions_.empty() || first_position > looked_at_) {
+  if (versions_.empty() || (first_position > looked_at_ && !file_.content)) {
     looked_at_ = first_position;
     look(first_position);
   }
@@ -57,7 +46,7 @@ WatchedTable::Version WatchedTable::at(std::uint64_t first_position) {
 }
 
 Result<std::shared_ptr<const Table>> WatchedTable::read(const TablePath& file) {
-  VARPULIS_TRY(std::string bytes, bytes_of(file.path, file.follows_links));
+  VARPULIS_TRY(std::string bytes, bytes_of(file));
   return Table::read(std::move(bytes), file);
 }
 

@@ -13,6 +13,7 @@
 #include "expr/constant_set.h"
 #include "expr/field_reference.h"
 #include "expr/sql_operation.h"
+#include "expr/table_site.h"
 #include "expr/time_site.h"
 
 namespace varpulis::expr {
@@ -39,6 +40,7 @@ enum class Opcode : std::uint8_t {
   logical_and,  // a <- b and c, both evaluated
   logical_or,
   in_set,         // a <- b in sets[c]; `detail`: negated
+  look_up,        // a <- tables[c] with the key b
   as_time,        // a <- b, read by times[c]
   member,         // a <- b.names[c]; `detail`: null-safe
   index,          // a <- b[c]
@@ -103,6 +105,7 @@ struct Code {
   std::vector<std::vector<std::string>> key_lists;
   std::vector<CallSite> calls;
   std::vector<std::shared_ptr<const ConstantSet>> sets;
+  std::vector<TableSite> tables;
   std::vector<TimeSite> times;
   std::vector<SqlSite> sql_sites;
   std::vector<LambdaCallSite> lambda_calls;

@@ -73,6 +73,11 @@ std::uint32_t CodeWriter::call(CallSite site) {
   return static_cast<std::uint32_t>(code_.calls.size() - 1);
 }
 
+std::uint32_t CodeWriter::table(TableSite site) {
+  code_.tables.push_back(std::move(site));
+  return static_cast<std::uint32_t>(code_.tables.size() - 1);
+}
+
 std::uint32_t CodeWriter::set(std::shared_ptr<const ConstantSet> set) {
   code_.sets.push_back(std::move(set));
   return static_cast<std::uint32_t>(code_.sets.size() - 1);

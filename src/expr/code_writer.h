@@ -47,6 +47,7 @@ class CodeWriter {
   [[nodiscard]] std::uint32_t keys(std::vector<std::string> keys);
   [[nodiscard]] std::uint32_t call(CallSite site);
   [[nodiscard]] std::uint32_t set(std::shared_ptr<const ConstantSet> set);
+  [[nodiscard]] std::uint32_t table(TableSite site);
   [[nodiscard]] std::uint32_t time(TimeSite site);
   [[nodiscard]] std::uint32_t sql(SqlSite site);
   [[nodiscard]] std::uint32_t lambda_call(LambdaCallSite site);

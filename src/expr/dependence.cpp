@@ -20,6 +20,10 @@ class DependenceSearch {
       found.members.emplace_back(path.alias, path.name);
       found.reads_time = found.reads_time || path.name == "timestamp" || path.alias == "timestamp";
     }
+    for (const TableSite& site : code.tables) {
+      if (!site.file) found.tables.push_back(site.read);
+    }
+    found.is_opaque = found.is_opaque || !found.tables.empty();
     const auto is_impure = [](const CallSite& site) { return !site.function->pure; };
     found.reads_time = found.reads_time || !code.times.empty();
     found.is_opaque = found.is_opaque || std::ranges::any_of(code.calls, is_impure) ||

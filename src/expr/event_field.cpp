@@ -109,7 +109,9 @@ class EventField final : public Node {
   catalog::NoValue why(const Scope&) const override {
     return {catalog::NoValueCause::missing_field, fmt::format("field `{}` is missing", split_at(names_, '\n')[0])};
   }
-  data::Bitmap lacking(const Scope&, const data::Bitmap& missing) const override { return missing; }
+  data::Bitmap lacking(const Scope& scope, const data::Bitmap& missing) const override {
+    return lacking_field(scope, missing);
+  }
   void compile(CodeWriter& to, Register into) const override {
     const FieldReference reference{.name = std::string(FieldReference::first_of) + names_, .global = std::nullopt};
     to.append({.opcode = Opcode::field, .a = into, .b = to.field(reference)});

@@ -166,6 +166,14 @@ Value Machine::call_builtin(const CallSite& site, const Value* arguments) {
   return result;
 }
 
+Value Machine::look_up(const TableSite& site, const Value& key) {
+  if (key.is_missing()) return {};
+  TableReader reader(site, rows_, context_);
+  Value result = reader.value(key, row_);
+  if (why_ != nullptr && result.is_missing()) *why_ = reader.why(key, row_);
+  return result;
+}
+
 Value Machine::call_lambda(const LambdaCallSite& site, Frame& frame, const Value* arguments) {
   std::vector<Value> values(arguments, arguments + site.call.arguments);
   for (Value& value : values) {

@@ -48,6 +48,7 @@ class Machine {
   [[nodiscard]] data::Value run_function(const FunctionCode& function, const data::Value* arguments, std::size_t count);
   [[nodiscard]] data::Value call_builtin(const CallSite& site, const data::Value* arguments);
   [[nodiscard]] data::Value call_lambda(const LambdaCallSite& site, Frame& frame, const data::Value* arguments);
+  [[nodiscard]] data::Value look_up(const TableSite& site, const data::Value& key);
   [[nodiscard]] data::Value* registers(std::size_t depth, std::size_t count);
   [[nodiscard]] data::Value unbound(const Frame& frame, Register local);
   [[nodiscard]] data::Value field(const Frame& frame, std::uint32_t index);

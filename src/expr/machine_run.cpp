@@ -203,6 +203,7 @@ Value Machine::run(Frame& frame, std::size_t entry) {
         r[at.a] = x.is_missing() ? Value() : Value::boolean(code.sets[at.c]->contains(x) != (at.detail != 0));
         break;
       }
+      case Opcode::look_up: r[at.a] = look_up(code.tables[at.c], fetch(at.b, left)); break;
       case Opcode::as_time: run_as_time(frame, at, fetch(at.b, left)); break;
       case Opcode::sql: run_sql(frame, at); break;
       case Opcode::sql_result: finish_sql(r[at.a]); break;

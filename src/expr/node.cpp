@@ -120,6 +120,10 @@ data::Bitmap Node::lacking_fields(const data::Rows& rows, const data::Bitmap& mi
 
 data::Bitmap Node::lacking(const Scope& scope, const data::Bitmap&) const { return data::Bitmap(scope.size(), false); }
 
+data::Bitmap lacking_field(const Scope& scope, const data::Bitmap& missing) {
+  return scope.context.sought == catalog::NoValueCause::missing_field ? missing : data::Bitmap(scope.size(), false);
+}
+
 std::string Node::text() const {
   std::string out;
   write(out);
@@ -164,6 +168,7 @@ bool is_row_pure(const catalog::BoundExpression& expression, const catalog::Glob
   };
   return code.times.empty() && code.user_calls.empty() && std::ranges::none_of(code.fields, varies) &&
          std::ranges::none_of(code.qualified, may_be_time) &&
+         std::ranges::all_of(code.tables, [](const TableSite& site) { return site.file != nullptr; }) &&
          std::ranges::all_of(code.calls, [](const CallSite& site) { return site.function->pure; });
 }
 

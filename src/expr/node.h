@@ -99,7 +99,7 @@ class Node : public catalog::BoundExpression {
   [[nodiscard]] virtual Datum run(const Scope& scope) const = 0;
   /// Why the only row of `scope` has no value; asked only where it has none.
   [[nodiscard]] virtual catalog::NoValue why(const Scope& scope) const = 0;
-  /// Of the rows in `missing`, which have no value, those for which why() is sure to say `missing_field`; may leave some out.
+  /// Of the rows in `missing`, which have no value, those for which why() is sure to say EvaluationContext::sought; may leave some out.
   [[nodiscard]] virtual data::Bitmap lacking(const Scope& scope, const data::Bitmap& missing) const;
   /// Appends instructions that leave the value in register `into`.
   virtual void compile(CodeWriter& to, Register into) const = 0;
@@ -140,6 +140,8 @@ void write_operand(std::string& out, const ExpressionPtr& expression, int preced
 /// The reason of the first of `operands` that has no value in the only row of `scope`.
 [[nodiscard]] std::optional<catalog::NoValue> why_of_operands(const Scope& scope,
                                                               std::initializer_list<const ExpressionPtr*> operands);
+/// Node::lacking() of a field.
+[[nodiscard]] data::Bitmap lacking_field(const Scope& scope, const data::Bitmap& missing);
 /// Node::lacking() where why() says the reason of the first operand that has no value. Nothing if evaluating them could be noticed.
 [[nodiscard]] data::Bitmap lacking_in_operands(const Scope& scope, data::Bitmap missing,
                                                std::initializer_list<const ExpressionPtr*> operands);

@@ -33,7 +33,9 @@ class Field final : public Node {
 
   Datum run(const Scope& scope) const override { return run_field(reference_, scope); }
   NoValue why(const Scope&) const override { return missing_field(reference_); }
-  data::Bitmap lacking(const Scope&, const data::Bitmap& missing) const override { return missing; }
+  data::Bitmap lacking(const Scope& scope, const data::Bitmap& missing) const override {
+    return lacking_field(scope, missing);
+  }
   void compile(CodeWriter& to, Register into) const override {
     to.append({.opcode = Opcode::field, .a = into, .b = to.field(reference_)});
   }
@@ -143,7 +145,8 @@ class Qualified final : public Node {
     return {NoValueCause::missing_field, fmt::format("field `{}.{}` is missing", reference_.alias, reference_.name)};
   }
   data::Bitmap lacking(const Scope& scope, const data::Bitmap& missing) const override {
-    return no_alias(bind(reference_, scope.rows, scope.context)) ? missing : data::Bitmap(scope.size(), false);
+    return no_alias(bind(reference_, scope.rows, scope.context)) ? lacking_field(scope, missing)
+                                                                 : data::Bitmap(scope.size(), false);
   }
   void compile(CodeWriter& to, Register into) const override {
     to.append({.opcode = Opcode::qualified, .a = into, .b = to.qualified(reference_)});

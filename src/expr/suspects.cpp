@@ -31,6 +31,10 @@ void suspect_hidden_errors(const Scope& scope, const ExpressionPtr& part, const 
   if (as_node(part).effort() != Effort::observable) {
     catalog::EvaluationContext quiet = scope.context.quiet();
     failed.subtract(as_node(part).lacking(Scope(scope.rows, quiet, nullptr, scope.locals()), failed));
+    if (quiet.globals != nullptr && quiet.globals->has_tables && failed.any()) {
+      quiet.sought = catalog::NoValueCause::absent_key;
+      failed.subtract(as_node(part).lacking(Scope(scope.rows, quiet, nullptr, scope.locals()), failed));
+    }
   }
   failed.for_each([&](std::size_t i) { scope.suspect(i, catalog::Remark::Kind::hidden_error); });
 }

@@ -1,7 +1,7 @@
 varpulis_library(functions DEPS catalog sums regex LINKS external::re2 APART aggregate_test.cpp)
 
 varpulis_extensions(functions function NAMES
-  abs acos asin atan atan2 ceil clamp cos degrees exp floor haversine_km log log10 max min pow radians round sin sqrt tan
+  abs acos asin atan atan2 ceil clamp cos degrees exp floor haversine_km in_polygon log log10 max min pow radians round sin sqrt tan
   concat ends_with extract format join lower regex_match replace split starts_with substring trim upper
   casefold contains_all contains_any ends_with_any equals_any in_cidr regex_match_any starts_with_any wildcard_match
   all any avg contains count filter first flatten get keys last len map pop push range reverse set sliding_pairs sort sum unique values variance zip
@@ -12,5 +12,5 @@ varpulis_extensions(functions function NAMES
   sql_like sql_ltrim sql_regexp_extract sql_round sql_rtrim sql_sign sql_strpos sql_substring sql_trim sql_try_cast)
 
 varpulis_extensions(functions aggregate NAMES
-  avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank stddev sum variance
+  avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank regr_intercept regr_slope stddev sum variance
   sql_array_agg sql_avg sql_count_distinct sql_first_value sql_last_value sql_max sql_min sql_sum)

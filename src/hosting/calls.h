@@ -4,6 +4,7 @@
 #include <tuple>
 #include <variant>
 
+#include "engine/state_view.h"
 #include "hosting/backfill_status.h"
 #include "hosting/runner.h"
 #include "letters/letters.h"
@@ -20,6 +21,15 @@ struct SnapshotCall {
   using Answer = Snapshot;
   std::string program;
   static auto wire_members(auto& of) { return std::tie(of.program); }
+};
+/// Lists entries of a snapshot of the state. Further errors: those of engine::needs_state().
+struct InspectCall {
+  static constexpr std::string_view name = "inspect";
+  using Answer = engine::StatePage;
+  std::string program;
+  engine::StateQuery query = {};
+  engine::StateShare share = {};
+  static auto wire_members(auto& of) { return std::tie(of.program, of.query, of.share); }
 };
 /// Replaces the state. Streams that the snapshot lacks start empty.
 struct RestoreCall {
@@ -140,6 +150,6 @@ struct CallList {
 };
 using Calls = CallList<SnapshotCall, RestoreCall, ReplayLettersCall, NumbersCall, RecentCall, RecentEventsCall,
                        SampleCall, ListCheckpointsCall, ReadLettersCall, RemoveLettersCall, RecordedInputCall,
-                       TaskProgressCall, StatePartsCall, StartBackfillCall, BackfillStatusCall>;
+                       TaskProgressCall, StatePartsCall, StartBackfillCall, BackfillStatusCall, InspectCall>;
 
 }  // namespace varpulis::hosting

@@ -107,6 +107,7 @@ class LocalWorker final : public Worker {
   void answer(const RecentEventsCall& request, Done<live::RecentEvents> done);
   void answer(const RecordedInputCall& request, Done<live::RecordedInput> done);
   void answer(const TaskProgressCall& request, Done<TaskProgress> done);
+  void answer(const InspectCall& request, Done<engine::StatePage> done);
   void answer(const SampleCall& request, Done<Sample> done);
   void answer(const ListCheckpointsCall& request, Done<std::vector<CheckpointFile>> done);
   void answer(const StatePartsCall& request, const Done<StatePartsCall::Answer>& done);

@@ -19,6 +19,14 @@ Error too_many_replays() {
   return {ErrorCode::limit_exceeded, "too many requests for recorded events are queued. Hint: retry later"};
 }
 
+using SavedBytes = std::shared_ptr<const std::string>;
+
+Result<engine::StatePage> page_of(const plan::Plan& plan, const SavedBytes& bytes, const InspectCall& request) {
+  if (!bytes) return engine::view_state(plan, nullptr, request.query, request.share);
+  VARPULIS_TRY(const state::SavedState saved, state::SavedState::open(*bytes));
+  return engine::view_state(plan, &saved, request.query, request.share);
+}
+
 Result<std::vector<state::BlobName>> parts_of_checkpoint(const std::string& folder) {
   std::vector<std::string> damaged;
   VARPULIS_TRY(const std::optional<live::Checkpoint> newest,
@@ -78,6 +86,23 @@ void LocalWorker::answer(const TaskProgressCall& request, Done<TaskProgress> don
     own->await_peers(holds);
     done(own->progress());
   });
+}
+
+void LocalWorker::answer(const InspectCall& request, Done<engine::StatePage> done) {
+  const Result<Run> run = unpaused(request.program);
+  if (!run) return done(run.error());
+  run->program->between_steps(
+      [this, own = run->program.get(), request, owner = owner_of(request.program), done = std::move(done)] {
+        const auto view = [this, plan = own->plan(), request, owner, done](const Result<SavedBytes>& bytes) {
+          if (!bytes) return done(bytes.error());
+          if (!replays_.try_add(owner, [plan, request, done, bytes = *bytes] { done(page_of(*plan, bytes, request)); }))
+            done(Error(ErrorCode::limit_exceeded, "too many requests for state are queued. Hint: retry later"));
+        };
+        const Result<bool> is_needed = engine::needs_state(*own->plan(), request.query, request.share);
+        if (!is_needed) done(is_needed.error());
+        else if (*is_needed) own->copy_state(view);
+        else view(SavedBytes());
+      });
 }
 
 void LocalWorker::answer(const SampleCall& request, Done<Sample> done) {

@@ -147,6 +147,9 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
               std::string source = {});
   /// For `work` of between_steps(), as are the next ones. The state as bytes, for restore(), here or elsewhere.
   void snapshot(const std::function<void(Result<Snapshot>)>& done);
+  /// The same for a reader on another thread. The memory for the bytes and for loading them is claimed until the
+  /// result is destroyed.
+  void copy_state(const std::function<void(Result<std::shared_ptr<const std::string>>)>& done);
   /// The state becomes that one. Streams that it does not know begin anew.
   [[nodiscard]] Result<void> restore(std::string_view snapshot);
   [[nodiscard]] Numbers numbers();

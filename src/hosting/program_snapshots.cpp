@@ -8,6 +8,10 @@ namespace {
 /// A state is copied that often as it grows, and again for base64, JSON and the response.
 constexpr std::uint64_t state_copy_factor = 3, state_response_factor = 6;
 
+Error still_starting(const std::string& name) {
+  return {ErrorCode::unavailable, fmt::format("pipeline {} is still starting. Hint: retry in a few seconds", name)};
+}
+
 }  // namespace
 
 std::shared_ptr<live::EngineSnapshot> Program::take_snapshot(std::uint64_t claimed_bytes) {
@@ -61,10 +65,27 @@ void Program::finish_state_reads() {
   }
 }
 
+void Program::copy_state(const std::function<void(Result<std::shared_ptr<const std::string>>)>& done) {
+  if (!is_resumed_) return done(still_starting(who_.name));
+  const std::uint64_t claimed = state_copy_factor * account_->bytes();
+  if (const Result<void> granted = account_->claim_if_free(claimed); !granted) return done(granted.error());
+  const auto release = [program = weak_from_this(), claimed](const std::string* bytes) {
+    delete bytes;  // NOLINT(cppcoreguidelines-owning-memory): the deleter of a shared_ptr
+    if (const std::shared_ptr<Program> own = program.lock())
+      own->between_steps([own = own.get(), claimed] {
+        if (own->account_) own->account_->release(claimed);
+      });
+  };
+  const std::shared_ptr<std::string> copy(std::make_unique<std::string>().release(), release);
+  read_state([copy](std::string_view more) { *copy += more; },
+             [copy, done](const Result<void>& read) {
+               if (read) done(std::shared_ptr<const std::string>(copy));
+               else done(read.error());
+             });
+}
+
 void Program::snapshot(const std::function<void(Result<Snapshot>)>& done) {
-  if (!is_resumed_)
-    return done(Error(ErrorCode::unavailable,
-                      fmt::format("pipeline {} is still starting. Hint: retry in a few seconds", who_.name)));
+  if (!is_resumed_) return done(still_starting(who_.name));
   const std::uint64_t claimed = state_copy_factor * account_->bytes();
   if (const Result<void> granted = account_->claim_if_free(claimed); !granted) return done(granted.error());
   const auto copy = std::make_shared<Snapshot>(Snapshot{.bytes = {}, .events = events()});

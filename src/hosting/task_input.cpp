@@ -23,7 +23,8 @@ Error request_error(const PartResponses& responses, std::size_t failed) {
                   failed, without_hint(cause.message()))};
 }
 
-Result<Taken> combined_response(const PartResponses& responses) {
+/// `broadcast`: the events that every task got, which only the first one counts.
+Result<Taken> combined_response(const PartResponses& responses, std::uint64_t broadcast) {
   Taken total;
   for (std::size_t task = 0; task < responses.size(); ++task) {
     if (!responses[task]) continue;
@@ -31,7 +32,7 @@ Result<Taken> combined_response(const PartResponses& responses) {
     if (!part) return request_error(responses, task);
     total.results += part->results;
     total.bad_records += part->bad_records;
-    total.repeated += part->repeated;
+    total.repeated += part->repeated - (task == 0 ? 0 : std::min<std::uint64_t>(part->repeated, broadcast));
     total.is_conflict = total.is_conflict || part->is_conflict;
   }
   return total;
@@ -45,6 +46,7 @@ struct TaskInput::Request {
 
   live::PeerMarks marks;
   std::vector<std::uint32_t> addressed;  // the tasks that have a part
+  std::uint64_t broadcast = 0;
   PartResponses responses;
   Done done;
   std::atomic<std::size_t> pending = 1;  // the parts, and take() itself
@@ -71,6 +73,7 @@ void TaskInput::take(const std::vector<std::string_view>& events, const live::Re
   const Result<void> divided = splitter_->divide(events, keys, arrival, request->marks, split);
   splitting.unlock();
   if (!divided) return request->done(divided.error());
+  request->broadcast = split.broadcast;
   if (split.has_outliers) {
     // The same clock may have been trusted while this node had seen too few events.
     const EventTime limit{arrival.ns + live::ClockGuard::tolerance};
@@ -105,7 +108,7 @@ void TaskInput::begin(Request& request, const live::SplitRequest& split) {
 
 void TaskInput::finish(Request& request) {
   if (--request.pending > 0) return;
-  Result<Taken> response = combined_response(request.responses);
+  Result<Taken> response = combined_response(request.responses, request.broadcast);
   MutexLock lock(mutex_);
   if (response && !response->is_conflict) marks_.merge(request.marks);
   for (const std::uint32_t task : request.addressed) --mark_calls_[task].open_requests;

@@ -4,6 +4,7 @@
 
 #include "base/base64.h"
 #include "base/hinted_message.h"
+#include "base/percent_escapes.h"
 #include "net/credentials.h"
 
 namespace varpulis::identity {
@@ -33,21 +34,11 @@ std::string with_description(std::string_view error, std::string_view descriptio
 
 }  // namespace
 
-std::string form_escaped(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    const bool is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
-    if (is_plain) escaped += c;
-    else escaped += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return escaped;
-}
-
 std::string form_text(FormFields fields) {
   std::string text;
   for (const auto& [name, value] : fields) {
     if (!text.empty()) text += '&';
-    text += fmt::format("{}={}", name, form_escaped(value));
+    text += fmt::format("{}={}", name, percent_escaped(value));
   }
   return text;
 }
@@ -109,8 +100,8 @@ WebRequest token_request(std::string_view endpoint, const ClientSettings& client
                                         {"redirect_uri", client.callback},
                                         {"code_verifier", attempt.verifier.reveal()}})};
   if (in_header && !client.client_secret.empty()) {
-    request.authorization =
-        Secret(net::basic_authorization(form_escaped(client.client_id), form_escaped(client.client_secret.reveal())));
+    request.authorization = Secret(
+        net::basic_authorization(percent_escaped(client.client_id), percent_escaped(client.client_secret.reveal())));
     return request;
   }
   *request.form += "&" + form_text({{"client_id", client.client_id}});

@@ -17,8 +17,6 @@ using FormFields = std::initializer_list<std::pair<std::string_view, std::string
 
 /// application/x-www-form-urlencoded, which is how queries are written too.
 [[nodiscard]] std::string form_text(FormFields fields);
-/// A name or value in it.
-[[nodiscard]] std::string form_escaped(std::string_view text);
 
 /// `code_challenge` for a verifier, by the method S256.
 [[nodiscard]] std::string code_challenge(std::string_view verifier);

@@ -53,7 +53,8 @@ std::string with_statements(std::string_view program, std::string_view added, co
 }
 
 bool begins_statement(std::string_view line) {
-  constexpr std::array<std::string_view, 12> words = {"event", "stream", "connector", "fn", "let", "var", "const", "config", "context", "pattern", "import", "type"};
+  constexpr std::array<std::string_view, 13> words = {"event", "stream", "table",   "connector", "fn",     "let", "var",
+                                                      "const", "config", "context", "pattern",   "import", "type"};
   const std::size_t end = std::min(line.find_first_of(" \t"), line.size());
   const std::size_t next = std::min(line.find_first_not_of(" \t", end), line.size());
   // `event { ... }` is an event of that name.

@@ -121,13 +121,24 @@ Result<std::shared_ptr<const plan::Plan>> backfill_plan(const plan::Plan& next, 
   for (const BackfillTarget& target : targets) {
     const plan::Stage& stage = stage_named(next, target.stream);
     is_needed[stage.rank] = true;
-    for (const std::uint32_t rank : stage.upstream) is_needed[rank] = true;
     VARPULIS_TRY(const std::vector<std::string> names, history_connectors(next, stage, inputs));
     connectors.insert(names.begin(), names.end());
+    for (const std::uint32_t rank : stage.needed) {
+      is_needed[rank] = true;
+      const plan::Stage& each = next.stages[rank];
+      if (!each.is_table || std::ranges::count(next.timers, rank, &plan::Timer::stage) > 0) continue;
+      VARPULIS_TRY(const std::vector<std::string> of_table, history_connectors(next, each, inputs));
+      connectors.insert(of_table.begin(), of_table.end());
+    }
   }
   auto own = std::make_shared<plan::Plan>(next);
   for (plan::Stage& stage : own->stages) {
     if (!is_needed[stage.rank]) stage = unused_stage(stage);
+  }
+  for (plan::Component& component : own->components)
+    std::erase_if(component.tables, [&](std::uint32_t rank) { return !is_needed[rank]; });
+  for (plan::DeclaredTable& table : own->tables) {
+    if (table.stage && !is_needed[*table.stage]) table.stage.reset();
   }
   std::erase_if(own->sources, [&](const sema::BoundSource& source) { return !connectors.contains(source.connector); });
   for (sema::BoundSource& source : own->sources) start_at(source, from);

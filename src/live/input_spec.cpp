@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "client/changelog.h"
 #include "live/route_plan.h"
 
 namespace varpulis::live {
@@ -47,6 +48,9 @@ Result<std::vector<InputSpec>> input_specs(const plan::Plan& plan, const catalog
                                     .formats = &catalog.formats()});
     // Some sources write the type into their messages.
     input->subscriptions.back().parameters.emplace_back("event_type", data::Value::text(source.event));
+    if (source.is_changelog)
+      input->subscriptions.back().parameters.emplace_back(client::changelog_setting,
+                                                          data::Value::integer(source.tables));
   }
   if (has_api) inputs.push_back({.index = inputs.size(), .connector = {}});
   return inputs;

@@ -38,7 +38,7 @@ bool Intake::asks_the_same(const plan::Plan& one, const plan::Plan& other) {
     const auto is_same = [](const auto& x, const auto& y) {
       return x.first == y.first && data::display(x.second) == data::display(y.second);
     };
-    return a.event == b.event && a.connector == b.connector && a.type == b.type &&
+    return a.event == b.event && a.connector == b.connector && a.type == b.type && a.tables == b.tables &&
            std::ranges::equal(a.parameters, b.parameters, is_same);
   });
 }

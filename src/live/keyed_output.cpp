@@ -48,6 +48,7 @@ void KeyedOutput::assign(const data::Epoch& epoch) {
     Cursor& cursor = cursors_[type];
     cursor.tasks.clear();
     cursor.has_key = !rows.empty() && keys_.assign(rows, cursor.tasks);
+    cursor.is_broadcast = keys_.is_broadcast(*rows.type);
     cursor.mark = marks_.index_of(*rows.type);
     cursor.next_row = 0;
   }
@@ -80,9 +81,20 @@ void KeyedOutput::write_event(const data::Epoch& epoch, std::uint32_t position, 
     return;
   }
   const std::size_t row = cursor.next_row++;
-  const EventTime time = rows.time(row);
+  if (cursor.is_broadcast) {
+    for (std::uint32_t task = 0; task < tasks_; ++task) write_row(epoch, position, row, task, ports, send);
+    return;
+  }
   const std::uint32_t task =
       cursor.has_key ? cursor.tasks[row] : static_cast<std::uint32_t>((epoch.first_position + position) % tasks_);
+  write_row(epoch, position, row, task, ports, send);
+}
+
+void KeyedOutput::write_row(const data::Epoch& epoch, std::uint32_t position, std::size_t row, std::uint32_t task,
+                            SinkPorts& ports, const PeerMarks::Send& send) {
+  const data::Rows& rows = epoch.types[epoch.type_of_position[position]];
+  const Cursor& cursor = cursors_[epoch.type_of_position[position]];
+  const EventTime clock{epoch.clock[position]}, time = rows.time(row);
   // Whether an event is late must not depend on where the epoch ends.
   if (time != clock) marks_.flush(task, send);
   if (epoch.is_outlier(position, time)) {

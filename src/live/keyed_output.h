@@ -18,13 +18,15 @@ class KeyedOutput {
  private:
   struct Cursor {
     data::Buffer<std::uint32_t> tasks;  // by row
-    bool has_key = false;
+    bool has_key = false, is_broadcast = false;
     std::size_t mark = 0, next_row = 0;
   };
 
   void assign(const data::Epoch& epoch);
   void write_limits(std::span<data::LimitReader> readers, std::uint32_t position, EventTime clock, SinkPorts& ports);
   void write_event(const data::Epoch& epoch, std::uint32_t position, SinkPorts& ports, const PeerMarks::Send& send);
+  void write_row(const data::Epoch& epoch, std::uint32_t position, std::size_t row, std::uint32_t task,
+                 SinkPorts& ports, const PeerMarks::Send& send);
 
   std::uint32_t tasks_;
   bool has_other_readers_;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "catalog/correlation.h"
+#include "catalog/table.h"
 #include "data/text.h"
 #include "live/route_plan.h"
 
@@ -21,7 +22,7 @@ bool is_order_dependent(const catalog::BoundOperator& op) {
 }
 
 bool depends_on_order(const plan::Stage& stage) {
-  return stage.settings.event_time || std::ranges::any_of(stage.operators, is_order_dependent);
+  return stage.settings.event_time || !stage.tables.empty() || std::ranges::any_of(stage.operators, is_order_dependent);
 }
 
 /// A correlation keeps a time for each group. In other rules, an early event would pass the deadlines of all keys.
@@ -37,7 +38,7 @@ bool tolerates_early_events(const plan::Plan& plan) {
 }
 
 bool declares_type(const sema::BoundSource& source, std::string_view type) {
-  if (source.type != route_type) return source.event == type;
+  if (source.type != route_type) return source.event == catalog::changed_type(type);
   return matches_event_type(route_in(source.parameters).event_types, type);
 }
 
@@ -56,6 +57,8 @@ ConnectorNames connectors_feeding(const plan::Plan& plan, const plan::Stage& sta
         std::ranges::any_of(stage.raw_types, [&](const std::string& type) { return declares_type(source, type); }))
       names.insert(source.connector);
   }
+  // A lookup has to see the changes that precede its row.
+  for (const std::uint32_t rank : stage.tables) names.merge(connectors_feeding(plan, plan.stages[rank]));
   return names;
 }
 

@@ -5,7 +5,9 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/base64.h"
 #include "client/packed_members.h"
+#include "codec/utf8.h"
 
 namespace varpulis::live {
 namespace {
@@ -38,7 +40,7 @@ void append_headers(std::string& to, std::string_view packed) {
 
 }  // namespace
 
-void append_members(std::string& to, std::string_view members) {
+void append_members(std::string& to, std::string_view members, BinaryKeys binary_keys) {
   if (!members.starts_with(client::packed_members_mark)) {
     to += members;
     return;
@@ -48,7 +50,8 @@ void append_members(std::string& to, std::string_view members) {
   const auto offset = client::unpack_number<std::int64_t>(members);
   if (const std::optional<std::string_view> key = client::unpack_text(members)) {
     to += "\"_key\": ";
-    append_key(to, *key);
+    if (binary_keys == BinaryKeys::encoded && !codec::is_utf8(*key)) append_key(to, "base64:" + to_base64(*key));
+    else append_key(to, *key);
     to += ", ";
   }
   if (!members.empty()) {

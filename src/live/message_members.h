@@ -6,8 +6,11 @@
 
 namespace varpulis::live {
 
+/// A key that is no UTF-8 is `encoded` in base64 where tombstones must tell all keys apart.
+enum class BinaryKeys : bool { replaced, encoded };
+
 /// Appends SourceMessage::members as members of a JSON object; a source may have packed them (client/packed_members.h).
 /// In packed texts, bytes that are no UTF-8 become U+FFFD.
-void append_members(std::string& to, std::string_view members);
+void append_members(std::string& to, std::string_view members, BinaryKeys binary_keys = BinaryKeys::replaced);
 
 }  // namespace varpulis::live

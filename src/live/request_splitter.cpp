@@ -92,8 +92,11 @@ void RequestSplitter::decode(const codec::Chunk& lines, const RequestKeys& keys,
     for (const data::Rows& rows : epoch.types) {
       const auto type = static_cast<std::uint32_t>(marks.index_of(*rows.type));
       const bool has_key = keys_.assign(rows, tasks);
-      for (std::size_t i = 0; i < rows.size(); ++i)
-        by_position[rows.position(i)] = {.time = rows.time(i), .type = type, .task = has_key ? tasks[i] : any_task};
+      const bool is_broadcast = keys_.is_broadcast(*rows.type);
+      for (std::size_t i = 0; i < rows.size(); ++i) {
+        const std::uint32_t task = is_broadcast ? every_task : has_key ? tasks[i] : any_task;
+        by_position[rows.position(i)] = {.time = rows.time(i), .type = type, .task = task};
+      }
     }
     auto next = by_position.begin();
     for (const std::uint32_t position : rejected_) {
@@ -144,21 +147,28 @@ Result<void> RequestSplitter::divide(std::span<const std::string_view> events, c
   auto id = keys.events.begin();
   for (std::size_t i = 0; i < events.size() && split.marks.size() <= marks_max; ++i) {
     const Event& event = events_[i];
-    const std::uint32_t task = event.task == any_task ? task_by_content(events[i], tasks_) : event.task;
-    if (event.time > limit) {
-      // Its task makes a dead letter of it.
-    } else if (const EventTime trusted = guard_.check(event.time).trusted; trusted == event.time) {
-      marks.observe(event.type, event.time, task, add_mark);
-    } else {
-      std::string record;
-      append_route_outlier(record, trusted);
-      add_mark(task, record);
+    // A task makes a dead letter of an event that is too far ahead.
+    const bool is_valid = event.time <= limit, is_broadcast = is_valid && event.task == every_task;
+    const EventTime trusted = is_valid ? guard_.check(event.time).trusted : event.time;
+    const std::uint32_t first = is_broadcast               ? 0
+                                : event.task >= every_task ? task_by_content(events[i], tasks_)
+                                                           : event.task;
+    const bool has_id = id != keys.events.end() && id->event == i;
+    for (std::uint32_t task = first; task < (is_broadcast ? tasks_ : first + 1); ++task) {
+      if (trusted != event.time) {
+        std::string record;
+        append_route_outlier(record, trusted);
+        add_mark(task, record);
+      } else if (is_valid) {
+        marks.observe(event.type, event.time, task, add_mark);
+      }
+      SplitRequest::Part& part = split.parts[task];
+      if (has_id) part.keys.events.push_back({.event = part.elements.size(), .id = id->id});
+      part.elements.push_back(events[i]);
+      part.has_events = true;
     }
-    SplitRequest::Part& part = split.parts[task];
-    if (id != keys.events.end() && id->event == i)
-      part.keys.events.push_back({.event = part.elements.size(), .id = id++->id});
-    part.elements.push_back(events[i]);
-    part.has_events = true;
+    if (has_id) ++id;
+    split.broadcast += is_broadcast ? 1 : 0;
   }
   split.has_outliers = !guard_.take_outliers().empty();
   for (std::uint32_t task = 0; task < tasks_; ++task) {

@@ -21,6 +21,7 @@ struct SplitRequest {
   };
   std::vector<Part> parts;        // by task
   std::deque<std::string> marks;  // owns their text
+  std::size_t broadcast = 0;      // events that are in every part
   bool has_outliers = false;
 };
 
@@ -36,7 +37,7 @@ class RequestSplitter final : codec::BadRecords {
                                     EventTime arrival, PeerMarks& marks, SplitRequest& split);
 
  private:
-  static constexpr std::uint32_t any_task = UINT32_MAX;
+  static constexpr std::uint32_t any_task = UINT32_MAX, every_task = UINT32_MAX - 1;
   struct Event {
     EventTime time = EventTime::max();  // max(): its task will reject it
     std::uint32_t type = 0;             // as PeerMarks::index_of()

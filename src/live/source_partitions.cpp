@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "catalog/table.h"
+#include "client/changelog.h"
 #include "client/task_share.h"
 #include "data/any_case.h"
 #include "data/text.h"
 #include "live/merge_policy.h"
 #include "plan/partitioning.h"
+#include "plan/table_links.h"
 
 namespace varpulis::live {
 namespace {
@@ -46,12 +49,36 @@ Result<void> check_divisible(const sema::BoundSource& source, const sema::BoundS
   return {};
 }
 
+Result<void> check_divisible_sources(const plan::Plan& plan) {
+  const auto is_whole = [&](const sema::BoundSource& source) { return plan::is_read_whole(plan, source); };
+  const auto first = std::ranges::find_if_not(plan.sources, is_whole);
+  for (const sema::BoundSource& source : plan.sources) {
+    if (!is_whole(source)) VARPULIS_CHECK(check_divisible(source, *first));
+  }
+  return {};
+}
+
+Result<void> check_copied_tables(const plan::Plan& plan, const plan::Partitioning& partitioning) {
+  for (const std::uint32_t rank : partitioning.copied) {
+    for (const std::string& type : plan.stages[rank].input_types) {
+      const auto is_its = [&](const sema::BoundSource& source) { return source.event == catalog::changed_type(type); };
+      const auto is_divided = [&](const sema::BoundSource& source) {
+        return is_its(source) && !plan::is_read_whole(plan, source);
+      };
+      if (std::ranges::any_of(plan.sources, is_its) && std::ranges::none_of(plan.sources, is_divided)) continue;
+      return needs_shuffle(fmt::format("every task needs all rows of table {}", plan.stages[rank].name),
+                           "fill it from a Kafka topic whose `.from` has no `partitioned_by`");
+    }
+  }
+  return {};
+}
+
 /// Any part of a composite key keeps its rows together, if all sources use the same part.
 Result<void> check_declared_keys(const plan::Plan& plan, const std::vector<plan::ShardKey>& keys) {
   std::optional<std::ptrdiff_t> part;
   for (const sema::BoundSource& source : plan.sources) {
     const auto key = std::ranges::find(keys, source.event, &plan::ShardKey::type);
-    if (key == keys.end()) continue;
+    if (key == keys.end() || plan::is_read_whole(plan, source)) continue;
     const auto field = std::ranges::find_if(
         key->fields, [&](const std::string& name) { return data::name_matches(name, declared_key(source)); });
     if (!part) part = field - key->fields.begin();
@@ -93,8 +120,9 @@ Result<IndependentInput> independent_input(const plan::Plan& plan, std::uint32_t
                            "send the rows to a broker, a database or a downstream pipeline of a group");
   if (std::ranges::all_of(plan.sources, &std::string::empty, declared_key))
     return IndependentInput{.is_hashed = true, .readers = initial_readers(plan, tasks)};
-  for (const sema::BoundSource& source : plan.sources) VARPULIS_CHECK(check_divisible(source, plan.sources.front()));
+  VARPULIS_CHECK(check_divisible_sources(plan));
   VARPULIS_CHECK(check_declared_keys(plan, partitioning.keys));
+  VARPULIS_CHECK(check_copied_tables(plan, partitioning));
   return IndependentInput();
 }
 
@@ -115,7 +143,7 @@ Result<void> check_readers(const plan::Plan& plan, std::uint32_t readers) {
 
 Result<bool> is_source_partitioned(const plan::Plan& plan) {
   if (std::ranges::all_of(plan.sources, &std::string::empty, declared_key)) return false;
-  for (const sema::BoundSource& source : plan.sources) VARPULIS_CHECK(check_divisible(source, plan.sources.front()));
+  VARPULIS_CHECK(check_divisible_sources(plan));
   const plan::Partitioning partitioning = plan::partitioning(plan);
   if (!partitioning.possible())
     return needs_shuffle(partitioning.obstacles.front().reason, partitioning.obstacles.front().hint);
@@ -125,6 +153,7 @@ Result<bool> is_source_partitioned(const plan::Plan& plan) {
         "add `.watermark` to a join or `.distinct(within:)`, and compare the key in each negation");
   }
   VARPULIS_CHECK(check_declared_keys(plan, partitioning.keys));
+  VARPULIS_CHECK(check_copied_tables(plan, partitioning));
   const auto file = std::ranges::find(plan.sinks, "file", &sema::BoundSink::type);
   if (file == plan.sinks.end()) return true;
   return needs_shuffle(fmt::format("every task would write the file of connector {}", file->connector),
@@ -142,6 +171,8 @@ std::shared_ptr<const plan::Plan> with_source_share(const plan::Plan& plan, std:
   for (sema::BoundSource& source : own->sources) {
     std::erase_if(source.parameters, [](const auto& each) { return each.first == client::TaskShare::setting; });
     source.parameters.emplace_back(client::TaskShare::setting, data::Value::text(share.text()));
+    if (plan::is_read_whole(plan, source))
+      source.parameters.emplace_back(client::all_partitions_setting, data::Value::boolean(true));
   }
   return own;
 }

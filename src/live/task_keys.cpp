@@ -24,6 +24,10 @@ std::span<const std::string> TaskKeys::fields_of(std::string_view type) const {
   return key == partitioning_.keys.end() ? common_fields_ : key->fields;
 }
 
+bool TaskKeys::is_broadcast(std::string_view type) const {
+  return std::ranges::count(partitioning_.broadcast_types, type) > 0;
+}
+
 bool TaskKeys::assign(const data::Rows& rows, data::Buffer<std::uint32_t>& tasks) const {
   const std::span<const std::string> fields = fields_of(*rows.type);
   if (fields.empty()) return false;
@@ -37,7 +41,15 @@ Result<void> TaskKeys::check_successor(const TaskKeys& next, bool is_running) co
     return Error(ErrorCode::invalid_argument,
                  change + ", which would separate keys from their state. Hint: deploy the program as a new pipeline");
   };
+  for (const plan::ShardKey& key : partitioning_.keys) {
+    if (next.is_broadcast(key.type))
+      return moves_keys(
+          fmt::format("the events of {} would go to every task instead of by `{}`", key.type, key.text()));
+  }
   for (const plan::ShardKey& key : next.partitioning_.keys) {
+    if (is_broadcast(key.type))
+      return moves_keys(
+          fmt::format("the events of {} would go by `{}` instead of to every task", key.type, key.text()));
     if (std::ranges::count(next.stream_names_, key.type) > 0 || std::ranges::equal(fields_of(key.type), key.fields))
       continue;
     const auto before = std::ranges::find(partitioning_.keys, key.type, &plan::ShardKey::type);

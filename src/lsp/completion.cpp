@@ -115,7 +115,7 @@ class Completion {
     if (previous == Kind::arrow) return is_result_of_function() ? add_types() : add_steps();
     if (previous == Kind::equals && kind(3) == Kind::name) {
       const std::string_view declares = word(3);
-      if (declares == "stream") return add_sources();
+      if (declares == "stream" || declares == "table") return add_sources();
       if (declares == "connector") return add_connector_types();
       if (declares == "pattern") return add_steps();
     }

@@ -6,10 +6,12 @@
 namespace varpulis::lsp {
 namespace {
 
-constexpr std::array<LanguageWord, 30> words = {{
+constexpr std::array<LanguageWord, 31> words = {{
     {"stream", "Declares a stream: an event source and the operators that process its events.",
      "stream Hot = Reading\n    .where(celsius > 30)\n    .emit(room: room)",
      "stream ${1:Name} = ${2:Event}\n    .where(${3:condition})\n    .emit(${4:field}: ${4:field})"},
+    {"table", "Declares a table: the latest row of each key, from a stream or a file.",
+     "table Limits = LimitChange .key(customer)", "table ${1:Name} = ${2:Event} .key(${3:field})"},
     {"event",
      "Declares the fields of an event type. Declarations are optional and enable type checking and completion.",
      "event Reading:\n    room: str\n    celsius: float", "event ${1:Name}:\n    ${2:field}: ${3:float}"},

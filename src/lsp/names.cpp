@@ -107,7 +107,7 @@ class Collector {
     declare_aliases(steps);
   }
   void declare(const vpl::StreamDeclaration& node) {
-    declare(SymbolKind::rows, node.name, "stream");
+    declare(SymbolKind::rows, node.name, node.keyword());
     std::vector<const vpl::Step*> steps;
     if (const auto* event = std::get_if<vpl::EventSource>(&node.source.node)) steps.push_back(&event->step);
     if (const auto* sequence = std::get_if<vpl::SequenceSource>(&node.source.node)) {

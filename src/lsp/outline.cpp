@@ -52,7 +52,7 @@ class Outline {
   void add(const vpl::VariableDeclaration& node) { add(node.name, node.kind == vpl::VariableKind::var ? variable : constant, ""); }
   void add(const vpl::FunctionDeclaration& node) { add(node.name, function, "fn"); }
   void add(const vpl::PatternDeclaration& node) { add(node.name, operation, "pattern"); }
-  void add(const vpl::StreamDeclaration& node) { add(node.name, operation, "stream"); }
+  void add(const vpl::StreamDeclaration& node) { add(node.name, operation, node.keyword()); }
 
   const ProgramView& program_;
   SourceSpan whole_;

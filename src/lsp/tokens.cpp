@@ -11,7 +11,8 @@ bool opens(Kind kind) { return kind == Kind::left_paren || kind == Kind::left_br
 bool closes(Kind kind) { return kind == Kind::right_paren || kind == Kind::right_bracket || kind == Kind::right_brace; }
 
 bool begins_statement(std::string_view word) {
-  return word == "stream" || word == "event" || word == "connector" || word == "context" || word == "pattern" || word == "fn" || word == "let" || word == "var" || word == "const";
+  return word == "stream" || word == "table" || word == "event" || word == "connector" || word == "context" ||
+         word == "pattern" || word == "fn" || word == "let" || word == "var" || word == "const";
 }
 
 OpenCall call_before(std::string_view text, const std::vector<vpl::Token>& tokens, std::size_t bracket) {

@@ -4,4 +4,4 @@ varpulis_extensions(ops operator NAMES
   aggregate alert all allowed_lateness any collect concurrent context correlate distinct each emit enrich episode extract filter first forecast fork from
   having limit log longest map match not on on_error on_timeout order_by partition_by pattern previous print process score select selection skip
   stam step_within stnm strict subsets tap throttle to top trend_aggregate watermark where window within
-  coverage match_recognize)
+  coverage match_recognize key delete_when expire)

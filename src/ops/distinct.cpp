@@ -5,9 +5,8 @@
 #include "ops/rows/foreign_times.h"
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
-#include "ops/rows/last_use.h"
 #include "ops/rows/row_time_operator.h"
-#include "state/keyed_items.h"
+#include "state/keyed_store.h"
 
 namespace varpulis::ops {
 namespace {
@@ -36,7 +35,11 @@ class Distinct final : public RowTimeOperator {
   /// No key: the whole row. No per: one memory for all. `within`: how long a key is remembered after it was seen last, ns; none: until it is evicted.
   Distinct(ExpressionPtr key, ExpressionPtr per, std::optional<std::uint64_t> within,
            std::optional<std::uint64_t> keys_max)
-      : key_(std::move(key)), per_(std::move(per)), within_(within), keys_max_(keys_max), keys_(per_ ? 2 : 1) {}
+      : key_(std::move(key)),
+        per_(std::move(per)),
+        within_(within),
+        keys_max_(keys_max),
+        keys_(per_ ? 2 : 1, within ? 1 : 0) {}
 
   void advance(TimeSteps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     if (!rows.empty()) return process(rows, context, out);
@@ -61,17 +64,15 @@ class Distinct final : public RowTimeOperator {
       if (!foreign.empty()) observe({foreign[i]});
       const bool counts = within_ && !context.epoch.is_outlier(rows.position(i), rows.time(i));
       if (counts) observe(now.empty() ? rows.time(i) : std::min(rows.time(i), EventTime{now[i]}));
-      const data::KeyTable::Found found = keys_.find_or_add(columns, i, hashes[i]);
-      order_.touch(found.id);
+      const state::StoredKeys::Found found = keys_.find_or_add(columns, i, hashes[i]);
+      keys_.touch(found.id);
       if (within_) {
-        times_.resize(keys_.id_end());
-        KeyTimes& times = times_[found.id];
+        KeyTimes& times = keys_[found.id];
         if (found.added || is_over(times.seen, rows.time(i))) keep.set(i);
         times = {.seen = found.added ? rows.time(i) : std::max(times.seen, rows.time(i)), .touched = clock_};
         if (counts && !now.empty()) times.touched = std::max(clock_, times.seen);
       } else if (found.added) {
         keep.set(i);
-        budget_.add(keys_.key(found.id));
       }
       if (found.added) evict(rows, i, context);
     }
@@ -83,55 +84,36 @@ class Distinct final : public RowTimeOperator {
 
   void add_accounts(std::vector<BudgetAccount*>& to) override { to.push_back(&account_); }
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_.size(),
-            .rows = 0,
-            .bytes = keys_.resident_bytes() + order_.resident_bytes() + data::array_bytes(times_)};
+    return {.keys = keys_.size(), .rows = 0, .bytes = keys_.resident_bytes()};
   }
   void save(state::SnapshotWriter& to) const override {
-    state::begin_table(to, state::TableKind::keyed, keys_.size());
     // Without timestamps, the rank from the newest key approximates the order of use across shards.
     auto rank = -static_cast<std::int64_t>(keys_.size());
-    order_.for_each([&](std::uint32_t id) {
-      const state::Record record(to, {.key = keys_.key(id), .order = {within_ ? times_[id].touched.ns : 0, rank++}});
-      save_key(keys_.key(id), to);
-      if (!within_) return;
-      to.put(times_[id].seen);
-      to.put(times_[id].touched);
-    });
+    keys_.save(
+        to, [&](std::uint32_t id) { return state::MergeOrder{within_ ? keys_[id].touched.ns : 0, rank++}; },
+        [&](std::uint32_t id) {
+          if (!within_) return;
+          to.put(keys_[id].seen);
+          to.put(keys_[id].touched);
+        });
     if (within_) state::put_max(to, clock_.ns);
     account_.save(to);
   }
   Result<void> load(state::SnapshotReader& from) override {
-    keys_.clear();
-    order_ = {};
-    times_.clear();
     clock_ = EventTime::min();
-    budget_ = {};
-    std::uint64_t count = 0;
-    VARPULIS_CHECK(from.get(count));
-    keys_.reserve(from.capped(count));
-    order_.resize(from.capped(count));
-    if (within_) from.reserve(times_, count);
-    std::vector<data::Value> key(keys_.width());
-    for (std::uint64_t i = 0; i < count; ++i) {
-      VARPULIS_CHECK(load_key(key, from));
-      const std::uint32_t id = keys_.find_or_add(key).id;
-      order_.touch(id);
-      if (!within_) {
-        budget_.add(key);
-        continue;
-      }
-      times_.resize(keys_.id_end());
-      VARPULIS_CHECK(load_times(times_[id], from));
-    }
+    VARPULIS_CHECK(keys_.load(from, [&](std::uint32_t id) {
+      keys_.touch(id);
+      return within_ ? load_times(keys_[id], from) : Result<void>();
+    }));
     if (within_ && from.version() > 1) VARPULIS_CHECK(from.get(clock_));
-    return account_.load(from, budget_.bytes());
+    return account_.load(from, budgeted_bytes());
   }
 
  private:
   struct KeyTimes {
-    EventTime seen;     // the latest timestamp of the key
-    EventTime touched;  // `clock_` at its last row; ascends in `order_`, so expiry does not depend on other keys' state
+    EventTime seen;  // the latest timestamp of the key
+    EventTime
+        touched;  // `clock_` at its last row; ascends in the order of use, so expiry does not depend on other keys' state
   };
 
   Result<void> load_times(KeyTimes& times, state::SnapshotReader& from) {
@@ -147,10 +129,11 @@ class Distinct final : public RowTimeOperator {
     if (!within_) return {};
     return latest_foreign_times(rows.size(), [&](std::size_t i) { return rows.position(i); }, context);
   }
+  [[nodiscard]] std::uint64_t budgeted_bytes() const { return within_ ? 0 : keys_.budgeted_bytes(); }
   /// With `within:` the time bounds the keys, so only `max_keys` evicts.
   void evict(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     const auto is_capped = [this] { return keys_max_ && keys_.size() > *keys_max_; };
-    while (is_capped() || budget_.is_exceeded(account_, rows.position(i), context)) {
+    while (is_capped() || (!within_ && exceeds_budget(keys_, account_, rows.position(i), context))) {
       if (!std::exchange(has_evicted_, true)) {
         const std::string limit = is_capped() ? fmt::format("`max_keys: {}`", *keys_max_)
                                               : fmt::format("its memory budget of {} MB",
@@ -162,13 +145,11 @@ class Distinct final : public RowTimeOperator {
                 "raise the limit, or expire keys with `within:`",
                 limit));
       }
-      const std::uint32_t oldest = order_.take_oldest();
-      if (!within_) budget_.remove(keys_.key(oldest));
-      keys_.erase(oldest);
+      keys_.erase(keys_.oldest());
       context.effects.count(Counter::forgotten_key);
     }
-    account_.record(budget_.bytes(), rows.position(i), context);
-    warning_.check(budget_.bytes(), rows, i, context);
+    account_.record(budgeted_bytes(), rows.position(i), context);
+    warning_.check(budgeted_bytes(), rows, i, context);
   }
   /// Whether a key that was seen last at `seen` is forgotten.
   [[nodiscard]] bool is_over(EventTime seen, EventTime now) const {
@@ -177,8 +158,8 @@ class Distinct final : public RowTimeOperator {
   /// Takes the timestamp of a row of any shard.
   void observe(EventTime now) {
     clock_ = std::max(clock_, now);
-    while (order_.oldest() != data::KeyTable::none && is_over(times_[order_.oldest()].touched, now))
-      keys_.erase(order_.take_oldest());
+    while (keys_.oldest() != state::StoredKeys::none && is_over(keys_[keys_.oldest()].touched, now))
+      keys_.erase(keys_.oldest());
   }
 
   ExpressionPtr key_, per_;
@@ -187,11 +168,8 @@ class Distinct final : public RowTimeOperator {
   BudgetWarning warning_{
       account_, within_ ? ".distinct stores all keys of its `within:` period. Hint: shorten it, set `max_keys:`"
                         : ".distinct stores up to 100,000 keys regardless of the budget. Hint: set `max_keys:`"};
-  KeyBudget budget_;  // unused with `within_`
   bool has_evicted_ = false;
-  data::KeyTable keys_;
-  LastUse order_;
-  std::vector<KeyTimes> times_;         // by key id, where `within_`
+  state::KeyedStore<KeyTimes> keys_;    // without `within_`, a key has no state
   EventTime clock_ = EventTime::min();  // the latest timestamp of all rows so far
 };
 

@@ -1,10 +1,9 @@
 // .limit(n, per: e), .first(): pass the first n rows of all, or of each key. Stateful, order-preserving.
 #include "catalog/row_limit.h"
-#include "data/resident_bytes.h"
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/key_evaluation.h"
-#include "state/keyed_items.h"
+#include "state/keyed_store.h"
 
 namespace varpulis::ops {
 namespace {
@@ -40,8 +39,7 @@ class LimitPerKey final : public Operator {
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     const std::vector<data::ColumnPtr> columns = evaluate_keys({&per_, 1}, rows, context);
-    const data::Buffer<std::uint32_t> ids = keys_.find_or_add(columns, rows.size());
-    passed_.resize(keys_.id_end(), 0);
+    const data::Buffer<std::uint32_t> ids = passed_.find_or_add(columns, rows.size());
     data::Bitmap keep(rows.size(), false);
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (passed_[ids[i]] >= rows_max_) continue;
@@ -53,38 +51,19 @@ class LimitPerKey final : public Operator {
   }
 
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_.size(), .rows = 0, .bytes = keys_.resident_bytes() + data::array_bytes(passed_)};
+    return {.keys = passed_.size(), .rows = 0, .bytes = passed_.resident_bytes()};
   }
   void save(state::SnapshotWriter& to) const override {
-    state::begin_table(to, state::TableKind::keyed, keys_.size());
-    for (std::uint32_t id = 0; id < keys_.size(); ++id) {
-      const state::Record record(to, {.key = keys_.key(id)});
-      save_key(keys_.key(id), to);
-      to.put(passed_[id]);
-    }
+    passed_.save(to, [&](std::uint32_t id) { to.put(passed_[id]); });
   }
   Result<void> load(state::SnapshotReader& from) override {
-    keys_.clear();
-    passed_.clear();
-    std::uint64_t count = 0;
-    VARPULIS_CHECK(from.get(count));
-    keys_.reserve(from.capped(count));
-    from.reserve(passed_, count);
-    std::vector<data::Value> key(1);
-    for (std::uint64_t i = 0; i < count; ++i) {
-      VARPULIS_CHECK(load_key(key, from));
-      keys_.find_or_add(key);
-      passed_.resize(keys_.id_end(), 0);
-      VARPULIS_CHECK(from.get(passed_.back()));
-    }
-    return {};
+    return passed_.load(from, [&](std::uint32_t id) { return from.get(passed_[id]); });
   }
 
  private:
   std::uint64_t rows_max_;
   ExpressionPtr per_;
-  data::KeyTable keys_{1};
-  std::vector<std::uint64_t> passed_;  // by key id
+  state::KeyedStore<std::uint64_t> passed_;
 };
 
 /// Behind `.order_by` on the rows of a window: the first rows of each list, or those of each key in it.

@@ -83,7 +83,7 @@ class LambdaPattern final : public Operator {
       context.effects.warn_once(
           seen, list, fmt::format("pattern: {}", name(why.cause)),
           fmt::format("`{}` in .pattern has no value, so its list passes: {}", condition_->text(), hinted_cause(why)));
-      if (why.cause == NoValueCause::missing_field) return;
+      if (why.cause == NoValueCause::missing_field || why.cause == NoValueCause::absent_key) return;
     } else {
       context.effects.warn_once(seen, list, fmt::format("pattern is {}", found),
                                 fmt::format("`{}` in .pattern must be true or false, found {}; such lists pass. Hint: "

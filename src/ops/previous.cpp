@@ -5,7 +5,7 @@
 #include "ops/lookups/added_fields.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
-#include "state/keyed_items.h"
+#include "state/keyed_store.h"
 
 namespace varpulis::ops {
 namespace {
@@ -52,7 +52,7 @@ class Chain final : public Emitter {
 
 class Previous final : public Operator {
  public:
-  explicit Previous(std::shared_ptr<const PreviousPlan> plan) : plan_(std::move(plan)) {
+  explicit Previous(std::shared_ptr<const PreviousPlan> plan) : plan_(std::move(plan)), last_(1, plan_->values.size()) {
     for (const BoundOperator& reader : plan_->readers) readers_.push_back(reader.spec->make());
   }
 
@@ -64,7 +64,7 @@ class Previous final : public Operator {
       const data::ColumnPtr now = evaluate(*plan_->values[v], rows, context);
       data::ColumnBuilder before;
       for (std::size_t i = 0; i < rows.size(); ++i) {
-        data::Value& last = last_[partition[i] * plan_->values.size() + v];
+        data::Value& last = last_.states(partition[i])[v];
         if (!last.is_missing()) before.value(i, last);
         last = now->value(i);
       }
@@ -76,58 +76,49 @@ class Previous final : public Operator {
   }
 
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_.size(),
+    return {.keys = plan_->partition ? last_.size() : 0,
             .rows = 0,
-            .bytes = keys_.resident_bytes() + data::array_bytes(last_) + data::owned_bytes(last_)};
+            .bytes = last_.resident_bytes([](const data::Value& value) { return data::owned_bytes(value); })};
   }
+  /// The keys, and then the values of all of them.
   void save(state::SnapshotWriter& to) const override {
-    state::begin_table(to, state::TableKind::keyed, keys_.size());
-    for (std::uint32_t id = 0; id < keys_.size(); ++id) {
-      const state::Record record(to, {.key = keys_.key(id)});
-      save_key(keys_.key(id), to);
-    }
-    state::begin_table(to, state::TableKind::keyed, last_.size());
-    for (std::size_t i = 0; i < last_.size(); ++i) {
-      const auto id = static_cast<std::uint32_t>(i / plan_->values.size());
-      const state::Record record(to, {.key = plan_->partition ? keys_.key(id) : std::span<const data::Value>()});
-      to.put(last_[i]);
-    }
+    if (plan_->partition) last_.save(to, [](std::uint32_t) {});
+    else state::begin_table(to, state::TableKind::keyed, 0);
+    state::begin_table(to, state::TableKind::keyed, last_.size() * plan_->values.size());
+    last_.for_each([&](std::uint32_t id) {
+      for (const data::Value& value : last_.states(id)) {
+        const state::Record record(to, {.key = plan_->partition ? last_.key(id) : std::span<const data::Value>()});
+        to.put(value);
+      }
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
-    keys_.clear();
+    VARPULIS_CHECK(last_.load(from, [](std::uint32_t) { return Result<void>(); }));
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
-    keys_.reserve(from.capped(count));
-    std::vector<data::Value> key(1);
-    for (std::uint64_t i = 0; i < count; ++i) {
-      VARPULIS_CHECK(load_key(key, from));
-      keys_.find_or_add(key);
+    if (count > 0 && !plan_->partition) only_partition();
+    if (count != last_.size() * plan_->values.size())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: the values of prev() do not match its keys");
+    for (std::uint32_t id = 0; id < last_.size(); ++id) {
+      for (data::Value& value : last_.states(id)) VARPULIS_CHECK(from.get(value));
     }
-    VARPULIS_CHECK(from.get(count));
-    last_.clear();
-    from.reserve(last_, count);
-    for (std::uint64_t i = 0; i < count; ++i) VARPULIS_CHECK(from.get(last_.emplace_back()));
     return {};
   }
 
  private:
+  std::uint32_t only_partition() { return last_.find_or_add(std::array{data::Value()}).id; }
+
   /// By row; afterwards there is a place for the last values of each.
   data::Buffer<std::uint32_t> partitions_of(const data::Rows& rows, OperatorContext& context) {
-    data::Buffer<std::uint32_t> ids;
-    if (plan_->partition) {
-      ids = keys_.find_or_add(evaluate_keys({&plan_->partition, 1}, rows, context), rows.size());
-    } else {
-      ids.resize(rows.size());
-      std::ranges::fill(ids, 0U);
-    }
-    last_.resize(std::max<std::size_t>(keys_.id_end(), 1) * plan_->values.size());
+    if (plan_->partition) return last_.find_or_add(evaluate_keys({&plan_->partition, 1}, rows, context), rows.size());
+    data::Buffer<std::uint32_t> ids(rows.size());
+    std::ranges::fill(ids, only_partition());
     return ids;
   }
 
   std::shared_ptr<const PreviousPlan> plan_;
   std::vector<std::unique_ptr<Operator>> readers_;  // without state of their own
-  data::KeyTable keys_{1};          // partitions; none is ever erased
-  std::vector<data::Value> last_;   // by partition and value; missing where there was none
+  state::KeyedStore<data::Value> last_;             // by partition and value; missing where there was none
 };
 
 class PreviousSpec final : public OperatorSpec, public CarriesKey {

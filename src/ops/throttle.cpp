@@ -5,9 +5,8 @@
 #include "ops/rows/budget_warning.h"
 #include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
-#include "ops/rows/last_use.h"
 #include "ops/rows/saturated_time.h"
-#include "state/keyed_items.h"
+#include "state/keyed_store.h"
 
 namespace varpulis::ops {
 namespace {
@@ -19,7 +18,7 @@ constexpr std::string_view expiry_section = "expiry";
 
 // Without a watermark, an idle key suppresses late rows until both have passed. They are measured on the whole input,
 // so that shards agree.
-constexpr std::uint64_t late_rows_grace = 10 * ns_per_minute, late_rows_positions = KeyBudget::keys_guaranteed;
+constexpr std::uint64_t late_rows_grace = 10 * ns_per_minute, late_rows_positions = keys_guaranteed;
 
 struct ThrottlePlan {
   std::uint64_t time = 0;            // ns
@@ -44,15 +43,10 @@ class Throttle final : public Operator {
     bool any = false;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       forget(rows, i, context);
-      account_.record(budget_.bytes(), rows.position(i), context);
-      warning_.check(budget_.bytes(), rows, i, context);
-      const data::KeyTable::Found found = keys_.find_or_add(columns, i, hashes[i]);
-      if (found.added) {
-        states_.resize(keys_.id_end());
-        states_[found.id] = {};
-        budget_.add(keys_.key(found.id));
-      }
-      State& state = states_[found.id];
+      account_.record(keys_.budgeted_bytes(), rows.position(i), context);
+      warning_.check(keys_.budgeted_bytes(), rows, i, context);
+      const state::StoredKeys::Found found = keys_.find_or_add(columns, i, hashes[i]);
+      State& state = keys_[found.id];
       if (!found.added && !is_over(state, rows.time(i)) && !has_expired(state, rows.position(i), context.epoch)) {
         ++state.suppressed;
         continue;
@@ -65,8 +59,7 @@ class Throttle final : public Operator {
       // The engine clock says nothing about a stream that lags behind it.
       if (later_by(state.passed.ns, late_rows_grace) >= context.epoch.clock[rows.position(i)])
         state.expires_at = context.epoch.first_position + rows.position(i) + late_rows_positions;
-      retained_.remove(found.id);
-      order_.touch(found.id);
+      keys_.touch(found.id);
       keep.set(i);
       ++passed;
     }
@@ -83,59 +76,36 @@ class Throttle final : public Operator {
 
   void add_accounts(std::vector<BudgetAccount*>& to) override { to.push_back(&account_); }
   [[nodiscard]] StateUsage usage() const override {
-    return {.keys = keys_.size(),
-            .rows = 0,
-            .bytes = keys_.resident_bytes() + order_.resident_bytes() + retained_.resident_bytes() +
-                     data::array_bytes(states_)};
+    return {.keys = keys_.size(), .rows = 0, .bytes = keys_.resident_bytes()};
   }
   void save(state::SnapshotWriter& to) const override {
-    state::begin_table(to, state::TableKind::keyed, keys_.size());
-    const auto save_state = [&](std::uint32_t id) {
-      const state::Record record(to, {.key = keys_.key(id), .order = {states_[id].passed.ns, 0}});
-      save_key(keys_.key(id), to);
-      to.put(states_[id].passed);
-      to.put(states_[id].suppressed);
-    };
-    retained_.for_each(save_state);
-    order_.for_each(save_state);
+    const auto order_of = [this](std::uint32_t id) { return state::MergeOrder{keys_[id].passed.ns, 0}; };
+    keys_.save(to, order_of, [&](std::uint32_t id) {
+      to.put(keys_[id].passed);
+      to.put(keys_[id].suppressed);
+    });
     account_.save(to);
     if (plan_->expires_keys || plan_->keys.empty()) return;
     to.section(expiry_section);  // earlier releases ignore it
     state::begin_table(to, state::TableKind::keyed, keys_.size());
-    const auto save_expiry = [&](std::uint32_t id) {
-      const state::Record record(to, {.key = keys_.key(id), .order = {states_[id].passed.ns, 0}});
-      to.put(states_[id].expires_at);
-    };
-    retained_.for_each(save_expiry);
-    order_.for_each(save_expiry);
+    keys_.for_each([&](std::uint32_t id) {
+      const state::Record record(to, {.key = keys_.key(id), .order = order_of(id)});
+      to.put(keys_[id].expires_at);
+    });
   }
   Result<void> load(state::SnapshotReader& from) override {
-    keys_.clear();
-    order_ = retained_ = {};
-    states_.clear();
-    budget_ = {};
-    std::uint64_t count = 0;
-    VARPULIS_CHECK(from.get(count));
-    keys_.reserve(from.capped(count));
-    order_.resize(from.capped(count));
-    from.reserve(states_, count);
-    std::vector<data::Value> key(keys_.width());
-    for (std::uint64_t i = 0; i < count; ++i) {
-      VARPULIS_CHECK(load_key(key, from));
-      const std::uint32_t id = keys_.find_or_add(key).id;
-      order_.touch(id);
-      budget_.add(key);
-      states_.resize(keys_.id_end());
-      VARPULIS_CHECK(from.get(states_[id].passed));
-      VARPULIS_CHECK(from.get(states_[id].suppressed));
-    }
-    VARPULIS_CHECK(account_.load(from, budget_.bytes()));
+    VARPULIS_CHECK(keys_.load(from, [&](std::uint32_t id) {
+      keys_.touch(id);
+      return from.get_numbers(keys_[id].passed.ns, keys_[id].suppressed);
+    }));
+    VARPULIS_CHECK(account_.load(from, keys_.budgeted_bytes()));
     if (from.at_end() || !state::SnapshotReader(from).section(expiry_section)) return {};
     VARPULIS_CHECK(from.section(expiry_section));
+    std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
-    if (count != states_.size())
+    if (count != keys_.size())
       return Error(ErrorCode::invalid_data, "corrupt snapshot: the expiry of .throttle does not match its keys");
-    for (State& state : states_) VARPULIS_CHECK(from.get(state.expires_at));
+    for (std::uint32_t id = 0; id < count; ++id) VARPULIS_CHECK(from.get(keys_[id].expires_at));
     return {};
   }
 
@@ -159,45 +129,39 @@ class Throttle final : public Operator {
 
   /// An idle key that has a count to report stays until the budget evicts it. The others only suppress late rows.
   void forget(const data::Rows& rows, std::size_t i, OperatorContext& context) {
-    while (order_.oldest() != data::KeyTable::none && is_over(states_[order_.oldest()], rows.time(i))) {
-      const State& oldest = states_[order_.oldest()];
+    using Queue = state::StoredKeys::Queue;
+    const auto has_idle_key = [&](Queue queue) {
+      return keys_.oldest(queue) != state::StoredKeys::none && is_over(keys_[keys_.oldest(queue)], rows.time(i));
+    };
+    while (has_idle_key(Queue::active)) {
+      const State& oldest = keys_[keys_.oldest()];
       if (plan_->expires_keys ? oldest.suppressed > 0 : !oldest.may_expire()) {
-        retained_.touch(order_.take_oldest());
+        keys_.touch(keys_.oldest(), Queue::idle);
         continue;
       }
       if (!plan_->expires_keys && !has_expired(oldest, rows.position(i), context.epoch)) {
-        if (!budget_.is_exceeded(account_, rows.position(i), context)) break;
+        if (!exceeds_budget(keys_, account_, rows.position(i), context)) break;
         context.effects.count(Counter::throttle_key_expired);
       }
-      erase(order_.take_oldest());
+      keys_.erase(keys_.oldest());
     }
-    while (retained_.oldest() != data::KeyTable::none && is_over(states_[retained_.oldest()], rows.time(i)) &&
-           budget_.is_exceeded(account_, rows.position(i), context)) {
+    while (has_idle_key(Queue::idle) && exceeds_budget(keys_, account_, rows.position(i), context)) {
       context.effects.count(Counter::forgotten_key);
       context.effects.warn_once(rows, i, "throttle forgets",
                                 fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
                                             "keys, whose next events lack `_suppressed` and pass even if they are "
                                             "late. Hint: throttle by fewer keys, or raise --max-state-memory",
                                             account_.limit(rows.position(i), context) / 1'000'000));
-      erase(retained_.take_oldest());
+      keys_.erase(keys_.oldest(Queue::idle));
     }
   }
 
-  void erase(std::uint32_t id) {
-    budget_.remove(keys_.key(id));
-    keys_.erase(id);
-  }
-
   std::shared_ptr<const ThrottlePlan> plan_;
-  data::KeyTable keys_;
+  state::KeyedStore<State> keys_;  // by the time of passing; idle keys that do not expire have a queue of their own
   BudgetAccount account_;
   BudgetWarning warning_{account_,
                          ".throttle stores all throttled keys, and up to 100,000 idle ones, regardless of the budget. "
                          "Hint: throttle by fewer keys"};
-  KeyBudget budget_;
-  LastUse order_;              // by the time of passing
-  LastUse retained_;           // likewise, the idle keys that do not expire
-  std::vector<State> states_;  // by key id
 };
 
 class ThrottleSpec final : public OperatorSpec {

@@ -72,6 +72,10 @@ class Events {
   [[nodiscard]] virtual bool holds(std::uint32_t item, std::uint32_t event, std::span<const data::Value> captured) = 0;
   /// The limit of a run in a condition that has one (Condition::limit), from its captured values.
   [[nodiscard]] virtual data::Value limit(std::uint32_t /*item*/, std::span<const data::Value> /*captured*/) { return {}; }
+  /// See Program::limit_slot. Missing: the run has no valid limit, which was reported for the event.
+  [[nodiscard]] virtual data::Value time_limit(std::uint32_t /*event*/, std::span<const data::Value> /*captured*/) {
+    return {};
+  }
   /// The two sides of one of Condition::probes.
   [[nodiscard]] virtual IndexKey probe_of_event(std::uint32_t /*item*/, std::uint32_t /*probe*/,
                                                 std::uint32_t /*event*/) {

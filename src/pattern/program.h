@@ -137,6 +137,9 @@ struct Program {
   std::vector<SequenceValue> values;
   std::uint64_t shown = 0;             // steps of whose last event results have fields, as bits
   std::optional<std::int64_t> within;  // ns from the first event to the last
+  /// A run that has taken all `limit_steps` (bits) gets a shorter limit from Events::time_limit and keeps it in this slot.
+  std::uint32_t limit_slot = none;
+  std::uint64_t limit_steps = 0;
   Emission emission = Emission::standard;
   Skip skip = Skip::nothing;
   std::uint32_t skip_step = none;      // of to_first and to_last

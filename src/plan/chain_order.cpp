@@ -7,6 +7,7 @@
 #include "catalog/key_fields.h"
 #include "catalog/rewrite.h"
 #include "plan/key_routing.h"
+#include "plan/table_links.h"
 
 namespace varpulis::plan {
 namespace {
@@ -112,6 +113,8 @@ class ChainOrdering {
         plan_.stages[producer].has_timed_readers |= follows_time;
         plan_.stages[producer].is_awaited |= stage.is_awaited;
       }
+      for (const std::uint32_t filler : stage.awaited)
+        plan_.stages[filler].has_timed_readers = plan_.stages[filler].is_awaited = true;
     }
     for (Stage& stage : plan_.stages) find_delays(stage);
   }
@@ -157,9 +160,13 @@ class ChainOrdering {
     order.has_ticks = order.has_ticks || std::ranges::count(plan_.timers, stage.rank, &Timer::stage) > 0;
     std::vector<catalog::ChainPlace>& places = places_.emplace_back();
     bool follows_held_rows = order.is_held && !stage.settings.event_time;
+    bool has_awaited_tables = false;
     for (std::size_t op = 0; op < stage.operators.size(); ++op) {
       OperatorFlags flags = catalog::fused_flags(stage.operators, op);
-      if (const SortKey key = order.missing_order(*stage.operators[op].spec, flags); key != SortKey::none) {
+      const bool awaits = !has_awaited_tables && awaits_table(plan_, stage, stage.operators[op]);
+      const SortKey missing = order.missing_order(*stage.operators[op].spec, flags);
+      for (const SortKey key : {awaits && missing != SortKey::due_time ? SortKey::due_time : SortKey::none, missing}) {
+        if (key == SortKey::none) continue;
         const OperatorSpecPtr& spec =
             key == SortKey::due_time ? program_.reorder_by_due_time : program_.reorder_by_timestamp;
         stage.operators.insert(stage.operators.begin() + static_cast<std::ptrdiff_t>(op),
@@ -172,6 +179,7 @@ class ChainOrdering {
       places.push_back({.has_delayed_input = !order.is_sorted, .follows_held_rows = follows_held_rows});
       order.pass(stage.operators[op].spec, flags);
       if (flags.holds_rows) follows_held_rows = flags.sorts_by == SortKey::none;
+      has_awaited_tables = (has_awaited_tables || awaits) && !flags.holds_rows;
     }
     orders_.push_back(std::move(order));
   }

@@ -68,10 +68,22 @@ bool mixes_bounds(const Plan& plan, const Stage& stage) {
   });
 }
 
+/// Only a timeline tells the order of a lookup and a change if both belong to deadlines, or one waits for the other.
+bool orders_lookups(const Plan& plan, const Stage& stage) {
+  if (stage.tables.empty()) return false;
+  if (stage.settings.event_time || !stage.awaited.empty()) return true;
+  const auto has_deadline_rows = [&](std::uint32_t rank) {
+    const Stage& own = plan.stages[rank];
+    const auto acts_on_time = [&](std::uint32_t each) { return has_deadlines(plan.stages[each]); };
+    return acts_on_time(rank) || reads_timer(plan, own) || std::ranges::any_of(own.upstream, acts_on_time);
+  };
+  return has_deadline_rows(stage.rank) && std::ranges::any_of(stage.tables, has_deadline_rows);
+}
+
 bool must_step(const Plan& plan, const Stage& stage, const std::vector<bool>& passes_on) {
   return deadlines_meet(plan, stage, passes_on) || deadline_behind_held_rows(plan, stage) ||
          (has_deadlines(stage) && reads_timer(plan, stage)) || (stage.settings.event_time && !stage.upstream.empty()) ||
-         mixes_releases(plan, stage) || mixes_bounds(plan, stage);
+         mixes_releases(plan, stage) || mixes_bounds(plan, stage) || orders_lookups(plan, stage);
 }
 
 }  // namespace
@@ -84,7 +96,7 @@ std::vector<Component> components(const Plan& plan) {
     return stage;
   };
   for (const Stage& stage : plan.stages) {
-    for (const std::uint32_t producer : stage.upstream) {
+    for (const std::uint32_t producer : stage.needed) {
       const std::uint32_t a = find(stage.rank), b = find(producer);
       root[std::max(a, b)] = std::min(a, b);
     }
@@ -102,6 +114,7 @@ std::vector<Component> components(const Plan& plan) {
     }
     Component& component = result[number[first]];
     component.stages.push_back(stage.rank);
+    if (stage.is_table) component.tables.push_back(stage.rank);
     component.stepped = component.stepped || must_step(plan, stage, passes_on);
     for (std::uint32_t timer = 0; timer < plan.timers.size(); ++timer) {
       if (plan.timers[timer].stage == stage.rank) component.timers.push_back(timer);

@@ -7,6 +7,7 @@
 #include "catalog/pattern.h"
 #include "plan/key_routing.h"
 #include "plan/shard_timing.h"
+#include "plan/table_copies.h"
 #include "plan/task_proof.h"
 #include "sema/codes.h"
 
@@ -41,8 +42,18 @@ class Proof {
 
   enum class Shards : std::uint8_t { threads, engines, independent_tasks };
 
-  explicit Proof(const Plan& plan, Shards shards = Shards::threads)
-      : plan_(plan), is_for_engines_(shards != Shards::threads), is_independent_(shards == Shards::independent_tasks) {}
+  Proof(const Plan& plan, Shards shards, const CopiedTables& copied)
+      : plan_(plan), is_for_engines_(shards != Shards::threads), is_independent_(shards == Shards::independent_tasks) {
+    division_.copied.assign(copied.begin(), copied.end());
+  }
+
+  [[nodiscard]] static Division of(const Plan& plan, Shards shards, std::span<const Component> components) {
+    const auto quality = [&](const CopiedTables& copied) -> std::size_t {
+      return Proof(plan, shards, copied).run(components).possible ? 1 : 0;
+    };
+    return Proof(plan, shards, choose_copied_tables(plan, components, shards != Shards::threads, quality))
+        .run(components);
+  }
 
   Division run(std::span<const Component> components) {
     Obstacle obstacle;
@@ -86,6 +97,11 @@ class Proof {
     for (const std::uint32_t timer : component.timers) {
       if (is_for_tasks_ && plan_.timers[timer].stage != stage.rank) continue;
       const std::string& name = plan_.stages[plan_.timers[timer].stage].name;
+      if (plan_.stages[plan_.timers[timer].stage].is_table) {
+        return PartitionObstacle{.stream = name,
+                                 .reason = fmt::format("the rows of the file of {} are read as a stream", name),
+                                 .hint = "move the streams that read the table as their source to a separate program"};
+      }
       return PartitionObstacle{.stream = name,
                                .reason = fmt::format("the timer of {} has no key", name),
                                .hint = "use a window with `.partition_by`, or move the timer to a separate program"};
@@ -95,6 +111,7 @@ class Proof {
                                .reason = fmt::format("{} runs in context {}", stage.name, stage.settings.context),
                                .hint = "remove `.context`"};
     }
+    if (std::ranges::binary_search(division_.copied, stage.rank)) return std::nullopt;
     std::vector<const ShardTiming*> producers;
     for (const std::uint32_t rank : stage.upstream) {
       const auto is_fed = [&](const Input& input) { return produces(plan_.stages[rank], input.type); };
@@ -118,8 +135,32 @@ class Proof {
     if (scope.rows == StateScope::Rows::of_one_key) {
       if (Obstacle obstacle = add_key(stage, op, scope)) return obstacle;
     }
+    if (Obstacle obstacle = check_lookups(stage, op)) return obstacle;
     if (Obstacle obstacle = check_cross_key(component, stage, op, scope)) return obstacle;
     return timing_of(stage.rank).pass(stage, op, scope);
+  }
+
+  /// A lookup in a divided table has to run in the shard of its key.
+  Obstacle check_lookups(const Stage& stage, std::size_t op) {
+    constexpr std::string_view hint =
+        "look the table up by the partition key; or fill it directly from an event type of its own, and do not read it "
+        "as a stream, so that it can be copied";
+    for (const catalog::TableRead& read : stage.operators[op].table_reads) {
+      const DeclaredTable& table = plan_.tables[read.table];
+      if (std::ranges::binary_search(division_.copied, *table.stage)) continue;
+      const StateScope scope{.keys = {read.key}, .needs_whole_key = true};
+      if (!read.key || usable_keys(scope).empty() || add_key(stage, op, scope))
+        return operator_obstacle(stage, op, fmt::format("looks up {} by another key than that of its rows", table.name),
+                                 hint);
+    }
+    // Resharding finds the key of a waiting row in the next operator, or else in the input.
+    const bool is_after_reorder = op > 0 && stage.operators[op - 1].spec->flags().sorts_by != catalog::SortKey::none;
+    const auto keeps_fields = [](const catalog::BoundOperator& each) { return each.spec->passes_event(); };
+    if (is_after_reorder && stage.operators[op].spec->state_scope().rows == StateScope::Rows::none &&
+        !std::ranges::all_of(std::span(stage.operators).first(op), keeps_fields))
+      return operator_obstacle(stage, op, "waits for the changes of a table after its fields were replaced",
+                               "look the table up before `.select`");
+    return std::nullopt;
   }
 
   /// Where threads and tasks differ.
@@ -218,8 +259,8 @@ class Proof {
   std::size_t cut_ = 0;  // the merging task takes over the current stream after this many operators; 0: it does not
 };
 
-TaskProof::TaskProof(const Plan& plan, const Component& component)
-    : component_(component), proof_(std::make_unique<Proof>(plan)) {}
+TaskProof::TaskProof(const Plan& plan, const Component& component, const CopiedTables& copied)
+    : component_(component), proof_(std::make_unique<Proof>(plan, Proof::Shards::threads, copied)) {}
 
 TaskProof::~TaskProof() = default;
 
@@ -232,14 +273,16 @@ std::optional<PartitionObstacle> TaskProof::add(const Stage& stage, std::size_t 
 
 Division TaskProof::division() const { return proof_->result(std::nullopt); }
 
-Division division(const Plan& plan, std::span<const Component> components) { return Proof(plan).run(components); }
+Division division(const Plan& plan, std::span<const Component> components) {
+  return Proof::of(plan, Proof::Shards::threads, components);
+}
 
 Division division_among_engines(const Plan& plan, std::span<const Component> components) {
-  return Proof(plan, Proof::Shards::engines).run(components);
+  return Proof::of(plan, Proof::Shards::engines, components);
 }
 
 Division division_among_independent_tasks(const Plan& plan, std::span<const Component> components) {
-  return Proof(plan, Proof::Shards::independent_tasks).run(components);
+  return Proof::of(plan, Proof::Shards::independent_tasks, components);
 }
 
 std::size_t workers_kept_busy(const Plan& plan) { return plan.components.size() / 8; }

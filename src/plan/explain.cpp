@@ -34,7 +34,7 @@ std::string consumers_text(const Plan& plan, const Stage& stage) {
         std::ranges::any_of(consumer.inputs, [&](const Input& input) {
           return input.type == stage.name || std::ranges::find(stage.routes, input.type) != stage.routes.end();
         });
-    if (!reads) continue;
+    if (!reads && !std::ranges::binary_search(consumer.tables, stage.rank)) continue;
     if (!text.empty()) text += ", ";
     text += consumer.name;
   }
@@ -63,7 +63,10 @@ std::string division_text(const Plan& plan, const Division& division) {
   if (!division.possible) return fmt::format("not partitioned: {}", division.obstacle.reason);
   const std::string keys = input_keys_text(plan, division.keys);
   const std::string most = division.shards_max ? fmt::format(", across at most {} workers", *division.shards_max) : "";
-  return (keys.empty() ? "partitioned row by row" : "partitioned by key: " + keys) + most;
+  std::string copies;
+  for (const std::uint32_t rank : division.copied)
+    copies += (copies.empty() ? "; copied to each: " : ", ") + plan.stages[rank].name;
+  return (keys.empty() ? "partitioned row by row" : "partitioned by key: " + keys) + most + copies;
 }
 
 std::string wait_text(std::uint64_t ns) {

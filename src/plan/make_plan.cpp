@@ -20,6 +20,7 @@
 #include "plan/components.h"
 #include "plan/division.h"
 #include "plan/nested_projection.h"
+#include "plan/table_links.h"
 #include "sema/input_settings.h"
 
 namespace varpulis::plan {
@@ -78,6 +79,10 @@ std::vector<std::uint32_t> depths(const BoundProgram& program) {
       for (const std::uint32_t producer : offers.of(input.type)) {
         if (feeds(program.streams[producer], program.streams[consumer])) producers[consumer].push_back(producer);
       }
+    }
+    for (const std::size_t table : tables_read_by(program.streams[consumer])) {
+      const auto stream = std::ranges::find(program.streams, std::optional(table), &BoundStream::table);
+      producers[consumer].push_back(static_cast<std::size_t>(stream - program.streams.begin()));
     }
   }
   std::vector<std::uint32_t> depth(count, 0);
@@ -257,6 +262,11 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
 std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& options) {
   auto plan = std::make_shared<Plan>();
   plan->fast_paths = options.fast_paths;
+  for (sema::BoundTable& table : program.tables)
+    plan->tables.push_back({.name = std::move(table.name), .file = std::move(table.file), .stage = std::nullopt});
+  for (BoundStream& stream : program.streams) {
+    if (!program.tables.empty()) defer_filters_with_lookups(stream);
+  }
   const std::vector<std::uint32_t> depth = depths(program);
   std::vector<std::uint32_t> order(program.streams.size());
   for (std::uint32_t i = 0; i < order.size(); ++i) order[i] = i;
@@ -274,6 +284,8 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
     stage.declaration = i;
     for (sema::BoundInput& input : stream.inputs) stage.inputs.push_back({.type = input.type, .filter = std::move(input.filter), .conjuncts = std::move(input.conjuncts), .out_of_order = 0});
     stage.is_merge = stream.is_merge;
+    stage.is_table = stream.table.has_value();
+    if (stream.table) plan->tables[*stream.table].stage = stage.rank;
     stage.operators = catalog::rewrite(std::move(stream.operators), stage.settings, options.fast_paths);
     if (options.fast_paths && !options.explains) catalog::push_down_limits(stage.operators);
     if (!options.explains) catalog::look_ahead(stage.operators, program.globals, options.fast_paths);
@@ -292,12 +304,14 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
       plan->timers.push_back({.stage = stage.rank,
                               .type = fmt::format("Timer_{}", stage.name),
                               .period = stream.timer->period,
-                              .delay = stream.timer->delay});
+                              .delay = stream.timer->delay,
+                              .version = stream.timer->version});
     }
     offers.add(stage.rank, stage.name, stage.routes);
     plan->stages.push_back(std::move(stage));
   }
   share_bounds(plan->stages);
+  link_tables(*plan);
   order_chains(*plan, program);
   plan->components = components(*plan);
   plan->projection = make_projection(plan->stages, options.fast_paths);
@@ -305,8 +319,10 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   plan->globals = std::move(program.globals);
   plan->events = std::move(program.events);
   plan->sources = std::move(program.sources);
+  identify_changelogs(*plan);
   plan->sinks = std::move(program.sinks);
   plan->lookups = std::move(program.lookups);
+  plan->files = std::move(program.files);
   plan->contexts = std::move(program.contexts);
   plan->reads_sigma_events = program.reads_sigma_events;
   plan->input = program.input;

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "catalog/table.h"
 #include "data/any_case.h"
 #include "plan/division.h"
 
@@ -25,6 +26,13 @@ Partitioning partitioning_by(const Plan& plan, Division (&divide)(const Plan&, s
   result.keys = std::move(whole.keys);
   result.as_missing = std::move(whole.as_missing);
   for (const std::uint32_t rank : whole.exchanging) result.exchanging_streams.push_back(plan.stages[rank].name);
+  result.copied = std::move(whole.copied);
+  for (const Stage& stage : plan.stages) {
+    for (const std::string& type : stage.input_types) {
+      if (type.ends_with(catalog::tombstone_suffix) || std::ranges::binary_search(result.copied, stage.rank))
+        result.broadcast_types.push_back(type);
+    }
+  }
   return result;
 }
 

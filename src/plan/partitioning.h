@@ -15,6 +15,9 @@ struct Partitioning {
   /// Streams whose partitions must also exchange catalog::OperatorSpec::rows_for_other_shards() in each epoch. Worker
   /// threads do that. Partitions that cannot communicate give exact results only if this is empty.
   std::vector<std::string> exchanging_streams;
+  std::vector<std::uint32_t> copied;  // as in Division
+  std::vector<std::string>
+      broadcast_types;  // every partition needs their events: those of copied tables, and tombstones
 
   [[nodiscard]] bool possible() const { return obstacles.empty(); }
 };

@@ -28,6 +28,7 @@ struct Timer {
   std::uint32_t stage = 0;
   std::string type;                           // of its ticks: `Timer_<stream>`
   std::int64_t period = 0, delay = 0;         // ns
+  std::string version = {};                   // see sema::BoundTimer
 };
 
 /// The key by which the rows of a raw type are sharded.
@@ -55,6 +56,7 @@ struct Division {
   std::vector<std::string> as_missing;        // texts that stand for a missing key somewhere: they go where missing keys go
   PartitionObstacle obstacle;                 // if not possible
   std::vector<std::uint32_t> exchanging;      // ranks of the stages that need catalog::ShardNotes::foreign_rows
+  std::vector<std::uint32_t> copied;          // ranks of the tables of which each shard has all rows, ascending
   bool wanted = false;                        // some stream says `.concurrent`
   std::optional<std::uint32_t> shards_max;    // the smallest number of workers that one says
 };
@@ -65,6 +67,7 @@ struct Component {
   std::vector<std::uint32_t> timers;          // in Plan::timers
   /// Deadlines of one operator decide about those of another, so its stages share a timeline (runtime/chain/README.md).
   bool stepped = false;
+  std::vector<std::uint32_t> tables;  // ranks of its stages that store one; they and their readers share a thread
   Division division;
 };
 
@@ -89,6 +92,16 @@ struct Stage {
   std::int64_t frontier_lag = 0;              // the sum of OperatorFlags::frontier_lag in the stages before it
   bool has_timed_readers = false;             // the time of a later stage depends on its frontier
   bool is_awaited = false;                    // rows wait for its overdue deadlines, here or in a later stage
+  bool is_table = false;                      // its last operator is a catalog::TableOperator
+  std::vector<std::uint32_t> tables;          // ranks of the tables that it looks up, ascending
+  std::vector<std::uint32_t> awaited;  // of the stages that fill them, those whose overdue deadlines its rows wait for
+  std::vector<std::uint32_t> needed;   // `upstream`, `tables` and all that those need, ascending
+};
+
+struct DeclaredTable {
+  std::string name;
+  std::shared_ptr<const table::Table> file;  // null: its rows come from a stream
+  std::optional<std::uint32_t> stage;        // none: a file that is only looked up
 };
 
 struct Plan {
@@ -101,6 +114,8 @@ struct Plan {
   std::vector<sema::BoundSource> sources;
   std::vector<sema::BoundSink> sinks;
   std::vector<std::shared_ptr<const catalog::BoundLookup>> lookups;  // that `.enrich` asks
+  std::vector<DeclaredTable> tables;                                 // in declaration order
+  std::vector<sema::NamedFile> files;                                // of tables and `.enrich`
   std::vector<sema::BoundContext> contexts;   // declared ones; streams name theirs in their settings
   bool reads_sigma_events = false;            // see sema::BoundProgram
   sema::InputSettings input;

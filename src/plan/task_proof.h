@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "plan/plan.h"
+#include "plan/table_copies.h"
 
 namespace varpulis::plan {
 
@@ -12,7 +13,7 @@ class Proof;
 class TaskProof {
  public:
   /// Both outlive the proof.
-  TaskProof(const Plan& plan, const Component& component);
+  TaskProof(const Plan& plan, const Component& component, const CopiedTables& copied);
   ~TaskProof();
 
   /// Adds the first operators of a stream, in stage order. After an obstacle, the proof is unchanged.

@@ -37,20 +37,23 @@ bool passes_rows_at_once(const Stage& stage) {
 /// Assigns the streams of a component in stage order. The first keyed operator of an event type decides its key.
 class RegionPlanner {
  public:
-  RegionPlanner(const Plan& plan, std::uint32_t parent, std::vector<PartitionObstacle>& obstacles)
-      : plan_(plan), parent_(plan.components[parent]), obstacles_(obstacles) {
+  /// `local`: the tables that stay in the merging task.
+  RegionPlanner(const Plan& plan, std::uint32_t parent, const CopiedTables& copied,
+                const std::set<std::uint32_t>& local, std::vector<PartitionObstacle>& obstacles)
+      : plan_(plan), parent_(plan.components[parent]), copied_(copied), local_(local), obstacles_(obstacles) {
     region_.parent = parent;
     region_.component.stepped = parent_.stepped;
   }
 
   /// Without stages if nothing in it has keyed state, unless `takes_stateless`.
   TaskRegion run(bool takes_stateless) {
-    TaskProof proof(plan_, parent_);
+    TaskProof proof(plan_, parent_, copied_);
     for (const std::uint32_t rank : parent_.stages) assign(proof, plan_.stages[rank]);
     if (!takes_stateless) remove_unrelated_stages();
     find_front();
     describe();
     region_.component.division = proof.division();
+    std::erase_if(region_.component.division.copied, [&](std::uint32_t rank) { return region_.find(rank) == nullptr; });
     describe_exchanges();
     return std::move(region_);
   }
@@ -62,16 +65,20 @@ class RegionPlanner {
       return producer == nullptr ? may_be_front_.contains(rank) : !producer->is_cut;
     };
     if (!std::ranges::all_of(stage.upstream, is_available)) return;
+    const auto is_in_tasks = [&](std::uint32_t rank) { return region_.find(rank) != nullptr; };
+    if (local_.contains(stage.rank) || !std::ranges::all_of(stage.tables, is_in_tasks)) return;
+    const bool uses_tables = stage.is_table || !stage.tables.empty();
     const auto count = static_cast<std::uint32_t>(stage.operators.size());
     if (std::optional<PartitionObstacle> obstacle = proof.add(stage, count, false)) {
-      if (!parent_.stepped) cut(proof, stage);
+      if (!parent_.stepped && !uses_tables) cut(proof, stage);
       if (!keyed_.contains(stage.rank)) obstacles_.push_back(std::move(*obstacle));
     } else {
       region_.stages.push_back({.rank = stage.rank, .operators = count});
-      if (std::ranges::any_of(stage.operators, has_keyed_state)) keyed_.insert(stage.rank);
+      if (!copied_.contains(stage.rank) && std::ranges::any_of(stage.operators, has_keyed_state))
+        keyed_.insert(stage.rank);
     }
     const bool has_timer = std::ranges::find(plan_.timers, stage.rank, &Timer::stage) != plan_.timers.end();
-    if (!parent_.stepped && !has_timer && !keyed_.contains(stage.rank) && passes_rows_at_once(stage) &&
+    if (!parent_.stepped && !has_timer && !uses_tables && !keyed_.contains(stage.rank) && passes_rows_at_once(stage) &&
         std::ranges::includes(may_be_front_, stage.upstream))
       may_be_front_.insert(stage.rank);
   }
@@ -94,10 +101,20 @@ class RegionPlanner {
     std::set<std::uint32_t> related;
     const auto is_keyed = [&](std::uint32_t rank) { return keyed_.contains(rank); };
     for (const TaskStage& stage : region_.stages) {
-      const std::vector<std::uint32_t>& upstream = plan_.stages[stage.rank].upstream;
-      if (!is_keyed(stage.rank) && std::ranges::none_of(upstream, is_keyed)) continue;
+      const std::vector<std::uint32_t>& needed = plan_.stages[stage.rank].needed;
+      if (!is_keyed(stage.rank) && std::ranges::none_of(needed, is_keyed)) continue;
       related.insert(stage.rank);
-      related.insert(upstream.begin(), upstream.end());
+      related.insert(needed.begin(), needed.end());
+    }
+    // The lookups of a table run where it is.
+    for (std::size_t before = 0; before != related.size();) {
+      before = related.size();
+      for (const TaskStage& stage : region_.stages) {
+        const Stage& own = plan_.stages[stage.rank];
+        if (std::ranges::find_first_of(own.tables, related) == own.tables.end()) continue;
+        related.insert(stage.rank);
+        related.insert(own.needed.begin(), own.needed.end());
+      }
     }
     std::erase_if(region_.stages, [&](const TaskStage& stage) { return !related.contains(stage.rank); });
   }
@@ -124,6 +141,7 @@ class RegionPlanner {
     }
     for (TaskStage& stage : region_.stages) {
       region_.component.stages.push_back(stage.rank);
+      if (plan_.stages[stage.rank].is_table) region_.component.tables.push_back(stage.rank);
       stage.is_exported = stage.is_cut || std::ranges::any_of(read_by_back, [&](std::string_view type) {
                             return produces(plan_.stages[stage.rank], type);
                           });
@@ -142,16 +160,41 @@ class RegionPlanner {
 
   const Plan& plan_;
   const Component& parent_;
+  const CopiedTables& copied_;
+  const std::set<std::uint32_t>& local_;
   std::vector<PartitionObstacle>& obstacles_;
   TaskRegion region_;
   std::set<std::uint32_t> keyed_;  // stages with keyed state in the tasks
   std::set<std::uint32_t> may_be_front_;
 };
 
+/// A table that a stream in the merging task looks up stays there, and so do its other readers.
+TaskRegion plan_region(const Plan& plan, std::uint32_t component, const CopiedTables& copied, bool takes_stateless,
+                       std::vector<PartitionObstacle>& obstacles) {
+  std::set<std::uint32_t> local;
+  std::vector<PartitionObstacle> repeated;
+  for (;;) {
+    const std::size_t before = local.size();
+    TaskRegion region =
+        RegionPlanner(plan, component, copied, local, before == 0 ? obstacles : repeated).run(takes_stateless);
+    for (const std::uint32_t rank : plan.components[component].stages) {
+      if (region.find(rank) != nullptr) continue;
+      std::ranges::copy_if(plan.stages[rank].tables, std::inserter(local, local.end()),
+                           [&](std::uint32_t table) { return region.find(table) != nullptr; });
+    }
+    if (local.size() == before) return region;
+  }
+}
+
 TaskSplit split_components(const Plan& plan, bool takes_stateless) {
   TaskSplit split;
   for (std::uint32_t c = 0; c < plan.components.size(); ++c) {
-    TaskRegion region = RegionPlanner(plan, c, split.obstacles).run(takes_stateless);
+    const auto quality = [&](const CopiedTables& copied) {
+      std::vector<PartitionObstacle> unused;
+      return plan_region(plan, c, copied, takes_stateless, unused).stages.size();
+    };
+    const CopiedTables copied = choose_copied_tables(plan, {&plan.components[c], 1}, false, quality);
+    TaskRegion region = plan_region(plan, c, copied, takes_stateless, split.obstacles);
     if (!region.stages.empty()) split.regions.push_back(std::move(region));
   }
   return split;

@@ -1,6 +1,7 @@
 #include "runtime/batch_scheduler.h"
 
 #include "catalog/late_observer.h"
+#include "plan/table_copies.h"
 #include "runtime/divide_rows.h"
 #include "runtime/input_rows.h"
 
@@ -51,6 +52,10 @@ Rows BatchScheduler::take_late(Rows& rows, catalog::TimeSteps steps, EventTime b
 DividedInput BatchScheduler::divide(const plan::Component& component, std::uint32_t shards, const EpochTask& task) {
   DividedInput input;
   input.raw = divide_rows(task.epoch, *state_.plan, component, shards);
+  if (!component.tables.empty()) {
+    input.division = &component.division;
+    input.whole = undivided_rows(task.epoch, *state_.plan, component);
+  }
   input.steps.resize(state_.stages.size());
   for (const std::uint32_t rank : component.stages) {
     if (!component.stepped && !state_.stages[rank].follows_time()) continue;
@@ -64,7 +69,15 @@ DividedInput BatchScheduler::divide(const plan::Component& component, std::uint3
 Rows BatchScheduler::collect_shard_input(std::uint32_t rank, std::uint32_t shard, const DividedInput& divided,
                                          EpochTask& task) {
   RawRows::List raw;
-  for (const Rows& each : divided.raw[shard]) raw.push_back(&each);
+  const auto reads_all = [&](const Rows& rows) {
+    return divided.division != nullptr && rows.type && plan::reads_all_rows(*divided.division, rank, *rows.type);
+  };
+  for (const Rows& each : divided.raw[shard]) {
+    if (!reads_all(each)) raw.push_back(&each);
+  }
+  for (const Rows& each : divided.whole) {
+    if (reads_all(each)) raw.push_back(&each);
+  }
   StageRunner& runner = state_.stage(shard, rank);
   ShardWork& work = task.shards[shard];
   runner.next_list() = 0;

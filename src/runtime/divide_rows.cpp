@@ -5,6 +5,7 @@
 #include "data/any_case.h"
 #include "data/compare.h"
 #include "data/key_class.h"
+#include "plan/table_copies.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -13,7 +14,10 @@ using data::Rows;
 using Shards = data::Buffer<std::uint32_t>;  // the shard of each row
 
 bool reads(const plan::Plan& plan, const plan::Component& component, std::string_view type) {
-  return std::ranges::any_of(component.stages, [&](std::uint32_t rank) { return std::ranges::binary_search(plan.stages[rank].raw_types, type); });
+  return std::ranges::any_of(component.stages, [&](std::uint32_t rank) {
+    return std::ranges::binary_search(plan.stages[rank].raw_types, type) &&
+           !plan::reads_all_rows(component.division, rank, type);
+  });
 }
 
 /// Each shard has whole classes of keys.
@@ -89,6 +93,18 @@ std::uint32_t shard_of_key(data::Array parts, const std::vector<std::string>& as
   }
   if (parts.size() == 1) return shard_of(data::hash(parts.front()), shards);
   return shard_of(data::hash(data::Value::array(std::move(parts))), shards);
+}
+
+std::vector<Rows> undivided_rows(const data::Epoch& epoch, const plan::Plan& plan, const plan::Component& component) {
+  std::vector<Rows> whole;
+  for (const Rows& rows : epoch.types) {
+    const auto needs_all = [&](std::uint32_t rank) {
+      return std::ranges::count(plan.stages[rank].inputs, *rows.type, &plan::Input::type) > 0 &&
+             plan::reads_all_rows(component.division, rank, *rows.type);
+    };
+    if (rows.keys && !rows.empty() && std::ranges::any_of(component.tables, needs_all)) whole.push_back(rows);
+  }
+  return whole;
 }
 
 std::vector<std::vector<Rows>> divide_rows(const data::Epoch& epoch, const plan::Plan& plan, const plan::Component& component,

@@ -20,4 +20,8 @@ void shards_by_key(const data::Rows& rows, std::span<const std::string> fields,
 [[nodiscard]] std::uint32_t shard_of_key(data::Array parts, const std::vector<std::string>& as_missing,
                                          std::uint32_t shards);
 
+/// The rows of the types that some table needs whole in every shard.
+[[nodiscard]] std::vector<data::Rows> undivided_rows(const data::Epoch& epoch, const plan::Plan& plan,
+                                                     const plan::Component& component);
+
 }  // namespace varpulis::runtime

@@ -42,6 +42,8 @@ struct ExchangedInput {
 /// What all shards of a divided component start from.
 struct DividedInput {
   std::vector<std::vector<data::Rows>> raw;                // by shard: its rows of the input
+  const plan::Division* division = nullptr;                // not null: some stages read `whole` instead
+  std::vector<data::Rows> whole;                           // all rows of the types for which plan::reads_all_rows()
   std::vector<std::vector<catalog::TimeStep>> steps;       // by rank; of its stages that follow time
   std::map<std::uint32_t, StageTime>
       times;  // by rank: before the epoch; of stepped stages and those under `.watermark`

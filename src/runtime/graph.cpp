@@ -6,6 +6,7 @@
 #include "plan/division.h"
 #include "plan/time_marks.h"
 #include "runtime/budget_pools.h"
+#include "runtime/graph_tables.h"
 #include "runtime/prefilter.h"
 #include "runtime/stage_groups.h"
 
@@ -48,6 +49,10 @@ const plan::Division& Graph::division_of(std::uint32_t rank) const {
   return (region == nullptr ? state_.plan->components[component_of_[rank]] : region->component).division;
 }
 
+bool Graph::is_copied(std::uint32_t rank) const {
+  return state_.plan->stages[rank].is_table && std::ranges::binary_search(division_of(rank).copied, rank);
+}
+
 std::uint32_t Graph::shards_wanted(std::size_t component) const {
   if (state_.options.step_everything || !state_.plan->components[component].division.possible) return 1;
   const plan::Component& own = state_.plan->components[component];
@@ -70,6 +75,7 @@ void Graph::group_stages() {
   for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
     if (region_of(rank) != nullptr || plan::has_time_marks(state_.plan->stages[rank])) continue;
     if (state_.stages[rank].lacks_history()) continue;  // its results differ from those of a stream that looks alike
+    if (!state_.plan->components[component_of_[rank]].tables.empty()) continue;
     if (state_.plan->fast_paths && !is_stepped(component_of_[rank]) && shards_[component_of_[rank]] == 1)
       whole.push_back(rank);
   }
@@ -87,6 +93,7 @@ void Graph::arrange() {
     std::deque<StageRunner>& stages = state_.further.emplace_back();
     const auto prefilter = state_.options.prefilter ? state_.options.prefilter->for_other_rows() : nullptr;
     for (const plan::Stage& stage : state_.plan->stages) stages.emplace_back(stage, prefilter);
+    link_tables(state_, shard);
   }
   for (std::size_t c = 0; c < shards_.size(); ++c) {
     chain_schedulers_[c].clear();
@@ -116,7 +123,8 @@ std::optional<ChainScheduler::Holder> Graph::held_back_by(std::uint32_t rank) {
 
 StageRunner::Counts Graph::counts(std::uint32_t rank) const {
   StageRunner::Counts counts = synced().stages[rank].counts();
-  for (std::uint32_t shard = 1; shard < shards_[component_of_[rank]]; ++shard) counts += state_.stage(shard, rank).counts();
+  for (std::uint32_t shard = 1; shard < shards_[component_of_[rank]] && !is_copied(rank); ++shard)
+    counts += state_.stage(shard, rank).counts();
   return counts;
 }
 
@@ -124,7 +132,8 @@ std::vector<catalog::StateUsage> Graph::usage(std::uint32_t rank) const {
   std::vector<catalog::StateUsage> usage = synced().stages[rank].usage();
   for (std::uint32_t shard = 1; shard < shards_[component_of_[rank]]; ++shard) {
     const std::vector<catalog::StateUsage> more = state_.stage(shard, rank).usage();
-    for (std::size_t op = 0; op < usage.size(); ++op) usage[op] += more[op];
+    for (std::size_t op = 0; op < usage.size(); ++op)
+      usage[op] += is_copied(rank) ? catalog::StateUsage{.bytes = more[op].bytes} : more[op];
   }
   return usage;
 }
@@ -157,12 +166,15 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
     if (samples) sample_stage(stage, task);
     batch_scheduler_.run_stage(stage.rank, stage.shard, divided, task);
     state_.stage(stage.shard, stage.rank).shrink_tables(task.epoch);
+    if (const plan::Component& own = state_.plan->components[component]; own.stages.back() == stage.rank)
+      settle_tables(state_, own.tables, stage.shard, task.epoch);
   } else if (state_.plan->components[component].stages.front() == stage.rank) {
     if (samples) {
       for (const std::uint32_t rank : state_.plan->components[component].stages)
         sample_stage({.rank = rank, .shard = stage.shard}, task);
     }
     chain_schedulers_[component][stage.shard].run(task, divided);
+    settle_tables(state_, state_.plan->components[component].tables, stage.shard, task.epoch);
     for (const std::uint32_t rank : state_.plan->components[component].stages)
       state_.stage(stage.shard, rank).shrink_tables(task.epoch);
   }
@@ -171,7 +183,7 @@ void Graph::run_stage(ShardOfStage stage, EpochTask& task) {
 void Graph::run_stages(EpochTask& task) {
   constexpr std::size_t parallel_visits_min = 4096;  // events times stages; fewer cost less than waking a thread
   if (state_.options.parallel_for && shards_most_ == 1 && task.stage_observer == nullptr &&
-      task.epoch.positions * state_.stages.size() >= parallel_visits_min)
+      state_.plan->tables.empty() && task.epoch.positions * state_.stages.size() >= parallel_visits_min)
     return run_stages_in_parallel(task);
   for (std::uint32_t rank = 0; rank < state_.stages.size(); ++rank) {
     const std::uint32_t shards = shards_[component_of_[rank]];
@@ -227,7 +239,7 @@ void Graph::deliver(EpochTask& task, EffectSink& sink) {
     ShardWork& shard = task.shards[number];
     for (std::size_t rank = 0; rank < shard.effects.size(); ++rank) {
       EffectBuffer& effects = shard.effects[rank];
-      if (effects.empty()) continue;
+      if (effects.empty() || (number > 0 && is_copied(static_cast<std::uint32_t>(rank)))) continue;
       if (shards_[component_of_[rank]] > 1) effects.set_turns(number, shard.notes[rank].turns);
       all.append(std::move(effects));
     }

@@ -88,6 +88,8 @@ class Graph {
   }
   [[nodiscard]] bool runs_in_tasks(std::uint32_t rank, std::size_t op) const;
   [[nodiscard]] const plan::Division& division_of(std::uint32_t rank) const;
+  /// Every shard has all rows of the table, so only the first one counts, reports and is saved.
+  [[nodiscard]] bool is_copied(std::uint32_t rank) const;
   void save_operator(std::uint32_t rank, std::size_t op, state::BlobName name, state::SavedStateWriter& to) const;
   /// Fills in EpochTask::state_bytes for one stage, on the thread that runs it.
   void sample_stage(ShardOfStage stage, EpochTask& task) const;
@@ -107,7 +109,9 @@ class Graph {
   /// Loads one operator in all shards. `same_key`: the old shards were divided by the current key.
   [[nodiscard]] Result<void> load_operator(std::uint32_t rank, std::size_t op, std::span<const ShardBlob> saved,
                                            bool same_key);
-  /// The same for the parts of a saved state, which another definition of the operator may have written.
+  /// For a table that runs in the tasks, whose aggregates run here.
+  [[nodiscard]] Result<void> fill_aggregates_from(const plan::Stage& table, const ShardBlob& blob);
+  /// As load_operator(), for the parts of a saved state, which another definition of the operator may have written.
   [[nodiscard]] Result<void> load_parts(std::uint32_t rank, std::size_t op, std::span<const state::Blob* const> parts,
                                         bool same_key);
   [[nodiscard]] Result<void> load_stage(const state::SavedState& from, const plan::StateMatch& match, std::uint32_t rank);

@@ -4,10 +4,13 @@
 
 #include "data/compare.h"
 #include "plan/state_conversions.h"
+#include "plan/table_links.h"
 #include "runtime/graph.h"
+#include "runtime/graph_tables.h"
 #include "runtime/late_starts.h"
 #include "runtime/saved_counts.h"
 #include "runtime/saved_position.h"
+#include "runtime/stage_tables.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -60,7 +63,8 @@ void Graph::save(state::SavedStateWriter& to) const {
     std::vector<state::BlobName> names = plan::state_parts(stage);
     const std::uint32_t shards = shards_[component_of_[stage.rank]];
     StageRunner::Counts counts = state.stages[stage.rank].counts();
-    for (std::uint32_t shard = 1; shard < shards; ++shard) counts += state.stage(shard, stage.rank).counts();
+    for (std::uint32_t shard = 1; shard < shards && !is_copied(stage.rank); ++shard)
+      counts += state.stage(shard, stage.rank).counts();
     state::SnapshotWriter own;
     own.put(division_key(division_of(stage.rank)));
     save_counts(counts, stage, own);
@@ -80,12 +84,14 @@ void Graph::save_operator(std::uint32_t rank, std::size_t op, state::BlobName na
     const auto save_shard = [&](std::uint32_t shard, state::SnapshotWriter& blob) {
       state_.stage(shard, rank).operator_at(op).save(blob);
     };
-    return to.add_shards(shard_blob_names(std::move(name), shards_[component_of_[rank]]), save_shard);
+    return to.add_shards(shard_blob_names(std::move(name), is_copied(rank) ? 1 : shards_[component_of_[rank]]),
+                         save_shard);
   }
   const std::vector<std::string>& kept = tasks_->saved(rank, op);
   if (std::ranges::all_of(kept, &std::string::empty)) return;
-  const std::vector<state::BlobName> names = shard_blob_names(std::move(name), static_cast<std::uint32_t>(kept.size()));
-  for (std::size_t shard = 0; shard < kept.size(); ++shard) to.add(names[shard], kept[shard]);
+  const std::vector<state::BlobName> names =
+      shard_blob_names(std::move(name), is_copied(rank) ? 1 : static_cast<std::uint32_t>(kept.size()));
+  for (std::size_t shard = 0; shard < names.size(); ++shard) to.add(names[shard], kept[shard]);
 }
 
 Result<void> Graph::load_program(const state::SavedState& from) {
@@ -122,12 +128,16 @@ Result<void> Graph::load_operator(std::uint32_t rank, std::size_t op, std::span<
   const bool is_remote = runs_in_tasks(rank, op);
   const std::uint32_t shards = is_remote ? tasks_->count() : shards_[component_of_[rank]];
   std::vector<std::string> resharded;
-  if (saved.size() != shards || (shards > 1 && !same_key)) {
-    VARPULIS_TRY(resharded, reshard(*state_.plan, stage, op, division, saved, shards));
+  const std::uint32_t parts = is_copied(rank) ? 1 : shards;
+  if (saved.size() != parts || (parts > 1 && !same_key)) {
+    VARPULIS_TRY(resharded, reshard(*state_.plan, stage, op, division, saved, parts));
   }
   const std::uint32_t version = stage.operators[op].spec->state_version();
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
-    const ShardBlob blob = resharded.empty() ? saved[shard] : ShardBlob{.bytes = resharded[shard], .version = version};
+    const std::uint32_t part = shard % parts;
+    const ShardBlob blob = resharded.empty() ? saved[part] : ShardBlob{.bytes = resharded[part], .version = version};
+    if (stage.is_table && op + 1 == stage.operators.size() && is_remote)
+      VARPULIS_CHECK(fill_aggregates_from(stage, blob));
     if (is_remote) {
       tasks_->add_state(shard, {.rank = rank,
                                 .op = static_cast<std::uint32_t>(op),
@@ -137,7 +147,19 @@ Result<void> Graph::load_operator(std::uint32_t rank, std::size_t op, std::span<
     }
     state::SnapshotReader reader(blob.bytes, blob.version);
     VARPULIS_CHECK(state_.stage(shard, rank).operator_at(op).load(reader));
+    if (stage.is_table && op + 1 == stage.operators.size())
+      fill_aggregates(state_, stage, table_of(state_.stage(shard, rank)));
   }
+  return {};
+}
+
+Result<void> Graph::fill_aggregates_from(const plan::Stage& table, const ShardBlob& blob) {
+  const auto aggregates = [&](const plan::Stage& each) { return plan::aggregates_table(each, table); };
+  if (std::ranges::none_of(state_.plan->stages, aggregates)) return {};
+  const std::unique_ptr<catalog::Operator> shard = table.operators.back().spec->make();
+  state::SnapshotReader reader(blob.bytes, blob.version);
+  VARPULIS_CHECK(shard->load(reader));
+  fill_aggregates(state_, table, static_cast<catalog::TableOperator&>(*shard).rows());
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/budget_pools.h"
+#include "runtime/graph_tables.h"
 #include "runtime/prefilter.h"
 
 namespace varpulis::runtime {
@@ -20,6 +21,12 @@ GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOption
   for (const plan::Stage& stage : plan->stages) {
     for (const std::uint32_t producer : stage.upstream) is_read[producer] = true;
   }
+  table_readers.resize(plan->tables.empty() ? 0 : stages.size());
+  for (const plan::Stage& stage : plan->stages) {
+    if (!stage.settings.event_time && stage.awaited.empty()) continue;
+    for (const std::uint32_t table : stage.tables) table_readers[table].push_back(stage.rank);
+  }
+  link_tables(*this, 0);
   budget_of_operator = options.memory_budget / std::max<std::size_t>(budget_shares(*plan), 1);
   positions_in_flight_max = positions_in_progress_max(*plan);
 }

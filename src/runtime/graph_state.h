@@ -58,6 +58,7 @@ struct GraphState {
   std::deque<std::deque<StageRunner>> further;   // by shard from the second on, then by rank; used of divided components
   std::vector<StageTime> times;                  // by rank: the same in all shards
   std::vector<bool> is_read;                     // by rank: some other stage may get what it leaves
+  std::vector<std::vector<std::uint32_t>> table_readers;  // by rank of a table: the stages that look it up by time
   Timers timers;
   std::vector<plan::LateStart> late_starts;
   std::uint64_t budget_of_operator = 0;  // an equal share of options.memory_budget

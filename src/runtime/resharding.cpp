@@ -56,6 +56,14 @@ state::KeyRouter key_router(const plan::Plan& plan, const plan::Stage& stage, st
     return [](std::span<const data::Value>) { return 0U; };
   // Rows that wait for the watermark belong to the keyed operator that needs their order.
   const bool reorders = stage.operators[op].spec->flags().sorts_by != catalog::SortKey::none;
+  // If that only makes lookups, the rows still have the key of their type.
+  if (reorders && stage.operators[op + 1].spec->state_scope().rows == catalog::StateScope::Rows::none) {
+    return [&division, shards](std::span<const data::Value> row) {
+      const auto key = std::ranges::find(division.keys, row.front().as_text(), &plan::ShardKey::type);
+      if (key == division.keys.end()) return 0U;
+      return shard_of_key(routed_by_row({.fields = key->fields, .by_source = {}}, row), division.as_missing, shards);
+    };
+  }
   return [key = routing_key(plan, stage, reorders ? op + 1 : op, division), reorders, &division,
           shards](std::span<const data::Value> stored) {
     return shard_of_key(reorders ? routed_by_row(key, stored) : routed_by_key(key, stored), division.as_missing,

@@ -10,6 +10,7 @@
 #include "runtime/chain/timeline.h"
 #include "runtime/prefilter.h"
 #include "runtime/result_groups.h"
+#include "runtime/stage_tables.h"
 
 namespace varpulis::runtime {
 
@@ -70,6 +71,23 @@ Rows without_early_results(Rows rows) {
     if ((rows.flags(i) & data::early_result) != 0) complete.reset(i);
   }
   return complete.all() ? std::move(rows) : rows.where(complete);
+}
+
+/// The aggregates over a table get all its changes, and its other readers only the inserts and updates.
+void divide_changes(const plan::Stage& table, Rows& rows, Produced& produced) {
+  std::string type = catalog::changes_type(table.name);
+  if (rows.empty() || std::ranges::count(table.routes, type) == 0) return;
+  Rows changes = rows;
+  changes.type = std::make_shared<const std::string>(std::move(type));
+  const std::vector<Rows> routed{std::move(produced.routed), std::move(changes)};
+  produced.routed = routed.front().empty() ? routed.back() : data::concatenate(routed);
+  const data::Column* const removed = rows.batch->find(catalog::removed_column);
+  if (removed == nullptr) return;
+  data::Bitmap current(rows.size(), false);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (removed->is_missing(rows.row(i))) current.set(i);
+  }
+  rows = rows.where(current);
 }
 
 std::string saved(const catalog::Operator& of) {
@@ -280,7 +298,25 @@ Rows StageRunner::collect_input(std::span<const Rows* const> raw, const std::vec
   return shows_times_ ? data::with_event_times(std::move(rows)) : rows;
 }
 
+void StageRunner::set_tables(std::unique_ptr<StageTables> tables) { tables_ = std::move(tables); }
+
+void StageRunner::fill_aggregate(const table::Table& rows, const StageCall& call) {
+  // What is wrong with the rows was reported when they were added.
+  const Counts counts = counts_;
+  const auto warned = warned_;
+  catalog::OperatorContext operator_context = context(0, call);
+  static_cast<catalog::TableAggregateOperator&>(*operators_.front()).add_rows_of(rows, operator_context);
+  operator_effects_.front().forget_failed_rows();
+  counts_ = counts;
+  warned_ = warned;
+  effects_ = {};
+}
+
 catalog::OperatorContext StageRunner::context(std::size_t op, const StageCall& call) {
+  if (tables_) [[unlikely]] {
+    tables_->enter(call.epoch, call.timeline);
+    call.evaluation.tables = tables_.get();
+  }
   return {.effects = operator_effects_[op],
           .evaluation = call.evaluation,
           .epoch = call.epoch,
@@ -328,6 +364,7 @@ Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, I
   Produced produced;
   if (std::ranges::any_of(operator_effects_, [](const OperatorEffects& each) { return !each.failed_rows().empty(); })) hear_failures(call, produced);
   produced.late = take_late(call);
+  if (stage_.is_table) divide_changes(stage_, rows, produced);
   if (!passed_by_.empty()) rows = with_passed_by(std::move(rows), call);
   counts_.rows_out += rows.size();
   if (call.stage_observer != nullptr && !rows.empty())

@@ -19,6 +19,7 @@
 
 namespace varpulis::runtime {
 
+class StageTables;
 class Timeline;
 
 /// Calls the operators of a stage for StageRunner::run_with().
@@ -118,6 +119,10 @@ class StageRunner {
   void replace_operator(std::size_t op, std::unique_ptr<catalog::Operator> with) { operators_[op] = std::move(with); }
   /// By operator, or empty.
   void set_history(std::vector<catalog::MissingHistory> history) { history_ = std::move(history); }
+  /// Of a stage that is a table, or looks one up.
+  void set_tables(std::unique_ptr<StageTables> tables);
+  /// Of a stage that aggregates a table: see catalog::TableAggregateOperator.
+  void fill_aggregate(const table::Table& rows, const StageCall& call);
   [[nodiscard]] bool lacks_history() const { return !history_.empty(); }
   /// After an epoch: releases the memory of operators whose entries have mostly expired.
   void shrink_tables(const data::Epoch& epoch);
@@ -167,6 +172,7 @@ class StageRunner {
   const plan::Stage& stage_;
   std::shared_ptr<Prefilter> prefilter_;  // may be null
   std::shared_ptr<const std::string> name_;
+  std::unique_ptr<StageTables> tables_;  // may be null
   EffectBuffer effects_;
   std::vector<OperatorEffects> operator_effects_;
   std::vector<std::unique_ptr<catalog::Operator>> operators_;

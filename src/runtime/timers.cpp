@@ -10,6 +10,8 @@ EventTime later(EventTime time, std::int64_t by) {
   return time.ns > EventTime::max().ns - by ? EventTime::max() : EventTime{time.ns + by};
 }
 
+std::string saved_name(const plan::Timer& timer) { return timer.type + timer.version; }
+
 }  // namespace
 
 void Timers::start(EventTime origin) {
@@ -64,7 +66,7 @@ void Timers::save(state::SnapshotWriter& to) const {
   to.put(origin_.value_or(EventTime{}));
   to.put(std::uint64_t{next_.size()});
   for (std::size_t timer = 0; timer < next_.size(); ++timer) {
-    to.put(plan_.timers[timer].type);
+    to.put(saved_name(plan_.timers[timer]));
     to.put(next_[timer]);
   }
 }
@@ -83,7 +85,8 @@ Result<void> Timers::load(state::SnapshotReader& from, EventTime now) {
     EventTime next;
     if (has_names) VARPULIS_CHECK(from.get(type));
     VARPULIS_CHECK(from.get(next));
-    const auto own = has_names ? std::ranges::find(plan_.timers, type, &plan::Timer::type) : plan_.timers.begin() + static_cast<std::ptrdiff_t>(i);
+    const auto own = has_names ? std::ranges::find(plan_.timers, type, saved_name)
+                               : plan_.timers.begin() + static_cast<std::ptrdiff_t>(i);
     if (own != plan_.timers.end()) next_[static_cast<std::size_t>(own - plan_.timers.begin())] = next;
   }
   if (started) origin_ = origin;

@@ -16,8 +16,8 @@ class WorkerPlanner {
 
   void add(const plan::Component& component, std::uint32_t shards) {
     if (shards > 1) return add_shards(component, shards);
-    if (component.stepped || options_.step_everything) {
-      // Deadlines of all its streams are run in one order, so one thread runs it: the one of its first context.
+    if (component.stepped || options_.step_everything || !component.tables.empty()) {
+      // Its streams share a timeline or a table, so one thread runs it: the one of its first context.
       const auto first = std::ranges::find_if(component.stages, [&](std::uint32_t rank) { return !context_of(rank).empty(); });
       WorkerPlan& own = first == component.stages.end() ? idlest_worker() : context_worker(context_of(*first));
       for (const std::uint32_t rank : component.stages) own.work.push_back({.rank = rank});

@@ -34,6 +34,7 @@ struct Analysis {
   std::vector<SourceSpan> syntax_errors;             // those that the parser reported
   std::size_t errors = 0;                            // reported by the analysis itself, to see whether a part was right
   std::set<std::string> input_durations = {};        // DurationFields of the inputs of the stream being bound
+  std::vector<catalog::TableRead> table_reads = {};  // lowered since the last operator was bound
   bool binds_sql = false;                            // the stream being bound is SQL, which sees no variables
 
   Diagnostic& error(std::string_view code, SourceSpan at, std::string message) {

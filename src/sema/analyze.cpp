@@ -5,7 +5,9 @@
 #include "catalog/sql_names.h"
 #include "sema/analysis.h"
 #include "sema/bind_connector.h"
+#include "sema/bind_file_table.h"
 #include "sema/bind_stream.h"
+#include "sema/bind_table.h"
 #include "sema/bind_variables.h"
 #include "sema/check_context.h"
 #include "sema/check_key_time.h"
@@ -67,6 +69,7 @@ BoundProgram analyze(const vpl::Program& program, const catalog::Catalog& catalo
     if (found.severity == Severity::error) analysis.syntax_errors.push_back(found.at);
   }
   collect_declarations(analysis);
+  read_file_tables(analysis);
   lower_functions(analysis);
   bind_variables(analysis);
   bind_input_settings(analysis);
@@ -77,6 +80,7 @@ BoundProgram analyze(const vpl::Program& program, const catalog::Catalog& catalo
   check_state(analysis);
   for (const auto& [name, pattern] : analysis.declarations.patterns) check_pattern_declaration(analysis, *pattern);
   route_emitted_types(analysis);
+  connect_tables(analysis);
   find_siblings(analysis);
   check_key_time(analysis);
   check_live_order(analysis);

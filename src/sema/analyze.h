@@ -41,6 +41,8 @@ struct Outside {
   /// Where the files are that the program names, of one that may not use every file. Null: where it says.
   catalog::FilePlace file = nullptr;
   catalog::PermissionsPtr permissions = nullptr;  // of lookups; those of sources and sinks are named when they are opened
+  /// The content of a file that a table or `.enrich` names, by the path as written. Null, or a null result: it is on disk.
+  std::function<std::shared_ptr<const std::string>(std::string_view path)> attached_file = nullptr;
 };
 
 struct AnalysisOptions {

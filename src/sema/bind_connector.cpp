@@ -351,6 +351,57 @@ std::shared_ptr<const catalog::BoundLookup> lookup_of(Analysis& analysis, const 
   return lookup;
 }
 
+struct InlineSettings {
+  catalog::ConnectorSettings settings;
+  bool is_complete = false;
+};
+
+/// Of a connector that is written where it is used: `file("customers.csv")`. None: an error was reported.
+std::optional<InlineSettings> inline_settings(Analysis& analysis, const ConnectorDescriptor& descriptor,
+                                              const std::vector<vpl::Argument>& arguments, SourceSpan at,
+                                              bool is_opened) {
+  const std::size_t errors = analysis.errors;
+  GivenSettings given(analysis, &descriptor, at, is_opened);
+  const std::string_view first = descriptor.parameters.front().name;
+  for (const vpl::Argument& argument : arguments) {
+    if (argument.name || !argument.value || &argument != arguments.data()) {
+      check_parameter(analysis, descriptor, argument, Place::declaration);
+      given.add(argument);
+    } else if (std::optional<data::Value> value = constant_of(*argument.value);
+               value && value->kind() == data::Kind::text) {
+      given.set(std::string(first), std::move(*value), argument.value->at);
+    } else {
+      analysis
+          .error(code::not_constant, argument.value->at,
+                 fmt::format("invalid value: parameter `{}` must be a constant string", first))
+          .help = descriptor.parameters.front().summary;
+    }
+  }
+  given.add_profile();
+  std::shared_ptr<const std::string> content = given.resolve_lookup();
+  if (analysis.errors > errors) return std::nullopt;
+  for (const ConnectorParameter& parameter : descriptor.parameters) {
+    if (!parameter.required || given.has(parameter.name) || given.lacks_profile()) continue;
+    analysis
+        .error(
+            code::missing_connector_parameter, at,
+            fmt::format("connector of type {} is missing the required parameter `{}`", descriptor.name, parameter.name))
+        .help = fmt::format("add `{}: ...`", parameter.name);
+  }
+  if (analysis.errors > errors) return std::nullopt;
+  const bool is_complete = given.is_complete();
+  catalog::ConnectorSettings settings{.connector = std::string(descriptor.name),
+                                      .type = std::string(descriptor.name),
+                                      .parameters = given.take(),
+                                      .content = std::move(content)};
+  // Messages call it by what it is made of, unless that may be secret.
+  if (descriptor.lookups->package.empty()) {
+    if (const data::Value* const path = settings.find(first); path != nullptr && path->kind() == data::Kind::text)
+      settings.connector = path->as_text();
+  }
+  return InlineSettings{.settings = std::move(settings), .is_complete = is_complete};
+}
+
 }  // namespace
 
 void check_connectors(Analysis& analysis) {
@@ -397,11 +448,18 @@ std::shared_ptr<const catalog::BoundLookup> bind_lookup(Analysis& analysis, cons
     return nullptr;
   }
   const std::size_t errors = analysis.errors;
-  GivenSettings settings = settings_of(analysis, connector, at, {}, is_asked(analysis));
+  GivenSettings settings(analysis, connector.descriptor, at, is_asked(analysis));
+  for (const vpl::Argument& argument : connector.node->parameters) settings.add(argument);
+  settings.add_profile();
+  std::shared_ptr<const std::string> content = settings.resolve_lookup();
   if (analysis.errors == errors) check_required(analysis, connector, at, {}, settings);
   if (analysis.errors > errors) return nullptr;
   const bool is_complete = settings.is_complete();
-  return lookup_of(analysis, *connector.descriptor, {.connector = connector.node->name.text, .type = std::string(connector.descriptor->name), .parameters = settings.take()},
+  return lookup_of(analysis, *connector.descriptor,
+                   {.connector = connector.node->name.text,
+                    .type = std::string(connector.descriptor->name),
+                    .parameters = settings.take(),
+                    .content = std::move(content)},
                    is_complete, at, connector.node->name.at);
 }
 
@@ -417,41 +475,37 @@ std::shared_ptr<const catalog::BoundLookup> bind_lookup(Analysis& analysis, cons
     cannot_enrich(analysis, *descriptor, made.callee->at);
     return nullptr;
   }
-  const std::size_t errors = analysis.errors;
-  GivenSettings given(analysis, descriptor, at, is_asked(analysis));
-  const std::string_view first = descriptor->parameters.front().name;
-  for (const vpl::Argument& argument : made.arguments) {
-    if (argument.name || !argument.value || &argument != made.arguments.data()) {
-      check_parameter(analysis, *descriptor, argument, Place::declaration);
-      given.add(argument);
-    } else if (std::optional<data::Value> value = constant_of(*argument.value); value && value->kind() == data::Kind::text) {
-      given.set(std::string(first), std::move(*value), argument.value->at);
-    } else {
-      analysis
-          .error(code::not_constant, argument.value->at,
-                 fmt::format("invalid value: parameter `{}` must be a constant string", first))
-          .help = descriptor->parameters.front().summary;
-    }
+  std::optional<InlineSettings> given = inline_settings(analysis, *descriptor, made.arguments, at, is_asked(analysis));
+  if (!given) return nullptr;
+  return lookup_of(analysis, *descriptor, std::move(given->settings), given->is_complete, at, std::nullopt);
+}
+
+std::optional<catalog::ConnectorSettings> bind_table_file(Analysis& analysis, const vpl::FileSource& source,
+                                                          SourceSpan at) {
+  const ConnectorDescriptor* const descriptor = analysis.catalog.connector("file");
+  if (descriptor == nullptr) {
+    analysis.not_yet(code::not_run_yet, at, "this build of the engine cannot read tables from files").help =
+        "fill the table from events instead";
+    return std::nullopt;
   }
-  given.add_profile();
-  given.resolve();
-  if (analysis.errors > errors) return nullptr;
-  for (const ConnectorParameter& parameter : descriptor->parameters) {
-    if (!parameter.required || given.has(parameter.name) || given.lacks_profile()) continue;
+  for (const vpl::Argument& argument : source.arguments) {
+    if (!argument.name || argument.name->text == "path" || argument.name->text == "sheet") continue;
     analysis
-        .error(code::missing_connector_parameter, at,
-               fmt::format("connector of type {} is missing the required parameter `{}`", descriptor->name,
-                           parameter.name))
-        .help = fmt::format("add `{}: ...`", parameter.name);
+        .error(code::unknown_parameter, argument.name->at,
+               fmt::format("the file of a table has no parameter `{}`", argument.name->text))
+        .help = "valid parameters: path, sheet; name the key column with `.key(column)`";
+    return std::nullopt;
   }
-  if (analysis.errors > errors) return nullptr;
-  const bool is_complete = given.is_complete();
-  catalog::ConnectorSettings settings{.connector = std::string(descriptor->name), .type = std::string(descriptor->name), .parameters = given.take()};
-  // Messages call it by what it is made of, unless that may be secret.
-  if (descriptor->lookups->package.empty()) {
-    if (const data::Value* const path = settings.find(first); path != nullptr && path->kind() == data::Kind::text) settings.connector = path->as_text();
+  std::optional<InlineSettings> given =
+      inline_settings(analysis, *descriptor, source.arguments, at, analysis.options.purpose != Purpose::check);
+  if (!given) return std::nullopt;
+  if (given->settings.find("path") == nullptr) {
+    analysis.error(code::missing_connector_parameter, at, "missing argument: `file` requires a path").help =
+        "write `file(\"hosts.csv\")`";
+    return std::nullopt;
   }
-  return lookup_of(analysis, *descriptor, std::move(settings), is_complete, at, std::nullopt);
+  given->settings.formats = &analysis.catalog.formats();
+  return std::move(given->settings);
 }
 
 void bind_from(Analysis& analysis, std::string_view event, const vpl::Call& from) {

@@ -29,4 +29,8 @@ void bind_from(Analysis& analysis, std::string_view event, const vpl::Call& from
 /// Not where the text is no address.
 void bind_webhook(Analysis& analysis, catalog::BoundArgument& webhook);
 
+/// The settings of the file of a table. None: an error was reported.
+[[nodiscard]] std::optional<catalog::ConnectorSettings> bind_table_file(Analysis& analysis,
+                                                                        const vpl::FileSource& source, SourceSpan at);
+
 }  // namespace varpulis::sema

@@ -5,6 +5,7 @@
 #include "catalog/pattern_forms.h"
 #include "catalog/skip_to_step.h"
 #include "sema/before_arrow.h"
+#include "sema/bind_time_limit.h"
 #include "sema/check_pattern.h"
 #include "sema/check_selection.h"
 #include "sema/check_silence.h"
@@ -120,7 +121,9 @@ class PatternBinding {
     pattern_->at = declaration.pattern.at;
     parts_.add(declaration.pattern);
     says_within_ = declaration.within != nullptr;
-    if (declaration.within) {
+    if (declaration.within && is_computed_limit(analysis_, *declaration.within)) {
+      declared_limit_ = declaration.within.get();
+    } else if (declaration.within) {
       const data::Value bound = constant_value(analysis_, *declaration.within);
       if (bound.kind() == data::Kind::duration) pattern_->within = bound.as_duration();
     }
@@ -149,6 +152,7 @@ class PatternBinding {
       if (name == "within") {
         says_within_ = true;
         within = duration(*call);
+        stream_limit_ = computed_limit_of(analysis_, *call);
       } else if (name == "step_within") {
         if (latest != nullptr) latest->within = duration(*call);
         else if (!pattern_->steps.empty()) refuse_step_within(*call);
@@ -198,6 +202,7 @@ class PatternBinding {
     const std::string& name = call.name.text;
     if (name == "each" || name == "longest" || name == "subsets") mode_at_ = call.at;
     if (name == "trend_aggregate") counts_trends_ = true;
+    if (name == "trend_aggregate" || name == "forecast" || name == "selection") needs_constant_limit_ = name;
     if (name == "each") pattern_->mode = catalog::EmissionMode::each;
     if (name == "longest") pattern_->mode = catalog::EmissionMode::longest;
     if (name == "subsets") pattern_->mode = catalog::EmissionMode::subsets;
@@ -326,6 +331,7 @@ class PatternBinding {
           .help = "split the pattern across several streams";
       return false;
     }
+    if ((declared_limit_ != nullptr || stream_limit_ != nullptr) && !pattern_->within) pattern_->within = UINT64_MAX;
     if (absence_at_ && !pattern_->within) {
       analysis_
           .error(code::negation_without_bound, *absence_at_,
@@ -360,6 +366,7 @@ class PatternBinding {
     check_values_of_steps();
     for (const std::string& alias : parts_.absent) names_.try_emplace(alias, Alias{.shape = {}, .is_event = false, .is_absent = true});
     add_slots_before();
+    bind_computed_limit();
     if (pattern_->slots.size() > captures_max) {
       analysis_
           .error(code::pattern_structure, pattern_->at,
@@ -376,6 +383,16 @@ class PatternBinding {
       check_compared_selection(analysis_, *pattern_, *selection_at_, steps_at);
     }
     return true;
+  }
+
+  void bind_computed_limit() {
+    if (declared_limit_ != nullptr && stream_limit_ != nullptr) {
+      analysis_.error(code::given_twice, stream_limit_->at, "duplicate computed `.within`: the pattern has one already")
+          .help = "combine both in the pattern, or use a constant here";
+    } else if (const vpl::Expression* limit = stream_limit_ != nullptr ? stream_limit_ : declared_limit_;
+               limit != nullptr && parts_.is_sound()) {
+      bind_time_limit(analysis_, *limit, names_, needs_constant_limit_, *pattern_);
+    }
   }
 
   [[nodiscard]] bool chooses_events() const {
@@ -540,6 +557,8 @@ class PatternBinding {
   std::vector<const vpl::Expression*> partition_;  // keys, all of which count
   std::optional<SourceSpan> partition_at_;         // of the last `.partition_by`
   bool says_within_ = false;
+  const vpl::Expression *declared_limit_ = nullptr, *stream_limit_ = nullptr;  // computed ones
+  std::string needs_constant_limit_;                                           // an operator of the stream
   std::optional<SourceSpan> absence_at_, selection_at_, mode_at_;
   bool counts_trends_ = false;
   const vpl::Expression* skip_to_ = nullptr;

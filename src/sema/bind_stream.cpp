@@ -5,7 +5,10 @@
 #include "catalog/key_fields.h"
 #include "sema/bind_connector.h"
 #include "sema/bind_correlation.h"
+#include "sema/bind_file_table.h"
 #include "sema/bind_pattern.h"
+#include "sema/bind_table.h"
+#include "sema/bind_time_limit.h"
 #include "sema/bind_trend.h"
 #include "sema/check_forecast.h"
 #include "sema/check_join.h"
@@ -38,16 +41,25 @@ class StreamBinding {
     check_types(analysis_, reads_of(analysis_.declarations, stream_));
     pipeline_.scope.is_pattern = is_pattern_stream(analysis_.declarations, stream_);
     check_arrows();
+    analysis_.table_reads.clear();
+    const TableClauses clauses = stream_.is_table ? take_table_clauses(analysis_, calls_) : TableClauses();
     if (pipeline_.scope.is_pattern) {
       bind_pattern_source();
     } else {
       std::visit([&](const auto& source) { this->bind_source(source); }, stream_.source.node);
     }
-    check_pipeline(analysis_,
-                   {.stream = stream_, .calls = calls_, .is_pattern = pipeline_.scope.is_pattern, .is_join = is_join_});
+    // The first operator is a pattern or a join, and makes the lookups of the source.
+    if (!bound_.operators.empty()) bound_.operators.front().table_reads = analysis_.table_reads;
+    if (bound_.operators.size() > 1) bound_.operators.back().table_reads = analysis_.table_reads;
+    const bool is_over_table = aggregates_table(analysis_.declarations, stream_);
+    check_pipeline(analysis_, {.stream = stream_,
+                               .calls = calls_,
+                               .is_pattern = pipeline_.scope.is_pattern,
+                               .is_join = is_join_,
+                               .is_over_table = is_over_table});
     if (pipeline_.scope.is_pattern) {
-      std::erase_if(calls_, [read = calls_of_pattern(analysis_.catalog, stream_)](const vpl::Call* call) {
-        return read.contains(call);
+      std::erase_if(calls_, [&, read = calls_of_pattern(analysis_.catalog, stream_)](const vpl::Call* call) {
+        return read.contains(call) || computed_limit_of(analysis_, *call) != nullptr;
       });
     }
     if (has_trends_) {
@@ -58,6 +70,8 @@ class StreamBinding {
     std::vector<catalog::BoundOperator> operators = stream_.is_sql ? bind_sql_operators(analysis_, pipeline_, calls_)
                                                                    : bind_operators(analysis_, pipeline_, calls_);
     std::ranges::move(operators, std::back_inserter(bound_.operators));
+    if (is_over_table) bind_table_aggregate(analysis_, bound_);
+    if (stream_.is_table) bind_table(analysis_, pipeline_, clauses, bound_);
     bind_correlations(analysis_, bound_);
     check_skip(analysis_, stream_, bound_);
     decide_outputs();
@@ -106,6 +120,7 @@ class StreamBinding {
   }
 
   void bind_source(const vpl::SequenceSource&) {}  // a pattern
+  void bind_source(const vpl::FileSource&) {}      // see bind_file_table()
 
   void bind_source(const vpl::TimerSource& source) {
     bound_.timer = check_timer(analysis_, source);
@@ -256,6 +271,7 @@ class StreamBinding {
     analysis_.stream_shapes[preparation.rows] = std::move(pipeline.shape);
     analysis_.stream_claims[preparation.rows] = std::move(pipeline.claims);
     analysis_.bound.streams.push_back(std::move(prepared));
+    analysis_.table_reads.clear();
     return true;
   }
 
@@ -335,6 +351,9 @@ class StreamBinding {
 
 }  // namespace
 
-void bind_stream(Analysis& analysis, const vpl::StreamDeclaration& stream) { StreamBinding(analysis, stream).run(); }
+void bind_stream(Analysis& analysis, const vpl::StreamDeclaration& stream) {
+  if (std::holds_alternative<vpl::FileSource>(stream.source.node)) bind_file_table(analysis, stream);
+  else StreamBinding(analysis, stream).run();
+}
 
 }  // namespace varpulis::sema

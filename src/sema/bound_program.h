@@ -20,6 +20,7 @@ struct BoundInput {
 /// `timer(period, initial_delay: d)`.
 struct BoundTimer {
   std::int64_t period = 0, delay = 0;  // ns; the first tick comes after the delay
+  std::string version = {};            // a timer whose saved state has another one starts again
 };
 
 struct BoundStream {
@@ -31,6 +32,7 @@ struct BoundStream {
   std::string version;               // of its definition: RuleHashes::version_of()
   std::string part_of;               // the stream that it prepares rows for; empty: it is a stream of the program
   std::optional<BoundTimer> timer;  // its input is `Timer_<name>`
+  std::optional<std::size_t> table;  // of a `table`: its index in BoundProgram::tables. Its last operator stores it
   std::vector<catalog::BoundOperator> operators;
   catalog::PatternPtr pattern;  // that one of the operators looks for; null: none does
   bool outputs_final = false;  // .process or .to without .emit: the final rows leave the engine
@@ -38,6 +40,19 @@ struct BoundStream {
       routes;  // types under which rows may also be routed: `emit T(...)`, `.emit as T`; cycles left out
   std::set<std::pair<std::string, std::string>>
       routes_left_out;  // (type in `routes`, stream that reads it and yet gets none)
+};
+
+/// A `table`. Unless it is a file that no stream reads as its source, a stream of the same name stores it.
+struct BoundTable {
+  std::string name;
+  std::shared_ptr<const table::Table> file = nullptr;  // null: its rows come from a stream
+};
+
+/// A file that a table or an `.enrich` names.
+struct NamedFile {
+  std::string path;  // as written
+  SourceSpan at;
+  std::shared_ptr<const std::string> content = nullptr;  // of a table, if it was read
 };
 
 /// `@time(field: ts, format: "%d/%m/%Y %H:%M", zone: "Europe/Copenhagen")`; what is not given is empty.
@@ -69,6 +84,8 @@ struct BoundSource {
   std::string type;       // connector type
   std::vector<std::pair<std::string, data::Value>> parameters;
   SourceSpan at;
+  bool is_changelog = false;  // a Kafka topic that fills tables: it is read from its beginning, with its tombstones
+  std::int64_t tables = 0;    // of a changelog: a hash of their definitions; with another one, it is read again
 };
 
 /// `context name (cores: [..])`.
@@ -111,6 +128,8 @@ struct BoundProgram {
   std::vector<BoundSource> sources;
   std::vector<BoundSink> sinks;
   std::vector<std::shared_ptr<const catalog::BoundLookup>> lookups;  // of `.enrich`
+  std::vector<BoundTable> tables;                                    // in declaration order
+  std::vector<NamedFile> files;
   std::vector<BoundContext> contexts;  // by name
   bool reads_sigma_events = false;     // `config input { sigma_events: true }`
   InputSettings input;

@@ -18,6 +18,7 @@ catalog::StreamSettings settings_of(const BoundStream& stream) {
 }
 
 std::string what_operator_is(const catalog::BoundOperator& op) {
+  if (!op.table_reads.empty()) return "a lookup in a table that changes";
   const catalog::PatternPtr pattern = op.spec->pattern();
   if (!pattern) return op.name.ends_with("join") ? "a join" : fmt::format("this `.{}`", op.name);
   if (pattern->is_row_pattern) return "MATCH_RECOGNIZE";
@@ -38,7 +39,7 @@ class KeyTimeCheck {
     bool has_keyed = false;
     for (const catalog::BoundOperator& op : operators) {
       if (!catalog::depends_on_time_or_order(op)) continue;
-      if (op.spec->flags().has_time_per_key) {
+      if (op.spec->flags().has_time_per_key && op.table_reads.empty()) {
         has_keyed = true;
         continue;
       }

@@ -27,7 +27,7 @@ void check_outputs(const vpl::Program& program, const catalog::Catalog& catalog,
   for (const vpl::Statement& statement : program.statements) {
     const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node);
     if (stream == nullptr) continue;
-    last = stream;
+    if (!stream->is_table) last = stream;
     for (const vpl::Link& link : stream->links) {
       const auto* call = std::get_if<vpl::Call>(&link);
       if (call != nullptr && gives_out(*call, catalog)) return;

@@ -2,6 +2,7 @@
 
 #include "sema/before_arrow.h"
 #include "sema/bind_pattern.h"
+#include "sema/bind_time_limit.h"
 #include "sema/check_source.h"
 #include "sema/constant_value.h"
 #include "sema/pattern_parts.h"
@@ -256,7 +257,8 @@ void check_pattern_declaration(Analysis& analysis, const vpl::PatternDeclaration
   check_names(analysis, steps);
   const std::vector<const vpl::StreamDeclaration*> users = users_of(analysis, pattern);
   check_pattern_steps(analysis, pattern, users.empty());
-  if (pattern.within) (void)constant_duration(analysis, *pattern.within, "`within`");
+  if (pattern.within && !is_computed_limit(analysis, *pattern.within))
+    (void)constant_duration(analysis, *pattern.within, "`within`");
   const auto is_bounded = [](const vpl::StreamDeclaration* stream) { return last_call(*stream, "within") != nullptr; };
   check_negation(analysis, pattern.pattern,
                  pattern.within != nullptr || (!users.empty() && std::ranges::all_of(users, is_bounded)));

@@ -84,7 +84,7 @@ class PipelineCheck {
       if (const vpl::Call* first = earlier("aggregate")) {
         second(code::second_aggregate, call, *first);
       } else if (earlier("window") == nullptr && earlier("process") == nullptr && !facts_.is_join &&
-                 !facts_.is_pattern) {
+                 !facts_.is_pattern && !facts_.is_over_table) {
         analysis_
             .warning(code::aggregate_without_window, call.name.at,
                      "`.aggregate` has no `.window`, so each event is aggregated separately")

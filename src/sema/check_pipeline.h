@@ -10,6 +10,7 @@ struct PipelineFacts {
   std::span<const vpl::Call* const> calls;
   bool is_pattern = false;
   bool is_join = false;
+  bool is_over_table = false;  // its `.aggregate` describes the rows of a table
 };
 
 /// Rules about which operators a stream may have, in which order and how often.

@@ -157,6 +157,24 @@ constexpr CodeDescription texts[] = {
      "first.symbol)",
      "stream S = Tick as first -> all Tick as more .within(1m) .partition_by(symbol) .trend_aggregate(n: "
      "count_trends()) .emit(symbol: first.symbol)"},
+    {"E185", "invalid table declaration",
+     "A table ends with `.key`, and optionally `.delete_when` and `.expire`. These operators are allowed nowhere "
+     "else.\n"
+     "A table from a file allows only `.key`.",
+     "table Limits = LimitChange\nstream S = Payment .where(amount > Limits[customer].max) .emit()",
+     "table Limits = LimitChange .key(customer)\nstream S = Payment .where(amount > Limits[customer].max) .emit()"},
+    {"E186", "invalid use of a table",
+     "An expression can look up a key, as in `T[key]`, or test for it, as in `key in T`. A table is not a value.\n"
+     "To process all of its rows, use it as the source of a stream.",
+     "table Limits = LimitChange .key(customer)\nstream S = Payment .emit(limit: Limits)",
+     "table Limits = LimitChange .key(customer)\nstream S = Payment .emit(limit: Limits[customer])"},
+    {"E187", "invalid aggregate over a table",
+     "An aggregate over a table must be able to remove a row again. Its functions therefore cannot depend on the order "
+     "of "
+     "rows,\n"
+     "and only `.where`, `.select` and `.partition_by` may precede it.",
+     "table Open = Order .key(id)\nstream S = Open .aggregate(total: first(total)) .emit()",
+     "table Open = Order .key(id)\nstream S = Open .aggregate(total: max(total)) .emit()"},
     {"E190", "circular import",
      "A file imports itself, directly or indirectly. Move the shared declarations to a separate file.", "", ""},
     {"E191", "imports nested too deeply",
@@ -208,7 +226,7 @@ constexpr CodeDescription texts[] = {
      "stream S = T .enrich(file(\"customers.csv\"), key: upper(card), fields: [name]) .emit()",
      "stream S = T .enrich(file(\"customers.csv\", key: \"card\"), key: upper(card), fields: [name]) .emit()"},
     {"E241", "cannot load lookup table",
-     "The file of `.enrich(file(...))` is missing or empty, or lacks the key column or a column listed in `fields`. "
+     "The file of a table or of `.enrich` is missing or empty, or lacks the key column or a column listed in `fields`. "
      "Check the path and the\n"
      "column names. The file is read at startup; `check` does not read it.",
      "", ""},

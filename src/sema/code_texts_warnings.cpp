@@ -304,6 +304,11 @@ constexpr CodeDescription texts[] = {
      "stream Pair = Bid as a -> Bid where price + a.price > 100 as b .within(1m) .emit(item: b.item)",
      "stream Pair = Bid as a -> Bid where item == a.item and price + a.price > 100 as b .within(1m) .emit(item: "
      "b.item)"},
+    {code::table_file, "a table may be incomplete",
+     "The file of a table has lines that cannot be read, cells of the wrong type, or rows with a missing or duplicate "
+     "key. The other\n"
+     "rows are not affected. For a table from Kafka, the warning means that tombstones cannot be applied.",
+     "", ""},
 };
 
 }  // namespace

@@ -71,6 +71,9 @@ inline constexpr std::string_view connector_unfit_for_lookups = "E180";
 inline constexpr std::string_view part_not_installed = "E181";
 inline constexpr std::string_view element_expression = "E183";
 inline constexpr std::string_view field_of_trends = "E184";
+inline constexpr std::string_view table_declaration = "E185";
+inline constexpr std::string_view table_use = "E186";
+inline constexpr std::string_view table_aggregate = "E187";
 inline constexpr std::string_view misplaced_prev = "E205";
 inline constexpr std::string_view declared_time = "E215";
 inline constexpr std::string_view credential = "E245";
@@ -122,6 +125,7 @@ inline constexpr std::string_view skip_without_effect = "W220";
 inline constexpr std::string_view topic_of_stream = "W221";
 inline constexpr std::string_view braces_in_text = "W222";
 inline constexpr std::string_view condition_without_index = "W230";
+inline constexpr std::string_view table_file = "W231";
 }  // namespace code
 
 /// One code, told at length. Tests run both programs: the wrong one has the code, the corrected one has it not.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sema/declared_time.h"
+#include "sema/looked_up_tables.h"
 #include "sema/resolve_type.h"
 
 namespace varpulis::sema {
@@ -16,6 +17,7 @@ class Collection {
     for (const vpl::Statement& statement : analysis_.program.statements) {
       std::visit([&](const auto& node) { this->add(node); }, statement.node);
     }
+    if (!declarations_.tables.empty()) declarations_.looked_up = looked_up_tables(analysis_.program, declarations_);
     for (auto& [name, symbol] : declarations_.types) { fill(symbol.shape, symbol.node->fields, "type"); }
     for (auto& [name, symbol] : declarations_.events) complete(symbol);
     for (const vpl::Statement& statement : analysis_.program.statements) {
@@ -43,10 +45,16 @@ class Collection {
     const auto [entry, is_new] = declarations_.streams.try_emplace(node.name.text, &node);
     if (is_new) {
       declarations_.streams_in_order.push_back(&node);
+      if (node.is_table) add_table(node);
     } else {
       declarations_.repeated_streams.push_back(&node);
-      twice(code::duplicate_stream, "stream", node.name, entry->second->name.at);
+      twice(code::duplicate_stream, node.keyword(), node.name, entry->second->name.at);
     }
+  }
+  void add_table(const vpl::StreamDeclaration& node) {
+    declarations_.tables[node.name.text] = {.node = &node, .index = analysis_.bound.tables.size()};
+    analysis_.bound.tables.push_back({.name = node.name.text});
+    analysis_.bound.globals.has_tables = true;
   }
   void add(const vpl::FunctionDeclaration& node) {
     std::vector<std::string> parameters;

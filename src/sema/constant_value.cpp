@@ -25,7 +25,7 @@ class ConstantCheck {
   bool operator()(const vpl::DurationLiteral&) const { return true; }
   bool operator()(const vpl::TimestampLiteral&) const { return true; }
   bool operator()(const vpl::NameExpression& node) const {
-    if (of_ == Of::one_event) return true;
+    if (of_ == Of::one_event) return !analysis_.declarations.tables.contains(node.name);
     const bool is_hidden =
         scope_ != nullptr && (scope_->aliases.contains(node.name) || scope_->shape == nullptr || scope_->shape->may_have(node.name));
     if (is_hidden) return false;
@@ -113,6 +113,10 @@ data::Value constant_value(Analysis& analysis, const vpl::Expression& expression
 
 data::Value constant_value(Analysis& analysis, const Scope& scope, const vpl::Expression& expression) {
   return constant_value(analysis, &scope, expression);
+}
+
+bool is_constant(const Analysis& analysis, const vpl::Expression& expression) {
+  return ConstantCheck(analysis, ConstantCheck::Of::all_events, nullptr).check(expression);
 }
 
 bool is_repeatable(const Analysis& analysis, const vpl::Expression& expression) {

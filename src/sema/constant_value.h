@@ -23,6 +23,8 @@ class LoadTime {
 [[nodiscard]] data::Value constant_value(Analysis& analysis, const vpl::Expression& expression);
 /// The same among events: missing too where a field or an alias of the scope may hide one of the variables.
 [[nodiscard]] data::Value constant_value(Analysis& analysis, const Scope& scope, const vpl::Expression& expression);
+/// Whether the text shows that the expression is the same for all events. It may still have no value.
+[[nodiscard]] bool is_constant(const Analysis& analysis, const vpl::Expression& expression);
 /// Whether the expression has one value while one event, or match, is looked at: `x + 1` and `count(a)` have, `random()` has not.
 [[nodiscard]] bool is_repeatable(const Analysis& analysis, const vpl::Expression& expression);
 

@@ -2,6 +2,7 @@
 // First pass: everything that a program declares, by name, so that the second pass can look ahead.
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,10 +45,17 @@ struct VariableSymbol {
   StaticType type;
 };
 
+struct TableSymbol {
+  const vpl::StreamDeclaration* node = nullptr;
+  std::size_t index = 0;  // in BoundProgram::tables
+};
+
 struct Declarations {
   Table<EventSymbol> events;
   Table<StructSymbol> types;
   Table<const vpl::StreamDeclaration*> streams;
+  Table<TableSymbol> tables;               // these are streams too
+  Table<std::set<std::string>> looked_up;  // by stream: the tables that its text, or what that names, looks up
   Table<FunctionSymbol> functions;
   Table<ConnectorSymbol> connectors;
   Table<const vpl::ContextDeclaration*> contexts;

@@ -149,6 +149,19 @@ void GivenSettings::add_profile() {
   for (const auto& [property, text] : profile->properties) add_property(name, property, text, at);
 }
 
+std::shared_ptr<const std::string> GivenSettings::resolve_lookup() {
+  auto path = std::ranges::find(parameters_, "path", &Parameters::value_type::first);
+  if (path == parameters_.end()) path = std::ranges::find(parameters_, "url", &Parameters::value_type::first);
+  if (type_ != nullptr && type_->name == "file" && path != parameters_.end() &&
+      path->second.kind() == data::Kind::text) {
+    const std::string_view written = path->second.as_text();
+    analysis_.bound.files.push_back({.path = std::string(written), .at = at_});
+    if (auto content = outside_.attached_file ? outside_.attached_file(written) : nullptr) return content;
+  }
+  resolve();
+  return nullptr;
+}
+
 void GivenSettings::resolve() {
   for (auto& [name, value] : parameters_) {
     if (value.kind() != data::Kind::text) continue;

@@ -31,6 +31,9 @@ class GivenSettings {
   /// After all others: puts in what `${env:NAME}` and `${file:PATH}` stand for, and where files are.
   void resolve();
 
+  /// Of a `file` connector, in place of resolve(): notes its file, and returns the content if that came with the program.
+  [[nodiscard]] std::shared_ptr<const std::string> resolve_lookup();
+
   /// Whether there would be more if it were opened.
   [[nodiscard]] bool lacks_profile() const { return lacks_profile_; }
   /// Whether the values are those with which it would be opened.

@@ -8,6 +8,7 @@
 #include "sema/lower_expression.h"
 #include "sema/lower_function.h"
 #include "sema/lower_sql.h"
+#include "sema/lower_table.h"
 #include "sema/other_words.h"
 #include "sema/place_arguments.h"
 #include "sema/previous_value.h"
@@ -281,7 +282,9 @@ class CallLowering {
       arguments.push_back(argument != nullptr ? lower(analysis_, scope_, *argument).expression : no_value().expression);
     }
     if (!placed.ok || (!counted && analysis_.options.purpose == Purpose::check)) return no_value();
-    return {expr::user_call(function_for(analysis_, scope_, function), std::move(arguments)), {}};
+    Typed result{expr::user_call(function_for(analysis_, scope_, function), std::move(arguments)), {}};
+    note_lookups_of_call(analysis_, scope_, *result.expression, at_);
+    return result;
   }
 
   // ---- Aggregates ----

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/name.h"
+#include "sema/lower_table.h"
 #include "sema/step_condition.h"
 
 namespace varpulis::sema {
@@ -93,7 +94,9 @@ class ElementReads {
   void visit_name(const vpl::Expression& expression, const std::string& name) {
     if (is_parameter(name)) return;
     const bool is_local = scope_.locals != nullptr && scope_.locals->find(name) != nullptr;
-    if (!is_local && variable_meant(analysis_, scope_, name)) {
+    if (const TableSymbol* table = table_meant(analysis_, scope_, name)) {
+      if (!analysis_.bound.tables[table->index].file) refuse(expression.at, "a table that changes with the input");
+    } else if (!is_local && variable_meant(analysis_, scope_, name)) {
       if (analysis_.declarations.variables.at(name).is_mutable) refuse(expression.at, "mutable variable");
     } else {
       refuse(expression.at, note_step(expression) ? "refers to all events of the step" : "not a field of the step");

@@ -4,6 +4,7 @@
 
 #include "base/name.h"
 #include "sema/arithmetic_kind.h"
+#include "sema/lower_table.h"
 #include "sema/notes.h"
 
 namespace varpulis::sema {
@@ -265,6 +266,7 @@ class Lowering {
     if (scope_.locals != nullptr) {
       if (const Locals::Entry* local = scope_.locals->find(text)) return {expr::local(text, local->slot, variable), local->type};
     }
+    if (table_meant(analysis_, scope_, text) != nullptr) return whole_table(text);
     const auto global = analysis_.declarations.variables.find(text);
     const bool is_global = !analysis_.binds_sql && global != analysis_.declarations.variables.end();
     if (is_over_rows(scope_)) return alias_of_aggregate(text, is_global);
@@ -280,6 +282,14 @@ class Lowering {
       if (!is_global) check_window_bound(text);
     }
     return {expr::field(text, variable), field != nullptr ? *field : variable ? global->second.type : StaticType{}};
+  }
+
+  Typed whole_table(const std::string& text) {
+    analysis_.error(code::table_use, at_, fmt::format("table `{}` cannot be used as a value", text)).help = fmt::format(
+        "look up a row with `{0}[key].field`, test a key with `key in {0}`, or aggregate its rows in a stream that "
+        "reads `{0}`",
+        written_name(text));
+    return no_value();
   }
 
   void check_window_bound(const std::string& text) {
@@ -422,7 +432,9 @@ const std::string* text_literal(const vpl::Expression& expression) {
 }
 
 Typed lower(Analysis& analysis, Scope& scope, const vpl::Expression& expression) {
-  Typed lowered = std::visit(Lowering(analysis, scope, expression.at), expression.node);
+  std::optional<Typed> lookup =
+      analysis.declarations.tables.empty() ? std::nullopt : lower_table_lookup(analysis, scope, expression);
+  Typed lowered = lookup ? std::move(*lookup) : std::visit(Lowering(analysis, scope, expression.at), expression.node);
   if (analysis.options.notes != nullptr) note_expression(analysis, scope, expression, lowered.type.kind);
   return lowered;
 }

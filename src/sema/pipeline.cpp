@@ -2,6 +2,7 @@
 
 #include "catalog/key_fields.h"
 #include "sema/bind_row_pattern.h"
+#include "sema/bind_table.h"
 #include "sema/check_early.h"
 #include "sema/check_forecast.h"
 #include "sema/claims.h"
@@ -43,11 +44,27 @@ class PipelineBinding {
       }
       const vpl::Call* qualifier = nullptr;
       if (i + 1 < calls.size() && qualifies(*descriptor, calls[i + 1]->name.text)) qualifier = calls[++i];
-      if (catalog::OperatorSpecPtr spec = bind(*descriptor, call, qualifier)) {
-        BoundOperator bound{.name = std::string(descriptor->name), .spec = std::move(spec), .at = call.at, .conjuncts = std::move(conjuncts_)};
+      if (is_table_clause(call)) {
+        reject_table_clause(analysis_, call);
+        continue;
+      }
+      std::vector<catalog::TableRead> outer_reads = std::exchange(analysis_.table_reads, {});
+      catalog::OperatorSpecPtr spec = bind(*descriptor, call, qualifier);
+      std::vector<catalog::TableRead> reads = std::exchange(analysis_.table_reads, std::move(outer_reads));
+      // A `.fork` makes the lookups of its branches, with keys that need not be fields of its input.
+      for (const catalog::TableRead& read : reads) analysis_.table_reads.push_back({.table = read.table});
+      if (spec) {
+        BoundOperator bound{.name = std::string(descriptor->name),
+                            .spec = std::move(spec),
+                            .at = call.at,
+                            .conjuncts = std::move(conjuncts_),
+                            .table_reads = std::move(reads)};
         const bool is_continued = !readers.operators.empty();
         if (readers.add(bound, std::move(previous_))) {
-          if (is_continued && readers.operators.size() > 1) result.pop_back();  // they run as one
+          if (is_continued && readers.operators.size() > 1) {  // they run as one
+            std::ranges::copy(result.back().table_reads, std::back_inserter(bound.table_reads));
+            result.pop_back();
+          }
           bound.spec = with_previous(analysis_, readers, pipeline_.stream);
         } else {
           readers = {};

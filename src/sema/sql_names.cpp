@@ -23,7 +23,8 @@ std::string tree_text(const vpl::TreeNode& node, std::string_view name) {
 
 /// The stream or event type that the node declares, reads or emits; empty: none.
 std::string type_named_by(const vpl::TreeNode& node) {
-  if (node.kind == "stream" || node.kind == "event" || node.kind == "pattern") return tree_text(node, "name");
+  if (node.kind == "stream" || node.kind == "table" || node.kind == "event" || node.kind == "pattern")
+    return tree_text(node, "name");
   if (node.kind == "step" || node.kind == "source_item" || node.kind == "emit") return tree_text(node, "type");
   return node.kind == "call" ? tree_text(node, "as") : std::string();
 }

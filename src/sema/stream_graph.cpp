@@ -64,6 +64,8 @@ Edges edges_of(const Declarations& declarations) {
       // `stream T = T.from(...)` reads T from its connector.
       if (declarations.streams.contains(read.type) && !(from_input && read.type == name)) reads.insert(read.type);
     }
+    if (const auto tables = declarations.looked_up.find(name); tables != declarations.looked_up.end())
+      reads.insert(tables->second.begin(), tables->second.end());
   }
   return edges;
 }
@@ -81,6 +83,7 @@ void report_cycle(Analysis& analysis, const std::vector<std::string>& loop) {
       code::cyclic_streams, place(loop[0], loop[1]),
       loop.size() == 2 ? fmt::format("stream `{}` reads itself", loop[0])
                        : fmt::format("stream `{}` reads its own output: {}", loop[0], fmt::join(loop, " <- ")));
+  if (first.is_table) found.message.replace(0, std::string_view("stream").size(), "table");
   for (std::size_t i = 1; i + 1 < loop.size(); ++i) {
     found.labels.push_back(
         {.at = place(loop[i], loop[i + 1]), .message = fmt::format("`{}` reads `{}` here", loop[i], loop[i + 1])});
@@ -90,6 +93,9 @@ void report_cycle(Analysis& analysis, const std::vector<std::string>& loop) {
           ? fmt::format("use different names for the stream and its source; otherwise `{}` receives its own output",
                         first.name.text)
           : std::string("break the cycle: make one of these streams read an event type instead");
+  const auto looks_up = declarations.looked_up.find(loop[0]);
+  if (looks_up != declarations.looked_up.end() && looks_up->second.contains(loop[1]))
+    found.help = "a table cannot be filled by a stream that looks it up; use `prev`, `.distinct` or a window instead";
 }
 
 /// `left`: the streams that could not be ordered: those on cycles, and those that read from cycles.

@@ -174,6 +174,19 @@ Result<std::vector<std::string>> Body::texts_if_given(std::string_view name) con
   return texts;
 }
 
+Result<std::vector<Body>> Body::objects_if_given(std::string_view name) const {
+  const auto member = document_->json.find(name);
+  std::vector<Body> objects;
+  if (member == document_->json.end() || member->is_null()) return objects;
+  if (!member->is_array()) return wrong_field_type(name, Shape::Kind::list, *member);
+  for (const auto& each : *member) {
+    if (!each.is_object())
+      return wrong_field_type(fmt::format("{}[{}]", name, objects.size()), Shape::Kind::object, each);
+    objects.emplace_back().document_ = std::make_shared<const Document>(each);
+  }
+  return objects;
+}
+
 std::string Body::json(std::string_view name) const {
   const auto member = document_->json.find(name);
   return member == document_->json.end() ? std::string() : member->dump();

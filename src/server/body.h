@@ -26,6 +26,7 @@ class Body {
   [[nodiscard]] Result<std::optional<bool>> truth_if_given(std::string_view name) const;
   /// Empty: it is missing or null.
   [[nodiscard]] Result<std::vector<std::string>> texts_if_given(std::string_view name) const;
+  [[nodiscard]] Result<std::vector<Body>> objects_if_given(std::string_view name) const;
   /// Any value, as JSON; empty: it is missing.
   [[nodiscard]] std::string json(std::string_view name) const;
 

@@ -4,6 +4,7 @@
 #include "codec/utf8.h"
 #include "server/awaited.h"
 #include "server/partitions/gather.h"
+#include "server/uploaded_files.h"
 #include "tenancy/limits.h"
 
 namespace varpulis::server {
@@ -223,9 +224,16 @@ void Programs::add(tenancy::Program program, const Plan& plan, bool waits_for_st
       });
 }
 
-void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
+Result<std::string> Programs::next_source(const tenancy::Program& program, const std::string& source) const {
+  return with_stored_files(source, program.source, files_, program.tenant);
+}
+
+void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& given, Answer done,
                       std::string affinity, const tenancy::Partitioning& partitioning, bool awaits_backfill,
                       const std::string& id) {
+  const Result<std::string> stored = with_stored_files(given, {}, files_, tenant);
+  if (!stored) return done({.error = stored.error()});
+  const std::string& source = *stored;
   Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
@@ -279,6 +287,12 @@ Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const 
   return {.error =
               Error(ErrorCode::unavailable,
                     fmt::format("pipeline {} is busy with a long-running batch. Hint: retry later", program.name))};
+}
+
+void Programs::reload(const tenancy::Program& program, const std::string& source, Resets resets, Answer done) {
+  const Result<std::string> stored = next_source(program, source);
+  if (stored) reload(program, *stored, resets, nullptr, std::move(done));
+  else done({.error = stored.error()});
 }
 
 void Programs::reload(const tenancy::Program& program, const std::string& source, Resets resets,

@@ -51,15 +51,15 @@ class Programs {
   [[nodiscard]] std::optional<Mistakes> mistakes_in(const std::string& tenant, const std::string& name,
                                                     const std::string& source) const;
   /// `done` is called when it takes events. `affinity`: as in hosting::Assignment. An empty `id` is generated.
-  void deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
+  void deploy(const std::string& tenant, const std::string& name, const std::string& given, Answer done,
               std::string affinity = {}, const tenancy::Partitioning& partitioning = {}, bool awaits_backfill = false,
               const std::string& id = {});
   enum class Resets : std::uint8_t { allowed, refused };
   /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused
   /// as by deploy(), and the version before stays as it is. A paused pipeline stays paused, and resumes with it.
-  void reload(const tenancy::Program& program, const std::string& source, Resets resets, Answer done) {
-    reload(program, source, resets, nullptr, std::move(done));
-  }
+  void reload(const tenancy::Program& program, const std::string& source, Resets resets, Answer done);
+  /// The text that reload() would store: see with_stored_files().
+  [[nodiscard]] Result<std::string> next_source(const tenancy::Program& program, const std::string& source) const;
   /// The same for copies of a pipeline of the administration, whose ids are given. A trial is no more than that: unless
   /// the version runs when the call returns, it never does.
   enum class Copying : std::uint8_t { trial, for_good };

@@ -27,7 +27,9 @@ void Programs::find_changes(const ProgramPtr& program, const Plan& next, std::fu
 }
 
 void Programs::preview(const ProgramPtr& program, const std::string& source, Answer done) {
-  Compiler::Compiled compiled = compiler_.compile(program->tenant, program->name, source);
+  const Result<std::string> stored = next_source(*program, source);
+  if (!stored) return done({.error = stored.error()});
+  Compiler::Compiled compiled = compiler_.compile(program->tenant, program->name, *stored);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
   find_changes(program, compiled.plan, [program, done = std::move(done)](StateChanges changes) {
     done({.program = program, .changes = std::move(changes)});

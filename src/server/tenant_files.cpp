@@ -42,6 +42,13 @@ Result<std::string> TenantFiles::place_of(std::string_view tenant, std::string_v
   return place;
 }
 
+bool TenantFiles::has(std::string_view tenant, std::string_view path) const {
+  std::error_code error;
+  if (folder_.empty() || !std::filesystem::exists(files_of(tenant), error)) return false;
+  const Result<std::string> place = tenancy::confined_path(files_of(tenant), path);
+  return place && std::filesystem::exists(*place, error);
+}
+
 Result<void> TenantFiles::remove(std::string_view tenant) const {
   if (folder_.empty()) return {};
   const std::string folder = folder_of(tenant);

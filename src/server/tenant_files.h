@@ -15,6 +15,7 @@ class TenantFiles {
 
   /// Where a path of a program leads. The folders in front of the file are made: a tenant has no other way to make them.
   [[nodiscard]] Result<std::string> place_of(std::string_view tenant, std::string_view path) const;
+  [[nodiscard]] bool has(std::string_view tenant, std::string_view path) const;
   /// The folder that such paths lead into.
   [[nodiscard]] std::string files_of(std::string_view tenant) const;
   /// Removes the folder of a tenant with all that is in it.

@@ -169,9 +169,13 @@ struct CompositeSource {
 };
 struct SequenceSource { Name keyword; std::vector<Step> steps; };                  // sequence(x: A where p, y: B)
 struct TimerSource { Name keyword; std::vector<Argument> arguments; };             // timer(5s, initial_delay: 1s)
+struct FileSource {
+  Name keyword;
+  std::vector<Argument> arguments;
+};  // file("hosts.csv"), of a table
 
 struct Source {
-  std::variant<EventSource, CompositeSource, SequenceSource, TimerSource> node;
+  std::variant<EventSource, CompositeSource, SequenceSource, TimerSource, FileSource> node;
   SourceSpan at;
 };
 
@@ -229,6 +233,9 @@ struct StreamDeclaration {
   bool is_sql = false;
   std::optional<Name> time_column = {};               // the column of the source that ORDER BY or DESCRIPTOR names
   std::optional<SourceSpan> needs_finite_input = {};  // a final ORDER BY
+  bool is_table = false;
+
+  [[nodiscard]] std::string_view keyword() const { return is_table ? "table" : "stream"; }
 };
 
 struct PatternDeclaration {

@@ -4,7 +4,8 @@
 namespace varpulis::vpl {
 
 void Printer::stream(const StreamDeclaration& stream, SourceSpan at, std::size_t indent) {
-  const std::string head = "stream " + stream.name.text + (stream.type ? ": " + text(*stream.type) : "") + " = ";
+  const std::string head =
+      std::string(stream.keyword()) + " " + stream.name.text + (stream.type ? ": " + text(*stream.type) : "") + " = ";
   const Source& source = stream.source;
   const bool list = !std::holds_alternative<EventSource>(source.node);
   const bool list_commented = list && comment_in(source.at.begin, source.at.end);
@@ -28,6 +29,9 @@ void Printer::broken_source(std::string_view head, const Source& source, std::si
   } else if (const auto* sequence = std::get_if<SequenceSource>(&source.node)) {
     keyword = sequence->keyword.text;
     for (const Step& step : sequence->steps) list.push_back({.at = step.at, .text = text(step, inside, true)});
+  } else if (const auto* file = std::get_if<FileSource>(&source.node)) {
+    keyword = file->keyword.text;
+    list = items(file->arguments, indent);
   } else {
     const auto& timer = std::get<TimerSource>(source.node);
     keyword = timer.keyword.text;

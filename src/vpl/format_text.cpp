@@ -256,6 +256,8 @@ std::string Printer::text(const Source& source, std::size_t indent) const {
     out = sequence->keyword.text + "(";
     for (const Step& step : sequence->steps)
       out += (&step == sequence->steps.data() ? "" : ", ") + text(step, indent, true);
+  } else if (const auto* file = std::get_if<FileSource>(&source.node)) {
+    out = file->keyword.text + "(" + text(file->arguments, indent);
   } else {
     const auto& timer = std::get<TimerSource>(source.node);
     out = timer.keyword.text + "(" + text(timer.arguments, indent);

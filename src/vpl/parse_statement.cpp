@@ -57,19 +57,21 @@ bool Parser::declaration_starts(std::size_t index) const {
   if (word == "type") return third == Kind::equals || third == Kind::colon;
   if (word == "fn") return third == Kind::left_paren;
   if (word == "config") return third == Kind::left_brace;
-  if (word == "connector" || word == "pattern") return third == Kind::equals;
+  if (word == "connector" || word == "pattern" || word == "table") return third == Kind::equals;
   if (word != "context") return false;
   // This declaration has no mark of its own: it needs brackets, or another declaration below it.
   const Token& after = tokens_[std::min(index + 2, tokens_.size() - 1)];
   return third == Kind::left_paren || third == Kind::end ||
-         (after.first_on_line && third == Kind::name && declaration_word(text(after)));
+         (after.first_on_line && third == Kind::name &&
+          (declaration_word(text(after)) || (text(after) == "table" && kind_at(4) == Kind::equals)));
 }
 
 Statement Parser::statement(bool top_level) {
   const std::size_t first = position_;
   statement_token_ = first;
   Statement statement;
-  if (!declaration(statement)) statement.node = control_statement(top_level);
+  if (top_level && at_word("table") && at(Kind::name, 1) && at(Kind::equals, 2)) statement.node = stream_declaration();
+  else if (!declaration(statement)) statement.node = control_statement(top_level);
   statement.at = span_from(first);
   return statement;
 }

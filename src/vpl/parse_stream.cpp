@@ -1,4 +1,4 @@
-// Stream declarations: a source and the operators and steps that follow it.
+// Stream and table declarations: a source and the operators and steps that follow it.
 #include "base/edit_distance.h"
 #include "vpl/parser_state.h"
 #include "vpl/syntax_codes.h"
@@ -6,8 +6,9 @@
 namespace varpulis::vpl {
 
 StreamDeclaration Parser::stream_declaration() {
+  const bool is_table = at_word("table");
   advance();
-  StreamDeclaration declaration{.name = take_name()};
+  StreamDeclaration declaration{.name = take_name(), .is_table = is_table};
   if (accept(Kind::colon)) declaration.type = type();
   if (!panicking_ && !accept(Kind::equals)) {
     Diagnostic& missing = unexpected("`=` and the source of the stream");
@@ -21,9 +22,17 @@ StreamDeclaration Parser::stream_declaration() {
       panicking_ = false;
     }
   }
-  if (!panicking_) declaration.source = source();
+  if (!panicking_)
+    declaration.source = is_table && at_word("file") && at(Kind::left_paren, 1) ? file_source() : source();
   links(declaration.links);
   return declaration;
+}
+
+Source Parser::file_source() {
+  const std::size_t first = position_;
+  FileSource file{.keyword = take_name()};
+  file.arguments = arguments(false);
+  return {.node = std::move(file), .at = span_from(first)};
 }
 
 void Parser::links(std::vector<Link>& into) {
@@ -85,7 +94,9 @@ Source Parser::source() {
           "an event type, a stream, or merge, join, left_join, right_join, full_join, asof_join, sequence, timer");
       const std::vector<std::string> kinds = {"merge",     "join",      "left_join", "right_join",
                                               "full_join", "asof_join", "sequence",  "timer"};
-      if (const auto near = nearest_name(text(token()), kinds)) {
+      if (at_word("file")) {
+        unknown.help = "only a table reads a file: write `table T = file(\"hosts.csv\") .key(host)`, and read `T`";
+      } else if (const auto near = nearest_name(text(token()), kinds)) {
         unknown.help = fmt::format("did you mean `{}`?", *near);
         fix_spelling(unknown, token(), *near, kinds);
       }

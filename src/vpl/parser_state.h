@@ -177,6 +177,7 @@ class Parser {
   // ---- streams and patterns (parse_stream.cpp, parse_pattern.cpp)
   StreamDeclaration stream_declaration();
   Source source();
+  Source file_source();
   CompositeSource composite_source();
   SourceItem source_item();
   SequenceSource sequence_source();

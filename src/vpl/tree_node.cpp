@@ -177,6 +177,9 @@ TreeNode source_node(const Source& source) {
     TreeNode operator()(const TimerSource& timer) const {
       return Builder("timer_source", at).list("arguments", timer.arguments, argument_node).take();
     }
+    TreeNode operator()(const FileSource& file) const {
+      return Builder("file_source", at).list("arguments", file.arguments, argument_node).take();
+    }
   };
   return std::visit(Visitor{source.at}, source.node);
 }
@@ -376,7 +379,7 @@ struct StatementVisitor {
     return node.list("body", function.body, statement_node);
   }
   Builder operator()(const StreamDeclaration& stream) const {
-    Builder node("stream", at);
+    Builder node(stream.keyword(), at);
     node.name("name", stream.name).name("time_column", stream.time_column);
     if (stream.type) node.node("type", type_node(*stream.type));
     return node.node("source", source_node(stream.source)).list("links", stream.links, link_node);

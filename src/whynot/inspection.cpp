@@ -244,7 +244,9 @@ void Inspection::opened(RunId run) {
   if (choice_ != nullptr) choice_->opened(run);
   // A run that begins too early cannot reach the window; without a bound every one can.
   const EventTime time = rows_->time(at_);
-  if (setting_.around() && pattern_->within && time.ns + static_cast<std::int64_t>(*pattern_->within) < setting_.around()->ns - setting_.span()) return;
+  if (setting_.around() && pattern_->within && !pattern_->computed_limit &&
+      time.ns + static_cast<std::int64_t>(*pattern_->within) < setting_.around()->ns - setting_.span())
+    return;
   if (setting_.is_over(time, 0)) return;
   if (open_.size() >= runs_open_max) {
     if (fits_[at_]) ++left_out_;

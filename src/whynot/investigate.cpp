@@ -41,7 +41,7 @@ Result<const plan::Stage*> find_rule(const plan::Plan& plan, const std::string& 
 /// The analysis observes VPL patterns, and edits the text of the rule and of the streams that it reads.
 Result<void> check_is_vpl(const engine::Compilation& program, const plan::Stage& rule) {
   std::set<std::string_view> streams = {rule.name};
-  for (const std::uint32_t rank : rule.upstream) streams.insert(program.plan->stages[rank].name);
+  for (const std::uint32_t rank : rule.needed) streams.insert(program.plan->stages[rank].name);
   for (const vpl::Statement& statement : program.program.statements) {
     const auto* const stream = std::get_if<vpl::StreamDeclaration>(&statement.node);
     if (stream == nullptr || !stream->is_sql || !streams.contains(stream->name.text)) continue;
@@ -185,7 +185,7 @@ Result<Answer> investigate(const Case& of, const Question& question) {
     answer.is_pattern = true;
     answer.hash = pattern->rule;
     for (const catalog::PatternStep& step : pattern->steps) answer.steps.push_back(step_with_condition(step));
-    if (pattern->within) {
+    if (pattern->within && !pattern->computed_limit) {
       const auto within = static_cast<std::int64_t>(std::min<std::uint64_t>(*pattern->within, INT64_MAX / (4 * slack_in_bounds)));
       if (!question.span) span = within;
       slack = slack_in_bounds * within;

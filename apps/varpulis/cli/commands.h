@@ -30,6 +30,7 @@ namespace varpulis::app {
 [[nodiscard]] Command interactive_command();
 [[nodiscard]] Command list_command();
 [[nodiscard]] Command alerts_command();
+[[nodiscard]] Command inspect_command();
 [[nodiscard]] Command logs_command();
 [[nodiscard]] Command lsp_command();
 [[nodiscard]] Command manual_command();

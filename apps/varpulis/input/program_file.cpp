@@ -1,6 +1,7 @@
 #include "apps/varpulis/input/program_file.h"
 
 #include "apps/varpulis/cli/credentials.h"
+#include "engine/attached_files.h"
 #include "library/credential_reference.h"
 #include "os/text_file.h"
 #include "sql/embedded_sql.h"
@@ -55,8 +56,9 @@ std::shared_ptr<const plan::Plan> load(const ProgramText& program, sema::Purpose
   return compilation.plan;
 }
 
-std::vector<std::string> files_of(const ProgramText& program, const Session& session) {
-  const engine::Compilation compilation = compile(program, sema::Purpose::simulate, session);
+namespace {
+
+std::vector<std::string> source_files_of(const engine::Compilation& compilation) {
   std::vector<std::string> files;
   for (std::uint32_t file = 0; file < compilation.sources.size(); ++file) files.push_back(compilation.sources.name(file));
   for (const vpl::Statement& statement : compilation.program.statements) {
@@ -66,9 +68,26 @@ std::vector<std::string> files_of(const ProgramText& program, const Session& ses
   return files;
 }
 
+}  // namespace
+
+std::vector<std::string> files_of(const ProgramText& program, const Session& session) {
+  const engine::Compilation compilation = compile(program, sema::Purpose::simulate, session);
+  std::vector<std::string> files = source_files_of(compilation);
+  if (!compilation.plan) return files;
+  for (const sema::NamedFile& file : compilation.plan->files) {
+    if (file.content) files.push_back(file.path);
+  }
+  return files;
+}
+
 Result<live::ProgramFiles> version_of(const ProgramText& program, const Session& session) {
   live::ProgramFiles version{.files = {{.name = program.name, .text = program.text}}};
-  const std::vector<std::string> names = files_of(program, session);
+  const engine::Compilation compilation = compile(program, sema::Purpose::simulate, session);
+  // Journaled input must find the tables as they were.
+  for (const sema::NamedFile& file : compilation.plan ? compilation.plan->files : std::vector<sema::NamedFile>()) {
+    if (file.content) engine::AttachedFiles::append(version.files.front().text, file.path, *file.content);
+  }
+  const std::vector<std::string> names = source_files_of(compilation);
   for (std::size_t i = 1; i < names.size(); ++i) {
     VARPULIS_TRY(std::string text, program.read_import(names[i]));
     version.files.push_back({.name = names[i], .text = std::move(text)});

@@ -30,9 +30,9 @@ using live::ProgramText, live::read_program, sema::parser_options;
 /// after errors. `findings`, where given, gets the diagnostics as text without colours.
 [[nodiscard]] std::shared_ptr<const plan::Plan> load(const ProgramText& program, sema::Purpose purpose,
                                                      Session& session, std::string* findings = nullptr, bool records_matches = false);
-/// The files that the program consists of, itself first, as far as it can be read.
+/// The files that the program consists of, itself first and those of its tables last, as far as it can be read.
 [[nodiscard]] std::vector<std::string> files_of(const ProgramText& program, const Session& session);
-/// Their texts, secrets included. Errors: a file that it imports cannot be read.
+/// Their texts, secrets included; the files of tables are attached to the first. Errors: a file that it imports cannot be read.
 [[nodiscard]] Result<live::ProgramFiles> version_of(const ProgramText& program, const Session& session);
 
 /// The program with its input, for analyses that run it repeatedly. Lookups get the program's recorded answers.

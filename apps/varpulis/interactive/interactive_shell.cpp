@@ -294,7 +294,9 @@ std::vector<std::string> InteractiveShell::completions(std::string_view line) co
   };
   if (begin == 0) {
     for (const Command& each : commands()) add(each.name);
-    for (const std::string_view each : {"stream", "event", "connector", "fn", "let", "var", "const", "context", "pattern", "import"}) add(each);
+    for (const std::string_view each :
+         {"stream", "table", "event", "connector", "fn", "let", "var", "const", "context", "pattern", "import"})
+      add(each);
   }
   if (begin > 0 && line[begin - 1] == '.') {
     for (const catalog::OperatorDescriptor* each : session_.catalog.operators()) add(each->name);

@@ -125,7 +125,9 @@ Result<Deployed> deploy(const Invocation& invocation, const RemoteText& text, co
 Result<Deployed> deploy_file(const Invocation& invocation, const std::string& path, std::string& history_summary,
                              Session& session) {
   VARPULIS_TRY(const ProgramText program, read_rules(path, invocation, session));
-  VARPULIS_TRY(const RemoteText text, RemoteText::of(program, session));
+  VARPULIS_TRY(
+      const RemoteText text,
+      RemoteText::of(program, session, invocation.has("replace-files") ? ServerFiles::replaced : ServerFiles::kept));
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   if (invocation.has("backfill-from")) {
     VARPULIS_TRY(const EventTime from, backfill_start(invocation));
@@ -172,6 +174,8 @@ int deploy_as_group(const Invocation& invocation, const std::string& path, Sessi
         "/api/v1/cluster/pipeline-groups/ID/inject-batch; or deploy each pipeline separately with --backfill");
   if (invocation.has("backfill-from"))
     return usage_error(session, "--backfill-from does not apply to a group. Hint: deploy each pipeline separately");
+  if (invocation.has("replace-files"))
+    return usage_error(session, "--replace-files does not apply to a group. Hint: deploy each pipeline separately");
   if (const std::string_view option = given_sigma_option(invocation); !option.empty())
     return usage_error(session, fmt::format("--{} does not apply to a group. Hint: remove the option", option));
   if (!partition_settings(invocation).empty())
@@ -223,7 +227,7 @@ Command deploy_command() {
           "If a pipeline with the same name exists, the new version replaces it and preserves all compatible state. "
           "A warning names each stream whose state is reset. On a terminal, the command first shows the effect on each "
           "stream and asks for confirmation before discarding state. "
-          "Imported files are uploaded "
+          "Imported files, and up to 8 MiB of table and lookup files, are uploaded "
           "with the program. A file or directory of Sigma rules becomes one pipeline. Any other .yaml, .yml or .json "
           "file describes a group of pipelines and their routes. "
           "The options from --format on describe the files of --backfill.",
@@ -240,6 +244,8 @@ Command deploy_command() {
            {.name = "skip-invalid",
             .summary = "Deploy even if this removes running Sigma rules or filters that have become invalid"},
            {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"},
+           {.name = "replace-files",
+            .summary = "Use the local files of tables and lookups even if the server has files at the same paths"},
            {.name = "refuse-reset", .summary = "Fail without changing anything if the update may discard state"},
            yes_option(),
            choice_option("partition-mode", "MODE", {"shuffle", "independent"},

@@ -60,7 +60,7 @@ Result<RemoteText> RemoteText::read(const std::string& path, Session& session) {
   return of({.name = path, .text = std::move(text)}, session);
 }
 
-Result<RemoteText> RemoteText::of(const ProgramText& program, Session& session) {
+Result<RemoteText> RemoteText::of(const ProgramText& program, Session& session, ServerFiles server_files) {
   const std::string& path = program.name;
   engine::Compilation compilation = compile(program, sema::Purpose::check, session);
   Diagnostics imports;
@@ -72,7 +72,11 @@ Result<RemoteText> RemoteText::of(const ProgramText& program, Session& session) 
     return Error(ErrorCode::invalid_data, fmt::format("{} in {}", counted(imports.count(Severity::error), "error"), path));
   }
   sema::hide_secrets(compilation.sources, session.catalog);
-  return RemoteText(path, std::move(compilation));
+  RemoteText remote(path, std::move(compilation));
+  if (remote.plan()) {
+    VARPULIS_TRY(remote.uploads_, attach_files(remote.text_, *remote.plan(), path, server_files, session));
+  }
+  return remote;
 }
 
 RemoteText::RemoteText(std::string path, engine::Compilation compilation) : path_(std::move(path)), compilation_(std::move(compilation)) {
@@ -172,9 +176,10 @@ api_client::ApiResult<Deployed> deploy_text(api_client::Client& server, const st
   VARPULIS_TRY(const api_client::Client::Answer answer, deploy_source(server, name, text.text(), former, settings));
   if (answer.is_refusal()) return {rejection_of(answer, text, session), answer.rejection()};
   session.error.write(text.warnings(session.error.is_colored()));
-  if (former != nullptr) return Deployed{.program = *former, .state = StateReport::of(answer.body, *former)};
-  api_client::Pipeline program = api_client::pipeline_of(answer.body);
+  api_client::Pipeline program = former != nullptr ? *former : api_client::pipeline_of(answer.body);
   if (program.id.empty()) return server.stranger();
+  report_unused_uploads(server, program, text.uploads(), session);
+  if (former != nullptr) return Deployed{.program = *former, .state = StateReport::of(answer.body, *former)};
   return Deployed{.program = std::move(program)};
 }
 

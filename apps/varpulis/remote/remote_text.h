@@ -5,6 +5,7 @@
 
 #include "api_client/pipelines.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/remote/file_uploads.h"
 #include "apps/varpulis/remote/state_report.h"
 #include "base/diagnostic.h"
 #include "data/value.h"
@@ -16,9 +17,12 @@ class RemoteText {
   /// Reads the program and what it imports. Mistakes are left to the server, which may know another release of the language; only imports that cannot be
   /// followed are an error here, and are printed.
   [[nodiscard]] static Result<RemoteText> read(const std::string& path, Session& session);
-  [[nodiscard]] static Result<RemoteText> of(const ProgramText& program, Session& session);
+  [[nodiscard]] static Result<RemoteText> of(const ProgramText& program, Session& session,
+                                             ServerFiles server_files = ServerFiles::kept);
 
   [[nodiscard]] const std::string& text() const { return text_; }
+  /// The files of tables and lookups that are attached to text().
+  [[nodiscard]] const std::vector<std::string>& uploads() const { return uploads_; }
   [[nodiscard]] const std::string& path() const { return path_; }
   /// Null unless the program passes `check` on this host.
   [[nodiscard]] const std::shared_ptr<const plan::Plan>& plan() const { return compilation_.plan; }
@@ -44,6 +48,7 @@ class RemoteText {
   std::string path_, text_;
   engine::Compilation compilation_;
   std::vector<Part> parts_;
+  std::vector<std::string> uploads_;
 };
 
 struct Deployed {

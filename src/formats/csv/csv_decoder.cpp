@@ -367,6 +367,7 @@ class CsvDecoder final : public SplittableDecoder {
     };
     if (!options_.time_field.empty()) add_time_column(options_.time_field);
     asked_time_column_ = time_columns_.empty() ? std::nullopt : std::optional(time_columns_.front());
+    if (csv_.on_bad_cell) return std::nullopt;
     for (const std::string_view name : own_time_fields) add_time_column(name);
     find_sql_time_column();
     return std::nullopt;
@@ -394,6 +395,7 @@ class CsvDecoder final : public SplittableDecoder {
       if (!records_.next(chunk, at, place, record)) break;
       if (!records_.split(record, place.line, cause) || !fits_columns()) continue;
       sheet.hide_numbers(cells());
+      if (csv_.on_bad_cell) hide_formula_errors();
       for (std::size_t i = 0; i < columns_.size(); ++i) guesses[i].add(cells()[i], place.line);
       spellings.add(cells(), place.line);
     }
@@ -412,7 +414,18 @@ class CsvDecoder final : public SplittableDecoder {
     spellings.finish(table.shown);
     for (std::size_t i = 0; i < columns_.size(); ++i) columns_[i].follow(spellings.settle(i, columns_[i].is_given, columns_[i].type));
     sheet.settle(columns_);
+    for (std::size_t i = 0; csv_.on_bad_cell && i < columns_.size(); ++i) {
+      // Such cells may also be codes, so they remain strings that calculate as numbers.
+      CsvColumnType& type = columns_[i].type;
+      if (type.type == CsvType::text && !type.amounts && guesses[i].is_mostly_numbers()) type.amounts.emplace();
+    }
     return true;
+  }
+
+  void hide_formula_errors() {
+    for (CsvCell& cell : cells()) {
+      if (is_formula_error(cell.text)) cell.text = {};
+    }
   }
 
   /// The next record that can be an event, and its cells. False: there is none in the chunk.
@@ -610,17 +623,29 @@ class CsvDecoder final : public SplittableDecoder {
   void write_cell(const std::shared_ptr<const void>& owner, std::size_t row, data::ColumnBuilder& values, std::size_t i, std::uint64_t line) {
     CsvColumn& column = columns_[i];
     const CsvCell cell = records_.cell(i);
+    if (csv_.on_bad_cell && is_formula_error(cell.text) && (column.type.type != CsvType::text || column.type.amounts))
+        [[unlikely]] {
+      values.null(row);
+      return csv_.on_bad_cell(line, column.name, cell.text);
+    }
     if (column.is_watched) [[unlikely]]
       column.look_at(cell, faults_);
     if (csv_.is_sheet && write_sheet_cell(cell, column, values, row, line)) [[unlikely]]
       return;
     if (has_no_value_text_ && cell.text == layout_.no_value) values.null(row);
     else if (!writer_.write(cell, column.type, values, row, owner)) [[unlikely]] {
+      if (csv_.on_bad_cell) return report_bad_cell(cell, column, line);
       if (!column.is_given || !takes_amounts(column.type) || !begin_amounts(cell.text, column.type)) return column.report_unfit(cell, line, faults_);
       values.drop_last();
       column.tell_amounts(cell, faults_);
       write_cell(owner, row, values, i, line);
     }
+  }
+
+  void report_bad_cell(const CsvCell& cell, const CsvColumn& column, std::uint64_t line) const {
+    // A fraction in a column of integers keeps its value.
+    if (column.type.type != CsvType::integer || !cell_number(cell.text, column.type.mark))
+      csv_.on_bad_cell(line, column.name, cell.text);
   }
 
   /// False: the rules of CSV apply.

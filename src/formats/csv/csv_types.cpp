@@ -70,6 +70,14 @@ bool is_no_value(std::string_view text) {
   return text.size() <= 4 && std::ranges::find(words, text) != std::end(words);
 }
 
+bool is_formula_error(std::string_view text) {
+  if (text.starts_with("Err:")) return text.size() == 7 && std::ranges::all_of(text.substr(4), is_digit);
+  // The names are translated (`#WERT!`, `#NV`), so only their form is tested.
+  if (text.size() < 3 || text.front() != '#') return false;
+  return text.back() == '!' || text.back() == '?' || text == "#N/A" || text == "#NV" ||
+         text.find_first_not_of('#') == std::string_view::npos;
+}
+
 CsvTypeGuess::Kind CsvTypeGuess::kind_of(const CsvCell& cell, std::uint64_t line) {
   if (is_no_value(cell.text)) return Kind::none;
   if (boolean(cell.text)) return Kind::boolean;
@@ -98,6 +106,7 @@ void CsvTypeGuess::add(const CsvCell& cell, std::uint64_t line) {
   const Kind found = kind_of(cell, line);
   if (found == Kind::none) return;
   ++(found == Kind::text ? texts_ : others_);
+  numbers_ += found == Kind::number ? 1 : 0;
   if (kind_ == Kind::text) return;
   kind_ = kind_ == Kind::none || kind_ == found ? found : Kind::text;
   if (kind_ == Kind::text) odd_cell_ = {.text = std::string(cell.text), .line = line};

@@ -23,6 +23,9 @@ enum class CsvType : std::uint8_t { text, integer, real, boolean, timestamp, ope
 /// texts these are texts.
 [[nodiscard]] bool is_no_value(std::string_view text);
 
+/// The result of a failed formula, as spreadsheets export it: `#DIV/0!`, `#N/A`, `Err:502`.
+[[nodiscard]] bool is_formula_error(std::string_view text);
+
 /// A number in any of the spellings that the mark allows; none where two marks give two numbers.
 [[nodiscard]] std::optional<Number> cell_number(std::string_view text, DecimalMark mark);
 
@@ -64,6 +67,8 @@ class CsvTypeGuess {
   [[nodiscard]] bool has_fractions() const { return has_plain_reals_; }
   /// The cell because of which a column is text although at least half of its cells are something else.
   [[nodiscard]] NotedCell odd_cell() const;
+  /// The column is text, but at least half of its cells are numbers.
+  [[nodiscard]] bool is_mostly_numbers() const { return is_text() && numbers_ * 2 >= texts_ + others_; }
 
  private:
   enum class Kind : std::uint8_t { none, boolean, number, text };
@@ -80,7 +85,7 @@ class CsvTypeGuess {
   bool is_plain_ = true;
   bool has_plain_reals_ = false;
   NotedCell odd_cell_, doubtful_, bare_exponent_;
-  std::size_t texts_ = 0, others_ = 0, bare_exponents_ = 0;  // cells
+  std::size_t texts_ = 0, others_ = 0, numbers_ = 0, bare_exponents_ = 0;  // cells
 };
 
 /// Writes a cell to a column of some type. A cell that is not of the type keeps its own; false then.

@@ -1,5 +1,6 @@
 // count() and count(x): how many events there are, or have a value.
 #include "data/large_memory.h"
+#include "functions/retractable.h"
 #include "functions/window/argument.h"
 #include "functions/window/run_script.h"
 #include "state/keyed_items.h"
@@ -99,6 +100,7 @@ AggregateDescriptor count_aggregate() {
       .example = "requests: count()",
       .make = &make,
       .make_windowed = &make_windowed,
+      .make_retractable = &retractable_count,
       .ignores_order = true,
   };
 }

@@ -1,6 +1,7 @@
 // count_distinct(x): how many different values there are.
 #include "data/container_bytes.h"
 #include "functions/inputs.h"
+#include "functions/retractable.h"
 #include "functions/value_set.h"
 #include "functions/window/argument.h"
 #include "functions/window/run_script.h"
@@ -159,6 +160,8 @@ AggregateDescriptor count_distinct_aggregate() {
       .example = "users: count_distinct(user)",
       .make = &make,
       .make_windowed = &make_windowed,
+      .make_retractable =
+          [](Arguments constants) { return retractable_count_distinct(nulls_word(constants) == "skip"); },
       .check = &check_nulls,
       .warns_of_null = &warns_of_null,
       .ignores_order = true,

@@ -1,5 +1,6 @@
 // count_if(condition): for how many events it is true.
 #include "data/large_memory.h"
+#include "functions/retractable.h"
 #include "functions/window/argument.h"
 #include "functions/window/run_script.h"
 #include "state/keyed_items.h"
@@ -89,6 +90,7 @@ AggregateDescriptor count_if_aggregate() {
       .example = "errors: count_if(status >= 500)",
       .make = &make,
       .make_windowed = &make_windowed,
+      .make_retractable = &retractable_count_if,
       .ignores_order = true,
   };
 }

@@ -6,6 +6,7 @@
 #include "data/quantity.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
+#include "functions/retractable.h"
 #include "functions/window/two_stacks.h"
 #include "state/keyed_items.h"
 
@@ -331,6 +332,7 @@ AggregateDescriptor min_aggregate() {
       .example = "fastest: min(ms)",
       .make = &make<std::less<>>,
       .make_windowed = &make_windowed<std::less<>>,
+      .make_retractable = &retractable_min,
       .ignores_order = true,
   };
 }
@@ -350,6 +352,7 @@ AggregateDescriptor max_aggregate() {
       .example = "slowest: max(ms)",
       .make = &make<std::greater<>>,
       .make_windowed = &make_windowed<std::greater<>>,
+      .make_retractable = &retractable_max,
       .ignores_order = true,
   };
 }

@@ -5,6 +5,7 @@
 #include "data/text.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
+#include "functions/retractable.h"
 #include "functions/window/windowed_ranks.h"
 
 namespace varpulis::functions {
@@ -138,6 +139,7 @@ AggregateDescriptor percentile_aggregate() {
       .example = "slow: percentile(ms, 0.9)",
       .make = &make_percentile,
       .make_windowed = &make_windowed_percentile,
+      .make_retractable = [](Arguments constants) { return retractable_percentile(share_of(constants)); },
       .check = &check_percentile,
       .ignores_order = true,
   };
@@ -154,6 +156,7 @@ AggregateDescriptor median_aggregate() {
       .example = "typical: median(ms)",
       .make = &make<50>,
       .make_windowed = &make_windowed<50>,
+      .make_retractable = [](Arguments) { return retractable_percentile(0.5); },
       .ignores_order = true,
   };
 }
@@ -168,6 +171,7 @@ AggregateDescriptor p95_aggregate() {
       .example = "slow: p95(ms)",
       .make = &make<95>,
       .make_windowed = &make_windowed<95>,
+      .make_retractable = [](Arguments) { return retractable_percentile(0.95); },
       .ignores_order = true,
   };
 }
@@ -182,6 +186,7 @@ AggregateDescriptor p99_aggregate() {
       .example = "slowest: p99(ms)",
       .make = &make<99>,
       .make_windowed = &make_windowed<99>,
+      .make_retractable = [](Arguments) { return retractable_percentile(0.99); },
       .ignores_order = true,
   };
 }

@@ -5,6 +5,7 @@
 #include "data/quantity.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
+#include "functions/retractable.h"
 #include "functions/window/argument.h"
 #include "functions/window/growing_sums.h"
 #include "functions/window/number_view.h"
@@ -378,6 +379,7 @@ AggregateDescriptor sum_aggregate() {
       .example = "total: sum(ms)",
       .make = &make<Total>,
       .make_windowed = &make_windowed<Wanted::total>,
+      .make_retractable = &retractable_sum,
       .ignores_order = true,
   };
 }
@@ -395,6 +397,7 @@ AggregateDescriptor avg_aggregate() {
       .example = "mean: avg(ms)",
       .make = &make<Average>,
       .make_windowed = &make_windowed<Wanted::average>,
+      .make_retractable = &retractable_avg,
       .ignores_order = true,
   };
 }

@@ -4,6 +4,7 @@
 #include "functions/inputs.h"
 #include "functions/moments.h"
 #include "functions/of_quantities.h"
+#include "functions/retractable.h"
 #include "functions/window/two_stacks.h"
 
 namespace varpulis::functions {
@@ -139,6 +140,7 @@ AggregateDescriptor variance_aggregate() {
       .example = "spread: variance(ms)",
       .make = &make<Wanted::variance>,
       .make_windowed = &make_windowed<Wanted::variance>,
+      .make_retractable = &retractable_variance,
       .rounds_by_history = true,
   };
 }
@@ -155,6 +157,7 @@ AggregateDescriptor stddev_aggregate() {
       .example = "noise: stddev(ms)",
       .make = &make<Wanted::deviation>,
       .make_windowed = &make_windowed<Wanted::deviation>,
+      .make_retractable = &retractable_stddev,
       .rounds_by_history = true,
   };
 }

@@ -1,4 +1,4 @@
-// atan2(y, x) and haversine_km(lat1, lon1, lat2, lon2).
+// atan2(y, x), haversine_km(lat1, lon1, lat2, lon2) and in_polygon(x, y, corners).
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -38,7 +38,83 @@ Value call_haversine(Arguments arguments, const CallContext&) {
   return Value::real(2 * earth_radius_km * std::asin(std::sqrt(std::min(haversine, 1.0))));
 }
 
+using Corner = std::array<double, 2>;
+
+std::optional<Corner> corner_of(Arguments coordinates) {
+  const auto corner = coordinates.size() == 2 ? numbers_among<2>(coordinates) : std::nullopt;
+  return corner && std::isfinite((*corner)[0]) && std::isfinite((*corner)[1]) ? corner : std::nullopt;
+}
+
+/// Empty unless it is an array of at least three pairs of numbers.
+std::vector<Corner> polygon_of(const Value& value) {
+  if (value.kind() != Kind::array || value.as_array().size() < 3) return {};
+  std::vector<Corner> corners;
+  for (const Value& each : value.as_array()) {
+    const auto corner = each.kind() == Kind::array ? corner_of(each.as_array()) : std::nullopt;
+    if (!corner) return {};
+    corners.push_back(*corner);
+  }
+  return corners;
+}
+
+/// Counts the edges that a ray from the point crosses (the even-odd rule).
+bool encloses(std::span<const Corner> polygon, Corner point) {
+  const auto [x, y] = point;
+  bool is_inside = false;
+  Corner from = polygon.back();
+  for (const Corner& to : polygon) {
+    const double side = (to[0] - from[0]) * (y - from[1]) - (x - from[0]) * (to[1] - from[1]);
+    const auto is_between = [&](std::size_t axis) {
+      return std::min(from[axis], to[axis]) <= point[axis] && point[axis] <= std::max(from[axis], to[axis]);
+    };
+    if (side == 0 && is_between(0) && is_between(1)) return true;
+    if ((from[1] > y) != (to[1] > y) && (side > 0) == (to[1] > from[1])) is_inside = !is_inside;
+    from = to;
+  }
+  return is_inside;
+}
+
+Value call_in_polygon(Arguments arguments, const CallContext& context) {
+  const auto* const prepared = static_cast<const std::vector<Corner>*>(context.prepared);
+  const std::vector<Corner> computed = prepared == nullptr ? polygon_of(arguments[2]) : std::vector<Corner>();
+  const std::vector<Corner>& polygon = prepared == nullptr ? computed : *prepared;
+  const std::optional<Corner> point = corner_of(arguments.first(2));
+  return point && !polygon.empty() ? Value::boolean(encloses(polygon, *point)) : Value();
+}
+
+std::shared_ptr<const void> prepare_polygon(std::span<const Value* const> constants) {
+  if (constants.size() < 3 || constants[2] == nullptr) return nullptr;
+  return std::make_shared<const std::vector<Corner>>(polygon_of(*constants[2]));
+}
+
+std::optional<std::string> check_polygon(std::span<const Value* const> constants) {
+  if (constants.size() < 3 || constants[2] == nullptr || !polygon_of(*constants[2]).empty()) return std::nullopt;
+  return "the polygon of in_polygon() must be an array of at least three pairs of numbers, such as [[0, 0], [0, 1], "
+         "[1, 0]]";
+}
+
 }  // namespace
+
+FunctionDescriptor in_polygon_function() {
+  return {
+      .name = "in_polygon",
+      .parameters = {{.name = "x", .summary = "The first coordinate of the point, such as a latitude."},
+                     {.name = "y", .summary = "The second coordinate, such as a longitude."},
+                     {.name = "corners", .summary = "The corners in order, each as `[x, y]`."}},
+      .result = "bool",
+      .summary = "Whether a point is inside a polygon or on its boundary.",
+      .details =
+          "The polygon may be concave, and the last corner connects to the first. Edges are straight lines in the "
+          "plane, so split a polygon that crosses the 180th meridian. GeoJSON lists the longitude first. No value for "
+          "fewer than three corners, and for anything but finite numbers.",
+      .example = "in_polygon(1, 2, [[0, 0], [0, 4], [3, 4], [3, 0]])",
+      .example_result = "true",
+      .category = "numbers",
+      .call = &call_in_polygon,
+      .prepare = &prepare_polygon,
+      .check = &check_polygon,
+  };
+}
 
 FunctionDescriptor atan2_function() {
   return {

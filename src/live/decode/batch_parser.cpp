@@ -138,6 +138,10 @@ void BatchParser::write_message(const InputSpec& input, MessageTypes::List of_to
   for (MessageType* const type : types_.of_message(of_topic, message.payload)) {
     const bool is_alone = std::exchange(is_first, false);
     std::string members = types_.members_of(message);
+    if (MessageType* const tombstone = types_.tombstone_of(*type, input, message.payload)) {
+      append_message(records.lines_for(&input, *tombstone, time), message.payload, members);
+      continue;
+    }
     if (type->reading && type->reading->joins_lines()) {
       join_lines(
           *type, {.type = type->key(), .connector = input.connector, .topic = std::string(message.topic)},

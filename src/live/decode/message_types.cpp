@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "catalog/table.h"
 #include "codec/padding.h"
 #include "data/text.h"
 #include "formats/json/type_member.h"
@@ -61,11 +62,13 @@ Result<void> MessageTypes::open(codec::BadRecords& bad_records) {
 void MessageTypes::configure(const plan::Plan& plan) {
   reads_topics_ = reads_members_ = false;
   by_topic_.clear();
+  changelogs_.clear();
   const auto is_member = [](std::string_view field) { return field.starts_with('_') && field != "_topic"; };
   for (const std::string& type : plan.projection.types()) {
     const auto& fields = plan.projection.find(type)->fields;
     reads_topics_ = reads_topics_ || std::ranges::binary_search(fields, "_topic");
     reads_members_ = reads_members_ || std::ranges::any_of(fields, is_member);
+    if (type.ends_with(catalog::tombstone_suffix)) changelogs_.emplace_back(catalog::changed_type(type));
     // The last part of a topic may select any of them.
     static_cast<void>(named(type));
   }
@@ -151,6 +154,12 @@ MessageTypes::List MessageTypes::of_message(List of_topic, std::string_view payl
   return of_message_;
 }
 
+MessageType* MessageTypes::tombstone_of(const MessageType& type, const InputSpec& input, std::string_view payload) {
+  // Kafka's source passes a record without a value as `null`.
+  if (changelogs_.empty() || payload != "null" || input.is_api() || input.type->name != "kafka") return nullptr;
+  return std::ranges::count(changelogs_, type.name) > 0 ? &named(catalog::tombstone_type(type.name)) : nullptr;
+}
+
 void MessageTypes::use_legacy_rules(bool is_legacy) {
   if (!types_.empty()) types_.front()->decoding.has_legacy_rules = is_legacy;
 }
@@ -176,7 +185,7 @@ std::string MessageTypes::members_of(const catalog::SourceMessage& message) cons
   }
   if (reads_members_ && !message.members.empty()) {
     if (!members.empty()) members += ", ";
-    append_members(members, message.members);
+    append_members(members, message.members, changelogs_.empty() ? BinaryKeys::replaced : BinaryKeys::encoded);
   }
   return members;
 }

@@ -55,6 +55,8 @@ class MessageTypes {
   [[nodiscard]] List of_topic(const InputSpec& input, std::string_view topic);
   /// Those among them that read this message. Valid until the next call.
   [[nodiscard]] List of_message(List of_topic, std::string_view payload);
+  /// The type that stands for this message if it is a tombstone that a table needs; else null.
+  [[nodiscard]] MessageType* tombstone_of(const MessageType& type, const InputSpec& input, std::string_view payload);
   /// For of_message(): as MessageBatchView::has_legacy_rules.
   void use_legacy_rules(bool is_legacy);
   /// The metadata of a message that the program reads, as members of a JSON object.
@@ -89,6 +91,7 @@ class MessageTypes {
   std::vector<std::vector<Declared>> declared_;  // by input and subscription
   codec::InputTimeParser time_parser_;
   TypeSelection selection_;
+  std::vector<std::string> changelogs_;  // the event types with tombstones
   bool reads_topics_ = false, reads_members_ = false;
 
   std::unordered_map<std::string, std::vector<MessageType*>> by_topic_;  // a cache

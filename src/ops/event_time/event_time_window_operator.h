@@ -19,6 +19,7 @@
 #include "ops/event_time/row_spellings.h"
 #include "ops/rows/time_merge.h"
 #include "ops/windows/empty_windows.h"
+#include "ops/windows/shown_windows.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -72,7 +73,7 @@ class ObservedResults final : public Emitter {
 };
 
 template <typename Kind>
-class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
+class EventTimeWindows final : public KeyTimed, public ContinuedWindows, public catalog::ShowsState {
  public:
   EventTimeWindows(Kind kind, const EventTimeWindowPlan& plan, std::unique_ptr<ClosedWindows> closed)
       : kind_(kind),
@@ -204,6 +205,18 @@ class EventTimeWindows final : public KeyTimed, public ContinuedWindows {
     while (front() != nullptr) close_front(at_end, context);
     empty_until_ = EventTime::max().ns;
     complete({}, context, out);
+  }
+
+  void show_state(catalog::StateViewer& viewer, OperatorContext& context) override {
+    ShownWindows shown;
+    empty_until_ = input_end_ = EventTime::min().ns;
+    while (const DueWindows::Entry* const due = front()) {
+      shown.expect(context.next_list, {.key = keys_.key(due->slot), .end = EventTime{windows_[due->slot].deadline}});
+      closed_until_ = EventTime::min().ns;  // so that ranked keys do not share a list
+      close_front({.deadline = EventTime::max()}, context);
+    }
+    complete({}, context, shown);
+    shown.show(viewer);
   }
 
   [[nodiscard]] StateUsage usage() const override {

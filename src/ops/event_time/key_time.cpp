@@ -3,6 +3,7 @@
 #include "catalog/late_observer.h"
 #include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
+#include "catalog/shown_state.h"
 #include "ops/event_time/key_clocks.h"
 #include "ops/event_time/released_rows.h"
 #include "ops/event_time/waiting_budget.h"
@@ -44,7 +45,7 @@ struct KeyTimePlan {
 
 /// Each call first decides which rows go on and when, and then replays these actions on the inner operator, which so
 /// receives one batch.
-class KeyTime final : public NestingOperator {
+class KeyTime final : public NestingOperator, public catalog::ShowsState {
  public:
   explicit KeyTime(KeyTimePlan plan)
       : plan_(std::move(plan)),
@@ -100,6 +101,10 @@ class KeyTime final : public NestingOperator {
       release_at_floor(*slot, {.position = position, .deadline = {clocks_.first_of(*slot)->time}}, context);
     replay({}, context, out);
     inner_->finish(context, out);
+  }
+
+  void show_state(catalog::StateViewer& viewer, OperatorContext& context) override {
+    if (auto* const inner = dynamic_cast<catalog::ShowsState*>(inner_.get())) inner->show_state(viewer, context);
   }
 
   void add_accounts(std::vector<catalog::BudgetAccount*>& to) override {

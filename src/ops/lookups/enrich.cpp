@@ -289,6 +289,7 @@ class Enrich final : public Operator {
       added.fallback(status, answer.latency_ms);
     } else {
       context.effects.count(Counter::lookup_failed);
+      if (plan_->is_local) context.effects.count(Counter::lookup_missed);
     }
   }
 

@@ -3,13 +3,12 @@
 #include <limits>
 
 #include "catalog/timed_operator.h"
-#include "data/deadline_queue.h"
 #include "data/duration_text.h"
 #include "data/held_times.h"
 #include "data/kept_rows.h"
-#include "data/key_table.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/saturated_time.h"
+#include "state/keyed_store.h"
 
 namespace varpulis::ops {
 namespace {
@@ -34,9 +33,8 @@ class EpisodeOperator final : public TimedOperator {
     for (std::uint32_t i = begin; i < end; ++i) take(*batch_, i);
   }
   void take_deadline(const Firing& firing, OperatorContext&) override {
-    const std::uint32_t slot = deadlines_.front().slot;
-    deadlines_.pop();
-    come_out(slot, {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
+    come_out(episodes_.next_due(),
+             {.position = firing.position, .deadline = firing.deadline.ns, .inferred = firing.inferred});
   }
   void end_batch(const Rows&, OperatorContext& context, Emitter& out) override { end(context, out); }
 
@@ -52,43 +50,25 @@ class EpisodeOperator final : public TimedOperator {
   }
 
   std::optional<Deadline> next_deadline() override {
-    while (!deadlines_.empty()) {
-      data::DeadlineQueue::Entry front = deadlines_.front();
-      const Episode& episode = episodes_[front.slot];
-      if (!episode.live || episode.serial != front.serial) {
-        deadlines_.pop();
-      } else if (later_by(episode.last, gap_) != front.time) {
-        deadlines_.pop();  // it has gone on since
-        front.time = later_by(episode.last, gap_);
-        deadlines_.push(front);
-      } else {
-        return Deadline{.time = {front.time}, .inclusive = false, .first = front.first, .first_text = {}};
-      }
-    }
-    return std::nullopt;
+    const std::uint32_t id = episodes_.next_due();
+    if (id == state::StoredKeys::none) return std::nullopt;
+    return Deadline{.time = {episodes_.deadline(id).time}, .inclusive = false, .first = episodes_[id].position};
   }
 
   EventTime output_time_lower_bound() override {
-    return {held_.smallest(static_cast<std::uint32_t>(episodes_.size()), [this](std::uint32_t id) {
+    return {held_.smallest(static_cast<std::uint32_t>(episodes_.id_end()), [this](std::uint32_t id) {
       return episodes_[id].live ? episodes_[id].last : EventTime::max().ns;
     })};
   }
 
   void finish(OperatorContext& context, Emitter& out) override {
     // Like sessions: what is open comes out, in the order of its deadlines.
-    while (next_deadline()) {
-      const std::uint32_t slot = deadlines_.front().slot;
-      deadlines_.pop();
-      come_out(slot, {});
-    }
+    while (next_deadline()) come_out(episodes_.next_due(), {});
     end(context, out);
   }
 
   StateUsage usage() const override {
-    return {.keys = keys_.size(),
-            .rows = keys_.size(),
-            .bytes = rows_.bytes() + episodes_.size() * sizeof(Episode) + keys_.resident_bytes() +
-                     deadlines_.size() * sizeof(data::DeadlineQueue::Entry)};
+    return {.keys = episodes_.size(), .rows = episodes_.size(), .bytes = rows_.bytes() + episodes_.resident_bytes()};
   }
 
   void save(state::SnapshotWriter& to) const override {
@@ -97,27 +77,11 @@ class EpisodeOperator final : public TimedOperator {
     to.put(time_);
     to.put(serial_);
     std::vector<std::uint32_t> open;
-    for (std::uint32_t id = 0; id < episodes_.size(); ++id) {
-      if (episodes_[id].live) open.push_back(id);
-    }
+    episodes_.for_each([&](std::uint32_t id) { open.push_back(id); });
     std::ranges::sort(open, {}, [this](std::uint32_t id) { return episodes_[id].serial; });
-    to.put(std::uint64_t{open.size()});
-    for (const std::uint32_t id : open) {
-      const Episode& episode = episodes_[id];
-      to.put(keys_.key(id)[0]);
-      to.put(episode.serial);
-      to.put(episode.count);
-      to.put(episode.first);
-      to.put(episode.last);
-      to.put(episode.position);
-      to.put(std::uint64_t{episode.flags});
-      to.put(Value::map(all_fields(episode.row)));
-      data::Array order;
-      if (in_order_) {
-        for (const std::uint32_t field : rows_.shape(rows_.shape_of_kept(episode.row))) order.push_back(Value::text(rows_.fields()[field]));
-      }
-      to.put(Value::array(std::move(order)));
-    }
+    state::begin_table(to, state::TableKind::keyed, open.size());
+    for (const std::uint32_t id : open)
+      episodes_.save_one(id, {}, to, [&](std::uint32_t own) { save_episode(episodes_[own], to); });
     if (is_inferred_) to.section(inferred_section);
   }
 
@@ -126,35 +90,7 @@ class EpisodeOperator final : public TimedOperator {
     VARPULIS_CHECK(roots_.load(from));
     VARPULIS_CHECK(from.get(time_));
     VARPULIS_CHECK(from.get(serial_));
-    std::uint64_t count = 0;
-    VARPULIS_CHECK(from.get(count));
-    for (std::uint64_t i = 0; i < count; ++i) {
-      Value key;
-      Episode episode{.live = true};
-      std::uint64_t flags = 0;
-      Value fields;
-      Value order;
-      VARPULIS_CHECK(from.get(key));
-      VARPULIS_CHECK(from.get(episode.serial));
-      VARPULIS_CHECK(from.get(episode.count));
-      VARPULIS_CHECK(from.get(episode.first));
-      VARPULIS_CHECK(from.get(episode.last));
-      VARPULIS_CHECK(from.get(episode.position));
-      VARPULIS_CHECK(from.get(flags));
-      VARPULIS_CHECK(from.get(fields));
-      VARPULIS_CHECK(from.get(order));
-      if (fields.kind() != data::Kind::map || order.kind() != data::Kind::array) {
-        return Error(ErrorCode::invalid_data, "corrupt snapshot: an episode has no match");
-      }
-      episode.flags = static_cast<std::uint8_t>(flags);
-      std::vector<std::string> names;
-      for (const Value& name : order.as_array()) names.emplace_back(name.as_text());
-      episode.row = names.empty() ? rows_.keep(fields.as_map()) : rows_.keep(fields.as_map(), names);
-      const std::uint32_t id = keys_.find_or_add(std::span<const Value>(&key, 1)).id;
-      if (episodes_.size() <= id) episodes_.resize(id + 1);
-      episodes_[id] = episode;
-      push_deadline(id);
-    }
+    VARPULIS_CHECK(episodes_.load(from, [&](std::uint32_t id) { return load_episode(id, from); }));
     is_inferred_ = !from.at_end() && state::SnapshotReader(from).section(inferred_section).ok();
     return is_inferred_ ? from.section(inferred_section) : Result<void>();
   }
@@ -178,19 +114,55 @@ class EpisodeOperator final : public TimedOperator {
     bool inferred = false;
   };
 
+  void save_episode(const Episode& episode, state::SnapshotWriter& to) const {
+    to.put(episode.serial);
+    to.put(episode.count);
+    to.put(episode.first);
+    to.put(episode.last);
+    to.put(episode.position);
+    to.put(std::uint64_t{episode.flags});
+    to.put(Value::map(all_fields(episode.row)));
+    data::Array order;
+    if (in_order_) {
+      for (const std::uint32_t field : rows_.shape(rows_.shape_of_kept(episode.row)))
+        order.push_back(Value::text(rows_.fields()[field]));
+    }
+    to.put(Value::array(std::move(order)));
+  }
+
+  Result<void> load_episode(std::uint32_t id, state::SnapshotReader& from) {
+    Episode& episode = episodes_[id];
+    std::uint64_t flags = 0;
+    Value fields;
+    Value order;
+    VARPULIS_CHECK(
+        from.get_numbers(episode.serial, episode.count, episode.first, episode.last, episode.position, flags));
+    VARPULIS_CHECK(from.get(fields));
+    VARPULIS_CHECK(from.get(order));
+    if (fields.kind() != data::Kind::map || order.kind() != data::Kind::array) {
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: an episode has no match");
+    }
+    episode.live = true;
+    episode.flags = static_cast<std::uint8_t>(flags);
+    std::vector<std::string> names;
+    for (const Value& name : order.as_array()) names.emplace_back(name.as_text());
+    episode.row = names.empty() ? rows_.keep(fields.as_map()) : rows_.keep(fields.as_map(), names);
+    held_.hold(id, episode.last);
+    set_deadline(id);
+    return {};
+  }
+
   void begin(const Rows& rows) {
     rows_.begin(rows.batch, rows.selection);
     const std::size_t partition = rows.batch->schema->find(match_partition);
     const std::size_t first = rows.batch->schema->find(match_first_time);
     partition_ = partition == data::Schema::npos ? data::repeat(Value(), rows.size()) : gather(rows.batch->columns[partition], rows.selection);
     first_time_ = first == data::Schema::npos ? nullptr : gather(rows.batch->columns[first], rows.selection);
-    hash_ = keys_.hashes(std::span<const data::ColumnPtr>(&partition_, 1), rows.size());
+    hash_ = episodes_.hashes(std::span<const data::ColumnPtr>(&partition_, 1), rows.size());
   }
 
   [[nodiscard]] std::uint32_t episode_of(std::uint32_t i) {
-    const std::uint32_t id = keys_.find_or_add(std::span<const data::ColumnPtr>(&partition_, 1), i, hash_[i]).id;
-    if (episodes_.size() <= id) episodes_.resize(id + 1);
-    return id;
+    return episodes_.find_or_add(std::span<const data::ColumnPtr>(&partition_, 1), i, hash_[i]).id;
   }
 
   void take(const Rows& rows, std::uint32_t i) {
@@ -207,19 +179,18 @@ class EpisodeOperator final : public TimedOperator {
       const std::int64_t first = first_time_ && !first_time_->is_absent(i) ? static_cast<std::int64_t>(first_time_->words[i]) : time;
       episode = {.live = true, .serial = serial_++, .first = first, .last = time,
                  .position = static_cast<std::int64_t>(rows.keys->first_position + rows.position(i))};
-      push_deadline(id);
+      held_.hold(id, episode.last);
     }
     if (episode.row != none) rows_.erase(episode.row);
     episode.row = KeptRows::id_of(rows.row(i));
     episode.flags |= rows.flags(i);
     episode.last = std::max(episode.last, time);
     ++episode.count;
+    set_deadline(id);
   }
 
-  void push_deadline(std::uint32_t id) {
-    const Episode& episode = episodes_[id];
-    held_.hold(id, episode.last);
-    deadlines_.push({.time = later_by(episode.last, gap_), .serial = episode.serial, .first = episode.position, .slot = id});
+  void set_deadline(std::uint32_t id) {
+    episodes_.set_deadline(id, {.time = later_by(episodes_[id].last, gap_), .order = episodes_[id].serial});
   }
 
   void come_out(std::uint32_t id, const Cause& cause) {
@@ -227,9 +198,7 @@ class EpisodeOperator final : public TimedOperator {
     results_.push_back(episode);
     causes_.push_back(cause);
     rows_.erase(episode.row);
-    episode.live = false;
-    episode.row = none;
-    keys_.erase(id);
+    episodes_.erase(id);
   }
 
   /// Passes the closed episodes on and keeps the last matches of the others.
@@ -324,9 +293,7 @@ class EpisodeOperator final : public TimedOperator {
   std::shared_ptr<const std::string> type_;
   KeptRows rows_;
   bool in_order_;
-  data::KeyTable keys_{1};
-  std::vector<Episode> episodes_;  // by key
-  data::DeadlineQueue deadlines_;
+  state::KeyedStore<Episode> episodes_;  // by partition
   data::HeldTimes held_;
   const Rows* batch_ = nullptr;
   std::uint64_t serial_ = 0;

@@ -1,6 +1,6 @@
 // A negated event without the key cancels partial matches of all keys, so every shard has to see it.
+#include "catalog/discarded_effects.h"
 #include "ops/patterns/match_operator.h"
-#include "ops/rows/discarded_effects.h"
 #include "ops/rows/foreign_rows.h"
 
 namespace varpulis::ops {
@@ -17,7 +17,7 @@ void MatchOperator::advance_with_foreign_rows(catalog::TimeSteps steps, const da
 }
 
 void MatchOperator::take_foreign_row(const data::Rows& row, catalog::OperatorContext& context, catalog::Emitter& out) {
-  DiscardedEffects discarded;
+  catalog::DiscardedEffects discarded;
   catalog::OperatorContext quiet{.effects = discarded,
                                  .evaluation = context.evaluation,
                                  .epoch = context.epoch,

@@ -133,7 +133,7 @@ class MatchSpec final : public OperatorSpec, public catalog::UsesHistory, public
   }
   /// Runs that expire without a result count too: a candidate that comes later than it happened, or another run, must not find them.
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
-    return pattern_->within ? EventTime{later_by(time.ns, *pattern_->within)} : EventTime::max();
+    return pattern_->within ? EventTime{later_by(time.ns, pattern_->shortest_limit())} : EventTime::max();
   }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings&) const override {
     return std::make_shared<MatchSpec>(
@@ -173,6 +173,8 @@ class MatchSpec final : public OperatorSpec, public catalog::UsesHistory, public
       return fmt::format("timestamps of the events of the leading NOT, for the last {}",
                          data::described_duration(longest_silence(*pattern_)));
     }
+    if (pattern_->computed_limit)
+      return fmt::format("partial matches{}, each for {}", partition, pattern_->computed_limit->expression->text());
     const std::string chain =
         plan()->is_chain && !pattern_->records_matches && !settings_.per_key ? ", in a chain" : "";
     return pattern_->within ? fmt::format("partial matches{} of the last {}{}", partition,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hinted_message.h"
 #include "catalog/evaluate.h"
 #include "catalog/field_hint.h"
 #include "catalog/field_path.h"
@@ -90,6 +91,7 @@ MatchEvents::MatchEvents(std::shared_ptr<const MatchPlan> plan)
     if (condition.to_previous) evaluations_[item].to_previous = condition.to_previous->row_evaluation();
     if (plan_->programs.front().condition(item).limit) evaluations_[item].limit = condition.limit->limit->row_evaluation();
   }
+  if (const auto& limit = plan_->description->computed_limit) time_limit_ = limit->expression->row_evaluation();
   for (const catalog::SequenceValue& value : plan_->description->values) {
     computed_.push_back(value.computed ? std::make_unique<ElementEvaluation>(value) : nullptr);
   }
@@ -139,6 +141,7 @@ void MatchEvents::begin(const data::Rows& rows, catalog::OperatorContext& contex
     if (each.to_previous) each.to_previous->begin(rows, context.evaluation);
     if (each.limit) each.limit->begin(rows, context.evaluation);
   }
+  if (time_limit_) time_limit_->begin(rows, context.evaluation);
   kept_.begin(rows.batch, rows.selection);
   references_of_event_.resize(rows.batch->rows);
   std::fill(references_of_event_.begin(), references_of_event_.end(), 0U);
@@ -217,6 +220,8 @@ bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::Bo
   const data::Rows of_deadline = cause.is_row() ? data::Rows() : row_of_deadline();
   const data::Rows& rows = cause.is_row() ? *rows_ : of_deadline;
   const std::size_t at = cause.is_row() ? cause.index : 0;
+  const catalog::NoValue why = value.is_missing() ? evaluation.explain(row, captured) : catalog::NoValue();
+  if (why.cause == catalog::NoValueCause::absent_key) return false;
   effects.count(catalog::Counter::condition_without_value);
   if (!value.is_missing()) {
     effects.count(catalog::Counter::type_error);
@@ -224,7 +229,6 @@ bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::Bo
                       catalog::non_boolean_warning(expression.text(), data::name(value.kind())));
     return false;
   }
-  const catalog::NoValue why = evaluation.explain(row, captured);
   if (why.cause != catalog::NoValueCause::missing_field) {
     effects.count(catalog::Counter::type_error);
     if (cause.is_row()) effects.failed(rows, at);
@@ -252,6 +256,21 @@ data::Rows MatchEvents::row_of_deadline() const {
 
 bool MatchEvents::holds(std::uint32_t item, std::uint32_t event, std::span<const Value> captured) {
   return evaluate(*evaluations_[item].residual, *plan_->condition(item).residual, event, captured, {.index = event});
+}
+
+Value MatchEvents::time_limit(std::uint32_t event, std::span<const Value> captured) {
+  Value limit = time_limit_->evaluate(event, captured);
+  if (limit.kind() == data::Kind::duration) return limit;
+  const std::string cause = limit.is_missing() ? without_hint(time_limit_->explain(event, captured).text)
+                                               : fmt::format("expected a duration, found {}", data::name(limit.kind()));
+  catalog::Effects& effects = context_->effects;
+  effects.count(catalog::Counter::invalid_time_limit);
+  effects.failed(*rows_, event);
+  effects.warn_once(*rows_, event, "time limit",
+                    fmt::format("`.within({})` has no valid value: {}; such partial matches are dropped. Hint: give a "
+                                "default with `??`, and a unit as in `hours * 1h`",
+                                plan_->description->computed_limit->expression->text(), cause));
+  return {};
 }
 
 /// It reads no row.

@@ -44,6 +44,7 @@ class MatchEvents final : public pattern::Events {
   [[nodiscard]] data::Value slot(std::uint32_t slot, std::uint32_t event) const override;
   [[nodiscard]] bool holds(std::uint32_t item, std::uint32_t event, std::span<const data::Value> captured) override;
   [[nodiscard]] data::Value limit(std::uint32_t item, std::span<const data::Value> captured) override;
+  [[nodiscard]] data::Value time_limit(std::uint32_t event, std::span<const data::Value> captured) override;
   [[nodiscard]] pattern::IndexKey probe_of_event(std::uint32_t item, std::uint32_t probe,
                                                  std::uint32_t event) override {
     return index_keys_.of_event(item, probe, event);
@@ -104,6 +105,7 @@ class MatchEvents final : public pattern::Events {
   std::shared_ptr<const MatchPlan> plan_;
   KeptRows kept_;
   std::vector<Evaluations> evaluations_;          // by item
+  std::unique_ptr<catalog::RowEvaluation> time_limit_;  // null: it is a constant
   IndexKeys index_keys_{*plan_};
   MatchScreen screen_{plan_->screen};
   std::vector<std::unique_ptr<ElementEvaluation>> computed_;  // by value; null where it is of a field

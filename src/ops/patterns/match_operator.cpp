@@ -130,7 +130,7 @@ bool MatchOperator::is_quiet(catalog::TimeSteps steps, const Rows& rows) const {
   const std::int64_t last = steps.empty() ? time_ : std::max(time_, steps.back().time.ns);
   std::int64_t first = INT64_MAX;
   for (std::uint32_t event = 0; event < rows.size(); ++event) first = std::min(first, events_.times[event]);
-  return quiet_until_ > last && later_by(first, *plan_->description->within) > last;
+  return quiet_until_ > last && later_by(first, plan_->description->shortest_limit()) > last;
 }
 
 void MatchOperator::take_quiet_rows(catalog::TimeSteps steps, const Rows& rows, const OperatorContext& context) {
@@ -156,7 +156,8 @@ void MatchOperator::take_quiet_rows(catalog::TimeSteps steps, const Rows& rows, 
   list_ = list;
   time_ = steps.empty() ? now : std::max(now, steps.back().time.ns);
   if (!steps.empty()) inferred_ = steps.back().inferred;
-  if (plan_->description->within && first != INT64_MAX) quiet_until_ = std::min(quiet_until_, later_by(first, *plan_->description->within));
+  if (plan_->description->within && first != INT64_MAX)
+    quiet_until_ = std::min(quiet_until_, later_by(first, plan_->description->shortest_limit()));
 }
 
 /// All rows at once, where the pattern is one for pattern::Triples and each row comes at its own time. False: none is taken.
@@ -236,7 +237,8 @@ void MatchOperator::take_row(std::uint32_t event) {
     if (is_watched) watch_->after(static_cast<std::uint32_t>(m), event);
   }
   // The event may have begun a run.
-  if (plan_->description->within) quiet_until_ = std::min(quiet_until_, later_by(events_.times[event], *plan_->description->within));
+  if (plan_->description->within)
+    quiet_until_ = std::min(quiet_until_, later_by(events_.times[event], plan_->description->shortest_limit()));
   if (state_max_ != UINT64_MAX) evict(event);
 }
 

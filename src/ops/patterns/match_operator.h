@@ -2,6 +2,7 @@
 #include <deque>
 #include <memory>
 
+#include "catalog/shown_state.h"
 #include "ops/event_time/key_time.h"
 #include "ops/patterns/leading_not.h"
 #include "ops/patterns/match_results.h"
@@ -12,7 +13,7 @@
 namespace varpulis::ops {
 
 /// Matches a pattern: every alternative by a matcher of its own, over the same events.
-class MatchOperator : public KeyTimed {
+class MatchOperator : public KeyTimed, public catalog::ShowsState {
  public:
   MatchOperator(std::shared_ptr<const MatchPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
 
@@ -33,6 +34,9 @@ class MatchOperator : public KeyTimed {
   void reach_key(const KeyStep& step, catalog::OperatorContext& context) override;
   void drop_fired_deadlines() override;
   void take_foreign_row(const data::Rows& row, catalog::OperatorContext& context, catalog::Emitter& out) override;
+
+  // shown_matches.cpp
+  void show_state(catalog::StateViewer& viewer, catalog::OperatorContext& context) override;
 
   [[nodiscard]] catalog::StateUsage usage() const override;
   void save(state::SnapshotWriter& to) const override;
@@ -89,6 +93,7 @@ class MatchOperator : public KeyTimed {
   /// A row that is ahead of the frontier must not see the runs that its own timestamp has ended.
   void expire_before(std::uint32_t event);
   void report(const data::Rows& rows, catalog::OperatorContext& context);
+  [[nodiscard]] data::Map describe_run(pattern::Matcher& matcher, std::uint32_t run) const;
 
   std::shared_ptr<const MatchPlan> plan_;
   RootNumbers roots_;

@@ -162,6 +162,10 @@ MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_ou
   common.slots = static_cast<std::uint32_t>(from.slots.size());
   for (const catalog::SequenceValue& value : from.values) common.values.push_back(sequence_value(value));
   common.within = signed_ns(from.within);
+  if (from.computed_limit) {
+    common.limit_slot = from.computed_limit->slot;
+    common.limit_steps = from.computed_limit->steps;
+  }
   common.emission = emission(from.mode);
   common.skip = skip(from.after_match);
   if (const std::optional<catalog::SkipToStep> to = catalog::skip_to_step(from.after_match)) {
@@ -502,7 +506,7 @@ catalog::FieldUse fields_read(const PatternDescription& pattern, catalog::FieldU
   }
   for (const catalog::PatternNegation& negation : pattern.negations) add_condition(use, negation.condition);
   for (const catalog::CapturedField& slot : pattern.slots) {
-    if (!value_in(pattern, slot)) use.fields.insert(slot.field);
+    if (!value_in(pattern, slot) && slot.field != catalog::ComputedLimit::field) use.fields.insert(slot.field);
   }
   for (const catalog::SequenceValue& value : pattern.values) {
     if (takes_events(value)) use.everything = true;

@@ -140,7 +140,7 @@ std::vector<Obstacle> PatternReporter::obstacles(std::uint32_t alternative, std:
                      .left = Value::duration(static_cast<std::uint64_t>(time) - static_cast<std::uint64_t>(from)),
                      .right = Value::duration(static_cast<std::uint64_t>(*bound))});
   };
-  add_bound(Kind::within, program.within, matcher.start_for(id, time));
+  if (program.within) add_bound(Kind::within, matcher.time_limit_of(id), matcher.start_for(id, time));
   if (reach.before != pattern::none) {
     add_bound(Kind::step_within, program.steps[reach.step].within, matcher.time_of(matcher.runs().last_of(id, reach.before)));
   }

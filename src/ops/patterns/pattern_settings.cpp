@@ -30,7 +30,8 @@ OperatorDescriptor within_operator() {
                    .kind = ParameterKind::duration,
                    .summary = "The maximum time from the first event to the last."}},
                  "Sets the pattern timeout: the maximum duration of a match.",
-                 "The bound is inclusive and measured in event time. By default, partial matches never expire.",
+                 "The bound is inclusive and measured in event time. By default, partial matches never expire. An "
+                 "expression over steps, such as `o.hours * 1h`, gives each partial match its own bound.",
                  "stream Paid = Order as o -> Payment where order == o.id as p .within(1h)"
                  " .emit(order: o.id, sum: p.sum)",
                  R"(

@@ -87,7 +87,12 @@ std::string part_text(const PatternDescription& pattern, const PatternPart& part
 
 std::string settings_text(const PatternDescription& pattern, Tells tells) {
   std::string text;
-  if (tells == Tells::everything && pattern.within) text += fmt::format(" .within({})", data::described_duration(*pattern.within));
+  // Partial matches store a computed limit, so only a pattern that has one can take them over.
+  if (pattern.computed_limit)
+    text += fmt::format(" .within({})",
+                        tells == Tells::everything ? pattern.computed_limit->expression->text() : "computed");
+  if (tells == Tells::everything && pattern.within.value_or(UINT64_MAX) != UINT64_MAX)
+    text += fmt::format(" .within({})", data::described_duration(*pattern.within));
   for (const std::uint32_t negation : pattern.cancels) text += fmt::format(" .not({})", negation_text(pattern.negations[negation], tells).substr(4));
   if (pattern.partition) text += fmt::format(" .partition_by({})", pattern.partition->text());
   constexpr std::array modes{"", " .each()", " .longest()", " .subsets()"};

@@ -223,7 +223,7 @@ std::uint32_t StoredEvents::keep(std::uint32_t item, std::uint32_t event, std::s
   if (names.empty()) return keep_to_compare(event);
   data::Map more;
   for (const std::uint32_t n : lacking(item, event, names)) {
-    if (!values[n].is_missing()) more.set(names[n], values[n]);
+    if (!values[n].is_missing() && names[n] != catalog::ComputedLimit::field) more.set(names[n], values[n]);
   }
   if (more.size() == 0) return keep_to_compare(event);
   data::Map fields = event == pattern::none ? data::Map() : events_.rows().map(row_of(event));

@@ -67,13 +67,4 @@ std::vector<data::ColumnPtr> evaluate_keys(std::span<const catalog::ExpressionPt
   return columns;
 }
 
-void save_key(std::span<const data::Value> key, state::SnapshotWriter& to) {
-  for (const data::Value& value : key) to.put(value);
-}
-
-Result<void> load_key(std::vector<data::Value>& key, state::SnapshotReader& from) {
-  for (data::Value& value : key) VARPULIS_CHECK(from.get(value));
-  return {};
-}
-
 }  // namespace varpulis::ops

@@ -2,7 +2,7 @@
 #include <functional>
 
 #include "catalog/operator.h"
-#include "data/key_table.h"
+#include "state/stored_keys.h"
 
 namespace varpulis::ops {
 
@@ -13,9 +13,5 @@ namespace varpulis::ops {
                                            const std::function<bool(std::size_t)>& counts = nullptr);
 [[nodiscard]] std::vector<data::ColumnPtr> evaluate_keys(std::span<const catalog::ExpressionPtr> keys, const data::Rows& rows,
                                                          catalog::OperatorContext& context);
-
-/// Writes and reads the values of one key.
-void save_key(std::span<const data::Value> key, state::SnapshotWriter& to);
-[[nodiscard]] Result<void> load_key(std::vector<data::Value>& key, state::SnapshotReader& from);
 
 }  // namespace varpulis::ops

@@ -5,13 +5,13 @@
 #include <map>
 #include <span>
 
+#include "catalog/discarded_effects.h"
 #include "catalog/operator.h"
-#include "ops/rows/discarded_effects.h"
 
 namespace varpulis::ops::testing {
 
 /// Keeps the counters only.
-class SilentEffects : public DiscardedEffects {
+class SilentEffects : public catalog::DiscardedEffects {
  public:
   void count(catalog::Counter counter, std::uint64_t amount) override { counters[counter] += amount; }
   std::map<catalog::Counter, std::uint64_t> counters;

@@ -280,7 +280,9 @@ OperatorDescriptor aggregate_operator() {
           "null. After "
           "`.partition_by(e)`, each key in the list produces a separate event, in order of first appearance, with the "
           "key as a string in "
-          "`_partition` and, if e is a field, its value in that field.",
+          "`_partition` and, if e is a field, its value in that field. Over a table, without a window, it describes "
+          "the "
+          "current rows, and emits the groups whose values a change has altered.",
       .example =
           "stream Totals = Order .window(3)"
           " .aggregate(total: sum(amount), spread: max(amount) - min(amount)) .emit()",

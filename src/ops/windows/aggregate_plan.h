@@ -8,6 +8,7 @@
 
 #include "catalog/carried_key.h"
 #include "catalog/missing_history.h"
+#include "catalog/table.h"
 #include "data/column_builder.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/windows/window_span.h"
@@ -101,7 +102,10 @@ void report_left_out(const AggregatePlan& plan, std::size_t call, std::uint64_t 
                      catalog::OperatorContext& context);
 
 /// The plan of `.aggregate` as an operator: what windows look for behind them.
-class AggregateSpec final : public catalog::OperatorSpec, public catalog::CarriesKey, public catalog::UsesHistory {
+class AggregateSpec final : public catalog::OperatorSpec,
+                            public catalog::CarriesKey,
+                            public catalog::UsesHistory,
+                            public catalog::AggregatesWithTables {
  public:
   AggregateSpec(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots) : plan_(std::move(plan)), roots_(roots) {}
   [[nodiscard]] const std::shared_ptr<const AggregatePlan>& plan() const { return plan_; }
@@ -121,6 +125,11 @@ class AggregateSpec final : public catalog::OperatorSpec, public catalog::Carrie
   [[nodiscard]] catalog::StateScope state_scope() const override { return catalog::StateScope::nothing(); }
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override { return carried_field(*plan_, field); }
   [[nodiscard]] catalog::HistoryUse history_use() const override { return plan_->history_use({}); }
+  // ops/tables/aggregate_lookups.cpp
+  [[nodiscard]] catalog::OperatorSpecPtr over_table(std::vector<catalog::BoundOperator> before,
+                                                    const catalog::Globals& globals, SourceSpan at,
+                                                    Diagnostics& diagnostics) const override;
+  [[nodiscard]] EarlyLookups with_early_lookups() const override;
 
  private:
   std::shared_ptr<const AggregatePlan> plan_;

@@ -51,6 +51,9 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
   [[nodiscard]] std::uint64_t rows(std::uint32_t slot) const override {
     return slot < windows_.size() ? windows_[slot].rows.size() + windows_[slot].gone : 0;
   }
+  [[nodiscard]] std::uint32_t stale_rows(std::uint32_t slot) const override {
+    return slot < windows_.size() ? windows_[slot].gone : 0;
+  }
   [[nodiscard]] std::uint64_t occupied() const override { return windows_.size(); }
   [[nodiscard]] std::uint64_t bytes() const override {
     return queue_.size() * sizeof(DeadlineQueue::Entry) + data::nested_bytes(windows_, [](const Window& window) {

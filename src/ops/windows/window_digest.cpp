@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "ops/rows/discarded_effects.h"
+#include "catalog/discarded_effects.h"
 #include "ops/rows/row_wise.h"
 #include "ops/windows/ranked_window.h"
 
@@ -99,7 +99,7 @@ void WindowDigest::admit(const data::Rows& rows, std::span<const std::uint32_t> 
 void WindowDigest::admit_loaded(const data::KeptEvents& store, std::span<const std::uint32_t> ids,
                                 const catalog::OperatorContext& context) {
   constexpr std::size_t batch_rows = 8192;
-  DiscardedEffects discarded;
+  catalog::DiscardedEffects discarded;
   catalog::EvaluationContext evaluation = context.evaluation.quiet();
   catalog::OperatorContext quiet{.effects = discarded,
                                  .evaluation = evaluation,

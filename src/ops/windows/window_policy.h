@@ -229,6 +229,8 @@ class WindowPolicy {
   /// Rows in the window of a slot; policies of windows that never slide say 1 for any number. 0: nothing is remembered of the slot, which
   /// may serve another key.
   [[nodiscard]] virtual std::uint64_t rows(std::uint32_t slot) const = 0;
+  /// Of rows(), the oldest ones that have left the window and that no script has evicted yet.
+  [[nodiscard]] virtual std::uint32_t stale_rows(std::uint32_t /*slot*/) const { return 0; }
   /// Slots of which something is remembered; O(1). Policies whose windows never end may say more.
   [[nodiscard]] virtual std::uint64_t occupied() const = 0;
   /// Windows that the end of input leaves without a result though they have rows; asked behind finish().

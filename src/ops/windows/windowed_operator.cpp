@@ -1,6 +1,7 @@
 #include "ops/windows/windowed_operator.h"
 
 #include "catalog/group_emitter.h"
+#include "ops/windows/shown_windows.h"
 #include "ops/windows/window_history.h"
 #include "state/keyed_items.h"
 
@@ -70,7 +71,7 @@ data::KeysPtr WindowedOperator::without_outlier_times(data::Keys keys, const dat
 }
 
 WindowedOperator::WindowedOperator(const std::shared_ptr<const WindowPlan>& plan, bool tells_spans)
-    : keys_(plan->partition), policy_(plan->policy->make(tells_spans)) {
+    : keys_(plan->partition), policy_(plan->policy->make(tells_spans)), is_sliding_(plan->policy->slides()) {
   changes_.tells_spans = tells_spans;
   if (plan->holds_every_row) policy_->hold_every_row();
   if (plan->event_time && plan->event_time->stamps_end) policy_->stamp_ends();
@@ -201,6 +202,23 @@ void WindowedOperator::finish(OperatorContext& context, Emitter& out) {
     if (is_full) groups->end_group(first);
   }
   if (const std::uint64_t open = policy_->left_open(); open > 0) context.effects.count(catalog::Counter::left_open, open);
+}
+
+void WindowedOperator::show_state(catalog::StateViewer& viewer, OperatorContext& context) {
+  ShownWindows shown;
+  begin_changes({}, context);
+  for (std::uint32_t slot = 0; slot < keys_.slot_end(); ++slot) {
+    const std::uint32_t stale = policy_->stale_rows(slot);
+    if (policy_->rows(slot) <= stale) continue;
+    const WindowPolicy::Open open = policy_->open_window(slot);
+    shown.expect(context.next_list,
+                 {.key = keys_.key(slot), .end = open.end == 0 ? std::nullopt : std::optional(EventTime{open.end})});
+    changes_.step(slot, is_sliding_ ? WindowStep::emit : WindowStep::emit | WindowStep::clear, stale);
+    changes_.emitted_by_deadline(slot, {.deadline = EventTime::max()}, open.last, {});
+    changes_.span(open.start, open.end);
+  }
+  apply_changes({}, context, shown);
+  shown.show(viewer);
 }
 
 void WindowedOperator::save(state::SnapshotWriter& to) const {

@@ -1,5 +1,6 @@
 #pragma once
 // What the two operators with windows share: they take rows and time to the policy, and give what happened to their consumer.
+#include "catalog/shown_state.h"
 #include "catalog/state_conversion.h"
 #include "catalog/timed_operator.h"
 #include "ops/event_time/event_time_window.h"
@@ -33,7 +34,7 @@ struct WindowPlan {
   [[nodiscard]] catalog::ExpressionPtr kept_for_ever() const { return partition && policy->keeps_keys() ? partition->key : nullptr; }
 };
 
-class WindowedOperator : public catalog::TimedOperator {
+class WindowedOperator : public catalog::TimedOperator, public catalog::ShowsState {
  public:
   /// `tells_spans`: consume() is also told when each window began and ended.
   WindowedOperator(const std::shared_ptr<const WindowPlan>& plan, bool tells_spans);
@@ -48,6 +49,7 @@ class WindowedOperator : public catalog::TimedOperator {
   [[nodiscard]] EventTime deadline_lower_bound() final;
   [[nodiscard]] EventTime output_time_lower_bound() final { return policy_->output_time_lower_bound(); }
   void finish(catalog::OperatorContext& context, catalog::Emitter& out) final;
+  void show_state(catalog::StateViewer& viewer, catalog::OperatorContext& context) final;
 
   void save(state::SnapshotWriter& to) const override;
   Result<void> load(state::SnapshotReader& from) override;
@@ -78,6 +80,7 @@ class WindowedOperator : public catalog::TimedOperator {
   WindowKeys keys_;
   std::uint32_t next_idle_ = 0;  // where the search for idle keys goes on
   std::unique_ptr<WindowPolicy> policy_;
+  bool is_sliding_;
   WindowSpellings spellings_;
   data::ColumnPtr spelled_keys_;  // of the call at hand, once spellings differ
   WindowRows seen_;               // of the call at hand

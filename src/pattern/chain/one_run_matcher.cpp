@@ -34,6 +34,7 @@ bool is_known_by_last_event(const Program& program) {
 }  // namespace
 
 bool OneRunMatcher::can_match(const Program& program) {
+  if (program.limit_slot != none) return false;
   if (program.root.kind != Part::Kind::sequence || program.sequences.size() != 1) return false;
   const Sequence& order = program.sequences.front();
   if (order.steps.size() < 2 || order.steps.size() != program.steps.size() || !order.gaps.empty() || !order.absent.empty()) return false;

@@ -341,6 +341,7 @@ bool Matcher::open(std::uint32_t event, bool completed, Events& events, Matches&
 
 bool Matcher::after_taking(std::uint32_t run, std::uint32_t place, std::int64_t time, Events& events,
                            Matches& matches) {
+  if (has_computed_limit() && !compute_limit(run, events)) return false;
   bool matched = false;
   bool ends = false;
   if (!is_sequence_) {

@@ -67,6 +67,7 @@ class Matcher final : public Matching, public MatchElements {
   void end_epoch(const Events& events) override {
     runs_.settle(events);
     runs_.forget_empty_partitions();
+    if (has_computed_limit()) compact_expiries();
   }
 
   [[nodiscard]] data::KeyTable& partitions() override { return runs_.partitions(); }
@@ -107,6 +108,11 @@ class Matcher final : public Matching, public MatchElements {
   void compute_values(std::uint32_t run, std::uint32_t item, const Events& events);
   /// The time of the first event that the run would have beside an event of this time.
   [[nodiscard]] std::int64_t start_for(std::uint32_t run, std::int64_t time) const;
+  /// The time that the run may take, in ns. Requires Program::within.
+  [[nodiscard]] std::int64_t time_limit_of(std::uint32_t run) const {
+    return has_computed_limit() ? computed_limit_of(run) : *program_.within;
+  }
+  [[nodiscard]] std::int64_t deadline_of_run(std::uint32_t run) const;
 
   [[nodiscard]] Runs& runs() { return runs_; }
   [[nodiscard]] const Runs& runs() const { return runs_; }
@@ -131,7 +137,7 @@ class Matcher final : public Matching, public MatchElements {
   /// that may belong to it. A run whose first events leave is not over while one of them is in time.
   [[nodiscard]] bool is_over(std::uint32_t run, std::int64_t time) const {
     if (!program_.within || runs_.run(run).first == none ||
-        !is_longer_than(runs_.start_of(run), time, *program_.within))
+        !is_longer_than(runs_.start_of(run), time, time_limit_of(run)))
       return false;
     return sliding_ != Sliding::whole || is_longer_than(start_for(run, time), time, *program_.within);
   }
@@ -214,6 +220,16 @@ class Matcher final : public Matching, public MatchElements {
   void end_all(std::uint32_t partition, RunObserver::End why, Events& events);
   bool end_together(std::uint32_t partition, std::optional<std::int64_t> deadline, RunObserver::End why, Events& events, Matches& matches);
 
+  // ---- A time limit for each run (computed_limit.cpp) ----
+  [[nodiscard]] bool has_computed_limit() const { return program_.limit_slot != none; }
+  [[nodiscard]] std::int64_t computed_limit_of(std::uint32_t run) const;
+  [[nodiscard]] std::int64_t computed_deadline_of(std::uint32_t run) const;
+  /// After the run took the current event. False: it cannot match any more, and has ended or waits to expire.
+  [[nodiscard]] bool compute_limit(std::uint32_t run, Events& events);
+  [[nodiscard]] bool awaits_absence() const {
+    return is_sequence_ ? !only_sequence().absent.empty() : !program_.absent.empty();
+  }
+
   // ---- How runs end (run_termination.cpp) ----
   [[nodiscard]] bool comes_out_if_passed_over(std::uint32_t run) const;
   [[nodiscard]] bool ends_if_passed_over(std::uint32_t run) const { return program_.strict || comes_out_if_passed_over(run); }
@@ -241,7 +257,6 @@ class Matcher final : public Matching, public MatchElements {
   }
   void expire_run(std::uint32_t run, std::int64_t deadline, Events& events, Matches& matches);
   [[nodiscard]] std::uint32_t first_to_expire(std::uint32_t partition) const;
-  [[nodiscard]] std::int64_t deadline_of_run(std::uint32_t run) const;
   [[nodiscard]] bool is_due_then(const data::DeadlineQueue::Entry& expiry);
   [[nodiscard]] bool is_over_at(const data::DeadlineQueue::Entry& expiry);
   [[nodiscard]] std::int64_t held_by(std::uint32_t slot) const;

@@ -81,8 +81,7 @@ bool Matcher::comes_out_if_passed_over(std::uint32_t run) const {
 /// Whether something comes of the run at its deadline, and the event, which it did not take, is later than that.
 bool Matcher::is_due_later(std::uint32_t run, std::uint32_t event, const Events& events) const {
   if (!expiry_matters_ || !is_over(run, events.times[event])) return false;
-  const bool absence = is_sequence_ ? !only_sequence().absent.empty() : !program_.absent.empty();
-  return is_complete(run) ? absence : program_.reports_timeouts;
+  return is_complete(run) ? awaits_absence() : program_.reports_timeouts;
 }
 
 /// What becomes of a run that did not take an event of its partition.
@@ -117,12 +116,16 @@ void Matcher::pass_over(std::uint32_t run, std::uint32_t event, Events& events, 
 // ---- Time ----
 
 void Matcher::enter_expiry(std::uint32_t run) {
-  if (!program_.within || (sliding_ == Sliding::no && runs_.mark_chronological(run))) return;
+  if (!program_.within) return;
+  if (has_computed_limit() ? computed_limit_of(run) == INT64_MAX
+                           : sliding_ == Sliding::no && runs_.mark_chronological(run))
+    return;
   const Run& opened = runs_.run(run);
-  expiries_.push({.time = deadline_of(runs_.start_of(run), *program_.within),
-                  .serial = opened.serial,
-                  .first = static_cast<std::int64_t>(runs_.position_of(run)),
-                  .slot = run});
+  expiries_.push(
+      {.time = has_computed_limit() ? computed_deadline_of(run) : deadline_of(runs_.start_of(run), *program_.within),
+       .serial = opened.serial,
+       .first = static_cast<std::int64_t>(runs_.position_of(run)),
+       .slot = run});
 }
 
 std::optional<Matcher::Expiry> Matcher::next_expiry() {
@@ -148,10 +151,14 @@ void Matcher::expire(Events& events, Matches& matches) {
 std::uint32_t Matcher::first_to_expire(std::uint32_t partition) const {
   std::uint32_t run = runs_.first_of_partition(partition);
   while (run != none && runs_.run(run).is_past) run = runs_.next(run, runs_.all_runs());
+  for (std::uint32_t other = run; has_computed_limit() && other != none; other = runs_.next(other, runs_.all_runs())) {
+    if (computed_deadline_of(other) < computed_deadline_of(run)) run = other;
+  }
   return run;
 }
 
 std::int64_t Matcher::deadline_of_run(std::uint32_t run) const {
+  if (has_computed_limit()) return computed_deadline_of(run);
   return deadline_of(sliding_ == Sliding::whole ? runs_.next_start(run) : runs_.start_of(run), *program_.within);
 }
 
@@ -159,7 +166,7 @@ std::optional<Matcher::Expiry> Matcher::next_expiry_of(std::uint32_t partition) 
   const std::uint32_t run = program_.within ? first_to_expire(partition) : none;
   if (run == none) return std::nullopt;
   return Expiry{.deadline = deadline_of_run(run),
-                .position = runs_.position_of(runs_.first_of_partition(partition)),
+                .position = runs_.position_of(has_computed_limit() ? run : runs_.first_of_partition(partition)),
                 .partition = partition};
 }
 
@@ -185,7 +192,7 @@ void Matcher::compact_expiries() {
 
 void Matcher::expire_run(std::uint32_t run, std::int64_t deadline, Events& events, Matches& matches) {
   note_expired(run, deadline);
-  const bool absence = is_sequence_ ? !only_sequence().absent.empty() : !program_.absent.empty();
+  const bool absence = awaits_absence();
   if ((absence || waits_for_end_) && is_complete(run)) {
     come_out(run, absence ? deadline : runs_.element(runs_.last_of(run)).time, RunObserver::End::expired, events,
              matches);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/late_observer.h"
+#include "plan/table_copies.h"
 
 namespace varpulis::runtime {
 
@@ -41,6 +42,7 @@ void ChainScheduler::begin_epoch(EpochTask& task, const DividedInput* divided, b
   divided_ = divided;
   notes_ = is_divided ? &task.shards[shard_].notes : nullptr;
   next_event_.clear();
+  next_whole_event_.clear();
   gap_.reset();
   for (StageState& stage : stages_) {
     const std::uint32_t rank = stage.plan().rank;
@@ -56,6 +58,7 @@ void ChainScheduler::end_epoch() {
   for (StageState& stage : stages_) stage.time = &state_.times[stage.plan().rank];
   own_times_.clear();
   events_.reset();
+  whole_events_.clear();
   ticks_.clear();
   trace_ = nullptr;
   is_one_timeline_ = false;
@@ -149,12 +152,15 @@ void ChainScheduler::run_stages(const Slice& slice) {
 
 RawRows::List ChainScheduler::raw_rows_of(std::uint32_t rank) const {
   RawRows::List raw;
-  const auto add_read = [&](std::span<const data::Rows> types) {
+  const plan::Division* const division = divided_ == nullptr ? nullptr : divided_->division;
+  const auto add_read = [&](std::span<const data::Rows> types, bool are_whole = false) {
     for (const data::Rows& rows : types) {
-      if (!rows.empty() && std::ranges::count(state_.plan->stages[rank].inputs, *rows.type, &plan::Input::type) > 0)
+      if (!rows.empty() && std::ranges::count(state_.plan->stages[rank].inputs, *rows.type, &plan::Input::type) > 0 &&
+          are_whole == (division != nullptr && plan::reads_all_rows(*division, rank, *rows.type)))
         raw.push_back(&rows);
     }
   };
+  if (division != nullptr) add_read(events_ ? whole_events_ : divided_->whole, true);
   if (events_) add_read(*events_);
   else if (divided_ != nullptr) add_read(divided_->raw[shard_]);
   else raw = task_->raw.events_of(state_.raw_types.read_by(rank));
@@ -206,6 +212,26 @@ void ChainScheduler::find_time_sources(StageState& stage) {
     for (const FrontierHistory& history : holder->frontiers) sources_.frontiers.push_back(&history);
     for (std::size_t event = 0; event < time_.size(); ++event)
       time_[event] = std::min(time_[event], minus(holder->frontier_time[event], own.frontier_lag));
+  }
+  await_tables(own);
+}
+
+/// A lookup waits for the overdue deadlines that fill its table, but never for the rows that they hold.
+void ChainScheduler::await_tables(const plan::Stage& reader) {
+  awaited_.clear();
+  for (const std::uint32_t rank : reader.awaited) {
+    const StageState& filler = stage_of(rank);
+    if (filler.time->under_watermark()) sources_.limits = {task_->epoch.watermark_limits, reader.raw_types};
+    // Lookups apply the expiry of rows themselves.
+    const bool has_expiry =
+        filler.plan().is_table && filler.runner->flags_of(filler.runner->operator_count() - 1).holds_rows;
+    for (std::size_t i = 0; i + (has_expiry ? 1 : 0) < filler.frontiers.size(); ++i) {
+      FrontierHistory& pending = awaited_.emplace_back();
+      pending.initial.pending = filler.frontiers[i].initial.pending;
+      for (const auto& [moment, frontier] : filler.frontiers[i].changes)
+        pending.record(moment, {.pending = frontier.pending});
+      sources_.frontiers.push_back(&pending);
+    }
   }
 }
 
@@ -274,7 +300,8 @@ void ChainScheduler::run_operator(std::uint32_t op, const data::Rows& rows, cata
                   .frontier = frontier,
                   .trace = trace_,
                   .ends_with_event = ends_with_event_,
-                  .is_last = finishes_before_.has_value()})
+                  .is_last = finishes_before_.has_value(),
+                  .has_tables = !component_.tables.empty()})
         .run(rows, out);
   } else {
     if (frontier != nullptr) frontier->initial.bound = own.output_time_lower_bound();

@@ -1,5 +1,6 @@
 #pragma once
 #include <deque>
+#include <list>
 #include <map>
 #include <optional>
 #include <span>
@@ -86,6 +87,7 @@ class ChainScheduler final : private OperatorDriver {
   [[nodiscard]] RawRows::List raw_rows_of(std::uint32_t rank) const;
   void observe_time(StageState& stage, const Slice& slice, const data::Rows& rows);
   void find_time_sources(StageState& stage);
+  void await_tables(const plan::Stage& reader);
   /// Runs the operators of a stage along the timeline, with `sources_`.
   [[nodiscard]] Produced run_operators(StageState& stage, data::Rows rows, catalog::EvaluationContext& evaluation,
                                        std::uint32_t lists_before);
@@ -118,18 +120,20 @@ class ChainScheduler final : private OperatorDriver {
   std::map<std::uint32_t, StageTime> own_times_;
   std::vector<TracedMoment>* trace_ = nullptr;
   bool is_one_timeline_ = false;
-  std::vector<std::size_t> next_event_;  // by type
-  std::optional<std::uint32_t> gap_;     // the position before which the timers last ticked
+  std::vector<std::size_t> next_event_, next_whole_event_;  // by type
+  std::optional<std::uint32_t> gap_;                        // the position before which the timers last ticked
   // Of the current timeline:
   Timeline timeline_;
   bool ends_with_event_ = true;
   std::optional<std::vector<data::Rows>> events_;  // by type; none: all of the epoch
+  std::vector<data::Rows> whole_events_;           // with `events_`: the same of DividedInput::whole
   std::vector<data::Rows> ticks_;                  // by timer
   ProducedRows produced_;
   // Of the running stage:
   StageState* running_ = nullptr;
   std::optional<std::uint32_t> finishes_before_;  // at the end of input: the earlier operators finish in the timeline
   TimeSources sources_;
+  std::list<FrontierHistory> awaited_;  // some of `sources_.frontiers`
   data::Buffer<EventTime> time_;
   std::vector<catalog::TimeStep> steps_;
 };

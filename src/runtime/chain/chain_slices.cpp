@@ -5,6 +5,25 @@
 #include "runtime/chain/chain_scheduler.h"
 
 namespace varpulis::runtime {
+namespace {
+
+/// Of each type, the rows from `next` on that are before position `end`. Moves `next` past them.
+std::vector<data::Rows> take_until(std::span<const data::Rows> types, std::vector<std::size_t>& next,
+                                   std::uint32_t end) {
+  std::vector<data::Rows> taken;
+  next.resize(types.size(), 0);
+  for (std::size_t t = 0; t < types.size(); ++t) {
+    const std::size_t first = next[t];
+    while (next[t] < types[t].size() && types[t].position(next[t]) < end) ++next[t];
+    if (next[t] == first) continue;
+    const data::Rows part = types[t].slice(first, next[t] - first);
+    // What operators keep by row of a batch would otherwise cost each slice as much as its whole epoch.
+    taken.push_back(part.size() * 4 < part.batch->rows ? data::compact(part) : part);
+  }
+  return taken;
+}
+
+}  // namespace
 
 /// True where every step is observed, and in the reference runs of tests.
 bool ChainScheduler::steps_through_positions() const {
@@ -64,6 +83,7 @@ void ChainScheduler::take_events(const Slice& slice) {
   const data::Epoch& epoch = task_->epoch;
   ends_with_event_ = !slice.due_until;
   events_.reset();
+  whole_events_.clear();
   if (slice.due_until || epoch.positions == 0) {
     timeline_[0].due = {.time = slice.due_until.value_or(EventTime{epoch.clock[0]}), .sequence = UINT64_MAX};
     events_.emplace();
@@ -77,17 +97,8 @@ void ChainScheduler::take_events(const Slice& slice) {
         .sequence = due_sequence::of_event(epoch.first_position + p)};
   }
   if (slice.end - slice.begin == epoch.positions) return;
-  const std::vector<data::Rows>& types = divided_ == nullptr ? epoch.types : divided_->raw[shard_];
-  next_event_.resize(types.size(), 0);
-  events_.emplace();
-  for (std::size_t t = 0; t < types.size(); ++t) {
-    const std::size_t first = next_event_[t];
-    while (next_event_[t] < types[t].size() && types[t].position(next_event_[t]) < slice.end) ++next_event_[t];
-    if (next_event_[t] == first) continue;
-    const data::Rows part = types[t].slice(first, next_event_[t] - first);
-    // What operators keep by row of a batch would otherwise cost each slice as much as its whole epoch.
-    events_->push_back(part.size() * 4 < part.batch->rows ? data::compact(part) : part);
-  }
+  events_ = take_until(divided_ == nullptr ? epoch.types : divided_->raw[shard_], next_event_, slice.end);
+  if (divided_ != nullptr) whole_events_ = take_until(divided_->whole, next_whole_event_, slice.end);
 }
 
 void ChainScheduler::add_ticks(const Slice& slice) {

@@ -75,6 +75,8 @@ void ChainScheduler::find_wake_up(WakeUp& wake_up) {
       consider_end_of_wait(runner, stage.time->idle_timeout(), wake_up);
       for (const StageState* holder : stage.holders)
         consider_end_of_wait(*holder->runner, stage.time->idle_timeout(), wake_up);
+      for (const std::uint32_t rank : stage.plan().awaited)
+        consider_end_of_wait(*stage_of(rank).runner, stage.time->idle_timeout(), wake_up);
     }
     // Whether a row of an earlier stream is late depends on how far the watermark ever was.
     if (stage.time->under_watermark() && !stage.plan().upstream.empty())

@@ -81,7 +81,7 @@ bool OperatorPass::precedes(const catalog::Deadline& deadline, catalog::DueTime 
   const Moment& other = timeline_[rival];
   if (own.time != other.due.time) return own.time < other.due.time;
   const bool is_related = rival < timeline_.events() || other.is_tick || other.rank == setup_.stage.rank ||
-                          std::ranges::binary_search(setup_.stage.upstream, other.rank);
+                          std::ranges::binary_search(setup_.stage.needed, other.rank);
   if (!is_related) return deadline.release && !other.is_release;  // otherwise in stream order
   return own < other.due || (sorts_by_due_time_ && own == other.due);
 }
@@ -104,6 +104,10 @@ void OperatorPass::fire(std::uint32_t index, const catalog::Deadline& deadline, 
     return;
   }
   const MomentId id = timeline_.insert(index, moment);
+  if (setup_.has_tables) {
+    timeline_.set_origin(id, {.time = time_of_lookups(deadline),
+                              .sequence = deadline.release ? deadline.row_due.sequence : own.sequence});
+  }
   const std::uint32_t list = context_.next_list;
   firing.deadline = {id};
   if (context_.notes != nullptr) context_.notes->origin = with_phase(context_.notes->origin, deadline, own);
@@ -115,6 +119,17 @@ void OperatorPass::fire(std::uint32_t index, const catalog::Deadline& deadline, 
       .id = id, .moment = timeline_[id], .op = setup_.op, .first = deadline.first, .first_text = deadline.first_text});
   const std::vector<catalog::ShardNotes::Turn>& turns = context_.notes->turns;
   if (!deadline.release && list < turns.size()) traced.turn = turns[list];
+}
+
+EventTime OperatorPass::time_of_lookups(const catalog::Deadline& deadline) const {
+  if (!sorts_by_due_time_) return deadline.time;
+  if (!setup_.stage.settings.event_time) return deadline.row_due.time;
+  for (std::size_t op = setup_.op; op-- > 0;) {
+    const catalog::OperatorFlags earlier = setup_.stage.operators[op].spec->flags();
+    if (earlier.sorts_by == catalog::SortKey::timestamp) break;
+    if (earlier.holds_rows) return minus(deadline.row_due.time, setup_.stage.due_delay);
+  }
+  return EventTime::min();
 }
 
 bool OperatorPass::is_inferred(std::uint32_t position) {

@@ -19,6 +19,7 @@ class OperatorPass {
     std::vector<TracedMoment>* trace = nullptr;  // likewise, its deadlines
     bool ends_with_event = true;                 // otherwise, the last moment only limits the deadlines
     bool is_last = false;                        // no row follows this timeline
+    bool has_tables = false;                     // its component has
   };
 
   /// All references outlive the pass.
@@ -33,6 +34,8 @@ class OperatorPass {
   void fire(std::uint32_t index, const catalog::Deadline& deadline, catalog::DueTime own, EventTime reachable);
   [[nodiscard]] bool precedes(const catalog::Deadline& deadline, catalog::DueTime own, MomentId rival) const;
   [[nodiscard]] bool is_event(MomentId id) const { return id < timeline_.events() && setup_.ends_with_event; }
+  /// The rows of the deadline look tables up as of this time, or of their timestamps if those are later.
+  [[nodiscard]] EventTime time_of_lookups(const catalog::Deadline& deadline) const;
   [[nodiscard]] bool is_inferred(std::uint32_t position);
   /// If a reader awaits the next deadline, this also updates `horizon_`.
   [[nodiscard]] Frontier current_frontier();

@@ -8,6 +8,7 @@ void Timeline::reset(std::uint32_t begin, std::uint32_t end) {
   begin_ = begin;
   events_ = end - begin;
   moments_.clear();
+  origins_.clear();
   moments_.resize(events_);
   for (std::uint32_t event = 0; event < events_; ++event) moments_[event].position = begin + event;
   order_.resize(events_);

@@ -41,6 +41,7 @@ class Timeline {
   [[nodiscard]] std::uint32_t first_position() const { return begin_; }
   /// The moments with smaller ids are the events, in order.
   [[nodiscard]] std::uint32_t events() const { return events_; }
+  [[nodiscard]] std::size_t size() const { return moments_.size(); }
   [[nodiscard]] Moment& operator[](MomentId id) { return moments_[id]; }
   [[nodiscard]] const Moment& operator[](MomentId id) const { return moments_[id]; }
   [[nodiscard]] std::span<const MomentId> order() const { return order_; }
@@ -72,9 +73,21 @@ class Timeline {
   }
   void commit();
 
+  /// Of a deadline: its own time, without the bound of a watermark, and for a release the arrival of its row. Lookups in
+  /// tables need it, and only their components set it.
+  void set_origin(MomentId id, catalog::DueTime origin) {
+    origins_.resize(moments_.size() - events_, catalog::DueTime::never());
+    origins_[id - events_] = origin;
+  }
+  [[nodiscard]] catalog::DueTime origin(MomentId id) const {
+    const bool is_set = id - events_ < origins_.size() && origins_[id - events_] != catalog::DueTime::never();
+    return is_set ? origins_[id - events_] : catalog::DueTime{{moments_[id].key}, moments_[id].due.sequence};
+  }
+
  private:
   std::uint32_t begin_ = 0, events_ = 0;
-  std::vector<Moment> moments_;  // by id
+  std::vector<Moment> moments_;            // by id
+  std::vector<catalog::DueTime> origins_;  // by id, from events() on
   std::vector<MomentId> order_, merged_;
   std::vector<std::uint32_t> indices_;
   std::vector<std::uint32_t> inserted_at_;  // since the last commit()

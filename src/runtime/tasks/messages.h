@@ -14,6 +14,9 @@
 
 namespace varpulis::runtime {
 
+/// Precedes the type of the rows in RegionInput::raw that are DividedInput::whole.
+inline constexpr char undivided_mark = '\x01';
+
 /// Raise it with every change of the messages, of a task's snapshot, or of the routing of rows.
 inline constexpr std::uint64_t task_protocol_version = 3;
 

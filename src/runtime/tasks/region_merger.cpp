@@ -3,6 +3,7 @@
 #include "plan/key_routing.h"
 #include "plan/time_marks.h"
 #include "runtime/divide_rows.h"
+#include "runtime/graph_tables.h"
 #include "runtime/tasks/merge_results.h"
 
 namespace varpulis::runtime {
@@ -19,6 +20,8 @@ RegionMerger::RegionMerger(GraphState& state, const plan::TaskRegion& region, Ch
     }
     for (const plan::Input& input : state.plan->stages[stage.rank].inputs) read_by_tasks_.insert(input.type);
   }
+  std::ranges::set_difference(state.plan->components[region.parent].tables, region.component.tables,
+                              std::back_inserter(local_tables_));
   if (steps != nullptr) steps->leave_to_tasks(region.component.stages);
 }
 
@@ -53,6 +56,10 @@ void RegionMerger::add_rows(std::vector<RegionInput>& inputs, EpochTask& task) c
   for (std::size_t t = 0; t < tasks_; ++t) {
     std::ranges::copy_if(divided_.raw[t], std::back_inserter(inputs[t].raw),
                          [&](const data::Rows& rows) { return read_by_tasks_.contains(*rows.type); });
+  }
+  for (data::Rows& rows : undivided_rows(task.epoch, *state_.plan, region_.component)) {
+    rows.type = std::make_shared<const std::string>(undivided_mark + *rows.type);
+    for (RegionInput& input : inputs) input.raw.push_back(rows);
   }
   for (std::size_t f = 0; f < region_.front.size(); ++f) {
     const plan::Stage& stage = state_.plan->stages[region_.front[f]];
@@ -91,6 +98,10 @@ void RegionMerger::add_steps(std::vector<RegionInput>& inputs, std::size_t s) {
   for (std::size_t t = 0; t < tasks_; ++t) inputs[t].stages[s].steps = std::move(steps[t]);
 }
 
+bool RegionMerger::is_repeated(std::size_t s, std::size_t task) const {
+  return task > 0 && std::ranges::binary_search(region_.component.division.copied, region_.stages[s].rank);
+}
+
 bool RegionMerger::fits(const RegionOutput& output, bool is_complete) const {
   if (!is_complete) return !output.waits_at || region_.find(*output.waits_at) != nullptr;
   if (output.stages.size() != region_.stages.size()) return false;
@@ -125,7 +136,9 @@ std::vector<RegionInput> RegionMerger::exchange(Outputs outputs) {
 
 void RegionMerger::complete(Outputs outputs, EpochTask& task) {
   for (std::uint32_t t = 0; t < tasks_; ++t) {
-    for (StageOutput& stage : outputs[t]->stages) {
+    for (std::size_t s = 0; s < region_.stages.size(); ++s) {
+      if (is_repeated(s, t)) continue;
+      StageOutput& stage = outputs[t]->stages[s];
       stage.effects.set_turns(t, stage.turns);
       task.together.append(std::move(stage.effects));
     }
@@ -144,6 +157,7 @@ void RegionMerger::complete(Outputs outputs, EpochTask& task) {
     for (const std::uint32_t rank : region_.front) batches_.finish_stage(rank, 0, false, FinishPass::remainder, task);
     run_back(outputs, FinishPass::remainder, task);
   }
+  settle_tables(state_, local_tables_, 0, task.epoch);
   take_status(outputs);
   task.set_done(ranks);
   divided_ = {};
@@ -213,11 +227,12 @@ void RegionMerger::take_status(Outputs outputs) {
     for (RemoteOperator* remote : operators_[s]) remote->lower_bound = EventTime::max();
     for (std::size_t t = 0; t < tasks_; ++t) {
       StageOutput& stage = outputs[t]->stages[s];
-      runner.add(stage.counts);
+      if (!is_repeated(s, t)) runner.add(stage.counts);
       for (std::size_t op = 0; op < stage.operators.size(); ++op) {
         RemoteOperator& remote = *operators_[s][op];
         remote.lower_bound = std::min(remote.lower_bound, stage.operators[op].lower_bound);
         remote.of_task[t] = std::move(stage.operators[op]);
+        if (is_repeated(s, t)) remote.of_task[t].usage = {.bytes = remote.of_task[t].usage.bytes};
       }
     }
   }

@@ -38,6 +38,8 @@ class RegionMerger {
   [[nodiscard]] std::uint64_t state_bytes(std::size_t task) const;
 
  private:
+  /// Whether the task only repeats what the first one does with a copied table.
+  [[nodiscard]] bool is_repeated(std::size_t s, std::size_t task) const;
   void add_rows(std::vector<RegionInput>& inputs, EpochTask& task) const;
   void add_steps(std::vector<RegionInput>& inputs, std::size_t s);
   [[nodiscard]] EventTime first_deadline(std::size_t s, std::size_t task) const;
@@ -54,6 +56,7 @@ class RegionMerger {
   std::uint32_t tasks_;
   std::vector<std::vector<RemoteOperator*>> operators_;  // as the region's stages; owned by `state_`
   std::set<std::string_view> read_by_tasks_;             // input types; the plan owns the names
+  std::vector<std::uint32_t> local_tables_;              // ranks of those in the merging task
 
   std::uint32_t events_ = 0;  // moments that are events
   DividedInput divided_;

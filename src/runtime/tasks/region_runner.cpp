@@ -1,4 +1,5 @@
 #include "runtime/tasks/region_runner.h"
+#include "runtime/graph_tables.h"
 
 #include <algorithm>
 
@@ -18,6 +19,14 @@ Result<void> RegionRunner::take_input(RegionInput input, EpochTask& task) {
   if (input.stages.size() != region_.stages.size() || input.front.size() != region_.front.size())
     return corrupt_task_message("its streams are not those of the program");
   input_ = {};
+  if (!region_.component.tables.empty()) {
+    input_.division = &region_.component.division;
+    std::erase_if(input.raw, [this](const data::Rows& rows) {
+      if (!rows.type || !rows.type->starts_with(undivided_mark)) return false;
+      input_.whole.emplace_back(rows).type = std::make_shared<const std::string>(rows.type->substr(1));
+      return true;
+    });
+  }
   input_.raw.push_back(std::move(input.raw));
   input_.steps.resize(region_.stages.back().rank + std::size_t{1});
   for (std::size_t f = 0; f < input.front.size(); ++f)
@@ -123,6 +132,7 @@ RegionOutput RegionRunner::take_output(EpochTask& task) {
       stage.turns = std::move(work.notes[rank].turns);
   }
   input_ = {};
+  settle_tables(state_, region_.component.tables, 0, task.epoch);
   RegionOutput output = status();
   output.trace = std::exchange(trace_, {});
   return output;

@@ -13,6 +13,11 @@ constexpr std::array loss_counters = {
     catalog::Counter::condition_without_value, catalog::Counter::dropped_by_map, catalog::Counter::not_sent,
     catalog::Counter::lookup_failed,           catalog::Counter::late,           catalog::Counter::join_without_key};
 
+std::uint64_t count_of(const engine::StreamStatistics& stream, catalog::Counter counter) {
+  const auto index = static_cast<std::size_t>(counter);
+  return index < stream.counters.size() ? stream.counters[index] : 0;
+}
+
 std::string loss_text(LossWindow::Counts loss) {
   return fmt::format("{} of {}", grouped(loss.lost), grouped(loss.total));
 }
@@ -32,8 +37,10 @@ void LossWatch::observe(const hosting::Numbers& numbers, std::int64_t date) {
   for (const engine::StreamStatistics& each : numbers.engine.streams) {
     Stream& stream = streams_[each.name] = std::move(former_streams[each.name]);
     for (const catalog::Counter counter : loss_counters) {
-      const auto index = static_cast<std::size_t>(counter);
-      const std::uint64_t lost = index < each.counters.size() ? each.counters[index] : 0;
+      std::uint64_t lost = count_of(each, counter);
+      // A watchlist drops most rows on purpose.
+      if (counter == catalog::Counter::lookup_failed)
+        lost -= std::min(lost, count_of(each, catalog::Counter::lookup_missed));
       if (lost == 0) stream.drops.erase(counter);
       else
         stream.drops.try_emplace(counter, stream.input)

@@ -279,6 +279,23 @@ class SourceTasks final : public hosting::Worker {
               });
   }
 
+  /// A task that cannot own the key of the query answers without reading its state.
+  void call_all(const Parts& parts, hosting::InspectCall request, const Done<engine::StatePage>& done) {
+    const std::span<const std::string> tasks = parts.without_readers().subspan(1);
+    const auto answered = gather_total<engine::StatePage>(
+        tasks.size(), done, [limit = request.query.limit](std::vector<engine::StatePage> pages) {
+          for (const engine::StatePage& each : std::span(pages).subspan(1)) pages.front().merge(each, limit);
+          return std::move(pages.front());
+        });
+    for (std::uint32_t task = 0; task < tasks.size(); ++task) {
+      request.program = tasks[task];
+      request.share = {.task = tenancy::task_index(tasks[task]).value_or(task),
+                       .tasks = static_cast<std::uint32_t>(tasks.size()),
+                       .is_hashed = parts.pipeline->partitioning.is_hashed};
+      inner_.call(request, answered[task]);
+    }
+  }
+
   void call_all(const Parts& parts, const hosting::SampleCall& request, const Done<hosting::Sample>& done) {
     call_each(parts.without_readers(), request, done, &sum_of_parts<hosting::Sample>);
   }

@@ -24,6 +24,15 @@ constexpr Route history_table[] = {
      .gives = "{stream: text, rows: [PlainEvent], seen: int}",
      .handle = &with<program_of, show_sample>},
     {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/state",
+     .summary = "List the table rows, partial matches and open windows of a running pipeline, ordered by stream and "
+                "key. `totals` counts the entries on all pages. To get the next page, set `after` to `next`. Each "
+                "request reads a new snapshot of the state. Default `limit`: 100.",
+     .query = "{stream?: text, key?: text, after?: text, limit?: count(100000)}",
+     .gives =
+         R"({totals: [{stream: text, kind: "row" | "match" | "window", count: int}], entries: [any], next?: text})",
+     .handle = &with<running_program, inspect_program>},
+    {.method = "GET",
      .path = "/api/v1/pipelines/{id}/checkpoints",
      .summary = "List the checkpoints on the pipeline's node, newest first. `unsaved_ms` is how long the journal has "
                 "held data that no checkpoint covers.",

@@ -62,11 +62,12 @@ constexpr Route program_table[] = {
      .path = "/api/v1/pipelines",
      .right = Right::deploy,
      .body_bytes_max = Route::large_body,
-     .summary = "Deploy a program as a pipeline with the given name. The partition fields are those of `/scale`.",
+     .summary = "Deploy a program as a pipeline with the given name. The partition fields are those of `/scale`, and "
+                "`files` is that of `/files`.",
      .takes = "{name: text, source: text, partitions?: count(64), partition_key?: text, min_partitions?: count(64), "
               "max_partitions?: count(64), "
               R"(partition_mode?: "shuffle" | "independent", workers?: count(64), min_workers?: count(64), )"
-              "max_workers?: count(64), backfill?: bool}",
+              "max_workers?: count(64), backfill?: bool, files?: [{path: text, content?: text, base64?: text}]}",
      .status = 201,
      .gives = R"({id: text, name: text, status: "running"})",
      .handle = &deploy_program,
@@ -96,10 +97,25 @@ constexpr Route program_table[] = {
      .body_bytes_max = Route::large_body,
      .summary = "Hot-reload a pipeline with a new version of its program, preserving all compatible state. `changes` "
                 "reports the effect on each stream. With `refuse_reset`, a version that may lose state is rejected "
-                "with 409 `state_reset_refused`.",
-     .takes = "{source: text, refuse_reset?: bool}",
+                "with 409 `state_reset_refused`. Uploaded files stay unless `files` replaces them.",
+     .takes = "{source: text, refuse_reset?: bool, files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
      .handle = &with<own_program_of, reload_program>,
+     .action = "pipeline_update"},
+    {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/files",
+     .summary = "List the files of tables and lookups that were uploaded with a pipeline.",
+     .gives = "{files: [{path: text, bytes: int}], bytes_max: int}",
+     .handle = &with<program_of, list_program_files>},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/files",
+     .right = Right::deploy,
+     .body_bytes_max = Route::large_body,
+     .summary = "Replace files of tables and lookups, by deploying the same program with them as a new version. `path` "
+                "is the path in the program. The files of a pipeline may have 8 MiB in total.",
+     .takes = "{files: [{path: text, content?: text, base64?: text}]}",
+     .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
+     .handle = &with<own_program_of, replace_program_files>,
      .action = "pipeline_update"},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/scale",

@@ -19,6 +19,21 @@ Result<live::Stretch> stretch_of(const Call& call) {
   return stretch;
 }
 
+Result<engine::StateQuery> state_query_of(const Call& call) {
+  constexpr std::size_t entries_max = 100'000;
+  engine::StateQuery query{.stream = call.query_value("stream"), .after = call.query_value("after")};
+  if (call.query.contains("key")) query.key = call.query_value("key");
+  VARPULIS_TRY(query.limit, call.query_number("limit", query.limit));
+  if (query.limit > entries_max)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`limit` must not exceed {}, got {}. Hint: request the rest with `after`", entries_max,
+                             query.limit));
+  if (query.after.find_first_not_of("0123456789abcdef-") != std::string::npos)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid cursor `{}`. Hint: set `after` to the `next` of the previous page", query.after));
+  return query;
+}
+
 }  // namespace
 
 void show_recording(Services& services, const CallPtr& call, const ProgramPtr& program) {
@@ -49,6 +64,24 @@ void show_sample(Services& services, const CallPtr& call, const ProgramPtr& prog
     JsonList rows;
     for (const std::string& row : sample->rows) rows.add_json(row);
     call->answer(200, JsonObject().set("stream", stream).set("rows", rows).set("seen", sample->seen));
+  });
+}
+
+void inspect_program(Services& services, const CallPtr& call, const ProgramPtr& running) {
+  const Result<engine::StateQuery> query = state_query_of(*call);
+  if (!query) return call->refuse(query.error());
+  const hosting::InspectCall request{running->id, *query};
+  services.worker.call(request, [call, running](const Result<engine::StatePage>& page) {
+    if (!page && page.error().code() == ErrorCode::cancelled) return refuse_paused(*call, *running);
+    if (!page) return call->refuse(page.error());
+    JsonList totals, entries;
+    for (const engine::StatePage::Total& each : page->totals)
+      totals.add(JsonObject().set("stream", each.stream).set("kind", each.kind).set("count", each.entries));
+    for (const engine::StatePage::Entry& each : page->entries) entries.add_json(each.json);
+    JsonObject text;
+    text.set("totals", totals).set("entries", entries);
+    if (page->has_more && !page->entries.empty()) text.set("next", page->entries.back().cursor);
+    call->answer(200, text);
   });
 }
 

@@ -9,6 +9,7 @@
 #include "server/routes/handlers.h"
 #include "server/services.h"
 #include "server/shown_source.h"
+#include "server/uploaded_files.h"
 
 namespace varpulis::server {
 namespace {
@@ -36,6 +37,11 @@ JsonObject description(const Services& services, const Call& call, const tenancy
     if (partitioning.is_hashed) text.set("ingest_urls", ingest_urls(*services.cluster, program.id));
   }
   return text;
+}
+
+Result<std::string> requested_source(const Body& body) {
+  VARPULIS_TRY(std::string source, body.text("source"));
+  return with_requested_files(std::move(source), body);
 }
 
 /// As program_of().
@@ -123,7 +129,7 @@ std::shared_ptr<const tenancy::Program> program_of(Services& services, const Cal
 void deploy_program(Services& services, const CallPtr& call) {
   const Result<Body> body = Body::parse(call->body);
   if (!body) return call->refuse(body.error());
-  const Result<std::string> name = body->text("name"), source = body->text("source");
+  const Result<std::string> name = body->text("name"), source = requested_source(*body);
   if (!name) return call->refuse(name.error());
   if (!source) return call->refuse(source.error());
   if (const Result<void> fits = check_upgraded_for_source(services.cluster, *source); !fits)
@@ -168,7 +174,7 @@ void remove_program(Services& services, const CallPtr& call, const ProgramPtr& p
 
 void reload_program(Services& services, const CallPtr& call, const ProgramPtr& program) {
   const Result<Body> body = Body::parse(call->body);
-  const Result<std::string> source = body ? body->text("source") : Result<std::string>(body.error());
+  const Result<std::string> source = body ? requested_source(*body) : Result<std::string>(body.error());
   if (!source) return call->refuse(source.error());
   if (const Result<void> fits = check_upgraded_for_source(services.cluster, *source); !fits)
     return call->refuse(fits.error());

@@ -25,14 +25,17 @@ std::string backfill_text(const BackfillStatus& status) {
   return text.text();
 }
 
-Result<hosting::StartBackfillCall> backfill_call_of(const Call& call, const tenancy::Program& program, EventTime now) {
+Result<hosting::StartBackfillCall> backfill_call_of(const Services& services, const Call& call,
+                                                    const tenancy::Program& program) {
+  const EventTime now{services.clock.date()};
   if (program.partitioning.has_stateful_tasks)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("pipeline {} cannot be backfilled, because its tasks keep their own state. Hint: deploy "
                              "without --backfill-from, or in shuffle mode without `partitioned_by`",
                              program.name));
   VARPULIS_TRY(const Body body, Body::parse(call.body));
-  VARPULIS_TRY(std::string source, body.text("source"));
+  VARPULIS_TRY(const std::string given, body.text("source"));
+  VARPULIS_TRY(std::string source, services.programs.next_source(program, given));
   VARPULIS_TRY(const std::string from, body.text("from"));
   const std::optional<EventTime> time = parse_time(from);
   if (!time)
@@ -51,7 +54,7 @@ Result<hosting::StartBackfillCall> backfill_call_of(const Call& call, const tena
 }  // namespace
 
 void start_source_backfill(Services& services, const CallPtr& call, const ProgramPtr& program) {
-  Result<hosting::StartBackfillCall> request = backfill_call_of(*call, *program, EventTime{services.clock.date()});
+  Result<hosting::StartBackfillCall> request = backfill_call_of(services, *call, *program);
   if (!request) return call->refuse(request.error());
   if (const auto mistakes = services.programs.mistakes_in(program->tenant, program->name, request->source))
     return refuse_mistakes(*call, *mistakes);

@@ -111,9 +111,10 @@ void Generator::source(int size) {
 }
 
 void Generator::stream(int size) {
-  token("stream");
+  const bool is_table = one_in(8);
+  token(is_table ? "table" : "stream");
   token(name());
-  if (one_in(5)) {
+  if (!is_table && one_in(5)) {
     token(":");
     type(2);
   }

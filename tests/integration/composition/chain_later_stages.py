@@ -1,4 +1,4 @@
-"""The stages that the second series of programs adds. Add the stage of a new operator here."""
+"""The stages that the second series of programs adds."""
 import dataclasses
 import itertools
 

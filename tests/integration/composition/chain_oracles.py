@@ -87,7 +87,7 @@ def check_due(case, engine):
     stage = case.stages[0]
     on_the_grid = ["aligned", "batch", "best", "unique", "top", "trendwindow", "sqltumble", "having", "sorted", "collect", "crowded", "lateness"]
     due = {**dict.fromkeys(on_the_grid, lambda t: (t // stage.d + 1) * stage.d), "session": lambda t: t + stage.d + 1,
-           "absence": lambda t: t + 1, "asof": lambda t: t + 1}.get(stage.base)
+           "absence": lambda t: t + 1, "deadline": lambda t: t + 1, "asof": lambda t: t + 1}.get(stage.base)
     if not due:
         return False
     got = observed(case.stages, engine, case.events, "--idle-timeout", "0s")[stage.name]

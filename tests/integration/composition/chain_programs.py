@@ -8,11 +8,14 @@ from chain_later_stages import FUNCTIONS, LaterStages
 from chain_models import Row
 from chain_stage import KEEP_IDENTITY
 from chain_stages import TABLE, Stages
+from chain_table_stages import TableStages
 
 START = 1_774_569_600_000  # ms; 2026-03-27, two days before the clocks change in the zone of the calendar windows
 TYPES = "ABCD"
 SECOND_SERIES = 1_000_000  # the first seed that also selects from LaterStages
-KINDS = Stages.SOURCES + Stages.UNARY + Stages.BINARY + LaterStages.LATER_UNARY + LaterStages.LATER_BINARY
+THIRD_SERIES = 2_000_000  # likewise, from TableStages
+BINARY = Stages.BINARY + LaterStages.LATER_BINARY + TableStages.TABLE_BINARY
+KINDS = Stages.SOURCES + Stages.UNARY + LaterStages.LATER_UNARY + TableStages.TABLE_UNARY + BINARY
 
 
 @dataclasses.dataclass
@@ -36,18 +39,20 @@ def make_case(seed):
     stages, unused = [], list(TYPES)
     for number in range(rng.choice([2, 2, 3])):
         choices = Stages.UNARY + Stages.BINARY * (1 + bool(stages)) + (() if stages else Stages.SOURCES)
-        if seed >= SECOND_SERIES:
+        if seed >= THIRD_SERIES:
+            choices += LaterStages.LATER_UNARY + LaterStages.LATER_BINARY + (TableStages.TABLE_UNARY + TableStages.TABLE_BINARY) * 12
+        elif seed >= SECOND_SERIES:
             choices += (LaterStages.LATER_UNARY + LaterStages.LATER_BINARY) * 3
         kind = rng.choice(choices)
         inputs = [stages[-1].name] if stages else [] if kind == "timer" else [unused.pop(0)]
-        if kind in Stages.BINARY + LaterStages.LATER_BINARY:
+        if kind in BINARY:
             # An event cannot fill two steps, so a type is read again only beside new events.
             again = stages and stages[-1].base not in KEEP_IDENTITY and "A" not in unused and rng.random() < 0.3
             inputs.insert(rng.randrange(2), "A" if again else unused.pop(0))
         reads_input = any(x in TYPES for x in inputs)
         has_watermark = {"none": False, "first": reads_input and not stages, "inputs": reads_input,
                          "all": reads_input or bool(inputs) and not kind.startswith("sql")}[mode]
-        maker = LaterStages(rng, unit, has_watermark)
+        maker = TableStages(rng, unit, has_watermark)
         stage = getattr(maker, kind)()
         stage.name, stage.inputs, stage.d = f"S{number}", tuple(inputs), maker.d
         stage.watermark = f".watermark(out_of_order: {bound}ms)" * has_watermark

@@ -4,12 +4,14 @@ import dataclasses
 STATELESS = {"timer", "enrich", "filter", "merge", "tap", "onerror"}  # in their results
 ANSWER_AT_ONCE = {"count", "slidingcount", "previous", "distinct", "throttle", "correlate", "join", "pairs",
                   "rise", "seq", "kleene", "lookback", "limit", "first", "process", "forecast",
-                  "each", "cancel", "selection", "skip", "stam", "stepwithin", "stnm", "strict", "subsets"}
-IN_DUE_ORDER = ANSWER_AT_ONCE | {"outer", "absence", "timeout", "longest", "episode"}  # unless they have a watermark
-IGNORE_TIME = {"count", "slidingcount", "previous", "limit", "first", "process"}
-MODELS_OF_RISING_TIME = {"distinct", "throttle", "lookback", "cancel", "skip", "stnm"}  # undefined if the timestamps of a key go back
+                  "each", "cancel", "selection", "skip", "stam", "stepwithin", "stnm", "strict", "subsets",
+                  "scan", "totals", "lookup", "expiring", "deadlineseq"}
+IN_DUE_ORDER = ANSWER_AT_ONCE | {"outer", "absence", "timeout", "longest", "episode", "deadline"}  # unless they have a watermark
+IGNORE_TIME = {"count", "slidingcount", "previous", "limit", "first", "process", "scan", "totals", "lookup"}
+MODELS_OF_RISING_TIME = {"distinct", "throttle", "lookback", "cancel", "skip", "stnm", "expiring"}  # undefined if the timestamps of a key go back
 KEYS_INTERACT = {"forecast"}  # all keys train one model
-KEEP_IDENTITY = STATELESS | {"batch", "best", "distinct", "throttle", "previous", "fork", "limit", "first", "sorted", "crowded", "forecast"}
+KEEP_IDENTITY = STATELESS | {"batch", "best", "distinct", "throttle", "previous", "fork", "limit", "first", "sorted", "crowded", "forecast",
+                             "scan", "lookup", "expiring"}
 
 
 @dataclasses.dataclass
@@ -23,6 +25,7 @@ class Stage:
     sql: str = ""
     in_vpl: object = None  # of a SQL window: the same stage in VPL
     keyed: bool = False  # supports `per_key:`
+    table: str = ""  # the definition of {table}. Such a stage says where its {watermark} goes
     name: str = ""
     inputs: tuple = ()
     watermark: str = ""
@@ -36,10 +39,14 @@ class Stage:
     def in_due_order(self):
         return self.base in IN_DUE_ORDER and not self.watermark
 
+    def filled(self, text):
+        return text.format(*self.inputs, table=f"Of{self.name}", watermark=self.watermark)
+
     def chain(self):
-        return f"{self.source} {self.watermark} {self.operators}".format(*self.inputs)
+        return self.filled(f"{self.source} {self.watermark * (not self.table)} {self.operators}")
 
     def text(self, last="emit"):
         if self.sql:  # a view inherits the watermark of its table
             return f'import "{self.name}.sql"' + f"\nstream Ordered{self.name} = {self.chain()}" * bool(self.watermark)
-        return f"stream {self.name} = {self.chain()} .{last}({self.fields.format(*self.inputs)})"
+        table = self.filled(f"table {{table}} = {self.table}\n") * bool(self.table)
+        return f"{table}stream {self.name} = {self.chain()} .{last}({self.filled(self.fields)})"

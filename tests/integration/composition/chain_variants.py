@@ -17,7 +17,7 @@ def check_fused(case, engine):
     # A stream has one key and one window, and a pattern or join comes first.
     keys, windows = ([bool(re.search(word, s.operators)) for s in (first, second)]
                      for word in (r"\.partition_by", r"\.window|\.on\("))
-    if second.source != "{0}" or first.sql or second.sql or first.kind == "timeout" or case.mode == "all":
+    if second.source != "{0}" or first.table or first.sql or second.sql or first.kind == "timeout" or case.mode == "all":
         return False
     if first.kind == "trend" and windows[1]:  # it would be the window of the trend
         return False

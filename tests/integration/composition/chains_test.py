@@ -5,7 +5,7 @@ import re
 import subprocess
 
 from chain_checks import CHECKS, Survey
-from chain_programs import KINDS, SECOND_SERIES, make_case, program
+from chain_programs import KINDS, SECOND_SERIES, THIRD_SERIES, make_case, program
 from program import SLOWDOWN, Program, main
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -47,7 +47,7 @@ class Chains(Program):
 
     def test_long_run(self):
         chosen = os.environ.get("VARPULIS_CHAIN_SEEDS")
-        seeds = range(*map(int, chosen.split(":"))) if chosen else [*range(2000), *range(SECOND_SERIES, SECOND_SERIES + 1000)]
+        seeds = range(*map(int, chosen.split(":"))) if chosen else [*range(2000), *range(SECOND_SERIES, SECOND_SERIES + 1000), *range(THIRD_SERIES, THIRD_SERIES + 500)]
         self.assertTrue(seeds)
         survey = Survey()
         for seed in seeds:
@@ -80,7 +80,7 @@ class Coverage(Program):
         text = "".join(program(make_case(seed).stages)["rules.vpl"] for seed in SHORT_RUN)
         spellings = {"->": " -> ", "prev(x)": " prev("}
         missing = [name for name in sorted(stateful - set(WITHOUT_STAGE)) if spellings.get(name, f".{name}(") not in text]
-        self.assertEqual(missing, [], "add a stage to chain_later_stages.py, and a seed that has it to SHORT_RUN")
+        self.assertEqual(missing, [], "add a stage to chain_table_stages.py, and a seed that has it to SHORT_RUN")
 
     def test_the_short_run_has_every_kind_of_stage(self):
         self.assertEqual({stage.base for seed in SHORT_RUN for stage in make_case(seed).stages}, set(KINDS))

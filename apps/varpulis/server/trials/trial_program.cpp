@@ -2,6 +2,7 @@
 
 #include "base/base64.h"
 #include "data/epoch_builder.h"
+#include "engine/attached_files.h"
 #include "engine/epoch_size.h"
 #include "live/input_declarations.h"
 #include "server/trials.h"
@@ -11,7 +12,10 @@
 namespace varpulis::app {
 
 engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose) const {
-  return engine::compile(std::string(program_name), text, catalog,
+  const Result<std::string> running = head.text("running");
+  engine::AttachedFiles version(text);
+  if (running) version.inherit(engine::AttachedFiles(*running));
+  return engine::compile(std::string(program_name), version.text(), catalog,
                          {.purpose = purpose, .read_file = &refuse_file, .outside = server::outside_of_trial(files)});
 }
 

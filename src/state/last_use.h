@@ -4,7 +4,7 @@
 #include "data/key_table.h"
 #include "data/resident_bytes.h"
 
-namespace varpulis::ops {
+namespace varpulis::state {
 
 /// Key ids by last use: a doubly linked list over arrays indexed by id.
 class LastUse {
@@ -57,4 +57,4 @@ class LastUse {
   std::uint32_t oldest_ = data::KeyTable::none, newest_ = data::KeyTable::none;
 };
 
-}  // namespace varpulis::ops
+}  // namespace varpulis::state

@@ -1,0 +1,119 @@
+#include "engine/state_pager.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "base/json_writer.h"
+#include "data/text.h"
+#include "data/to_json.h"
+
+namespace varpulis::engine {
+namespace {
+
+/// Hexadecimal digits keep the order of the bytes, and need no escaping in a URL.
+void append_hex(std::string& to, std::uint64_t value, unsigned digits) {
+  while (digits-- > 0) to += "0123456789abcdef"[value >> (4 * digits) & 15U];
+}
+
+/// Numbers come first, by value. Their text then tells large integers apart.
+void append_key(std::string& to, const data::Value& key, std::string_view text) {
+  constexpr std::uint64_t sign = std::uint64_t{1} << 63U;
+  to += key.is_number() ? '1' : '2';
+  if (key.is_number()) {
+    const auto bits = std::bit_cast<std::uint64_t>(key.as_double());
+    append_hex(to, (bits & sign) != 0 ? ~bits : bits | sign, 16);
+  }
+  for (const char c : text) append_hex(to, static_cast<unsigned char>(c), 2);
+  to += '-';  // below all digits
+}
+
+/// Times are written as text, as they are in results.
+std::string entry_value_json(const data::Value& value) {
+  if (value.kind() == data::Kind::timestamp) return fmt::format("\"{}\"", format_time(value.as_time()));
+  if (value.kind() == data::Kind::array) {
+    JsonList list;
+    for (const data::Value& each : value.as_array()) list.add_json(entry_value_json(each));
+    return list.text();
+  }
+  if (value.kind() != data::Kind::map) return data::to_json(value);
+  JsonObject object;
+  for (const auto& [name, each] : value.as_map().entries()) {
+    if (!name.starts_with('#')) object.set_json(name, entry_value_json(each));
+  }
+  return object.text();
+}
+
+void cut_page(StatePage& page, std::uint64_t limit) {
+  std::size_t count = 0;
+  for (std::size_t bytes = 0;
+       count < std::min<std::uint64_t>(page.entries.size(), limit) && bytes < StatePage::bytes_max; ++count)
+    bytes += page.entries[count].json.size();
+  page.has_more = page.has_more || count < page.entries.size();
+  page.entries.resize(count);
+}
+
+}  // namespace
+
+void StatePage::merge(const StatePage& other, std::uint64_t limit) {
+  for (const Total& each : other.totals) {
+    const auto same = std::ranges::find_if(
+        totals, [&](const Total& own) { return own.stream == each.stream && own.kind == each.kind; });
+    if (same == totals.end()) totals.push_back(each);
+    else same->entries += each.entries;
+  }
+  // Beyond the end of an incomplete page, entries of that task would be missing.
+  std::optional<std::string> last;
+  for (const StatePage* const page : {&std::as_const(*this), &other}) {
+    if (page->has_more && !page->entries.empty() && (!last || page->entries.back().cursor < *last))
+      last = page->entries.back().cursor;
+  }
+  entries.insert(entries.end(), other.entries.begin(), other.entries.end());
+  std::ranges::stable_sort(entries, {}, &Entry::cursor);
+  std::erase_if(entries, [&](const Entry& each) { return last && each.cursor > *last; });
+  has_more = has_more || other.has_more;
+  cut_page(*this, limit);
+}
+
+void StatePager::begin_part(std::uint32_t number, const std::string& stream, std::string_view kind) {
+  number_ = number;
+  if (totals_.empty() || totals_.back().stream != stream || totals_.back().kind != kind)
+    totals_.push_back({.stream = stream, .kind = std::string(kind)});
+}
+
+bool StatePager::wants(const data::Value& key, std::uint64_t order) {
+  text_.clear();
+  if (!key.is_absent()) data::append_display(text_, key);
+  if (query_.key && text_ != *query_.key) return false;
+  ++totals_.back().entries;
+  cursor_.clear();
+  append_hex(cursor_, number_, 8);
+  append_key(cursor_, key, text_);
+  append_hex(cursor_, order, 16);
+  if (cursor_ <= query_.after) return false;
+  if (kept_.size() >= query_.limit) {
+    has_more_ = true;
+    if (kept_.empty() || cursor_ >= kept_.rbegin()->first) return false;
+    kept_.erase(std::prev(kept_.end()));
+  }
+  key_ = key;
+  return true;
+}
+
+void StatePager::add(data::Map details) {
+  kept_.emplace(cursor_, Kept{.part = totals_.size() - 1, .key = std::move(key_), .details = std::move(details)});
+}
+
+StatePage StatePager::finish() {
+  StatePage page{.totals = totals_, .has_more = has_more_};
+  for (const auto& [cursor, kept] : kept_) {
+    JsonObject json;
+    json.set("stream", totals_[kept.part].stream).set("kind", totals_[kept.part].kind);
+    json.set_json("key", entry_value_json(kept.key));
+    for (const auto& [name, value] : kept.details.entries()) json.set_json(name, entry_value_json(value));
+    page.entries.push_back({.cursor = cursor, .json = json.text()});
+  }
+  cut_page(page, query_.limit);
+  return page;
+}
+
+}  // namespace varpulis::engine

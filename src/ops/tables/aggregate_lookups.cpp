@@ -1,0 +1,142 @@
+// What `.aggregate` does in programs with tables.
+#include "ops/lookups/added_fields.h"
+#include "ops/rows/misnamed_field.h"
+#include "ops/rows/row_wise.h"
+#include "ops/tables/table_aggregate.h"
+
+namespace varpulis::ops {
+namespace {
+
+using namespace catalog;
+
+/// The value of an expression that an earlier operator has put into the field named by its text.
+class EarlyValue final : public BoundExpression {
+ public:
+  explicit EarlyValue(std::string name) : name_(std::move(name)) {}
+
+  [[nodiscard]] data::ColumnPtr evaluate(const data::Rows& rows, EvaluationContext&) const override {
+    const std::size_t column = rows.batch->schema->find(name_);
+    if (column == data::Schema::npos) return data::repeat(data::Value(), rows.size());
+    return data::gather(rows.batch->columns[column], rows.selection);
+  }
+  /// That operator has reported any other cause.
+  [[nodiscard]] NoValue explain(const data::Rows&, std::size_t, EvaluationContext&) const override {
+    return {NoValueCause::absent_key, fmt::format("`{}` has no value", name_)};
+  }
+  [[nodiscard]] data::Bitmap lacking_fields(const data::Rows& rows, const data::Bitmap& missing,
+                                            EvaluationContext& context) const override {
+    return context.sought == NoValueCause::absent_key ? missing : data::Bitmap(rows.size(), false);
+  }
+  [[nodiscard]] Dependence dependence() const override { return {.fields = {name_}}; }
+  void collect_fields(FieldUse& use) const override { use.fields.insert(name_); }
+  [[nodiscard]] std::string text() const override { return name_; }
+
+ private:
+  std::string name_;
+};
+
+struct EarlyValues {
+  std::vector<std::string> names;
+  std::vector<ExpressionPtr> expressions;
+};
+
+class AddEarlyValues final : public Operator {
+ public:
+  explicit AddEarlyValues(std::shared_ptr<const EarlyValues> values) : values_(std::move(values)) {}
+
+  void process(const data::Rows& incoming, OperatorContext& context, Emitter& out) override {
+    data::Rows rows = data::compact(incoming);
+    std::vector<data::ColumnPtr> columns;
+    for (const ExpressionPtr& each : values_->expressions) columns.push_back(evaluate_optional(*each, rows, context));
+    rows.batch = with_fields(*rows.batch, values_->names, columns);
+    out.emit(std::move(rows));
+  }
+
+ private:
+  std::shared_ptr<const EarlyValues> values_;
+};
+
+class EarlyValuesSpec final : public OperatorSpec {
+ public:
+  explicit EarlyValuesSpec(EarlyValues values) : values_(std::make_shared<const EarlyValues>(std::move(values))) {}
+
+  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<AddEarlyValues>(values_); }
+  [[nodiscard]] std::string describe() const override {
+    return fmt::format("lookup({})", fmt::join(values_->names, ", "));
+  }
+  void collect_fields(FieldUse& use) const override {
+    for (const std::string& name : values_->names) use.fields.erase(name);
+    for (const ExpressionPtr& each : values_->expressions) each->collect_fields(use);
+  }
+  [[nodiscard]] std::vector<std::string> fields_added() const override { return values_->names; }
+  [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
+
+ private:
+  std::shared_ptr<const EarlyValues> values_;
+};
+
+/// A row leaves its group by being evaluated again, which must give the same values.
+bool check_repeatable(std::span<const ExpressionPtr> expressions, const Globals& globals, SourceSpan at,
+                      Diagnostics& diagnostics) {
+  for (const ExpressionPtr& each : expressions) {
+    if (!each || each->dependence().is_repeatable(globals.mutable_slots())) continue;
+    diagnostics
+        .error("E187", at,
+               fmt::format("an aggregate over a table cannot use `{}`, whose value may change while the row does not",
+                           each->text()))
+        .help = "compute the value in the table's declaration, with `.select` before `.key`";
+    return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+AggregatesWithTables::EarlyLookups AggregateSpec::with_early_lookups() const {
+  const auto looks_up = [](const ExpressionPtr& each) { return each && !each->dependence().tables.empty(); };
+  auto plan = std::make_shared<AggregatePlan>(*plan_);
+  EarlyValues early;
+  for (BoundAggregate& call : plan->calls) {
+    for (ExpressionPtr& argument : call.arguments) {
+      if (!looks_up(argument)) continue;
+      std::string name = argument->text();
+      if (std::ranges::count(early.names, name) == 0) {
+        early.names.push_back(name);
+        early.expressions.push_back(argument);
+      }
+      argument = std::make_shared<EarlyValue>(std::move(name));
+    }
+  }
+  if (early.names.empty()) return {};
+  const bool items_look_up = std::ranges::any_of(plan->items, looks_up, &AggregatePlan::Item::expression);
+  return {.before_window = std::make_shared<EarlyValuesSpec>(std::move(early)),
+          .aggregate = std::make_shared<AggregateSpec>(std::move(plan), roots_),
+          .items_look_up = items_look_up};
+}
+
+OperatorSpecPtr AggregateSpec::over_table(std::vector<BoundOperator> before, const Globals& globals, SourceSpan at,
+                                          Diagnostics& diagnostics) const {
+  std::vector<BoundOperator> row_wise;
+  for (BoundOperator& each : before) {
+    const PartitionKey* const partition = each.spec->partition_key();
+    const std::vector<ExpressionPtr> expressions =
+        partition != nullptr ? std::vector{partition->key} : dynamic_cast<const RowWise&>(*each.spec).expressions();
+    if (!check_repeatable(expressions, globals, each.at, diagnostics)) return nullptr;
+    if (partition == nullptr) row_wise.push_back(std::move(each));
+  }
+  for (const BoundAggregate& call : plan_->calls) {
+    if (!check_repeatable(call.arguments, globals, at, diagnostics)) return nullptr;
+    if (call.descriptor->make_retractable != nullptr) continue;
+    diagnostics
+        .error(
+            "E187", at,
+            fmt::format("{}() depends on the order of rows, and the rows of a table have none", call.descriptor->name))
+        .help =
+        "use count, sum, avg, min, max, count_distinct, variance or a percentile; the key of `.partition_by` is a "
+        "field of each result";
+    return nullptr;
+  }
+  return aggregate_over_table(std::make_shared<AggregateSpec>(plan_, roots_), std::move(row_wise));
+}
+
+}  // namespace varpulis::ops

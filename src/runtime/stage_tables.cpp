@@ -1,0 +1,69 @@
+#include "runtime/stage_tables.h"
+
+#include <algorithm>
+
+#include "runtime/chain/timeline.h"
+#include "runtime/stage_runner.h"
+
+namespace varpulis::runtime {
+
+table::Table& table_of(StageRunner& runner) {
+  return static_cast<catalog::TableOperator&>(runner.operator_at(runner.operator_count() - 1)).rows();
+}
+
+const table::Table& StageTables::table_at(std::size_t table) const { return table_of(*runners_[table]); }
+
+std::optional<std::uint32_t> StageTables::moment_of(const data::Rows& rows, std::size_t i) const {
+  const std::int64_t key = rows.deadline(i);
+  if (timeline_ == nullptr || key < timeline_->events() || key >= std::ssize(*timeline_)) return std::nullopt;
+  return static_cast<MomentId>(key);
+}
+
+table::Point StageTables::point_of(const data::Rows& rows, std::size_t i) const {
+  const std::uint64_t position = epoch_->first_position + rows.position(i);
+  const std::int64_t time = rows.time(i).ns;
+  // Events of equal time are in the order of their arrival, which a reorder operator does not change.
+  const auto sequence_of_event = [&](std::uint64_t otherwise) {
+    return (rows.root(i) & data::Keys::made_root) != 0 ? otherwise : due_sequence::of_event(rows.root(i));
+  };
+  std::int64_t deadline = timeline_ == nullptr ? rows.deadline(i) : EventTime::max().ns;
+  if (const std::optional<MomentId> id = moment_of(rows, i)) {
+    const Moment& moment = (*timeline_)[*id];
+    deadline = moment.key;
+    if (moment.due != catalog::DueTime::never()) {
+      const catalog::DueTime origin = timeline_->origin(*id);
+      const std::uint64_t sequence = moment.is_release ? sequence_of_event(origin.sequence) : origin.sequence;
+      const bool was_released_before = origin.sequence < due_sequence::of_inclusive_deadline(0);
+      return {.position = position,
+              .due = {.time = moment.due.time.ns, .sequence = was_released_before ? sequence : origin.sequence},
+              .as_of = {.time = std::max(origin.time.ns, time), .sequence = sequence}};
+    }
+  }
+  if (deadline != EventTime::max().ns) {
+    return {.position = position,
+            .due = timeline_ == nullptr ? table::Instant{.time = deadline} : table::Instant::last(),
+            .as_of = {.time = std::max(deadline, time), .sequence = due_sequence::of_inclusive_deadline(0)}};
+  }
+  const table::Instant as_of =
+      epoch_->positions == 0
+          ? table::Instant{.time = std::max(epoch_->clock.back(), time), .sequence = UINT64_MAX}
+          : table::Instant{.time = time, .sequence = sequence_of_event(due_sequence::of_event(position))};
+  return {.position = position, .due = table::Instant::last(), .as_of = as_of};
+}
+
+table::Reading StageTables::reading_of(std::size_t table, const data::Rows& rows, std::size_t i) const {
+  const std::optional<MomentId> id = moment_of(rows, i);
+  const bool has_waited =
+      id && !stage_.awaited.empty() && (*timeline_)[*id].is_release && (*timeline_)[*id].rank == stage_.rank;
+  table::Reading reading{
+      .point = point_of(rows, i),
+      .is_by_time = stage_.settings.event_time || has_waited,
+      .sees_own_changes = std::ranges::binary_search(stage_.upstream, runners_[table]->stage().rank)};
+  // An early result of a window is as of the event that caused it.
+  const std::uint32_t event = timeline_ == nullptr ? 0 : rows.position(i) - timeline_->first_position();
+  if (reading.is_by_time && !id && timeline_ != nullptr && epoch_->positions > 0 && event < timeline_->events())
+    reading.point.as_of.time = std::max(reading.point.as_of.time, (*timeline_)[event].due.time.ns);
+  return reading;
+}
+
+}  // namespace varpulis::runtime

@@ -1,0 +1,1 @@
+varpulis_library(table DEPS state)
