@@ -18,6 +18,7 @@ import CheckpointsTab from './CheckpointsTab.vue';
 import FlowTab from './FlowTab.vue';
 import PartitionsTab from './PartitionsTab.vue';
 import PipelineActions from './PipelineActions.vue';
+import StateTab from './StateTab.vue';
 import VerifyTab from './VerifyTab.vue';
 import VersionsTab from './VersionsTab.vue';
 
@@ -36,7 +37,7 @@ const issues = computed(() => [
 ]);
 // Another user has removed it, which the server then says.
 watch(details, (now) => now || pipeline.reload());
-const tabs = ['', 'connectors', 'letters', 'checkpoints', 'verify', 'partitions', 'versions'];
+const tabs = ['', 'state', 'connectors', 'letters', 'checkpoints', 'verify', 'partitions', 'versions'];
 </script>
 
 <template>
@@ -71,6 +72,7 @@ const tabs = ['', 'connectors', 'letters', 'checkpoints', 'verify', 'partitions'
         </router-link>
       </nav>
       <ConnectorsOfPipeline v-if="tab === 'connectors'" :details="details" />
+      <StateTab v-else-if="tab === 'state'" :program="details.program" :is-own="!pipeline.data.read_only" />
       <LettersTab v-else-if="tab === 'letters'" :program="details.program" :is-own="!pipeline.data.read_only" />
       <CheckpointsTab v-else-if="tab === 'checkpoints'" :program="details.program" :is-own="!pipeline.data.read_only" />
       <VerifyTab v-else-if="tab === 'verify'" :program="details.program" />

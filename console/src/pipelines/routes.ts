@@ -12,7 +12,7 @@ export default [
     },
   },
   {
-    path: '/pipelines/:id/:tab(connectors|letters|checkpoints|verify|partitions|versions)?',
+    path: '/pipelines/:id/:tab(state|connectors|letters|checkpoints|verify|partitions|versions)?',
     component: () => import('./PipelinePage.vue'),
     props: true,
     meta: { title: 'pipelines.titles.one', texts: ['controls', 'connectors', 'letters', 'shift'] },
