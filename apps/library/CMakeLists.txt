@@ -7,7 +7,7 @@ if(VARPULIS_TESTS)
   varpulis_test(varpulis_builtins_test SOURCES catalog_test.cpp event_time_test.cpp partition_tasks_test.cpp partitioning_test.cpp reload_test.cpp shards_test.cpp DEPS builtins engine sema APART event_time_test.cpp)
 endif()
 
-set(parts base os ${connections} journal data codec vpl state sums regex pattern rowpattern sql trend forecast catalog expr functions formats input sema ops connect plan runtime engine live)
+set(parts base os ${connections} journal data codec vpl state sums table regex pattern rowpattern sql trend forecast catalog expr functions formats input sema ops connect plan runtime engine live)
 set(objects $<TARGET_OBJECTS:varpulis_builtins>)
 foreach(part ${parts} client)
   list(APPEND objects $<TARGET_OBJECTS:varpulis_${part}>)

@@ -29,6 +29,7 @@ bool goes_by_arrival(const plan::Plan& plan) {
     is_unordered[stage.rank] = reads_unordered && !stage.settings.event_time;
   }
   return std::ranges::any_of(plan.stages, [&](const plan::Stage& stage) {
+    if (stage.is_table && !has_readers[stage.rank]) return false;  // the streams that look it up decide
     return is_unordered[stage.rank] && (!has_readers[stage.rank] || std::ranges::any_of(stage.operators, needs_order));
   });
 }

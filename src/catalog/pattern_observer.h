@@ -32,7 +32,17 @@ struct Obstacle {
 /// engine does: runs are those of its matchers.
 class PatternObserver {
  public:
-  enum class End : std::uint8_t { completed, expired, cancelled, broken, replaced, superseded, evicted, finished };
+  enum class End : std::uint8_t {
+    completed,
+    expired,
+    cancelled,
+    broken,
+    replaced,
+    superseded,
+    evicted,
+    finished,
+    no_limit
+  };
   /// A run: of which alternative of the pattern, and how many were opened before it.
   struct RunId {
     std::uint32_t alternative = 0;

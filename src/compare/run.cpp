@@ -151,6 +151,10 @@ void Run::warning(std::string_view stream, std::string_view message) {
   warnings_.push_back(fmt::format("{}: {}", stream, message));
 }
 
+void Run::use_tables(const catalog::TableAccess* tables) {
+  if (parts_.spectator != nullptr) parts_.spectator->use_tables(tables);
+}
+
 void Run::rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) {
   origins_.add(stream, op, out);
   if (parts_.spectator != nullptr) parts_.spectator->rows_passed(stream, op, in, out);

@@ -84,6 +84,7 @@ class Run final : engine::OutputSink, runtime::StageObserver {
   void operator_ran(std::string_view /*stream*/, std::string_view /*op*/, std::size_t /*rows_in*/,
                     std::size_t /*rows_out*/) override {}
   void rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) override;
+  void use_tables(const catalog::TableAccess* tables) override;
   void stage_left(std::string_view stream, const data::Rows& rows) override;
 
   const Setup& setup_;

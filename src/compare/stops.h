@@ -24,6 +24,7 @@ class Stops final : public whynot::Spectator {
   [[nodiscard]] catalog::PatternObserver* pattern_observer() override { return patterns_; }
   bool before(const data::Epoch& epoch) override;
   void rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) override;
+  void use_tables(const catalog::TableAccess* tables) override { evaluation_.tables = tables; }
   void stage_left(std::string_view stream, const data::Rows& rows) override { check_filters(stream, rows); }
 
  private:

@@ -68,6 +68,10 @@ Result<catalog::TableFile> read_keyed_file(std::string bytes, const TablePath& f
       .rows = keyed.rows(), .content = nullptr, .warnings = source->warnings([&](const std::string& column) {
         return std::ranges::count(key_columns, column) == 0;
       })};
+  if (source->size() == 0 && !result.warnings.empty())
+    return Error(ErrorCode::invalid_data, fmt::format("the file has no valid row: {}. Hint: its first line must be the "
+                                                      "header of a CSV file, or a JSON object",
+                                                      result.warnings.front()));
   if (std::string oddities = keyed.oddities(); !oddities.empty()) result.warnings.push_back(std::move(oddities));
   return result;
 }
@@ -117,6 +121,8 @@ Result<catalog::TableFile> read_table_file(const catalog::ConnectorSettings& set
   auto content = file.content ? file.content : std::make_shared<const std::string>(bytes);
   VARPULIS_TRY(catalog::TableFile result, key_columns.empty() ? read_list_file(std::move(bytes), file)
                                                               : read_keyed_file(std::move(bytes), file, key_columns));
+  // A failed export would otherwise look like a list on which nothing is.
+  if (result.rows->size() == 0) result.warnings.emplace_back("the table has no rows");
   result.content = std::move(content);
   return result;
 }

@@ -37,11 +37,13 @@ void Trace::stage_entered(std::string_view stream, const data::Rows& rows) {
   }
 }
 
-void Trace::rows_passed(std::string_view stream, std::size_t op, const data::Rows& /*in*/, const data::Rows& out) {
+void Trace::rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) {
   auto& [stage, seen] = streams_.find(stream)->second;
   seen.steps.merge(running_.steps);
   seen.has_expired = seen.has_expired || running_.has_expired;
   running_ = {};
+  // A table passes its rows on only if a stream reads them.
+  if (stage->is_table && op + 1 == stage->operators.size() && !in.empty()) seen.operators.insert(op);
   if (out.empty()) return;
   seen.operators.insert(op);
   const std::string& name = stage->operators[op].name;

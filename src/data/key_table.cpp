@@ -167,6 +167,29 @@ std::uint32_t KeyTable::find(std::span<const ColumnPtr> columns, std::size_t row
   return slots_[slot] == 0 ? none : id_of(slots_[slot]);
 }
 
+/// A key takes up to three dependent cache misses, so each step is done for a block of rows before the next.
+Buffer<std::uint32_t> KeyTable::find_all(std::span<const ColumnPtr> columns, std::size_t rows) const {
+  constexpr std::size_t slots_in_cache = 1U << 14U, block = 128;
+  const Buffer<std::uint64_t> hash = hashes(columns, rows);
+  Buffer<std::uint32_t> ids(rows);
+  for (std::size_t begin = 0; begin < rows; begin += block) {
+    const std::size_t end = std::min(begin + block, rows);
+    if (slots_.size() > slots_in_cache) {
+      for (std::size_t row = begin; row < end; ++row) __builtin_prefetch(&slots_[home(hash[row], slots_.size() - 1)]);
+      for (std::size_t row = begin; row < end; ++row) {
+        ids[row] = id_of(slots_[probe(hash[row], [](std::uint32_t) { return true; })]);  // `none` for a free slot
+        if (ids[row] != none) __builtin_prefetch(&values_[ids[row] * width_]);
+      }
+      for (std::size_t row = begin; row < end && columns[0]->kind == ColumnKind::text; ++row) {
+        if (ids[row] != none && !columns[0]->is_absent(row) && !columns[0]->texts[row].is_inline())
+          prefetch_text(values_[ids[row] * width_]);
+      }
+    }
+    for (std::size_t row = begin; row < end; ++row) ids[row] = find(columns, row, hash[row]);
+  }
+  return ids;
+}
+
 std::uint32_t KeyTable::find(std::span<const Value> key) const {
   if (used_ == 0) return none;
   const std::size_t slot =

@@ -31,6 +31,8 @@ class KeyTable {
   Found find_or_add(std::span<const ColumnPtr> columns, std::size_t row, std::uint64_t hash);
   /// The id of the key in one row, or none.
   [[nodiscard]] std::uint32_t find(std::span<const ColumnPtr> columns, std::size_t row, std::uint64_t hash) const;
+  /// The id of the key in each row, or none.
+  [[nodiscard]] Buffer<std::uint32_t> find_all(std::span<const ColumnPtr> columns, std::size_t rows) const;
   /// The id of a key whose values are given, or none.
   [[nodiscard]] std::uint32_t find(std::span<const Value> key) const;
   /// Ids of the keys in all rows, new ones in order of first appearance.

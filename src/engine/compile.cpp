@@ -4,7 +4,6 @@
 #include <set>
 
 #include "base/hinted_message.h"
-#include "engine/attached_files.h"
 #include "os/path.h"
 #include "plan/division.h"
 #include "plan/make_plan.h"
@@ -15,6 +14,7 @@
 #include "sema/sql_names.h"
 #include "sql/embedded_sql.h"
 #include "sql/translate.h"
+#include "vpl/attached_files.h"
 
 namespace varpulis::engine {
 namespace {
@@ -155,7 +155,7 @@ void remove_fixes_of_sql(Compilation& compilation, std::size_t first) {
     std::erase_if(each.fixes, [&](const Fix& fix) -> bool { return is_sql[fix.at.file]; });
 }
 
-sema::Outside with_files(sema::Outside outside, const AttachedFiles& attached, Diagnostics& diagnostics) {
+sema::Outside with_files(sema::Outside outside, const vpl::AttachedFiles& attached, Diagnostics& diagnostics) {
   if (attached.files.empty()) return outside;
   std::map<std::string, std::shared_ptr<const std::string>, std::less<>> contents;
   for (const auto& [path, file] : attached.files) {
@@ -178,7 +178,7 @@ sema::Outside with_files(sema::Outside outside, const AttachedFiles& attached, D
 Compilation compile(std::string name, std::string text, const catalog::Catalog& catalog, const CompileOptions& options) {
   Compilation compilation;
   Loader loader(compilation, catalog, options);
-  const AttachedFiles attached(text);
+  const vpl::AttachedFiles attached(text);
   loader.load(std::move(name), std::string(attached.program()));
   const std::size_t syntax_diagnostics = compilation.diagnostics.all().size();
   sema::resolve_sql_tables(compilation.program, compilation.diagnostics);

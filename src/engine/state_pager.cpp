@@ -27,6 +27,19 @@ void append_key(std::string& to, const data::Value& key, std::string_view text) 
   to += '-';  // below all digits
 }
 
+/// A composite key matches however its parts are quoted and spaced.
+bool is_spelling_of(std::string_view wanted, const data::Value& key, std::string_view text) {
+  if (key.kind() != data::Kind::array) return wanted == text;
+  const auto bare = [](std::string_view spelling) {
+    std::string letters;
+    for (const char c : spelling) {
+      if (c != '"' && (c != ' ' || !letters.ends_with(','))) letters += c;
+    }
+    return letters;
+  };
+  return bare(wanted) == bare(text);
+}
+
 /// Times are written as text, as they are in results.
 std::string entry_value_json(const data::Value& value) {
   if (value.kind() == data::Kind::timestamp) return fmt::format("\"{}\"", format_time(value.as_time()));
@@ -83,7 +96,7 @@ void StatePager::begin_part(std::uint32_t number, const std::string& stream, std
 bool StatePager::wants(const data::Value& key, std::uint64_t order) {
   text_.clear();
   if (!key.is_absent()) data::append_display(text_, key);
-  if (query_.key && text_ != *query_.key) return false;
+  if (query_.key && !is_spelling_of(*query_.key, key, text_)) return false;
   ++totals_.back().entries;
   cursor_.clear();
   append_hex(cursor_, number_, 8);

@@ -19,16 +19,11 @@ std::uint32_t TableReader::id_of(const data::Value& key) const {
   return table_->keys().find(std::span(&stored, 1));
 }
 
-/// In a loop of its own, so that the cache misses of several rows overlap.
 data::Buffer<std::uint32_t> TableReader::ids_of(const data::ColumnPtr& keys) const {
+  if (table_ != nullptr && (!site_.file || keys->kind == data::ColumnKind::text))
+    return table_->keys().find_all({&keys, 1}, keys->rows);
   data::Buffer<std::uint32_t> ids(keys->rows);
-  if (table_ == nullptr || (site_.file && keys->kind != data::ColumnKind::text)) {
-    for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = id_of(keys->value(i));
-    return ids;
-  }
-  const std::span<const data::ColumnPtr> columns(&keys, 1);
-  const data::Buffer<std::uint64_t> hashes = table_->keys().hashes(columns, ids.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = table_->keys().find(columns, i, hashes[i]);
+  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = id_of(keys->value(i));
   return ids;
 }
 
@@ -56,10 +51,15 @@ data::Value TableReader::value(const data::Value& key, std::size_t i) {
 
 data::ColumnPtr TableReader::values(const data::ColumnPtr& keys) {
   const data::Buffer<std::uint32_t> ids = ids_of(keys);
+  constexpr std::size_t ahead = 24;  // rows whose cache misses overlap
   data::Buffer<table::Row> found(ids.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) found[i] = row_of(ids[i], i);
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (i + ahead < ids.size() && ids[i + ahead] != table::Table::none) table_->prefetch_row(ids[i + ahead]);
+    found[i] = row_of(ids[i], i);
+  }
   data::ColumnBuilder results;
   for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (i + ahead < ids.size() && found[i + ahead].exists()) table_->prefetch_values(found[i + ahead]);
     if (!keys->is_missing(i)) results.value(i, result(ids[i], found[i]));
   }
   return results.finish(ids.size());

@@ -62,6 +62,7 @@ Deployment::Deployment(Engines engines, const Surroundings& surroundings, Option
   make_builder();
   if (!needs_clock) return;
   const std::int64_t now = surroundings_.clock->now();
+  started_at_ = now;
   idle_clock_.restart({}, now);
   next_checkpoint_ = now + options_.checkpoint_interval;
 }
@@ -262,11 +263,24 @@ void Deployment::wait_for_room() {
   static_cast<void>(surroundings_.clock->wait_until(std::min(wakes_at().value_or(latest), latest)));
 }
 
+std::optional<std::int64_t> Deployment::first_tick_at() const {
+  const auto scans_file = [](const plan::Timer& timer) { return !timer.version.empty(); };
+  for (const std::unique_ptr<engine::Engine>& engine : engines_) {
+    if (std::ranges::any_of(engine->plan().timers, scans_file))
+      return started_at_ + std::clamp<std::int64_t>(engine->idle_timeout(), ns_per_s, INT64_MAX / 2);
+  }
+  return std::nullopt;
+}
+
 Result<void> Deployment::tick_if_due(codec::EventReader& reader) {
-  if (builder_->next_position() == 0) return {};
-  const EventTime clock = idle_clock_.at(surroundings_.clock->now());
-  const std::optional<EventTime> next = next_tick();
-  if (!next || clock < *next || clock <= builder_->clock()) return {};
+  const std::int64_t now = surroundings_.clock->now();
+  const bool is_first = builder_->next_position() == 0;
+  if (is_first) {
+    if (now < first_tick_at().value_or(INT64_MAX)) return {};
+    idle_clock_.restart({surroundings_.clock->date()}, now);  // no event has set the clock
+  }
+  const EventTime clock = idle_clock_.at(now);
+  if (!is_first && (clock < next_tick().value_or(EventTime::max()) || clock <= builder_->clock())) return {};
   idle_clock_.note_request(clock);
   VARPULIS_TRY(const bool is_noted, reader.note_tick(clock));
   if (is_noted) builder_->tick(clock);
@@ -303,6 +317,8 @@ std::optional<std::int64_t> Deployment::wakes_at() const {
     // A tick that was asked for and has not come is on its way through the journal.
     if (idle_clock_.awaits_tick()) next = std::min(next, now + asking_interval);
     else if (const std::optional<EventTime> tick = next_tick()) next = std::min(next, idle_clock_.reaches(*tick));
+  } else if (const std::optional<std::int64_t> first = options_.is_live ? first_tick_at() : std::nullopt) {
+    next = std::min(next, std::max(*first, now + asking_interval));
   }
   return next == INT64_MAX ? std::nullopt : std::optional(next);
 }

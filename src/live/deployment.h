@@ -178,6 +178,8 @@ class Deployment {
   [[nodiscard]] Result<void> tick_if_due(codec::EventReader& reader);
   /// The engine clock at which the next tick is needed; none: nothing waits for time.
   [[nodiscard]] std::optional<EventTime> next_tick() const;
+  /// When the rows of a table file enter if no event has arrived. None: no stream reads one.
+  [[nodiscard]] std::optional<std::int64_t> first_tick_at() const;
   [[nodiscard]] bool wait_for(const data::Epoch& epoch);
   [[nodiscard]] std::vector<codec::InputPlace> taken_places(const codec::EventReader& reader) const;
   [[nodiscard]] Result<void> load_found();
@@ -225,6 +227,7 @@ class Deployment {
   std::optional<EventTime> first_time_;  // of paced input
   std::int64_t start_ = 0;               // when that event came, by the clock
   IdleClock idle_clock_;
+  std::int64_t started_at_ = 0;
   mutable std::uint64_t woken_after_ = UINT64_MAX;  // the position up to which this holds:
   mutable std::optional<EventTime> wakes_at_;       // see next_tick()
 

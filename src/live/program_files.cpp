@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "engine/attached_files.h"
 #include "journal/crc32c.h"
 #include "sema/secret_places.h"
+#include "vpl/attached_files.h"
 
 namespace varpulis::live {
 namespace {
@@ -22,7 +22,7 @@ struct Piece {
 };
 
 std::vector<Piece> pieces_of(std::string_view text, const catalog::Catalog& catalog) {
-  const std::string_view program = engine::AttachedFiles(text).program();
+  const std::string_view program = vpl::AttachedFiles(text).program();
   const std::vector<sema::SecretPlace> places = sema::secret_places(program, catalog);
   auto place = places.begin();
   std::vector<Piece> pieces;
@@ -57,7 +57,7 @@ std::string ProgramFiles::mark(std::string_view release) const {
 ProgramFiles ProgramFiles::without_secrets(const catalog::Catalog& catalog) const {
   ProgramFiles kept = *this;
   for (File& file : kept.files) {
-    const std::string_view program = engine::AttachedFiles(file.text).program();
+    const std::string_view program = vpl::AttachedFiles(file.text).program();
     file.text = sema::without_secrets(program, catalog) + file.text.substr(program.size());
   }
   return kept;
@@ -91,7 +91,7 @@ Result<ProgramFiles> ProgramFiles::with_secrets_of(const ProgramFiles& other, co
       text += found->second;
       if (!text.ends_with('\n')) text += '\n';
     }
-    file.text = text + file.text.substr(engine::AttachedFiles(file.text).program().size());
+    file.text = text + file.text.substr(vpl::AttachedFiles(file.text).program().size());
   }
   return complete;
 }

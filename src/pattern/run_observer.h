@@ -20,6 +20,7 @@ class RunObserver {
     superseded,  // another run matched: `.skip(...)`
     evicted,     // to make room
     finished,    // by the end of input
+    no_limit,    // its computed `.within` is not a valid duration
   };
 
   RunObserver() = default;

@@ -71,7 +71,7 @@ bool mixes_bounds(const Plan& plan, const Stage& stage) {
 /// Only a timeline tells the order of a lookup and a change if both belong to deadlines, or one waits for the other.
 bool orders_lookups(const Plan& plan, const Stage& stage) {
   if (stage.tables.empty()) return false;
-  if (stage.settings.event_time || !stage.awaited.empty()) return true;
+  if (stage.looks_up_past()) return true;
   const auto has_deadline_rows = [&](std::uint32_t rank) {
     const Stage& own = plan.stages[rank];
     const auto acts_on_time = [&](std::uint32_t each) { return has_deadlines(plan.stages[each]); };

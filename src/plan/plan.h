@@ -93,9 +93,13 @@ struct Stage {
   bool has_timed_readers = false;             // the time of a later stage depends on its frontier
   bool is_awaited = false;                    // rows wait for its overdue deadlines, here or in a later stage
   bool is_table = false;                      // its last operator is a catalog::TableOperator
+  bool looks_up_late = false;                 // for rows of deadlines that can fire after later changes of the table
   std::vector<std::uint32_t> tables;          // ranks of the tables that it looks up, ascending
   std::vector<std::uint32_t> awaited;  // of the stages that fill them, those whose overdue deadlines its rows wait for
   std::vector<std::uint32_t> needed;   // `upstream`, `tables` and all that those need, ascending
+
+  /// Whether a lookup may need a row that a change has replaced in an earlier batch.
+  [[nodiscard]] bool looks_up_past() const { return settings.event_time || looks_up_late || !awaited.empty(); }
 };
 
 struct DeclaredTable {

@@ -51,7 +51,10 @@ CopiedTables choose_copied_tables(const Plan& plan, std::span<const Component> c
   }
   if (copied.empty()) return copied;
   std::size_t best = quality(copied);
-  if (quality({}) >= best) return {};
+  if (const std::size_t without = quality({}); without >= best) {
+    // If nothing works, the obstacle to report is one that copies would not remove.
+    return without == 0 ? copied : CopiedTables();
+  }
   for (const std::uint32_t rank : CopiedTables(copied)) {
     CopiedTables fewer = copied;
     fewer.erase(rank);

@@ -71,11 +71,12 @@ class DeferredFiltersSpec final : public catalog::OperatorSpec {
   InputFilters inputs_;
 };
 
+bool emits_at_deadlines(const catalog::BoundOperator& op) {
+  return op.name != "key" && op.spec->holds_rows() && op.spec->needs_time();
+}
+
 /// Whether a deadline of `producer` can be due before a row of `reader` without having fired.
 bool may_be_overdue(const Stage& producer, const Stage& reader) {
-  const auto emits_at_deadlines = [](const catalog::BoundOperator& each) {
-    return each.name != "key" && each.spec->holds_rows() && each.spec->needs_time();
-  };
   if (std::ranges::none_of(producer.operators, emits_at_deadlines)) return false;
   // Otherwise, each event of the reader has advanced the time of the producer first.
   return !std::ranges::includes(producer.input_types, reader.input_types) ||
@@ -96,6 +97,21 @@ void adopt_bounds(const Stage& filler, Stage& reader) {
   for (Input& input : reader.inputs) input.out_of_order = std::max(input.out_of_order, bound);
 }
 
+/// Whether the stage looks a table up for rows of a deadline that later changes can overtake.
+bool looks_up_late(const Plan& plan, const Stage& stage) {
+  if (stage.settings.event_time) return false;
+  bool follows_deadlines = false;
+  for (const catalog::BoundOperator& op : stage.operators) {
+    for (const catalog::TableRead& read : op.table_reads) {
+      const Stage& table = plan.stages[*plan.tables[read.table].stage];
+      const auto is_late = [&](std::uint32_t rank) { return may_be_overdue(plan.stages[rank], table); };
+      if ((follows_deadlines && is_late(stage.rank)) || std::ranges::any_of(stage.upstream, is_late)) return true;
+    }
+    follows_deadlines = follows_deadlines || emits_at_deadlines(op);
+  }
+  return false;
+}
+
 void link_stage(const Plan& plan, Stage& stage) {
   std::set<std::uint32_t> tables, awaited, needed(stage.upstream.begin(), stage.upstream.end());
   for (const catalog::BoundOperator& op : stage.operators) {
@@ -111,6 +127,7 @@ void link_stage(const Plan& plan, Stage& stage) {
       continue;
     awaited.insert(filling.begin(), filling.end());
   }
+  stage.looks_up_late = looks_up_late(plan, stage);
   stage.tables.assign(tables.begin(), tables.end());
   stage.awaited.assign(awaited.begin(), awaited.end());
   stage.needed.assign(needed.begin(), needed.end());
@@ -131,8 +148,7 @@ void set_use(const Plan& plan, Stage& table) {
     use.has_aggregates = use.has_aggregates || aggregates_table(reader, table);
     if (!std::ranges::binary_search(reader.tables, table.rank)) continue;
     use.has_lookups = true;
-    if (reader.settings.event_time || !reader.awaited.empty())
-      use.disorder = std::max(use.disorder.value_or(0), tolerated_disorder(reader));
+    if (reader.looks_up_past()) use.disorder = std::max(use.disorder.value_or(0), tolerated_disorder(reader));
   }
   spec = static_cast<const catalog::TableSpec&>(*spec).with_use(std::move(use));
 }

@@ -23,7 +23,7 @@ GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOption
   }
   table_readers.resize(plan->tables.empty() ? 0 : stages.size());
   for (const plan::Stage& stage : plan->stages) {
-    if (!stage.settings.event_time && stage.awaited.empty()) continue;
+    if (!stage.looks_up_past()) continue;
     for (const std::uint32_t table : stage.tables) table_readers[table].push_back(stage.rank);
   }
   link_tables(*this, 0);

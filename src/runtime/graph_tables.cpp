@@ -14,8 +14,8 @@ namespace {
 EventTime lookup_horizon(StageRunner& reader, std::int64_t idle_timeout, const data::Epoch& epoch) {
   const plan::Stage& stage = reader.stage();
   EventTime horizon = EventTime::max();
-  if (!stage.awaited.empty()) {
-    // A row waits only for a deadline that is overdue by less than the idle timeout.
+  if (stage.looks_up_late || !stage.awaited.empty()) {
+    // Only a deadline that is overdue by less than the idle timeout keeps its place in the order.
     const std::uint32_t last = epoch.positions - 1;
     const EventTime limit = data::LimitReader(epoch.watermark_limits, stage.raw_types).at(last);
     horizon = minus(std::min(EventTime{epoch.clock[last]}, limit), idle_timeout);
@@ -41,8 +41,9 @@ void link_tables(GraphState& state, std::uint32_t shard) {
   for (const plan::DeclaredTable& table : state.plan->tables)
     runners.push_back(table.stage ? &state.stage(shard, *table.stage) : nullptr);
   for (const plan::Stage& stage : state.plan->stages) {
-    if (stage.is_table || !stage.tables.empty())
-      state.stage(shard, stage.rank).set_tables(std::make_unique<StageTables>(stage, runners));
+    if (!stage.is_table && stage.tables.empty()) continue;
+    state.stage(shard, stage.rank)
+        .set_tables(std::make_unique<StageTables>(stage, runners, state.times[stage.rank].idle_timeout()));
   }
 }
 
@@ -54,7 +55,7 @@ void settle_tables(GraphState& state, std::span<const std::uint32_t> tables, std
     for (const std::uint32_t reader : state.table_readers[rank])
       horizon =
           std::min(horizon, lookup_horizon(state.stage(shard, reader), state.times[reader].idle_timeout(), epoch));
-    table_of(state.stage(shard, rank)).settle(horizon.ns);
+    table_of(state.stage(shard, rank)).settle(horizon.ns, epoch.clock.back());
   }
 }
 

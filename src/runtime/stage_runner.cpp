@@ -314,7 +314,7 @@ void StageRunner::fill_aggregate(const table::Table& rows, const StageCall& call
 
 catalog::OperatorContext StageRunner::context(std::size_t op, const StageCall& call) {
   if (tables_) [[unlikely]] {
-    tables_->enter(call.epoch, call.timeline);
+    tables_->enter(op, call.epoch, call.timeline);
     call.evaluation.tables = tables_.get();
   }
   return {.effects = operator_effects_[op],
@@ -349,8 +349,11 @@ Produced StageRunner::run(std::size_t first, Rows rows, const StageCall& call, I
     OperatorResults results(*this, op, call);
     invoke(op, rows, operator_context, results);
     rows = results.take();
-    if (call.stage_observer != nullptr)
+    if (call.stage_observer != nullptr) {
+      if (tables_) call.stage_observer->use_tables(tables_.get());
       call.stage_observer->rows_passed(stage_.name, op, traced, as_observed(rows, call));
+      if (tables_) call.stage_observer->use_tables(nullptr);
+    }
     count_operator(op, rows_in, results.emitted());
     if (call.stage_observer != nullptr && rows_in > 0) {
       call.stage_observer->operator_ran(stage_.name, stage_.operators[op].name, rows_in, rows.size());

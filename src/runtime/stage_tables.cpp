@@ -4,11 +4,21 @@
 
 #include "runtime/chain/timeline.h"
 #include "runtime/stage_runner.h"
+#include "runtime/time_arithmetic.h"
+#include "table/table.h"
 
 namespace varpulis::runtime {
 
 table::Table& table_of(StageRunner& runner) {
   return static_cast<catalog::TableOperator&>(runner.operator_at(runner.operator_count() - 1)).rows();
+}
+
+StageTables::StageTables(const plan::Stage& stage, std::vector<StageRunner*> runners, std::int64_t idle_timeout)
+    : stage_(stage), runners_(std::move(runners)), idle_timeout_(idle_timeout) {
+  const auto holds_rows = [](const catalog::BoundOperator& op) {
+    return op.spec->holds_rows() && op.spec->flags().sorts_by == catalog::SortKey::none;
+  };
+  first_holder_ = static_cast<std::size_t>(std::ranges::find_if(stage.operators, holds_rows) - stage.operators.begin());
 }
 
 const table::Table& StageTables::table_at(std::size_t table) const { return table_of(*runners_[table]); }
@@ -20,6 +30,13 @@ std::optional<std::uint32_t> StageTables::moment_of(const data::Rows& rows, std:
 }
 
 table::Point StageTables::point_of(const data::Rows& rows, std::size_t i) const {
+  table::Point point = point_of_cause(rows, i);
+  // Under `.watermark`, an input row has its own time, even if the end of the input releases it.
+  if (stage_.settings.event_time && op_ <= first_holder_) point.as_of.time = rows.time(i).ns;
+  return point;
+}
+
+table::Point StageTables::point_of_cause(const data::Rows& rows, std::size_t i) const {
   const std::uint64_t position = epoch_->first_position + rows.position(i);
   const std::int64_t time = rows.time(i).ns;
   // Events of equal time are in the order of their arrival, which a reorder operator does not change.
@@ -51,6 +68,18 @@ table::Point StageTables::point_of(const data::Rows& rows, std::size_t i) const 
   return {.position = position, .due = table::Instant::last(), .as_of = as_of};
 }
 
+std::optional<table::Instant> StageTables::overdue_since(std::size_t table, const data::Rows& rows,
+                                                         std::size_t i) const {
+  const std::optional<MomentId> id = stage_.looks_up_late ? moment_of(rows, i) : std::nullopt;
+  if (!id || (*timeline_)[*id].due == catalog::DueTime::never()) return std::nullopt;
+  const catalog::DueTime due = (*timeline_)[*id].due;
+  const std::uint32_t position = rows.position(i);
+  const EventTime clock_before{position == 0 ? table_at(table).settled_clock() : epoch_->clock[position - 1]};
+  // The versions of earlier times may be gone.
+  if (due.time < minus(clock_before, idle_timeout_)) return std::nullopt;
+  return table::Instant{.time = due.time.ns, .sequence = due.sequence};
+}
+
 table::Reading StageTables::reading_of(std::size_t table, const data::Rows& rows, std::size_t i) const {
   const std::optional<MomentId> id = moment_of(rows, i);
   const bool has_waited =
@@ -59,6 +88,14 @@ table::Reading StageTables::reading_of(std::size_t table, const data::Rows& rows
       .point = point_of(rows, i),
       .is_by_time = stage_.settings.event_time || has_waited,
       .sees_own_changes = std::ranges::binary_search(stage_.upstream, runners_[table]->stage().rank)};
+  if (const auto due = has_waited ? std::nullopt : overdue_since(table, rows, i)) {
+    reading.is_by_time = true;
+    reading.point.as_of = *due;
+    return reading;
+  }
+  // A stream finishes after its tables, so time alone decides which of their last changes it sees.
+  const bool is_finishing = timeline_ != nullptr && (*timeline_)[0].due == catalog::DueTime::never();
+  if (is_finishing && stage_.settings.event_time) reading.point.position = UINT64_MAX;
   // An early result of a window is as of the event that caused it.
   const std::uint32_t event = timeline_ == nullptr ? 0 : rows.position(i) - timeline_->first_position();
   if (reading.is_by_time && !id && timeline_ != nullptr && epoch_->positions > 0 && event < timeline_->events())

@@ -13,11 +13,11 @@ class Timeline;
 class StageTables final : public catalog::TableAccess {
  public:
   /// `runners` by plan::Plan::tables; null where a table has no stage. They and `stage` outlive this.
-  StageTables(const plan::Stage& stage, std::vector<StageRunner*> runners)
-      : stage_(stage), runners_(std::move(runners)) {}
+  StageTables(const plan::Stage& stage, std::vector<StageRunner*> runners, std::int64_t idle_timeout);
 
   /// Before each call of an operator. `timeline`: null unless the `deadline` keys of rows are its moments.
-  void enter(const data::Epoch& epoch, const Timeline* timeline) {
+  void enter(std::size_t op, const data::Epoch& epoch, const Timeline* timeline) {
+    op_ = op;
     epoch_ = &epoch;
     timeline_ = timeline;
   }
@@ -29,9 +29,16 @@ class StageTables final : public catalog::TableAccess {
  private:
   /// None: the row belongs to an event, or there is no timeline.
   [[nodiscard]] std::optional<std::uint32_t> moment_of(const data::Rows& rows, std::size_t i) const;
+  [[nodiscard]] table::Point point_of_cause(const data::Rows& rows, std::size_t i) const;
+  /// When the row's deadline was due, if changes after that have to be hidden from it.
+  [[nodiscard]] std::optional<table::Instant> overdue_since(std::size_t table, const data::Rows& rows,
+                                                            std::size_t i) const;
 
   const plan::Stage& stage_;
   std::vector<StageRunner*> runners_;
+  std::int64_t idle_timeout_;
+  std::size_t first_holder_ = 0;  // the first operator that holds rows for another purpose than to sort them
+  std::size_t op_ = 0;
   const data::Epoch* epoch_ = nullptr;
   const Timeline* timeline_ = nullptr;
 };

@@ -64,7 +64,7 @@ void read_file_table(Analysis& analysis, const TableSymbol& symbol, const vpl::F
   }
   for (const std::string& warning : file->warnings)
     analysis.warning(code::table_file, node.source.at, fmt::format("{}: {}", settings->connector, warning)).help =
-        "correct the file; the other rows are not affected";
+        "check the file; its valid rows are used";
   table.file = std::move(file->rows);
   analysis.bound.files.back().content = std::move(file->content);
   analysis.stream_shapes[table.name] = shape_of_rows(*table.file);

@@ -2,6 +2,7 @@
 
 #include "engine/compile.h"
 #include "hosting/alerts.h"
+#include "sema/codes.h"
 #include "sql/translate.h"
 #include "vpl/render_json.h"
 #include "vpl/render_text.h"
@@ -41,6 +42,10 @@ Compiler::Compiled Compiler::compile(const std::string& tenant, const std::strin
       engine::compile(name + (sql::is_sql(source) ? ".sql" : ".vpl"), source, catalog_, options);
   compiled.plan = compilation.plan;
   compiled.findings = vpl::render_json(compilation.diagnostics, compilation.sources);
+  for (const Diagnostic& each : compilation.diagnostics.all()) {
+    if (each.code == sema::code::table_file)
+      compiled.file_warnings.push_back(fmt::format("{}. Hint: {}", each.message, each.help));
+  }
   if (compiled.plan) return compiled;
   compiled.mistakes.message =
       vpl::render_text(compilation.diagnostics, compilation.sources, {.layout = vpl::TextLayout::check_short});

@@ -34,8 +34,9 @@ class Compiler {
   struct Compiled {
     std::shared_ptr<const plan::Plan> plan;  // null: it has mistakes
     Mistakes mistakes;
-    std::vector<std::string> files = {};  // that it names, as it does
-    std::string findings = {};            // errors and warnings, as in Mistakes
+    std::vector<std::string> files = {};          // that it names, as it does
+    std::string findings = {};                    // errors and warnings, as in Mistakes
+    std::vector<std::string> file_warnings = {};  // about the content of its table files, which a client cannot check
   };
   [[nodiscard]] Compiled compile(const std::string& tenant, const std::string& name, const std::string& source) const;
   /// The same for a worker. Errors: the mistakes.

@@ -10,6 +10,13 @@
 namespace varpulis::server {
 namespace {
 
+Programs::Answer with_warnings(Programs::Answer done, std::vector<std::string> warnings) {
+  return [done = std::move(done), warnings = std::move(warnings)](Programs::Deployed deployed) {
+    deployed.warnings = warnings;
+    done(std::move(deployed));
+  };
+}
+
 using Start = hosting::Worker::Start;
 
 constexpr std::chrono::seconds copy_patience{5};  // with the copy of a pipeline of the administration
@@ -236,6 +243,7 @@ void Programs::deploy(const std::string& tenant, const std::string& name, const 
   const std::string& source = *stored;
   Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
+  done = with_warnings(std::move(done), std::move(compiled.file_warnings));
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
   const Result<tenancy::Partitioning> chosen = initial_partitioning(*compiled.plan, partitioning);
   if (!chosen) return done({.error = chosen.error()});
@@ -299,6 +307,7 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
                       std::shared_ptr<std::atomic<bool>> is_decided, Answer done) {
   Compiler::Compiled compiled = compiler_.compile(program.tenant, program.name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
+  done = with_warnings(std::move(done), std::move(compiled.file_warnings));
   const Result<void> allowed = check_quota(program.tenant, *compiled.plan);
   if (!allowed) return done({.error = allowed.error()});
   if (const Result<void> same = check_same_source_keys(program, *compiled.plan); !same)

@@ -45,6 +45,7 @@ class Programs {
     std::optional<Error> error = {};
     std::size_t streams = 0;
     std::optional<StateChanges> changes = {};  // of another version; with `error`: it was refused for these
+    std::vector<std::string> warnings = {};    // see Compiler::Compiled::file_warnings
   };
   using Answer = std::function<void(Deployed)>;
   /// What is wrong with a program; nothing: all is well. It is not deployed.
@@ -58,6 +59,10 @@ class Programs {
   /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused
   /// as by deploy(), and the version before stays as it is. A paused pipeline stays paused, and resumes with it.
   void reload(const tenancy::Program& program, const std::string& source, Resets resets, Answer done);
+  /// The same for a stored version, which has all its files and inherits none.
+  void roll_back(const tenancy::Program& program, const std::string& source, Resets resets, Answer done) {
+    reload(program, source, resets, nullptr, std::move(done));
+  }
   /// The text that reload() would store: see with_stored_files().
   [[nodiscard]] Result<std::string> next_source(const tenancy::Program& program, const std::string& source) const;
   /// The same for copies of a pipeline of the administration, whose ids are given. A trial is no more than that: unless
@@ -75,7 +80,7 @@ class Programs {
 
   // programs_preview.cpp
   void inspect_state(const std::string& id, std::function<void(HeldState)> done);
-  /// The changes that reload() would make now.
+  /// The changes that roll_back() would make now.
   void preview(const ProgramPtr& program, const std::string& source, Answer done);
   /// As WorkQueue::drain().
   std::uint64_t drain() { return estimates_.drain(); }

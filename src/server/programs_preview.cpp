@@ -27,9 +27,7 @@ void Programs::find_changes(const ProgramPtr& program, const Plan& next, std::fu
 }
 
 void Programs::preview(const ProgramPtr& program, const std::string& source, Answer done) {
-  const Result<std::string> stored = next_source(*program, source);
-  if (!stored) return done({.error = stored.error()});
-  Compiler::Compiled compiled = compiler_.compile(program->tenant, program->name, *stored);
+  Compiler::Compiled compiled = compiler_.compile(program->tenant, program->name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
   find_changes(program, compiled.plan, [program, done = std::move(done)](StateChanges changes) {
     done({.program = program, .changes = std::move(changes)});

@@ -2,9 +2,18 @@
 
 #include "base/base64.h"
 #include "base/digits.h"
-#include "engine/attached_files.h"
+#include "vpl/attached_files.h"
 
 namespace varpulis::server {
+namespace {
+
+bool names_file(std::string_view source, const std::string& path) {
+  const vpl::AttachedFiles attached(source);
+  const auto is_quoted = [&](char quote) { return attached.program().find(quote + path + quote) != std::string::npos; };
+  return !path.empty() && (attached.files.contains(path) || is_quoted('"') || is_quoted('\''));
+}
+
+}  // namespace
 
 Result<std::string> with_requested_files(std::string source, const Body& body) {
   VARPULIS_TRY(const std::vector<Body> files, body.objects_if_given("files"));
@@ -21,27 +30,27 @@ Result<std::string> with_requested_files(std::string source, const Body& body) {
     if (!content)
       return Error(ErrorCode::invalid_argument,
                    fmt::format("`base64` of file `{}` is not valid base64. Hint: encode it without line breaks", path));
-    if (path.empty() || engine::AttachedFiles(source).program().find(path) == std::string_view::npos)
+    if (!names_file(source, path))
       return Error(
           ErrorCode::invalid_argument,
           fmt::format("the program does not name the file `{}`. Hint: write the path as it is in `file(...)`", path));
-    engine::AttachedFiles::append(source, path, *content);
+    vpl::AttachedFiles::append(source, path, *content);
   }
   return source;
 }
 
 Result<std::string> with_stored_files(std::string_view source, std::string_view before, const TenantFiles& files,
                                       std::string_view tenant) {
-  engine::AttachedFiles attached(source);
-  attached.inherit(engine::AttachedFiles(before));
+  vpl::AttachedFiles attached(source);
+  attached.inherit(vpl::AttachedFiles(before));
   std::erase_if(attached.files,
                 [&](const auto& each) { return each.second.is_fallback && files.has(tenant, each.first); });
   for (auto& [path, file] : attached.files) file.is_fallback = false;
-  if (attached.bytes() <= engine::AttachedFiles::bytes_max) return attached.text();
+  if (attached.bytes() <= vpl::AttachedFiles::bytes_max) return attached.text();
   return Error(ErrorCode::invalid_argument,
                fmt::format("the files of the pipeline have {} bytes, which exceeds the limit of {} MiB. Hint: compress "
                            "them with gzip, or copy them into the tenant's directory on the server",
-                           grouped(attached.bytes()), engine::AttachedFiles::bytes_max >> 20U));
+                           grouped(attached.bytes()), vpl::AttachedFiles::bytes_max >> 20U));
 }
 
 }  // namespace varpulis::server

@@ -1,5 +1,5 @@
 #pragma once
-// The files of tables and lookups that are stored in the text of a pipeline (engine/attached_files.h).
+// The files of tables and lookups that are stored in the text of a pipeline (vpl/attached_files.h).
 #include <string>
 #include <string_view>
 

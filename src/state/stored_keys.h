@@ -36,6 +36,9 @@ class StoredKeys {
     return keys_.find(columns, row, hash);
   }
   [[nodiscard]] std::uint32_t find(std::span<const data::Value> key) const { return keys_.find(key); }
+  [[nodiscard]] data::Buffer<std::uint32_t> find_all(std::span<const data::ColumnPtr> columns, std::size_t rows) const {
+    return keys_.find_all(columns, rows);
+  }
 
   /// The size of the keys for the memory budget. It depends on the keys alone, so evictions are reproducible.
   [[nodiscard]] std::uint64_t budgeted_bytes() const { return budgeted_bytes_; }

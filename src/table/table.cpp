@@ -1,6 +1,7 @@
 #include "table/table.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "data/compare.h"
 
@@ -15,6 +16,16 @@ bool is_spelled_alike(const data::Value& value, const data::Value& key) {
   if (value.kind() == data::Kind::integer) return value.as_integer() == key.as_integer();
   return value.kind() == data::Kind::text && value.as_amount() == nullptr && key.as_amount() == nullptr &&
          value.as_text() == key.as_text();
+}
+
+bool is_plain_text(const data::Value& value) {
+  return value.kind() == data::Kind::text && value.as_amount() == nullptr;
+}
+
+bool spells_message_key(const data::Value& key, const data::Value& message_key) {
+  if (!is_plain_text(message_key)) return false;
+  if (key.kind() == data::Kind::integer) return message_key.as_text() == std::to_string(key.as_integer());
+  return is_plain_text(key) && key.as_text() == message_key.as_text();
 }
 
 }  // namespace
@@ -65,10 +76,30 @@ Row Table::make_row(std::uint32_t id, std::span<const std::string_view> names, s
   return row;
 }
 
+data::Value Table::message_key_of(std::uint32_t id) const {
+  if (!entries_[id].is_message_key) return message_keys_.of(id);
+  return key(id).kind() == data::Kind::integer ? data::Value::text(std::to_string(key(id).as_integer())) : key(id);
+}
+
+std::vector<std::uint32_t> Table::written_under(const data::Value& message_key) const {
+  std::vector<std::uint32_t> ids = message_keys_.rows_of(message_key);
+  if (!is_plain_text(message_key)) return ids;
+  const auto consider = [&](const data::Value& candidate) {
+    const std::uint32_t id = entries_.find(std::span(&candidate, 1));
+    if (id != none && entries_[id].is_message_key && spells_message_key(key(id), message_key)) ids.push_back(id);
+  };
+  consider(message_key);
+  const std::string_view text = message_key.as_text();
+  if (std::int64_t number = 0; std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc())
+    consider(data::Value::integer(number));
+  return ids;
+}
+
 void Table::set_current(std::uint32_t id, const Row& row, const data::Value& message_key) {
   size_ = size_ + (row.exists() ? 1 : 0) - (current(id).exists() ? 1 : 0);
   entries_[id].row = row;
-  message_keys_.assign(id, row.exists() ? message_key : data::Value());
+  entries_[id].is_message_key = row.exists() && spells_message_key(key(id), message_key);
+  message_keys_.assign(id, row.exists() && !entries_[id].is_message_key ? message_key : data::Value());
   if (!settings_.expiry) return;
   // The hash orders equal times alike after a restart, without being stored.
   if (row.exists()) entries_.set_deadline(id, {.time = expires_at(row), .order = data::hash(key(id))});
@@ -113,7 +144,8 @@ void Table::close_history(std::uint32_t id) {
   if (!current(id).exists()) entries_.erase(id);
 }
 
-void Table::settle(std::int64_t horizon) {
+void Table::settle(std::int64_t horizon, std::int64_t clock) {
+  settled_clock_ = clock;
   // Not beyond the watermark, so that a change that is not late finds all versions around it.
   std::optional<std::int64_t> limit = watermark();
   if (limit) limit = std::min(*limit, horizon);

@@ -33,6 +33,10 @@ class Table {
   /// False: every lookup sees current().
   [[nodiscard]] bool varies(std::uint32_t id) const { return entries_[id].history != none || settings_.expiry; }
   [[nodiscard]] Row select(std::uint32_t id, const Reading& reading) const;
+  void prefetch_row(std::uint32_t id) const {
+    __builtin_prefetch(&entries_[id].row);
+    __builtin_prefetch(&entries_[id].history);
+  }
 
   // `row` is an existing row of the key `id`.
   [[nodiscard]] const Layout& layout(const Row& row) const { return rows_.layout(row.layout); }
@@ -42,6 +46,12 @@ class Table {
     return field == key_field ? key(id) : rows_.cells(row)[field - (field > key_field ? 1U : 0U)];
   }
   [[nodiscard]] data::Map fields(std::uint32_t id, const Row& row) const;
+  void prefetch_values(const Row& row) const {
+    const std::span<const data::Value> cells = rows_.cells(row);
+    if (cells.empty()) return;
+    __builtin_prefetch(&cells.front());
+    __builtin_prefetch(&cells.back());
+  }
 
   /// A key that is added must get a put().
   [[nodiscard]] std::uint32_t find_or_add(std::span<const data::ColumnPtr> column, std::size_t row,
@@ -56,7 +66,8 @@ class Table {
                              std::int64_t time);
   /// Replaces the row of a key. An absent `row` deletes it, after which the id may be free.
   void put(std::uint32_t id, const Row& row, const Point& point = {}, const data::Value& message_key = {});
-  [[nodiscard]] const MessageKeys& message_keys() const { return message_keys_; }
+  /// The keys whose rows were last written under this message key.
+  [[nodiscard]] std::vector<std::uint32_t> written_under(const data::Value& message_key) const;
 
   /// The stream time of the changes, which never goes back.
   [[nodiscard]] std::int64_t time() const { return time_; }
@@ -66,7 +77,10 @@ class Table {
   /// The maximum for a table without expiry.
   [[nodiscard]] std::int64_t expires_at(const Row& row) const;
   /// Between batches: all later lookups are at later positions, and those by time at or after `horizon`.
-  void settle(std::int64_t horizon);
+  /// `clock` is the engine clock at the end of the batch.
+  void settle(std::int64_t horizon, std::int64_t clock);
+  /// That of the last settle().
+  [[nodiscard]] std::int64_t settled_clock() const { return settled_clock_; }
 
   [[nodiscard]] std::uint64_t resident_bytes() const;
   /// Between batches.
@@ -77,6 +91,7 @@ class Table {
   struct Entry {
     Row row;
     std::uint32_t history = none;  // in `histories_`, which then owns the row
+    bool is_message_key = false;   // the key spells the message key, which `message_keys_` then omits
   };
   struct OpenHistory {
     History versions;
@@ -84,6 +99,7 @@ class Table {
   };
 
   [[nodiscard]] std::optional<std::int64_t> watermark() const;
+  [[nodiscard]] data::Value message_key_of(std::uint32_t id) const;
   void set_current(std::uint32_t id, const Row& row, const data::Value& message_key);
   OpenHistory& open_history(std::uint32_t id);
   void add_unsettled(std::uint32_t id, std::int64_t time);
@@ -99,7 +115,7 @@ class Table {
   RowStore rows_;
   MessageKeys message_keys_;
   std::size_t size_ = 0;
-  std::int64_t time_ = INT64_MIN;
+  std::int64_t time_ = INT64_MIN, settled_clock_ = INT64_MIN;
   std::uint32_t last_layout_ = none;  // of make_row()
   std::vector<OpenHistory> histories_;
   std::vector<std::uint32_t> free_histories_;

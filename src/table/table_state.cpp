@@ -1,4 +1,4 @@
-// The saved form of a table: its time, its layouts, and one record for each key.
+// The saved form of a table: its times, its layouts, and one record for each key.
 #include "table/table.h"
 
 namespace varpulis::table {
@@ -29,6 +29,7 @@ void Table::save_row(const Row& row, state::SnapshotWriter& to) const {
 
 void Table::save(state::SnapshotWriter& to) const {
   state::put_max(to, time_);
+  state::put_max(to, settled_clock_);
   state::begin_table(to, state::TableKind::lists, rows_.layout_end());
   for (std::uint32_t id = 0; id < rows_.layout_end(); ++id) {
     const state::Record record(to);
@@ -38,7 +39,7 @@ void Table::save(state::SnapshotWriter& to) const {
   }
   entries_.save(to, [&](std::uint32_t id) {
     const Entry& entry = entries_[id];
-    to.put(message_keys_.of(id));
+    to.put(message_key_of(id));
     to.put(entry.history != none);
     if (entry.history == none) return save_row(entry.row, to);
     const History& history = histories_[entry.history].versions;
@@ -90,7 +91,7 @@ Result<void> Table::load_key(std::uint32_t id, std::span<const std::uint32_t> la
 Result<void> Table::load(state::SnapshotReader& from) {
   *this = Table(settings_);
   std::uint64_t count = 0;
-  VARPULIS_CHECK(from.get_numbers(time_, count));
+  VARPULIS_CHECK(from.get_numbers(time_, settled_clock_, count));
   std::vector<std::uint32_t> layouts;  // by saved id
   for (; count > 0; --count) {
     VARPULIS_TRY(const Layout loaded, load_layout(from));

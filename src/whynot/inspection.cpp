@@ -152,7 +152,8 @@ void Inspection::rows_passed(std::string_view stream, std::size_t op, const data
         seen_.matches[match->second].stop = stop_of_match(by, in, i);
       } else {
         if (!kept) kept = std::make_shared<const data::Rows>(in);
-        stopped_in_epoch_.insert_or_assign(root, StoppedMatch{.by = &by, .rows = kept, .row = i});
+        StoppedMatch& entry = stopped_in_epoch_[root] = {.by = &by, .rows = kept, .row = i};
+        if (!by.table_reads.empty()) entry.known = stop_of_match(by, in, i);
       }
     } else if (fitting_.contains(root)) {
       dropped.set(i, true);
@@ -198,7 +199,10 @@ void Inspection::match(const catalog::MatchRecord& record) {
   }
   FoundMatch found{.id = record.id, .time = record.time, .events = events_of(record), .came_out = came_out_in_epoch_.contains(record.root)};
   for (const catalog::MatchRecord::Event& event : record.events) found.positions.push_back(event.position);
-  if (stopped != stopped_in_epoch_.end()) found.stop = stop_of_match(*stopped->second.by, *stopped->second.rows, stopped->second.row);
+  if (stopped != stopped_in_epoch_.end()) {
+    const StoppedMatch& match = stopped->second;
+    found.stop = match.known ? *match.known : stop_of_match(*match.by, *match.rows, match.row);
+  }
   match_of_root_[record.root] = seen_.matches.size();
   seen_.matches.push_back(std::move(found));
 }

@@ -38,6 +38,7 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
   void ended(const engine::Statistics& statistics, std::uint64_t of_completion_max) override;
   void match(const catalog::MatchRecord& record) override;
   void rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) override;
+  void use_tables(const catalog::TableAccess* tables) override { evaluation_.tables = tables; }
   void stage_left(std::string_view stream, const data::Rows& rows) override;
 
   [[nodiscard]] bool watches(std::string_view stream) const override { return stream == rule_.name; }
@@ -92,6 +93,7 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
     const catalog::BoundOperator* by = nullptr;
     std::shared_ptr<const data::Rows> rows;
     std::size_t row = 0;
+    std::optional<Stop> known = {};  // if it depends on a table, which may change meanwhile
   };
   std::unordered_map<std::uint64_t, StoppedMatch> stopped_in_epoch_;
   std::unordered_set<std::uint64_t> came_out_in_epoch_;

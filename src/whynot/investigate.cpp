@@ -85,6 +85,7 @@ std::string_view name(catalog::PatternObserver::End end) {
     case superseded: return "were dropped when another one matched";
     case evicted: return "were given up to make room";
     case finished: return "were open when the input ended";
+    case no_limit: return "had no valid time limit";
   }
   return {};
 }

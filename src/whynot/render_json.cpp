@@ -52,6 +52,7 @@ std::string_view name(catalog::PatternObserver::End end) {
     case superseded: return "superseded";
     case evicted: return "evicted";
     case finished: return "open";
+    case no_limit: return "invalid_time_limit";
   }
   return {};
 }

@@ -51,6 +51,7 @@ std::string ending_text(const Run& run) {
     case superseded: return by("discarded because another match completed:");
     case evicted: return "evicted at the memory limit";
     case finished: return "still open when the input ended";
+    case no_limit: return "dropped, because `.within` had no valid duration";
   }
   return {};
 }

@@ -42,6 +42,7 @@ void Survey::note_nearest(std::size_t op, const data::Rows& in, const data::Bitm
   if (conjuncts.empty()) return;
   catalog::EvaluationContext evaluation;
   evaluation.globals = &setting_.globals();
+  evaluation.tables = tables_;
   const auto [gap, row] = nearest_row(conjuncts, in, stopped, evaluation);
   const std::pair rank(-static_cast<std::int64_t>(op), gap);
   if (nearest_first_row_ && rank >= nearest_rank_) return;

@@ -38,6 +38,7 @@ class Survey final : public Spectator, public Entrance {
 
   bool before(const data::Epoch& epoch) override;
   void rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) override;
+  void use_tables(const catalog::TableAccess* tables) override { tables_ = tables; }
   void stage_left(std::string_view stream, const data::Rows& rows) override;
   [[nodiscard]] bool fits(const data::Rows& rows, std::size_t i) const override { return fitting_.contains(rows.root(i)); }
 
@@ -50,6 +51,7 @@ class Survey final : public Spectator, public Entrance {
   std::int64_t slack_;
   FittingEvents fitting_;
   const plan::Stage* stage_ = nullptr;
+  const catalog::TableAccess* tables_ = nullptr;
   std::optional<std::int64_t> nearest_first_row_;
   std::pair<std::int64_t, Gap> nearest_rank_;  // the negated index of the operator, and the gap there
   std::vector<SurveyedMatch> matches_;

@@ -1,10 +1,10 @@
 #include "apps/varpulis/input/program_file.h"
 
 #include "apps/varpulis/cli/credentials.h"
-#include "engine/attached_files.h"
 #include "library/credential_reference.h"
 #include "os/text_file.h"
 #include "sql/embedded_sql.h"
+#include "vpl/attached_files.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::app {
@@ -85,7 +85,7 @@ Result<live::ProgramFiles> version_of(const ProgramText& program, const Session&
   const engine::Compilation compilation = compile(program, sema::Purpose::simulate, session);
   // Journaled input must find the tables as they were.
   for (const sema::NamedFile& file : compilation.plan ? compilation.plan->files : std::vector<sema::NamedFile>()) {
-    if (file.content) engine::AttachedFiles::append(version.files.front().text, file.path, *file.content);
+    if (file.content) vpl::AttachedFiles::append(version.files.front().text, file.path, *file.content);
   }
   const std::vector<std::string> names = source_files_of(compilation);
   for (std::size_t i = 1; i < names.size(); ++i) {

@@ -5,8 +5,8 @@
 
 #include "base/digits.h"
 #include "data/members.h"
-#include "engine/attached_files.h"
 #include "os/text_file.h"
+#include "vpl/attached_files.h"
 
 namespace varpulis::app {
 namespace {
@@ -26,7 +26,7 @@ Result<std::vector<std::string>> attach_files(std::string& text, const plan::Pla
                                               const std::string& program_path, ServerFiles server_files,
                                               Session& session) {
   std::vector<std::string> seen, attached;
-  std::size_t room = engine::AttachedFiles::bytes_max;
+  std::size_t room = vpl::AttachedFiles::bytes_max;
   for (const sema::NamedFile& file : plan.files) {
     if (std::ranges::count(seen, file.path) > 0) continue;
     seen.push_back(file.path);
@@ -38,13 +38,13 @@ Result<std::vector<std::string>> attach_files(std::string& text, const plan::Pla
           "{} is not uploaded, because its {} bytes exceed the limit of {} MiB for all files of a pipeline. Hint: "
           "compress "
           "it with gzip, or copy it into the tenant's directory on the server",
-          file.path, grouped(size), engine::AttachedFiles::bytes_max >> 20U);
+          file.path, grouped(size), vpl::AttachedFiles::bytes_max >> 20U);
       if (server_files == ServerFiles::replaced) return Error(ErrorCode::limit_exceeded, fault);
       session.error.write(fmt::format("warning: {}\n", fault));
       continue;
     }
     VARPULIS_TRY(const std::string content, os::read_file(local->string()));
-    engine::AttachedFiles::append(text, file.path, content, server_files == ServerFiles::kept);
+    vpl::AttachedFiles::append(text, file.path, content, server_files == ServerFiles::kept);
     room -= std::min(room, content.size());
     attached.push_back(file.path);
   }

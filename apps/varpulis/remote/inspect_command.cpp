@@ -79,7 +79,7 @@ Command inspect_command() {
           "Without a stream or an option, counts the entries of each stream and table. Otherwise, lists them as JSON "
           "Lines, ordered by key. The pipeline keeps running; the server reads a snapshot of its state.",
       .examples = {{"count the entries of each stream", "varpulis inspect rules"},
-                   {"show the limit of one customer", "varpulis inspect rules Limits --key ada"},
+                   {"show the partial matches of one user", "varpulis inspect rules Guessed --key u42"},
                    {"show all that is known about one order", "varpulis inspect rules --key 4711"}},
       .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id", .required = true},
                       {.name = "STREAM", .kind = ValueKind::text, .summary = "Name of a stream or table"}},

@@ -176,6 +176,8 @@ api_client::ApiResult<Deployed> deploy_text(api_client::Client& server, const st
   VARPULIS_TRY(const api_client::Client::Answer answer, deploy_source(server, name, text.text(), former, settings));
   if (answer.is_refusal()) return {rejection_of(answer, text, session), answer.rejection()};
   session.error.write(text.warnings(session.error.is_colored()));
+  for (const std::string& warning : data::texts_member(answer.body, "warnings"))
+    session.error.write(fmt::format("warning: {}\n", warning));
   api_client::Pipeline program = former != nullptr ? *former : api_client::pipeline_of(answer.body);
   if (program.id.empty()) return server.stranger();
   report_unused_uploads(server, program, text.uploads(), session);

@@ -268,7 +268,7 @@ Value MatchEvents::time_limit(std::uint32_t event, std::span<const Value> captur
   effects.failed(*rows_, event);
   effects.warn_once(*rows_, event, "time limit",
                     fmt::format("`.within({})` has no valid value: {}; such partial matches are dropped. Hint: give a "
-                                "default with `??`, and a unit as in `hours * 1h`",
+                                "default with `coalesce`, and a unit as in `hours * 1h`",
                                 plan_->description->computed_limit->expression->text(), cause));
   return {};
 }

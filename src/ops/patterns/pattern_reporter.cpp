@@ -53,6 +53,7 @@ class PatternReporter::Listener final : public pattern::RunObserver {
       case End::replaced: return PatternObserver::End::replaced;
       case End::superseded: return PatternObserver::End::superseded;
       case End::evicted: return PatternObserver::End::evicted;
+      case End::no_limit: return PatternObserver::End::no_limit;
       case End::finished: break;
     }
     return PatternObserver::End::finished;

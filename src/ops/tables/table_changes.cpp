@@ -23,7 +23,8 @@ data::Bitmap captured_deletes_among(const data::Rows& rows) {
   const data::Column* const operation = rows.batch->find("_op");
   for (std::size_t i = 0; operation != nullptr && i < rows.size(); ++i) {
     const data::Value value = operation->value(rows.row(i));
-    if (value.kind() == data::Kind::text && value.as_text() == "delete") found.set(i);
+    // The spellings of Debezium and of postgres_cdc.
+    if (value.kind() == data::Kind::text && (value.as_text() == "delete" || value.as_text() == "DELETE")) found.set(i);
   }
   return found;
 }

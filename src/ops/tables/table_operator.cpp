@@ -1,5 +1,6 @@
 // Applies changes to a table, in the order of their arrival.
 #include <algorithm>
+#include <array>
 
 #include "data/compare.h"
 #include "data/text.h"
@@ -14,7 +15,9 @@ using namespace catalog;
 
 /// These describe a message, not the row that it carries.
 bool is_of_message(std::string_view field) {
-  return field.starts_with('#') || field == message_key_field || field == "_before" || field == "_source";
+  constexpr std::array<std::string_view, 8> names = {message_key_field, "_topic",  "_partition", "_offset",
+                                                     "_headers",        "_before", "_old",       "_source"};
+  return field.starts_with('#') || (field.starts_with('_') && std::ranges::count(names, field) > 0);
 }
 
 class StoringOperator final : public TableOperator {
@@ -120,7 +123,7 @@ class StoringOperator final : public TableOperator {
   }
 
   void take_tombstone(const data::Value& key, const Step& step, OperatorContext& context) {
-    std::vector<std::uint32_t> ids = table_.message_keys().rows_of(key);
+    std::vector<std::uint32_t> ids = table_.written_under(key);
     std::ranges::sort(ids, {}, [this](std::uint32_t id) { return data::hash(table_.key(id)); });  // ids are not saved
     for (const std::uint32_t id : ids) remove(id, step, context);
   }

@@ -66,7 +66,10 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
     }
   }
   [[nodiscard]] WindowPolicy::Open open_window(std::uint32_t slot) const override {
-    return {.start = start_of(slot), .last = windows_[slot].last, .end = windows_[slot].end};
+    const OpenWindow& window = windows_[slot];
+    return {.start = Kind::inclusive || keeps_starts_ ? start_of(slot) : window.last,
+            .last = window.last,
+            .end = window.end};
   }
   [[nodiscard]] EventTime time() const override { return {time_}; }
 

@@ -29,7 +29,7 @@ bool Matcher::compute_limit(std::uint32_t run, Events& events) {
   }
   data::Value limit = events.time_limit(event_, runs_.captured(run));
   if (limit.is_missing()) {
-    end(run, RunObserver::End::broken, events);
+    end(run, RunObserver::End::no_limit, events);
     return false;
   }
   runs_.captured(run)[program_.limit_slot] = std::move(limit);

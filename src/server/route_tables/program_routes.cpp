@@ -69,7 +69,7 @@ constexpr Route program_table[] = {
               R"(partition_mode?: "shuffle" | "independent", workers?: count(64), min_workers?: count(64), )"
               "max_workers?: count(64), backfill?: bool, files?: [{path: text, content?: text, base64?: text}]}",
      .status = 201,
-     .gives = R"({id: text, name: text, status: "running"})",
+     .gives = R"({id: text, name: text, status: "running", warnings?: [text]})",
      .handle = &deploy_program,
      .action = "pipeline_deploy"},
     {.method = "GET",
@@ -99,7 +99,7 @@ constexpr Route program_table[] = {
                 "reports the effect on each stream. With `refuse_reset`, a version that may lose state is rejected "
                 "with 409 `state_reset_refused`. Uploaded files stay unless `files` replaces them.",
      .takes = "{source: text, refuse_reset?: bool, files?: [{path: text, content?: text, base64?: text}]}",
-     .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
+     .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text, warnings?: [text]}",
      .handle = &with<own_program_of, reload_program>,
      .action = "pipeline_update"},
     {.method = "GET",
@@ -112,9 +112,10 @@ constexpr Route program_table[] = {
      .right = Right::deploy,
      .body_bytes_max = Route::large_body,
      .summary = "Replace files of tables and lookups, by deploying the same program with them as a new version. `path` "
-                "is the path in the program. The files of a pipeline may have 8 MiB in total.",
+                "is the path in the program. The files of a pipeline may have 8 MiB in total. `warnings` "
+                "reports bad cells, bad lines and duplicate keys.",
      .takes = "{files: [{path: text, content?: text, base64?: text}]}",
-     .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
+     .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text, warnings?: [text]}",
      .handle = &with<own_program_of, replace_program_files>,
      .action = "pipeline_update"},
     {.method = "POST",
@@ -151,7 +152,7 @@ constexpr Route program_table[] = {
          "`refuse_reset` applies as for a reload.",
      .takes = "{version?: count, from_version?: count, dry_run?: bool, refuse_reset?: bool}",
      .gives = "{rolled_back: bool, version: int, from_version: int, changes: [StreamChange], state_lost: [text], "
-              "uncertainty?: text}",
+              "uncertainty?: text, warnings?: [text]}",
      .handle = &with<own_program_of, roll_program_back>,
      .action = "pipeline_rollback"},
     {.method = "POST",

@@ -31,7 +31,9 @@ constexpr Route trial_table[] = {
                 "results and alerts (default: 1,000) and 100 bad records; `truncated` indicates more results or "
                 "alerts. `error` explains why a "
                 "valid program could not run, for example because it uses `.enrich`. In all sandbox routes, "
-                "`events` can be a binary file as a data URL: `data:application/octet-stream;base64,...`.",
+                "`events` can be a binary file as a data URL: `data:application/octet-stream;base64,...`."
+                " The program reads the files that were uploaded with `pipeline`, in its `version`.",
+     .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events?: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
               "limit?: count(10000)}",
      .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [OutputEvent], "
@@ -47,6 +49,7 @@ constexpr Route trial_table[] = {
      .summary = "Explain why the stream `rule` did not match the events, and which changes would produce a match. "
                 "`where`, `around` and `span` "
                 "correspond to the options of `varpulis whynot`, and `text` is that command's output.",
+     .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, rule: text, )"
               "where?: text, around?: text, span?: text}",
      .gives = "{matched: bool, answer: WhyNot, text: text}",
@@ -58,6 +61,7 @@ constexpr Route trial_table[] = {
      .summary = "Compare `source` with `old_source` on the given events, as `varpulis compare --order time` does. The "
                 "response lists gained, lost "
                 "and changed results and alerts, up to `limit` of each (default: 100).",
+     .query = "{pipeline?: text, version?: count}",
      .takes = R"({old_source: text, source: text, events: text, format?: "jsonl" | "csv" | "evt", )"
               "event_type?: text, limit?: count(1000)}",
      .gives = "{gained: [DifferingAlert], lost: [DifferingAlert], changed: [DifferingAlert], events: int, "
@@ -70,6 +74,7 @@ constexpr Route trial_table[] = {
                 "CSV or JSON Lines with `start` and `end`. `vary` (such as `limit=70..110:5`), `rules` and `split` "
                 "correspond to that command's options. `combinations` is ordered by F1 on the training set "
                 "(`earlier`); `later` is the test set, and `as_written` is the baseline.",
+     .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
               "incidents: text, vary?: [text], rules?: [text], split?: text}",
      .gives = "{chosen_on: text, reported_on: text, earlier: BacktestPeriod, later: BacktestPeriod, "
@@ -83,6 +88,7 @@ constexpr Route trial_table[] = {
      .summary = "Run a scenario as `varpulis test` does. `source` replaces the `program` section, which can be "
                 "omitted. If the output differs, "
                 "`rewritten` is the scenario updated to expect the actual output.",
+     .query = "{pipeline?: text, version?: count}",
      .takes = "{source: text, scenario: text}",
      .gives = "{passed: bool, title: text, explanation: text, rewritten?: text}",
      .handle = &run_tenant_trial},

@@ -93,6 +93,7 @@ Programs::Answer answer_with_changes(const CallPtr& call, JsonObject response) {
   return [call, response = std::move(response)](const Programs::Deployed& deployed) {
     JsonObject text = response;
     if (deployed.program) deployed.changes->add_to(text);
+    if (!deployed.warnings.empty()) text.set("warnings", JsonList::of(deployed.warnings));
     answer_deployed(call, deployed, 200, text.text());
   };
 }
@@ -142,14 +143,11 @@ void deploy_program(Services& services, const CallPtr& call) {
                                                           : check_upgraded_for(services.cluster, *partitioning);
   if (!upgraded) return call->refuse(upgraded.error());
   const auto answer = [call](const Programs::Deployed& deployed) {
-    std::string text;
+    JsonObject text;
     if (deployed.program)
-      text = JsonObject()
-                 .set("id", deployed.program->id)
-                 .set("name", deployed.program->name)
-                 .set("status", "running")
-                 .text();
-    answer_deployed(call, deployed, 201, std::move(text));
+      text.set("id", deployed.program->id).set("name", deployed.program->name).set("status", "running");
+    if (!deployed.warnings.empty()) text.set("warnings", JsonList::of(deployed.warnings));
+    answer_deployed(call, deployed, 201, text.text());
   };
   services.programs.deploy(call->caller.tenant, *name, *source, answer, {}, *partitioning, backfill->value_or(false));
 }

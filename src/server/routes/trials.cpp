@@ -63,7 +63,25 @@ void ask_trial(Services& services, const CallPtr& call, std::string_view owner, 
 /// The last part of the path is the kind of trial.
 void run_tenant_trial(Services& services, const CallPtr& call) {
   const std::string_view path = call->route->path;
-  ask_for_tenant(services, call, JsonObject().set("kind", path.substr(path.rfind('/') + 1)));
+  JsonObject head;
+  head.set("kind", path.substr(path.rfind('/') + 1));
+  if (const std::string id = call->query_value("pipeline"); !id.empty()) {  // the program reads its uploaded files
+    const ProgramPtr program = services.directory.program(id);
+    if (!program || program->tenant != call->caller.tenant)
+      return call->refuse(404, "pipeline_not_found",
+                          fmt::format("pipeline `{}` does not exist. Hint: specify the pipeline by its id", id));
+    const Result<std::size_t> number = call->query_number("version", 0);
+    if (!number) return call->refuse(number.error());
+    const std::vector<tenancy::Version> versions = services.directory.versions(program->id);
+    const auto version = std::ranges::find(versions, *number, &tenancy::Version::number);
+    if (*number != 0 && version == versions.end())
+      return call->refuse(
+          Error(ErrorCode::invalid_argument,
+                fmt::format("{} has no version {}. Hint: omit `version` to use the files of the current one",
+                            program->name, *number)));
+    head.set("running", version == versions.end() ? program->source : version->source);
+  }
+  ask_for_tenant(services, call, std::move(head));
 }
 
 void plan_version(Services& services, const CallPtr& call, const ProgramPtr& program) {

@@ -74,7 +74,7 @@ void roll_program_back(Services& services, const CallPtr& call, const ProgramPtr
         fmt::format("{} version {}", rollback->only_plans ? "planned for" : "to", rollback->to.number);
   const Programs::Answer answer = answer_with_changes(call, std::move(text));
   if (rollback->only_plans) services.programs.preview(program, rollback->to.source, answer);
-  else services.programs.reload(*program, rollback->to.source, rollback->resets, answer);
+  else services.programs.roll_back(*program, rollback->to.source, rollback->resets, answer);
 }
 
 }  // namespace varpulis::server

@@ -2,10 +2,10 @@
 
 #include "base/base64.h"
 #include "data/epoch_builder.h"
-#include "engine/attached_files.h"
 #include "engine/epoch_size.h"
 #include "live/input_declarations.h"
 #include "server/trials.h"
+#include "vpl/attached_files.h"
 #include "vpl/render_json.h"
 #include "vpl/render_text.h"
 
@@ -13,8 +13,8 @@ namespace varpulis::app {
 
 engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose) const {
   const Result<std::string> running = head.text("running");
-  engine::AttachedFiles version(text);
-  if (running) version.inherit(engine::AttachedFiles(*running));
+  vpl::AttachedFiles version(text);
+  if (running) version.inherit(vpl::AttachedFiles(*running));
   return engine::compile(std::string(program_name), version.text(), catalog,
                          {.purpose = purpose, .read_file = &refuse_file, .outside = server::outside_of_trial(files)});
 }

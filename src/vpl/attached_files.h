@@ -9,7 +9,7 @@
 
 #include "base/result.h"
 
-namespace varpulis::engine {
+namespace varpulis::vpl {
 
 /// A view of the lines at the end of a program. They are decoded only on request.
 class AttachedFiles {
@@ -45,4 +45,4 @@ class AttachedFiles {
   std::string_view program_;
 };
 
-}  // namespace varpulis::engine
+}  // namespace varpulis::vpl

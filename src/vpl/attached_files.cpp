@@ -1,10 +1,10 @@
-#include "engine/attached_files.h"
+#include "vpl/attached_files.h"
 
 #include <fmt/format.h>
 
 #include "base/base64.h"
 
-namespace varpulis::engine {
+namespace varpulis::vpl {
 namespace {
 
 // Each line begins with its own line break, so removing the lines restores the program exactly.
@@ -71,4 +71,4 @@ void AttachedFiles::append(std::string& text, std::string_view path, std::string
   append_base64(text, content);
 }
 
-}  // namespace varpulis::engine
+}  // namespace varpulis::vpl
