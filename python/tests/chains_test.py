@@ -2,7 +2,7 @@
 import warnings
 
 import varpulis
-from chain_programs import SECOND_SERIES, arrivals, make_case, pieces, program, record
+from chain_programs import SECOND_SERIES, THIRD_SERIES, arrivals, make_case, pieces, program, record
 from chain_runs import Engine, parse
 from program import Program, main
 
@@ -21,9 +21,9 @@ class Chains(Program):
             fed = compiled.engine(state=fed.save())
         self.assertEqual(list(map(parse, got + fed.finish())), wanted)
 
-    def compare(self, first, second):
+    def compare(self, first, second, third):
         """That many programs of each series."""
-        for seed in [*range(first), *range(SECOND_SERIES, SECOND_SERIES + second)]:
+        for seed in [*range(first), *range(SECOND_SERIES, SECOND_SERIES + second), *range(THIRD_SERIES, THIRD_SERIES + third)]:
             case = make_case(seed)
             if all(stage.kind != "enrich" for stage in case.stages):  # its table is not in the working directory
                 with self.subTest(seed=seed), warnings.catch_warnings():
@@ -31,10 +31,10 @@ class Chains(Program):
                     self.check(case)
 
     def test_short_run(self):
-        self.compare(40, 20)
+        self.compare(40, 20, 20)
 
     def test_long_run(self):
-        self.compare(2000, 1000)
+        self.compare(2000, 1000, 500)
 
 
 if __name__ == "__main__":

@@ -62,7 +62,7 @@ def check_model(case, engine):
     outputs = engine.run(program(case.stages), case.events)
     for stage, rows in deliveries(case, engine):
         if stage.model:
-            is_defined = stage.base not in MODELS_OF_RISING_TIME or not goes_back(rows)
+            is_defined = (stage.base not in MODELS_OF_RISING_TIME or not goes_back(rows)) and not stage.sees_results_when_due(case.stages)
             wanted = list(stage.model(rows, case.events[-1][1].t)) if is_defined else None
             expect_rows("", case.stages, stage, wanted, rows_of(stage.name, outputs))
 
@@ -76,7 +76,7 @@ def check_split(case, engine):
         wanted = None
         # In a file, a later row would expire state that the frontier keeps. Sorting avoids that, if keys are independent.
         can_be_sorted = rows == in_time_order(rows) if stage.base in KEYS_INTERACT else not goes_back(rows)
-        if stage.base in IGNORE_TIME or can_be_sorted:
+        if (stage.base in IGNORE_TIME or can_be_sorted) and not stage.sees_results_when_due(case.stages):
             events = [(stage.inputs[side], row) for side, row in (rows if stage.base in IGNORE_TIME else in_time_order(rows))]
             wanted = rows_of(stage.name, engine.run(program([stage]), events + [("Clock", case.events[-1][1])]))
         expect_rows("", case.stages, stage, wanted, rows_of(stage.name, outputs))

@@ -6,7 +6,7 @@ import random
 
 from chain_later_stages import FUNCTIONS, LaterStages
 from chain_models import Row
-from chain_stage import KEEP_IDENTITY
+from chain_stage import KEEP_IDENTITY, LOOKUPS
 from chain_stages import TABLE, Stages
 from chain_table_stages import TableStages
 
@@ -48,6 +48,7 @@ def make_case(seed):
         if kind in BINARY:
             # An event cannot fill two steps, so a type is read again only beside new events.
             again = stages and stages[-1].base not in KEEP_IDENTITY and "A" not in unused and rng.random() < 0.3
+            again = again and kind not in LOOKUPS  # nor does it see the change that it makes
             inputs.insert(rng.randrange(2), "A" if again else unused.pop(0))
         reads_input = any(x in TYPES for x in inputs)
         has_watermark = {"none": False, "first": reads_input and not stages, "inputs": reads_input,

@@ -9,6 +9,7 @@ ANSWER_AT_ONCE = {"count", "slidingcount", "previous", "distinct", "throttle", "
 IN_DUE_ORDER = ANSWER_AT_ONCE | {"outer", "absence", "timeout", "longest", "episode", "deadline"}  # unless they have a watermark
 IGNORE_TIME = {"count", "slidingcount", "previous", "limit", "first", "process", "scan", "totals", "lookup"}
 MODELS_OF_RISING_TIME = {"distinct", "throttle", "lookback", "cancel", "skip", "stnm", "expiring"}  # undefined if the timestamps of a key go back
+LOOKUPS = {"lookup", "expiring"}  # in a table that their second input fills
 KEYS_INTERACT = {"forecast"}  # all keys train one model
 KEEP_IDENTITY = STATELESS | {"batch", "best", "distinct", "throttle", "previous", "fork", "limit", "first", "sorted", "crowded", "forecast",
                              "scan", "lookup", "expiring"}
@@ -38,6 +39,11 @@ class Stage:
     @property
     def in_due_order(self):
         return self.base in IN_DUE_ORDER and not self.watermark
+
+    def sees_results_when_due(self, stages):
+        """A lookup never waits for held rows, so under a watermark their timestamps do not tell what it sees."""
+        answers_at_once = all(s.base in STATELESS | ANSWER_AT_ONCE for s in stages[:stages.index(self)])
+        return self.base in LOOKUPS and bool(self.watermark) and self.inputs[1].startswith("S") and not answers_at_once
 
     def filled(self, text):
         return text.format(*self.inputs, table=f"Of{self.name}", watermark=self.watermark)

@@ -56,7 +56,8 @@ def check_disorder(case, engine):
         if stage.base in STATELESS | {"fork"} and disordered & set(stage.inputs):
             disordered.add(stage.name)
     expect_streams("", case.stages, engine.run(program(case.stages), case.events), engine.run(program(case.stages), shuffled),
-                   lambda s: not s.watermark and s.base not in STATELESS and disordered & set(s.inputs))
+                   lambda s: not s.watermark and s.base not in STATELESS and disordered & set(s.inputs)
+                   or s.sees_results_when_due(case.stages))
 
 
 def check_perkey(case, engine):

@@ -13,8 +13,9 @@ LIVE = {"server": 10, "follow": 20}  # the long run applies these slow checks to
 ON_FILES = [name for name in CHECKS if name not in LIVE]
 # Each kind of stage feeds another stream, and each kind with an input reads a stream that holds rows.
 SHORT_RUN = [4, 11, 13, 14, 15, 23, 36, 38, 91, 118, 120, 151, 173, 208, 263, 349, 353, 370, 421, 530, 579, 628, 721, 796, 933, 970, 1123,
-             *(SECOND_SERIES + n for n in (6, 15, 22, 29, 38, 69, 131, 183, 210, 289, 351, 414, 418, 422, 433, 443, 548, 676, 696, 1126, 1185, 1223))]
-SHORT_LIVE_RUN = {"server": [11, SECOND_SERIES + 29], "follow": [13, SECOND_SERIES + 38]}
+             *(SECOND_SERIES + n for n in (6, 15, 22, 29, 38, 69, 131, 183, 210, 289, 351, 414, 418, 422, 433, 443, 548, 676, 696, 1126, 1185, 1223)),
+             *(THIRD_SERIES + n for n in (0, 18, 43, 80, 110, 137, 196, 218))]
+SHORT_LIVE_RUN = {"server": [11, SECOND_SERIES + 29, THIRD_SERIES], "follow": [13, SECOND_SERIES + 38, THIRD_SERIES + 18]}
 WITHOUT_STAGE = {"score": "it has no state, and its example compiles only with ONNX Runtime and a model"}
 
 
