@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compare/origins.h"
+#include "engine/attached_outside.h"
 #include "sema/secret_places.h"
 
 namespace varpulis::compare {
@@ -73,6 +74,7 @@ std::shared_ptr<const plan::Plan> edited_plan(const whynot::Case& program, const
   const engine::Compilation written = whynot::compile(program, &version.written, edits);
   whynot::Case edited = program;
   edited.text = written.sources.text(0);
+  edited.outside = engine::with_attached_files(program.outside, program.text);
   edited.read_file = [&](const std::string& path) -> Result<std::string> {
     for (std::uint32_t file = 1; file < written.sources.size(); ++file) {
       if (written.sources.name(file) == path) return std::string(written.sources.text(file));

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/hinted_message.h"
+#include "engine/attached_outside.h"
 #include "os/path.h"
 #include "plan/division.h"
 #include "plan/make_plan.h"
@@ -155,41 +156,23 @@ void remove_fixes_of_sql(Compilation& compilation, std::size_t first) {
     std::erase_if(each.fixes, [&](const Fix& fix) -> bool { return is_sql[fix.at.file]; });
 }
 
-sema::Outside with_files(sema::Outside outside, const vpl::AttachedFiles& attached, Diagnostics& diagnostics) {
-  if (attached.files.empty()) return outside;
-  std::map<std::string, std::shared_ptr<const std::string>, std::less<>> contents;
-  for (const auto& [path, file] : attached.files) {
-    if (Result<std::string> content = attached.content_of(path)) {
-      contents[path] = std::make_shared<const std::string>(std::move(*content));
-    } else {
-      const std::string fault = without_hint(content.error().message());
-      diagnostics.error("E241", {}, fault).help = content.error().message().substr(fault.size() + hint_marker.size());
-    }
-  }
-  outside.attached_file = [contents = std::move(contents)](std::string_view path) {
-    const auto found = contents.find(path);
-    return found == contents.end() ? nullptr : found->second;
-  };
-  return outside;
-}
-
 }  // namespace
 
 Compilation compile(std::string name, std::string text, const catalog::Catalog& catalog, const CompileOptions& options) {
   Compilation compilation;
   Loader loader(compilation, catalog, options);
-  const vpl::AttachedFiles attached(text);
-  loader.load(std::move(name), std::string(attached.program()));
+  loader.load(std::move(name), std::string(vpl::AttachedFiles(text).program()));
   const std::size_t syntax_diagnostics = compilation.diagnostics.all().size();
   sema::resolve_sql_tables(compilation.program, compilation.diagnostics);
-  sema::BoundProgram program = sema::analyze(compilation.program, catalog,
-                                             {.purpose = options.purpose,
-                                              .records_matches = options.records_matches,
-                                              .recorded_events_max = options.recorded_events_max,
-                                              .outside = with_files(options.outside, attached, compilation.diagnostics),
-                                              .explains = options.explains,
-                                              .notes = options.notes},
-                                             compilation.diagnostics);
+  sema::BoundProgram program =
+      sema::analyze(compilation.program, catalog,
+                    {.purpose = options.purpose,
+                     .records_matches = options.records_matches,
+                     .recorded_events_max = options.recorded_events_max,
+                     .outside = with_attached_files(options.outside, text, &compilation.diagnostics),
+                     .explains = options.explains,
+                     .notes = options.notes},
+                    compilation.diagnostics);
   if (!compilation.diagnostics.has_errors()) {
     sema::check_outputs(compilation.program, catalog, compilation.diagnostics);
     const plan::PlanOptions planning{.fast_paths = options.fast_paths, .explains = options.explains};

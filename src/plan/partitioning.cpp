@@ -33,6 +33,7 @@ Partitioning partitioning_by(const Plan& plan, Division (&divide)(const Plan&, s
         result.broadcast_types.push_back(type);
     }
   }
+  std::erase_if(result.keys, [](const ShardKey& key) { return key.type.ends_with(catalog::tombstone_suffix); });
   return result;
 }
 

@@ -50,21 +50,23 @@ CopiedTables choose_copied_tables(const Plan& plan, std::span<const Component> c
     });
   }
   if (copied.empty()) return copied;
+  const CopiedTables all = copied;
   std::size_t best = quality(copied);
-  if (const std::size_t without = quality({}); without >= best) {
-    // If nothing works, the obstacle to report is one that copies would not remove.
-    return without == 0 ? copied : CopiedTables();
-  }
-  for (const std::uint32_t rank : CopiedTables(copied)) {
-    CopiedTables fewer = copied;
-    fewer.erase(rank);
-    if (!is_valid(plan, fewer, by_type)) continue;
-    if (const std::size_t own = quality(fewer); own >= best) {
-      best = own;
-      copied = std::move(fewer);
+  for (std::size_t before = 0; before != copied.size();) {
+    before = copied.size();
+    for (const std::uint32_t rank : CopiedTables(copied)) {
+      CopiedTables fewer = copied;
+      fewer.erase(rank);
+      if (!is_valid(plan, fewer, by_type)) continue;
+      if (const std::size_t own = quality(fewer); own >= best) {
+        best = own;
+        copied = std::move(fewer);
+      }
     }
   }
-  return copied;
+  const std::size_t without = quality({});
+  if (best == 0 && without == 0) return all;  // the obstacle to report is one that copies do not remove
+  return without >= best ? CopiedTables() : copied;
 }
 
 bool reads_all_rows(const Division& division, std::uint32_t rank, std::string_view type) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/table.h"
 #include "plan/time_marks.h"
 #include "runtime/position_order.h"
 #include "runtime/time_arithmetic.h"
@@ -39,6 +40,7 @@ StageTime::StageTime(const plan::Stage& stage, std::int64_t idle_timeout, std::i
   std::map<std::string_view, std::vector<std::uint32_t>> sources_of_type;
   for (const plan::Input& input : stage.inputs) {
     if (std::ranges::find(sources_, input.type, &Source::name) != sources_.end()) continue;
+    if (input.type.ends_with(catalog::tombstone_suffix)) continue;  // they are too rare to wait for
     const auto index = static_cast<std::uint32_t>(sources_.size());
     sources_of_type[input.type].push_back(index);
     for (const std::string& type : input.time_types) {

@@ -14,7 +14,7 @@ whynot::Case compared_in_trial(const Trial& trial, TrialBadRecords& bad_records)
       .open_events = [&trial, &bad_records](
                          const plan::Plan& plan) { return codec::open_ordered_reader(trial.input(plan, bad_records)); },
       .catalog = trial.catalog,
-      .outside = server::outside_of_trial(trial.files)};
+      .outside = trial.outside()};
 }
 
 std::string comparison_answer(const compare::Comparison& found, std::size_t listed_max) {

@@ -50,7 +50,7 @@ Result<TrialAnswer> try_verification(const Trial& trial) {
       .read_file = &refuse_file,
       .open_events = [&](const plan::Plan& plan) { return input.read(journal, plan, trial.catalog, clock); },
       .catalog = trial.catalog,
-      .outside = server::outside_of_trial(trial.files)};
+      .outside = trial.outside()};
   compare::Setup setup{.engine = {.idle_timeout = input.idle_timeout, .max_delay = input.max_delay}};
   const std::string ignored = trial.given("ignore");
   for (const std::string_view field : split_at(ignored, ',')) setup.ignored.fields.emplace_back(field);

@@ -56,7 +56,8 @@ class TableTools(Program):
     def test_a_replay_needs_no_table_file(self):
         self.path("rules.vpl", 'connector In = file(path: "in.jsonl")\ntable Hosts = file("hosts.csv") .key(host)\n'
                                "table Last = Beat .key(host)\n"
-                               "stream S = Beat .from(In) .emit(site: Hosts[host].site, before: coalesce(Last[host].n, 0))\n")
+                               "stream S = Beat .from(In) .emit(site: Hosts[host].site, before: coalesce(Last[host].n, 0))\n"
+                               'stream Far = Beat .where(Hosts[host].site == "south") .emit(n: n)\n')
         self.path("in.jsonl", "".join(json.dumps({"timestamp": 1_772_442_000 + n, "host": "web1", "n": n}) + "\n" for n in (1, 2)))
         live = self.start("run", "rules.vpl", "--record", "recording")
         lines = [live.output.readline(), live.output.readline()]
@@ -65,6 +66,7 @@ class TableTools(Program):
         self.assertEqual([(row["site"], row["before"]) for row in map(json.loads, lines)], [("north", 0), ("north", 1)])
         pathlib.Path(self.path("hosts.csv")).unlink()
         self.assertEqual(self.run_program("replay", "recording").stdout, "".join(lines))
+        self.assertIn('"south"', self.run_program("whynot", "recording", "--rule", "Far").stdout.partition("The rule would have matched")[2])
 
     def test_coverage_counts_a_stored_row(self):
         self.path("t.scn", "# t\n--- program\ntable T = Put .key(k)\nstream S = Get .emit(known: k in T)\n"

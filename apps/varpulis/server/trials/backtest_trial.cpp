@@ -44,12 +44,11 @@ Result<TrialAnswer> try_backtest(const Trial& trial) {
   const engine::Compilation compilation = trial.compile_to_run();
   if (!compilation.plan) return mistakes_of(compilation);
   VARPULIS_CHECK(check_triable(*compilation.plan));
-  const backtest::Program program{.name = std::string(Trial::program_name),
-                                  .text = trial.source,
-                                  .catalog = trial.catalog,
-                                  .options = {.purpose = sema::Purpose::simulate,
-                                              .read_file = &refuse_file,
-                                              .outside = server::outside_of_trial(trial.files)}};
+  const backtest::Program program{
+      .name = std::string(Trial::program_name),
+      .text = trial.source,
+      .catalog = trial.catalog,
+      .options = {.purpose = sema::Purpose::simulate, .read_file = &refuse_file, .outside = trial.outside()}};
   TrialBadRecords bad_records;
   codec::ReaderOptions events = trial.input(*compilation.plan, bad_records);
   events.decode.time_use = "a backtest";

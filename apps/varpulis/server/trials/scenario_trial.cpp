@@ -39,7 +39,7 @@ Result<TrialAnswer> try_scenario(const Trial& trial) {
                                                                   .configuration = {},
                                                                   .read_file = &refuse_file,
                                                                   .render = render,
-                                                                  .outside = server::outside_of_trial(trial.files)});
+                                                                  .outside = trial.outside()});
   JsonObject answer;
   answer.set("passed", outcome.passed).set("title", file.title).set("explanation", outcome.explanation);
   if (outcome.rewritten) {

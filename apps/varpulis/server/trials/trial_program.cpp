@@ -2,21 +2,23 @@
 
 #include "base/base64.h"
 #include "data/epoch_builder.h"
+#include "engine/attached_outside.h"
 #include "engine/epoch_size.h"
 #include "live/input_declarations.h"
 #include "server/trials.h"
-#include "vpl/attached_files.h"
 #include "vpl/render_json.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::app {
 
-engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose) const {
+sema::Outside Trial::outside() const {
   const Result<std::string> running = head.text("running");
-  vpl::AttachedFiles version(text);
-  if (running) version.inherit(vpl::AttachedFiles(*running));
-  return engine::compile(std::string(program_name), version.text(), catalog,
-                         {.purpose = purpose, .read_file = &refuse_file, .outside = server::outside_of_trial(files)});
+  return engine::with_attached_files(server::outside_of_trial(files), running ? *running : std::string());
+}
+
+engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose) const {
+  return engine::compile(std::string(program_name), text, catalog,
+                         {.purpose = purpose, .read_file = &refuse_file, .outside = outside()});
 }
 
 engine::Compilation Trial::compile_to_run() const {

@@ -22,6 +22,8 @@ struct Trial {
   const std::string& source;
   const std::string& files;  // the folder of the tenant; empty: there is none
 
+  /// The files of the tenant, and those uploaded with the pipeline that the request is about.
+  [[nodiscard]] sema::Outside outside() const;
   [[nodiscard]] engine::Compilation compile(const std::string& text, sema::Purpose purpose) const;
   /// `source`, for check_triable(): of a program with lookups it is not told what those lack in this process.
   [[nodiscard]] engine::Compilation compile_to_run() const;

@@ -45,7 +45,7 @@ Result<TrialAnswer> try_whynot(const Trial& trial) {
       .open_events =
           [&](const plan::Plan& plan) { return codec::open_ordered_reader(trial.input(plan, passes.emplace_back())); },
       .catalog = trial.catalog,
-      .outside = server::outside_of_trial(trial.files)};
+      .outside = trial.outside()};
   VARPULIS_TRY(whynot::Answer answer, whynot::investigate(of, question));
   const auto furthest = std::ranges::max_element(passes, {}, &TrialBadRecords::count);
   if (furthest != passes.end() && furthest->count > 0) answer.notes.push_back(furthest->note(furthest->count));
