@@ -16,6 +16,7 @@ from tenants_test import Tenant, administer
 from waiting import wait_until
 
 SOURCE = "stream S = T .emit(v: v)"
+FILES = [{"path": "list.txt", "content": "one\n"}]
 RIGHTS = ("read", "inject", "deploy", "admin")
 ROLES = {"viewer": RIGHTS[:1], "operator": RIGHTS[:3], "admin": RIGHTS}
 UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "AAAAAAAAAAAAAAAAAAAAAA=="}
@@ -55,6 +56,12 @@ def new_program(tenant: Tenant) -> str:
 def new_backfill(tenant: Tenant) -> str:
     """A pipeline that waits for its history."""
     return str(tenant.call("POST", "/pipelines", {"name": new_name(), "source": SOURCE, "backfill": True}).json["id"])
+
+
+def new_lookup(tenant: Tenant) -> str:
+    """A pipeline with an uploaded file."""
+    source = f'table Listed = file("list.txt")\n{SOURCE}'
+    return str(tenant.call("POST", "/pipelines", {"name": new_name(), "source": source, "files": FILES}).json["id"])
 
 
 def new_alert(tenant: Tenant) -> str:
@@ -181,6 +188,7 @@ class Routes(Program):
                        "POST /api/v1/sandbox/backtest": {"source": SOURCE, "events": "@0s T {v: 1}\n@9s T {v: 1}", "incidents": "start,end\n1970-01-01,1970-01-01\n"},
                        "POST /api/v1/sandbox/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/sandbox/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
+                       "POST /api/v1/pipelines/{id}/files": {"files": FILES},
                        "POST /api/v1/pipelines/{id}/scale": {"partitions": 2},
                        "POST /api/v1/pipelines/{id}/move": {"to": Routes.target.url}}
 
@@ -189,7 +197,7 @@ class Routes(Program):
         path = route.path
         for parameter in route.parameters:
             self.assertIn(parameter, NAMED, f"{route.name}: say in NAMED of routes_test.py what {parameter} names")
-            make = new_backfill if route.path.endswith("/backfill") else NAMED[parameter]
+            make = {"backfill": new_backfill, "files": new_lookup}.get(route.path.rpartition("/")[2], NAMED[parameter])
             path = re.sub(r"\{\w+\}", make(tenant), path, count=1)
         path += QUERIES.get(route.name, "")
         if route.body is None:
