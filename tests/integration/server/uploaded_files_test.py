@@ -198,12 +198,22 @@ class Replacement(Program):
         api = TableServer(self, key="secret")
         api.deploy_with(TABLE, {"limits.csv": limits(100)})
         api.replace_files({"limits.csv": limits(10)})
-        path = "/sandbox/run?pipeline=" + api.call("GET", "/api/v1/pipelines/rules").json["id"]
-        body = {"source": TABLE, "format": "jsonl", "events": json.dumps(payment(1, 50))}
-        for version, count in (("&version=1", 0), ("&version=2", 1), ("", 1)):
-            run = api.call("POST", f"/api/v1{path}{version}", body).json
-            self.assertEqual((run["ok"], len(run["results"])), (True, count), run)
-        self.assertEqual(Tenant(api, "Other").call("POST", path, body).status, 404)
+        program = api.call("GET", "/api/v1/pipelines/rules").json["id"]
+        events = "".join(f'@{second}s Payment {{id: 1, customer: "ada", amount: 50}}\n' for second in (0, 9))
+
+        def run_in_sandbox(action: str, version: str, **body: str) -> Row:
+            answer = api.call("POST", f"/api/v1/sandbox/{action}?pipeline={program}{version}", {"source": TABLE} | body)
+            self.assertEqual(answer.status, 200, answer)
+            return dict(answer.json)
+
+        for version, count in (("&version=1", 0), ("&version=2", 2), ("", 2)):
+            with self.subTest(version):
+                self.assertEqual(run_in_sandbox("run", version, events=events)["result_count"], count)
+                self.assertEqual(run_in_sandbox("whynot", version, events=events, rule="Over")["matched"], count > 0)
+                self.assertEqual(run_in_sandbox("compare", version, events=events, old_source=TABLE)["same_count"], count)
+                self.assertEqual(run_in_sandbox("test", version, scenario=f"--- input\n{events}--- expect\n")["passed"], count == 0)
+                run_in_sandbox("backtest", version, events=events, incidents="start,end\n1970-01-01,1970-01-01\n")
+        self.assertEqual(Tenant(api, "Other").call("POST", f"/sandbox/run?pipeline={program}", {"source": TABLE}).status, 404)
 
     def test_the_source_is_shown_without_files(self) -> None:
         api = self.deployed()
