@@ -7,6 +7,7 @@ import type { Shape } from '@/api/types';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
 import Empty from '@/frame/components/Empty.vue';
 import Panel from '@/frame/components/Panel.vue';
+import Words from '@/frame/components/Words.vue';
 import { formatBytes } from '@/frame/numbers';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
@@ -18,6 +19,7 @@ const session = useSession();
 const listing = useAnswer(() => request('get', '/api/v1/pipelines/{id}/files', { path: { id: props.program.id } }));
 const mayUpload = computed(() => session.may('deploy') && props.isOwn);
 const uploadPath = ref<string>();
+const warnings = ref<string[]>([]);
 type Row = NonNullable<typeof listing.data>['files'][number];
 const columns = computed((): Column<Row>[] => [
   { name: 'path', title: t('pipelines.files.path') },
@@ -25,7 +27,8 @@ const columns = computed((): Column<Row>[] => [
   { name: 'replace', title: t('pipelines.files.replace'), kind: 'actions' },
 ]);
 
-function reload(): void {
+function showUpload(response: { warnings?: string[] }): void {
+  warnings.value = response.warnings ?? [];
   void listing.reload();
   emit('replaced');
 }
@@ -36,6 +39,9 @@ function reload(): void {
     <template #actions>
       <v-btn v-if="mayUpload" variant="tonal" @click="uploadPath = ''">{{ t('pipelines.files.upload') }}</v-btn>
     </template>
+    <v-alert v-for="warning in warnings" :key="warning" type="warning" class="mx-4 mb-3"
+      ><Words :text="warning"
+    /></v-alert>
     <DataTable v-if="listing.data?.files.length" name="files" :columns="columns" :rows="listing.data.files">
       <template #path="{ row }">
         <code>{{ row.path }}</code>
@@ -52,7 +58,7 @@ function reload(): void {
     :program="program"
     :initial-path="uploadPath"
     :bytes-max="listing.data.bytes_max"
-    @done="reload"
+    @done="showUpload"
     @close="uploadPath = undefined"
   />
 </template>

@@ -1,6 +1,6 @@
 <!-- The table rows, partial matches and open windows of a pipeline, and its uploaded files. -->
 <script setup lang="ts">
-import { computed } from 'vue';
+import { computed, shallowRef, watch } from 'vue';
 import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import { textOf } from '@/api/json';
@@ -47,10 +47,20 @@ const state = useAnswer(() =>
     : null,
 );
 const entries = computed(() => (state.data?.entries ?? []) as Entry[]);
-const streams = computed(() => [
-  { value: '', title: t('pipelines.entries.all') },
-  ...[...new Set(state.data?.totals.map((each) => each.stream))].map((name) => ({ value: name, title: name })),
-]);
+// The response for one stream does not name the others.
+const streamNames = shallowRef<string[]>([]);
+watch(
+  () => state.data,
+  (page) => {
+    if (page && !stream.value) streamNames.value = page.totals.map((each) => each.stream);
+  },
+);
+const streams = computed(() =>
+  [...new Set(['', ...streamNames.value, stream.value])].map((name) => ({
+    value: name,
+    title: name || t('pipelines.entries.all'),
+  })),
+);
 const total = computed(() => (state.data?.totals ?? []).reduce((sum, each) => sum + each.count, 0));
 
 const contentOf = (entry: Entry): unknown[] =>
@@ -67,26 +77,34 @@ const columns = computed((): Column<Entry>[] => [
 
 <template>
   <Panel :title="t('pipelines.tabs.state')" :asked="state" flush>
-    <template #actions><AskAgain v-if="runs(program)" @click="state.reload" /></template>
+    <!-- The filters are in the header, which also stays while a request is pending or has failed. -->
+    <template v-if="runs(program)" #actions>
+      <Choice
+        class="filter"
+        :model-value="stream"
+        :label="t('pipelines.entries.stream')"
+        :items="streams"
+        @update:model-value="setQuery({ stream: $event, after: '' })"
+      />
+      <v-text-field
+        class="filter"
+        :model-value="key"
+        :label="t('pipelines.entries.key')"
+        hide-details
+        @change="setQuery({ key: $event.target.value, after: '' })"
+      />
+      <AskAgain @click="state.reload" />
+    </template>
     <Empty v-if="!runs(program)" :text="t('pipelines.entries.doesNotRun')" />
     <template v-else-if="state.data">
-      <div class="row px-4 pb-3">
-        <Choice
-          :model-value="stream"
-          :label="t('pipelines.entries.stream')"
-          :items="streams"
-          @update:model-value="setQuery({ stream: $event, after: '' })"
-        />
-        <v-text-field
-          :model-value="key"
-          :label="t('pipelines.entries.key')"
-          hide-details
-          max-width="280"
-          @change="setQuery({ key: $event.target.value, after: '' })"
-        />
-        <span class="muted">{{ t('pipelines.entries.total', { count: total }) }}</span>
-      </div>
-      <DataTable v-if="entries.length" name="state" :columns="columns" :rows="entries" :partial="total > entries.length">
+      <p class="muted px-4 pb-3" role="status">{{ t('pipelines.entries.total', { count: total }) }}</p>
+      <DataTable
+        v-if="entries.length"
+        name="state"
+        :columns="columns"
+        :rows="entries"
+        :partial="total > entries.length"
+      >
         <template #stream="{ row }">{{ row.stream }}</template>
         <template #kind="{ row }">{{ t(`pipelines.entries.kinds.${row.kind}`) }}</template>
         <template #key="{ row }">
@@ -95,7 +113,9 @@ const columns = computed((): Column<Entry>[] => [
         <template #deadline="{ row }"><Moment v-if="row.deadline" :time="row.deadline" precise /></template>
         <template #content="{ row }">
           <Fields v-for="(fields, index) in contentOf(row)" :key="index" :fields="fields" />
-          <span v-if="omitted(row) > 0" class="muted">{{ t('pipelines.entries.omitted', { count: omitted(row) }) }}</span>
+          <span v-if="omitted(row) > 0" class="muted">{{
+            t('pipelines.entries.omitted', { count: omitted(row) })
+          }}</span>
         </template>
       </DataTable>
       <div v-if="after || state.data.next" class="row pa-4">
@@ -108,3 +128,10 @@ const columns = computed((): Column<Entry>[] => [
   </Panel>
   <FilesPanel :program="program" :is-own="isOwn" @replaced="state.reload" />
 </template>
+
+<style scoped>
+.filter {
+  flex: 0 1 200px;
+  margin-top: 6px;
+}
+</style>
