@@ -21,6 +21,7 @@ import ResultsPanel from './trying/ResultsPanel.vue';
 import type { Sample } from './trying/sample';
 import SamplePanel from './trying/SamplePanel.vue';
 import TestsPanel from './trying/TestsPanel.vue';
+import { provideUploads } from './trying/uploads';
 import Differences from './versions/Differences.vue';
 import PlanPanel from './versions/PlanPanel.vue';
 
@@ -30,6 +31,7 @@ const session = useSession();
 const router = useRouter();
 
 const id = props.pipeline?.id ?? newPipeline;
+provideUploads(() => ({ pipeline: props.pipeline?.id }));
 const draft = reactive({ name: '', tests: [] as string[], ...draftOf(id) });
 const isKept = ref(true);
 watch(draft, () => (isKept.value = keepDraft(id, draft)), { flush: 'sync' });

@@ -38,9 +38,9 @@ function notifyOfChange(done: string, report: Report, { status }: Shape<'Pipelin
 }
 
 /** What the text would have done to the alerts of the sample. One that cannot be tried may still be deployed. */
-async function alertsInWords(running: string, source: string, sample?: Sample): Promise<string> {
+async function alertsInWords(pipeline: string, running: string, source: string, sample?: Sample): Promise<string> {
   if (!sample) return t('rules.comparison.noSample');
-  return send(comparisonOf(running, source, sample, 0)).then(
+  return send(comparisonOf(running, source, sample, { pipeline }, 0)).then(
     (compared) => `${t('rules.comparison.ofSample', { count: compared.events })} ${comparisonInWords(compared)}`,
     (thrown) => t('rules.comparison.failed', { cause: asApiError(thrown).message }),
   );
@@ -68,7 +68,7 @@ export async function deployVersion(
   const parts = { path: { id }, body: { source } };
   const planned = await api.post('/api/v1/pipelines/{id}/plan', parts);
   const version = planned.from_version;
-  const alerts = await alertsInWords(running, source, sample);
+  const alerts = await alertsInWords(id, running, source, sample);
   const overtaken =
     begunFrom && begunFrom !== version ? [t('rules.draft.overtaken', { begun: begunFrom, version })] : [];
   const done = await confirmAndSend(request('post', '/api/v1/pipelines/{id}/reload', parts), {

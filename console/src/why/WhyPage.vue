@@ -47,8 +47,11 @@ const programItems = computed(() => [
   ...versionItems.value,
   ...(draft.value ? [{ value: 'draft', title: draft.value.title }] : []),
 ]);
+const uploads = computed(() => ({ pipeline: id.value, version: version.value?.version }));
 const outline = useAnswer(
-  () => program.value && request('post', '/api/v1/sandbox/run', { body: { source: program.value.source } }),
+  () =>
+    program.value &&
+    request('post', '/api/v1/sandbox/run', { query: uploads.value, body: { source: program.value.source } }),
 );
 const rules = computed(() => outline.data?.streams.map(({ name }) => ({ value: name, title: name })) ?? []);
 const spans = computed(() =>
@@ -72,7 +75,7 @@ const why = useAnswer(() => {
   const when = around.value ? { around: around.value, span: span.value } : {};
   const question = { rule: rule.value, where: where.value, ...when };
   const body = { ...question, source: program.value.source, format: 'jsonl' as const, events: recording.data.events };
-  return request('post', '/api/v1/sandbox/whynot', { body });
+  return request('post', '/api/v1/sandbox/whynot', { query: uploads.value, body });
 });
 
 async function ask(): Promise<void> {

@@ -9,10 +9,13 @@ export interface Program {
   source: string;
   /** What people call it: "Version 3". */
   title: string;
+  /** Undefined for a draft. */
+  version?: number;
 }
 
 export const programOf = ({ source, version }: Version): Program => ({
   source,
+  version,
   title: t('rules.version', { version }),
 });
 

@@ -7,10 +7,12 @@ import { comparisonInWords, comparisonOf } from './comparison';
 import DifferingAlert from './DifferingAlert.vue';
 import type { Sample } from './sample';
 import { useTrial, withoutBulk } from './trial';
+import { useUploads } from './uploads';
 
 const props = defineProps<{ title: string; earlier: string; source: string; sample: Sample }>();
+const uploads = useUploads();
 const listedMax = 50;
-const compared = useTrial(() => comparisonOf(props.earlier, props.source, props.sample, listedMax));
+const compared = useTrial(() => comparisonOf(props.earlier, props.source, props.sample, uploads(), listedMax));
 const parts = [
   { name: 'gained', count: 'gained_count', tone: 'success' },
   { name: 'lost', count: 'lost_count', tone: 'error' },

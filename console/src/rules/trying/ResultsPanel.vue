@@ -13,9 +13,13 @@ import RunSummary from './RunSummary.vue';
 import type { Sample } from './sample';
 import StoppedRows from './StoppedRows.vue';
 import { useTrial, withoutBulk } from './trial';
+import { useUploads } from './uploads';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
-const run = useTrial(() => request('post', '/api/v1/sandbox/run', { body: { source: props.source, ...props.sample } }));
+const uploads = useUploads();
+const run = useTrial(() =>
+  request('post', '/api/v1/sandbox/run', { query: uploads(), body: { source: props.source, ...props.sample } }),
+);
 const outputs = computed(() => (run.data ? outputsOf(run.data) : []));
 const columns = computed(() => [
   { name: 'name', title: t('rules.stream') },

@@ -9,8 +9,10 @@ import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import type { Sample } from './sample';
 import type { Run } from './trial';
+import { useUploads } from './uploads';
 
 const props = defineProps<{ run: Run; source: string; sample: Sample }>();
+const uploads = useUploads();
 const titleId = useId();
 
 // `Name#1` is a part of the stream Name.
@@ -36,6 +38,7 @@ const isExplained = ref(props.run.events <= 5000);
 const why = useAnswer(() =>
   stop.value && isExplained.value
     ? request('post', '/api/v1/sandbox/whynot', {
+        query: uploads(),
         body: { source: props.source, ...props.sample, rule: stop.value.stream },
       })
     : null,

@@ -11,8 +11,10 @@ import { t } from '@/frame/texts';
 import { isTable, linesOf, type Sample } from './sample';
 import { emptyScenario, inputLinesMax, scenarioOf, testsMax } from './scenarios';
 import TestCard from './TestCard.vue';
+import { useUploads } from './uploads';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
+const uploads = useUploads();
 const tests = defineModel<string[]>({ required: true });
 const trouble = shallowRef<ApiError>();
 const chooser = ref<HTMLInputElement>();
@@ -33,7 +35,7 @@ async function add(making: Promise<string> | string | undefined): Promise<void> 
 function fromSample(sample: Sample): Promise<string> {
   const isCut = linesOf(sample.events).length > inputLinesMax;
   const title = isCut ? t('rules.tests.ofFirstLines', { count: inputLinesMax }) : t('rules.tests.ofSample');
-  return scenarioOf(title, props.source, sample);
+  return scenarioOf(title, props.source, sample, uploads());
 }
 
 async function remove(index: number): Promise<void> {
@@ -44,7 +46,7 @@ async function remove(index: number): Promise<void> {
 }
 
 const requestOf = (scenario: string) =>
-  request('post', '/api/v1/sandbox/test', { body: { source: props.source, scenario } });
+  request('post', '/api/v1/sandbox/test', { query: uploads(), body: { source: props.source, scenario } });
 </script>
 
 <template>

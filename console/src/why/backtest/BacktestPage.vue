@@ -23,14 +23,18 @@ import Scores from './Scores.vue';
 
 const { id, items, versions, versionItems, versionAt, draft, error, retry, hasNone } = useChosenPipeline();
 const [wanted, rule, split, varied] = ['version', 'rule', 'split', 'vary'].map((name) => useQuery(name));
-const source = computed(() => ((wanted.value === 'draft' && draft.value) || versionAt(wanted.value, null))?.source);
+const program = computed(() => (wanted.value === 'draft' && draft.value) || versionAt(wanted.value, null));
+const source = computed(() => program.value?.source);
+const uploads = computed(() => ({ pipeline: id.value, version: program.value?.version }));
 const programs = computed(() => [
   { value: '', title: t('why.backtest.current') },
   ...versionItems.value.filter(({ value }) => value),
   ...(draft.value ? [{ value: 'draft', title: draft.value.title }] : []),
 ]);
 const outline = useAnswer(() =>
-  source.value ? request('post', '/api/v1/sandbox/run', { body: { source: source.value } }) : null,
+  source.value
+    ? request('post', '/api/v1/sandbox/run', { query: uploads.value, body: { source: source.value } })
+    : null,
 );
 const rules = computed(() => [
   { value: '', title: t('why.backtest.allRules') },
@@ -56,7 +60,7 @@ const prepared = computed(() => {
   if (!source.value || !sample.value || !incidents.value.trim()) return undefined;
   const options = { vary: vary.value, rules: rule.value ? [rule.value] : [], split: split.value || undefined };
   const body = { source: source.value, ...sample.value, incidents: incidents.value, ...options };
-  return request('post', '/api/v1/sandbox/backtest', { body });
+  return request('post', '/api/v1/sandbox/backtest', { query: uploads.value, body });
 });
 const submitted = shallowRef<typeof prepared.value>();
 const result = useAnswer(() => submitted.value);

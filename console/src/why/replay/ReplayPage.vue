@@ -17,6 +17,7 @@ import { outputsOf } from '@/rules/trying/outputs';
 import RecordingNote from '@/rules/trying/RecordingNote.vue';
 import RunSummary from '@/rules/trying/RunSummary.vue';
 import { withoutBulk } from '@/rules/trying/trial';
+import { provideUploads } from '@/rules/trying/uploads';
 import '../form.css';
 import NoPipelines from '../NoPipelines.vue';
 import ProgramNote from '../ProgramNote.vue';
@@ -39,13 +40,15 @@ const now = computed(() => {
   return edited?.source === then.value?.source ? undefined : edited;
 });
 
+provideUploads(() => ({ pipeline: id.value }));
 const sample = computed(() => recording.data && ({ events: recording.data.events, format: 'jsonl' } as const));
 
 const useReplay = (program: () => Program | undefined) =>
   useAnswer(() => {
     const [source, events] = [program()?.source, recording.data?.events];
     if (source === undefined) return null;
-    return request('post', '/api/v1/sandbox/run', { body: { source, events, format: 'jsonl', limit: 10_000 } });
+    const query = { pipeline: id.value, version: program()?.version };
+    return request('post', '/api/v1/sandbox/run', { query, body: { source, events, format: 'jsonl', limit: 10_000 } });
   });
 const sides = [
   { name: 'then', program: then, run: useReplay(() => then.value) },
