@@ -81,6 +81,7 @@ TEST(diagnostics, every_code_has_a_scenario) {
   // program and malformed bytes no text editor, see vpl/syntax_errors_test.cpp and vpl/hostile_test.cpp. What the plan, and the whole program, tell is in
   // tests/scenarios/operators. What an installation or a folder lacks is found before a run only, see tests/integration/enrich_test.py,
   // table_test.py, credentials_test.py, score_test.py and confinement_test.py. Which operators this version does not run (E090) changes from one to the next.
+  // W231 needs a file too, and is in tests/integration/cli/table_tools_test.py.
   // W226 to W229 need the plan and are in tests/diagnostics/plan. W203 is no longer reported.
   const std::set<std::string_view> elsewhere{"E190",
                                              "E191",
@@ -89,6 +90,7 @@ TEST(diagnostics, every_code_has_a_scenario) {
                                              code::part_not_installed,
                                              "E182",
                                              "E241",
+                                             code::table_file,
                                              code::credential,
                                              code::file_not_allowed,
                                              code::credential_profile,

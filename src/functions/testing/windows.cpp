@@ -82,7 +82,8 @@ std::vector<Step> random_steps(std::mt19937_64& random, const Workload& workload
   return steps;
 }
 
-std::vector<Value> run(catalog::WindowedAggregate& aggregate, std::span<const Step> steps, std::uint32_t slots) {
+std::vector<Value> run(catalog::WindowedAggregate& aggregate, std::span<const Step> steps, std::uint32_t slots,
+                       bool has_two_arguments) {
   catalog::WindowScript script{.slots = slots};
   data::ColumnBuilder added, evicted;
   for (const Step& step : steps) {
@@ -105,8 +106,12 @@ std::vector<Value> run(catalog::WindowedAggregate& aggregate, std::span<const St
       ++script.slides.back().steps;
     }
   }
-  const std::vector<ColumnPtr> added_columns = {added.finish(script.added), nullptr};
-  const std::vector<ColumnPtr> evicted_columns = {aggregate.wants_evicted() ? evicted.finish(script.evicted) : nullptr, nullptr};
+  const auto arguments = [&](const ColumnPtr& column) {
+    return std::vector<ColumnPtr>{column, has_two_arguments ? column : nullptr};
+  };
+  const std::vector<ColumnPtr> added_columns = arguments(added.finish(script.added));
+  const std::vector<ColumnPtr> evicted_columns =
+      arguments(aggregate.wants_evicted() ? evicted.finish(script.evicted) : nullptr);
   data::ColumnBuilder results;
   constexpr std::size_t first = 3;  // results of an earlier script
   for (std::size_t row = 0; row < first; ++row) results.integer(row, 0);

@@ -32,7 +32,8 @@ std::vector<Step> random_steps(std::mt19937_64& random, const Workload& workload
 Value random_value(std::mt19937_64& random, Data data);
 
 /// The results of the steps [begin, end) of `steps` by a windowed aggregate.
-std::vector<Value> run(catalog::WindowedAggregate& aggregate, std::span<const Step> steps, std::uint32_t slots);
+std::vector<Value> run(catalog::WindowedAggregate& aggregate, std::span<const Step> steps, std::uint32_t slots,
+                       bool has_two_arguments = false);
 /// What the windows hold at each emitting step.
 std::vector<std::vector<Value>> window_contents(std::span<const Step> steps);
 

@@ -17,9 +17,12 @@ std::vector<Value> constants_of(std::string_view name) {
   return {Value(), found == constants.end() ? Value() : found->second};
 }
 
+/// These get each row as both arguments.
+bool has_two_arguments(const AggregateDescriptor& descriptor) { return descriptor.name.starts_with("regr_"); }
+
 Value fold(const AggregateDescriptor& descriptor, std::span<const Value> rows) {
   const auto accumulator = descriptor.make(constants_of(descriptor.name));
-  for (const Value& row : rows) accumulator->add({&row, 1});
+  for (const Value& row : rows) accumulator->add(std::vector<Value>(has_two_arguments(descriptor) ? 2 : 1, row));
   return accumulator->result();
 }
 
@@ -70,7 +73,7 @@ TEST(WindowedAggregates, agree_with_a_fold_of_the_window) {
       SCOPED_TRACE(fmt::format("{} shape {} data {} slots {} window {}", descriptor->name, static_cast<int>(workload.shape),
                                static_cast<int>(workload.data), workload.slots, workload.window));
       const auto windowed = descriptor->make_windowed(constants_of(descriptor->name), workload.shape != Shape::tumbling);
-      const std::vector<Value> results = run(*windowed, steps, workload.slots);
+      const std::vector<Value> results = run(*windowed, steps, workload.slots, has_two_arguments(*descriptor));
       ASSERT_EQ(results.size(), contents.size());
       for (std::size_t i = 0; i < results.size(); ++i) {
         expect_same(descriptor->name, results[i], fold(*descriptor, contents[i]), contents[i]);
@@ -91,12 +94,13 @@ TEST(WindowedAggregates, do_not_depend_on_pieces_and_restarts) {
       SCOPED_TRACE(fmt::format("{} shape {} data {}", descriptor->name, static_cast<int>(workload.shape), static_cast<int>(workload.data)));
       const bool sliding = workload.shape != Shape::tumbling;
       const auto make = [&] { return descriptor->make_windowed(constants_of(descriptor->name), sliding); };
-      const std::vector<Value> whole = run(*make(), steps, workload.slots);
+      const std::vector<Value> whole = run(*make(), steps, workload.slots, has_two_arguments(*descriptor));
       std::vector<Value> pieces;
       auto windowed = make();
       for (std::size_t begin = 0; begin < steps.size();) {
         const std::size_t length = std::min<std::size_t>(1 + random() % 20, steps.size() - begin);
-        const std::vector<Value> piece = run(*windowed, std::span(steps).subspan(begin, length), workload.slots);
+        const std::vector<Value> piece =
+            run(*windowed, std::span(steps).subspan(begin, length), workload.slots, has_two_arguments(*descriptor));
         pieces.insert(pieces.end(), piece.begin(), piece.end());
         begin += length;
         state::SnapshotWriter saved;
@@ -125,7 +129,7 @@ TEST(WindowedAggregates, large_windows) {
       if (descriptor->make_windowed == nullptr) continue;
       SCOPED_TRACE(fmt::format("{} shape {}", descriptor->name, static_cast<int>(workload.shape)));
       const auto windowed = descriptor->make_windowed(constants_of(descriptor->name), workload.shape != Shape::tumbling);
-      const std::vector<Value> results = run(*windowed, steps, workload.slots);
+      const std::vector<Value> results = run(*windowed, steps, workload.slots, has_two_arguments(*descriptor));
       ASSERT_EQ(results.size(), contents.size());
       for (std::size_t i = 0; i < results.size(); ++i) {
         expect_same(descriptor->name, results[i], fold(*descriptor, contents[i]), contents[i]);
