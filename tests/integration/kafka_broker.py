@@ -42,7 +42,7 @@ class KafkaBroker(Server):
             "offsets.topic.num.partitions": 1, "offsets.topic.replication.factor": 1, "transaction.state.log.num.partitions": 1,
             "transaction.state.log.replication.factor": 1, "transaction.state.log.min.isr": 1, "group.initial.rebalance.delay.ms": 0,
             "share.coordinator.state.topic.replication.factor": 1, "share.coordinator.state.topic.min.isr": 1, "share.coordinator.state.topic.num.partitions": 1,
-            "log.retention.check.interval.ms": 1000, "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256",
+            "log.retention.check.interval.ms": 1000, "log.cleaner.backoff.ms": 500, "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256",
             "listener.name.sasl_plaintext.plain.sasl.jaas.config": f'{plain} user_rules="geheim";',
             "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config": f"{scram};",
             "ssl.keystore.type": "PEM", "ssl.keystore.location": str(both)}
@@ -86,6 +86,17 @@ class KafkaClient:
         finally:
             consumer.close()
         return None if ends is None else int(ends[1])
+
+    def first_offset(self, topic: str, partition: int) -> int | None:
+        """Of the oldest message that compaction has left, or None if none arrives."""
+        from confluent_kafka import Consumer, TopicPartition
+        consumer = Consumer(self.address | {"group.id": "observer", "enable.auto.commit": False, "queued.min.messages": 1, "fetch.wait.max.ms": 10})
+        try:
+            consumer.assign([TopicPartition(topic, partition, 0)])
+            message = consumer.poll(10)
+            return None if message is None or message.error() else message.offset()
+        finally:
+            consumer.close()
 
     def add_partitions(self, topic: str, count: int) -> None:
         from confluent_kafka.admin import NewPartitions

@@ -46,7 +46,7 @@ def processed(server: Machine, name: str = "rules") -> int | None:
     return server.call("GET", f"/api/v1/pipelines/{name}/metrics").json.get("events_processed")
 
 
-def await_spread(cluster: Cluster, shares: list[int], name: str = "rules") -> dict[str, str]:
+def await_spread(cluster: Cluster, shares: list[int], name: str = "rules", counts_readers: bool = True) -> dict[str, str]:
     """Waits until live workers run these numbers of tasks and none is moving. Returns the worker of each task."""
     placed: dict[str, str] = {}
 
@@ -56,7 +56,8 @@ def await_spread(cluster: Cluster, shares: list[int], name: str = "rules") -> di
             is_settled = task["name"].startswith(f"{name}#") and task["status"] == "running" and "moves_to" not in task
             if is_settled and cluster.workers[task["worker_id"]].process.poll() is None:
                 placed[task["name"]] = task["worker_id"]
-        return sorted(collections.Counter(placed.values()).values()) == sorted(shares)
+        counted = [worker for task, worker in placed.items() if counts_readers or "#reader" not in task]
+        return sorted(collections.Counter(counted).values()) == sorted(shares)
 
     try:
         wait_until(is_spread, f"tasks in shares of {shares}")
