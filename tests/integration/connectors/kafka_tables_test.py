@@ -117,6 +117,20 @@ class Changelog(Program):
         self.server.deploy(self.source())
         self.check(cy=1, eve=1)
 
+    def test_the_message_key_of_a_numeric_key_is_compared_as_a_string(self):
+        for customer, key in ((1, "1"), (2, "02"), (3, "3"), (4, "04"), (5, "6"), (6, "5")):
+            self.change(customer, 1, key)
+        self.server.deploy(self.source())
+        self.topics.await_commit()
+        self.server.stop()
+        for key in ("1", "2", "03", "04", "5"):
+            self.publish(key, None)
+        self.expect(ada=-1)
+        self.topics.flush()
+        self.server.start()
+        await_rows(self, self.results, self.expected)
+        assert_table(self.server, "Limits", {customer: {"customer": customer, "max": 1} for customer in (2, 3, 5)})
+
     def test_a_new_table_ignores_the_offsets_of_the_group(self):
         self.change("ada", 1)
         self.change("bob", 2)
